@@ -126,9 +126,9 @@ class Breakdown:
     """The categories, such as "yes" and "no". If there is only one, the preceding block says what is counted."""
     rows: tuple[tuple[LazyText, tuple[int, ...]], ...]
     """For each row, a label such as "Government" and one count per category."""
-    eligible: tuple[int, ...] = ()
+    max_row_totals: tuple[int, ...] = ()
     """For each row, the highest possible total. Web pages show the shortfall."""
-    neutral_count: int = 0
+    neutral_category_count: int = 0
     """The number of trailing categories that count neither for nor against, such as abstentions."""
 
 
@@ -157,7 +157,7 @@ class Divider:
     """A horizontal line between blocks."""
 
 
-LINK_PATH = "link"
+LINK_BUTTON_PATH = "link"
 """The path of a button that links to a message instead of running a command."""
 
 
@@ -181,13 +181,13 @@ class Button:
     path: str
     values: tuple[tuple[str, str], ...] = ()
     style: ButtonStyle = ButtonStyle.PLAIN
-    subject: LazyText | None = None
+    screen_reader_context: LazyText | None = None
     """What the button refers to, for screen readers: "Yes: Send the draft?"."""
 
     @property
     def link_target(self) -> MessageRef | None:
         """The message that the button links to, or None if it runs a command."""
-        return MessageRef.parse(self.values[0][1]) if self.path == LINK_PATH else None
+        return MessageRef.parse(self.values[0][1]) if self.path == LINK_BUTTON_PATH else None
 
 
 def make_button(label: LazyText, path: str, group_id: int, **values: str) -> Button:
@@ -201,7 +201,7 @@ def make_button(label: LazyText, path: str, group_id: int, **values: str) -> But
 
 def make_link_button(label: LazyText, target: MessageRef) -> Button:
     """Make a button that links to a message on the same platform."""
-    return Button(label, LINK_PATH, (("to", str(target)),))
+    return Button(label, LINK_BUTTON_PATH, (("to", str(target)),))
 
 
 @frozen
@@ -237,7 +237,7 @@ class ListItem:
     """Its type as a citation names it: "Decision"."""
     display_date: datetime | None = None
     """The date for lists and citations if it differs from `created_at`, such as the day of a meeting."""
-    group_address: str = ""
+    group_slug: str = ""
     """The web address of its group, in a list that spans several groups."""
     show_button: Button | None = None
     """The target of its title if it has no short id."""
@@ -269,10 +269,10 @@ class Select:
     label: LazyText
     path: str
     values: tuple[tuple[str, str], ...]
-    param: str
+    param_name: str
     options: tuple[SelectOption, ...]
     max_selected: int = 1
-    selected: str = ""
+    selected_value: str = ""
     """The value of the option that the message shows.
 
     The row of buttons below the menu then acts on the selection: each has this value for `param_name`. A chat
@@ -286,7 +286,7 @@ class Select:
 
     def make_option_button(self, option: SelectOption) -> Button:
         """Make the button that has the same effect as picking an option."""
-        return Button(option.label, self.path, (*self.values, (self.param, option.value)))
+        return Button(option.label, self.path, (*self.values, (self.param_name, option.value)))
 
 
 def make_select(

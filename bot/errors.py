@@ -38,7 +38,7 @@ class FieldError:
     text: LazyText
     suggestions: tuple[tuple[LazyText, str], ...] = ()
     """Possible corrections, as `(button label, value)`. For the whole line, the button runs it as understood."""
-    offers_edit: bool = False
+    has_edit_button: bool = False
     """Whether an **Edit** button accompanies the suggestions, because other values are possible too."""
 
 
@@ -86,13 +86,13 @@ class MembershipRequiredError(CommandError):
         self,
         text: LazyText,
         *buttons: Button,
-        until: datetime | None = None,
-        is_secret: bool = False,
+        keep_command_until: datetime | None = None,
+        has_secret_argument: bool = False,
         hidden_values: tuple[tuple[str, str], ...] = (),
     ) -> None:
         super().__init__(text, ErrorCode.NOT_ALLOWED, buttons=buttons)
-        self.until = until
-        self.is_secret = is_secret
+        self.keep_command_until = keep_command_until
+        self.has_secret_argument = has_secret_argument
         self.hidden_values = hidden_values
 
 
@@ -245,13 +245,13 @@ class GatewayError(Exception):
         retry_after: float | None = None,
         permanent: bool = False,
         failure: DeliveryFailure | None = None,
-        is_isolated: bool = False,
+        delays_only_this_message: bool = False,
         is_outage: bool = False,
     ) -> None:
         super().__init__(message)
         self.is_outage = is_outage
         self.failure = failure
-        self.is_isolated = is_isolated
+        self.delays_only_this_message = delays_only_this_message
         self.outcome = outcome
         self.retry_after = retry_after
         self.permanent = permanent

@@ -14,7 +14,7 @@ from storage.audit import AUDIT_ENTRY
 from storage.db.base import (
     Model,
     ReadModel,
-    StoredText,
+    RetainedText,
     datetime_column,
     enum_column,
     get_table,
@@ -30,7 +30,7 @@ from storage.groups.tables import (
     STAKEHOLDER,
     select_in_own_groups,
 )
-from storage.members.memberships import ABSENCE, name_column, select_latest_membership_id
+from storage.members.memberships import ABSENCE, participant_name_column, select_latest_membership_id
 
 
 class ActionItemStatus(StrEnum):
@@ -45,31 +45,31 @@ class ActionItemBase(Model):
     """The columns of an action item, which `ActionItem` and `ActionItemView` share."""
 
     id: int = Field(default=None, primary_key=True)
-    key: StoredText = Field(unique=True)
+    key: RetainedText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id")
     number: int
     state: ActionItemStatus = enum_column(ActionItemStatus, default=ActionItemStatus.OPEN)
-    text: StoredText
-    label: StoredText
+    text: RetainedText
+    label: RetainedText
     """A label to find it by. May be empty."""
-    normalized_label: StoredText
-    poll_short_id: StoredText
+    normalized_label: RetainedText
+    poll_short_id: RetainedText
     """The short id of the poll that it follows up. May be empty."""
-    link: StoredText
+    link: RetainedText
     """The URL of the message that it was created from. May be empty."""
-    result: StoredText = ""
+    result: RetainedText = ""
     """Its outcome, or why it was cancelled."""
     due_at: datetime | None = datetime_column(default=None, nullable=True)
-    created_by: int = personal_column(Text("actions that you added"), kept=True)
+    creator_number: int = personal_column(Text("actions that you added"), survives_erasure=True)
     created_at: datetime = datetime_column()
-    assigned_by: int = personal_column(kept=True)
+    assigner_number: int = personal_column(survives_erasure=True)
     """The participant who last assigned it, or the former assignee if they declined it."""
     assigned_at: datetime = datetime_column()
     changed_at: datetime = datetime_column()
-    sequence: int = 0
+    calendar_sequence: int = 0
     """The revision number for calendars (SEQUENCE in RFC 5545)."""
     ended_at: datetime | None = datetime_column(default=None, nullable=True)
-    suspended_by: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    suspending_decision_key: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The key of the decision that it carries out, once that no longer applies. Until a facilitator keeps or cancels
     it, it is never overdue and nobody is reminded. Empty otherwise."""
 
@@ -105,7 +105,7 @@ class ActionItemView(ActionItemBase, ReadModel):
 
     def is_overdue(self, now: datetime) -> bool:
         """Return whether it is overdue at a given time."""
-        is_active = self.ended_at is None and not self.suspended_by
+        is_active = self.ended_at is None and not self.suspending_decision_key
         return is_active and self.due_at is not None and self.due_at <= now
 
 
@@ -123,14 +123,16 @@ class ActionAssignee(Model, table=True):
     __tablename__ = "action_assignee"
 
     action_item_id: int = Field(default=None, foreign_key="action_item.id", primary_key=True)
-    participant: int = personal_column(Text("actions that you have, or had"), kept=True, primary_key=True)
+    participant: int = personal_column(
+        Text("actions that you have, or had"), survives_erasure=True, primary_key=True
+    )
 
 
 class ActionItemCount(NamedTuple):
     """The number of action items assigned to the members of a stakeholder group."""
 
     stakeholder: str
-    action_items: int
+    action_item_count: int
 
 
 ACTION_ITEM, ASSIGNEE = get_table(ActionItem), get_table(ActionAssignee)
@@ -152,11 +154,15 @@ _ASSIGNEE_NAMES = (
     .where(ASSIGNEE.c.action_item_id == ACTION_ITEM.c.id)
     .correlate(ACTION_ITEM)
 )
-ACTION_ITEM_VIEWS = sa.select(
+ACTION_ITEM_VIEW_QUERY = sa.select(
     ACTION_ITEM,
     sa.func.coalesce(_ASSIGNEE_NAMES.scalar_subquery(), "—").label("assignee_names"),
-    _name_or_dash(name_column(ACTION_ITEM.c.group_id, ACTION_ITEM.c.creator_number)).label("creator_name"),
-    _name_or_dash(name_column(ACTION_ITEM.c.group_id, ACTION_ITEM.c.assigner_number)).label("assigner_name"),
+    _name_or_dash(participant_name_column(ACTION_ITEM.c.group_id, ACTION_ITEM.c.creator_number)).label(
+        "creator_name"
+    ),
+    _name_or_dash(participant_name_column(ACTION_ITEM.c.group_id, ACTION_ITEM.c.assigner_number)).label(
+        "assigner_name"
+    ),
     GROUP.c.timezone,
 ).join(GROUP, GROUP.c.id == ACTION_ITEM.c.group_id)
 _BY_DUE_DATE = (ACTION_ITEM.c.due_at.is_(None), ACTION_ITEM.c.due_at, ACTION_ITEM.c.id)
@@ -168,7 +174,7 @@ class ActionItemEvent(NamedTuple):
     seq: int
     created_at: datetime
     kind: str
-    number: int
+    action_item_number: int
     body: str
 
     @property
@@ -178,7 +184,7 @@ class ActionItemEvent(NamedTuple):
 
 
 _FINAL_STATUSES = {"action.completed": ActionItemStatus.DONE, "action.cancelled": ActionItemStatus.CANCELLED}
-ACTION_ITEM_EVENTS = (
+ACTION_ITEM_EVENT_QUERY = (
     sa.select(
         AUDIT_ENTRY.c.seq,
         AUDIT_ENTRY.c.created_at,
@@ -198,12 +204,12 @@ ACTION_ITEM_EVENTS = (
 )
 
 
-def get_past_state(
+def get_view_as_of(
     action: ActionItemView, events: Iterable[ActionItemEvent], as_of: datetime
 ) -> ActionItemView:
     """Return an action item with its state and due date at a past time, so that old reports do not change."""
     values: dict[str, Any] = {"state": ActionItemStatus.OPEN, "ended_at": None, "suspending_decision_key": ""}
-    for event in sorted(candidate for candidate in events if candidate.number == action.number):
+    for event in sorted(candidate for candidate in events if candidate.action_item_number == action.number):
         if event.created_at > as_of and event.is_reschedule:
             before = json.loads(event.body)["facts"].get("from")
             values.setdefault("due_at", before and datetime.fromisoformat(before))
@@ -221,27 +227,29 @@ def _list_views(
 
 def find_by_number(session: Session, group_id: int, number: int) -> ActionItemView | None:
     """Return the group's action item with this number."""
-    query = ACTION_ITEM_VIEWS.where(col(ActionItem.group_id) == group_id, col(ActionItem.number) == number)
+    query = ACTION_ITEM_VIEW_QUERY.where(
+        col(ActionItem.group_id) == group_id, col(ActionItem.number) == number
+    )
     return next(iter(_list_views(session, query)), None)
 
 
 def find_by_key(session: Session, key: str) -> ActionItemView | None:
     """Return the action item with this key, of any group."""
-    return next(iter(_list_views(session, ACTION_ITEM_VIEWS.where(col(ActionItem.key) == key))), None)
+    return next(iter(_list_views(session, ACTION_ITEM_VIEW_QUERY.where(col(ActionItem.key) == key))), None)
 
 
 def get_view(session: Session, action: ActionItem) -> ActionItemView:
     """Return an action item as it is now, with names."""
-    (view,) = _list_views(session, ACTION_ITEM_VIEWS.where(col(ActionItem.key) == action.key))
+    (view,) = _list_views(session, ACTION_ITEM_VIEW_QUERY.where(col(ActionItem.key) == action.key))
     return view
 
 
 def _select_in_state(group_id: int, state: str) -> sa.Select[*tuple[Any, ...]]:
-    return ACTION_ITEM_VIEWS.where(col(ActionItem.group_id) == group_id, col(ActionItem.state) == state)
+    return ACTION_ITEM_VIEW_QUERY.where(col(ActionItem.group_id) == group_id, col(ActionItem.state) == state)
 
 
 _LISTED = (
-    ACTION_ITEM_VIEWS.where(
+    ACTION_ITEM_VIEW_QUERY.where(
         ACTION_ITEM.c.group_id == sa.bindparam("group_id"), ACTION_ITEM.c.state == sa.bindparam("state")
     )
     .order_by(*_BY_DUE_DATE)
@@ -284,7 +292,7 @@ def list_for_poll(session: Session, group_id: int, poll_short_id: str, limit: in
 
 def list_created_by(session: Session, group_id: int, state: str, participant: int) -> list[ActionItemView]:
     """List the action items in a state that a participant added, oldest first."""
-    query = _select_in_state(group_id, state).where(col(ActionItem.created_by) == participant)
+    query = _select_in_state(group_id, state).where(col(ActionItem.creator_number) == participant)
     return _list_views(session, query.order_by(col(ActionItem.id)))
 
 
@@ -293,7 +301,7 @@ def count_assigned_to_others(session: Session, group_id: int, participant: int, 
     others = col(ActionItem.assignees).any(col(ActionAssignee.participant) != participant)
     added = (
         ActionItem.group_id == group_id,
-        ActionItem.created_by == participant,
+        ActionItem.creator_number == participant,
         ActionItem.created_at >= since,
     )
     return session.exec(select(func.count()).select_from(ActionItem).where(*added, others)).one()
@@ -309,7 +317,7 @@ def list_overdue(
 
 def list_due_after(session: Session, group_id: int, since: datetime) -> list[ActionItemView]:
     """List the action items in any state that are due after a given time, earliest first."""
-    query = ACTION_ITEM_VIEWS.where(col(ActionItem.group_id) == group_id, col(ActionItem.due_at) > since)
+    query = ACTION_ITEM_VIEW_QUERY.where(col(ActionItem.group_id) == group_id, col(ActionItem.due_at) > since)
     return _list_views(session, query.order_by(*_BY_DUE_DATE))
 
 
@@ -343,7 +351,7 @@ def _select_assigned() -> sa.Select[*tuple[Any, ...]]:
         .where(is_person, candidate.c.state == sa.bindparam("state"))
     )
     return (
-        ACTION_ITEM_VIEWS.add_columns(
+        ACTION_ITEM_VIEW_QUERY.add_columns(
             is_new.label("is_new"), (~assigner_is_member.correlate(ACTION_ITEM)).label("has_assigner_left")
         )
         .join(MEMBERSHIP, (MEMBERSHIP.c.group_id == ACTION_ITEM.c.group_id) & is_person)
@@ -443,11 +451,11 @@ def count_by_stakeholder(
 # Changes
 
 
-def edit_action_item(session: Session, action: ActionItemView, now: datetime) -> ActionItem:
+def get_row_for_edit(session: Session, action: ActionItemView, now: datetime) -> ActionItem:
     """Return the row behind a view, after advancing its calendar revision. The view stays as it was."""
     row = session.get_one(ActionItem, action.id)
     row.changed_at = now
-    row.sequence += 1
+    row.calendar_sequence += 1
     return row
 
 
@@ -455,9 +463,9 @@ def set_assignees(
     session: Session, action: ActionItemView, assignees: Iterable[int], assigned_by: int, now: datetime
 ) -> ActionItemView:
     """Replace the assignees of an action item, record who assigned it, and return the updated view."""
-    row = edit_action_item(session, action, now)
+    row = get_row_for_edit(session, action, now)
     row.assignees = [ActionAssignee(participant=number) for number in assignees]
-    row.assigned_by, row.assigned_at = assigned_by, now
+    row.assigner_number, row.assigned_at = assigned_by, now
     return get_view(session, row)
 
 
@@ -483,14 +491,14 @@ def suspend_for_poll(session: Session, group_id: int, poll_short_id: str, decisi
 def resume_action_item(session: Session, action: ActionItemView) -> ActionItemView:
     """End the suspension of an action item."""
     row = session.get_one(ActionItem, action.id)
-    row.suspended_by = ""
+    row.suspending_decision_key = ""
     return get_view(session, row)
 
 
 def list_suspended(session: Session, group_id: int, decision_key: str) -> list[ActionItemView]:
     """List the open action items that were suspended with a decision."""
     suspended = ACTION_ITEM.c.group_id == group_id, ACTION_ITEM.c.suspending_decision_key == decision_key
-    query = ACTION_ITEM_VIEWS.where(*suspended, *_AWAITS_REVIEW).order_by(ACTION_ITEM.c.number)
+    query = ACTION_ITEM_VIEW_QUERY.where(*suspended, *_AWAITS_REVIEW).order_by(ACTION_ITEM.c.number)
     return _list_views(session, query)
 
 

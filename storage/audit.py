@@ -12,7 +12,7 @@ from sqlmodel import Field, col, func, select
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.members import NEW_MEMBER_PERIOD, Membership
-from storage.db.base import Model, StoredText, datetime_column, get_table, personal_column
+from storage.db.base import Model, RetainedText, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.digests import pinned_card
 from storage.groups.tables import GROUP, MEMBERSHIP, is_new_member
@@ -35,11 +35,11 @@ class AuditEntry(Model, table=True):
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     seq: int = Field(primary_key=True)
     created_at: datetime = datetime_column()
-    actor: int | None
-    kind: StoredText
-    subject: StoredText
-    body: StoredText
-    hash: StoredText
+    actor_number: int | None
+    kind: RetainedText
+    subject: RetainedText
+    body: RetainedText
+    hash: RetainedText
 
 
 class PersonalValueRow(Model, table=True):
@@ -52,7 +52,7 @@ class PersonalValueRow(Model, table=True):
 
     group_id: int = Field(primary_key=True)
     seq: int = Field(primary_key=True)
-    field: StoredText = Field(primary_key=True)
+    field: RetainedText = Field(primary_key=True)
     salt: str = personal_column()
     value: str = personal_column()
 
@@ -67,7 +67,7 @@ PERSONAL_VALUE = get_table(PersonalValueRow)
 _INSERT_PERSONAL_VALUE = sa.insert(PERSONAL_VALUE)
 
 
-RESTORED_KIND = "audit.backup_restored"
+BACKUP_RESTORED_AUDIT_KIND = "audit.backup_restored"
 """The kind of entry that records a restore, and since when entries were lost."""
 
 
@@ -78,7 +78,7 @@ class _Head:
     created_at: datetime
 
 
-BATCH_SIZE = 500
+READ_BATCH_SIZE = 500
 """How many entries are loaded at a time when a whole log is read."""
 
 # Appending. Every command that changes something runs these statements, so they are built once.
@@ -154,7 +154,7 @@ def append_entry(
         audit_chain.compute_chain_hash(head.hash or audit_chain.GENESIS_HASH, audit_chain.hash_entry(text)),
         now,
     )
-    session.defer(
+    session.defer_insert(
         _INSERT_ENTRY,
         {
             "group_id": group_id,
@@ -168,17 +168,17 @@ def append_entry(
         },
     )
     for field, (salt, value) in (personal or {}).items():
-        session.defer(
+        session.defer_insert(
             _INSERT_PERSONAL_VALUE,
             {"group_id": group_id, "seq": seq, "field": field, "salt": salt, "value": value},
         )
     session.defer_call((append_entry, group_id), lambda: _update_head(session, group_id, head))
-    if kind in pinned_card.REFRESHING_KINDS or kind.startswith("action."):
+    if kind in pinned_card.REFRESHING_AUDIT_KINDS or kind.startswith("action."):
         pinned_card.refresh_pinned_card(session, group_id)
     elif kind.startswith("objection."):
         pinned_card.refresh_agenda(session, group_id)
     if kind.startswith("decision."):
-        webhooks.schedule_comparison(session, group_id, subject, now)
+        webhooks.schedule_decision_comparison(session, group_id, subject, now)
     return seq
 
 
@@ -240,11 +240,11 @@ class AuditSubject(NamedTuple):
     short_id: str
 
 
-FOR_MEMBERS = "members"
+MEMBERS_ONLY_FIELD = "members"
 """The personal field that holds the facts which only members may read."""
-BY_OTHER_GROUP = "by_other_group"
+BY_OTHER_GROUP_FACT = "by_other_group"
 """The fact that marks an entry as another group's act."""
-CALLER = 0
+CALLER_AS_ACTOR = 0
 """Stands for the participant number of whoever runs the command."""
 
 
@@ -254,7 +254,7 @@ def log_event(
     entity: HasShortId,
     facts: Mapping[str, AuditValue] | None = None,
     *,
-    actor: int | None = CALLER,
+    actor: int | None = CALLER_AS_ACTOR,
     member_facts: Mapping[str, AuditValue] | None = None,
     **texts: str,
 ) -> int:
@@ -264,10 +264,10 @@ def log_event(
     wrote. They are stored beside the entry as personal values, and so are `member_facts`, which only
     members may read.
     """
-    if actor == CALLER:
+    if actor == CALLER_AS_ACTOR:
         actor = ctx.membership_or_none.number if ctx.membership_or_none else None
     if member_facts:
-        texts[FOR_MEMBERS] = audit_chain.to_canonical_json(member_facts)
+        texts[MEMBERS_ONLY_FIELD] = audit_chain.to_canonical_json(member_facts)
     personal = {field: (ctx.generate_key(), text) for field, text in texts.items() if text}
     return append_entry(
         ctx.tx,
@@ -295,7 +295,7 @@ def count_recent_entries(
     """Count a member's entries of the given kinds from `since` on, and return whether they are still new at `now`."""
     entry_count = select(func.count()).where(
         AuditEntry.group_id == group_id,
-        AuditEntry.actor == membership.number,
+        AuditEntry.actor_number == membership.number,
         AuditEntry.created_at >= since,
         col(AuditEntry.kind).in_(kinds),
     )
@@ -312,7 +312,7 @@ def iter_entries(session: Session, group_id: int, after: int = 0) -> Iterator[Au
         .order_by(col(AuditEntry.seq))
     )
     with session.exec(query) as rows:  # Closes the cursor even if the caller stops early.
-        yield from rows.yield_per(BATCH_SIZE)
+        yield from rows.yield_per(READ_BATCH_SIZE)
 
 
 def list_latest(
@@ -325,7 +325,9 @@ def list_latest(
     return list(session.exec(query.order_by(col(AuditEntry.seq).desc()).limit(limit)))
 
 
-def list_between(session: Session, group_id: int, after: int, before: int, limit: int) -> list[AuditEntry]:
+def list_non_ballot_entries_between(
+    session: Session, group_id: int, after: int, before: int, limit: int
+) -> list[AuditEntry]:
     """List the entries strictly between two numbers, oldest first. Votes are left out: there may be thousands."""
     is_vote = col(AuditEntry.kind).startswith("ballot.")
     query = select(AuditEntry).where(
@@ -342,21 +344,23 @@ def find_latest_of_kind(session: Session, group_id: int, short_id: str, kind: st
     return session.exec(query.order_by(col(AuditEntry.seq).desc()).limit(1)).first()
 
 
-def get_last_actor(session: Session, group_id: int, short_id: str) -> int:
+def get_last_actor_number(session: Session, group_id: int, short_id: str) -> int:
     """Return the number of the participant who last acted on a short id. There must be one."""
     query = select(AuditEntry).where(
-        AuditEntry.group_id == group_id, AuditEntry.subject == short_id, col(AuditEntry.actor).is_not(None)
+        AuditEntry.group_id == group_id,
+        AuditEntry.subject == short_id,
+        col(AuditEntry.actor_number).is_not(None),
     )
     entry = session.exec(query.order_by(col(AuditEntry.seq).desc()).limit(1)).one()
-    assert entry.actor is not None
-    return entry.actor
+    assert entry.actor_number is not None
+    return entry.actor_number
 
 
 def count_system_entries(session: Session, group_id: int, kind: str, since: datetime) -> int:
     """Count the system's entries of a kind after a given time."""
     query = select(func.count()).where(
         AuditEntry.group_id == group_id,
-        col(AuditEntry.actor).is_(None),
+        col(AuditEntry.actor_number).is_(None),
         AuditEntry.created_at > since,
         AuditEntry.kind == kind,
     )

@@ -15,7 +15,7 @@ from bot.models.members import Role
 from storage.db.base import (
     Model,
     ReadModel,
-    StoredText,
+    RetainedText,
     datetime_column,
     enum_column,
     get_table,
@@ -23,7 +23,7 @@ from storage.db.base import (
 )
 from storage.db.session import Session
 from storage.groups.tables import MEMBERSHIP, is_active_membership, is_in_own_group, select_in_own_groups
-from storage.members.memberships import name_column
+from storage.members.memberships import participant_name_column
 from storage.polls.purpose import PollPurpose
 
 NOMINATION_PURPOSE: Final = "names"
@@ -38,10 +38,10 @@ class Election(Model, table=True):
     __table_args__ = (sa.Index("ix_election_term_end", "group_id", "term_ends_at"),)
 
     id: int = Field(default=None, primary_key=True)
-    key: StoredText = Field(unique=True)
+    key: RetainedText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id")
-    role: StoredText
-    seats: int
+    role: RetainedText
+    seat_count: int
     term_ends_at: datetime = datetime_column()
     """The last day of the terms that it gives."""
     affiliation_limit: int
@@ -61,11 +61,11 @@ class CandidateStatus(StrEnum):
     STANDING = "stands"
     WITHDREW = "withdrew"
     ELECTED = "elected"
-    OFFERED = "asked"
+    OFFERED_VACANCY = "asked"
     """They have been offered a vacant seat."""
     DECLINED = "declined"
     """They declined a nomination or a vacant seat, or did not answer the offer in time."""
-    SUCCEEDED = "followed"
+    FILLED_VACANCY = "followed"
     """They filled a vacant seat."""
 
 
@@ -80,28 +80,30 @@ class CandidateBase(Model):
     """The columns of a participant in an election."""
 
     election_id: int = Field(foreign_key="election.id", primary_key=True)
-    participant: int = personal_column(Text("elections in which you stood"), kept=True, primary_key=True)
+    participant: int = personal_column(
+        Text("elections in which you stood"), survives_erasure=True, primary_key=True
+    )
     group_id: int = Field(index=True)
     entered_at: datetime = datetime_column()
     status: CandidateStatus = enum_column(CandidateStatus, default=CandidateStatus.NONE)
     statement: str = personal_column(default="")
     organization: str = personal_column(default="")
-    term: int = 0
+    term_number: int = 0
     """Which consecutive term it would be."""
-    option: int = 0
+    option_number: int = 0
     """Their number on the ballot, from 1, or 0 if they are not on it."""
     rank: int = 0
     """Their rank in the result, from 1, or 0. Tied candidates who were not elected share a rank."""
     has_seat: bool = False
     """Whether they won a seat in this election that has not passed to a successor."""
-    term_ended: bool = False
-    at_stake: bool = False
+    has_term_ended: bool = False
+    is_term_at_stake: bool = False
     """Their term ends with the result unless they are elected again. Fixed when nominations open."""
     nomination_seq: int = 0
     """The audit entry in which another member nominated them, or 0."""
     offered_at: datetime | None = datetime_column(default=None, nullable=True)
     """When they were offered a vacant seat."""
-    passed_over: StoredText = ""
+    blocking_seat_limit: RetainedText = ""
     """The `SeatLimitKind` that kept them from a seat which the voters gave them, or empty."""
 
 
@@ -160,7 +162,7 @@ def list_candidates(session: Session, election_id: int) -> list[Candidate]:
         .correlate(CANDIDATE)
         .scalar_subquery()
     )
-    name = name_column(CANDIDATE.c.group_id, CANDIDATE.c.participant)
+    name = participant_name_column(CANDIDATE.c.group_id, CANDIDATE.c.participant)
     query = sa.select(
         CANDIDATE, name.label("name"), sa.func.coalesce(role, "", type_=sa.String).label("role")
     )
@@ -179,13 +181,13 @@ def list_candidates_for_poll(session: Session, poll: PollPurpose) -> list[Candid
     )
 
 
-def has_offer(session: Session, group_id: int, number: int, now: datetime) -> bool:
+def has_vacancy_offer(session: Session, group_id: int, number: int, now: datetime) -> bool:
     """Return whether a participant has been offered a vacant seat and has not answered."""
     query = (
         select(Election.id)
         .join(CandidateRow)
         .where(Election.group_id == group_id, Election.term_ends_at > now)
-        .where(CandidateRow.participant == number, CandidateRow.status == CandidateStatus.OFFERED)
+        .where(CandidateRow.participant == number, CandidateRow.status == CandidateStatus.OFFERED_VACANCY)
     )
     return session.exec(query.limit(1)).first() is not None
 
@@ -202,7 +204,7 @@ def add_candidate(session: Session, election: Election, participant: int, now: d
     return row
 
 
-def edit_candidate(session: Session, candidate: Candidate) -> CandidateRow:
+def get_candidate_row(session: Session, candidate: Candidate) -> CandidateRow:
     """Return the row behind a candidate. The view stays as it was."""
     return session.get_one(CandidateRow, (candidate.election_id, candidate.participant))
 
@@ -227,7 +229,7 @@ def forfeit_vacancies(session: Session, group_id: int, number: int, role: str) -
         .where(Election.group_id == group_id, Election.role == role, CandidateRow.participant == number)
         .where(
             CandidateRow.rank > 0,
-            col(CandidateRow.status).in_([CandidateStatus.STANDING, CandidateStatus.OFFERED]),
+            col(CandidateRow.status).in_([CandidateStatus.STANDING, CandidateStatus.OFFERED_VACANCY]),
         )
     )
     for candidate in session.exec(query).all():

@@ -14,7 +14,7 @@ from sqlmodel import Field, col, func, select
 
 from bot.frozen import frozen
 from bot.models.members import Group, GroupStatus
-from storage.db.base import EPOCH, Model, ReadModel, StoredText, datetime_column, enum_column, get_table
+from storage.db.base import EPOCH, Model, ReadModel, RetainedText, datetime_column, enum_column, get_table
 from storage.db.session import Session
 from storage.groups.subgroups import AddressableGroup
 from storage.groups.tables import GROUP, IS_ACTIVE, IS_FACILITATOR, MEMBERSHIP, select_in_own_groups
@@ -45,15 +45,15 @@ class LiaisonRequestBase(Model):
     """The columns of a liaison request."""
 
     id: int = Field(default=None, primary_key=True)
-    key: StoredText = Field(unique=True)
-    sender_id: int = Field(foreign_key="group.id")
-    text: StoredText
+    key: RetainedText = Field(unique=True)
+    sender_group_id: int = Field(foreign_key="group.id")
+    text: RetainedText
     sent_at: datetime = datetime_column()
     is_offer: bool
     state: LiaisonStatus = enum_column(LiaisonStatus)
     assigned_group_id: int
     """The group that is responsible for it now, or 0 while it is on offer."""
-    claimed_by: int = 0
+    claimant_number: int = 0
     """The number of the member there who claimed the offer, or 0."""
     due_at: datetime = datetime_column()
 
@@ -92,7 +92,7 @@ class LiaisonSideBase(Model):
     """Whether it came from a subgroup, and therefore requires a response."""
     is_unsolicited: bool = False
     """Whether it came from an unrelated group and has not been taken up. Only members see it, without notification."""
-    last_visible_event: int = 0
+    last_visible_event_id: int = 0
     """The id of the last event that this group may read after it declined or lost the request, or 0."""
     is_open: bool = True
     changed_at: datetime = datetime_column()
@@ -113,9 +113,9 @@ class LiaisonSideRow(LiaisonSideBase, table=True):
 class LiaisonSide(LiaisonSideBase, ReadModel):
     """A side with the name and visibility of its group."""
 
-    name: str
+    group_name: str
     public_from: datetime | None
-    is_closed: bool
+    is_group_closed: bool
 
     @property
     def short_id(self) -> str:
@@ -136,7 +136,7 @@ class LiaisonRequest(LiaisonRequestBase, ReadModel):
     received_at: datetime
     is_from_subgroup: bool
     is_unsolicited: bool
-    last_visible_event: int
+    last_visible_event_id: int
     is_open: bool
     changed_at: datetime
     is_public: bool
@@ -169,10 +169,10 @@ class LiaisonEvent(Model, table=True):
     id: int = Field(default=None, primary_key=True)
     request_id: int = Field(foreign_key="liaison_request.id", index=True)
     group_id: int
-    kind: StoredText
+    kind: RetainedText
     to_group_id: int = 0
-    text: StoredText = ""
-    poll_key: StoredText = ""
+    text: RetainedText = ""
+    poll_key: RetainedText = ""
     """The key of the poll whose outcome is the response."""
     due_at: datetime = datetime_column()
     created_at: datetime = datetime_column()
@@ -182,13 +182,13 @@ class LiaisonEvent(Model, table=True):
 class LiaisonRecipient:
     """The recipient that was named for a request."""
 
-    other: AddressableGroup | None
+    target_group: AddressableGroup | None
     """None for an offer to any related group."""
 
     @property
     def unique_name(self) -> str:
         """The recipient as people type it."""
-        return self.other.unique_name if self.other else "anybody"
+        return self.target_group.unique_name if self.target_group else "anybody"
 
 
 LIAISON_REQUEST, LIAISON_SIDE = get_table(LiaisonRequestRow), get_table(LiaisonSideRow)

@@ -10,7 +10,7 @@ from typing import Final
 from bot.errors import DeliveryOutcome, GatewayError
 from bot.i18n import Text
 
-MAX_PAGES: Final = 5
+MAX_MESSAGE_PAGES: Final = 5
 """The maximum number of pages in one message."""
 CONTINUATION_NOTICE: Final = Text("More of it follows below.")
 """The note at the end of the first of several pages."""

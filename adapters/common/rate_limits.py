@@ -19,10 +19,10 @@ _THROTTLE_STEPS: Final = ((300, timedelta(minutes=1)), (30, timedelta(seconds=2)
 MAX_QUEUED_EMAILS: Final = 5000
 """Beyond this total, the newest email in the longest queue is dropped."""
 
-SendEmail = Callable[[], Awaitable[None]]
+SendEmailCallback = Callable[[], Awaitable[None]]
 
 
-class RateLimiter:
+class SlidingWindowRateLimiter:
     """A sliding-window rate limiter that allows `limit` events per key within `period`."""
 
     def __init__(self, clock: Clock, limit: int, period: timedelta) -> None:
@@ -59,7 +59,7 @@ class JoinRequestTracker:
             self._requests[account] = network, self._clock.now()
             _evict_oldest(self._requests)
 
-    def count_same_network(self, account: str) -> int:
+    def count_accounts_on_same_network(self, account: str) -> int:
         """Count the accounts that asked to join from this account's network in the last 24 hours.
 
         The count includes the account itself. It is 0 if the account's network is unknown.
@@ -86,9 +86,9 @@ class EmailThrottle:
     def __init__(self, clock: Clock) -> None:
         self._clock = clock
         self._send_times: dict[str, deque[datetime]] = {}
-        self._queues: dict[str, deque[tuple[datetime, SendEmail]]] = {}
+        self._queues: dict[str, deque[tuple[datetime, SendEmailCallback]]] = {}
         """The queued emails of each network, with their send times."""
-        self.flushing = asyncio.Event()
+        self.flush_event = asyncio.Event()
         """While this is set, queued emails are sent without delay."""
 
     def reserve_slot(self, network: str) -> timedelta:
@@ -106,7 +106,7 @@ class EmailThrottle:
         times.append(send_at)
         return send_at - now
 
-    async def send(self, network: str, delay: timedelta, send_email: SendEmail) -> None:
+    async def send_after_delay(self, network: str, delay: timedelta, send_email: SendEmailCallback) -> None:
         """Queue an email to be sent after a delay.
 
         The first caller for a network sends until its queue is empty. Other callers return at once. Beyond
@@ -124,7 +124,7 @@ class EmailThrottle:
                 send_at, send_email = queue.popleft()
                 with suppress(TimeoutError):
                     async with asyncio.timeout((send_at - self._clock.now()).total_seconds()):
-                        await self.flushing.wait()
+                        await self.flush_event.wait()
                 await send_email()
         finally:
             del self._queues[network]

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from pathlib import Path
 
-from adapters.console.layout import REPLY_INDENT, indent_text, wrap_text
+from adapters.console.layout import REPLY_INDENT_COLUMNS, indent_text, wrap_text
 from adapters.console.play import run_script_line
 from adapters.console.script import ClickLine, CommandLine, ScriptLine, WaitLine, parse_script
 from adapters.console.simulation import AppFactory, Simulation, StepResult
@@ -26,10 +26,10 @@ from bot.system import VirtualClock
 
 DEMO_SCRIPT_PATH = Path(__file__).with_name("demo.txt")
 DEMO_START_TIME = datetime(2027, 3, 1, 9, 0, tzinfo=UTC)
-REPLY_CHANNEL = "me"
+PRIVATE_REPLY_CHANNEL_NAME = "me"
 """The channel name with which an excerpt selects the private reply to a command."""
 
-CHARACTERS_PER_SECOND = 110.0
+READING_CHARACTERS_PER_SECOND = 110.0
 """The assumed reading speed."""
 MAX_PAUSE_SECONDS = 3.0
 MIN_PAUSE_SECONDS = 0.3
@@ -49,16 +49,16 @@ def _list_next_steps() -> list[tuple[Code, Text]]:
 
 
 @frozen
-class Excerpt:
+class ExcerptSelector:
     """A selector for the paragraph of a channel's output that contains a phrase."""
 
-    channel: str
+    channel_name: str
     phrase: str
 
     def find_paragraph(self, step: StepResult) -> str | None:
         """Return the first matching paragraph of the step's reply or newest posts, or None."""
-        texts = [step.text] if self.channel == REPLY_CHANNEL else []
-        texts += [post.text for post in reversed(step.posts) if post.channel == self.channel]
+        texts = [step.text] if self.channel_name == PRIVATE_REPLY_CHANNEL_NAME else []
+        texts += [post.text for post in reversed(step.posts) if post.channel_name == self.channel_name]
         paragraphs = [paragraph for text in texts for paragraph in text.split("\n\n")]
         return next((paragraph for paragraph in paragraphs if self.phrase in paragraph), None)
 
@@ -68,9 +68,9 @@ class DemoScene:
     """One unit of the demo script: either narration, or a line to run."""
 
     narration: str = ""
-    line: ScriptLine | None = None
-    is_shown: bool = True
-    excerpts: list[Excerpt] = field(default_factory=list)
+    script_line: ScriptLine | None = None
+    is_input_shown: bool = True
+    excerpt_selectors: list[ExcerptSelector] = field(default_factory=list)
     """The parts of the latest line's output to show."""
 
 
@@ -97,12 +97,12 @@ def parse_demo_script(text: str) -> list[DemoScene]:
             paragraph = []
         if raw.startswith("?"):
             channel, _, phrase = raw[1:].partition("|")
-            parsed[-1].excerpts.append(Excerpt(channel.strip(), phrase.strip()))
+            parsed[-1].excerpt_selectors.append(ExcerptSelector(channel.strip(), phrase.strip()))
         elif raw and not raw.startswith("#"):
             lines, errors = parse_script(raw.removeprefix("~"))
             if errors:
                 raise errors[0][1]
-            parsed.extend(DemoScene(line=line, is_shown=raw[0] != "~") for line in lines)
+            parsed.extend(DemoScene(script_line=line, is_input_shown=raw[0] != "~") for line in lines)
     return parsed
 
 
@@ -135,14 +135,14 @@ async def run_demo(
         for scene in parse_demo_script(load_demo_script(language)):
             if scene.narration:
                 await narrator.show_narration(scene.narration)
-            if scene.line is not None:
-                if isinstance(scene.line, CommandLine | ClickLine) and scene.is_shown:
-                    await narrator.show_input(scene.line)
-                last_step = await run_script_line(simulation, scene.line)
-                if isinstance(scene.line, WaitLine):
+            if scene.script_line is not None:
+                if isinstance(scene.script_line, CommandLine | ClickLine) and scene.is_input_shown:
+                    await narrator.show_input(scene.script_line)
+                last_step = await run_script_line(simulation, scene.script_line)
+                if isinstance(scene.script_line, WaitLine):
                     await narrator.show_date(last_step)
             if last_step is not None:
-                await narrator.show_excerpts(scene.excerpts, last_step)
+                await narrator.show_excerpts(scene.excerpt_selectors, last_step)
         await narrator.show_next_steps()
     finally:
         await simulation.close()
@@ -164,7 +164,7 @@ class _Narrator:
         await self._pause_for_reading(text)
 
     async def show_input(self, line: CommandLine | ClickLine) -> None:
-        text = wrap_text(f"{line.name}: {line.text}")
+        text = wrap_text(f"{line.user_name}: {line.text}")
         self.write(f"{ANSI_BOLD}{text}{ANSI_RESET}\n" if self.bold else f"{text}\n")
         await self._pause_for_reading(line.text)
 
@@ -177,20 +177,20 @@ class _Narrator:
         self._ensure_blank_line()
         await self._pause(2 * MIN_PAUSE_SECONDS)
 
-    async def show_excerpts(self, excerpts: Sequence[Excerpt], step: StepResult) -> None:
-        channel = REPLY_CHANNEL
+    async def show_excerpts(self, excerpts: Sequence[ExcerptSelector], step: StepResult) -> None:
+        channel = PRIVATE_REPLY_CHANNEL_NAME
         for excerpt in excerpts:
             text = excerpt.find_paragraph(step)
             if text is None:
                 continue
-            if excerpt.channel != channel:
-                channel = excerpt.channel
+            if excerpt.channel_name != channel:
+                channel = excerpt.channel_name
                 private, _, name = channel.rpartition(":")
                 heading = (
                     Text("To {name} alone:", name=name) if private else Text("In {channel}:", channel=name)
                 )
                 self.write(f"  {self._format(heading)}\n")
-            self.write(f"{indent_text(text, REPLY_INDENT)}\n")
+            self.write(f"{indent_text(text, REPLY_INDENT_COLUMNS)}\n")
             await self._pause_for_reading(text)
         if excerpts:
             self._ensure_blank_line()
@@ -218,7 +218,9 @@ class _Narrator:
             self.write("\n")
 
     async def _pause_for_reading(self, text: str) -> None:
-        await self._pause(min(MIN_PAUSE_SECONDS + len(text) / CHARACTERS_PER_SECOND, MAX_PAUSE_SECONDS))
+        await self._pause(
+            min(MIN_PAUSE_SECONDS + len(text) / READING_CHARACTERS_PER_SECOND, MAX_PAUSE_SECONDS)
+        )
 
     async def _pause(self, seconds: float) -> None:
         if self.pauses:

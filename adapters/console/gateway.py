@@ -21,7 +21,7 @@ class RecordedMessage:
 
     ref: MessageRef
     content: MessageContent
-    sequence: int
+    sequence_number: int
     """The position in posting order. The newest message has the highest."""
     is_edited: bool = False
     previous_text: str = ""
@@ -47,12 +47,12 @@ class RecordingGateway:
     _changes: list[RecordedMessage] = field(default_factory=list)
     _sequence: int = 0
 
-    def next_sequence(self) -> int:
+    def allocate_sequence_number(self) -> int:
         """Allocate the next sequence number."""
         self._sequence += 1
         return self._sequence
 
-    def pop_changes(self) -> list[RecordedMessage]:
+    def pop_changed_messages(self) -> list[RecordedMessage]:
         """Return all posts and edits since the previous call, and clear the list."""
         changes, self._changes = self._changes, []
         return changes
@@ -72,14 +72,14 @@ class RecordingGateway:
     async def post(self, channel: ChannelRef, content: MessageContent) -> MessageRef:
         """Record a new message, with its nonce as id."""
         ref = MessageRef(channel, content.nonce)
-        self._record(RecordedMessage(ref, content, self.next_sequence()))
+        self._record(RecordedMessage(ref, content, self.allocate_sequence_number()))
         return ref
 
     async def edit(self, message: MessageRef, content: MessageContent) -> MessageRef:
         """Record an edit, unless the blocks are unchanged."""
         previous = self.messages.get(message)
         if previous is None or previous.content.blocks != content.blocks:
-            sequence = previous.sequence if previous else self.next_sequence()
+            sequence = previous.sequence_number if previous else self.allocate_sequence_number()
             self._record(RecordedMessage(message, content, sequence, True, previous.text if previous else ""))
         return message
 

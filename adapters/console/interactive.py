@@ -16,7 +16,7 @@ from prompt_toolkit.styles import Style
 from adapters.console.terminal import CompletionSource, LineStyle
 from bot.rendering.text_width import PAGE_WIDTH
 
-MIN_WIDTH = 20
+MIN_TERMINAL_COLUMNS = 20
 """The minimum layout width, in columns."""
 # These styles are legible on light and dark backgrounds, and respect NO_COLOR.
 _STYLE = Style.from_dict({"prompt": "bold", "head": "bold", "note": "", "trouble": "ansired", "plain": ""})
@@ -37,7 +37,7 @@ class InteractiveTerminal:
     @property
     def width(self) -> int:
         """The terminal's width in columns, limited to the range that the layout supports."""
-        return max(min(shutil.get_terminal_size((PAGE_WIDTH, 24)).columns, PAGE_WIDTH), MIN_WIDTH)
+        return max(min(shutil.get_terminal_size((PAGE_WIDTH, 24)).columns, PAGE_WIDTH), MIN_TERMINAL_COLUMNS)
 
     def write(self, text: str, style: LineStyle = LineStyle.PLAIN) -> None:
         """Print styled text."""
@@ -100,7 +100,7 @@ class _Completer(Completer):
         for candidate in await self._complete(document.text_before_cursor):
             yield Completion(
                 candidate.text,
-                start_position=-candidate.length,
+                start_position=-candidate.replaced_length,
                 display=candidate.text.strip(),
                 display_meta=candidate.description,
             )

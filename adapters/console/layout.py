@@ -9,9 +9,9 @@ from adapters.console.users import MAIN_CHANNEL
 from bot.errors import ErrorCode
 from bot.rendering.text_width import PAGE_WIDTH, display_width, wrap_lines
 
-MAX_CHANGED_LINES = 3
+MAX_EDIT_SUMMARY_LINES = 3
 """An edit that changes more lines than this is shown in full."""
-REPLY_INDENT = 4
+REPLY_INDENT_COLUMNS = 4
 """The indentation of a reply, in columns."""
 
 
@@ -36,10 +36,10 @@ def summarize_edit(previous: str, text: str) -> str:
     old_lines = set(previous.split("\n"))
     title, *lines = text.split("\n")
     new_lines = [line for line in lines if line not in old_lines]
-    return "\n".join([title, *new_lines]) if len(new_lines) <= MAX_CHANGED_LINES else text
+    return "\n".join([title, *new_lines]) if len(new_lines) <= MAX_EDIT_SUMMARY_LINES else text
 
 
-def indent_text(text: str, indent: int = REPLY_INDENT, width: int = PAGE_WIDTH) -> str:
+def indent_text(text: str, indent: int = REPLY_INDENT_COLUMNS, width: int = PAGE_WIDTH) -> str:
     """Wrap text to fit the width, and indent each non-empty line by a number of columns."""
     margin = " " * indent
     return "\n".join(
@@ -54,27 +54,29 @@ def format_timestamp(timestamp: datetime) -> str:
 
 def format_post(post: StepPost, width: int = PAGE_WIDTH) -> str:
     """Format a post, indented below a line that names its channel."""
-    private, _, name = post.channel.rpartition(":")
-    destination = f"privately to {name}" if private else f"in {post.channel}"
+    private, _, name = post.channel_name.rpartition(":")
+    destination = f"privately to {name}" if private else f"in {post.channel_name}"
     text = summarize_edit(post.previous_text, post.text) if post.is_edited else post.text
     note = ", updated" if post.is_edited else f", under “{post.parent_title}”" if post.parent_title else ""
-    return f"{indent_text(f'{destination}{note}:', 2, width)}\n{indent_text(text, REPLY_INDENT, width)}"
+    return (
+        f"{indent_text(f'{destination}{note}:', 2, width)}\n{indent_text(text, REPLY_INDENT_COLUMNS, width)}"
+    )
 
 
 def format_step(step: StepResult, channel: str, *, is_first: bool) -> str:
     """Format a step's input, reply and posts for a transcript. The first step also shows the time."""
     parts: list[str] = []
-    if step.actor is None:
-        parts.append(f"{step.line}  ({format_timestamp(step.finished_at)})")
+    if step.actor_name is None:
+        parts.append(f"{step.input_line}  ({format_timestamp(step.finished_at)})")
     else:
         if is_first:
             parts.append(f"({format_timestamp(step.finished_at)})")
         channel_suffix = "" if channel == MAIN_CHANNEL else f" {channel}"
-        parts.append(wrap_text(f"{step.actor}{channel_suffix}: {step.line}"))
-    if step.code is ErrorCode.INCOMPLETE:
+        parts.append(wrap_text(f"{step.actor_name}{channel_suffix}: {step.input_line}"))
+    if step.error_code is ErrorCode.INCOMPLETE:
         parts.append("  more is needed:")
-    elif step.code is not None:
-        parts.append(f"  refused ({step.code.value}):")
+    elif step.error_code is not None:
+        parts.append(f"  refused ({step.error_code.value}):")
     if step.text:
         parts.append(indent_text(step.text))
     parts.extend(format_post(post) for post in step.posts)

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from adapters.console.gateway import RecordedMessage, RecordingGateway
 from adapters.console.layout import indent_text, summarize_edit
 from adapters.console.terminal import LineStyle, Terminal
-from bot.addresses import PRIVATE_MARK, ChannelRef, MessageRef
+from bot.addresses import PRIVATE_CHANNEL_PREFIX, ChannelRef, MessageRef
 from bot.blocks import Block, Button, ButtonRow, Select, to_chat_blocks
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Text
@@ -25,8 +25,8 @@ class NumberedButton:
 
     button: Button
     channel: ChannelRef
-    card: MessageRef | None
-    visible_to: str
+    message_ref: MessageRef | None
+    visible_only_to_user: str
     """The only user who can see the button. Empty if everyone can."""
 
 
@@ -62,14 +62,14 @@ class MessageFeed:
                 self._write(message)
 
     def _on_change(self, message: RecordedMessage) -> None:
-        self.recorder.pop_changes()
+        self.recorder.pop_changed_messages()
         self._queued.append(message)
         if not self._is_paused:
             self.resume()
 
     def _write(self, message: RecordedMessage) -> None:
         content, channel = message.content, message.channel
-        user = channel.channel.removeprefix(PRIVATE_MARK) if channel.is_private else ""
+        user = channel.channel.removeprefix(PRIVATE_CHANNEL_PREFIX) if channel.is_private else ""
         buttons = list_buttons(content.blocks)
         previous_buttons, first = self._message_buttons.get(message.ref, ((), 0))
         if has_new_buttons := previous_buttons != buttons or not first:

@@ -36,7 +36,7 @@ async def play_script(
         await simulation.open()
         for line in lines:
             step = await run_script_line(simulation, line)
-            channel = line.channel if isinstance(line, CommandLine) else MAIN_CHANNEL
+            channel = line.channel_name if isinstance(line, CommandLine) else MAIN_CHANNEL
             write(format_step_json(step) if as_json else format_step(step, channel, is_first=is_first))
             is_first = False
     finally:

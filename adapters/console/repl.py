@@ -14,7 +14,7 @@ from bot.i18n import Code, Text
 from bot.models.interactions import UserLocale
 from bot.system import OffsetClock
 
-FIRST_STEPS = (
+FIRST_RUN_HINTS = (
     Text("Start a group here: {line}", line=Code(Text('/group create "Tea Club"'))),
     Text("Ask it something: {line}", line=Code(Text('/poll "Green or black?" Green, Black closes:friday'))),
     Text("Press a button by its number, then let time pass: {line}", line=Code("/time +2d")),
@@ -65,7 +65,7 @@ async def run_repl(
     )
     if is_first_run:
         session.write_notice(Text("Three things to try:"))
-        for number, line in enumerate(FIRST_STEPS, 1):
+        for number, line in enumerate(FIRST_RUN_HINTS, 1):
             session.write_notice(line, f"{number}. ")
     else:
         session.write_notice(Text("To see what waits for you: {me}", me=Code("/inbox")))

@@ -48,18 +48,18 @@ class ScriptSyntaxError(ValueError):
 class CommandLine:
     """A script line in which a user sends a command."""
 
-    name: str
+    user_name: str
     text: str
-    channel: str = MAIN_CHANNEL
+    channel_name: str = MAIN_CHANNEL
 
 
 @frozen
 class ClickLine:
     """A script line in which a user clicks a button."""
 
-    name: str
+    user_name: str
     text: str
-    label: str
+    button_label: str
     short_id: str = ""
     """If set, only messages that contain this short id are searched for the button."""
 
@@ -76,7 +76,7 @@ class WaitLine:
 class PresenceLine:
     """A script line in which a user leaves the workspace or returns to it."""
 
-    name: str
+    user_name: str
     text: str
     is_present: bool
 
@@ -85,9 +85,9 @@ class PresenceLine:
 class RoleLine:
     """A script line in which a user gains or loses a workspace role."""
 
-    name: str
+    user_name: str
     text: str
-    role: str
+    role_name: str
     has_role: bool
 
 

@@ -33,7 +33,7 @@ from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.plain_text import render_plain_reply
 from bot.system import OffsetClock, VirtualClock
 
-CONSOLE_COMMANDS = {
+CONSOLE_COMMAND_DESCRIPTIONS = {
     "as": Text("be somebody else: {line}", line=Code("/as ben")),
     "in": Text("go to another channel: {line}", line=Code("/in #board")),
     "time": Text("let time pass: {line}", line=Code("/time +3d")),
@@ -114,7 +114,7 @@ class ConsoleSession:
                     self._users.make_command_request(name, line, make_console_channel(name, self._channel)),
                 )
                 if line.casefold() == "/help":
-                    for word, description in CONSOLE_COMMANDS.items():
+                    for word, description in CONSOLE_COMMAND_DESCRIPTIONS.items():
                         self.write_notice(Text("{word} {about}", word=Code(f"/{word}"), about=description))
             case _:
                 self.write_notice(
@@ -142,12 +142,16 @@ class ConsoleSession:
             ]
         matches = await self._completer.list_candidates(name, make_console_channel(name, self._channel), line)
         console_commands = (
-            [] if space else [word for word in CONSOLE_COMMANDS if word.startswith(verb[1:].casefold())]
+            []
+            if space
+            else [word for word in CONSOLE_COMMAND_DESCRIPTIONS if word.startswith(verb[1:].casefold())]
         )
         return [
             *matches,
             *(
-                CompletionCandidate(f"{word} ", len(verb) - 1, self._format(CONSOLE_COMMANDS[word]))
+                CompletionCandidate(
+                    f"{word} ", len(verb) - 1, self._format(CONSOLE_COMMAND_DESCRIPTIONS[word])
+                )
                 for word in console_commands
             ),
         ]
@@ -184,17 +188,17 @@ class ConsoleSession:
         target = self._feed.find_button(number)
         if target is None:
             self.write_notice(Text("There is no button {wanted} in sight.", wanted=number))
-        elif target.visible_to not in ("", make_console_account(name).user):
-            line = Code(f"{target.visible_to}: {number}")
+        elif target.visible_only_to_user not in ("", make_console_account(name).user):
+            line = Code(f"{target.visible_only_to_user}: {number}")
             self.write_notice(
                 Text(
                     "{owner} alone sees this button. To press it as {owner}, type {line}.",
-                    owner=target.visible_to,
+                    owner=target.visible_only_to_user,
                     line=line,
                 )
             )
         else:
-            request = self._users.make_click_request(name, target.button, target.channel, target.card)
+            request = self._users.make_click_request(name, target.button, target.channel, target.message_ref)
             await self._execute(name, request)
 
     # Console commands

@@ -72,7 +72,7 @@ async def advance_clock(
 ) -> None:
     """Advance the clock, running each job at its due time and in order."""
     target = clock.now() + duration
-    while (due_at := await scheduler.find_next_due()) is not None and due_at <= target:
+    while (due_at := await scheduler.find_next_due_time()) is not None and due_at <= target:
         clock.advance_to(due_at)
         await scheduler.run_pending()
     clock.advance_to(target)
@@ -87,7 +87,7 @@ AppFactory = Callable[[Mapping[str, Gateway], Clock], SimulatedApp]
 class StepPost:
     """A message that the bot posted or edited during a step."""
 
-    channel: str
+    channel_name: str
     """The channel, as `#main` or `dm:NAME`."""
     text: str
     is_edited: bool
@@ -105,11 +105,11 @@ class StepResult:
     """
 
     finished_at: datetime
-    actor: str | None
+    actor_name: str | None
     """The user's name, or None for a step that no user performs."""
-    line: str
-    ok: bool
-    code: ErrorCode | None
+    input_line: str
+    is_successful: bool
+    error_code: ErrorCode | None
     text: str
     posts: tuple[StepPost, ...]
 
@@ -117,13 +117,14 @@ class StepResult:
         """Return the step as a JSON-serialisable dictionary."""
         return {
             "at": self.finished_at.isoformat().replace("+00:00", "Z"),
-            "by": self.actor,
-            "said": self.line,
-            "ok": self.ok,
-            "code": self.code.value if self.code else None,
+            "by": self.actor_name,
+            "said": self.input_line,
+            "ok": self.is_successful,
+            "code": self.error_code.value if self.error_code else None,
             "text": self.text,
             "posts": [
-                {"channel": post.channel, "text": post.text, "edited": post.is_edited} for post in self.posts
+                {"channel": post.channel_name, "text": post.text, "edited": post.is_edited}
+                for post in self.posts
             ],
         }
 
@@ -148,7 +149,7 @@ class _VisibleMessage:
 class Simulation:
     """A driver that runs the application on the console platform with a virtual clock."""
 
-    build: AppFactory
+    app_factory: AppFactory
     clock: VirtualClock
     recorder: RecordingGateway = field(default_factory=RecordingGateway)
     users: ConsoleUsers = field(default_factory=ConsoleUsers)
@@ -165,7 +166,7 @@ class Simulation:
 
     async def open(self) -> None:
         """Build and start the application."""
-        self._app = self.build({CONSOLE_PLATFORM: self.recorder}, self.clock)
+        self._app = self.app_factory({CONSOLE_PLATFORM: self.recorder}, self.clock)
         await self._app.start()
 
     async def close(self) -> None:
@@ -229,10 +230,10 @@ class Simulation:
     async def set_presence(self, name: str, line: str, *, is_present: bool) -> StepResult:
         """Make a user leave the workspace or return to it, and report that to the engine."""
         self._remember_names(name)
-        (self.users.deactivated.discard if is_present else self.users.deactivated.add)(
+        (self.users.deactivated_accounts.discard if is_present else self.users.deactivated_accounts.add)(
             make_console_account(name)
         )
-        response = await self.app.engine.handle(self.users.make_status_request(name))
+        response = await self.app.engine.handle(self.users.make_member_status_request(name))
         await self.app.scheduler.run_pending()
         failed = isinstance(response, Reply) and not response.accepted
         return self._make_result(None, line, response if failed else None)
@@ -244,14 +245,14 @@ class Simulation:
         lost role is reported at once.
         """
         self._remember_names(name)
-        holders = self.users.roles.setdefault(role, set())
+        holders = self.users.accounts_by_role.setdefault(role, set())
         await self.app.engine.handle(self.users.make_role_counts_request())
         (holders.add if has_role else holders.discard)(make_console_account(name))
         await self.app.engine.handle(self.users.make_role_counts_request())
         if has_role:
             return self._make_result(None, line, None)
         return await self.set_presence(
-            name, line, is_present=make_console_account(name) not in self.users.deactivated
+            name, line, is_present=make_console_account(name) not in self.users.deactivated_accounts
         )
 
     async def restart(self) -> StepResult:
@@ -281,7 +282,7 @@ class Simulation:
         response = await self.app.engine.handle(request)
         if isinstance(response, Reply):
             visible = _VisibleMessage(
-                self.recorder.next_sequence(), response.blocks, response.locale, request.channel
+                self.recorder.allocate_sequence_number(), response.blocks, response.locale, request.channel
             )
             self._private_replies.setdefault(make_console_account(name).user, []).append(visible)
         await self.app.scheduler.run_pending()
@@ -296,7 +297,7 @@ class Simulation:
                 message.previous_text,
                 self.recorder.get_parent_title(message),
             )
-            for message in self.recorder.pop_changes()
+            for message in self.recorder.pop_changed_messages()
         )
         now = self.clock.now()
         match response:
@@ -334,7 +335,7 @@ class Simulation:
             if not message.channel.is_private or message.channel == private:
                 content = message.content
                 yield _VisibleMessage(
-                    message.sequence, content.blocks, content.locale, message.channel, message
+                    message.sequence_number, content.blocks, content.locale, message.channel, message
                 )
 
 

@@ -25,7 +25,7 @@ class CompletionCandidate:
     """A completion, whose `text` replaces the last `replaced_length` characters of the line."""
 
     text: str
-    length: int
+    replaced_length: int
     description: str = ""
 
 

@@ -70,9 +70,9 @@ class ConsoleUsers:
 
     locale: str = ""
     timezone: str = ""
-    deactivated: set[AccountRef] = field(default_factory=set)
+    deactivated_accounts: set[AccountRef] = field(default_factory=set)
     """The accounts that have left the workspace."""
-    roles: dict[str, set[AccountRef]] = field(default_factory=dict)
+    accounts_by_role: dict[str, set[AccountRef]] = field(default_factory=dict)
     """The holders of each role, by a name such as "@ngo"."""
     _run_id: str = field(default_factory=generate_key)
     _request_count: int = 0
@@ -95,7 +95,13 @@ class ConsoleUsers:
         """Build the request for a form submission."""
         text = " ".join(arguments.values())
         return self._make_request(
-            name, channel, RequestSource.FORM, text, path=form.path, arguments=arguments, draft_key=form.draft
+            name,
+            channel,
+            RequestSource.FORM,
+            text,
+            path=form.path,
+            arguments=arguments,
+            draft_key=form.draft_key,
         )
 
     def make_completion_request(
@@ -137,10 +143,10 @@ class ConsoleUsers:
     def get_member_status(self, name: str) -> MemberStatus:
         """Return whether a user is in the workspace, and which roles they have."""
         user_account = make_console_account(name)
-        roles = frozenset(role for role, holders in self.roles.items() if user_account in holders)
+        roles = frozenset(role for role, holders in self.accounts_by_role.items() if user_account in holders)
         return MemberStatus(
             user_account,
-            is_present=user_account not in self.deactivated,
+            is_present=user_account not in self.deactivated_accounts,
             role_ids=roles,
             absent_role_ids=None,
         )
@@ -156,10 +162,10 @@ class ConsoleUsers:
                 name=word,
                 failure=UserGroupFailure.UNSUPPORTED,
                 platform_role_id=word,
-                member_count=len(self.roles.get(word, ())),
+                member_count=len(self.accounts_by_role.get(word, ())),
             )
             for word in words
-            if word in self.roles or sets_stakeholders
+            if word in self.accounts_by_role or sets_stakeholders
         }
         user_mentions = {
             word: user_account
@@ -171,15 +177,15 @@ class ConsoleUsers:
 
     def make_role_counts_request(self) -> Request:
         """Build the workspace event that reports how many users have each role."""
-        role_counts = "|".join(f"{role}|{len(holders)}" for role, holders in self.roles.items())
+        role_counts = "|".join(f"{role}|{len(holders)}" for role, holders in self.accounts_by_role.items())
         return self._make_workspace_request("place counted", {"people": role_counts})
 
     def delete_role(self, role: str) -> Request:
         """Delete a role, and return the workspace event that reports this."""
-        self.roles.pop(role, None)
+        self.accounts_by_role.pop(role, None)
         return self._make_workspace_request("place deleted", {"roles": role})
 
-    def make_status_request(self, name: str) -> Request:
+    def make_member_status_request(self, name: str) -> Request:
         """Build the workspace event that reports a user's current status."""
         return self._make_workspace_request(
             "place seen", {}, PlatformInfo(name=name, member_status=self.get_member_status(name))

@@ -15,7 +15,7 @@ from bot.parse import tokenizer
 from bot.parse.binder import bind_tokens
 from bot.parse.command_finder import ROOT_COMMAND
 
-LINE_OPTION: Final = "line"
+LINE_OPTION_NAME: Final = "line"
 """The name of the `/wg` option that accepts any command line."""
 _OPTIONAL_ARGUMENT: Final = re.compile(r" \[[^\s:]+:…\]")
 """An optional argument in a usage line. Discord's command picker lists these itself."""
@@ -30,7 +30,7 @@ class CommandMentions:
     command_ids: dict[str, str] = field(default_factory=dict)
     """Discord's command ids by name. Empty until the commands have been synced."""
 
-    def store_ids(self, commands: Iterable[Mapping[str, Any]]) -> None:
+    def store_command_ids(self, commands: Iterable[Mapping[str, Any]]) -> None:
         """Store the ids of the slash commands in a list returned by Discord."""
         self.command_ids.update(
             {str(command["name"]): str(command["id"]) for command in commands if command.get("type", 1) == 1}
@@ -60,11 +60,11 @@ class CommandMentions:
             binding = bind_tokens(signature, rest)
         arguments, option_names = binding.arguments, [param.name for param in signature.form_params]
         if (
-            binding.unbound
+            binding.unbound_tokens
             or not signature.command.get_slash_name()
             or not arguments.keys() <= {*option_names}
         ):
-            return ROOT_COMMAND, f"{LINE_OPTION}:{line}"
+            return ROOT_COMMAND, f"{LINE_OPTION_NAME}:{line}"
         pairs = (
             translate_text(f"{name}:", language) + arguments[name]
             for name in option_names

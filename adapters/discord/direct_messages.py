@@ -15,7 +15,7 @@ from discord import ui
 
 from adapters.common.pagination import UNUSED_PAGE_NOTICE
 from adapters.discord.command_mentions import CommandMentions
-from adapters.discord.limits import MAX_ACTION_ROWS, MAX_CONTENT_LENGTH, MAX_ROW_BUTTONS
+from adapters.discord.limits import MAX_ACTION_ROWS, MAX_MESSAGE_CONTENT_LENGTH, MAX_ROW_BUTTONS
 from adapters.discord.markup import PLAIN_MARKUP, DiscordMarkup
 from adapters.discord.page_ids import MAX_DM_PAGES
 from adapters.discord.rendering import (
@@ -24,7 +24,7 @@ from adapters.discord.rendering import (
     PagePart,
     make_allowed_mentions,
     make_button_view,
-    render_parts,
+    render_page_parts,
     split_text,
 )
 from bot.blocks import Block, Button, ButtonRow, Paragraph, StatusLine
@@ -44,11 +44,11 @@ class DirectMessagePage:
 
     allowed_mentions: discord.AllowedMentions
     content: str = ""
-    rows: list[Sequence[InteractiveItem]] = field(default_factory=list)
+    action_rows: list[Sequence[InteractiveItem]] = field(default_factory=list)
 
     def make_view(self, marker: int) -> ui.View:
         """Build the page's view. Its first item has `marker` as its id, so that the page can be found again."""
-        return make_button_view(_pack_rows(self.rows), marker)
+        return make_button_view(_pack_rows(self.action_rows), marker)
 
 
 def render_direct_message(
@@ -64,28 +64,30 @@ def render_direct_message(
     buttons gets one that opens the inbox.
     """
     markup = DiscordMarkup(command_mentions)
-    parts = list(render_parts(_number_items(content.blocks), content.locale, markup))
+    parts = list(render_page_parts(_number_items(content.blocks), content.locale, markup))
     allowed_mentions = make_allowed_mentions(markup.mentioned_user_ids)
     pages = [DirectMessagePage(allowed_mentions)]
     for text, rows in _pair_texts_with_rows(parts):
         page = pages[-1]
         joined_text = _SEPARATOR.join(filter(None, (page.content, text)))
-        if len(joined_text) > MAX_CONTENT_LENGTH or (
-            page.rows and len(_pack_rows([*page.rows, *rows])) > MAX_ACTION_ROWS
+        if len(joined_text) > MAX_MESSAGE_CONTENT_LENGTH or (
+            page.action_rows and len(_pack_rows([*page.action_rows, *rows])) > MAX_ACTION_ROWS
         ):
             pages.append(DirectMessagePage(allowed_mentions, text))
         else:
             page.content = joined_text
         for row in rows:
-            if len(_pack_rows([*pages[-1].rows, row])) > MAX_ACTION_ROWS:
+            if len(_pack_rows([*pages[-1].action_rows, row])) > MAX_ACTION_ROWS:
                 pages.append(
                     DirectMessagePage(allowed_mentions, format_text(_CONTINUED, content.locale, PLAIN_MARKUP))
                 )
-            pages[-1].rows.append(row)
+            pages[-1].action_rows.append(row)
     if len(pages) > max_pages:
         note, last = format_text(TRUNCATION_NOTICE, content.locale, PLAIN_MARKUP), pages[max_pages - 1]
         last.content = (
-            truncate_text(last.content, MAX_CONTENT_LENGTH - len(_SEPARATOR) - len(note)) + _SEPARATOR + note
+            truncate_text(last.content, MAX_MESSAGE_CONTENT_LENGTH - len(_SEPARATOR) - len(note))
+            + _SEPARATOR
+            + note
         )
         del pages[max_pages:]
     pages += (
@@ -93,8 +95,10 @@ def render_direct_message(
         for _ in range(min_pages - len(pages))
     )
     for page in pages:
-        if not page.rows:  # Only a component can carry the marker.
-            page.rows += map(_list_controls, render_parts((_INBOX_BUTTON_ROW,), content.locale, markup))
+        if not page.action_rows:  # Only a component can carry the marker.
+            page.action_rows += map(
+                _list_controls, render_page_parts((_INBOX_BUTTON_ROW,), content.locale, markup)
+            )
     return pages
 
 
@@ -114,8 +118,8 @@ def _list_controls(part: Sequence[object]) -> list[InteractiveItem]:
 
 
 def _split_content(text: str) -> Iterator[str]:
-    while len(text) > MAX_CONTENT_LENGTH:
-        first, text = split_text(text, MAX_CONTENT_LENGTH)
+    while len(text) > MAX_MESSAGE_CONTENT_LENGTH:
+        first, text = split_text(text, MAX_MESSAGE_CONTENT_LENGTH)
         yield first
     yield text
 
@@ -137,7 +141,7 @@ def _pack_rows(rows: Sequence[Sequence[InteractiveItem]]) -> Sequence[Sequence[I
 def _number_items(blocks: Sequence[Block]) -> list[Block]:
     """Prefix each item and its buttons with a number, if several items have buttons.
 
-    `Button.subject` identifies the buttons that belong to an item.
+    `Button.screen_reader_context` identifies the buttons that belong to an item.
     """
     numbered, items, text_index = list(blocks), [], None
     for index, block in enumerate(blocks):
@@ -146,7 +150,7 @@ def _number_items(blocks: Sequence[Block]) -> list[Block]:
         elif (
             isinstance(block, ButtonRow)
             and text_index is not None
-            and any(item_button.subject for item_button in block.buttons)
+            and any(item_button.screen_reader_context for item_button in block.buttons)
         ):
             items.append((text_index, index, block))
             text_index = None

@@ -27,7 +27,7 @@ log = logging.getLogger(__name__)
 
 LOOKUP_TIMEOUT_SECONDS: Final = 1.0
 """How long to wait for a lookup. After that, ids are shown instead of names."""
-MAX_LOOKUPS: Final = 20
+MAX_LOOKUPS_PER_REQUEST: Final = 20
 """The maximum number of names looked up for one request."""
 MAX_CACHED_NAMES: Final = 2000
 _MENTION: Final = re.compile(r"<(@&|@|#)!?([0-9]{1,20})>")
@@ -73,7 +73,9 @@ class DiscordDirectory:
         guild_id = request.channel.workspace
         mentions = dict.fromkeys(_MENTION.findall(" ".join((request.line, *request.arguments.values()))))
         included = _parse_resolved(resolved)
-        await self._fetch_names([key for key in mentions if key not in included][:MAX_LOOKUPS], guild_id)
+        await self._fetch_names(
+            [key for key in mentions if key not in included][:MAX_LOOKUPS_PER_REQUEST], guild_id
+        )
         entries = {
             key: included.get(key) or self._cache.get((guild_id, key), _DirectoryEntry(""))
             for key in mentions
@@ -150,7 +152,7 @@ class DiscordDirectory:
         display_names: dict[AccountRef, str] = {}
         if client is None or not guild_id:
             return request
-        for name in names[:MAX_LOOKUPS]:
+        for name in names[:MAX_LOOKUPS_PER_REQUEST]:
             route = Route("GET", "/guilds/{guild_id}/members/search", guild_id=guild_id)
             try:
                 async with asyncio.timeout(LOOKUP_TIMEOUT_SECONDS):
@@ -170,7 +172,11 @@ class DiscordDirectory:
                 )
         if not accounts:
             return request
-        info = replace(info, mentions={**info.mentions, **accounts}, names={**info.names, **display_names})
+        info = replace(
+            info,
+            mentions={**info.mentions, **accounts},
+            mentioned_names={**info.mentioned_names, **display_names},
+        )
         return replace(request, platform_info=info)
 
     async def _fetch_names(self, keys: Iterable[MentionKey], guild_id: str) -> None:
@@ -295,8 +301,12 @@ def _replace_mentions(request: Request, entries: Mapping[MentionKey, _DirectoryE
     info = replace(
         request.platform_info,
         mentions=accounts,
-        names={account: name for account in accounts.values() if (name := entries["@", account.user].name)},
-        bots=frozenset(account for account in accounts.values() if entries["@", account.user].is_bot),
+        mentioned_names={
+            account: name for account in accounts.values() if (name := entries["@", account.user].name)
+        },
+        mentioned_bots=frozenset(
+            account for account in accounts.values() if entries["@", account.user].is_bot
+        ),
         user_groups=roles,
     )
     arguments = {name: replace_markup(value) for name, value in request.arguments.items()}

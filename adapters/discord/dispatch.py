@@ -1,53 +1,38 @@
 """Conversion of Discord interactions to engine requests, and delivery of the responses in time."""
 
 from __future__ import annotations
+
 import asyncio
 import logging
 import re
-from collections.abc import Awaitable
-from collections.abc import Callable
-from collections.abc import Mapping
+from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import replace
-from typing import Any
-from typing import Final
-from typing import Generic
+from typing import Any, Final, Generic
+
 import discord
+
 from adapters.discord import responses
-from adapters.discord.command_mentions import LINE_OPTION
-from adapters.discord.command_mentions import CommandMentions
+from adapters.discord.command_mentions import LINE_OPTION_NAME, CommandMentions
 from adapters.discord.directory import DiscordDirectory
-from adapters.discord.interaction import InteractionInfo
-from adapters.discord.interaction import parse_interaction
-from adapters.discord.limits import SECOND_SELECT_PREFIX
-from adapters.discord.manifest import MESSAGE_COMMAND
-from adapters.discord.manifest import CommandManifest
+from adapters.discord.interaction import InteractionInfo, parse_interaction
+from adapters.discord.limits import OVERFLOW_SELECT_ID_PREFIX
+from adapters.discord.manifest import MESSAGE_COMMAND_TYPE, CommandManifest
 from adapters.discord.markup import PLATFORM
 from adapters.discord.member_events import DiscordMemberEvents
-from adapters.discord.modals import MODAL_ID_PREFIX
-from adapters.discord.modals import parse_modal_values
+from adapters.discord.modals import MODAL_ID_PREFIX, parse_modal_values
 from bot.blocks import Paragraph
-from bot.engine.adapter_support import list_user_groups
-from bot.engine.adapter_support import save_paged_request
-from bot.engine.adapter_support import suggest_values
+from bot.engine.adapter_support import list_user_groups, save_paged_request, suggest_values
 from bot.engine.dispatcher import Engine
 from bot.framework.commands import Shortcut
 from bot.framework.pagination import get_requested_page
 from bot.framework.params import EntityParam
-from bot.framework.payloads import decode_payload
-from bot.framework.payloads import decode_selection
+from bot.framework.payloads import decode_payload, decode_selection
 from bot.framework.signature import CommandSignature
 from bot.i18n import Text
-from bot.models.interactions import FieldType
-from bot.models.interactions import Form
-from bot.models.interactions import Reply
-from bot.models.interactions import Request
-from bot.models.interactions import RequestSource
-from bot.models.interactions import Response
+from bot.models.interactions import FieldType, Form, Reply, Request, RequestSource, Response
 from bot.parse.binder import bind_tokens
 from bot.parse.command_finder import ROOT_COMMAND
-from bot.parse.tokenizer import SHORT_ID_PATTERN
-from bot.parse.tokenizer import UnclosedQuoteError
-from bot.parse.tokenizer import tokenize_line
+from bot.parse.tokenizer import SHORT_ID_PATTERN, UnclosedQuoteError, tokenize_line
 from bot.ports import T
 from bot.rendering.formatter import sanitize_text
 
@@ -95,7 +80,7 @@ class InteractionDispatcher(Generic[T]):
         """
         info = parse_interaction(interaction)
         if interaction.type is not discord.InteractionType.component:
-            self._member_events.retry_if_permitted(info)
+            self._member_events.retry_channel_if_permitted(info)
         try:
             match interaction.type:
                 case discord.InteractionType.component:
@@ -104,7 +89,7 @@ class InteractionDispatcher(Generic[T]):
                         interaction, parse_component(info, is_ephemeral=is_ephemeral), self._engine.handle
                     )
                     # Retrying held messages earlier would leave nothing for the **Post again** button to do.
-                    self._member_events.retry_if_permitted(info)
+                    self._member_events.retry_channel_if_permitted(info)
                 case discord.InteractionType.application_command if menu_request := parse_context_menu(
                     info, self._manifest
                 ):
@@ -119,7 +104,7 @@ class InteractionDispatcher(Generic[T]):
                     )
                 case discord.InteractionType.autocomplete:
                     request, param, text = parse_autocomplete(info, self._manifest)
-                    request = await self.directory.resolve_mentions(request, info.data.get("resolved"))
+                    request = await self.directory.resolve_mentions(request, info.raw_data.get("resolved"))
                     await responses.send_autocomplete(
                         interaction, await suggest_values(self._engine, request, param, text)
                     )
@@ -190,7 +175,7 @@ def _make_request(
     info: InteractionInfo, source: RequestSource, arguments: Mapping[str, str], **fields: Any
 ) -> Request:
     return Request(
-        id=f"{PLATFORM} {info.id}",
+        id=f"{PLATFORM} {info.interaction_id}",
         actor=info.account,
         channel=info.channel,
         source=source,
@@ -209,7 +194,7 @@ def parse_slash_command(info: InteractionInfo, manifest: CommandManifest) -> Req
     path, arguments, _ = _parse_options(info, manifest)
     if path == ROOT_COMMAND:
         return _make_request(
-            info, RequestSource.SLASH, {}, line=f"/{ROOT_COMMAND} {arguments.get(LINE_OPTION, '')}"
+            info, RequestSource.SLASH, {}, line=f"/{ROOT_COMMAND} {arguments.get(LINE_OPTION_NAME, '')}"
         )
     return _make_request(
         info, RequestSource.SLASH, _split_pasted_arguments(manifest.signatures[path], arguments), path=path
@@ -229,8 +214,8 @@ def parse_autocomplete(info: InteractionInfo, manifest: CommandManifest) -> tupl
 
 def _parse_options(info: InteractionInfo, manifest: CommandManifest) -> tuple[str, dict[str, str], str]:
     """Return the command's path, its arguments and the name of the focused option, if any."""
-    data = info.data
-    path = manifest.paths.get(str(data.get("name", "")))
+    data = info.raw_data
+    path = manifest.paths_by_slash_name.get(str(data.get("name", "")))
     if path is None:
         raise InvalidInteractionError("unknown command")
     try:
@@ -292,7 +277,7 @@ def _split_pasted_arguments(signature: CommandSignature, arguments: dict[str, st
         except UnclosedQuoteError:
             continue
         parts = binding.arguments | ({option: text} if text else {})
-        is_unambiguous = binding.is_exact and not binding.unbound and option in parts
+        is_unambiguous = binding.is_unambiguous and not binding.unbound_tokens and option in parts
         if is_unambiguous and not (parts.keys() - {option}) & arguments.keys():
             return arguments | parts
     return arguments
@@ -300,9 +285,9 @@ def _split_pasted_arguments(signature: CommandSignature, arguments: dict[str, st
 
 def _is_command_line(signature: CommandSignature, option: str, value: str) -> bool:
     """Return whether the first option holds a whole command line, starting with a quote or a short id."""
-    if not signature.positional or signature.positional[0].name != option or " " not in value:
+    if not signature.positional_params or signature.positional_params[0].name != option or " " not in value:
         return False
-    if isinstance(signature.positional[0].type, EntityParam):
+    if isinstance(signature.positional_params[0].type, EntityParam):
         return SHORT_ID_PATTERN.match(value) is not None
     return value.startswith(('"', "“", "«"))
 
@@ -313,13 +298,13 @@ def parse_context_menu(info: InteractionInfo, manifest: CommandManifest) -> Requ
     Raises:
         InvalidInteractionError: The target message is missing or malformed.
     """
-    signature = manifest.context_menus.get(str(info.data.get("name", "")))
+    signature = manifest.signatures_by_menu_label.get(str(info.raw_data.get("name", "")))
     shortcut = signature.command.find_entry_point(Shortcut) if signature else None
-    if signature is None or shortcut is None or info.data.get("type") != MESSAGE_COMMAND:
+    if signature is None or shortcut is None or info.raw_data.get("type") != MESSAGE_COMMAND_TYPE:
         return None
     try:
-        message_id = str(info.data["target_id"])
-        message = info.data["resolved"]["messages"][message_id]
+        message_id = str(info.raw_data["target_id"])
+        message = info.raw_data["resolved"]["messages"][message_id]
         arguments = {shortcut.message_param: str(message.get("content") or "")}
         channel_id = str(message.get("channel_id", ""))
     except (KeyError, TypeError, AttributeError) as error:
@@ -340,11 +325,12 @@ def parse_component(info: InteractionInfo, *, is_ephemeral: bool = False) -> Req
     Raises:
         InvalidInteractionError: The custom id or the selected values cannot be decoded.
     """
-    custom_id = str(info.data.get("custom_id", ""))
+    custom_id = str(info.raw_data.get("custom_id", ""))
     try:
-        if info.data.get("component_type") == discord.ComponentType.select.value:
+        if info.raw_data.get("component_type") == discord.ComponentType.select.value:
             path, arguments = decode_selection(
-                custom_id.removeprefix(SECOND_SELECT_PREFIX), _join_selected_values(info.data.get("values"))
+                custom_id.removeprefix(OVERFLOW_SELECT_ID_PREFIX),
+                _join_selected_values(info.raw_data.get("values")),
             )
         else:
             path, arguments = decode_payload(custom_id)
@@ -368,10 +354,10 @@ def parse_modal_submit(info: InteractionInfo) -> Request:
     Raises:
         InvalidInteractionError: The custom id does not name a draft.
     """
-    custom_id = str(info.data.get("custom_id", ""))
+    custom_id = str(info.raw_data.get("custom_id", ""))
     if not custom_id.startswith(MODAL_ID_PREFIX) or custom_id == MODAL_ID_PREFIX:
         raise InvalidInteractionError("unrecognised modal")
-    arguments = parse_modal_values(info.data.get("components"))
+    arguments = parse_modal_values(info.raw_data.get("components"))
     return _make_request(
         info, RequestSource.FORM, arguments, draft_key=custom_id.removeprefix(MODAL_ID_PREFIX)
     )

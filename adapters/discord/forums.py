@@ -59,7 +59,7 @@ class ForumPosts:
         self._forums.add(forum)
         message = {
             "content": notification.text,
-            "components": notification.buttons.to_components(),
+            "components": notification.button_view.to_components(),
             "allowed_mentions": notification.allowed_mentions.to_dict(),
             "flags": discord.MessageFlags(suppress_notifications=content.is_silent).value,
         }

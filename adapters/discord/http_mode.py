@@ -46,7 +46,7 @@ class InteractionsEndpoint:
         if problem := self._check_signature(request):
             log.warning(problem, extra={"action": "bad_signature"})
             return HttpResponse(401)
-        request.release_queue()
+        request.release_queue_slot()
         try:
             payload = json.loads(request.body)
             interaction_type = int(payload["type"])

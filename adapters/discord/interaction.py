@@ -15,8 +15,11 @@ from bot.models.interactions import PlatformInfo
 from bot.models.member_sync import MemberStatus
 from bot.rendering.formatter import sanitize_text
 
-VIEW_CHANNEL, SEND_MESSAGES = 1 << 10, 1 << 11
-REQUIRED_PERMISSIONS = {VIEW_CHANNEL: "View Channel", SEND_MESSAGES: "Send Messages"}
+VIEW_CHANNEL_PERMISSION, SEND_MESSAGES_PERMISSION = 1 << 10, 1 << 11
+REQUIRED_PERMISSION_NAMES = {
+    VIEW_CHANNEL_PERMISSION: "View Channel",
+    SEND_MESSAGES_PERMISSION: "Send Messages",
+}
 """The permission bits that the bot needs in a channel, with their names in Discord's settings."""
 
 
@@ -24,8 +27,8 @@ REQUIRED_PERMISSIONS = {VIEW_CHANNEL: "View Channel", SEND_MESSAGES: "Send Messa
 class InteractionInfo:
     """The details that all interaction types have in common."""
 
-    id: int
-    data: Mapping[str, Any]
+    interaction_id: int
+    raw_data: Mapping[str, Any]
     """Discord's raw `data` object: the options, component or modal values."""
     account: AccountRef
     channel: ChannelRef
@@ -63,7 +66,7 @@ def parse_interaction(interaction: discord.Interaction) -> InteractionInfo:
                 ""
                 if is_unrestricted
                 else ", ".join(
-                    name for bit, name in REQUIRED_PERMISSIONS.items() if not bot_permissions.value & bit
+                    name for bit, name in REQUIRED_PERMISSION_NAMES.items() if not bot_permissions.value & bit
                 )
             )
     platform_info = PlatformInfo(

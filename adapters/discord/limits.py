@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Final
 
-MAX_TEXT_LENGTH: Final = 4000
+MAX_TOTAL_TEXT_LENGTH: Final = 4000
 """The combined length of all text components in a message."""
-MAX_CONTENT_LENGTH: Final = 2000
+MAX_MESSAGE_CONTENT_LENGTH: Final = 2000
 """The length of a plain message's `content`."""
 MAX_ACTION_ROWS: Final = 5
 """The number of action rows in a plain message."""
@@ -29,16 +29,16 @@ MAX_PLACEHOLDER_LENGTH: Final = 150
 """The length of a select menu's placeholder."""
 MAX_CHOICES: Final = 25
 """The number of choices in a select menu, a command option or an autocomplete response."""
-SECOND_SELECT_PREFIX: Final = "+"
+OVERFLOW_SELECT_ID_PREFIX: Final = "+"
 """The custom id prefix of an overflow select menu. Custom ids must be unique within a message."""
-MAX_GROUP_OPTIONS: Final = 10
+MAX_RADIO_OR_CHECKBOX_OPTIONS: Final = 10
 """The number of options in a radio group or checkbox group."""
 MAX_CHOICE_LENGTH: Final = 100
 """The length of a choice's name, and of its value."""
 
-MAX_NAME_LENGTH: Final = 32
+MAX_COMMAND_NAME_LENGTH: Final = 32
 """The length of a command or option name."""
-MAX_DESCRIPTION_LENGTH: Final = 100
+MAX_COMMAND_DESCRIPTION_LENGTH: Final = 100
 """The length of a command or option description."""
 MAX_OPTION_VALUE_LENGTH: Final = 6000
 """The length of a string option's value."""

@@ -17,9 +17,9 @@ from adapters.common.clock_skew import add_clock_skew_tracing
 from adapters.common.errors import log_error, render_error_notice
 from adapters.discord import internals, responses
 from adapters.discord.dispatch import InteractionDispatcher
-from adapters.discord.errors import ALREADY_ACKNOWLEDGED, CONNECTION_ERRORS
+from adapters.discord.errors import ALREADY_ACKNOWLEDGED_CODE, CONNECTION_ERRORS
 from adapters.discord.member_events import DiscordMemberEvents
-from adapters.discord.rate_limit import MAX_RATELIMIT_TIMEOUT, DiscordRateLimiter
+from adapters.discord.rate_limit import MAX_RATELIMIT_TIMEOUT_SECONDS, DiscordRateLimiter
 from bot.ports import Clock
 
 log = logging.getLogger(__name__)
@@ -36,7 +36,7 @@ class DiscordClient(discord.AutoShardedClient):
 
     def __init__(self, clock: Clock | None = None) -> None:
         """Create the client. If `clock` is given, it is told the time in Discord's Date headers."""
-        trace = DiscordRateLimiter().trace
+        trace = DiscordRateLimiter().trace_config
         super().__init__(
             intents=discord.Intents(guilds=True),
             allowed_mentions=discord.AllowedMentions.none(),
@@ -45,7 +45,7 @@ class DiscordClient(discord.AutoShardedClient):
             member_cache_flags=discord.MemberCacheFlags.none(),
             guild_ready_timeout=0.2,
             http_trace=trace if clock is None else add_clock_skew_tracing(trace, clock),
-            max_ratelimit_timeout=MAX_RATELIMIT_TIMEOUT,
+            max_ratelimit_timeout=MAX_RATELIMIT_TIMEOUT_SECONDS,
         )
         internals.guard_event_parsers(self)
 
@@ -114,7 +114,7 @@ class ListeningClient(DiscordClient):
         if (
             isinstance(error, discord.HTTPException)
             and error.status == 400
-            and error.code != ALREADY_ACKNOWLEDGED
+            and error.code != ALREADY_ACKNOWLEDGED_CODE
         ):
             reference = log_error(log, f"Discord refuses an answer: {error.text}", "answer_refused")
         elif isinstance(error, (discord.HTTPException, *CONNECTION_ERRORS)):

@@ -6,15 +6,15 @@ import json
 from collections.abc import Iterator, Mapping
 from typing import Any, Final
 
-from adapters.discord.command_mentions import LINE_OPTION
+from adapters.discord.command_mentions import LINE_OPTION_NAME
 from adapters.discord.limits import (
     MAX_CHOICE_LENGTH,
-    MAX_DESCRIPTION_LENGTH,
-    MAX_NAME_LENGTH,
+    MAX_COMMAND_DESCRIPTION_LENGTH,
+    MAX_COMMAND_NAME_LENGTH,
     MAX_OPTION_VALUE_LENGTH,
 )
 from adapters.discord.markup import PLAIN_MARKUP
-from bot.framework.buttons import map_slash_names
+from bot.framework.buttons import index_by_slash_name
 from bot.framework.commands import Shortcut
 from bot.framework.params import (
     BoolParam,
@@ -36,8 +36,8 @@ from bot.parse.command_finder import ROOT_COMMAND
 from bot.rendering.formatter import format_text
 from bot.rendering.truncation import truncate_text
 
-STRING_OPTION, BOOLEAN_OPTION = 3, 5
-CHAT_INPUT_COMMAND, MESSAGE_COMMAND = 1, 3
+STRING_OPTION_TYPE, BOOLEAN_OPTION_TYPE = 3, 5
+CHAT_INPUT_COMMAND_TYPE, MESSAGE_COMMAND_TYPE = 1, 3
 
 _DISCORD_LOCALES: Final = (
     "bg cs da de el en-GB en-US es-419 es-ES fi fr hi hr hu id it ja ko lt nl no pl pt-BR ro ru sv-SE th tr uk vi"
@@ -55,9 +55,9 @@ class CommandManifest:
     """The commands to register with Discord, and the mappings from their names back to ours."""
 
     payload: tuple[dict[str, Any], ...]
-    paths: Mapping[str, str]
+    paths_by_slash_name: Mapping[str, str]
     """Command paths by slash command name."""
-    context_menus: Mapping[str, CommandSignature]
+    signatures_by_menu_label: Mapping[str, CommandSignature]
     """Signatures of the message context menu commands, by menu label."""
     signatures: Mapping[str, CommandSignature]
     """All command signatures, by path."""
@@ -65,7 +65,7 @@ class CommandManifest:
 
 def build_manifest(signatures: Mapping[str, CommandSignature]) -> CommandManifest:
     """Build the application command definitions from command signatures keyed by path."""
-    slash_commands = map_slash_names(signatures.values())
+    slash_commands = index_by_slash_name(signatures.values())
     shortcuts = {signature.command.find_entry_point(Shortcut): signature for signature in signatures.values()}
     menus = {
         shortcut.name: signature
@@ -73,8 +73,8 @@ def build_manifest(signatures: Mapping[str, CommandSignature]) -> CommandManifes
         if shortcut and shortcut.message_param
     }
     line_option = {
-        "type": STRING_OPTION,
-        **_make_name_fields(LINE_OPTION),
+        "type": STRING_OPTION_TYPE,
+        **_make_name_fields(LINE_OPTION_NAME),
         **_make_description_fields(_LINE_DESCRIPTION),
         "max_length": MAX_OPTION_VALUE_LENGTH,
     }
@@ -98,7 +98,7 @@ def format_manifest(signatures: Mapping[str, CommandSignature]) -> str:
 
 def _make_command(name: str, description: Text, options: list[dict[str, Any]]) -> dict[str, Any]:
     return {
-        "type": CHAT_INPUT_COMMAND,
+        "type": CHAT_INPUT_COMMAND_TYPE,
         "name": name,
         **_make_description_fields(description),
         "options": options,
@@ -110,13 +110,13 @@ def _make_command(name: str, description: Text, options: list[dict[str, Any]]) -
 def _make_option(param: Param) -> dict[str, Any]:
     """Build a command option. None is required, because a command without arguments opens its form."""
     option: dict[str, Any] = {
-        "type": STRING_OPTION,
+        "type": STRING_OPTION_TYPE,
         **_make_name_fields(param.name),
         **_make_description_fields(param.type.description),
     }
     match param.type:
         case BoolParam():
-            option["type"] = BOOLEAN_OPTION
+            option["type"] = BOOLEAN_OPTION_TYPE
         case ChoiceParam() as choice:
             labels = dict(choice.labels)
             option["choices"] = [
@@ -148,9 +148,9 @@ def _make_choice(value: str, label: Text | None) -> dict[str, Any]:
 
 def _make_context_menu(name: Text) -> dict[str, Any]:
     return {
-        "type": MESSAGE_COMMAND,
+        "type": MESSAGE_COMMAND_TYPE,
         "name": name.source,
-        "name_localizations": _make_localizations(name, MAX_NAME_LENGTH),
+        "name_localizations": _make_localizations(name, MAX_COMMAND_NAME_LENGTH),
         "contexts": [0, 1],
         **_VISIBLE_TO_ALL,
     }
@@ -158,8 +158,8 @@ def _make_context_menu(name: Text) -> dict[str, Any]:
 
 def _make_description_fields(text: LazyText) -> dict[str, Any]:
     return {
-        "description": truncate_text(_format_line(text, "en"), MAX_DESCRIPTION_LENGTH),
-        "description_localizations": _make_localizations(text, MAX_DESCRIPTION_LENGTH),
+        "description": truncate_text(_format_line(text, "en"), MAX_COMMAND_DESCRIPTION_LENGTH),
+        "description_localizations": _make_localizations(text, MAX_COMMAND_DESCRIPTION_LENGTH),
     }
 
 

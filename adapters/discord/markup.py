@@ -143,7 +143,9 @@ def make_jump_url(message: MessageRef) -> str:
     """Build the URL of a message, or of its channel if the reference has no message id."""
     channel_id = message.channel.thread or message.channel.channel
     channel_url = f"https://discord.com/channels/{message.channel.workspace}/{channel_id}"
-    return f"{channel_url}/{PageIds.parse(message.message).first}" if message.message else channel_url
+    return (
+        f"{channel_url}/{PageIds.parse(message.message).first_message_id}" if message.message else channel_url
+    )
 
 
 def _format_code_span(text: str) -> str:

@@ -48,7 +48,7 @@ class DiscordMemberEvents(Generic[T]):
             "place deleted", ChannelRef(PLATFORM, str(guild_id), ""), {"roles": str(role_id)}
         )
 
-    def retry_if_permitted(self, info: InteractionInfo) -> None:
+    def retry_channel_if_permitted(self, info: InteractionInfo) -> None:
         """Retry a blocked channel if an interaction from it reports no missing permissions."""
         if (
             info.channel.without_thread in self._blocked_channels

@@ -13,7 +13,7 @@ import discord
 
 from adapters.discord.markup import PLATFORM
 from bot.addresses import AccountRef, ChannelRef
-from bot.jobs.member_sync import POLL_INTERVAL_SECONDS
+from bot.jobs.member_sync import SYNC_CHECK_INTERVAL_SECONDS
 from bot.models.interactions import PlatformInfo
 from bot.models.member_sync import MemberStatus, SyncRequest
 from bot.ports import UnavailableError
@@ -21,9 +21,9 @@ from bot.rendering.formatter import sanitize_text
 
 R = TypeVar("R")
 
-SYNC_INTERVALS: Final = (POLL_INTERVAL_SECONDS, 1.0)
+SYNC_INTERVALS_SECONDS: Final = (SYNC_CHECK_INTERVAL_SECONDS, 1.0)
 """Seconds between checks for pending sync requests, and between two member lookups."""
-UNKNOWN_MEMBER: Final = 10007
+UNKNOWN_MEMBER_CODE: Final = 10007
 """The only error code that proves that a user has left. 10004, 50001 and 50278 can mean that the bot has."""
 QUERY_BATCH_SIZE: Final = 100
 """User ids per gateway member query. A query by id needs no privileged intent."""
@@ -99,7 +99,7 @@ async def _fetch_member(guild: discord.Guild, account: AccountRef) -> discord.Me
     try:
         return await guild.fetch_member(int(account.user))
     except discord.NotFound as error:
-        if error.code == UNKNOWN_MEMBER:
+        if error.code == UNKNOWN_MEMBER_CODE:
             return None
         raise
 

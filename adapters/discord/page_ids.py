@@ -6,10 +6,10 @@ import hashlib
 from collections.abc import Iterable, Mapping
 from typing import Any, Final, Self
 
-from adapters.common.pagination import MAX_PAGES
+from adapters.common.pagination import MAX_MESSAGE_PAGES
 from bot.frozen import frozen
 
-MAX_DM_PAGES: Final = 2 * MAX_PAGES
+MAX_DM_PAGES: Final = 2 * MAX_MESSAGE_PAGES
 """A plain message holds half as much text as a card, so a direct message may have twice as many pages."""
 _THREAD_SEPARATOR, _PAGE_SEPARATOR = "+", "."
 
@@ -26,15 +26,21 @@ class PageIds:
     - `1+`: a single message that never gains pages.
     """
 
-    first: str
-    rest: tuple[str, ...] = ()
-    threaded: bool = False
+    first_message_id: str
+    overflow_message_ids: tuple[str, ...] = ()
+    is_threaded: bool = False
 
     def __str__(self) -> str:
         return (
-            self.first
-            + (_THREAD_SEPARATOR if self.threaded else _PAGE_SEPARATOR if self.rest else "")
-            + _PAGE_SEPARATOR.join(self.rest)
+            self.first_message_id
+            + (
+                _THREAD_SEPARATOR
+                if self.is_threaded
+                else _PAGE_SEPARATOR
+                if self.overflow_message_ids
+                else ""
+            )
+            + _PAGE_SEPARATOR.join(self.overflow_message_ids)
         )
 
     @classmethod
@@ -45,14 +51,14 @@ class PageIds:
             first, _, rest = text.partition(_PAGE_SEPARATOR)
         return cls(first, tuple(filter(None, rest.split(_PAGE_SEPARATOR))), bool(threaded))
 
-    def get_overflow_channel(self, channel_id: str) -> str:
+    def get_overflow_channel_id(self, channel_id: str) -> str:
         """Return the id of the thread or channel that holds the pages after the first."""
-        return self.first if self.threaded else channel_id
+        return self.first_message_id if self.is_threaded else channel_id
 
     @property
-    def can_grow(self) -> bool:
+    def can_add_pages(self) -> bool:
         """Whether pages can be added in the first message's thread."""
-        return self.threaded == bool(self.rest)
+        return self.is_threaded == bool(self.overflow_message_ids)
 
 
 def make_page_marker(nonce: str, page: int, page_count: int) -> int:
@@ -61,7 +67,7 @@ def make_page_marker(nonce: str, page: int, page_count: int) -> int:
     return int.from_bytes(digest[:4]) % (2**31 - 1000) + 1000
 
 
-def index_by_marker(messages: Iterable[Any]) -> Mapping[int, str]:
+def index_message_ids_by_marker(messages: Iterable[Any]) -> Mapping[int, str]:
     """Map component ids to the ids of the raw messages that contain them.
 
     A card has its marker on the container, and a plain message on its first button or select menu.
@@ -75,7 +81,7 @@ def index_by_marker(messages: Iterable[Any]) -> Mapping[int, str]:
     }
 
 
-def match_pages(nonce: str, ids_by_marker: Mapping[int, str]) -> tuple[Mapping[int, str], int]:
+def match_pages_by_nonce(nonce: str, ids_by_marker: Mapping[int, str]) -> tuple[Mapping[int, str], int]:
     """Return the ids of the pages with this nonce by page index, and the expected page count.
 
     The count is 0 if nothing, or only the notification line, was found.

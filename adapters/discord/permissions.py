@@ -9,23 +9,23 @@ from typing import Final
 import aiohttp
 import discord
 
-from adapters.discord.interaction import REQUIRED_PERMISSIONS, VIEW_CHANNEL
+from adapters.discord.interaction import REQUIRED_PERMISSION_NAMES, VIEW_CHANNEL_PERMISSION
 from bot.addresses import ChannelRef
 from bot.ports import CheckResult
 
 GuildChannel = discord.abc.GuildChannel
-READ_MESSAGE_HISTORY, CREATE_PUBLIC_THREADS, SEND_MESSAGES_IN_THREADS = 1 << 16, 1 << 35, 1 << 38
+READ_HISTORY_PERMISSION, CREATE_THREADS_PERMISSION, SEND_IN_THREADS_PERMISSION = 1 << 16, 1 << 35, 1 << 38
 _REQUIRED_IN_POSTS: Final = {
-    VIEW_CHANNEL: REQUIRED_PERMISSIONS[VIEW_CHANNEL],
-    SEND_MESSAGES_IN_THREADS: "Send Messages in Threads",
+    VIEW_CHANNEL_PERMISSION: REQUIRED_PERMISSION_NAMES[VIEW_CHANNEL_PERMISSION],
+    SEND_IN_THREADS_PERMISSION: "Send Messages in Threads",
 }
 _RECOMMENDED_IN_POSTS: Final = {
-    READ_MESSAGE_HISTORY: "without Read Message History, a message whose fate is unknown may be posted twice there"
+    READ_HISTORY_PERMISSION: "without Read Message History, a message whose fate is unknown may be posted twice there"
 }
 _RECOMMENDED: Final = {
     **_RECOMMENDED_IN_POSTS,
-    CREATE_PUBLIC_THREADS: "without Create Public Threads, what is too long for one message takes several there",
-    SEND_MESSAGES_IN_THREADS: "without Send Messages in Threads, what is too long for one message takes several there",
+    CREATE_THREADS_PERMISSION: "without Create Public Threads, what is too long for one message takes several there",
+    SEND_IN_THREADS_PERMISSION: "without Send Messages in Threads, what is too long for one message takes several there",
 }
 _GUILD_TIMEOUT_SECONDS: Final = 10.0
 _MAX_CONCURRENT_GUILDS: Final = 5
@@ -118,11 +118,13 @@ async def _check_channel(
         return [CheckResult(subject, "this post is locked, and nothing can be posted there", "Unlock it.")]
     granted = channel.permissions_for(bot_member).value
     required, recommended = (
-        (REQUIRED_PERMISSIONS, _RECOMMENDED) if post is None else (_REQUIRED_IN_POSTS, _RECOMMENDED_IN_POSTS)
+        (REQUIRED_PERMISSION_NAMES, _RECOMMENDED)
+        if post is None
+        else (_REQUIRED_IN_POSTS, _RECOMMENDED_IN_POSTS)
     )
     if isinstance(channel, discord.ForumChannel) and post is None:
         # In a forum the bot both creates posts and writes in them.
-        required, recommended = REQUIRED_PERMISSIONS | _REQUIRED_IN_POSTS, _RECOMMENDED_IN_POSTS
+        required, recommended = REQUIRED_PERMISSION_NAMES | _REQUIRED_IN_POSTS, _RECOMMENDED_IN_POSTS
     if missing := [name for bit, name in required.items() if not granted & bit]:
         advice = f"In the permissions of this channel, allow Convenor: {', '.join(missing)}."
         return [

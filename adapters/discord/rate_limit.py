@@ -17,7 +17,7 @@ import aiohttp
 import discord
 import yarl
 
-MAX_RATELIMIT_TIMEOUT: Final = 30.0
+MAX_RATELIMIT_TIMEOUT_SECONDS: Final = 30.0
 """Seconds above which discord.py raises instead of sleeping. It accepts no lower value."""
 MAX_SLEEP_SECONDS: Final = 1.0
 """Delays up to this long are slept through, because the outbox dispatcher would not retry any sooner."""
@@ -35,9 +35,9 @@ class DiscordRateLimiter:
     def __init__(self) -> None:
         self._blocked_until: dict[str, float] = {}
         """The event loop time until which each route is rate limited."""
-        self.trace = aiohttp.TraceConfig()
-        self.trace.on_request_start.append(self._on_request_start)
-        self.trace.on_request_end.append(self._on_request_end)
+        self.trace_config = aiohttp.TraceConfig()
+        self.trace_config.on_request_start.append(self._on_request_start)
+        self.trace_config.on_request_end.append(self._on_request_end)
 
     async def _on_request_start(
         self, session: object, context: Any, request: aiohttp.TraceRequestStartParams
@@ -63,7 +63,7 @@ class DiscordRateLimiter:
         if response.status != 429:
             # discord.py does not remember a limit that is too long to sleep through.
             wait = _parse_seconds(headers.get("X-RateLimit-Reset-After"))
-            if headers.get("X-RateLimit-Remaining") == "0" and wait > MAX_RATELIMIT_TIMEOUT:
+            if headers.get("X-RateLimit-Remaining") == "0" and wait > MAX_RATELIMIT_TIMEOUT_SECONDS:
                 self._block_route(_make_route_key(request.method, request.url), wait)
             return
         wait, is_from_discord = parse_retry_after(headers), response.content_type == "application/json"

@@ -11,7 +11,7 @@ import discord
 from discord import ui
 
 from adapters.discord.command_mentions import NO_COMMAND_MENTIONS, CommandMentions
-from adapters.discord.errors import ALREADY_ACKNOWLEDGED, CONNECTION_ERRORS, MALFORMED_RESPONSE_ERRORS
+from adapters.discord.errors import ALREADY_ACKNOWLEDGED_CODE, CONNECTION_ERRORS, MALFORMED_RESPONSE_ERRORS
 from adapters.discord.interaction import get_locale_code
 from adapters.discord.limits import MAX_ATTACHMENT_BYTES, MAX_CHOICE_LENGTH, MAX_CHOICES
 from adapters.discord.modals import render_modal
@@ -103,7 +103,7 @@ async def send_error_notice(
         try:
             await _call_with_retry(lambda: interaction.response.send_message(view=view, ephemeral=True))
         except (discord.InteractionResponded, discord.HTTPException) as error:
-            if isinstance(error, discord.HTTPException) and error.code != ALREADY_ACKNOWLEDGED:
+            if isinstance(error, discord.HTTPException) and error.code != ALREADY_ACKNOWLEDGED_CODE:
                 raise
             await _call_with_retry(lambda: interaction.edit_original_response(view=view))
     except (discord.HTTPException, *CONNECTION_ERRORS) as error:
@@ -121,7 +121,7 @@ async def _call_with_retry(call: Callable[[], Awaitable[object]]) -> None:
             raise
         except discord.HTTPException as error:
             # On a retry, this code means that the first attempt arrived.
-            if not is_retry or error.code != ALREADY_ACKNOWLEDGED:
+            if not is_retry or error.code != ALREADY_ACKNOWLEDGED_CODE:
                 raise
         except (
             MALFORMED_RESPONSE_ERRORS
@@ -186,5 +186,5 @@ def _make_files(response: Response) -> list[discord.File]:
 
 
 def _make_form_prompt(form: Form) -> tuple[Paragraph, ButtonRow]:
-    button = Button(Text("Open the form"), EDIT_PATH, (("draft", form.draft),))
+    button = Button(Text("Open the form"), EDIT_PATH, (("draft", form.draft_key),))
     return Paragraph(Text("A little more is needed.")), ButtonRow((button,))

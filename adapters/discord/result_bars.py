@@ -11,7 +11,7 @@ from collections.abc import Iterable, Sequence
 from functools import lru_cache
 from typing import Final
 
-WIDTH, HEIGHT, GAP = 560, 8, 4
+BAR_WIDTH_PIXELS, BAR_HEIGHT_PIXELS, SEGMENT_GAP_PIXELS = 560, 8, 4
 """The image size and the gap between segments, in pixels."""
 _COLORS: Final = (0x0072B2, 0xE69F00, 0x80848E, 0x009E73, 0xD55E00, 0x56B4E9, 0xCC79A7, 0xF0E442)
 """A colour-blind-safe palette: yes, no and abstain, then further options."""
@@ -30,10 +30,10 @@ def render_bar_png(filename: str) -> bytes:
     scanline = b"\0" + _make_scanline(counts)
     palette = b"".join(color.to_bytes(3, "big") for color in (0, *_COLORS))
     chunks = (
-        (b"IHDR", struct.pack(">IIBBBBB", WIDTH, HEIGHT, 8, 3, 0, 0, 0)),
+        (b"IHDR", struct.pack(">IIBBBBB", BAR_WIDTH_PIXELS, BAR_HEIGHT_PIXELS, 8, 3, 0, 0, 0)),
         (b"PLTE", palette),
         (b"tRNS", b"\0"),  # The gaps between segments are transparent.
-        (b"IDAT", zlib.compress(scanline * HEIGHT, 9)),
+        (b"IDAT", zlib.compress(scanline * BAR_HEIGHT_PIXELS, 9)),
         (b"IEND", b""),
     )
     return b"\x89PNG\r\n\x1a\n" + b"".join(_make_chunk(chunk_type, data) for chunk_type, data in chunks)
@@ -42,13 +42,15 @@ def render_bar_png(filename: str) -> bytes:
 def _make_scanline(counts: Sequence[int]) -> bytes:
     """Return one row of pixels as palette indexes."""
     segments = [(color, count) for color, count in enumerate(counts, 1) if count]
-    usable_width, total = WIDTH - GAP * (len(segments) - 1), sum(counts)
+    usable_width, total = BAR_WIDTH_PIXELS - SEGMENT_GAP_PIXELS * (len(segments) - 1), sum(counts)
     pixels, start = bytearray(), 0
     for color, count in segments:
         end = start + count
-        pixels += bytes([color]) * (usable_width * end // total - usable_width * start // total) + bytes(GAP)
+        pixels += bytes([color]) * (usable_width * end // total - usable_width * start // total) + bytes(
+            SEGMENT_GAP_PIXELS
+        )
         start = end
-    return bytes(pixels[:WIDTH]).ljust(WIDTH, b"\0")
+    return bytes(pixels[:BAR_WIDTH_PIXELS]).ljust(BAR_WIDTH_PIXELS, b"\0")
 
 
 def _make_chunk(chunk_type: bytes, data: bytes) -> bytes:

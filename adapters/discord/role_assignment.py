@@ -10,7 +10,7 @@ from typing import Any, Final
 
 from adapters.discord.errors import DiscordApiError
 from adapters.discord.internals import Route
-from bot.addresses import ROLE_MARK, AccountRef, ChannelRef, MessageRef
+from bot.addresses import ROLE_CHANNEL_PREFIX, AccountRef, ChannelRef, MessageRef
 from bot.errors import DeliveryFailure
 
 _MEMBER_ROLE_ROUTE: Final = "/guilds/{guild_id}/members/{user_id}/roles/{role_id}"
@@ -41,7 +41,7 @@ async def assign_role(
 
 
 async def _update_member_role(call_api: ApiCall, method: str, role: ChannelRef, user_id: str) -> None:
-    role_id = role.channel.removeprefix(ROLE_MARK)
+    role_id = role.channel.removeprefix(ROLE_CHANNEL_PREFIX)
     try:
         await call_api(
             Route(method, _MEMBER_ROLE_ROUTE, guild_id=role.workspace, user_id=user_id, role_id=role_id)

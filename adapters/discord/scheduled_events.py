@@ -11,7 +11,7 @@ from datetime import datetime
 from typing import Any, Final
 
 from adapters.discord.errors import DiscordApiError
-from adapters.discord.interaction import VIEW_CHANNEL
+from adapters.discord.interaction import VIEW_CHANNEL_PERMISSION
 from adapters.discord.internals import Route
 from bot.addresses import ChannelRef, MessageRef
 from bot.models.interactions import MessageContent
@@ -82,7 +82,7 @@ async def _is_public_channel(call_api: ApiCall, channel_ref: ChannelRef) -> bool
         for overwrite in channel.get("permission_overwrites", ())
         if overwrite["id"] == channel_ref.workspace
     ]
-    return not any(int(overwrite["deny"]) & VIEW_CHANNEL for overwrite in everyone_overwrites)
+    return not any(int(overwrite["deny"]) & VIEW_CHANNEL_PERMISSION for overwrite in everyone_overwrites)
 
 
 async def _find_event_id(call_api: ApiCall, channel_ref: ChannelRef, content: MessageContent) -> str:

@@ -19,13 +19,13 @@ from urllib.parse import unquote, urlsplit
 import aiosmtplib
 from markupsafe import Markup
 
-from adapters.common.html.markup import EmailMarkup, SubjectMarkup
+from adapters.common.html.markup import EmailMarkup, EmailSubjectMarkup
 from adapters.common.html.renderer import Html, HtmlRenderer
 from adapters.common.links.public_url import is_loopback_url
 from adapters.common.links.scope import make_inbox_scope
-from adapters.common.links.short import DECLINE_SUFFIX, add_short_link
-from adapters.common.links.signing import TOKEN_LIFETIMES, LinkClaims, LinkPurpose, LinkSigner
-from adapters.email.mailing_lists import ListPostBuilder
+from adapters.common.links.short import DECLINE_INVITATION_SUFFIX, add_short_link
+from adapters.common.links.signing import TOKEN_LIFETIMES, LinkClaims, LinkSigner, TokenPurpose
+from adapters.email.mailing_lists import MailingListPostBuilder
 from adapters.email.page_links import make_links_absolute, make_title_urls, render_email_text
 from adapters.email.poll_text import insert_poll_texts
 from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
@@ -86,12 +86,12 @@ _UNSUBSCRIBE_TEMPLATE: Final = Markup(' <a href="{stop}">{label}</a>')
 class OutgoingEmail:
     """The content of an email before it is rendered. It has exactly one button."""
 
-    to: str
+    recipient_address: str
     subject: str
     blocks: Sequence[Block]
     locale: UserLocale
-    label: LazyText
-    link: str
+    button_label: LazyText
+    button_url: str
     unsubscribe_url: str = ""
     unsubscribe_label: LazyText = Text("Fewer e-mails")
     footer: LazyText | None = None
@@ -106,7 +106,7 @@ class OutgoingEmail:
     """Instructions for voting by reply."""
     in_reply_to: str = ""
     """The Message-ID of the email that this one replies to. If set, this is sent as an automatic reply."""
-    events: Sequence[CalendarEvent] = ()
+    calendar_events: Sequence[CalendarEvent] = ()
     """The events to attach as an iCalendar file."""
 
 
@@ -120,7 +120,7 @@ class EmailGateway(Generic[T]):
         self._smtp_url = settings.smtp_url.get_secret_value() if settings.smtp_url else ""
         self._sender = settings.mail_from or ""
         self._operator = settings.operator or ""
-        self.is_enabled, self.reads_replies = settings.can_send_email, settings.can_receive_email
+        self.is_enabled, self.can_receive_replies = settings.can_send_email, settings.can_receive_email
         self._links = links
         self._clock = clock
         self.services: Services[T] | None = None
@@ -157,12 +157,12 @@ class EmailGateway(Generic[T]):
             return MessageRef(channel, await self._post_to_list(self.services, channel, content))
         if direct := content.direct_email:
             email = OutgoingEmail(
-                to=direct.to,
-                subject=render_notification(content, SubjectMarkup()),
+                recipient_address=direct.to,
+                subject=render_notification(content, EmailSubjectMarkup()),
                 blocks=content.blocks,
                 locale=replace(content.locale, now=None),
-                label=direct.label,
-                link=direct.url,
+                button_label=direct.label,
+                button_url=direct.url,
             )
             await self.send(email, self._links.make_digest(content.nonce))
             return MessageRef(channel, content.nonce)
@@ -182,7 +182,7 @@ class EmailGateway(Generic[T]):
     async def _post_to_list(self, services: Services[T], channel: ChannelRef, content: MessageContent) -> str:
         """Send a message to a mailing list, and return the local part of its Message-ID."""
         content = replace(content, nonce=self._links.make_digest(content.nonce))
-        message, sent_email = await ListPostBuilder[T](self._links.url).build_email(
+        message, sent_email = await MailingListPostBuilder[T](self._links.url).build_email(
             services, channel, content, self._get_reply_deadline(content)
         )
         domain = _get_domain(self._sender)
@@ -203,14 +203,14 @@ class EmailGateway(Generic[T]):
         poll_content = await insert_poll_texts(services.engine, account, content)
         extra_days = _count_extra_days(content, self._clock.now())
         group_ids = content.group_ids or (() if content.inviter_name else _list_group_ids(content.blocks))
-        accepts_reply = self.reads_replies and bool(poll_content.poll_keys)
+        accepts_reply = self.can_receive_replies and bool(poll_content.poll_keys)
         email = OutgoingEmail(
-            to=to,
-            subject=render_notification(content, SubjectMarkup()),
+            recipient_address=to,
+            subject=render_notification(content, EmailSubjectMarkup()),
             blocks=poll_content.blocks,
             locale=replace(content.locale, now=None),  # Relative times would be wrong when the email is read.
-            label=Text("Open my inbox"),
-            link="",
+            button_label=Text("Open my inbox"),
+            button_url="",
             group_ids=group_ids,
             title_urls=await make_title_urls(services.engine, self._links, account, content.blocks),
             reply_to=None
@@ -224,14 +224,14 @@ class EmailGateway(Generic[T]):
             accept, unsubscribe = buttons[:2]
             link_claims = (
                 _make_claims(account, accept, extra_days),
-                replace(_make_claims(account, unsubscribe, extra_days), is_restricted=True),
+                replace(_make_claims(account, unsubscribe, extra_days), is_restricted_to_scope=True),
             )
             link = await self._make_short_url(services, *link_claims)
             email = replace(
                 email,
-                label=accept.label,
-                link=link,
-                unsubscribe_url=f"{link}{DECLINE_SUFFIX}",
+                button_label=accept.label,
+                button_url=link,
+                unsubscribe_url=f"{link}{DECLINE_INVITATION_SUFFIX}",
                 unsubscribe_label=unsubscribe.label,
                 footer=self._make_invitation_footer(content.inviter_name),
             )
@@ -239,31 +239,35 @@ class EmailGateway(Generic[T]):
             unsubscribe = Button(
                 email.unsubscribe_label, OPT_OUT_COMMAND[0], tuple(OPT_OUT_COMMAND[1].items())
             )
-            path, arguments = get_link_target(content.blocks, signatures)
+            path, arguments = get_main_link_command(content.blocks, signatures)
             claims = LinkClaims(
                 account.user,
                 path,
                 arguments,
-                extra_days=extra_days,
-                scope="" if path else make_inbox_scope(buttons, signatures),
+                extra_lifetime_days=extra_days,
+                scope_hashes="" if path else make_inbox_scope(buttons, signatures),
             )
-            label = email.label
+            label = email.button_label
             if path:
                 label = Text("Read and vote") if poll_content.poll_keys else Text("Read and answer")
             email = replace(
                 email,
-                label=buttons[0].label if _has_single_action(buttons) else label,
-                link=self._links.make_url(replace(claims, is_verified=content.is_sign_in)),
-                unsubscribe_url=self._links.make_url(
-                    replace(_make_claims(account, unsubscribe), is_restricted=True)
+                button_label=buttons[0].label if _has_single_action(buttons) else label,
+                button_url=self._links.make_personal_url(
+                    replace(claims, is_verified_sign_in=content.is_sign_in)
                 ),
-                events=content.calendar_events,
+                unsubscribe_url=self._links.make_personal_url(
+                    replace(_make_claims(account, unsubscribe), is_restricted_to_scope=True)
+                ),
+                calendar_events=content.calendar_events,
             )
-            if content.public_page:
+            if content.public_page_path:
                 footer = Text("You can forward this e-mail: everybody can open its link.")
-                email = replace(email, link=f"{self._links.url}{content.public_page}", footer=footer)
+                email = replace(
+                    email, button_url=f"{self._links.url}{content.public_page_path}", footer=footer
+                )
         return email, await self._record_sent_email(
-            services, account, content, poll_content.poll_keys, unsubscribe, poll_content.digest
+            services, account, content, poll_content.poll_keys, unsubscribe, poll_content.poll_text_hash
         )
 
     def _make_invitation_footer(self, inviter: str) -> LazyText:
@@ -286,12 +290,12 @@ class EmailGateway(Generic[T]):
         assert content.reply_to is not None, "the caller checks this"
         button, unsubscribe = list_buttons(content.blocks)
         email = OutgoingEmail(
-            to=to,
-            subject=render_notification(content, SubjectMarkup()),
+            recipient_address=to,
+            subject=render_notification(content, EmailSubjectMarkup()),
             blocks=content.blocks,
             locale=replace(content.locale, now=None),
-            label=button.label,
-            link=await self._make_short_url(services, _make_claims(account, button)),
+            button_label=button.label,
+            button_url=await self._make_short_url(services, _make_claims(account, button)),
             in_reply_to=content.reply_to.message,
             group_ids=_list_group_ids(content.blocks),
         )
@@ -299,7 +303,7 @@ class EmailGateway(Generic[T]):
         return email, await self._record_sent_email(services, account, content, polls, unsubscribe)
 
     async def _make_short_url(self, services: Services[T], *link_claims: LinkClaims) -> str:
-        tokens = (self._links.sign(LinkPurpose.LINK, claims) for claims in link_claims)
+        tokens = (self._links.sign(TokenPurpose.LINK, claims) for claims in link_claims)
         return f"{self._links.url}/in/{await add_short_link(services.vault, link_claims[0].account, *tokens)}"
 
     async def _record_sent_email(
@@ -316,7 +320,7 @@ class EmailGateway(Generic[T]):
         A retry with different content gets a different id, because the first attempt may have arrived.
         """
         message_key = self._links.make_digest(" ".join((content.nonce, digest, *polls)))
-        if self.reads_replies:
+        if self.can_receive_replies:
             now, until = self._clock.now(), self._get_reply_deadline(content)
             sent_email = SentEmail(
                 message_key,
@@ -325,14 +329,14 @@ class EmailGateway(Generic[T]):
                 encode_payload(unsubscribe.path, unsubscribe.values),
                 now,
                 until,
-                digest=digest,
+                quoted_poll_hash=digest,
             )
             await services.engine.store.write(lambda tx: tx.save_sent_email(sent_email))
         return message_key
 
     def _get_reply_deadline(self, content: MessageContent) -> datetime:
         now = self._clock.now()
-        return now + TOKEN_LIFETIMES[LinkPurpose.LINK] + timedelta(days=_count_extra_days(content, now))
+        return now + TOKEN_LIFETIMES[TokenPurpose.LINK] + timedelta(days=_count_extra_days(content, now))
 
     async def _find_reply_to(self, services: Services[T], group_ids: Sequence[int]) -> tuple[str, str] | None:
         """Return the name and address of the first group's facilitator or coordinator, if one is known."""
@@ -383,12 +387,12 @@ class EmailGateway(Generic[T]):
         Raises:
             GatewayError: The server is unavailable or rejects the email.
         """
-        message = EmailMessage(_ASCII_POLICY if email.to.isascii() else _UTF8_POLICY)
+        message = EmailMessage(_ASCII_POLICY if email.recipient_address.isascii() else _UTF8_POLICY)
         message["Subject"] = _truncate_subject(email.subject)
         letterheads: list[tuple[str, str]] = []
         if email.group_ids and self.services is not None:
             letterheads = await self.services.engine.store.read(
-                lambda tx: [*map(tx.get_letterhead, email.group_ids)]
+                lambda tx: [*map(tx.get_group_name_and_audit_head, email.group_ids)]
             )
         message["From"] = (
             _make_address(sanitize_text(letterheads[0][0]), self.sender_address)
@@ -402,7 +406,7 @@ class EmailGateway(Generic[T]):
                 if len(letterheads) == 1
                 else f"{head_hash} ({_truncate_subject(sanitize_text(name))})"
             )
-        message["To"] = _make_address("", email.to)
+        message["To"] = _make_address("", email.recipient_address)
         message["Date"] = format_datetime(self._clock.now())
         message["Message-ID"] = f"<{message_key}@{_get_domain(self._sender)}>"
         message["Auto-Submitted"] = "auto-replied" if email.in_reply_to else "auto-generated"
@@ -416,14 +420,14 @@ class EmailGateway(Generic[T]):
         text, html = render_email(email, message["Subject"])
         message.set_content(text)
         message.add_alternative(html, subtype="html")
-        if email.events:
+        if email.calendar_events:
             # Imported late: it is slow to load and rarely needed.
             from bot.rendering.icalendar import render_calendar
 
-            calendar = render_calendar(email.events, "Convenor", email.locale)
+            calendar = render_calendar(email.calendar_events, "Convenor", email.locale)
             message.add_attachment(calendar, maintype="text", subtype="calendar", filename="meeting.ics")
         # A null reverse-path prevents bounces and automatic replies.
-        await self._submit(email.to, message, "" if email.in_reply_to else self.sender_address)
+        await self._submit(email.recipient_address, message, "" if email.in_reply_to else self.sender_address)
 
     async def _submit(self, to: str, message: EmailMessage, sender: str | None = None) -> None:
         """Submit a message by SMTP.
@@ -489,7 +493,7 @@ class EmailGateway(Generic[T]):
 
 
 def _make_claims(account: AccountRef, button: Button, extra_days: int = 0) -> LinkClaims:
-    return LinkClaims(account.user, button.path, dict(button.values), extra_days=extra_days)
+    return LinkClaims(account.user, button.path, dict(button.values), extra_lifetime_days=extra_days)
 
 
 def _list_group_ids(blocks: Sequence[Block]) -> tuple[int, ...]:
@@ -544,7 +548,7 @@ def render_email(email: OutgoingEmail, title: str) -> tuple[str, str]:
     blocks = tuple(block for block in email.blocks if not isinstance(block, ButtonRow | Select))
     end = next((index for index, block in enumerate(blocks) if isinstance(block, Divider)), len(blocks))
     blocks, extra_blocks = blocks[:end], blocks[end:]  # Blocks after a divider go below the button.
-    label = format_plain(email.label)
+    label = format_plain(email.button_label)
     footer = format_plain(email.footer or Text("This link is only for you: please do not forward it."))
     if email.reply_to is not None and email.footer is None:
         footer += " " + format_plain(
@@ -562,7 +566,7 @@ def render_email(email: OutgoingEmail, title: str) -> tuple[str, str]:
             make_links_absolute(HtmlRenderer(locale=locale).render_blocks(part_blocks), email.title_urls)
         )
 
-    text = f"{body}\n\n{label}:\n{email.link}\n\n{below}-- \n{footer}\n"
+    text = f"{body}\n\n{label}:\n{email.button_url}\n\n{below}-- \n{footer}\n"
     # Screen readers announce the first block as the email's heading.
     top = re.sub(r"^<(p|h2)\b", r'<\1 role="heading" aria-level="1"', render_html(blocks))
     page = _HTML_TEMPLATE.format(
@@ -570,7 +574,7 @@ def render_email(email: OutgoingEmail, title: str) -> tuple[str, str]:
         direction=get_text_direction(locale.language),
         title=title,
         cards=Html(top),
-        link=email.link,
+        link=email.button_url,
         label=label,
         own=footer,
         hint=render_html(email.reply_hint),
@@ -585,7 +589,7 @@ def render_email(email: OutgoingEmail, title: str) -> tuple[str, str]:
 def _count_extra_days(content: MessageContent, now: datetime) -> int:
     """Count the days by which a link must be extended to outlast the message's latest date."""
     latest = max(_iter_dates(content.notification_text), default=now) if content.notification_text else now
-    return max((latest + LINK_GRACE_PERIOD - now - TOKEN_LIFETIMES[LinkPurpose.LINK]).days + 1, 0)
+    return max((latest + LINK_GRACE_PERIOD - now - TOKEN_LIFETIMES[TokenPurpose.LINK]).days + 1, 0)
 
 
 def _iter_dates(text: LazyText) -> Iterator[datetime]:
@@ -603,7 +607,7 @@ def _truncate_subject(subject: str) -> str:
     return line if len(line) <= MAX_SUBJECT_LENGTH else line[: MAX_SUBJECT_LENGTH - 1].rstrip() + "…"
 
 
-def get_link_target(
+def get_main_link_command(
     blocks: Sequence[Block], signatures: Mapping[str, CommandSignature]
 ) -> tuple[str, Mapping[str, str]]:
     """Return the command path and arguments that an email's main link should open.

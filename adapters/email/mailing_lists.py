@@ -10,7 +10,7 @@ from email.utils import format_datetime
 from textwrap import TextWrapper
 from typing import Final, Generic
 
-from adapters.common.html.markup import EmailMarkup, SubjectMarkup
+from adapters.common.html.markup import EmailMarkup, EmailSubjectMarkup
 from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef
 from bot.blocks import Block, ButtonRow, Footnote, Select
 from bot.engine.platform import Services
@@ -25,7 +25,7 @@ MAX_LINE_LENGTH: Final = 72
 _PLAIN: Final = PlainMarkup()
 
 
-class ListPostBuilder(Generic[T]):
+class MailingListPostBuilder(Generic[T]):
     """A builder of emails for mailing lists. `url` is the site's public URL."""
 
     def __init__(self, url: str) -> None:
@@ -39,10 +39,10 @@ class ListPostBuilder(Generic[T]):
 
         def load(tx: T) -> tuple[Group | None, SentEmail | None]:
             parent = tx.find_sent_email(content.reply_to.message) if content.reply_to else None
-            return tx.load_context(None, channel, None).group, parent
+            return tx.load_caller_info(None, channel, None).group, parent
 
         group, parent = await services.engine.store.read(load)
-        subject = " ".join(render_notification(content, SubjectMarkup()).split())
+        subject = " ".join(render_notification(content, EmailSubjectMarkup()).split())
         if parent is not None:
             subject = f"Re: {parent.subject.removeprefix('Re: ')}"
         poll_keys = {

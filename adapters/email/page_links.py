@@ -15,9 +15,9 @@ from bot.blocks import Block
 from bot.engine.dispatcher import Engine
 from bot.errors import CommandError
 from bot.framework import visibility
-from bot.framework.commands import ANY_PERIOD
+from bot.framework.commands import ANY_PERIOD_PAGE_PATH
 from bot.framework.context import CommandContext
-from bot.framework.email_updates import GROUP_ID_MARK
+from bot.framework.email_updates import GROUP_ID_LINK_PREFIX
 from bot.framework.signature import GROUP_PARAM, get_signature
 from bot.frozen import frozen
 from bot.models.interactions import Request, RequestSource, UserLocale
@@ -49,7 +49,7 @@ def _get_page_path(target: MessageRef) -> str:
 class EntityPage(NamedTuple):
     """The command and arguments that show an entity, and whether its page is public."""
 
-    path: str
+    command_path: str
     arguments: dict[str, str]
     is_public: bool
 
@@ -61,13 +61,13 @@ def find_entity_page(ctx: CommandContext[T], short_id: str) -> EntityPage | None
         report = next(
             handler.command
             for handler in registry.commands.values()
-            if ANY_PERIOD in handler.command.list_pages()
+            if ANY_PERIOD_PAGE_PATH in handler.command.list_page_paths()
         )
         arguments = {GROUP_PARAM: str(ctx.group.id), get_signature(report).params[0].name: short_id}
         return EntityPage(report.path, arguments, is_public=False)
     if (command := registry.find_page_command(short_id)) is None or short_id[1:2] != "-":
         return None
-    kind, _ = registry.id_prefixes[short_id[0].casefold()]
+    kind, _ = registry.entity_types_by_id_prefix[short_id[0].casefold()]
     try:
         entity = registry.entities[kind].get(ctx, short_id, False)
     except CommandError:
@@ -91,7 +91,7 @@ async def make_title_urls(
     targets = {
         target
         for target in markup.targets
-        if target.channel.platform == WEB_PLATFORM and target.channel.channel[:1] == GROUP_ID_MARK
+        if target.channel.platform == WEB_PLATFORM and target.channel.channel[:1] == GROUP_ID_LINK_PREFIX
     }
 
     def make_urls(tx: T) -> dict[str, str]:
@@ -102,9 +102,13 @@ async def make_title_urls(
                 tx, Request("", account, ChannelRef.private(account), RequestSource.CLICK), arguments
             )
             if page := find_entity_page(ctx, target.message):
-                claims = LinkClaims(account.user, page.path, page.arguments, is_restricted=True)
+                claims = LinkClaims(
+                    account.user, page.command_path, page.arguments, is_restricted_to_scope=True
+                )
                 public_url = f"{links.url}/{ctx.group.slug}/{target.message}"
-                urls[_get_page_path(target)] = public_url if page.is_public else links.make_url(claims)
+                urls[_get_page_path(target)] = (
+                    public_url if page.is_public else links.make_personal_url(claims)
+                )
         return urls
 
     return await engine.store.read(make_urls) if targets else {}

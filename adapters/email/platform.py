@@ -8,10 +8,10 @@ from time import monotonic
 from typing import Final, Generic
 
 from adapters.common.links.group_creation import GroupCreationPolicy, make_first_group_url
-from adapters.common.links.public_url import PublicUrlMonitor, is_trial_setup
+from adapters.common.links.public_url import PublicUrlMonitor, is_local_trial_setup
 from adapters.common.links.signing import LinkSigner
 from adapters.email.gateway import EmailGateway, OutgoingEmail
-from adapters.email.inbound.imap import MailboxWatcher, list_imap_errors, wait_for_email
+from adapters.email.inbound.imap import MailboxWatcher, list_imap_errors, wait_for_and_delete_email
 from adapters.email.inbound.replies import EmailReplyHandler
 from adapters.email.inbound.sandbox import SandboxedEmailParser
 from bot.addresses import WEB_PLATFORM, ChannelRef, parse_email_address
@@ -24,7 +24,7 @@ from bot.ports import CheckResult, Clock, T
 from bot.settings import Settings
 from bot.system import generate_key
 
-ROUND_TRIP_SECONDS: Final = 60
+ROUND_TRIP_TIMEOUT_SECONDS: Final = 60
 """How long `convenor check` waits for the email that it sends to itself."""
 
 
@@ -49,10 +49,10 @@ class EmailPlatform(Generic[T]):
         self._links = links
         self._url_monitor = url_monitor
         self.gateway: EmailGateway[T] = EmailGateway(settings, links, clock)
-        self.mailbox: MailboxWatcher | None = None
+        self.mailbox_watcher: MailboxWatcher | None = None
         """The mailbox in which replies arrive. None if replies are not read."""
         if settings.can_receive_email and settings.imap_url:
-            self.mailbox = MailboxWatcher(settings.imap_url.get_secret_value(), clock)
+            self.mailbox_watcher = MailboxWatcher(settings.imap_url.get_secret_value(), clock)
 
     async def check(self, channels: Sequence[ChannelRef]) -> Sequence[CheckResult]:
         """Check the public URL, the SMTP server and the mailbox, as far as they are configured."""
@@ -83,18 +83,18 @@ class EmailPlatform(Generic[T]):
                 "Write it as in --mail ana@example.org",
             )
         if not self._settings.can_send_email or not (
-            self._url_monitor.is_public or is_trial_setup(self._settings)
+            self._url_monitor.has_public_url or is_local_trial_setup(self._settings)
         ):
             return CheckResult("test e-mail", "was not sent", "Set the mail server and the address first.")
         can_create = self._settings.start != GroupCreationPolicy.NOBODY
         body = Text("E-mail from Convenor reaches you. Now press the button, best on a phone without Wi-Fi.")
         email = OutgoingEmail(
-            to=to,
+            recipient_address=to,
             subject="Convenor is ready to try",
             blocks=(Paragraph(body),),
             locale=UserLocale(),
-            label=Text("Start a group") if can_create else Text("Open Convenor"),
-            link=make_first_group_url(self._links) if can_create else self._links.url,
+            button_label=Text("Start a group") if can_create else Text("Open Convenor"),
+            button_url=make_first_group_url(self._links) if can_create else self._links.url,
         )
         try:
             await self.gateway.send(email, generate_key())
@@ -110,12 +110,12 @@ class EmailPlatform(Generic[T]):
         assert url is not None, "reading replies requires an IMAP URL"
         body = Paragraph(Text("With this e-mail, “convenor check” looks if answers arrive."))
         email = OutgoingEmail(
-            to=own_address,
+            recipient_address=own_address,
             subject="convenor check",
             blocks=(body,),
             locale=UserLocale(),
-            label=Text("Open my inbox"),
-            link=self._links.make_sign_in_url(),
+            button_label=Text("Open my inbox"),
+            button_url=self._links.make_sign_in_url(),
         )
         started_at, remedy = monotonic(), "Set CONVENOR_IMAP_URL to the mailbox of CONVENOR_MAIL_FROM."
         expected_errors: tuple[type[Exception], ...] = (*list_imap_errors(), GatewayError)
@@ -123,31 +123,33 @@ class EmailPlatform(Generic[T]):
             await self.gateway.send(email, message_key)
             message_id = f"<{message_key}@{own_address.rpartition('@')[2]}>"
             if await asyncio.to_thread(
-                wait_for_email, url.get_secret_value(), message_id, ROUND_TRIP_SECONDS
+                wait_for_and_delete_email, url.get_secret_value(), message_id, ROUND_TRIP_TIMEOUT_SECONDS
             ):
                 seconds = round(monotonic() - started_at)
                 return CheckResult("answers", f"an e-mail came back after {seconds} seconds: they are read")
-            return CheckResult("answers", f"no e-mail came back within {ROUND_TRIP_SECONDS} seconds", remedy)
+            return CheckResult(
+                "answers", f"no e-mail came back within {ROUND_TRIP_TIMEOUT_SECONDS} seconds", remedy
+            )
         except expected_errors as error:
             return CheckResult("answers", f"the mailbox cannot be read ({type(error).__name__})", remedy)
 
     async def run(self, services: Services[T]) -> None:
         """Enable the gateway, and read replies until cancelled."""
         self.gateway.services = services
-        if self.mailbox is None:
+        if self.mailbox_watcher is None:
             await asyncio.Event().wait()
             return
         services.add_readiness_check("mailbox", self._get_mailbox_error)
         parser = SandboxedEmailParser(self.gateway.sender_address)
         try:
-            await self.mailbox.run(EmailReplyHandler(services, parser).handle_email)
+            await self.mailbox_watcher.run(EmailReplyHandler(services, parser).handle_email)
         finally:
             await parser.aclose()
 
     def count_unreadable_emails(self) -> int:
         """Count the emails that were flagged as unreadable since start-up."""
-        return self.mailbox.flagged_count if self.mailbox else 0
+        return self.mailbox_watcher.flagged_count if self.mailbox_watcher else 0
 
     async def _get_mailbox_error(self) -> str:
         """Return the reason why the mailbox cannot be read, or "" if it can."""
-        return self.mailbox.error if self.mailbox else ""
+        return self.mailbox_watcher.error_message if self.mailbox_watcher else ""

@@ -15,7 +15,7 @@ from bot.models.interactions import MessageContent, Reply, Request, RequestSourc
 from bot.ports import T
 from bot.rendering.plain_text import list_buttons
 
-MAX_POLL_WORDS: Final = 300
+MAX_POLL_WORDS_PER_EMAIL: Final = 300
 """The limit for the background, options and items of all polls in one email."""
 
 
@@ -25,7 +25,7 @@ class PollEmailContent:
 
     blocks: Sequence[Block]
     poll_keys: tuple[str, ...]
-    digest: str = ""
+    poll_text_hash: str = ""
     """The hash of the poll's text, which is stored with the sent email."""
     reply_hint: Sequence[Block] = ()
     """Instructions for voting by reply."""
@@ -43,7 +43,7 @@ async def insert_poll_texts(
     blocks, digest, hint = [*content.blocks], "", list[Block]()
     for index, arguments in reversed(positions.values()):
         text_arguments = {name: arguments.get(name, "") for name in (GROUP_PARAM, "poll", "read")} | {
-            "words": str(MAX_POLL_WORDS // len(positions))
+            "words": str(MAX_POLL_WORDS_PER_EMAIL // len(positions))
         }
         channel = ChannelRef.private(account)
         reply = await engine.handle(

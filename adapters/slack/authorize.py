@@ -7,7 +7,7 @@ from typing import Any
 
 from slack_bolt.context.async_context import AsyncBoltContext
 
-from adapters.slack.interaction import Payload, get_object
+from adapters.slack.interaction import Payload, get_nested_object
 from adapters.slack.modals import ModalOrigin
 from adapters.slack.workspaces import Installation, WorkspaceRegistry
 from bot.addresses import ChannelRef
@@ -46,10 +46,10 @@ class Authorizer:
             await self._merge_workspace(team, enterprise_id)
             _set_sender_team(body, enterprise_id)
             team = enterprise_id
-        message = get_object(body, "message")
+        message = get_nested_object(body, "message")
         if message_team := str(message.get("team") or ""):
             return await find(message_team) or await find(str(message.get("user") or ""))
-        return await find(_get_modal_team(get_object(body, "view")) or team or enterprise_id)
+        return await find(_get_modal_team(get_nested_object(body, "view")) or team or enterprise_id)
 
 
 def _set_sender_team(body: dict[str, Any], enterprise_id: str) -> None:
@@ -66,7 +66,9 @@ def _get_modal_team(view: Payload) -> str:
     if not view:
         return ""
     try:
-        channel = ChannelRef.parse(ModalOrigin.from_metadata(str(view.get("private_metadata") or "")).channel)
+        channel = ChannelRef.parse(
+            ModalOrigin.from_metadata(str(view.get("private_metadata") or "")).serialized_channel_ref
+        )
     except ValueError:
         return ""
     return "" if channel.is_private else channel.workspace

@@ -6,7 +6,7 @@ from bot.models.interactions import PlatformCapabilities
 
 CAPABILITIES: Final = PlatformCapabilities(
     has_message_links=True,
-    has_locked_threads=False,
+    can_lock_threads=False,
     invite_command="/invite @Convenor",
-    role_scope="usergroups:write",
+    role_assignment_oauth_scope="usergroups:write",
 )

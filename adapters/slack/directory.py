@@ -13,7 +13,7 @@ from functools import partial
 from typing import Any
 
 from adapters.slack.errors import API_ERRORS, find_retry_after, get_error_code
-from adapters.slack.interaction import get_object
+from adapters.slack.interaction import get_nested_object
 from adapters.slack.markup import PLATFORM
 from adapters.slack.workspaces import NotInstalledError, WorkspaceRegistry
 from bot.addresses import AccountRef
@@ -26,13 +26,13 @@ from bot.rendering.formatter import sanitize_text
 
 log = logging.getLogger(__name__)
 
-CACHE_SECONDS = 3600.0
+PROFILE_CACHE_SECONDS = 3600.0
 _SHORT_CACHE_SECONDS = 60.0
 """The cache lifetime of a failed lookup or of a deactivated user's profile."""
 _LOOKUP_TIMEOUT_SECONDS = 1.0
 """How long an interaction waits for a profile."""
 _MAX_CACHED_PROFILES = 10_000
-MAX_MENTIONS = 50
+MAX_RESOLVED_MENTIONS = 50
 _MAX_SINGLE_LOOKUPS = 50
 """The number of `users.info` calls above which `users.list` is used instead."""
 _MAX_CONCURRENT_LOOKUPS = 5
@@ -51,11 +51,11 @@ class UserProfile:
     locale: str = ""
     timezone: str = ""
     is_admin: bool = False
-    is_known: bool = False
+    is_loaded: bool = False
     """False if the lookup failed, in which case all other fields have their defaults."""
     is_bot: bool = False
     is_deactivated: bool = False
-    team: str = ""
+    team_id: str = ""
     """The id of the user's own workspace, which may differ from the channel's in a shared channel."""
     enterprise_id: str = ""
     """The id of the Enterprise Grid organisation of the user's workspace, or ""."""
@@ -76,13 +76,13 @@ class UserProfile:
 class MentionMap(Mapping[str, AccountRef]):
     """A mapping from mention text to accounts. Slack's raw form, `<@U1>`, always resolves."""
 
-    team: str
+    team_id: str
     accounts: Mapping[str, AccountRef] = field(default_factory=dict)
 
     def __getitem__(self, text: str) -> AccountRef:
         account = self.accounts.get(text)
         if account is None and (raw := _MENTION.fullmatch(text)):
-            account = AccountRef(PLATFORM, self.team, raw[1])
+            account = AccountRef(PLATFORM, self.team_id, raw[1])
         if account is None:
             raise KeyError(text)
         return account
@@ -95,19 +95,23 @@ class MentionMap(Mapping[str, AccountRef]):
 
 
 @frozen
-class ResolvedText:
+class TextWithMentions:
     """User input in which mentions have been replaced by names, with the accounts that they refer to."""
 
     text: str
     mentions: MentionMap
-    names: Mapping[AccountRef, str]
-    bots: frozenset[AccountRef]
-    deactivated: frozenset[AccountRef]
+    display_names: Mapping[AccountRef, str]
+    bot_accounts: frozenset[AccountRef]
+    deactivated_accounts: frozenset[AccountRef]
 
     def add_mentions_to(self, info: PlatformInfo) -> PlatformInfo:
         """Return a copy of `info` that includes the mentioned accounts."""
         return replace(
-            info, mentions=self.mentions, names=self.names, bots=self.bots, deactivated=self.deactivated
+            info,
+            mentions=self.mentions,
+            mentioned_names=self.display_names,
+            mentioned_bots=self.bot_accounts,
+            mentioned_deactivated_accounts=self.deactivated_accounts,
         )
 
 
@@ -163,7 +167,7 @@ class UserDirectory:
             if isinstance(user_data, dict):
                 profile = parse_profile(user_data, team)
                 # A deactivated user may be reactivated soon.
-                cache_seconds = _SHORT_CACHE_SECONDS if profile.is_deactivated else CACHE_SECONDS
+                cache_seconds = _SHORT_CACHE_SECONDS if profile.is_deactivated else PROFILE_CACHE_SECONDS
         except (NotInstalledError, UnavailableError, *API_ERRORS) as error:
             log.info(
                 "profile lookup failed: %s",
@@ -191,7 +195,7 @@ class UserDirectory:
         missing = {
             user
             for user, (expires_at, profile) in cached.items()
-            if expires_at <= now or not profile.is_known
+            if expires_at <= now or not profile.is_loaded
         }
         profiles = {user: profile for user, (_, profile) in cached.items() if user not in missing}
         if len(missing) > _MAX_SINGLE_LOOKUPS:
@@ -258,19 +262,19 @@ class UserDirectory:
                 "no list: %s", get_error_code(error) or type(error).__name__, extra={"action": "no_profile"}
             )
 
-    async def resolve_mentions(self, team: str, text: str, reserved: Container[str] = ()) -> ResolvedText:
+    async def resolve_mentions(self, team: str, text: str, reserved: Container[str] = ()) -> TextWithMentions:
         """Replace user mentions by names, such as `<@U1>` by `@ana`.
 
         Names in `reserved` already mean something else in this text, so they are not used.
         """
         if "<@" not in text:
-            return ResolvedText(text, MentionMap(team, {}), {}, frozenset(), frozenset())
-        users = list(dict.fromkeys(match[1] for match in _MENTION.finditer(text)))[:MAX_MENTIONS]
+            return TextWithMentions(text, MentionMap(team, {}), {}, frozenset(), frozenset())
+        users = list(dict.fromkeys(match[1] for match in _MENTION.finditer(text)))[:MAX_RESOLVED_MENTIONS]
         profiles = dict(
             zip(users, await asyncio.gather(*(self.fetch_profile(team, user) for user in users)), strict=True)
         )
         teams = {
-            user: await self._workspaces.resolve_team_id(profile.team, profile.enterprise_id)
+            user: await self._workspaces.resolve_team_id(profile.team_id, profile.enterprise_id)
             for user, profile in profiles.items()
         }
         accounts: dict[str, AccountRef] = {}
@@ -289,7 +293,7 @@ class UserDirectory:
         def filter_accounts(predicate: Callable[[UserProfile], bool]) -> frozenset[AccountRef]:
             return frozenset(make_account(user) for user in users if predicate(profiles[user]))
 
-        return ResolvedText(
+        return TextWithMentions(
             _MENTION.sub(replace_mention, text),
             MentionMap(team, accounts),
             names,
@@ -300,7 +304,7 @@ class UserDirectory:
 
 def _list_names(user: Mapping[str, Any]) -> set[str]:
     """Return all names of a user, and the first word of each, case-folded."""
-    profile = get_object(user, "profile")
+    profile = get_nested_object(user, "profile")
     names = (profile.get("display_name"), profile.get("real_name"), user.get("real_name"), user.get("name"))
     folded = {str(name).casefold() for name in names if name}
     return folded | {name.split()[0] for name in folded if name.split()}
@@ -311,10 +315,10 @@ def parse_profile(user: Mapping[str, object], team: str) -> UserProfile:
 
     `team` is the id of the workspace or organisation that was queried.
     """
-    enterprise_user = get_object(user, "enterprise_user")
+    enterprise_user = get_nested_object(user, "enterprise_user")
     enterprise_id = str(enterprise_user.get("enterprise_id") or "")
     roles = enterprise_user if enterprise_id == team else user
-    profile = get_object(user, "profile")
+    profile = get_nested_object(user, "profile")
     name = (
         profile.get("display_name")
         or profile.get("real_name")
@@ -329,10 +333,10 @@ def parse_profile(user: Mapping[str, object], team: str) -> UserProfile:
         str(user.get("tz") or ""),
         # An external user in a shared channel is an administrator of their own workspace only.
         is_admin=bool(roles.get("is_admin") or roles.get("is_owner")) and not user.get("is_stranger"),
-        is_known=bool(user),
+        is_loaded=bool(user),
         is_bot=bool(user.get("is_bot")) or user.get("id") == "USLACKBOT",
         is_deactivated=bool(user.get("deleted")),
-        team=str(user.get("team_id") or ""),
+        team_id=str(user.get("team_id") or ""),
         enterprise_id=enterprise_id,
     )
 

@@ -9,14 +9,14 @@ from dataclasses import replace
 from typing import Any
 
 from adapters.slack.directory import UserDirectory
-from adapters.slack.interaction import Payload, SlackInteraction, get_object, normalize_text
+from adapters.slack.interaction import Payload, SlackInteraction, get_nested_object, normalize_user_input
 from adapters.slack.markup import PLATFORM, strip_formatting, unescape_entities, unwrap_links
 from adapters.slack.member_sync import PRIVATE_CHANNELS_SCOPE
 from adapters.slack.modals import (
     ModalOrigin,
     format_input_errors,
-    list_missing_fields,
-    needs_buttons,
+    list_missing_field_errors,
+    needs_suggestion_buttons,
     parse_view_state,
     render_form_modal,
     render_progress_modal,
@@ -30,8 +30,8 @@ from adapters.slack.rendering import (
     RenderedMessage,
     render_message,
 )
-from adapters.slack.responses import Responder, make_modal_origin
-from adapters.slack.user_groups import UserGroupResolver, replace_group_mentions
+from adapters.slack.responses import PrivateResponder, make_modal_origin
+from adapters.slack.user_groups import UserGroupResolver, replace_user_group_mentions
 from bot.blocks import Paragraph
 from bot.engine.adapter_support import list_user_groups, save_paged_request
 from bot.engine.dispatcher import Engine
@@ -49,14 +49,14 @@ _SELECTION_CLEARED = Text("Nothing is picked now, and nothing was changed.")
 
 
 @frozen
-class SubmissionResult:
+class ViewSubmissionResult:
     """The response to a view submission. The modal closes unless there is a new view or an error."""
 
-    view: Json | None = None
+    replacement_view: Json | None = None
     """The view that replaces the modal's content."""
     follow_up: Coroutine[Any, Any, None] | None = None
     """Work to run in the background, without delaying the acknowledgement."""
-    errors: Mapping[str, str] | None = None
+    errors_by_block_id: Mapping[str, str] | None = None
     """Error messages to show below the inputs, by block id."""
 
 
@@ -67,7 +67,7 @@ class InteractionDispatcher:
         self,
         engine: Engine[Any],
         directory: UserDirectory,
-        responder: Responder,
+        responder: PrivateResponder,
         user_groups: UserGroupResolver,
     ) -> None:
         self._engine = engine
@@ -79,7 +79,7 @@ class InteractionDispatcher:
 
     async def handle_slash_command(self, interaction: SlackInteraction, body: Payload) -> None:
         """Run a slash command, such as `/wg poll open …`, and show the response."""
-        text = normalize_text(body.get("text"))
+        text = normalize_user_input(body.get("text"))
         await self._run_command_line(interaction, f"{body.get('command')} {text}", RequestSource.SLASH)
 
     async def handle_app_mention(
@@ -89,22 +89,22 @@ class InteractionDispatcher:
 
         Unlike slash commands, mentions also work in threads.
         """
-        text = strip_formatting(normalize_text(get_object(body, "event").get("text")))
+        text = strip_formatting(normalize_user_input(get_nested_object(body, "event").get("text")))
         line = re.sub(rf"<@{re.escape(bot_user_id)}(\|[^<>]*)?>", "", text, count=1)
         await self._run_command_line(interaction, line.strip() or "/wg", RequestSource.LINE)
 
     async def _run_command_line(self, interaction: SlackInteraction, raw: str, source: RequestSource) -> None:
-        groups = replace_group_mentions(
-            await self._user_groups.add_missing_handles(interaction.team, interaction.workspace, raw)
+        groups = replace_user_group_mentions(
+            await self._user_groups.add_missing_handles(interaction.team_id, interaction.workspace_id, raw)
         )
         resolved = await self._directory.resolve_mentions(
-            interaction.team, unwrap_links(groups.text), groups.ids
+            interaction.team_id, unwrap_links(groups.text), groups.ids_by_handle
         )
         line = unescape_entities(resolved.text).strip()
         info = resolved.add_mentions_to(await self._fetch_platform_info(interaction))
         request = self._make_request(interaction, source, line=line, platform_info=info)
         await self._execute_and_show(
-            interaction, await self._add_user_groups(interaction, request, groups.ids)
+            interaction, await self._add_user_groups(interaction, request, groups.ids_by_handle)
         )
 
     # Block actions, shortcuts and the Home tab
@@ -136,7 +136,7 @@ class InteractionDispatcher:
                 interaction, RequestSource.CLICK, path=path, arguments=arguments, platform_info=info
             ),
         )
-        if interaction.from_home_tab:
+        if interaction.is_from_home_tab:
             await self.refresh_home_tab(interaction)
 
     async def handle_shortcut(self, interaction: SlackInteraction, path: str, param: str, text: str) -> None:
@@ -148,10 +148,10 @@ class InteractionDispatcher:
         arguments: dict[str, str] = {}
         if param:
             labeled = await self._user_groups.add_missing_handles(
-                interaction.team, interaction.workspace, normalize_text(text)
+                interaction.team_id, interaction.workspace_id, normalize_user_input(text)
             )
-            groups = replace_group_mentions(labeled)
-            resolved = await self._directory.resolve_mentions(interaction.team, unwrap_links(groups.text))
+            groups = replace_user_group_mentions(labeled)
+            resolved = await self._directory.resolve_mentions(interaction.team_id, unwrap_links(groups.text))
             arguments = {param: unescape_entities(resolved.text).strip()}
             permalink = await self._responder.fetch_permalink(interaction)
             info = replace(resolved.add_mentions_to(info), permalink=permalink)
@@ -166,7 +166,7 @@ class InteractionDispatcher:
         """Publish the user's inbox on their Home tab."""
         info = await self._fetch_platform_info(interaction)
         request = self._make_request(
-            replace(interaction, channel="", from_home_tab=True),
+            replace(interaction, channel_id="", is_from_home_tab=True),
             RequestSource.CLICK,
             path="me",
             platform_info=info,
@@ -179,7 +179,7 @@ class InteractionDispatcher:
 
     async def handle_view_submission(
         self, interaction: SlackInteraction, origin: ModalOrigin, state: Mapping[str, Any]
-    ) -> SubmissionResult:
+    ) -> ViewSubmissionResult:
         """Run the command of a submitted modal, and return how Slack should update the modal.
 
         If the engine is too slow for Slack's deadline, the result is a progress view, and its follow-up
@@ -189,37 +189,41 @@ class InteractionDispatcher:
         task = asyncio.create_task(self._submit_form(interaction, origin, arguments))
         done, _ = await asyncio.wait({task}, timeout=self._responder.ack_timeout_seconds)
         if not done:
-            view = render_progress_modal(self.guess_locale(interaction), replace(origin, draft=""))
-            return SubmissionResult(view, self._show_late_response(interaction, task))
+            view = render_progress_modal(self.guess_locale(interaction), replace(origin, draft_key=""))
+            return ViewSubmissionResult(view, self._show_late_response(interaction, task))
         response = task.result()
         names = list(arguments)
         match response:
             case Reply() if response.accepted or response.error_code is ErrorCode.INCOMPLETE:
-                if interaction.from_home_tab:  # The Home tab has no channel, so the modal shows the reply.
-                    return SubmissionResult(
+                if interaction.is_from_home_tab:  # The Home tab has no channel, so the modal shows the reply.
+                    return ViewSubmissionResult(
                         self._render_view(interaction, response), self.refresh_home_tab(interaction)
                     )
                 # The modal closes, and the reply goes to the channel where it was opened.
-                return SubmissionResult(
+                return ViewSubmissionResult(
                     follow_up=self._show_response(replace(interaction, view_id="", trigger_id=""), response)
                 )
             case Reply():
-                if names and not needs_buttons(response.field_errors, names):
-                    return SubmissionResult(
-                        errors=format_input_errors(_list_field_errors(response), names, response.locale)
+                if names and not needs_suggestion_buttons(response.field_errors, names):
+                    return ViewSubmissionResult(
+                        errors_by_block_id=format_input_errors(
+                            _list_field_errors(response), names, response.locale
+                        )
                     )
             case Form():
-                field_errors = list_missing_fields(response, arguments)
+                field_errors = list_missing_field_errors(response, arguments)
                 if field_errors and {error.field for error in field_errors} <= set(names):
-                    return SubmissionResult(errors=format_input_errors(field_errors, names, response.locale))
-        return SubmissionResult(self._render_view(interaction, response))
+                    return ViewSubmissionResult(
+                        errors_by_block_id=format_input_errors(field_errors, names, response.locale)
+                    )
+        return ViewSubmissionResult(self._render_view(interaction, response))
 
     async def _submit_form(
         self, interaction: SlackInteraction, origin: ModalOrigin, arguments: Mapping[str, str]
     ) -> Response:
-        texts = replace_group_mentions("\0".join(arguments.values()))
+        texts = replace_user_group_mentions("\0".join(arguments.values()))
         resolved = await self._directory.resolve_mentions(
-            interaction.team, unwrap_links(texts.text), texts.ids
+            interaction.team_id, unwrap_links(texts.text), texts.ids_by_handle
         )
         values = resolved.text.split("\0")
         # A mismatch means that the input contains NUL, which the engine rejects.
@@ -227,10 +231,10 @@ class InteractionDispatcher:
             arguments = dict(zip(arguments, values, strict=True))
         info = resolved.add_mentions_to(await self._fetch_platform_info(interaction))
         request = self._make_request(
-            interaction, RequestSource.FORM, path=origin.path, arguments=arguments, platform_info=info
+            interaction, RequestSource.FORM, path=origin.command_path, arguments=arguments, platform_info=info
         )
-        request = await self._add_user_groups(interaction, request, texts.ids)
-        response, _ = await self._execute(replace(request, draft=origin.draft))
+        request = await self._add_user_groups(interaction, request, texts.ids_by_handle)
+        response, _ = await self._execute(replace(request, draft_key=origin.draft_key))
         return response
 
     async def _show_late_response(self, interaction: SlackInteraction, task: asyncio.Task[Response]) -> None:
@@ -250,7 +254,7 @@ class InteractionDispatcher:
 
     async def _execute_and_show(self, interaction: SlackInteraction, request: Request) -> None:
         response, rendered = await self._execute(request)
-        interaction.committed.set()
+        interaction.committed_event.set()
         await self._show_response(interaction, response, rendered)
 
     async def _execute(self, request: Request) -> tuple[Response, RenderedMessage | None]:
@@ -276,15 +280,17 @@ class InteractionDispatcher:
                     interaction, response.blocks, response.locale, rendered, response.modal_title
                 )
             case Form():
-                form = await self._user_groups.add_group_choices(
-                    interaction.team, interaction.workspace, response
+                form = await self._user_groups.add_user_group_choices(
+                    interaction.team_id, interaction.workspace_id, response
                 )
                 await self._responder.open_form(interaction, form)
 
     def guess_locale(self, interaction: SlackInteraction) -> UserLocale:
         """Return the user's locale from the profile cache, without calling Slack or the engine."""
         return _negotiate_locale(
-            PlatformInfo(locale=self._directory.get_cached_profile(interaction.team, interaction.user).locale)
+            PlatformInfo(
+                locale=self._directory.get_cached_profile(interaction.team_id, interaction.user_id).locale
+            )
         )
 
     async def merge_workspace(self, workspace: str, enterprise_id: str) -> None:
@@ -303,14 +309,14 @@ class InteractionDispatcher:
         names = await list_user_groups(self._engine, request)
         if not names:
             return request
-        return await self._user_groups.resolve_user_groups(request, names, ids, interaction.workspace)
+        return await self._user_groups.resolve_user_groups(request, names, ids, interaction.workspace_id)
 
     async def _fetch_platform_info(self, interaction: SlackInteraction) -> PlatformInfo:
-        profile = await self._directory.fetch_profile(interaction.team, interaction.user)
+        profile = await self._directory.fetch_profile(interaction.team_id, interaction.user_id)
         # Only public channels have a name.
         can_see_members = (
             interaction.channel_name
-            or await self._directory.has_scope(interaction.team, PRIVATE_CHANNELS_SCOPE) is not False
+            or await self._directory.has_scope(interaction.team_id, PRIVATE_CHANNELS_SCOPE) is not False
         )
         return replace(
             profile.to_platform_info(),
@@ -318,8 +324,8 @@ class InteractionDispatcher:
             is_admin=profile.is_admin,
             channel_name=interaction.channel_name,
             missing_view_permission="" if can_see_members else PRIVATE_CHANNELS_SCOPE,
-            can_pin=await self._directory.has_scope(interaction.team, "pins:write") is not False,
-            channel_picker_workspace=interaction.team,
+            can_pin=await self._directory.has_scope(interaction.team_id, "pins:write") is not False,
+            channel_picker_workspace=interaction.team_id,
             has_role_picker=True,
         )
 
@@ -334,7 +340,7 @@ class InteractionDispatcher:
         arguments: Mapping[str, str] | None = None,
     ) -> Request:
         return Request(
-            id=interaction.id,
+            id=interaction.idempotency_key,
             actor=interaction.account,
             channel=interaction.channel_ref,
             source=source,
@@ -355,10 +361,10 @@ def _decode_action(action: Payload) -> tuple[str, dict[str, str]]:
     if action.get("type") == "button":
         return decode_payload(str(action.get("value") or ""))
     prefix, _, rest = str(action.get("action_id") or "").partition(":")
-    selected = get_object(action, "selected_option").get("value")
+    selected = get_nested_object(action, "selected_option").get("value")
     if prefix != SELECT_ACTION_PREFIX or not isinstance(selected, str):
         raise ValueError("not a Convenor select menu")
-    return decode_selection(rest.partition(":")[2], normalize_text(selected))
+    return decode_selection(rest.partition(":")[2], normalize_user_input(selected))
 
 
 def _negotiate_locale(info: PlatformInfo) -> UserLocale:

@@ -11,7 +11,7 @@ API_ERRORS = (SlackClientError, ClientError, TimeoutError)
 """The exceptions that a failed Web API call can raise."""
 NOT_IN_CHANNEL_CODES = frozenset(("not_in_channel", "channel_not_found"))
 """Errors that mean the bot must be invited first. Slack reports private channels as not found."""
-PERMANENT_CODES = frozenset(
+PERMANENT_ERROR_CODES = frozenset(
     (
         "is_archived",
         "message_not_found",
@@ -41,7 +41,7 @@ PERMANENT_CODES = frozenset(
     )
 )
 """Errors for which retrying does not help."""
-AUTH_CODES = frozenset(
+AUTH_ERROR_CODES = frozenset(
     (
         "invalid_auth",
         "not_authed",
@@ -63,7 +63,7 @@ EXPIRED_TRIGGER_CODES = frozenset(
     ("expired_trigger_id", "trigger_expired", "exchanged_trigger_id", "trigger_exchanged")
 )
 """Errors for a trigger id that is used twice, or more than three seconds after the interaction."""
-EXPECTED_CODES = EXPIRED_TRIGGER_CODES | frozenset(
+EXPECTED_ERROR_CODES = EXPIRED_TRIGGER_CODES | frozenset(
     (
         "not_found",
         "hash_conflict",
@@ -137,7 +137,7 @@ def to_gateway_error(error: BaseException) -> GatewayError:
     if code in NOT_IN_CHANNEL_CODES:
         message = "Convenor is not in this channel: somebody there types /invite @Convenor"
         return GatewayError(message, permanent=True, failure=DeliveryFailure.NO_ACCESS)
-    if code in AUTH_CODES - PERMANENT_CODES:
+    if code in AUTH_ERROR_CODES - PERMANENT_ERROR_CODES:
         return GatewayError(
             f"Slack does not accept our token here ({code}); see: convenor check", is_outage=True
         )
@@ -151,4 +151,6 @@ def to_gateway_error(error: BaseException) -> GatewayError:
             f"Slack refused it ({code})", permanent=True, failure=DeliveryFailure.INVALID_MESSAGE
         )
     failure = _DELIVERY_FAILURES.get(code)
-    return GatewayError(f"Slack refused it ({code})", permanent=code in PERMANENT_CODES, failure=failure)
+    return GatewayError(
+        f"Slack refused it ({code})", permanent=code in PERMANENT_ERROR_CODES, failure=failure
+    )

@@ -13,22 +13,22 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any, Final
 
-from adapters.common.pagination import MAX_PAGES, UNUSED_PAGE_NOTICE, guard_partial_post
+from adapters.common.pagination import MAX_MESSAGE_PAGES, UNUSED_PAGE_NOTICE, guard_partial_post
 from adapters.slack import limits
 from adapters.slack.errors import API_ERRORS, InvalidBlocksError, find_retry_after, to_gateway_error
 from adapters.slack.markup import PLATFORM
 from adapters.slack.page_ids import PageIds
-from adapters.slack.pagination import add_group_mentions, render_post_pages
+from adapters.slack.pagination import add_user_group_mentions, render_post_pages
 from adapters.slack.rate_limit import MESSAGE_INTERVAL_SECONDS, RateLimiter
 from adapters.slack.rendering import RenderedMessage, render_message
 from adapters.slack.workspaces import NotInstalledError, WorkspaceRegistry
-from bot.addresses import PRIVATE_MARK, ROLE_MARK, AccountRef, ChannelRef, MessageRef
+from bot.addresses import PRIVATE_CHANNEL_PREFIX, ROLE_CHANNEL_PREFIX, AccountRef, ChannelRef, MessageRef
 from bot.blocks import Breakdown, Paragraph
 from bot.errors import DeliveryFailure, GatewayError
 from bot.models.interactions import MessageContent
 from bot.ports import SearchUnsupportedError, UnavailableError
 
-NO_AUTO_PARSING: Final[dict[str, Any]] = {"parse": "none", "link_names": False}
+NO_AUTO_PARSING_KWARGS: Final[dict[str, Any]] = {"parse": "none", "link_names": False}
 """Arguments that stop Slack from turning text into links and mentions, as it would in edits."""
 
 
@@ -85,11 +85,13 @@ class SlackGateway:
         with self._translate_errors(channel, f"{channel.workspace} auth.test"):
             await self._workspaces.load_workspace_url(channel.workspace)
         parent_ts = (
-            PageIds.parse(content.reply_to.message).first if content.reply_to and not channel.thread else ""
+            PageIds.parse(content.reply_to.message).first_message_ts
+            if content.reply_to and not channel.thread
+            else ""
         )
-        pages = self._render_pages(channel, content, 1 if parent_ts else MAX_PAGES)
+        pages = self._render_pages(channel, content, 1 if parent_ts else MAX_MESSAGE_PAGES)
         if content.notified_role_ids:
-            pages[0] = add_group_mentions(pages[0], content.notified_role_ids)
+            pages[0] = add_user_group_mentions(pages[0], content.notified_role_ids)
         try:
             conversation, first_ts = await self._post_page(channel, pages, 0, parent_ts)
         except GatewayError as error:
@@ -103,7 +105,9 @@ class SlackGateway:
             await self._wait_for_rate_limit(str(channel.without_thread))
             return await self._post_message(channel.without_thread, replace(content, reply_to=None))
         # Editing a direct message requires the id of its conversation.
-        ids = PageIds(conversation if channel.is_private else "", first_ts, is_single=bool(parent_ts))
+        ids = PageIds(
+            conversation if channel.is_private else "", first_ts, is_limited_to_one_page=bool(parent_ts)
+        )
         with guard_partial_post():
             ids = await self._post_remaining_pages(channel, ids, pages, content)
         if content.is_pinned:
@@ -120,7 +124,7 @@ class SlackGateway:
                     client = await self._workspaces.get_client(role.workspace)
                     users = ",".join(account.user for account in accounts)
                     await client.usergroups_users_update(
-                        usergroup=role.channel.removeprefix(ROLE_MARK), users=users
+                        usergroup=role.channel.removeprefix(ROLE_CHANNEL_PREFIX), users=users
                     )
             except GatewayError as error:
                 if error.permanent:  # A workspace administrator can grant the permission.
@@ -144,13 +148,15 @@ class SlackGateway:
 
     async def _edit_message(self, message: MessageRef, content: MessageContent) -> MessageRef:
         ids = PageIds.parse(message.message)
-        pages = self._render_pages(message.channel, content, 1 if ids.is_single else MAX_PAGES)
-        await self._update_page(message.channel, ids, ids.first, pages[0])
+        pages = self._render_pages(
+            message.channel, content, 1 if ids.is_limited_to_one_page else MAX_MESSAGE_PAGES
+        )
+        await self._update_page(message.channel, ids, ids.first_message_ts, pages[0])
         with guard_partial_post():
             try:
-                if content.may_be_duplicate and len(pages) > 1 + len(ids.rest):
+                if content.may_be_duplicate and len(pages) > 1 + len(ids.overflow_timestamps):
                     raise SearchUnsupportedError  # An earlier attempt may have posted some of the new pages.
-                for page, ts in enumerate(ids.rest, 1):
+                for page, ts in enumerate(ids.overflow_timestamps, 1):
                     rendered = pages[page] if page < len(pages) else _render_blank_page(content)
                     await self._update_page(message.channel, ids, ts, rendered)
             except SearchUnsupportedError:
@@ -171,11 +177,11 @@ class SlackGateway:
         if message.channel.is_role:
             return
         ids, channel = PageIds.parse(message.message), message.channel
-        for ts in (*ids.rest, ids.first):
+        for ts in (*ids.overflow_timestamps, ids.first_message_ts):
             try:
                 with self._translate_errors(channel, f"{channel.workspace} chat.delete"):
                     client = await self._workspaces.get_client(channel.workspace)
-                    await client.chat_delete(channel=ids.conversation or channel.channel, ts=ts)
+                    await client.chat_delete(channel=ids.dm_conversation_id or channel.channel, ts=ts)
             except GatewayError as error:
                 if not error.permanent:
                     raise
@@ -185,10 +191,10 @@ class SlackGateway:
     ) -> PageIds:
         """Post the pages that do not exist yet in the message's thread."""
         try:
-            for page in range(1 + len(ids.rest), len(pages)):
+            for page in range(1 + len(ids.overflow_timestamps), len(pages)):
                 await self._wait_for_rate_limit(str(channel.without_thread))
-                _, message_id = await self._post_page(channel, pages, page, ids.first)
-                ids = replace(ids, rest=(*ids.rest, message_id))
+                _, message_id = await self._post_page(channel, pages, page, ids.first_message_ts)
+                ids = replace(ids, overflow_timestamps=(*ids.overflow_timestamps, message_id))
         except GatewayError as error:
             if not error.permanent:
                 raise
@@ -197,26 +203,28 @@ class SlackGateway:
 
     async def _collapse_pages(self, channel: ChannelRef, ids: PageIds, content: MessageContent) -> PageIds:
         """Reduce a post permanently to one message, truncated if necessary, and blank its other pages."""
-        await self._update_page(channel, ids, ids.first, self._render_pages(channel, content, 1)[0])
-        for ts in ids.rest:
+        await self._update_page(
+            channel, ids, ids.first_message_ts, self._render_pages(channel, content, 1)[0]
+        )
+        for ts in ids.overflow_timestamps:
             try:
                 await self._update_page(channel, ids, ts, _render_blank_page(content))
             except GatewayError as error:
                 if not error.permanent:
                     raise
-        return replace(ids, rest=(), is_single=True)
+        return replace(ids, overflow_timestamps=(), is_limited_to_one_page=True)
 
     async def _post_page(
         self, channel: ChannelRef, pages: Sequence[RenderedMessage], page: int, parent_ts: str = ""
     ) -> tuple[str, str]:
         """Post one page, in the thread of `parent_ts` if given. Return its conversation id and timestamp."""
         kwargs: dict[str, Any] = {
-            "channel": channel.channel.removeprefix(PRIVATE_MARK),
-            "text": pages[page].text,
+            "channel": channel.channel.removeprefix(PRIVATE_CHANNEL_PREFIX),
+            "text": pages[page].fallback_text,
             "blocks": pages[page].blocks,
             "unfurl_links": False,
             "unfurl_media": False,
-            **NO_AUTO_PARSING,
+            **NO_AUTO_PARSING_KWARGS,
         }
         if channel.thread or parent_ts:
             kwargs["thread_ts"] = channel.thread or parent_ts
@@ -238,14 +246,16 @@ class SlackGateway:
             with self._translate_errors(channel, limit_key):
                 client = await self._workspaces.get_client(channel.workspace)
                 await client.chat_update(
-                    channel=ids.conversation or channel.channel,
+                    channel=ids.dm_conversation_id or channel.channel,
                     ts=ts,
-                    text=rendered.text,
+                    text=rendered.fallback_text,
                     blocks=rendered.blocks,
-                    **NO_AUTO_PARSING,
+                    **NO_AUTO_PARSING_KWARGS,
                 )
         except GatewayError as error:
-            error.is_isolated = error.failure is None  # Edits and new messages have separate rate limits.
+            error.delays_only_this_message = (
+                error.failure is None
+            )  # Edits and new messages have separate rate limits.
             raise
 
     async def find(self, channel: ChannelRef, nonce: str, attempted_at: datetime) -> MessageRef | None:

@@ -55,7 +55,7 @@ class HttpModeHandler:
             return HttpResponse(405)
         if not self._has_valid_signature(request.body, request.headers):
             return _reject(401, "not signed")
-        request.release_queue()
+        request.release_queue_slot()
         payload = _parse_payload(request.body, request.headers.get("content-type", ""))
         if payload is None:
             return _reject(400, "malformed")

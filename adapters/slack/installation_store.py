@@ -16,7 +16,7 @@ from bot.ports import UnavailableError, Vault
 log = logging.getLogger(__name__)
 
 INSTALLATIONS_NAMESPACE = "slack.workspaces"
-USED_STATES_NAMESPACE = "plain.slack.spent"
+USED_OAUTH_STATES_NAMESPACE = "plain.slack.spent"
 """The vault namespace of OAuth `state` values that have been used."""
 BOT_USERS_NAMESPACE = "plain.slack.bots"
 """The vault namespace that maps bot user ids to enterprise ids.
@@ -73,11 +73,11 @@ class InstallationStore:
         """Store an installation. An org-wide one is also indexed by its bot user id."""
         await self._write(installation)
         if is_org_wide:
-            await self._vault.put(BOT_USERS_NAMESPACE, installation.user, installation.team)
+            await self._vault.put(BOT_USERS_NAMESPACE, installation.bot_user_id, installation.team_id)
         log.info("installed", extra={"action": "slack_installed"})
 
     async def _write(self, installation: Installation) -> None:
-        await self._vault.put(INSTALLATIONS_NAMESPACE, installation.team, json.dumps(asdict(installation)))
+        await self._vault.put(INSTALLATIONS_NAMESPACE, installation.team_id, json.dumps(asdict(installation)))
         self._cache.clear()
 
     async def save_refreshed_token(self, old: Installation, new: Installation) -> None:
@@ -87,7 +87,7 @@ class InstallationStore:
         """
         while True:
             try:
-                if await self._read(old.team) == old:
+                if await self._read(old.team_id) == old:
                     await self._write(new)
                 return
             except UnavailableError as error:
@@ -102,7 +102,11 @@ class InstallationStore:
         An installation that is newer than `event_time` (Unix seconds) is kept.
         """
         installation = await self.find_installation(team)
-        if installation is not None and isinstance(event_time, int) and event_time < installation.since:
+        if (
+            installation is not None
+            and isinstance(event_time, int)
+            and event_time < installation.installed_timestamp
+        ):
             log.info(
                 "ignored the uninstall event of an earlier installation",
                 extra={"action": "slack_uninstalled_before"},
@@ -112,16 +116,16 @@ class InstallationStore:
         self._cache.clear()
         log.info("uninstalled", extra={"action": "slack_uninstalled"})
 
-    async def consume_state(self, state: str, now: datetime, lifetime: timedelta) -> bool:
+    async def consume_oauth_state(self, state: str, now: datetime, lifetime: timedelta) -> bool:
         """Mark an OAuth `state` as used, and return False if it had been used before.
 
         Records that are older than `lifetime` are deleted.
         """
-        used = await self._vault.get_all(USED_STATES_NAMESPACE)
+        used = await self._vault.get_all(USED_OAUTH_STATES_NAMESPACE)
         if state in used:
             return False
-        await self._vault.put(USED_STATES_NAMESPACE, state, now.isoformat())
+        await self._vault.put(USED_OAUTH_STATES_NAMESPACE, state, now.isoformat())
         for old_state, used_at in used.items():
             if datetime.fromisoformat(used_at) < now - lifetime:
-                await self._vault.delete(USED_STATES_NAMESPACE, old_state)
+                await self._vault.delete(USED_OAUTH_STATES_NAMESPACE, old_state)
         return True

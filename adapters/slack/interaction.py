@@ -22,16 +22,16 @@ _PRIVATE_CHANNEL_NAME, _DIRECT_MESSAGE_NAME = "privategroup", "directmessage"
 class SlackInteraction:
     """One request from a Slack user. A field is empty if the payload did not include it."""
 
-    id: str
+    idempotency_key: str
     """The idempotency key, which stays the same if Slack delivers the request again."""
-    team: str
+    team_id: str
     """The id of the workspace or organisation that installed the app."""
-    user: str
-    user_team: str = ""
+    user_id: str
+    user_team_id: str = ""
     """The id of the user's own workspace, which may differ from `team_id` in a shared channel."""
-    workspace: str = ""
+    workspace_id: str = ""
     """The workspace of the interaction. An organisation has several, each with its own user groups."""
-    channel: str = ""
+    channel_id: str = ""
     channel_name: str = ""
     """Empty for private channels."""
     thread_ts: str = ""
@@ -41,30 +41,30 @@ class SlackInteraction:
     """The token that allows one modal to be opened, within three seconds."""
     view_id: str = ""
     """The id of the modal in which the interaction took place."""
-    from_home_tab: bool = False
+    is_from_home_tab: bool = False
     """Whether the interaction started on the app's Home tab."""
     message_ts: str = ""
     is_ephemeral: bool = False
     """Whether the source message is ephemeral, so that the reply can replace it."""
-    committed: asyncio.Event = field(default_factory=asyncio.Event, compare=False, repr=False)
+    committed_event: asyncio.Event = field(default_factory=asyncio.Event, compare=False, repr=False)
     """An event that is set once the request's transaction has finished."""
 
     @property
     def account(self) -> AccountRef:
         """The account of the user who sent the request."""
-        return AccountRef(PLATFORM, self.user_team or self.team, self.user)
+        return AccountRef(PLATFORM, self.user_team_id or self.team_id, self.user_id)
 
     @property
     def channel_ref(self) -> ChannelRef:
         """The channel of the interaction, or the user's direct messages with the bot."""
-        if not self.channel or self.channel.startswith("D"):
+        if not self.channel_id or self.channel_id.startswith("D"):
             return ChannelRef.private(self.account)
-        return ChannelRef(PLATFORM, self.team, self.channel, self.thread_ts)
+        return ChannelRef(PLATFORM, self.team_id, self.channel_id, self.thread_ts)
 
     @property
     def message_ref(self) -> MessageRef | None:
         """The message on which the user acted, or None if there is none."""
-        return MessageRef(self.channel_ref, self.message_ts) if self.message_ts and self.channel else None
+        return MessageRef(self.channel_ref, self.message_ts) if self.message_ts and self.channel_id else None
 
 
 def _first_string(*values: object) -> str:
@@ -77,12 +77,12 @@ def _first_string(*values: object) -> str:
     return ""
 
 
-def normalize_text(text: object) -> str:
+def normalize_user_input(text: object) -> str:
     """Convert emoji shortcodes in user input to Unicode, and remove the word joiners used for escaping."""
     return replace_emoji_shortcodes(str(text or "").replace(WORD_JOINER, ""))
 
 
-def get_object(payload: Payload, name: str) -> Payload:
+def get_nested_object(payload: Payload, name: str) -> Payload:
     """Return the nested JSON object called `name`, or an empty mapping if there is none."""
     value = payload.get(name)
     return value if isinstance(value, dict) else {}
@@ -98,11 +98,11 @@ def is_routable(body: Payload) -> bool:
                 case _:
                     return False
         case "event_callback":
-            return isinstance(get_object(body, "event").get("type"), str)
+            return isinstance(get_nested_object(body, "event").get("type"), str)
         case "message_action" | "shortcut":
             return isinstance(body.get("callback_id"), str)
         case "view_submission":
-            return isinstance(get_object(body, "view").get("callback_id"), str)
+            return isinstance(get_nested_object(body, "view").get("callback_id"), str)
         case _:
             return True
 
@@ -118,12 +118,12 @@ def parse_block_action(team: str, body: Payload, action: Payload) -> SlackIntera
     The id combines the message or view, the action's timestamp, the user and the action id, which are all
     unchanged in a redelivery.
     """
-    container = _first_string(_get_message_ts(body), get_object(body, "view").get("id"))
+    container = _first_string(_get_message_ts(body), get_nested_object(body, "view").get("id"))
     action_ts = _first_string(action.get("action_ts")) or generate_key()
     key_parts = (
         container,
         action_ts,
-        _first_string(get_object(body, "user").get("id")),
+        _first_string(get_nested_object(body, "user").get("id")),
         _first_string(action.get("action_id")),
     )
     return _make_interaction(team, body, "press", " ".join(key_parts))
@@ -131,7 +131,7 @@ def parse_block_action(team: str, body: Payload, action: Payload) -> SlackIntera
 
 def parse_view_submission(team: str, body: Payload) -> SlackInteraction:
     """Build an interaction from a `view_submission` payload."""
-    view = get_object(body, "view")
+    view = get_nested_object(body, "view")
     return _make_interaction(
         team,
         body,
@@ -151,7 +151,7 @@ def parse_event(team: str, body: Payload) -> SlackInteraction:
     Slack reports a mention again when its message is edited, so a mention's id is derived from the message
     and not from the event.
     """
-    event = get_object(body, "event")
+    event = get_nested_object(body, "event")
     channel, ts = _first_string(event.get("channel")), _first_string(event.get("ts"))
     mention = f"{channel} {ts}" if channel and ts and event.get("type") == "app_mention" else ""
     return _make_interaction(team, body, "event", mention or _first_string(body.get("event_id")))
@@ -159,37 +159,39 @@ def parse_event(team: str, body: Payload) -> SlackInteraction:
 
 def _get_message_ts(body: Payload) -> str:
     return _first_string(
-        get_object(body, "container").get("message_ts"), get_object(body, "message").get("ts")
+        get_nested_object(body, "container").get("message_ts"), get_nested_object(body, "message").get("ts")
     )
 
 
 def _make_interaction(team: str, body: Payload, kind: str, slack_id: str) -> SlackInteraction:
     """Build an interaction. A random id is generated if `slack_id` is empty."""
-    user = get_object(body, "user")
-    channel = get_object(body, "channel")
-    container = get_object(body, "container")
-    event, view = get_object(body, "event"), get_object(body, "view")
+    user = get_nested_object(body, "user")
+    channel = get_nested_object(body, "channel")
+    container = get_nested_object(body, "container")
+    event, view = get_nested_object(body, "event"), get_nested_object(body, "view")
     channel_name = _first_string(channel.get("name"), body.get("channel_name"))
     return SlackInteraction(
-        id=f"{PLATFORM} {team} {kind} {slack_id or generate_key()}",
-        team=team,
-        workspace=_first_string(get_object(body, "team").get("id"), body.get("team_id")),
-        user=_first_string(user.get("id"), body.get("user_id"), event.get("user")),
-        user_team=_first_string(user.get("team_id"), event.get("user_team"), event.get("team")),
-        channel=_first_string(
+        idempotency_key=f"{PLATFORM} {team} {kind} {slack_id or generate_key()}",
+        team_id=team,
+        workspace_id=_first_string(get_nested_object(body, "team").get("id"), body.get("team_id")),
+        user_id=_first_string(user.get("id"), body.get("user_id"), event.get("user")),
+        user_team_id=_first_string(user.get("team_id"), event.get("user_team"), event.get("team")),
+        channel_id=_first_string(
             channel.get("id"), container.get("channel_id"), body.get("channel_id"), event.get("channel")
         ),
         # Slack sends only a placeholder name for private channels.
         channel_name="" if channel_name in (_PRIVATE_CHANNEL_NAME, _DIRECT_MESSAGE_NAME) else channel_name,
         # Replies stay in the thread.
         thread_ts=_first_string(
-            container.get("thread_ts"), get_object(body, "message").get("thread_ts"), event.get("thread_ts")
+            container.get("thread_ts"),
+            get_nested_object(body, "message").get("thread_ts"),
+            event.get("thread_ts"),
         ),
         user_name=_first_string(user.get("name"), user.get("username"), body.get("user_name")),
         response_url=_first_string(body.get("response_url")),
         trigger_id=_first_string(body.get("trigger_id")),
         view_id=_first_string(view.get("id")) if view.get("type") == "modal" else "",
-        from_home_tab=view.get("type") == "home" or event.get("type") == "app_home_opened",
+        is_from_home_tab=view.get("type") == "home" or event.get("type") == "app_home_opened",
         message_ts=_get_message_ts(body),
         is_ephemeral=container.get("is_ephemeral") is True,
     )

@@ -13,22 +13,22 @@ MAX_LABEL_LENGTH = 75
 """The text of a button or a menu option."""
 MAX_BUTTONS_PER_ROW = 5
 """Slack allows 25."""
-MAX_FALLBACK_LENGTH = 3900
+MAX_FALLBACK_TEXT_LENGTH = 3900
 """The fallback text that accompanies the blocks. `chat.update` allows 4,000."""
-MAX_OPTIONS = 100
+MAX_SELECT_OPTIONS = 100
 MAX_OPTION_VALUE_LENGTH = 75
 """Some sources say 150. The smaller value is safe."""
 MAX_MODAL_TITLE_LENGTH = 24
 """This also applies to the labels of a modal's submit and close buttons."""
 MAX_INPUT_LENGTH = 3000
 MAX_INPUT_LABEL_LENGTH = 2000
-MAX_METADATA_LENGTH = 3000
+MAX_PRIVATE_METADATA_LENGTH = 3000
 MAX_PLACEHOLDER_LENGTH = 150
 """The text that a menu shows before an option is selected."""
 MAX_TABLE_ROWS = 100
 """Rows in a table, including the header row. A message can have one table."""
 MAX_TABLE_COLUMNS = 20
-MAX_TABLE_LENGTH = 10_000
+MAX_TABLE_TEXT_LENGTH = 10_000
 MAX_CHARTS = 2
 """Charts in one message."""
 MAX_CHART_SERIES = 12

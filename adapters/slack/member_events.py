@@ -9,7 +9,7 @@ from typing import Any, Final, Protocol
 
 from adapters.slack.directory import UserDirectory, parse_profile
 from adapters.slack.errors import API_ERRORS, get_error_code
-from adapters.slack.interaction import Payload, SlackInteraction, get_object, parse_event
+from adapters.slack.interaction import Payload, SlackInteraction, get_nested_object, parse_event
 from adapters.slack.markup import PLATFORM
 from adapters.slack.workspaces import Installation, NotInstalledError, WorkspaceRegistry
 from bot.addresses import AccountRef, ChannelRef
@@ -53,9 +53,9 @@ class SlackMemberEvents:
 
     async def handle_event(self, installation: Installation, body: Payload) -> None:
         """Report the change that a Slack event describes to the engine, or ignore it if it is irrelevant."""
-        event, interaction = get_object(body, "event"), parse_event(installation.team, body)
+        event, interaction = get_nested_object(body, "event"), parse_event(installation.team_id, body)
         match event.get("type"):
-            case "member_joined_channel" if interaction.user == installation.user:
+            case "member_joined_channel" if interaction.user_id == installation.bot_user_id:
                 await self._send_request(interaction, "place open", interaction.channel_ref)
             case "member_joined_channel":
                 await self._report_presence(
@@ -67,24 +67,24 @@ class SlackMemberEvents:
                     interaction, interaction.account, interaction.channel_ref, is_present=False
                 )
             case "user_change":
-                user = get_object(event, "user")
-                account = AccountRef(PLATFORM, installation.team, str(user.get("id") or ""))
-                workspace = ChannelRef(PLATFORM, installation.team, "")
-                self._directory.invalidate_profile(installation.team, account.user)
-                info = parse_profile(user, installation.team).to_platform_info(
+                user = get_nested_object(event, "user")
+                account = AccountRef(PLATFORM, installation.team_id, str(user.get("id") or ""))
+                workspace = ChannelRef(PLATFORM, installation.team_id, "")
+                self._directory.invalidate_profile(installation.team_id, account.user)
+                info = parse_profile(user, installation.team_id).to_platform_info(
                     MemberStatus(account, not user.get("deleted"))
                 )
                 await self._send_request(interaction, "place seen", workspace, platform_info=info)
             case "subteam_members_changed":
                 await self._report_user_group_change(interaction, installation, event)
-            case "subteam_updated" if (group := get_object(event, "subteam")).get("date_delete"):
-                workspace = ChannelRef(PLATFORM, installation.team, "")
+            case "subteam_updated" if (group := get_nested_object(event, "subteam")).get("date_delete"):
+                workspace = ChannelRef(PLATFORM, installation.team_id, "")
                 await self._send_request(
                     interaction, "place deleted", workspace, {"roles": str(group.get("id") or "")}
                 )
             case "channel_id_changed":
                 old, new = (
-                    ChannelRef(PLATFORM, installation.team, str(event.get(name) or ""))
+                    ChannelRef(PLATFORM, installation.team_id, str(event.get(name) or ""))
                     for name in ("old_channel_id", "new_channel_id")
                 )
                 await self._send_request(interaction, "place moved", old, {"to": str(new)})
@@ -102,8 +102,8 @@ class SlackMemberEvents:
         if event.get("channel_type") != _PUBLIC_CHANNEL_TYPE:
             return True
         try:
-            client = await self._workspaces.get_client(interaction.team)
-            response = await client.conversations_info(channel=interaction.channel)
+            client = await self._workspaces.get_client(interaction.team_id)
+            response = await client.conversations_info(channel=interaction.channel_id)
         except (NotInstalledError, *API_ERRORS):
             return False
         return bool(response["channel"].get("is_private"))
@@ -112,11 +112,11 @@ class SlackMemberEvents:
         self, interaction: SlackInteraction, installation: Installation, event: Payload
     ) -> None:
         """Report each user who was added to or removed from a user group."""
-        workspace, role = ChannelRef(PLATFORM, installation.team, ""), str(event.get("subteam_id") or "")
+        workspace, role = ChannelRef(PLATFORM, installation.team_id, ""), str(event.get("subteam_id") or "")
         for name, was_added in (("added_users", True), ("removed_users", False)):
             for user in event.get(name) or ():
-                account, roles = AccountRef(PLATFORM, installation.team, str(user)), frozenset((role,))
-                profile = await self._directory.fetch_profile(installation.team, account.user)
+                account, roles = AccountRef(PLATFORM, installation.team_id, str(user)), frozenset((role,))
+                profile = await self._directory.fetch_profile(installation.team_id, account.user)
                 status = (
                     MemberStatus(account, role_ids=roles)
                     if was_added
@@ -150,7 +150,7 @@ class SlackMemberEvents:
     ) -> None:
         """Send a system request. Any words in `path` after the second only make the request id unique."""
         request = Request(
-            f"{interaction.id} {path}",
+            f"{interaction.idempotency_key} {path}",
             SystemActor.PLATFORM,
             channel,
             RequestSource.PLATFORM_EVENT,
@@ -162,7 +162,7 @@ class SlackMemberEvents:
 
     async def _migrate_user_ids(self, interaction: SlackInteraction, installation: Installation) -> None:
         """Report the new user ids after a workspace has migrated to an Enterprise Grid organisation."""
-        workspace = ChannelRef(PLATFORM, installation.team, "")
+        workspace = ChannelRef(PLATFORM, installation.team_id, "")
         accounts = iter(
             await self._engine.store.read(lambda tx: tx.list_workspace_accounts(str(workspace)), long=True)
         )
@@ -170,7 +170,7 @@ class SlackMemberEvents:
         while batch := [account.user for account in islice(accounts, _MIGRATION_BATCH_SIZE)]:
             batch_number += 1
             try:
-                client = await self._workspaces.get_client(installation.team, retry=True)
+                client = await self._workspaces.get_client(installation.team_id, retry=True)
                 response = await client.migration_exchange(users=batch)
             except (NotInstalledError, *API_ERRORS) as error:
                 log.warning(
@@ -181,11 +181,15 @@ class SlackMemberEvents:
                 old: new_id for old, new_id in (response.get("user_id_map") or {}).items() if old != new_id
             }
             refs = (
-                str(AccountRef(PLATFORM, installation.team, user)) for pair in id_map.items() for user in pair
+                str(AccountRef(PLATFORM, installation.team_id, user))
+                for pair in id_map.items()
+                for user in pair
             )
             if id_map:
                 batch_interaction = SlackInteraction(
-                    id=f"{interaction.id} {batch_number}", team=interaction.team, user=interaction.user
+                    idempotency_key=f"{interaction.idempotency_key} {batch_number}",
+                    team_id=interaction.team_id,
+                    user_id=interaction.user_id,
                 )
                 await self._send_request(
                     batch_interaction, "place renamed", workspace, {"people": "|".join(refs)}

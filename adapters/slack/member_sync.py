@@ -79,7 +79,7 @@ class SlackMemberSource:
             failure = error
         for user, account in accounts.items():
             profile = profiles.get(user, UserProfile())
-            if profile.is_known and not profile.is_bot:
+            if profile.is_loaded and not profile.is_bot:
                 user_groups = frozenset(
                     group_id for group_id, users in group_members.items() if user in users
                 )
@@ -91,7 +91,7 @@ class SlackMemberSource:
                     request.channel if can_read else ChannelRef(PLATFORM, team, ""),
                     profile.to_platform_info(status),
                 )
-            elif user in profiles and not profile.is_known:
+            elif user in profiles and not profile.is_loaded:
                 failure = UnavailableError("some Slack profiles could not be loaded")
             if channel_members is not None and not profile.is_deactivated:
                 yield (

@@ -13,16 +13,16 @@ from functools import partial
 from typing import Any, Self
 
 from adapters.slack import limits
-from adapters.slack.interaction import normalize_text
+from adapters.slack.interaction import normalize_user_input
 from adapters.slack.markup import PLATFORM, PlainTextMarkup
 from adapters.slack.rendering import (
     Json,
     format_copyable_text,
     format_mrkdwn,
-    make_mrkdwn,
+    make_mrkdwn_object,
     make_section,
     render_message,
-    render_text_object,
+    render_plain_text_object,
     split_into_sections,
 )
 from bot.blocks import Block, Quote, disambiguate_labels
@@ -53,20 +53,20 @@ class ModalOrigin:
     The field names are the JSON keys in the modal's `private_metadata`.
     """
 
-    channel: str
+    serialized_channel_ref: str
     response_url: str = ""
-    draft: str = ""
-    path: str = ""
-    home: bool = False
+    draft_key: str = ""
+    command_path: str = ""
+    is_from_home_tab: bool = False
     """Whether the modal was opened from the Home tab."""
-    name: str = ""
+    channel_name: str = ""
     """The channel's name in Slack."""
 
     def to_metadata(self) -> str:
         """Serialise the origin as JSON, dropping the response URL if the result would be too long."""
         values = {name: value for name, value in asdict(self).items() if value}
         text = json.dumps(values, separators=(",", ":"))
-        if len(text) > limits.MAX_METADATA_LENGTH:
+        if len(text) > limits.MAX_PRIVATE_METADATA_LENGTH:
             text = json.dumps({**values, "response_url": ""}, separators=(",", ":"))
         return text
 
@@ -106,9 +106,9 @@ def render_form_modal(form: Form, origin: ModalOrigin, *, users_as_text: bool = 
     return {
         "type": "modal",
         "callback_id": FORM_CALLBACK_ID,
-        "title": render_text_object(form.title, locale, limits.MAX_MODAL_TITLE_LENGTH),
-        "submit": render_text_object(form.submit_label, locale, limits.MAX_MODAL_TITLE_LENGTH),
-        "close": render_text_object(Text("Cancel"), locale, limits.MAX_MODAL_TITLE_LENGTH),
+        "title": render_plain_text_object(form.title, locale, limits.MAX_MODAL_TITLE_LENGTH),
+        "submit": render_plain_text_object(form.submit_label, locale, limits.MAX_MODAL_TITLE_LENGTH),
+        "close": render_plain_text_object(Text("Cancel"), locale, limits.MAX_MODAL_TITLE_LENGTH),
         "private_metadata": origin.to_metadata(),
         "blocks": blocks,
     }
@@ -131,8 +131,8 @@ def render_reply_modal(
     view: Json = {
         "type": "modal",
         "callback_id": REPLY_CALLBACK_ID,
-        "title": render_text_object(title or Text("Convenor"), locale, limits.MAX_MODAL_TITLE_LENGTH),
-        "close": render_text_object(Text("Close"), locale, limits.MAX_MODAL_TITLE_LENGTH),
+        "title": render_plain_text_object(title or Text("Convenor"), locale, limits.MAX_MODAL_TITLE_LENGTH),
+        "close": render_plain_text_object(Text("Close"), locale, limits.MAX_MODAL_TITLE_LENGTH),
         "private_metadata": origin.to_metadata(),
         "blocks": render_message(body, locale, max_tables=0).blocks,
     }
@@ -140,7 +140,7 @@ def render_reply_modal(
         return view
     view["blocks"] += [_render_copy_input(text, number, locale) for number, text in enumerate(copy_texts)]
     # Slack requires a submit button in a modal that has an input block.
-    return {**view, "submit": render_text_object(Text("Done"), locale, limits.MAX_MODAL_TITLE_LENGTH)}
+    return {**view, "submit": render_plain_text_object(Text("Done"), locale, limits.MAX_MODAL_TITLE_LENGTH)}
 
 
 def _render_copy_input(text: str, number: int, locale: UserLocale) -> Json:
@@ -150,7 +150,7 @@ def _render_copy_input(text: str, number: int, locale: UserLocale) -> Json:
         "initial_value": text,
         "action_id": INPUT_ACTION_ID,
     }
-    label = render_text_object(Text("Text to copy"), locale, limits.MAX_INPUT_LABEL_LENGTH)
+    label = render_plain_text_object(Text("Text to copy"), locale, limits.MAX_INPUT_LABEL_LENGTH)
     return {"type": "input", "block_id": f"copy{number}", "label": label, "optional": True, "element": field}
 
 
@@ -173,16 +173,16 @@ def _render_input(field: FormField, locale: UserLocale) -> list[Json]:
     block = {
         "type": "input",
         "block_id": field.name,
-        "label": render_text_object(field.label, locale, limits.MAX_INPUT_LABEL_LENGTH),
+        "label": render_plain_text_object(field.label, locale, limits.MAX_INPUT_LABEL_LENGTH),
         "optional": not field.required,
         "element": {**_render_element(field, locale), "action_id": INPUT_ACTION_ID},
     }
     if field.hint is not None:
-        block["hint"] = render_text_object(field.hint, locale, limits.MAX_INPUT_LABEL_LENGTH)
+        block["hint"] = render_plain_text_object(field.hint, locale, limits.MAX_INPUT_LABEL_LENGTH)
     if field.error is None:
         return [block]
     error = truncate_text(format_mrkdwn(field.error, locale), limits.MAX_INPUT_LABEL_LENGTH)
-    return [block, {"type": "context", "elements": [make_mrkdwn(error)]}]
+    return [block, {"type": "context", "elements": [make_mrkdwn_object(error)]}]
 
 
 def _render_element(field: FormField, locale: UserLocale) -> Json:
@@ -244,13 +244,13 @@ def _initial_value(suffix: str, value: object = None) -> Json:
 
 
 def _format_label(text: LazyText, locale: UserLocale) -> str:
-    return str(render_text_object(text, locale, limits.MAX_LABEL_LENGTH)["text"])
+    return str(render_plain_text_object(text, locale, limits.MAX_LABEL_LENGTH)["text"])
 
 
 def _render_option(choice: Suggestion, label: str, locale: UserLocale) -> Json:
     option = {"text": {"type": "plain_text", "text": label, "emoji": False}, "value": choice.value}
     if choice.description is not None:
-        option["description"] = render_text_object(choice.description, locale, limits.MAX_LABEL_LENGTH)
+        option["description"] = render_plain_text_object(choice.description, locale, limits.MAX_LABEL_LENGTH)
     return option
 
 
@@ -269,21 +269,21 @@ def parse_view_state(state: Mapping[str, Any]) -> dict[str, str]:
 def _parse_element_value(element: Mapping[str, Any]) -> str:
     match element:
         case {"selected_option": {"value": value}}:
-            return normalize_text(value)
+            return normalize_user_input(value)
         case {"selected_options": [*options]}:
-            return join_list(normalize_text(option["value"]) for option in options)
+            return join_list(normalize_user_input(option["value"]) for option in options)
         case {"selected_date_time": int(timestamp)}:
             return f"{datetime.fromtimestamp(timestamp, UTC):%Y-%m-%d %H:%M} UTC"
         case {"selected_date": str(day)}:
             return day
         case {"selected_conversation": str(channel)}:
-            return normalize_text(channel)
+            return normalize_user_input(channel)
         case {"selected_user": str(user)}:
-            return f"<@{normalize_text(user)}>"
+            return f"<@{normalize_user_input(user)}>"
         case {"selected_users": [*users]}:
-            return join_list(f"<@{normalize_text(user)}>" for user in users)
+            return join_list(f"<@{normalize_user_input(user)}>" for user in users)
         case _:
-            return normalize_text(element.get("value"))
+            return normalize_user_input(element.get("value"))
 
 
 def format_input_errors(
@@ -305,13 +305,13 @@ def format_input_errors(
     }
 
 
-def needs_buttons(field_errors: Sequence[FieldError], names: Sequence[str]) -> bool:
+def needs_suggestion_buttons(field_errors: Sequence[FieldError], names: Sequence[str]) -> bool:
     """Return whether an error offers choices but has no input, so that it must be shown with buttons."""
     params = {part for name in names for part in (name, *list_field_params(name))}
     return any(error.suggestions and error.field not in params for error in field_errors)
 
 
-def list_missing_fields(form: Form, values: Mapping[str, str]) -> tuple[FieldError, ...]:
+def list_missing_field_errors(form: Form, values: Mapping[str, str]) -> tuple[FieldError, ...]:
     """Return an error for each required field that was left blank."""
     return tuple(
         FieldError(field.name, field.error or _REQUIRED)

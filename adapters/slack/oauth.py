@@ -32,7 +32,7 @@ REDIRECT_PATH = "/slack/oauth_redirect"
 _AUTHORIZE_URL = "https://slack.com/oauth/v2/authorize"
 _COOKIE_NAME = "convenor_slack"
 _STATE_LIFETIME = timedelta(minutes=10)
-REFRESH_MARGIN = timedelta(hours=2)
+TOKEN_REFRESH_MARGIN = timedelta(hours=2)
 """How long before its expiry a token is refreshed. Tokens are valid for twelve hours."""
 _REFRESH_INTERVAL_SECONDS = 300.0
 """The interval between checks for expiring tokens."""
@@ -93,9 +93,11 @@ class SlackOAuthFlow:
             return _render_page(
                 401, "This link is too old, or of another browser. Please begin again at /slack/install."
             )
-        request.release_queue()  # The token exchange may be slow, so it must not hold up other requests.
+        request.release_queue_slot()  # The token exchange may be slow, so it must not hold up other requests.
         try:
-            if not await self.installation_store.consume_state(state, self._clock.now(), _STATE_LIFETIME):
+            if not await self.installation_store.consume_oauth_state(
+                state, self._clock.now(), _STATE_LIFETIME
+            ):
                 return _render_page(401, "This link was used already. Please begin again at /slack/install.")
             response = await self._request_token(code=code, **self._redirect_params)
             installation = self._parse_installation(response) if response is not None else None
@@ -110,7 +112,7 @@ class SlackOAuthFlow:
                 "Convenor cannot keep the token of this workspace. Its operator finds the reason in the log.",
             )
         return _render_page(
-            200, (_INSTALLED_ORG_WIDE if is_org_wide else _INSTALLED).format(installation.name)
+            200, (_INSTALLED_ORG_WIDE if is_org_wide else _INSTALLED).format(installation.team_name)
         )
 
     async def _request_token(self, **grant: str) -> Any:
@@ -139,7 +141,13 @@ class SlackOAuthFlow:
         expires = int(self._clock.now().timestamp()) + int(expires_in) if expires_in else 0
         refresh = str(response.get("refresh_token") or "")
         scopes = str(response.get("scope") or "").replace(" ", "") or installation.scopes
-        updated = replace(installation, token=str(token), refresh=refresh, expires=expires, scopes=scopes)
+        updated = replace(
+            installation,
+            bot_token=str(token),
+            refresh_token=refresh,
+            token_expiry_timestamp=expires,
+            scopes=scopes,
+        )
         return updated if token else None
 
     # Token rotation
@@ -152,10 +160,12 @@ class SlackOAuthFlow:
         Raises:
             UnavailableError: The installations cannot be read.
         """
-        threshold = (self._clock.now() + REFRESH_MARGIN).timestamp()
+        threshold = (self._clock.now() + TOKEN_REFRESH_MARGIN).timestamp()
         for old in await self.installation_store.list_installations():
-            if old.refresh and old.expires < threshold:
-                response = await self._request_token(grant_type="refresh_token", refresh_token=old.refresh)
+            if old.refresh_token and old.token_expiry_timestamp < threshold:
+                response = await self._request_token(
+                    grant_type="refresh_token", refresh_token=old.refresh_token
+                )
                 new = self._apply_token(old, response) if response is not None else None
                 if new is not None:
                     await self.installation_store.save_refreshed_token(old, new)

@@ -17,14 +17,18 @@ class PageIds:
     never get more pages. A direct message is prefixed with its conversation id: `D1:1.5`.
     """
 
-    conversation: str
-    first: str
-    rest: tuple[str, ...] = ()
-    is_single: bool = False
+    dm_conversation_id: str
+    first_message_ts: str
+    overflow_timestamps: tuple[str, ...] = ()
+    is_limited_to_one_page: bool = False
 
     def __str__(self) -> str:
-        pages = _PAGE_SEPARATOR.join((self.first, *(("",) if self.is_single else self.rest)))
-        return f"{self.conversation}{_CONVERSATION_SEPARATOR}{pages}" if self.conversation else pages
+        pages = _PAGE_SEPARATOR.join(
+            (self.first_message_ts, *(("",) if self.is_limited_to_one_page else self.overflow_timestamps))
+        )
+        return (
+            f"{self.dm_conversation_id}{_CONVERSATION_SEPARATOR}{pages}" if self.dm_conversation_id else pages
+        )
 
     @classmethod
     def parse(cls, text: str) -> Self:

@@ -14,8 +14,8 @@ from adapters.slack.rendering import (
     fits_in_message,
     format_mrkdwn,
     get_block_text,
-    join_sections,
     make_section,
+    merge_sections_if_too_many,
     render_blocks,
     render_notification_text,
     truncate_blocks,
@@ -33,7 +33,9 @@ def render_post_pages(
 
     If there are several, the first one says so and carries the buttons.
     """
-    slack_blocks = join_sections(render_blocks(content.blocks, content.locale, max_charts=max_charts))
+    slack_blocks = merge_sections_if_too_many(
+        render_blocks(content.blocks, content.locale, max_charts=max_charts)
+    )
     if max_pages > 1 and not fits_in_message(slack_blocks):
         pages = _split_into_pages(slack_blocks, content)
         if len(pages) > max_pages:
@@ -45,14 +47,18 @@ def render_post_pages(
     return [RenderedMessage(page, text) for page, text in zip(pages, texts, strict=True)]
 
 
-def add_group_mentions(page: RenderedMessage, user_groups: Iterable[str]) -> RenderedMessage:
+def add_user_group_mentions(page: RenderedMessage, user_groups: Iterable[str]) -> RenderedMessage:
     """Return the page with mentions that notify the given user groups.
 
     Slack looks for mentions in the blocks, so they are added there too. The first edit removes them.
     """
     mentions = " ".join(f"<!subteam^{group_id}>" for group_id in user_groups)
     line: Json = {"type": "context", "elements": [{"type": "mrkdwn", "text": mentions}]}
-    return replace(page, blocks=[*page.blocks[: limits.MAX_BLOCKS - 1], line], text=f"{mentions} {page.text}")
+    return replace(
+        page,
+        blocks=[*page.blocks[: limits.MAX_BLOCKS - 1], line],
+        fallback_text=f"{mentions} {page.fallback_text}",
+    )
 
 
 def paginate_reply(blocks: Sequence[Block], locale: UserLocale, draft: str, page: int) -> tuple[Block, ...]:
@@ -138,7 +144,7 @@ def _split_into_pages(slack_blocks: Sequence[Json], content: MessageContent) -> 
 def _render_page_text(slack_blocks: Iterable[Json]) -> str:
     return (
         truncate_mrkdwn(
-            "\n".join(filter(None, map(get_block_text, slack_blocks))), limits.MAX_FALLBACK_LENGTH
+            "\n".join(filter(None, map(get_block_text, slack_blocks))), limits.MAX_FALLBACK_TEXT_LENGTH
         )
         or "…"
     )

@@ -70,7 +70,7 @@ class RenderedMessage:
     """The Block Kit blocks and the fallback text of one Slack message."""
 
     blocks: list[Json]
-    text: str
+    fallback_text: str
     """The fallback text for notifications, screen readers and search."""
     is_complete: bool = True
     """False if the message was truncated."""
@@ -86,7 +86,7 @@ def render_message(blocks: Sequence[Block], locale: UserLocale, *, max_tables: i
 
     Modals cannot contain table blocks, so pass `max_tables=0` for them.
     """
-    slack_blocks = join_sections(render_blocks(blocks, locale, max_tables=max_tables))
+    slack_blocks = merge_sections_if_too_many(render_blocks(blocks, locale, max_tables=max_tables))
     fits = fits_in_message(slack_blocks)
     return RenderedMessage(
         slack_blocks if fits else _drop_overflow(slack_blocks, locale),
@@ -98,16 +98,16 @@ def render_message(blocks: Sequence[Block], locale: UserLocale, *, max_tables: i
 def render_fallback_text(blocks: Iterable[Block], locale: UserLocale) -> str:
     """Render blocks as the message's fallback text, without buttons and truncated to fit."""
     return truncate_mrkdwn(
-        render_plain_text(blocks, locale, buttons=False, markup=_FALLBACK), limits.MAX_FALLBACK_LENGTH
+        render_plain_text(blocks, locale, buttons=False, markup=_FALLBACK), limits.MAX_FALLBACK_TEXT_LENGTH
     )
 
 
 def render_notification_text(content: MessageContent) -> str:
     """Render the line that appears in notifications and that screen readers read first."""
-    return truncate_mrkdwn(render_notification(content, _FALLBACK), limits.MAX_FALLBACK_LENGTH) or "…"
+    return truncate_mrkdwn(render_notification(content, _FALLBACK), limits.MAX_FALLBACK_TEXT_LENGTH) or "…"
 
 
-def render_text_object(text: LazyText, locale: UserLocale, max_length: int) -> Json:
+def render_plain_text_object(text: LazyText, locale: UserLocale, max_length: int) -> Json:
     """Render text as a one-line `plain_text` object of at most `max_length` characters."""
     return _make_plain_text(truncate_text(_join_lines(format_text(text, locale, _PLAIN)), max_length))
 
@@ -116,18 +116,18 @@ def _make_plain_text(text: str) -> Json:
     return {"type": "plain_text", "text": text or "…", "emoji": False}
 
 
-def make_mrkdwn(text: str) -> Json:
+def make_mrkdwn_object(text: str) -> Json:
     """Build a `mrkdwn` text object with `verbatim` set, so that Slack does not link names in it."""
     return {"type": "mrkdwn", "text": text, "verbatim": True}
 
 
 def make_section(text: str) -> Json:
     """Build a section block from `mrkdwn` text."""
-    return {"type": "section", "text": make_mrkdwn(text)}
+    return {"type": "section", "text": make_mrkdwn_object(text)}
 
 
 def _make_context(text: str) -> Json:
-    return {"type": "context", "elements": [make_mrkdwn(text)]}
+    return {"type": "context", "elements": [make_mrkdwn_object(text)]}
 
 
 def format_mrkdwn(text: LazyText, locale: UserLocale) -> str:
@@ -236,7 +236,9 @@ def _render_chart(block: Breakdown, locale: UserLocale) -> Json | None:
         for name, part in zip(names, used_parts, strict=True)
     ]
     chart = {"type": "bar", "series": series, "axis_config": {"categories": rows}}
-    title = render_text_object(Text("By stakeholder group"), locale, limits.MAX_CHART_TITLE_LENGTH)["text"]
+    title = render_plain_text_object(Text("By stakeholder group"), locale, limits.MAX_CHART_TITLE_LENGTH)[
+        "text"
+    ]
     return {"type": CHART_BLOCK_TYPE, "title": title, "chart": chart}
 
 
@@ -254,7 +256,7 @@ def _render_table(block: Table, locale: UserLocale) -> Json | None:
     columns = len(block.header)
     table = {"type": TABLE_BLOCK_TYPE, "rows": rows, "column_settings": [{"is_wrapped": True}] * columns}
     fits = len(rows) <= limits.MAX_TABLE_ROWS and columns <= limits.MAX_TABLE_COLUMNS
-    return table if fits and count_block_chars(table) <= limits.MAX_TABLE_LENGTH else None
+    return table if fits and count_block_chars(table) <= limits.MAX_TABLE_TEXT_LENGTH else None
 
 
 def format_copyable_text(quote: Quote, locale: UserLocale) -> str:
@@ -286,7 +288,7 @@ def _render_buttons(
 
 def _render_button(button: Button, locale: UserLocale, number: int) -> Json:
     if button.link_target is not None:
-        text = render_text_object(button.label, locale, limits.MAX_LABEL_LENGTH)
+        text = render_plain_text_object(button.label, locale, limits.MAX_LABEL_LENGTH)
         return {
             "type": "button",
             "action_id": f"{LINK_ACTION_PREFIX}:{number}",
@@ -296,14 +298,18 @@ def _render_button(button: Button, locale: UserLocale, number: int) -> Json:
     element: Json = {
         "type": "button",
         "action_id": f"{BUTTON_ACTION_PREFIX}:{number}",
-        "text": render_text_object(button.label, locale, limits.MAX_LABEL_LENGTH),
+        "text": render_plain_text_object(button.label, locale, limits.MAX_LABEL_LENGTH),
         "value": encode_payload(button.path, button.values),
     }
     if button.style is not ButtonStyle.PLAIN:
         element["style"] = button.style.value
-    if button.subject is not None:
-        label = Text("{label} {about}", label=Text("{label}:", label=button.label), about=button.subject)
-        element["accessibility_label"] = render_text_object(label, locale, limits.MAX_LABEL_LENGTH)["text"]
+    if button.screen_reader_context is not None:
+        label = Text(
+            "{label} {about}", label=Text("{label}:", label=button.label), about=button.screen_reader_context
+        )
+        element["accessibility_label"] = render_plain_text_object(label, locale, limits.MAX_LABEL_LENGTH)[
+            "text"
+        ]
     return element
 
 
@@ -315,7 +321,7 @@ def _render_select(select: Select, locale: UserLocale, action_numbers: Iterator[
     values = [option.value for option in select.options]
     if not values:
         return
-    fits = len(values) <= limits.MAX_OPTIONS and all(
+    fits = len(values) <= limits.MAX_SELECT_OPTIONS and all(
         0 < len(value) <= limits.MAX_OPTION_VALUE_LENGTH for value in values
     )
     if select.max_selected > 1 or not fits or len(set(values)) < len(values):
@@ -323,20 +329,24 @@ def _render_select(select: Select, locale: UserLocale, action_numbers: Iterator[
         return
 
     def format_label(text: LazyText) -> str:
-        return str(render_text_object(text, locale, limits.MAX_LABEL_LENGTH)["text"])
+        return str(render_plain_text_object(text, locale, limits.MAX_LABEL_LENGTH)["text"])
 
     labels = disambiguate_labels([option.label for option in select.options], format_label)
-    payload = encode_payload(select.path, select.values, select.param)
+    payload = encode_payload(select.path, select.values, select.param_name)
     element: Json = {
         "type": "static_select",
         "action_id": f"{SELECT_ACTION_PREFIX}:{next(action_numbers)}:{payload}",
-        "placeholder": render_text_object(select.label, locale, limits.MAX_PLACEHOLDER_LENGTH),
+        "placeholder": render_plain_text_object(select.label, locale, limits.MAX_PLACEHOLDER_LENGTH),
         "options": [
             {
                 "text": _make_plain_text(label),
                 "value": option.value,
                 **(
-                    {"description": render_text_object(option.description, locale, limits.MAX_LABEL_LENGTH)}
+                    {
+                        "description": render_plain_text_object(
+                            option.description, locale, limits.MAX_LABEL_LENGTH
+                        )
+                    }
                     if option.description
                     else {}
                 ),
@@ -384,7 +394,7 @@ def _find_break(text: str, max_length: int) -> int:
 
 def truncate_blocks(slack_blocks: list[Json], locale: UserLocale) -> list[Json]:
     """Truncate Block Kit blocks to fit one message, keeping the buttons."""
-    slack_blocks = join_sections(slack_blocks)
+    slack_blocks = merge_sections_if_too_many(slack_blocks)
     return slack_blocks if fits_in_message(slack_blocks) else _drop_overflow(slack_blocks, locale)
 
 
@@ -401,7 +411,7 @@ def _drop_overflow(slack_blocks: list[Json], locale: UserLocale) -> list[Json]:
     return [*kept, *([truncation_notice] if len(kept) < len(rest) else []), *actions]
 
 
-def join_sections(slack_blocks: list[Json]) -> list[Json]:
+def merge_sections_if_too_many(slack_blocks: list[Json]) -> list[Json]:
     """Merge adjacent sections if there are more blocks than a message allows."""
     return slack_blocks if len(slack_blocks) <= limits.MAX_BLOCKS else list(_merge_sections(slack_blocks))
 

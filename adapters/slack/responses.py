@@ -17,7 +17,7 @@ from slack_sdk.webhook import WebhookResponse
 from adapters.common.errors import log_error, render_error_notice
 from adapters.slack.errors import (
     API_ERRORS,
-    EXPECTED_CODES,
+    EXPECTED_ERROR_CODES,
     EXPIRED_TRIGGER_CODES,
     find_retry_after,
     get_error_code,
@@ -41,7 +41,7 @@ ACK_TIMEOUT_SECONDS = 2.0
 _MAX_ATTEMPTS = 4
 _MAX_RETRY_AFTER_SECONDS = 60.0
 """The longest rate limit that a reply waits for."""
-MAX_HOME_BLOCKS = 100
+MAX_HOME_TAB_BLOCKS = 100
 NOT_INSTALLED_TEXT = "Convenor is not installed in your workspace, so it can do nothing for you here."
 """The reply to a user in a shared channel whose own workspace has not installed the app."""
 _TABLE_IN_CHANNEL = Text("The table is in the channel. Only you see it.")
@@ -67,7 +67,7 @@ class _Failure:
     reference: str = ""
 
 
-class Responder:
+class PrivateResponder:
     """The sender of replies and modals that only the requesting user sees."""
 
     def __init__(
@@ -84,13 +84,15 @@ class Responder:
         """
         loop = asyncio.get_running_loop()
         future: asyncio.Future[RenderedMessage | None] = loop.create_future()
-        self._pending_acks[interaction.id] = future
-        timer = loop.call_later(self.ack_timeout_seconds, self.release_ack, interaction.id, future)
+        self._pending_acks[interaction.idempotency_key] = future
+        timer = loop.call_later(
+            self.ack_timeout_seconds, self.release_ack, interaction.idempotency_key, future
+        )
         try:
             return await future
         finally:
             timer.cancel()
-            self.release_ack(interaction.id, future)
+            self.release_ack(interaction.idempotency_key, future)
 
     def release_ack(
         self, interaction_id: str, future: asyncio.Future[RenderedMessage | None] | None = None
@@ -129,7 +131,7 @@ class Responder:
             blocks = (
                 Paragraph(_TABLE_IN_MESSAGES if interaction.channel_ref.is_private else _TABLE_IN_CHANNEL),
             )
-        future = self._pending_acks.pop(interaction.id, None)
+        future = self._pending_acks.pop(interaction.idempotency_key, None)
         if future is not None and not future.done():
             future.set_result(None if modal_title else rendered)
             if not modal_title:
@@ -137,7 +139,7 @@ class Responder:
         client = await self._find_client(interaction)
         if client is None:
             return
-        if interaction.view_id or (interaction.trigger_id and (modal_title or interaction.from_home_tab)):
+        if interaction.view_id or (interaction.trigger_id and (modal_title or interaction.is_from_home_tab)):
             view = render_reply_modal(blocks, locale, make_modal_origin(interaction), modal_title)
             if (
                 not await _call_and_log(**_make_modal_call(client, interaction), view=view)
@@ -157,7 +159,7 @@ class Responder:
         self, client: AsyncWebClient, interaction: SlackInteraction, rendered: RenderedMessage
     ) -> _Failure | None:
         """Send a message by response URL, as an ephemeral message or as a direct message, whichever works first."""
-        message: dict[str, Any] = {"text": rendered.text, "blocks": rendered.blocks}
+        message: dict[str, Any] = {"text": rendered.fallback_text, "blocks": rendered.blocks}
         if interaction.response_url:
             options = {"response_type": "ephemeral", "replace_original": interaction.is_ephemeral}
             if not await _call_and_log(
@@ -166,14 +168,14 @@ class Responder:
                 return None
         if not interaction.channel_ref.is_private:
             thread = {"thread_ts": interaction.thread_ts} if interaction.thread_ts else {}
-            recipient = {"channel": interaction.channel, "user": interaction.user}
+            recipient = {"channel": interaction.channel_id, "user": interaction.user_id}
             if not await _call_and_log(client.chat_postEphemeral, **recipient, **thread, **message):
                 return None
-        return await _call_and_log(client.chat_postMessage, channel=interaction.user, **message)
+        return await _call_and_log(client.chat_postMessage, channel=interaction.user_id, **message)
 
     async def open_form(self, interaction: SlackInteraction, form: Form) -> None:
         """Open a form in a modal. If that fails or is not possible, send a button that opens it."""
-        self.release_ack(interaction.id)
+        self.release_ack(interaction.idempotency_key)
         client = await self._find_client(interaction)
         if client is None:
             return
@@ -198,10 +200,10 @@ class Responder:
             explanation = render_internal_error(failure.reference, form.locale).blocks
         else:
             label = Text("Open the form")
-        button = Button(label, EDIT_PATH, (("draft", form.draft),))
+        button = Button(label, EDIT_PATH, (("draft", form.draft_key),))
         await self.send_reply(interaction, (*explanation, ButtonRow((button,))), form.locale)
 
-    async def send_not_installed(self, response_url: str) -> None:
+    async def send_not_installed_notice(self, response_url: str) -> None:
         """Tell a user that the app is not installed in their workspace."""
         await self.send_to_response_url(
             response_url, render_message((Paragraph(verbatim_text(NOT_INSTALLED_TEXT)),), UserLocale())
@@ -215,7 +217,7 @@ class Responder:
                 self._post_to_response_url,
                 url=response_url,
                 **options,
-                text=rendered.text,
+                text=rendered.fallback_text,
                 blocks=rendered.blocks,
             )
 
@@ -230,8 +232,8 @@ class Responder:
         """Publish a message's blocks on the user's Home tab."""
         client = await self._find_client(interaction)
         if client is not None:
-            view = {"type": "home", "blocks": rendered.blocks[:MAX_HOME_BLOCKS]}
-            await _call_and_log(client.views_publish, user_id=interaction.user, view=view)
+            view = {"type": "home", "blocks": rendered.blocks[:MAX_HOME_TAB_BLOCKS]}
+            await _call_and_log(client.views_publish, user_id=interaction.user_id, view=view)
 
     async def fetch_permalink(self, interaction: SlackInteraction) -> str:
         """Return the permalink of the interaction's message, or "" if Slack does not provide it."""
@@ -240,7 +242,7 @@ class Responder:
             return ""
         try:
             link = await client.chat_getPermalink(
-                channel=interaction.channel, message_ts=interaction.message_ts
+                channel=interaction.channel_id, message_ts=interaction.message_ts
             )
         except API_ERRORS:
             return ""
@@ -248,7 +250,7 @@ class Responder:
 
     async def _find_client(self, interaction: SlackInteraction) -> AsyncWebClient | None:
         try:
-            return await self._workspaces.get_client(interaction.team, retry=True)
+            return await self._workspaces.get_client(interaction.team_id, retry=True)
         except NotInstalledError:
             log.warning("no longer installed", extra={"action": "not_installed"})
         except UnavailableError as error:
@@ -257,7 +259,7 @@ class Responder:
 
     async def _post_to_response_url(self, url: str, **message: Any) -> None:
         """Post to a response URL, which works in any channel. Raise `_ResponseUrlError` on rejection."""
-        async with self._workspaces.session.post(url, json=message) as response:
+        async with self._workspaces.http_session.post(url, json=message) as response:
             # Slack can also reject a message with status 200: {"ok": false, "error": "…"}.
             body = await response.text()
             if response.status != 200 or '"ok":false' in body.replace(" ", ""):
@@ -308,7 +310,7 @@ def _log_failure(method: str, error: Exception) -> _Failure:
         return _Failure("")
     code = get_error_code(error)
     message = f"Slack refuses {method}: {code or type(error).__name__}"
-    if code in EXPECTED_CODES:
+    if code in EXPECTED_ERROR_CODES:
         log.info("%s", message, extra={"action": "slack_refused"})
         return _Failure(code)
     return _Failure(code, log_error(log, message, "slack_refused"))
@@ -319,8 +321,8 @@ def make_modal_origin(interaction: SlackInteraction, form: Form | None = None) -
     return ModalOrigin(
         str(interaction.channel_ref),
         interaction.response_url,
-        home=interaction.from_home_tab,
-        name=interaction.channel_name,
-        draft=form.draft if form else "",
-        path=form.path if form else "",
+        is_from_home_tab=interaction.is_from_home_tab,
+        channel_name=interaction.channel_name,
+        draft_key=form.draft_key if form else "",
+        command_path=form.path if form else "",
     )

@@ -20,7 +20,7 @@ from slack_sdk.socket_mode.request import SocketModeRequest
 from slack_sdk.socket_mode.response import SocketModeResponse
 from slack_sdk.web.async_client import AsyncWebClient
 
-from adapters.slack.errors import AUTH_CODES, get_error_code
+from adapters.slack.errors import AUTH_ERROR_CODES, get_error_code
 from adapters.slack.http_mode import BOLT_PAYLOAD_ERRORS
 from adapters.slack.workspaces import silent_logger
 from bot.ports import UnavailableError
@@ -31,7 +31,7 @@ PING_INTERVAL_SECONDS = 5.0
 """The interval between connection checks."""
 MAX_FAILED_CHECKS = 6
 """The number of consecutive failed checks after which the connection is replaced."""
-MIN_STABLE_SECONDS = 10.0
+MIN_STABLE_CONNECTION_SECONDS = 10.0
 """Backoff starts after two consecutive connections that lasted less than this."""
 MAX_BACKOFF_SECONDS = 20.0
 CONNECT_TIMEOUT_SECONDS = 30.0
@@ -47,7 +47,9 @@ class _BackoffClient(SocketModeClient):
 
     async def issue_new_wss_url(self) -> str:
         self._short_connections = (
-            self._short_connections + 1 if time.monotonic() - self._opened_at < MIN_STABLE_SECONDS else 0
+            self._short_connections + 1
+            if time.monotonic() - self._opened_at < MIN_STABLE_CONNECTION_SECONDS
+            else 0
         )
         if self._short_connections > 1:
             # There are too many connections, or Socket Mode is off.
@@ -58,7 +60,7 @@ class _BackoffClient(SocketModeClient):
             self._opened_at = time.monotonic()
             return url
         except SlackApiError as error:
-            if (code := get_error_code(error)) in AUTH_CODES:
+            if (code := get_error_code(error)) in AUTH_ERROR_CODES:
                 log.warning("Slack refuses SLACK_APP_TOKEN (%s)", code, extra={"action": "token_refused"})
                 await asyncio.sleep(_AUTH_RETRY_SECONDS)
             raise

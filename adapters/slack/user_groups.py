@@ -11,8 +11,8 @@ from typing import Any, Final, TypeVar
 from slack_sdk.errors import SlackClientError
 
 from adapters.slack.directory import MentionMap, UserDirectory
-from adapters.slack.errors import API_ERRORS, AUTH_CODES, get_error_code
-from adapters.slack.limits import MAX_OPTIONS
+from adapters.slack.errors import API_ERRORS, AUTH_ERROR_CODES, get_error_code
+from adapters.slack.limits import MAX_SELECT_OPTIONS
 from adapters.slack.markup import PLATFORM
 from adapters.slack.workspaces import NotInstalledError, WorkspaceRegistry
 from bot.addresses import AccountRef
@@ -45,15 +45,15 @@ _PLAN_UPGRADE_CODE: Final = "plan_upgrade_required"
 
 
 @frozen
-class TextWithGroups:
+class TextWithUserGroups:
     """User input in which user group mentions have been replaced by handles."""
 
     text: str
-    ids: Mapping[str, str] = field(default_factory=dict)
+    ids_by_handle: Mapping[str, str] = field(default_factory=dict)
     """The user group id for each handle in the text."""
 
 
-def replace_group_mentions(text: str) -> TextWithGroups:
+def replace_user_group_mentions(text: str) -> TextWithUserGroups:
     """Replace user group mentions by handles, such as `<!subteam^S1|@civil>` by `@civil`.
 
     The id is used instead if the handle is missing or already refers to another group.
@@ -67,7 +67,7 @@ def replace_group_mentions(text: str) -> TextWithGroups:
         ids[word] = match[1]
         return word
 
-    return TextWithGroups(_MENTION.sub(replace_mention, text), ids)
+    return TextWithUserGroups(_MENTION.sub(replace_mention, text), ids)
 
 
 class UserGroupResolver:
@@ -105,7 +105,10 @@ class UserGroupResolver:
         display_names = {accounts[name]: profile.name for name, (_, profile) in users.items()}
         mentions = MentionMap(team, {**info.mentions, **accounts})
         return replace(
-            request, platform_info=replace(info, mentions=mentions, names={**info.names, **display_names})
+            request,
+            platform_info=replace(
+                info, mentions=mentions, mentioned_names={**info.mentioned_names, **display_names}
+            ),
         )
 
     async def add_missing_handles(self, team: str, workspace: str, text: str) -> str:
@@ -130,7 +133,7 @@ class UserGroupResolver:
             lambda match: f"<!subteam^{match[1]}|{match[2] or handles.get(match[1], '')}>", text
         )
 
-    async def add_group_choices(self, team: str, workspace: str, form: Form) -> Form:
+    async def add_user_group_choices(self, team: str, workspace: str, form: Form) -> Form:
         """Return the form with the workspace's user groups as the choices of its role fields.
 
         There are no choices if the lookup fails.
@@ -140,7 +143,9 @@ class UserGroupResolver:
         choices: tuple[Suggestion, ...] = ()
         try:
             client = await self._workspaces.get_client(team, workspace=workspace)
-            for group_data in _get_list(await client.usergroups_list(), "usergroups", dict)[:MAX_OPTIONS]:
+            for group_data in _get_list(await client.usergroups_list(), "usergroups", dict)[
+                :MAX_SELECT_OPTIONS
+            ]:
                 name = f"@{sanitize_text(str(group_data.get('handle') or ''))[:_MAX_HANDLE_LENGTH]}"
                 choices += (Suggestion(f"<!subteam^{group_data.get('id')}|{name}>", verbatim_text(name)),)
         except (NotInstalledError, UnavailableError, *API_ERRORS) as error:
@@ -184,14 +189,17 @@ class UserGroupResolver:
         unknown_count = 0
         for user in users:
             account, profile = AccountRef(PLATFORM, team, user), profiles[user]
-            if not profile.is_known:
+            if not profile.is_loaded:
                 unknown_count += 1
             elif profile.is_bot or profile.is_deactivated:
                 excluded.append(profile.name or user)
             else:
                 accounts[account] = profile.name or user
         return UserGroup(
-            name=name, accounts=accounts, excluded_names=tuple(excluded), unknown_count=unknown_count
+            name=name,
+            accounts=accounts,
+            excluded_names=tuple(excluded),
+            unidentified_member_count=unknown_count,
         )
 
 
@@ -221,6 +229,6 @@ def _make_failed_group(name: str, error: BaseException) -> UserGroup:
         return UserGroup(name=name, failure=UserGroupFailure.DENIED, missing_permission=USER_GROUPS_SCOPE)
     if code in ("no_such_subteam", "subteam_not_found", _PLAN_UPGRADE_CODE):
         return UserGroup(name=name, failure=UserGroupFailure.DELETED)
-    if code in AUTH_CODES:
+    if code in AUTH_ERROR_CODES:
         log.warning("Slack denied access to user groups: %s", code, extra={"action": "user_group_denied"})
     return UserGroup(name=name, failure=UserGroupFailure.FAILED)

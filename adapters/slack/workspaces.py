@@ -43,18 +43,18 @@ class Installation:
     The field names are the JSON keys in the vault.
     """
 
-    team: str
+    team_id: str
     """The id of the workspace or organisation."""
-    token: str
-    user: str = ""
+    bot_token: str
+    bot_user_id: str = ""
     """The id of the bot user, which people mention."""
-    bot: str = ""
-    name: str = ""
-    since: int = 0
+    bot_id: str = ""
+    team_name: str = ""
+    installed_timestamp: int = 0
     """The installation time in Unix seconds."""
-    refresh: str = ""
+    refresh_token: str = ""
     """The refresh token, if token rotation is enabled."""
-    expires: int = 0
+    token_expiry_timestamp: int = 0
     """The token's expiry in Unix seconds, or 0 if it does not expire."""
     scopes: str = ""
     """The granted scopes, separated by commas, or "" if they are unknown."""
@@ -98,14 +98,14 @@ class WorkspaceRegistry:
         self.api_url = f"{api_url}/" if api_url else DEFAULT_API_URL
         self._clock = clock
         self._token = token
-        self.finder = finder
+        self.installation_finder = finder
         self._default_installation: Installation | None = None
         self._session: ClientSession | None = None
         self._token_error = ""
         self._next_token_check = 0.0
 
     @property
-    def session(self) -> ClientSession:
+    def http_session(self) -> ClientSession:
         """The HTTP session that all calls share, which makes them three times as fast."""
         if self._session is None:
             # The Slack SDK's own session would use a proxy even for localhost.
@@ -158,7 +158,7 @@ class WorkspaceRegistry:
         return _Client(
             token=token,
             base_url=self.api_url,
-            session=self.session,
+            session=self.http_session,
             retry_handlers=handlers,
             logger=silent_logger,
             timeout=int(API_TIMEOUT_SECONDS),
@@ -181,11 +181,11 @@ class WorkspaceRegistry:
         if url := str(response.get("url") or ""):
             WORKSPACE_URLS[team] = url
         return Installation(
-            team=team,
-            token=token,
-            user=str(response.get("user_id") or ""),
-            bot=str(response.get("bot_id") or ""),
-            name=str(response.get("team") or ""),
+            team_id=team,
+            bot_token=token,
+            bot_user_id=str(response.get("user_id") or ""),
+            bot_id=str(response.get("bot_id") or ""),
+            team_name=str(response.get("team") or ""),
             scopes=str(response.headers.get("x-oauth-scopes") or "").replace(" ", ""),
         )
 
@@ -208,14 +208,14 @@ class WorkspaceRegistry:
             UnavailableError: The bot token has not been verified yet, or the lookup failed.
         """
         if self._default_installation is not None and (
-            self.finder is None or team == self._default_installation.team
+            self.installation_finder is None or team == self._default_installation.team_id
         ):
             # A single-workspace deployment ignores `team`, which is the author's workspace in a shared
             # channel.
             return self._default_installation
-        if self.finder is None and self._token is not None:
+        if self.installation_finder is None and self._token is not None:
             raise UnavailableError("Slack was not reached yet.")
-        return await self.finder(team) if self.finder is not None else None
+        return await self.installation_finder(team) if self.installation_finder is not None else None
 
     async def has_scope(self, team: str, scope: str) -> bool | None:
         """Return whether a workspace granted an OAuth scope, or None if that is unknown."""
@@ -232,13 +232,13 @@ class WorkspaceRegistry:
         organisation's workspaces.
         """
         installation = await self.find_installation(enterprise_id) if enterprise_id else None
-        return enterprise_id if installation is not None and installation.team == enterprise_id else team
+        return enterprise_id if installation is not None and installation.team_id == enterprise_id else team
 
     async def load_workspace_url(self, team: str) -> None:
         """Fetch the workspace's URL for use in message links, unless it is already known."""
         if team not in WORKSPACE_URLS and (installation := await self.find_installation(team)) is not None:
             with suppress(UnavailableError):
-                await self.verify_bot_token(installation.token)
+                await self.verify_bot_token(installation.bot_token)
             WORKSPACE_URLS.setdefault(team, "https://slack.com")
 
     async def get_client(self, team: str, *, retry: bool = False, workspace: str = "") -> AsyncWebClient:
@@ -251,7 +251,7 @@ class WorkspaceRegistry:
         installation = await self.find_installation(team)
         if installation is None:
             raise NotInstalledError(team)
-        return self.make_client(installation.token, retry=retry, workspace=workspace)
+        return self.make_client(installation.bot_token, retry=retry, workspace=workspace)
 
 
 def _make_token_error(variable: str, error: BaseException) -> UnavailableError:

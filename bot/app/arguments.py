@@ -11,7 +11,7 @@ from typing import NoReturn
 from bot import __version__
 from bot.app import count, deliveries, export, verify
 
-COMMANDS = {
+SUBCOMMAND_HELP = {
     "run": "start every configured platform; with none, the playground in your browser",
     "console": "a terminal as a full platform",
     "play": "play a conversation from a file, on a virtual clock",
@@ -21,10 +21,10 @@ COMMANDS = {
     "migrate": "upgrade the database schema to this version",
     "backup": "copy the database to a file, also while Convenor runs",
     "restore": "resume from a backup: open polls are voted on again, and groups are notified",
-    "export": export.DESCRIPTION,
-    "deliveries": deliveries.DESCRIPTION,
-    "verify": verify.DESCRIPTION,
-    **count.COMMANDS,
+    "export": export.HELP_TEXT,
+    "deliveries": deliveries.HELP_TEXT,
+    "verify": verify.HELP_TEXT,
+    **count.SUBCOMMAND_HELP,
 }
 EXIT_USAGE = 2
 """The exit code for invalid arguments."""
@@ -46,9 +46,11 @@ def parse_arguments(argv: Sequence[str]) -> Namespace:
     """
     parser = _make_parser()
     first = next((argument for argument in argv if not argument.startswith("-")), None)
-    if first is not None and first not in COMMANDS:
-        similar = get_close_matches(first, COMMANDS, 1, 0.5)
-        hint = f"Did you mean: convenor {similar[0]}" if similar else f"There are: {', '.join(COMMANDS)}"
+    if first is not None and first not in SUBCOMMAND_HELP:
+        similar = get_close_matches(first, SUBCOMMAND_HELP, 1, 0.5)
+        hint = (
+            f"Did you mean: convenor {similar[0]}" if similar else f"There are: {', '.join(SUBCOMMAND_HELP)}"
+        )
         parser.exit(EXIT_USAGE, f"convenor: there is no command {first[:40]!r}. {hint}\n")
     if first is None and not argv:
         parser.print_help(sys.stdout)
@@ -73,7 +75,7 @@ def _make_parser() -> ArgumentParser:
             allow_abbrev=False,
             formatter_class=RawDescriptionHelpFormatter,
         )
-        for name, description in COMMANDS.items()
+        for name, description in SUBCOMMAND_HELP.items()
     }
     for name in ("run", "console", "play", "check", "migrate", "backup", "restore", "export", "deliveries"):
         subparsers[name].add_argument("--database", metavar="URL", help="instead of CONVENOR_DATABASE_URL")
@@ -105,7 +107,7 @@ def _make_parser() -> ArgumentParser:
     )
     subparsers["manifest"].add_argument("platform", metavar="PLATFORM", help="slack or discord")
     subparsers["manifest"].add_argument("--mode", choices=("socket", "http"), help="how Slack reaches us")
-    for name in count.COMMANDS:
+    for name in count.SUBCOMMAND_HELP:
         count.add_arguments(name, subparsers[name])
     export.add_arguments(subparsers["export"])
     deliveries.add_arguments(subparsers["deliveries"])

@@ -17,7 +17,7 @@ from bot.app.plugins import load_capabilities, load_features, load_plugin_platfo
 from bot.engine.dispatcher import Engine
 from bot.engine.platform import Platform, PlatformSettingsError, Services
 from bot.framework import delivery_status
-from bot.framework.messages import CARD_EDIT_INTERVAL
+from bot.framework.messages import MIN_CARD_EDIT_INTERVAL
 from bot.framework.registry import Registry
 from bot.framework.signature import CommandSignature, get_signature
 from bot.jobs.outbox_dispatcher import OutboxDispatcher
@@ -61,7 +61,7 @@ class App:
         await self.start()
         self.store.on_new_work = self.scheduler.wake
         self.store.listen()
-        self.engine.delivery_wait = delivery_status.DELIVERY_WAIT
+        self.engine.max_delivery_wait = delivery_status.MAX_DELIVERY_WAIT
         await self.scheduler.start()
 
     async def check_database(self) -> str:
@@ -97,7 +97,7 @@ def build_app(
     *,
     clock: Clock | None = None,
     key: Callable[[], str] = generate_key,
-    card_edit_interval: timedelta = CARD_EDIT_INTERVAL,
+    card_edit_interval: timedelta = MIN_CARD_EDIT_INTERVAL,
     web: WebLinks | None = None,
     allow_backup: bool = False,
     has_quotas: bool = True,

@@ -15,7 +15,7 @@ from bot.settings import InvalidSettingsError, Settings
 
 EARLIEST_PLAUSIBLE_TIME = datetime(2026, 1, 1, tzinfo=UTC)
 """A time before this version was released. A clock that shows an earlier one is wrong."""
-MAX_SIMILAR_RESULTS = 5
+MAX_RESULTS_PER_REMEDY = 5
 """The limit for results with the same remedy. There may be thousands of channels in which the bot cannot post."""
 
 
@@ -82,14 +82,14 @@ def format_results(results: Iterable[CheckResult]) -> Iterator[tuple[str, bool]]
     similar: Counter[tuple[str, bool]] = Counter()
     for result in results:
         similar[result.remedy or result.finding, not result.remedy] += 1
-        if similar[result.remedy or result.finding, not result.remedy] > MAX_SIMILAR_RESULTS:
+        if similar[result.remedy or result.finding, not result.remedy] > MAX_RESULTS_PER_REMEDY:
             continue
         state = "wrong" if result.remedy else "look" if result.is_inconclusive else "ok"
         line = f"{state:5}  {result.subject}: {result.finding}"
         yield (f"{line}\n       {result.remedy}" if result.remedy else line), not result.remedy
     for (text, passed), count in similar.items():
-        if count > MAX_SIMILAR_RESULTS:
+        if count > MAX_RESULTS_PER_REMEDY:
             yield (
-                f"{'ok' if passed else 'wrong':5}  {count - MAX_SIMILAR_RESULTS:,} more like this: {text}",
+                f"{'ok' if passed else 'wrong':5}  {count - MAX_RESULTS_PER_REMEDY:,} more like this: {text}",
                 passed,
             )

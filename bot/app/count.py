@@ -22,13 +22,13 @@ if TYPE_CHECKING:
     from bot.models.random_draw import DrawPick
     from commands.polls.tally.elections import BallotSet
 
-COMMANDS: Final = {
+SUBCOMMAND_HELP: Final = {
     "count": "count a ballot file again: BLT, a Debian tally sheet, or our JSON",
     "draw": "repeat a draw by RFC 3797, verifiable random selection",
 }
 """The help text of each subcommand."""
 
-RULE_NAMES: Final = (
+COUNTING_RULE_NAMES: Final = (
     "irv",
     "schulze",
     "debian",
@@ -58,7 +58,7 @@ def add_arguments(command: str, parser: ArgumentParser) -> None:
 def _add_count_arguments(parser: ArgumentParser) -> None:
     add = parser.add_argument
     add("file", metavar="FILE", help="the ballots; - is standard input")
-    add("--rule", required=True, metavar="NAME", help=", ".join(RULE_NAMES))
+    add("--rule", required=True, metavar="NAME", help=", ".join(COUNTING_RULE_NAMES))
     add("--seats", type=_parse_positive_int, metavar="N", help="seats to fill, instead of what the file says")
     add(
         "--source",
@@ -165,21 +165,21 @@ def _apply_options(election: BallotSet, options: Namespace) -> BallotSet:
     count_options = replace(
         election.count_options, **{key: value for key, value in values.items() if value is not None}
     )
-    return replace(election, seats=options.seats or election.seats, count_options=count_options)
+    return replace(election, seat_count=options.seats or election.seat_count, count_options=count_options)
 
 
 def _get_option_index(election: BallotSet, parameter: str, text: str) -> int:
     """Return the index of an option that is given by name, or by its number from 1."""
-    if text in election.options:
-        return election.options.index(text)
-    if text.isascii() and text.isdigit() and len(text) < 5 and 1 <= int(text) <= len(election.options):
+    if text in election.option_names:
+        return election.option_names.index(text)
+    if text.isascii() and text.isdigit() and len(text) < 5 and 1 <= int(text) <= len(election.option_names):
         return int(text) - 1
     raise invalid_argument(
         parameter,
         Text(
             "There is no option {typed}. The options: {options}.",
             typed=text[:80],
-            options=election.format_options(*range(len(election.options))),
+            options=election.format_options(*range(len(election.option_names))),
         ),
     )
 

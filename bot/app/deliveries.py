@@ -13,8 +13,8 @@ if TYPE_CHECKING:
     from bot.ports import Outage
     from storage.account.delivery_log import DeliveryLogEntry
 
-DESCRIPTION: Final = "print the delivery log of reminders, digests and other notifications"
-STATES: Final = ("held", "queued", "sent", "failed", "dropped")
+HELP_TEXT: Final = "print the delivery log of reminders, digests and other notifications"
+DELIVERY_STATES: Final = ("held", "queued", "sent", "failed", "dropped")
 """The values of `DeliveryState`, repeated here so that `--help` need not import the engine."""
 _UNITS: Final = {"m": "minutes", "h": "hours", "d": "days", "w": "weeks"}
 _HEADINGS: Final = ("TIME (UTC)", "STATE", "KIND", "ITEM", "PERSON", "GROUP", "REASON")
@@ -29,7 +29,9 @@ def add_arguments(parser: ArgumentParser) -> None:
         metavar="AGE",
         help="such as 12h, 2d or 2026-12-01T09:00Z (default: 7d); held and queued entries are always shown",
     )
-    parser.add_argument("--state", choices=STATES, action="append", help="only this state; may be repeated")
+    parser.add_argument(
+        "--state", choices=DELIVERY_STATES, action="append", help="only this state; may be repeated"
+    )
     parser.add_argument("--person", metavar="NAME", help="only people whose name contains this")
     parser.add_argument("--group", metavar="NAME", help="only groups whose name contains this")
     parser.add_argument("--item", metavar="ID", help="only this poll, action item or reminder, such as P-3")
@@ -93,7 +95,7 @@ def _read_log(url: str, since: datetime) -> tuple[Sequence[DeliveryLogEntry], Se
 
 def _is_selected(entry: DeliveryLogEntry, options: Namespace) -> bool:
     return (
-        entry.notification.state in (options.state or STATES)
+        entry.notification.state in (options.state or DELIVERY_STATES)
         and (options.person or "").casefold() in entry.person_name.casefold()
         and (options.group or "").casefold() in entry.group_name.casefold()
         and (not options.item or options.item.casefold() == entry.notification.short_id.casefold())

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from bot.models.members import Group
     from storage.session import UnitOfWork
 
-DESCRIPTION: Final = "a group's calendar as an .ics file: deadlines, turns and due actions"
+HELP_TEXT: Final = "a group's calendar as an .ics file: deadlines, turns and due actions"
 CALENDAR_SUFFIX: Final = ".ics"
 _EPOCH: Final = datetime(1970, 1, 1, tzinfo=UTC)
 _MAX_LISTED_GROUPS: Final = 10

@@ -40,7 +40,7 @@ def render_handover_page(
         html,
     )
     response = HttpResponse(200, _EMPTY_ROW.sub(fill_row, html).encode())
-    return layout.make_download(response, settings.web_url or "", "handover.html").body.decode()
+    return layout.make_download_response(response, settings.web_url or "", "handover.html").body.decode()
 
 
 def _collect_facts(

@@ -17,7 +17,7 @@ from storage.session import UnitOfWork
 
 log = logging.getLogger(__name__)
 
-ALERT_AFTER = timedelta(minutes=10)
+MIN_FAILURE_DURATION_FOR_ALERT = timedelta(minutes=10)
 """How long a failure must last before the operator is alerted."""
 CHECK_INTERVAL_SECONDS = 60.0
 SendAlert = Callable[[str], Awaitable[None]]
@@ -64,7 +64,7 @@ class Monitor:
         if self._send is None:
             return
         try:
-            before = self._clock.now() - ALERT_AFTER
+            before = self._clock.now() - MIN_FAILURE_DURATION_FOR_ALERT
             backlog, current_outages = await self._read_backlog(before)
             alerts = {
                 _format_outage_alert(outage): f"{outage.platform} takes messages again."
@@ -77,13 +77,13 @@ class Monitor:
                 )
             lines = [alert for alert in alerts if alert not in self._active_alerts]
             lines += [recovery for alert, recovery in self._active_alerts.items() if alert not in alerts]
-            if backlog.stuck > self._stuck_count:
+            if backlog.old_dead_letter_count > self._stuck_count:
                 lines.append(
-                    f"Messages that could not be posted: {backlog.stuck}. Coordinators see why in /inbox."
+                    f"Messages that could not be posted: {backlog.old_dead_letter_count}. Coordinators see why in /inbox."
                 )
             if lines:
                 await self._send("\n".join(("Convenor:", *lines)))
-            self._active_alerts, self._stuck_count = alerts, backlog.stuck
+            self._active_alerts, self._stuck_count = alerts, backlog.old_dead_letter_count
         except (UnavailableError, OSError) as error:
             log.warning("cannot send alert: %s", error, extra={"action": "alert_failed"})
 
@@ -117,8 +117,8 @@ class Monitor:
         )
         description = "Messages that were not posted yet."
         messages = library.Gauge("convenor_messages", description, ("state",), registry=registry)
-        messages.labels("waiting").set(backlog.queued)
-        messages.labels("parked").set(backlog.dead_letters)
+        messages.labels("waiting").set(backlog.queued_count)
+        messages.labels("parked").set(backlog.dead_letter_count)
         delay = self._clock.now() - backlog.next_job_at if backlog.next_job_at else timedelta(0)
         oldest = library.Gauge(
             "convenor_oldest_timer_seconds", "How overdue the oldest scheduled job is.", registry=registry

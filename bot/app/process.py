@@ -71,7 +71,7 @@ def get_terminal_language() -> str:
     return "en" if code in ("", "C", "POSIX") else code
 
 
-def make_state_folder() -> Path | None:
+def create_state_directory() -> Path | None:
     """Create and return the XDG state directory for the log file, or return None if that is impossible."""
     with suppress(OSError, RuntimeError):
         home = os.environ.get("XDG_STATE_HOME") or Path.home() / ".local" / "state"

@@ -39,7 +39,7 @@ class RestoreResult:
     lost_since: datetime
     """The time of the backup. Everything that happened later is lost."""
     group_count: int
-    revoked_tokens: int
+    revoked_token_count: int
 
 
 _SCHEDULER_CHANNEL = ChannelRef("clock", "", "@clock")
@@ -89,34 +89,34 @@ def _revoke_access(tx: UnitOfWork, now: datetime) -> int:
 
     Any of them may have been revoked after the backup was made.
     """
-    revocations.revoke_all(tx, now)
-    linking.delete_all_codes(tx)
-    recipients.pause_all(tx)
-    return tokens.delete_all_tokens(tx)
+    revocations.revoke_for_everyone(tx, now)
+    linking.delete_codes_for_everyone(tx)
+    recipients.pause_for_all_groups(tx)
+    return tokens.delete_tokens_for_everyone(tx)
 
 
 async def _restore_groups(app: App, since: datetime) -> int:
     """Restore and notify all groups, and return their number."""
     await app.start()
-    await app.store.write(lambda tx: outbox.mark_unposted_uncertain(tx, app.clock.now()))
+    await app.store.write(lambda tx: outbox.mark_unposted_cards_uncertain(tx, app.clock.now()))
     group_ids = await app.store.read(groups.list_group_ids)
     for group_id in group_ids:
         await app.store.write(partial(_restore_group, app, group_id, since), long=True)
     # Run overdue jobs but drop their messages: people have had them, or get the one notice below.
     await app.scheduler.run_pending()
     await app.store.write(lambda tx: outbox.delete_due_messages(tx, app.clock.now()), long=True)
-    await app.store.write(lambda tx: delivery_log.drop_unqueued(tx, app.clock.now()), long=True)
+    await app.store.write(lambda tx: delivery_log.drop_orphaned_notifications(tx, app.clock.now()), long=True)
     for group_id in group_ids:
         await app.store.write(partial(_notify_group, app, group_id), long=True)
     return len(group_ids)
 
 
 def _restore_group(app: App, group_id: int, since: datetime, tx: UnitOfWork) -> None:
-    after_restore.record_restore(_make_context(app, tx, group_id), since)
+    after_restore.record_backup_restore(_make_context(app, tx, group_id), since)
 
 
 def _notify_group(app: App, group_id: int, tx: UnitOfWork) -> None:
-    after_restore.announce_restore(_make_context(app, tx, group_id))
+    after_restore.announce_backup_restore(_make_context(app, tx, group_id))
 
 
 def _make_context(app: App, tx: UnitOfWork, group_id: int) -> CommandContext[UnitOfWork]:
@@ -124,4 +124,4 @@ def _make_context(app: App, tx: UnitOfWork, group_id: int) -> CommandContext[Uni
     ctx = app.engine.make_context(
         tx, Request("", SystemActor.SCHEDULER, _SCHEDULER_CHANNEL, RequestSource.SCHEDULER), {}
     )
-    return ctx.for_group(CallerInfo(ctx.person_id, people.get_group(tx, group_id), None))
+    return ctx.for_group(CallerInfo(ctx.person, people.get_group(tx, group_id), None))

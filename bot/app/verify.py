@@ -12,8 +12,8 @@ if TYPE_CHECKING:
 
     from bot.models.audit_export import PublishedAuditLog
 
-DESCRIPTION: Final = "verify an audit log (record.json) downloaded from a group's page"
-EXAMPLES: Final = """
+HELP_TEXT: Final = "verify an audit log (record.json) downloaded from a group's page"
+HELP_EXAMPLES: Final = """
 A file alone cannot show whether it was changed. Compare it with what you kept:
 
   convenor verify record.json --seen 380-ee51…   a fingerprint, or the link from a digest
@@ -35,7 +35,7 @@ class VerificationResult:
 
 def add_arguments(parser: ArgumentParser) -> None:
     """Declare the options of the command."""
-    parser.description = f"{parser.description}\n{EXAMPLES.rstrip()}"
+    parser.description = f"{parser.description}\n{HELP_EXAMPLES.rstrip()}"
     parser.add_argument("file", metavar="FILE", help="the record, as it was downloaded")
     parser.add_argument("older", metavar="OLDER", nargs="?", help="an older file of the same record")
     parser.add_argument("--seen", metavar="FINGERPRINT", help="one that you kept, with all its 64 signs")
@@ -71,7 +71,7 @@ def verify_audit_file(text: str, older: str | None, seen: str | None, now: datet
             if older is not None
             else []
         )
-    except audit_export.AuditLogChangedError as error:
+    except audit_export.AuditLogTamperedError as error:
         return VerificationResult(f"Changed: {error}.", False)
     return VerificationResult(
         _format_unchanged(log, max(unchanged_counts), now) if unchanged_counts else _format_consistent(log),
@@ -95,7 +95,7 @@ def _format_consistent(log: PublishedAuditLog) -> str:
     count = len(log.hashes)
     return (
         f"{'1 entry fits' if count == 1 else f'{count:,} entries fit'} together."
-        f" {len(log.timestamps):,} can be read.\n"
+        f" {len(log.public_entry_times):,} can be read.\n"
         "Whether they were changed, only a fingerprint tells that you kept.\n"
-        f"The newest one, to keep: {log.head}"
+        f"The newest one, to keep: {log.head_checkpoint}"
     )

@@ -49,7 +49,7 @@ DAY_PATTERNS: Final = (
     rf"(?P<within>in |inside |\+ )(?P<span>{OFFSET_PATTERN})(?: hence)?(?: (?P<whole_days>time))?",
     rf"(?P<span>{OFFSET_PATTERN})(?: (?P<hence>hence|from))?",
 )
-DAY_GROUPS: Final = collect_group_names(DAY_PATTERNS)
+DAY_PATTERN_GROUP_NAMES: Final = collect_group_names(DAY_PATTERNS)
 _NAMED_DAY_OFFSETS: Final = {"yesterday": -1, "today": 0, "this": 0, "tomorrow": 1, "overmorrow": 2}
 _PERIOD_OFFSETS: Final = {None: 0, "this": 0, "next": 1, "coming": 1, "afternext": 2}
 _PERIOD_GROUPS: Final = frozenset({"month", "quarter", "semester", "period"})
@@ -69,7 +69,7 @@ class DayResolver:
         keywords: KeywordTable,
         weekend: frozenset[int],
     ) -> None:
-        self._parts = {name: text for name, text in parts.items() if name in DAY_GROUPS}
+        self._parts = {name: text for name, text in parts.items() if name in DAY_PATTERN_GROUP_NAMES}
         self._today, self._is_end, self._keywords = today, is_end, keywords
         self._weekend, self._week_start = weekend, _get_first_workday(weekend)
         if parts.get("period") == "year" and parts.keys() & {"month", "quarter"}:  # "15 january next year"
@@ -190,9 +190,9 @@ class DayResolver:
         month_first = tuple(self._resolve_date(first, second, year))
         if "." in digits:
             yield from day_first
-        elif self._keywords.month_leads:
+        elif self._keywords.is_month_always_first:
             yield from month_first or day_first
-        elif self._keywords.month_first:
+        elif self._keywords.is_month_order_ambiguous:
             yield from day_first + month_first
         else:
             yield from day_first or month_first

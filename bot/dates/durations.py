@@ -16,7 +16,7 @@ _HOUR_OF_DAY: Final = r"(?:[7-9]|1\d|2[0-3]) h(?: \d\d)?"
 _MINUTES_PER_DAY: Final = 24 * 60
 
 
-def list_term_phrases(text: str) -> tuple[str, ...]:
+def list_grammar_translations(text: str) -> tuple[str, ...]:
     """List a text in grammar terms, once for each input language that can read it.
 
     For example, "hora y media" gives "90 min".
@@ -32,7 +32,7 @@ def parse_offset(text: str) -> CalendarOffset | None:
     """Parse a length of time, or return None if the text is not one or is ambiguous."""
     offsets = {
         offset
-        for phrase in list_term_phrases(text)
+        for phrase in list_grammar_translations(text)
         if re.fullmatch(OFFSET_PATTERN, phrase)
         for offset in parse_offset_terms(phrase)
     }
@@ -64,7 +64,7 @@ def is_duration(phrase: str) -> bool:
         return False
     if compile_localized(_FOR).match(phrase):
         return not phrase.rsplit(maxsplit=1)[-1].isdecimal()
-    term_phrases = list_term_phrases(phrase)
+    term_phrases = list_grammar_translations(phrase)
     return not any(
         re.fullmatch(_HOUR_OF_DAY, terms) or re.search("day|week", terms) for terms in term_phrases
     )

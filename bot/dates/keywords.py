@@ -193,7 +193,7 @@ ENGLISH_ORDINALS: Final = (
 )
 ENGLISH_TENS: Final = "20 twenty, 30 thirty, 40 forty, 50 fifty, 60 sixty, 70 seventy, 80 eighty, 90 ninety"
 
-ENGLISH_START_PREFIXES: Final = "from, since, starting, starting from, starting on, as of"
+ENGLISH_START_DATE_PREFIXES: Final = "from, since, starting, starting from, starting on, as of"
 
 
 _GRAMMAR_FLAGS: Final = {
@@ -214,9 +214,9 @@ _GRAMMAR_FLAGS: Final = {
 class KeywordTable:
     """The date keywords and grammar options of one language."""
 
-    spellings: Mapping[str, str]
+    terms_by_spelling: Mapping[str, str]
     """The grammar terms for each normalised spelling."""
-    lenient_spellings: Mapping[str, str]
+    lenient_terms_by_spelling: Mapping[str, str]
     """`terms_by_spelling`, plus the words that are accepted only where a date is expected."""
     ordinal_suffixes: frozenset[str]
     """The suffixes of ordinal numbers, such as the "th" of "15th"."""
@@ -226,33 +226,33 @@ class KeywordTable:
     """Words that may come between a time and the name of its time zone."""
     recurrence_prefixes: frozenset[str]
     """Words that mark the beginning of a recurrence in free text."""
-    max_words: int
+    max_keyword_words: int
     """The number of words in the longest spelling."""
-    split_patterns: Mapping[str, str]
+    word_split_rewrites: Mapping[str, str]
     """Patterns and their replacements, applied before words are segmented in a script without spaces."""
-    adjectives_follow: bool = False
+    has_adjective_after_noun: bool = False
     """Whether "next friday" is written "friday next"."""
-    month_first: bool = False
+    is_month_order_ambiguous: bool = False
     """Whether both 12/31 and 31/12 are common. Otherwise the day comes first."""
-    month_leads: bool = False
+    is_month_always_first: bool = False
     """Whether the month always comes first, so that 12/5 is 5 December."""
-    before_follows: bool = False
+    has_before_after_date: bool = False
     """Whether "before friday" is written "friday before"."""
-    before_may_include: bool = False
+    before_may_include_day: bool = False
     """Whether "before friday" may include Friday, which makes it ambiguous."""
-    next_is_of_next_week: bool = False
+    next_weekday_means_next_week: bool = False
     """Whether "next friday" always means the Friday of next week."""
-    dots_are_dates: bool = False
+    dot_separates_day_and_month: bool = False
     """Whether 01.06 is 1 June rather than a time."""
-    dashes_are_hours: bool = False
+    dash_separates_minutes: bool = False
     """Whether 14-30 after a word means 14:30."""
-    short_hours: bool = False
+    h_suffix_means_time_of_day: bool = False
     """Whether "15h" is always a time of day. Otherwise it may also be a duration."""
-    prefixes: str = ""
+    attached_prefix_letters: str = ""
     """One-letter words that are written joined to the next word."""
-    no_blanks: bool = False
+    has_no_word_spaces: bool = False
     """Whether the script has no spaces between words."""
-    bare_hours: bool = False
+    bare_number_means_hour: bool = False
     """Whether the number in "monday 9" is an hour. Otherwise an hour needs a marker such as "h"."""
 
 
@@ -261,7 +261,7 @@ def get_keywords(language: str) -> KeywordTable:
     """Return the keyword table of a language, building it on first use."""
     if language == SOURCE_LANGUAGE:
         return _build_english_table()
-    table = load_vocabulary(language).table
+    table = load_vocabulary(language).parsed_toml
     dates, grammar = table.get("dates", {}), table.get("grammar", {})
     spellings = (
         _build_number_words(
@@ -277,13 +277,13 @@ def get_keywords(language: str) -> KeywordTable:
     return KeywordTable(
         MappingProxyType(spellings),
         MappingProxyType(answers),
-        max_words=max((len(spelling.split()) for spelling in answers), default=0),
+        max_keyword_words=max((len(spelling.split()) for spelling in answers), default=0),
         ordinal_suffixes=_parse_keyword_list(grammar.get("ordinals", "")),
         start_prefixes={normalize_keyword(words): left for words, left in grammar.get("since", {}).items()},
         timezone_prefixes=_parse_keyword_list(grammar.get("before_zone", "")),
         recurrence_prefixes=_parse_keyword_list(grammar.get("repeats", "")),
-        split_patterns=grammar.get("apart", {}),
-        prefixes=grammar.get("prefixes", ""),
+        word_split_rewrites=grammar.get("apart", {}),
+        attached_prefix_letters=grammar.get("prefixes", ""),
         **{field: True for key, field in _GRAMMAR_FLAGS.items() if grammar.get(key)},
     )
 
@@ -300,14 +300,14 @@ def _build_english_table() -> KeywordTable:
     return KeywordTable(
         MappingProxyType(spellings),
         MappingProxyType(answers),
-        max_words=max(len(spelling.split()) for spelling in answers),
+        max_keyword_words=max(len(spelling.split()) for spelling in answers),
         ordinal_suffixes=frozenset(("st", "nd", "rd", "th")),
-        start_prefixes=dict.fromkeys(ENGLISH_START_PREFIXES.split(", "), ""),
+        start_prefixes=dict.fromkeys(ENGLISH_START_DATE_PREFIXES.split(", "), ""),
         timezone_prefixes=frozenset(("in",)),
         recurrence_prefixes=frozenset(("every",)),
-        month_first=True,
-        bare_hours=True,
-        split_patterns={},
+        is_month_order_ambiguous=True,
+        bare_number_means_hour=True,
+        word_split_rewrites={},
     )
 
 
@@ -346,7 +346,7 @@ def iter_preferred_spellings(*terms: str) -> Iterator[tuple[str, ...]]:
         table = (
             ENGLISH_KEYWORDS
             if language == SOURCE_LANGUAGE
-            else load_vocabulary(language).table.get("dates", {})
+            else load_vocabulary(language).parsed_toml.get("dates", {})
         )
         if all(term in table for term in terms):
             yield tuple(table[term].partition(",")[0] for term in terms)

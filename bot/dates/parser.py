@@ -7,11 +7,17 @@ from collections.abc import Iterator, Mapping
 from datetime import UTC, date, datetime, time, timedelta
 from typing import Final
 
-from bot.dates.days import DAY_GROUPS, DAY_PATTERNS, DayResolver
+from bot.dates.days import DAY_PATTERN_GROUP_NAMES, DAY_PATTERNS, DayResolver
 from bot.dates.keywords import get_keywords
 from bot.dates.offsets import OFFSET_PATTERN, parse_offset_terms
 from bot.dates.results import AmbiguousDateError, DateCandidate, DateParseError, DayBoundary, InvalidDateError
-from bot.dates.times import DAY_PARTS, END_OF_DAY, TIME_GROUPS, TIME_PATTERNS, parse_time_of_day
+from bot.dates.times import (
+    END_OF_DAY,
+    HOURS_BY_DAY_PART,
+    TIME_PATTERN_GROUP_NAMES,
+    TIME_PATTERNS,
+    parse_time_of_day,
+)
 from bot.dates.timezones import (
     get_timezone,
     get_weekend_days,
@@ -21,7 +27,7 @@ from bot.dates.timezones import (
     local_to_utc,
 )
 from bot.dates.tokenizer import UNIT_PATTERN, normalize_phrase, split_phrase, to_grammar_terms
-from bot.i18n.input_words import cache_per_language, get_input_languages, list_typing_languages
+from bot.i18n.input_words import cache_per_language, get_input_languages, list_all_input_languages
 
 _EARLIEST: Final = datetime(1970, 1, 1, tzinfo=UTC)
 _LATEST: Final = datetime(9999, 12, 31, tzinfo=UTC)
@@ -136,7 +142,7 @@ def parse_datetime(
 
 def _order_languages(language: str) -> tuple[str, ...]:
     """Return the input languages, with the given one first if it is supported."""
-    preferred = (language,) if language in list_typing_languages() else ()
+    preferred = (language,) if language in list_all_input_languages() else ()
     return tuple(dict.fromkeys((*preferred, *get_input_languages())))
 
 
@@ -148,7 +154,7 @@ def get_date_words() -> frozenset[str]:
         words
         for table in tables
         for words in (
-            *table.spellings,
+            *table.terms_by_spelling,
             *table.start_prefixes,
             *table.timezone_prefixes,
             *table.ordinal_suffixes,
@@ -177,7 +183,7 @@ def _get_start_prefixes() -> Mapping[str, str]:
 
 
 def _has_time(phrase: str) -> bool:
-    spellings = [get_keywords(language).spellings for language in get_input_languages()]
+    spellings = [get_keywords(language).terms_by_spelling for language in get_input_languages()]
     named_times = (table.get(word) in ("noon", "midnight") for table in spellings for word in phrase.split())
     return re.search(r"\d", phrase) is not None or any(named_times)
 
@@ -293,7 +299,7 @@ class _PhraseResolver:
             return False, True
         if hour >= 24 or hour < _FIRST_CLOCK_HOUR:
             return True, False
-        return not (has_minutes or get_keywords(self._language).short_hours), True
+        return not (has_minutes or get_keywords(self._language).h_suffix_means_time_of_day), True
 
     def _resolve_offset(self, text: str) -> Iterator[tuple[str, datetime]]:
         """Add an offset to the current time. Days keep the time of day, and hours are elapsed time."""
@@ -321,12 +327,12 @@ class _PhraseResolver:
         hours = self._resolve_times(parts)
         if not parts or hours is None or "now" in parts:
             return
-        if not parts.keys() & DAY_GROUPS:
+        if not parts.keys() & DAY_PATTERN_GROUP_NAMES:
             yield from self._iter_next_occurrences(hours, parts)
         elif "before" in parts and not hours and parts.get("edge") != "end":
             days = self._list_days({**parts, "in_month": ""}, is_end=False) if self._is_end else ()
             # In some languages it is unclear whether the day itself is included.
-            days_before = (1, 0) if get_keywords(self._language).before_may_include else (1,)
+            days_before = (1, 0) if get_keywords(self._language).before_may_include_day else (1,)
             yield from self._keep_future(
                 _combine_all(days, tuple(END_OF_DAY - timedelta(count) for count in days_before))
             )
@@ -363,13 +369,13 @@ class _PhraseResolver:
         if "part" in parts or "half" in parts or not (bare or "." in clock):
             return _combine_all(days, hours or (self._get_default_time(),))
         as_dates: tuple[date, ...] = ()
-        if parts.keys() & DAY_GROUPS == {"weekday"}:
+        if parts.keys() & DAY_PATTERN_GROUP_NAMES == {"weekday"}:
             date_parts = {"day": bare} if bare else {"figures": clock}
             dates = self._list_days({"weekday": parts["weekday"], **date_parts}, is_end=self._is_end)
             as_dates = dates if len(dates) == 1 else ()
         is_hour = not as_dates or clock[-1:] in "05"
         if bare:
-            is_hour = get_keywords(self._language).bare_hours and int(bare) <= 12
+            is_hour = get_keywords(self._language).bare_number_means_hour and int(bare) <= 12
         return _combine_all(as_dates, (self._get_default_time(),)) + _combine_all(
             days, hours if is_hour else ()
         )
@@ -377,10 +383,12 @@ class _PhraseResolver:
     def _normalize_parts(self, parts: Mapping[str, str]) -> Mapping[str, str]:
         """Rewrite "am", "pm" and the beginning or end of a day as times. Contradictions give no parts."""
         if half_day := parts.get("half_day"):  # "tomorrow am"
-            if not parts.keys() & DAY_GROUPS:
+            if not parts.keys() & DAY_PATTERN_GROUP_NAMES:
                 return {}
             parts = {**parts, "part": "morning" if half_day == "am" else "afternoon"}
-        if "bare" in parts and "weekday" in parts and parts.keys() & TIME_GROUPS:  # "mardi 16 à 10h"
+        if (
+            "bare" in parts and "weekday" in parts and parts.keys() & TIME_PATTERN_GROUP_NAMES
+        ):  # "mardi 16 à 10h"
             parts = {"day" if name == "bare" else name: text for name, text in parts.items()}
         edge, part = parts.get("edge"), parts.get("part")
         if edge is None or not (
@@ -417,9 +425,9 @@ class _PhraseResolver:
 
     def _resolve_times(self, parts: Mapping[str, str]) -> tuple[timedelta, ...] | None:
         """Return the possible times of day: empty if none is stated, and None if they are invalid."""
-        named = {name: text for name, text in parts.items() if name in TIME_GROUPS}
+        named = {name: text for name, text in parts.items() if name in TIME_PATTERN_GROUP_NAMES}
         part = parts.get("part")
-        has_day = bool(parts.keys() & DAY_GROUPS)
+        has_day = bool(parts.keys() & DAY_PATTERN_GROUP_NAMES)
         if "bare" in parts:
             if named or not (part or (has_day and "span" not in parts)):
                 return None
@@ -441,16 +449,16 @@ class _PhraseResolver:
         hour = parse_time_of_day(named)
         if hour is None:
             return None
-        return (hour.list_in_day_part(part) if part else hour.times) or None
+        return (hour.list_in_day_part(part) if part else hour.candidate_times) or None
 
     def _resolve_day_part(self, part: str, parts: Mapping[str, str]) -> tuple[timedelta, ...] | None:
         """Return the times that a part of the day, such as "morning", stands for.
 
         In free text it needs a day: "read the news in the morning" has no date.
         """
-        if not self._is_expected and not parts.keys() & DAY_GROUPS:
+        if not self._is_expected and not parts.keys() & DAY_PATTERN_GROUP_NAMES:
             return None
-        start, end = (timedelta(hours=hour) for hour in DAY_PARTS[part][1:])
+        start, end = (timedelta(hours=hour) for hour in HOURS_BY_DAY_PART[part][1:])
         if not self._is_end:
             return (start,)
         return (start, min(end, END_OF_DAY)) if "before" in parts else (min(end, END_OF_DAY),)
@@ -459,8 +467,10 @@ class _PhraseResolver:
         self, hours: tuple[timedelta, ...], parts: Mapping[str, str]
     ) -> Iterator[datetime]:
         """Yield the next occurrence of each time. A part of the day is the next one to begin."""
-        if "part" in parts and not parts.keys() & {*TIME_GROUPS, "bare"}:
-            has_begun = self._local_now >= _combine(self._today, timedelta(hours=DAY_PARTS[parts["part"]][1]))
+        if "part" in parts and not parts.keys() & {*TIME_PATTERN_GROUP_NAMES, "bare"}:
+            has_begun = self._local_now >= _combine(
+                self._today, timedelta(hours=HOURS_BY_DAY_PART[parts["part"]][1])
+            )
             yield _combine(self._today + timedelta(has_begun), hours[0])
             return
         if re.fullmatch(SMALL_HOURS_PATTERN, parts.get("clock", "")) and not parts.keys() & {"part", "half"}:

@@ -9,7 +9,7 @@ from difflib import get_close_matches
 from itertools import pairwise
 from typing import Final
 
-from bot.dates.durations import list_term_phrases
+from bot.dates.durations import list_grammar_translations
 from bot.dates.keywords import WEEKDAYS, get_keywords
 from bot.dates.parser import parse_datetime
 from bot.dates.recurrence import UnknownRecurrenceError, parse_recurrence
@@ -17,7 +17,7 @@ from bot.dates.results import AmbiguousDateError, DateParseError, InvalidDateErr
 from bot.dates.tokenizer import WEEKDAY_PATTERN, normalize_phrase
 from bot.i18n.input_words import cache_per_language, compile_localized, get_input_languages, keyword_set
 
-REFERENCE_TIME: Final = datetime(2026, 1, 1, tzinfo=UTC)
+ARBITRARY_REFERENCE_TIME: Final = datetime(2026, 1, 1, tzinfo=UTC)
 """An arbitrary current time. Whether a phrase is a date does not depend on the day."""
 _MONTH_STARTS: Final = tuple(datetime(2026, month, 1, tzinfo=UTC) for month in (1, 2, 4, 5, 6, 8, 9))
 """Seven first days of a month, one for each day of the week."""
@@ -27,22 +27,22 @@ RECURRENCE_WORDS: Final = keyword_set("every each hourly daily weekly monthly")
 """Words that can begin a recurrence."""
 _EACH: Final = keyword_set("every each")
 _THROUGH: Final = keyword_set("to through until")
-START_WORDS: Final = keyword_set("from since starting")
+START_DATE_PREPOSITIONS: Final = keyword_set("from since starting")
 """Words that introduce a start date."""
-END_WORDS: Final = keyword_set("to until till til by before")
+END_DATE_PREPOSITIONS: Final = keyword_set("to until till til by before")
 """Words that introduce an end date."""
-BOUNDARY_WORDS: Final = START_WORDS | END_WORDS
-OF_WORDS: Final = keyword_set("of")
+DATE_BOUNDARY_PREPOSITIONS: Final = START_DATE_PREPOSITIONS | END_DATE_PREPOSITIONS
+WORDS_MEANING_OF: Final = keyword_set("of")
 """Words after which a date is part of the text: "the minutes of friday", "la réunion de lundi"."""
 
-CHINESE_CHARACTER: Final = "[\u3400-\u9fff]"
+CHINESE_CHARACTER_PATTERN: Final = "[\u3400-\u9fff]"
 """A pattern for a character of a script that has no spaces between words."""
-SUBJECT_WORDS: Final = frozenset(("of", "about"))
+TOPIC_PREPOSITIONS: Final = frozenset(("of", "about"))
 """Words that introduce a subject and never a date: "remind me about the friday call"."""
-_INVALID_LAST_WORDS: Final = BOUNDARY_WORDS | {"about"}
+_INVALID_LAST_WORDS: Final = DATE_BOUNDARY_PREPOSITIONS | {"about"}
 _MAX_WORDS_AFTER_NUMBER: Final = 4
 """How many words after a leading day number are searched for a recurrence word."""
-_OR: Final = rf"\s+{{or}}\s+|(?<={CHINESE_CHARACTER}){{or}}"
+_OR: Final = rf"\s+{{or}}\s+|(?<={CHINESE_CHARACTER_PATTERN}){{or}}"
 _FEW_HOURS: Final = r"(?:by |in )?[1-6] h(?: \d\d)?"
 _NTH_WEEKDAY_LIST: Final = rf"(?:the )?#\d and (?:the )?(?:#\d|last) {WEEKDAY_PATTERN}"
 _NTH_WEEKDAY_WORD_LIMIT: Final = 10
@@ -56,17 +56,17 @@ def is_date(phrase: str) -> bool:
     """Return whether a whole phrase is a date, even an ambiguous or invalid one, or a choice of two."""
     if len(phrase) < 2 or phrase.isdecimal() or phrase.rpartition(" ")[2].casefold() in _INVALID_LAST_WORDS:
         return False
-    if phrase.partition(" ")[0].casefold() in SUBJECT_WORDS:
+    if phrase.partition(" ")[0].casefold() in TOPIC_PREPOSITIONS:
         return False
     numbered = compile_localized(_WEEKDAY_AND_NUMBER).match(phrase)
-    days = _MONTH_STARTS if numbered and is_date(numbered[1]) else (REFERENCE_TIME,)
+    days = _MONTH_STARTS if numbered and is_date(numbered[1]) else (ARBITRARY_REFERENCE_TIME,)
     return any(_is_recognized(phrase, day) for day in days) or split_date_alternatives(phrase) != ()
 
 
 def split_date_alternatives(phrase: str) -> tuple[str, ...]:
     """Split "16 or 17 December" into two complete dates. Any other phrase gives an empty tuple."""
     parts = compile_localized(_OR).split(phrase) if len(phrase) <= _MAX_PHRASE_LENGTH else ()
-    if len(parts) != 2 or not all(map(str.strip, parts)) or _is_recognized(phrase, REFERENCE_TIME):
+    if len(parts) != 2 or not all(map(str.strip, parts)) or _is_recognized(phrase, ARBITRARY_REFERENCE_TIME):
         return ()
     (*before, first), (second, *after) = map(str.split, parts)
     splits = [tuple(parts)]
@@ -74,7 +74,7 @@ def split_date_alternatives(phrase: str) -> tuple[str, ...]:
         if first[-1].isdecimal() and re.fullmatch(r"(?i)[\d:.]+[ap]m", second):
             first += second[-2:]  # `2 or 3pm`
         is_weekday = any(
-            get_keywords(language).spellings.get(normalize_phrase(word)) in WEEKDAYS
+            get_keywords(language).terms_by_spelling.get(normalize_phrase(word)) in WEEKDAYS
             for word in before[-1:]
             for language in get_input_languages()
         )
@@ -90,7 +90,7 @@ def resembles_date_word(word: str) -> bool:
     """Return whether a word may be part of a date: a term such as "in", or a typo such as "tomorow"."""
     word, tables = (
         normalize_phrase(word),
-        [get_keywords(language).spellings for language in get_input_languages()],
+        [get_keywords(language).terms_by_spelling for language in get_input_languages()],
     )
     words = (spelling for spellings in tables for spelling, term in spellings.items() if term.isalpha())
     return any(spellings.get(word, "").isalpha() for spellings in tables) or bool(
@@ -101,18 +101,20 @@ def resembles_date_word(word: str) -> bool:
 def is_number(word: str) -> bool:
     """Return whether a word is a whole number, in digits or spelled out."""
     return word.isdecimal() or any(
-        get_keywords(language).spellings.get(normalize_phrase(word), "").isdecimal()
+        get_keywords(language).terms_by_spelling.get(normalize_phrase(word), "").isdecimal()
         for language in get_input_languages()
     )
 
 
 def is_time_only(phrase: str) -> bool:
     """Return whether a phrase is a time without a day: "15:00" or "the afternoon", but not "2h"."""
-    if any(re.fullmatch(_FEW_HOURS, terms) for terms in list_term_phrases(phrase)):
+    if any(re.fullmatch(_FEW_HOURS, terms) for terms in list_grammar_translations(phrase)):
         return False
     for day in _MONTH_STARTS[:2]:
         try:
-            parse_datetime(f"{day:%Y-%m-%d} {phrase}", now=REFERENCE_TIME, timezone="UTC", is_expected=False)
+            parse_datetime(
+                f"{day:%Y-%m-%d} {phrase}", now=ARBITRARY_REFERENCE_TIME, timezone="UTC", is_expected=False
+            )
         # Either two times, or a weekday that contradicts the sample date.
         except AmbiguousDateError as error:
             if len({candidate.instant.date() for _, candidate in error.candidates}) > 1:
@@ -125,7 +127,7 @@ def is_time_only(phrase: str) -> bool:
 def is_unambiguous_date(phrase: str) -> bool:
     """Return whether a whole phrase is a date with exactly one meaning."""
     try:
-        parse_datetime(phrase, now=REFERENCE_TIME, timezone="UTC", is_expected=False)
+        parse_datetime(phrase, now=ARBITRARY_REFERENCE_TIME, timezone="UTC", is_expected=False)
     except ValueError:
         return False
     return True
@@ -147,7 +149,7 @@ def is_recurrence(phrase: str) -> bool:
     words = (phrase.casefold() if phrase.isascii() else normalize_phrase(phrase)).split()
     if (
         not words
-        or (words[1:] and words[-1] in OF_WORDS)
+        or (words[1:] and words[-1] in WORDS_MEANING_OF)
         or not (_has_recurrence_word(words) or _is_nth_weekday_list(phrase))
     ):
         return False
@@ -155,11 +157,11 @@ def is_recurrence(phrase: str) -> bool:
         parse_recurrence(phrase)
     except ValueError as error:
         # An ambiguous recurrence counts, so that the user is asked.
-        return is_recurrence_choice(phrase) or not isinstance(error, UnknownRecurrenceError)
+        return offers_two_recurrences(phrase) or not isinstance(error, UnknownRecurrenceError)
     return True
 
 
-def is_recurrence_choice(phrase: str) -> bool:
+def offers_two_recurrences(phrase: str) -> bool:
     """Return whether a phrase offers two recurrences: "every monday or tuesday", "weekly or monthly".
 
     Such a phrase is kept together as one value, so that it is rejected as a whole.
@@ -171,12 +173,12 @@ def is_recurrence_choice(phrase: str) -> bool:
 def _is_nth_weekday_list(phrase: str) -> bool:
     """Return whether a phrase is like "2nd and 4th tuesday", which implies every month."""
     is_short = 3 < phrase.count(" ") + 1 < _NTH_WEEKDAY_WORD_LIMIT
-    return is_short and any(re.match(_NTH_WEEKDAY_LIST, terms) for terms in list_term_phrases(phrase))
+    return is_short and any(re.match(_NTH_WEEKDAY_LIST, terms) for terms in list_grammar_translations(phrase))
 
 
 def _has_recurrence_word(words: Sequence[str]) -> bool:
     """Return whether words imply repetition: "the 15th of every month", "weekdays", "mon to fri"."""
-    spellings = [get_keywords(language).spellings for language in get_input_languages()]
+    spellings = [get_keywords(language).terms_by_spelling for language in get_input_languages()]
     openings = words[1 : 1 + _MAX_WORDS_AFTER_NUMBER] if words[0][0].isdecimal() else words[:1]
     openings = [*openings, *(" ".join(words[:end]) for end in (2, 3))]  # `a cada`, `de segunda a`
     if any(
@@ -185,7 +187,7 @@ def _has_recurrence_word(words: Sequence[str]) -> bool:
         for language in get_input_languages()
     ):
         return True
-    if any(word in _EACH and before in OF_WORDS for before, word in pairwise(words)):
+    if any(word in _EACH and before in WORDS_MEANING_OF for before, word in pairwise(words)):
         return True
     if any(_starts_with_frequency(words, table) for table in spellings):
         return True

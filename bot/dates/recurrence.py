@@ -145,7 +145,7 @@ def _fill_in_day(rule: RRule, anchor: date) -> RRule:
         return replace(rule, weekdays=((0, anchor.weekday()),))
     months = (anchor.month,) if rule.freq is Frequency.YEARLY else ()
     days, position = clamp_month_day(anchor.day, *months)
-    return replace(rule, months=months, days=days, position=position)
+    return replace(rule, months=months, month_days=days, set_position=position)
 
 
 def _get_period_start(rule: RRule, day: date) -> date:
@@ -185,9 +185,9 @@ def _iter_days(rule: RRule, start_day: date) -> Iterator[date]:
         until=start.replace(year=min(start.year + _HORIZON_YEARS, _LAST_YEAR), day=1),
         wkst=0,
         bymonth=rule.months or None,
-        bymonthday=rule.days or None,
+        bymonthday=rule.month_days or None,
         byweekday=[rrule.weekday(day, nth or None) for nth, day in rule.weekdays] or None,
-        bysetpos=rule.position or None,
+        bysetpos=rule.set_position or None,
     )
     for day in days:
         yield day.date()

@@ -38,7 +38,7 @@ from bot.dates.rrule import (
     sort_weekdays,
     validate_rule,
 )
-from bot.dates.times import DAY_PARTS, END_OF_DAY, TIME_PATTERNS, TimeOfDay, parse_time_of_day
+from bot.dates.times import END_OF_DAY, HOURS_BY_DAY_PART, TIME_PATTERNS, TimeOfDay, parse_time_of_day
 from bot.dates.timezones import get_city_name, get_weekend_days, list_timezone_candidates
 from bot.dates.tokenizer import (
     MONTH_PATTERN,
@@ -318,14 +318,14 @@ def _add_match(parts: _RuleParts, groups: dict[str, str]) -> bool:
 
 def _iter_rules(parts: _RuleParts) -> Iterator[RRule]:
     """Yield every rule that the parts can mean, including its times of day."""
-    times = [hour.times for hour in parts.times]
+    times = [hour.candidate_times for hour in parts.times]
     if parts.day_parts and times:
         day_parts = parts.day_parts if len(parts.day_parts) > 1 else parts.day_parts * len(times)
         if len(day_parts) != len(times):
             return
         times = [hour.list_in_day_part(part) for hour, part in zip(parts.times, day_parts, strict=True)]
     elif parts.day_parts:
-        times = [(timedelta(hours=DAY_PARTS[part][1]),) for part in parts.day_parts]
+        times = [(timedelta(hours=HOURS_BY_DAY_PART[part][1]),) for part in parts.day_parts]
     if len(times) > 1 and parts.named_weekday_count + len(parts.month_days) + len(parts.nth_weekdays) > 1:
         return  # "monday at 9 and thursday at 17:00"
     for rule, hours in product(_iter_day_rules(parts), product(*times)):
@@ -383,10 +383,12 @@ def _with_month_days(parts: _RuleParts, rule: RRule) -> RRule:
         return replace(rule, weekdays=sort_weekdays(parts.nth_weekdays))
     if parts.nth_workday:
         return replace(
-            rule, weekdays=sort_weekdays({(0, day) for day in MONDAY_TO_FRIDAY}), position=parts.nth_workday
+            rule,
+            weekdays=sort_weekdays({(0, day) for day in MONDAY_TO_FRIDAY}),
+            set_position=parts.nth_workday,
         )
     if len(parts.month_days) == 1 and parts.month_days[0] > 0:
         days, position = clamp_month_day(parts.month_days[0], *rule.months)
-        return replace(rule, days=days, position=position)
+        return replace(rule, month_days=days, set_position=position)
     numbers = {LAST_IN_MONTH if number == 31 else number for number in parts.month_days}
-    return replace(rule, days=tuple(sorted(numbers, key=lambda day: (day < 0, day))))
+    return replace(rule, month_days=tuple(sorted(numbers, key=lambda day: (day < 0, day))))

@@ -43,7 +43,7 @@ def describe_rule(rule: RRule) -> LazyText:
         description = Text("{rhythm} {zone}", rhythm=description, zone=TimezoneCity(rule.timezone))
     if rule.clamped_day:
         return Text("{rhythm} (where a month is shorter, on its last day)", rhythm=description)
-    if rule.skips_periods:
+    if rule.skips_months_or_years:
         return Text("{rhythm} (left out where there is no such day)", rhythm=description)
     return description
 
@@ -142,11 +142,11 @@ def _describe_dates(rule: RRule) -> list[Text]:
 
 def _list_month_days(rule: RRule) -> tuple[int | Text, ...]:
     """List a rule's days of the month as numbers, or as text where they have no fixed number."""
-    if rule.days:
-        numbers = (rule.clamped_day,) if rule.clamped_day else rule.days
+    if rule.month_days:
+        numbers = (rule.clamped_day,) if rule.clamped_day else rule.month_days
         return tuple(Text("the last day") if day == LAST_IN_MONTH else day for day in numbers)
-    if rule.position:
-        if rule.position == LAST_IN_MONTH:
+    if rule.set_position:
+        if rule.set_position == LAST_IN_MONTH:
             return (Text("the last day from Monday to Friday"),)
         return (Text("the first day from Monday to Friday"),)
     return tuple(_describe_nth_weekday(nth, WEEKDAY_NAMES[day]) for nth, day in rule.weekdays)

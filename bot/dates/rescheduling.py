@@ -12,7 +12,7 @@ from dataclasses import replace
 from datetime import date, datetime, timedelta
 from typing import Final
 
-from bot.dates.durations import list_term_phrases, parse_offset
+from bot.dates.durations import list_grammar_translations, parse_offset
 from bot.dates.offsets import CalendarOffset
 from bot.dates.parser import SMALL_HOURS_PATTERN, parse_datetime
 from bot.dates.predicates import is_date, is_time_only, is_unambiguous_date, split_date_alternatives
@@ -135,14 +135,16 @@ class Rescheduler:
             return
         new = _extract_new_date(text)
         time_range = parse_time_range(new) or TimeRange(new)
-        starts = [*self._iter_starts(time_range.start)]
-        hours = compile_localized(_FROM_TO).fullmatch(text) if time_range.minutes is not None else None
+        starts = [*self._iter_starts(time_range.start_phrase)]
+        hours = (
+            compile_localized(_FROM_TO).fullmatch(text) if time_range.duration_minutes is not None else None
+        )
         if hours and (not self.duration_minutes or self._parse(starts[0], self.now) == self.scheduled_at):
             # "From 14:00 to 16:00" may move something that starts at 14:00.
             yield from self._iter_time_ranges(hours["new"])
             if not self.duration_minutes:
                 return
-        yield from (TimeRange(start, time_range.minutes) for start in starts)
+        yield from (TimeRange(start, time_range.duration_minutes) for start in starts)
 
     def _interpret_number(self, number: int) -> Iterator[TimeRange]:
         """Yield what a bare number can mean: an hour, a day of the month or, above 23, minutes."""
@@ -170,7 +172,7 @@ class Rescheduler:
         return TimeRange((starts_at + sign * timedelta(seconds=offset.seconds)).isoformat())
 
     def _iter_starts(self, text: str) -> Iterator[str]:
-        term_phrases = list_term_phrases(text)
+        term_phrases = list_grammar_translations(text)
         next_period = next(filter(None, (re.fullmatch(_NEXT, terms) for terms in term_phrases)), None)
         same_time = any("sametime" in terms for terms in term_phrases)
         if self.scheduled_at <= self.now:
@@ -211,7 +213,7 @@ class Rescheduler:
         either. The result is empty if the phrase is not such an offset, or if the date parser needs no help
         with it.
         """
-        units = " | ".join(list_term_phrases(text))
+        units = " | ".join(list_grammar_translations(text))
         if not re.search(r"\b(?:day|week|month)\b", units) or re.search(_NAMES_DAY, units):
             return ()
         if not timedelta(0) < self._parse(text, self.now + _DAY) - self._parse(text, self.now) < 6 * _DAY:
@@ -230,7 +232,7 @@ class Rescheduler:
             return self._move_to_day(day).isoformat()
         return self._apply_shift(
             "later", CalendarOffset(days=7) if unit == "week" else CalendarOffset(months=1)
-        ).start
+        ).start_phrase
 
     def _list_candidates(self, text: str) -> list[datetime]:
         """List the instants a phrase can mean. For a later meeting, "friday" may be in the meeting's week."""
@@ -243,7 +245,7 @@ class Rescheduler:
             days=local.weekday() - self._local_start.weekday()
         )
         is_weekday = is_unambiguous_date(f"{same_week_day} {text}") and not any(
-            re.search("next|this", terms) for terms in list_term_phrases(text)
+            re.search("next|this", terms) for terms in list_grammar_translations(text)
         )
         if self.duration_minutes and same_week_day > local.date() and is_weekday:
             return [coming, local_to_utc(datetime.combine(same_week_day, local.time()), self.timezone)]

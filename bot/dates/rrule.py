@@ -55,11 +55,11 @@ class RRule:
     freq: Frequency
     interval: int = 1
     months: tuple[int, ...] = ()
-    days: tuple[int, ...] = ()
+    month_days: tuple[int, ...] = ()
     """Days of the month, with `LAST_IN_MONTH` for the last."""
     weekdays: tuple[tuple[int, int], ...] = ()
     """Pairs of a position in the month (1 to 5, `LAST_IN_MONTH`, or 0 for all) and a weekday (Monday is 0)."""
-    position: int = 0
+    set_position: int = 0
     """BYSETPOS: the first (1) or last (-1) of the matching days, or all of them (0)."""
     hours: tuple[int, ...] = ()
     minute: int | None = None
@@ -69,19 +69,19 @@ class RRule:
     @property
     def clamped_day(self) -> int:
         """The day of the month that falls back to the last day in shorter months, or 0 if there is none."""
-        return self.days[-1] if self.position == LAST_IN_MONTH and self.days else 0
+        return self.month_days[-1] if self.set_position == LAST_IN_MONTH and self.month_days else 0
 
     @property
-    def skips_periods(self) -> bool:
+    def skips_months_or_years(self) -> bool:
         """Whether some months or years have no matching day."""
         shortest = [28 if month == 2 else monthrange(_LEAP_YEAR, month)[1] for month in self.months] or [28]
-        is_missing = not self.clamped_day and any(day > min(shortest) for day in self.days)
+        is_missing = not self.clamped_day and any(day > min(shortest) for day in self.month_days)
         return is_missing or any(nth == 5 for nth, _ in self.weekdays)
 
     @property
     def needs_anchor_day(self) -> bool:
         """Whether no day was given, so that the rule takes it from its first occurrence."""
-        return self.freq not in (Frequency.HOURLY, Frequency.DAILY) and not (self.days or self.weekdays)
+        return self.freq not in (Frequency.HOURLY, Frequency.DAILY) and not (self.month_days or self.weekdays)
 
     @property
     def times(self) -> tuple[tuple[int, int], ...]:
@@ -94,9 +94,9 @@ class RRule:
             "FREQ": self.freq.value,
             "INTERVAL": self.interval if self.interval > 1 else "",
             "BYMONTH": _join_numbers(self.months),
-            "BYMONTHDAY": _join_numbers(self.days),
+            "BYMONTHDAY": _join_numbers(self.month_days),
             "BYDAY": ",".join(f"{nth or ''}{_WEEKDAYS[day]}" for nth, day in self.weekdays),
-            "BYSETPOS": self.position or "",
+            "BYSETPOS": self.set_position or "",
             "BYHOUR": _join_numbers(self.hours),
             "BYMINUTE": "" if self.minute is None else self.minute,
             "TZID": self.timezone,
@@ -131,9 +131,13 @@ def validate_rule(rule: RRule) -> RRule:
             )
         )
     longest = max((monthrange(_LEAP_YEAR, month)[1] for month in rule.months), default=31)
-    if 0 in rule.days or max(rule.days, default=0) > 31 or min(rule.days, default=0) > longest:
+    if (
+        0 in rule.month_days
+        or max(rule.month_days, default=0) > 31
+        or min(rule.month_days, default=0) > longest
+    ):
         raise ParseError(Text("There is never such a day. Choose one that the calendar has."))
-    if not _is_describable(rule) or (rule.position and len(rule.hours) > 1):
+    if not _is_describable(rule) or (rule.set_position and len(rule.hours) > 1):
         raise _make_unsupported_error()
     if rule.freq is Frequency.HOURLY:
         return replace(rule, minute=rule.minute or 0)
@@ -148,7 +152,7 @@ def validate_rule(rule: RRule) -> RRule:
 
 def _is_describable(rule: RRule) -> bool:
     """Return whether `recurrence_text` can describe the days of a rule."""
-    has_month_day = bool(rule.days or rule.position or any(nth for nth, _ in rule.weekdays))
+    has_month_day = bool(rule.month_days or rule.set_position or any(nth for nth, _ in rule.weekdays))
     match rule.freq:
         case Frequency.HOURLY:
             return not (has_month_day or rule.months or rule.weekdays or rule.hours)
@@ -157,16 +161,16 @@ def _is_describable(rule: RRule) -> bool:
             return not (has_month_day or rule.months or (every_few_days and rule.weekdays))
         case Frequency.MONTHLY if rule.months:
             return False
-        case Frequency.YEARLY if bool(rule.months) != bool(rule.days or rule.weekdays):
+        case Frequency.YEARLY if bool(rule.months) != bool(rule.month_days or rule.weekdays):
             return False
-    if len(rule.months) * (1 if rule.clamped_day else len(rule.days or rule.weekdays)) > _MAX_DATES:
+    if len(rule.months) * (1 if rule.clamped_day else len(rule.month_days or rule.weekdays)) > _MAX_DATES:
         return False
-    if rule.position:
-        is_working = not rule.days and rule.weekdays == tuple((0, day) for day in MONDAY_TO_FRIDAY)
+    if rule.set_position:
+        is_working = not rule.month_days and rule.weekdays == tuple((0, day) for day in MONDAY_TO_FRIDAY)
         return is_working or (
-            not rule.weekdays and (rule.days, rule.position) == clamp_month_day(rule.clamped_day)
+            not rule.weekdays and (rule.month_days, rule.set_position) == clamp_month_day(rule.clamped_day)
         )
-    return not (rule.days and rule.weekdays) and all(nth for nth, _ in rule.weekdays)
+    return not (rule.month_days and rule.weekdays) and all(nth for nth, _ in rule.weekdays)
 
 
 def _make_unsupported_error() -> ParseError:
@@ -211,9 +215,9 @@ def parse_rrule(text: str) -> RRule:
             freq=Frequency(parts.pop("FREQ", "")),
             interval=interval,
             months=pop_numbers("BYMONTH", 1, 12),
-            days=pop_numbers("BYMONTHDAY", LAST_IN_MONTH, 31),
+            month_days=pop_numbers("BYMONTHDAY", LAST_IN_MONTH, 31),
             weekdays=sort_weekdays({(int(day[1] or 0), _WEEKDAYS.index(day[2])) for day in days if day}),
-            position=position,
+            set_position=position,
             hours=pop_numbers("BYHOUR", 0, 23),
             minute=minute,
             timezone=find_timezone(parts.pop("TZID", "")) or "",

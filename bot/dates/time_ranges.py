@@ -54,14 +54,18 @@ _LAST_AFTERNOON_HOUR: Final = 6
 class TimeRange:
     """A start phrase with an optional duration."""
 
-    start: str
+    start_phrase: str
     """The start, as text that the date or recurrence parser accepts."""
-    minutes: int | None = None
+    duration_minutes: int | None = None
     """The duration: None if it was not given, and 0 if the range ends before it begins."""
 
     def __str__(self) -> str:
         """Return a phrase that `parse_time_range` reads back as this range."""
-        return self.start if self.minutes is None else f"{self.start} for {self.minutes} min"
+        return (
+            self.start_phrase
+            if self.duration_minutes is None
+            else f"{self.start_phrase} for {self.duration_minutes} min"
+        )
 
 
 @cache_per_language(1024)

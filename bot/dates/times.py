@@ -14,7 +14,7 @@ END_OF_DAY: Final = timedelta(hours=23, minutes=59)
 _HALF_DAY: Final = timedelta(hours=12)
 _DAY: Final = timedelta(days=1)
 
-DAY_PARTS: Final = {"morning": (0, 9, 12), "afternoon": (12, 14, 18), "evening": (17, 18, 24)}
+HOURS_BY_DAY_PART: Final = {"morning": (0, 9, 12), "afternoon": (12, 14, 18), "evening": (17, 18, 24)}
 """The earliest, default and latest hour of each part of the day."""
 _NAMED_HOURS: Final = {"noon": (12,), "midnight": (0, 24), "cob": (17,)}
 
@@ -36,22 +36,22 @@ TIME_PATTERNS: Final = (
     r"(?:at )?(?P<name>noon|midnight|cob)(?: minus (?P<less>\d\d?))?",
 )
 """The patterns for a time of day, in grammar terms."""
-TIME_GROUPS: Final = collect_group_names(TIME_PATTERNS)
+TIME_PATTERN_GROUP_NAMES: Final = collect_group_names(TIME_PATTERNS)
 
 
 @frozen
 class TimeOfDay:
     """A time of day as offsets from midnight, of which there are several if it is ambiguous."""
 
-    times: tuple[timedelta, ...]
+    candidate_times: tuple[timedelta, ...]
     may_be_12_hour: bool = False
     """Whether it may have been given on the 12-hour clock."""
 
     def list_in_day_part(self, part: str) -> tuple[timedelta, ...]:
         """List the times that fall in a part of the day: nine in the evening is 21:00."""
-        earliest, _, latest = (timedelta(hours=hour) for hour in DAY_PARTS[part])
+        earliest, _, latest = (timedelta(hours=hour) for hour in HOURS_BY_DAY_PART[part])
         shifts = (timedelta(0), _HALF_DAY, -_HALF_DAY) if self.may_be_12_hour else (timedelta(0),)
-        shifted = (time + shift for time in self.times for shift in shifts)
+        shifted = (time + shift for time in self.candidate_times for shift in shifts)
         return tuple(dict.fromkeys(time for time in shifted if earliest <= time <= latest))
 
 

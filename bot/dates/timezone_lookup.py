@@ -9,14 +9,14 @@ from zoneinfo import ZoneInfo
 
 from bot.dates.timezones import (
     CITY_ALIASES,
-    SEASON_SAMPLES,
+    WINTER_AND_SUMMER_INSTANTS,
     find_main_timezone,
     find_timezone,
     list_timezone_names,
 )
 from bot.dates.tokenizer import normalize_phrase
 from bot.i18n.catalog import get_country_code, load_country_codes
-from bot.i18n.input_words import list_typing_languages, use_input_languages
+from bot.i18n.input_words import list_all_input_languages, use_input_languages
 
 _MAIN_ZONE_MARKERS: Final = ("most", "mainland")
 """Words in tzdata's comments that mark a country's most populous time zones."""
@@ -39,7 +39,7 @@ def find_timezone_setting(text: str) -> str | None:
     if len(country_timezones) == 1:
         return country_timezones[0]
     with use_input_languages(
-        *list_typing_languages()
+        *list_all_input_languages()
     ):  # Someone who is creating a group has not chosen a language yet.
         return find_timezone(text) or find_main_timezone(normalize_phrase(text))
 
@@ -66,7 +66,8 @@ def _list_country_timezones(code: str) -> list[str]:
     by_offsets: dict[object, str] = {}
     for timezone in _load_timezones_by_country().get(code, ()):
         by_offsets.setdefault(
-            tuple(day.astimezone(ZoneInfo(timezone)).utcoffset() for day in SEASON_SAMPLES), timezone
+            tuple(day.astimezone(ZoneInfo(timezone)).utcoffset() for day in WINTER_AND_SUMMER_INSTANTS),
+            timezone,
         )
     return list(by_offsets.values())
 

@@ -96,7 +96,7 @@ _ABBREVIATIONS: Final = {
     "-12:00": "aoe,anywhere on earth",
 }
 """The abbreviations that may follow a time, by time zone. Some belong to two zones."""
-SEASON_SAMPLES: Final = (datetime(2026, 1, 1, tzinfo=UTC), datetime(2026, 7, 1, tzinfo=UTC))
+WINTER_AND_SUMMER_INSTANTS: Final = (datetime(2026, 1, 1, tzinfo=UTC), datetime(2026, 7, 1, tzinfo=UTC))
 """One instant in January and one in July, for comparing standard and daylight saving time."""
 
 DEFAULT_WEEKEND: Final = frozenset((5, 6))
@@ -158,7 +158,7 @@ def _index_abbreviations() -> dict[str, tuple[str, ...]]:
     """Map each abbreviation to its time zones, and to the fixed offset that it has for half the year."""
     index: dict[str, tuple[str, ...]] = {}
     for name, abbreviations in _ABBREVIATIONS.items():
-        samples = [day.astimezone(get_timezone(name)) for day in SEASON_SAMPLES]
+        samples = [day.astimezone(get_timezone(name)) for day in WINTER_AND_SUMMER_INSTANTS]
         offsets = {
             str(sample.tzname()).lower(): _format_offset(sample.utcoffset() or timedelta(0))
             for sample in samples
@@ -304,7 +304,7 @@ def _load_translated_names() -> Mapping[str, str]:
     translated: dict[str, str] = {}
     for language in get_input_languages():
         if language != SOURCE_LANGUAGE:
-            spellings = get_keywords(language).lenient_spellings
+            spellings = get_keywords(language).lenient_terms_by_spelling
             cities = {
                 normalize_keyword(city): timezone for timezone, city in load_city_names(language).items()
             }
@@ -335,7 +335,7 @@ def _load_translated_aliases() -> Mapping[str, str]:
 
 
 def _load_name_table(language: str, key: str) -> dict[str, str]:
-    table = load_vocabulary(language).table.get(key, {})
+    table = load_vocabulary(language).parsed_toml.get(key, {})
     return {
         normalize_keyword(name): timezone for timezone, names in table.items() for name in names.split(", ")
     }

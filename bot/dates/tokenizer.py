@@ -164,9 +164,9 @@ def normalize_phrase(text: str) -> str:
 def _segment_words(normalized: str, language: str) -> str:
     """Insert spaces between words if the language has none, preferring the longest known word."""
     keywords = get_keywords(language)
-    if not keywords.no_blanks:
+    if not keywords.has_no_word_spaces:
         return normalized
-    for pattern, replacement in keywords.split_patterns.items():
+    for pattern, replacement in keywords.word_split_rewrites.items():
         normalized = re.sub(pattern, replacement, normalized)
     return _compile_segmenter(language).sub(lambda match: f" {_convert_numeral(match)} ", normalized)
 
@@ -176,7 +176,7 @@ def _compile_segmenter(language: str) -> re.Pattern[str]:
     keywords = get_keywords(language)
     words = {
         word
-        for table in (keywords.lenient_spellings, keywords.start_prefixes, keywords.timezone_prefixes)
+        for table in (keywords.lenient_terms_by_spelling, keywords.start_prefixes, keywords.timezone_prefixes)
         for word in table
     }
     known = sorted((word for word in words if not word.isascii()), key=lambda word: (-len(word), word))
@@ -217,12 +217,12 @@ def to_grammar_terms(normalized: str, language: str, *, is_expected: bool = Fals
         is_expected: Whether a date was asked for, in which case more words and numbers are accepted.
     """
     keywords = get_keywords(language)
-    spellings = keywords.lenient_spellings if is_expected else keywords.spellings
-    if is_expected and not keywords.month_first:
+    spellings = keywords.lenient_terms_by_spelling if is_expected else keywords.terms_by_spelling
+    if is_expected and not keywords.is_month_order_ambiguous:
         normalized = re.sub(r"^(\d\d?)-(\d\d?)$", r"\1/\2", normalized)
-    if keywords.dashes_are_hours:
+    if keywords.dash_separates_minutes:
         normalized = re.sub(rf"(?<={_LETTER} )([01]?\d|2[0-3])-([0-5]\d)$", r"\1:\2", normalized)
-    if is_expected and keywords.month_leads:  # In Chinese, 12.15 is a date but 15.30 is a time.
+    if is_expected and keywords.is_month_always_first:  # In Chinese, 12.15 is a date but 15.30 is a time.
         normalized = re.sub(r"^(1[0-2]|0?[1-9])\.([12]\d|3[01]|0?[1-9])$", r"\1/\2", normalized)
     words = _tokenize(
         (re.sub(_IGNORED_PUNCTUATION, " ", normalized) if is_expected else normalized).replace("'", " "),
@@ -237,7 +237,7 @@ def _translate_words(words: Sequence[str], spellings: Mapping[str, str], keyword
     translated: list[str] = []
     i = 0
     while i < len(words):
-        for length in range(min(keywords.max_words, len(words) - i), 0, -1):
+        for length in range(min(keywords.max_keyword_words, len(words) - i), 0, -1):
             term = spellings.get(" ".join(words[i : i + length]))
             if term is not None:
                 break
@@ -266,16 +266,16 @@ def _is_ordinal(word: str, keywords: KeywordTable) -> bool:
 def _apply_rewrites(text: str, keywords: KeywordTable, *, is_expected: bool) -> str:
     if text.isalpha():
         return text  # The rewrite rules only apply to combinations of terms.
-    if keywords.before_follows and text.endswith(" before"):
+    if keywords.has_before_after_date and text.endswith(" before"):
         text = f"before {text.removesuffix(' before')}"
-    if keywords.next_is_of_next_week:
+    if keywords.next_weekday_means_next_week:
         text = re.sub(rf"\b((?:after)?next) (?={WEEKDAY_PATTERN}\b)", r"\1 week ", text)
-    if keywords.dots_are_dates:
+    if keywords.dot_separates_day_and_month:
         text = re.sub(r"^((?:by |before |from )?\d\d?\.(?:0\d|1[0-2]))(?= |$)", r"\1.", text)
         text = re.sub(
             rf"(\b{WEEKDAY_PATTERN} \d\d?\.(?:0\d|1[0-2]|[1-9]))(?= (?:at )?\d\d?(?::|$))", r"\1.", text
         )
-    following = _TRAILING_ADJECTIVE_RULES if keywords.adjectives_follow else ()
+    following = _TRAILING_ADJECTIVE_RULES if keywords.has_adjective_after_noun else ()
     weeks = _WEEKDAY_RULES if re.search(_ANY_WEEKDAY, text) else ()
     for pattern, replacement in _compile_rules(
         _REWRITE_RULES, following, weeks, _LENIENT_RULES if is_expected else ()
@@ -291,7 +291,7 @@ def _tokenize(normalized: str, spellings: Mapping[str, str], keywords: KeywordTa
         if word in spellings or _is_ordinal(word, keywords):
             tokens.append(word)
             continue
-        if word[0] in keywords.prefixes and word[1:] in spellings:
+        if word[0] in keywords.attached_prefix_letters and word[1:] in spellings:
             tokens += word[0], word[1:]
             continue
         position = 0

@@ -18,7 +18,7 @@ from bot.framework.params import PersonParam
 from bot.framework.permissions import require_permission
 from bot.models.interactions import Request, RequestSource, Suggestions, fields_to_arguments
 from bot.parse.parser import PreparedCommand
-from bot.parse.values import clean_prefix, require_valid_input
+from bot.parse.values import clean_autocomplete_prefix, require_valid_input
 from bot.ports import T, UnavailableError
 
 log = logging.getLogger(__name__)
@@ -27,14 +27,16 @@ log = logging.getLogger(__name__)
 async def suggest_values(engine: Engine[T], request: Request, param_name: str, prefix: str) -> Suggestions:
     """Suggest values for a parameter that is being typed. There are none if the caller may not use the command."""
     signature = engine.signatures.get(request.path)
-    if signature is None or param_name not in signature.by_name:
+    if signature is None or param_name not in signature.params_by_name:
         return Suggestions(())
 
     def suggest(tx: T) -> Suggestions:
         ctx = engine.make_context(tx, request, request.arguments)
         return Suggestions(
             tuple(
-                list_allowed_suggestions(ctx, signature, signature.by_name[param_name], clean_prefix(prefix))
+                list_allowed_suggestions(
+                    ctx, signature, signature.params_by_name[param_name], clean_autocomplete_prefix(prefix)
+                )
             )
         )
 
@@ -58,7 +60,7 @@ async def list_user_groups(engine: Engine[T], request: Request) -> tuple[str, ..
     ):
         return ()
     try:
-        if request.source is RequestSource.FORM and not request.draft:
+        if request.source is RequestSource.FORM and not request.draft_key:
             request = replace(request, arguments=fields_to_arguments(request.arguments))
         prepared = await engine.parse_request(request)
         names = _list_possible_user_groups(prepared)

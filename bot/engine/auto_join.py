@@ -8,12 +8,12 @@ from bot.framework import drafts
 from bot.framework.context import CommandContext
 from bot.framework.error_replies import render_command_error
 from bot.framework.joining import JOIN_PATH, defer_draft, render_join_control, render_participation_policy
-from bot.framework.payloads import KEY_MARK
+from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.signature import (
     GROUP_PARAM,
     INEXACT_FLAG,
-    JOIN_DRAFT_KEY,
-    JOIN_UNSAVED_ARGUMENT,
+    JOIN_DRAFT_ARGUMENT,
+    JOIN_SECRET_ARGUMENT,
     OPEN_FORM_FLAG,
 )
 from bot.i18n import Text
@@ -33,18 +33,18 @@ def offer_to_join(
     if JOIN_PATH not in ctx.registry.commands or ctx.group_or_none is None:
         return render_command_error(error, ctx.locale)
     reason, draft = error.text, _make_draft(ctx, prepared, error)
-    if ctx.person_id.is_pending:
-        if error.is_secret or not defer_draft(ctx, draft):
+    if ctx.person.is_pending:
+        if error.has_secret_argument or not defer_draft(ctx, draft):
             return render_command_error(error, ctx.locale)
-        text = Text("{why} {waits}", why=reason, waits=prepared.handler.join_prompt.deferral)
+        text = Text("{why} {waits}", why=reason, waits=prepared.handler.join_prompt.awaiting_approval_notice)
         return Reply((Paragraph(text),), error.code, locale=ctx.locale)
     values = {}
     if not prepared.needs_confirmation:
-        values[JOIN_DRAFT_KEY] = ctx.generate_key()
-        ctx.tx.save_draft(values[JOIN_DRAFT_KEY], draft, draft.saved_at or ctx.now)
-        if error.is_secret:
+        values[JOIN_DRAFT_ARGUMENT] = ctx.generate_key()
+        ctx.tx.save_draft(values[JOIN_DRAFT_ARGUMENT], draft, draft.saved_at or ctx.now)
+        if error.has_secret_argument:
             values |= (
-                (JOIN_UNSAVED_ARGUMENT, value)
+                (JOIN_SECRET_ARGUMENT, value)
                 for _, value in drafts.list_secret_values(prepared.signature, prepared.arguments)
             )
     join_control = render_join_control(ctx.tx, ctx.group.id, Text("Choose"), **values)
@@ -66,11 +66,11 @@ def _make_draft(
         ctx.request, prepared.signature, prepared.arguments
     )
     for name in drafts.list_secret_params(prepared.signature) & prepared.arguments.keys():
-        arguments[name] = "" if error.is_secret else prepared.arguments[name]
-    arguments[GROUP_PARAM] = f"{KEY_MARK}{ctx.group.id}"
-    if not prepared.is_exact:
+        arguments[name] = "" if error.has_secret_argument else prepared.arguments[name]
+    arguments[GROUP_PARAM] = f"{ENTITY_KEY_PREFIX}{ctx.group.id}"
+    if not prepared.is_unambiguous:
         arguments[INEXACT_FLAG] = "yes"
     if prepared.wants_form:
         arguments[OPEN_FORM_FLAG] = "yes"
-    saved_at = max(ctx.now, error.until or ctx.now)
+    saved_at = max(ctx.now, error.keep_command_until or ctx.now)
     return Draft(str(ctx.account), prepared.signature.path, arguments, saved_at)

@@ -25,7 +25,7 @@ from typing import Final, Generic
 from bot.addresses import AccountRef
 from bot.blocks import Paragraph
 from bot.engine import auto_join, prompts
-from bot.engine.entity_finder import find_omitted_lookup, infer_id
+from bot.engine.entity_finder import find_lookup_for_omitted_id, infer_id
 from bot.engine.execution import CommandExecutor, execute_once, sync_membership
 from bot.engine.forms import has_only_missing_values
 from bot.engine.profile_sync import ProfileSync
@@ -48,7 +48,7 @@ from bot.ports import Clock, CommitUnknownError, QueuedMessage, Store, T, Unavai
 
 log = logging.getLogger(__name__)
 
-ENGINE_PATHS: Final = frozenset((EDIT_PATH, SHOW_MORE_PATH, CONTINUE_PATH, CANCEL_PATH))
+DRAFT_BUTTON_PATHS: Final = frozenset((EDIT_PATH, SHOW_MORE_PATH, CONTINUE_PATH, CANCEL_PATH))
 """The paths of buttons that continue or abandon a draft instead of naming a command."""
 _LONG_LINE_LENGTH: Final = 500
 """Characters. Longer lines are parsed in a thread, so that other users do not wait for them."""
@@ -88,7 +88,7 @@ class Engine(Generic[T]):
         self.profile_sync = ProfileSync(store, self.make_context)
         self.request_counts: Counter[tuple[str, str]] = Counter()
         """The number of requests since the start, by command path and outcome."""
-        self.delivery_wait = timedelta(0)
+        self.max_delivery_wait = timedelta(0)
         """How long a reply may wait to learn whether its messages were delivered."""
 
     async def handle(self, request: Request) -> Response:
@@ -123,7 +123,7 @@ class Engine(Generic[T]):
     async def _run_steps(self, prepared: PreparedCommand[T]) -> Response:
         result: ExecutionResult | CommandError | FormRequired
         try:
-            if prompts.has_overview(prepared) and (overview := await self._show_overview(prepared)):
+            if prompts.may_show_overview(prepared) and (overview := await self._show_overview(prepared)):
                 return overview
             prepared = await self.resolve_entity(prepared)
             if prompt := await self.prompt_user(prepared):
@@ -143,9 +143,9 @@ class Engine(Generic[T]):
         """
         require_valid_input(request)
         path = request.path
-        if path in ENGINE_PATHS or request.draft:
+        if path in DRAFT_BUTTON_PATHS or request.draft_key:
             request = await drafts.restore_request(self.store, request, self._clock.now())
-        if request.source is not RequestSource.CLICK and not self.parser.languages.is_cached(request):
+        if request.source is not RequestSource.CLICK and not self.parser.language_cache.is_cached(request):
             await self._get_locale(request)  # This teaches the parser the caller's languages.
         if len(request.line) < _LONG_LINE_LENGTH:
             prepared = self.parser.parse(request)
@@ -161,7 +161,7 @@ class Engine(Generic[T]):
         Raises:
             CommandError: No entity is possible.
         """
-        lookup = find_omitted_lookup(self.registry, prepared)
+        lookup = find_lookup_for_omitted_id(self.registry, prepared)
         if lookup is None:
             return prepared
         return await self.store.read(
@@ -174,12 +174,12 @@ class Engine(Generic[T]):
         Raises:
             CommandError: The command would be refused whatever the user answered.
         """
-        if not (prepared.candidates or prepared.needs_confirmation or prepared.needs_form):
+        if not (prepared.entity_candidates or prepared.needs_confirmation or prepared.needs_form):
             return None
 
         def ask(tx: T) -> Response | None:
             make_context = partial(self._make_prompt_context, tx, prepared)
-            if prepared.candidates:
+            if prepared.entity_candidates:
                 return prompts.ask_which_entity(make_context(), prepared)
             if prepared.needs_confirmation:
                 return prompts.ask_confirmation(make_context(), prepared, self.signatures)
@@ -204,8 +204,8 @@ class Engine(Generic[T]):
         result = await self.store.write(
             execute, lane=str(request.channel.without_thread), long=command.long_running
         )
-        if "language" in prepared.signature.by_name:
-            self.parser.languages.clear()
+        if "language" in prepared.signature.params_by_name:
+            self.parser.language_cache.clear()
         return result
 
     async def build_reply(
@@ -222,20 +222,20 @@ class Engine(Generic[T]):
             )
             return await self._open_form(form_request, result.errors)
         reply, messages = result
-        if reply.draft_to_open:  # The caller has just joined, and continues what they had begun.
+        if reply.draft_key_to_open:  # The caller has just joined, and continues what they had begun.
             resumed = await self.parse_request(
-                replace(request, path=EDIT_PATH, arguments={"draft": reply.draft_to_open})
+                replace(request, path=EDIT_PATH, arguments={"draft": reply.draft_key_to_open})
             )
             return await self._run_steps(resumed)
         if not messages or not isinstance(request.actor, AccountRef):
             return reply
-        if request.platform_info.auth <= AuthLevel.WRITE_TOKEN:
+        if request.platform_info.auth_level <= AuthLevel.WRITE_TOKEN:
             now = self._clock.now()
             reply = await delivery_status.attach_queued_messages(
                 reply, messages, request.actor, self.store, self.registry, now
             )
         return await delivery_status.add_delivery_status(
-            reply, messages, self.store, self._clock, self.delivery_wait
+            reply, messages, self.store, self._clock, self.max_delivery_wait
         )
 
     # Forms and overviews
@@ -258,7 +258,9 @@ class Engine(Generic[T]):
         self, request: Request, errors: tuple[FieldError, ...] = (), *, save_draft: bool = True
     ) -> Response:
         try:
-            prepared = replace(self.parser.parse(replace(request, draft="")), errors=errors, wants_form=True)
+            prepared = replace(
+                self.parser.parse(replace(request, draft_key="")), errors=errors, wants_form=True
+            )
             if save_draft and (prompt := await self.prompt_user(prepared)):
                 return prompt
             return await self.store.read(
@@ -292,7 +294,7 @@ class Engine(Generic[T]):
                     or reply
                 )
             if prompts.can_be_corrected(reply, prepared):
-                fresh = replace(request, draft="")
+                fresh = replace(request, draft_key="")
                 return await self.store.write(
                     lambda tx: prompts.offer_corrections(self.make_context(tx, fresh, {}), reply, prepared)
                 )
@@ -326,7 +328,7 @@ class Engine(Generic[T]):
         Unless the request is a click, this also caches and activates the caller's input languages.
         """
         account = request.actor if isinstance(request.actor, AccountRef) else None
-        caller = tx.load_context(
+        caller = tx.load_caller_info(
             account,
             request.channel,
             parse_group_argument(request, arguments.get(GROUP_PARAM, "")),
@@ -334,15 +336,19 @@ class Engine(Generic[T]):
         )
         person, group = caller.person or Person(None, request.platform_info.name), caller.group
         # An audit entry must never be older than its predecessor, even if the clock was set back.
-        now = self._clock.now() if group is None else max(self._clock.now(), tx.get_last_entry_time(group))
+        now = (
+            self._clock.now()
+            if group is None
+            else max(self._clock.now(), tx.get_last_audit_entry_time(group))
+        )
         locale = resolve_locale(person, group, now, request.platform_info)
         if request.source is not RequestSource.CLICK:
-            self.parser.languages.store(request, locale.language, group.language if group else "en")
+            self.parser.language_cache.store(request, locale.language, group.language if group else "en")
         return CommandContext(
             tx=tx,
             now=now,
             request=request,
-            person_id=person,
+            person=person,
             locale=locale,
             generate_key=self._make_key,
             generate_seed=self._make_seed,

@@ -8,7 +8,7 @@ from dataclasses import replace
 from bot.engine.forms import list_allowed_suggestions, make_group_form
 from bot.errors import CommandError
 from bot.framework.context import CommandContext
-from bot.framework.feature import Lookup, accept_all
+from bot.framework.feature import EntityLookup, accept_all
 from bot.framework.params import EntityParam
 from bot.framework.permissions import membership_required_error
 from bot.framework.registry import Registry
@@ -19,20 +19,22 @@ from bot.parse.values import convert_arguments
 from bot.ports import T
 
 
-def find_omitted_lookup(registry: Registry[T], prepared: PreparedCommand[T]) -> Lookup[T] | None:
+def find_lookup_for_omitted_id(registry: Registry[T], prepared: PreparedCommand[T]) -> EntityLookup[T] | None:
     """Return the lookup for the first missing argument, if that is a short id that was not typed."""
     if (
-        not prepared.missing
+        not prepared.missing_param_names
         or prepared.errors
         or prepared.request.source not in (RequestSource.SLASH, RequestSource.LINE)
     ):
         return None
-    param_type = prepared.signature.by_name[prepared.missing[0]].type
+    param_type = prepared.signature.params_by_name[prepared.missing_param_names[0]].type
     lookup = registry.entities[param_type.kind] if isinstance(param_type, EntityParam) else None
-    return lookup if lookup and lookup.id_prefix else None
+    return lookup if lookup and lookup.short_id_prefix else None
 
 
-def infer_id(ctx: CommandContext[T], prepared: PreparedCommand[T], lookup: Lookup[T]) -> PreparedCommand[T]:
+def infer_id(
+    ctx: CommandContext[T], prepared: PreparedCommand[T], lookup: EntityLookup[T]
+) -> PreparedCommand[T]:
     """Supply the omitted id if only one entity is possible, or else list the candidates.
 
     Raises:
@@ -42,27 +44,32 @@ def infer_id(ctx: CommandContext[T], prepared: PreparedCommand[T], lookup: Looku
     if make_group_form(ctx, signature):
         return prepared  # The form asks for the group first.
     # In `action drop "Book the room"` the text may be meant as the action's name, and not as the reason.
-    has_text = any(signature.by_name[name].needs_quotes for name in prepared.arguments)
-    is_exact = prepared.is_exact and not (signature.command.confirm.ends_entity and has_text)
+    has_text = any(signature.params_by_name[name].needs_quotes for name in prepared.arguments)
+    is_exact = prepared.is_unambiguous and not (signature.command.confirm.ends_entity and has_text)
     candidates = _list_suitable(ctx, prepared)
     if len(candidates) > 1:
-        return replace(prepared, is_exact=is_exact, candidates=candidates)
+        return replace(prepared, is_unambiguous=is_exact, entity_candidates=candidates)
     if not candidates:
         # The command or its form can say why the most relevant entity does not qualify.
-        candidates = lookup.suggest(ctx, "", accept_all) if len(prepared.missing) == 1 else ()
+        candidates = lookup.suggest(ctx, "", accept_all) if len(prepared.missing_param_names) == 1 else ()
         is_exact &= len(candidates) == 1
     if not candidates:
         raise _make_nothing_to_do_error(ctx, prepared)
-    arguments = {**prepared.arguments, prepared.missing[0]: candidates[0].value}
+    arguments = {**prepared.arguments, prepared.missing_param_names[0]: candidates[0].value}
     values, missing, _ = convert_arguments(signature, arguments)
     return replace(
-        prepared, arguments=arguments, values=values, missing=missing, is_exact=is_exact, has_inferred_id=True
+        prepared,
+        arguments=arguments,
+        values=values,
+        missing_param_names=missing,
+        is_unambiguous=is_exact,
+        has_inferred_id=True,
     )
 
 
 def _list_suitable(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Sequence[Suggestion]:
     """List the entities that the command applies to. Other arguments narrow them: only one poll offers "Rome"."""
-    param = prepared.signature.by_name[prepared.missing[0]]
+    param = prepared.signature.params_by_name[prepared.missing_param_names[0]]
     for arguments in (prepared.arguments, {}):
         attempt = replace(ctx, request=replace(ctx.request, arguments=arguments))
         if candidates := list_allowed_suggestions(attempt, prepared.signature, param, ""):

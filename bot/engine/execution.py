@@ -77,7 +77,7 @@ def execute_prepared(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Re
         reply, is_undone = prepared.handler.execute(ctx, _make_command(ctx, prepared)), ctx.is_undo
     except NothingChanged as unchanged:
         reply, is_undone = Reply(tuple(map(Paragraph, unchanged.lines))), False
-    for other in prepared.batch:
+    for other in prepared.batched_commands:
         reply = replace(reply, blocks=(*reply.blocks, *execute_prepared(ctx, other).blocks))
     return mark_as_undone(reply) if is_undone else reply
 
@@ -97,14 +97,18 @@ class CommandExecutor:
         """Execute the command in a draft for the caller, who has just become a member."""
         request = drafts.reopen_draft(request, draft, key)
         prepared = prepare_command(request, ctx.registry.commands[draft.path], request.arguments)
-        signature, arguments, open_form = prepared.signature, prepared.arguments, Reply((), draft_to_open=key)
-        caller = ctx.tx.load_context(ctx.account, request.channel, ctx.group.id)
-        member_ctx = replace(ctx.for_group(caller), request=request, person_id=caller.person or ctx.person_id)
+        signature, arguments, open_form = (
+            prepared.signature,
+            prepared.arguments,
+            Reply((), draft_key_to_open=key),
+        )
+        caller = ctx.tx.load_caller_info(ctx.account, request.channel, ctx.group.id)
+        member_ctx = replace(ctx.for_group(caller), request=request, person=caller.person or ctx.person)
         try:
             require_permission(member_ctx, signature, arguments)
             return (
                 open_form
-                if prepared.missing or prepared.needs_form
+                if prepared.missing_param_names or prepared.needs_form
                 else execute_prepared(member_ctx, prepared)
             )
         except CommandError as error:
@@ -142,24 +146,24 @@ def _add_context(ctx: CommandContext[T], command: type[Command], reply: Reply) -
     blocks, group = reply.blocks, None
     if command.read_only:
         group = ctx.group_or_none
-        if not ctx.is_public:  # Public pages have no buttons that change a group.
-            blocks = ctx.registry.filter_buttons(ctx.tx, blocks, group)
+        if not ctx.is_public_visitor:  # Public pages have no buttons that change a group.
+            blocks = ctx.registry.drop_closed_group_buttons(ctx.tx, blocks, group)
     return Reply(  # `replace` would take three times as long, on every vote.
         blocks=blocks,
         error_code=reply.error_code,
         field_errors=reply.field_errors,
         locale=ctx.locale if reply.locale is UNSET_LOCALE else reply.locale,
-        stored_blocks=reply.stored_blocks,
+        blocks_to_store_instead=reply.blocks_to_store_instead,
         modal_title=reply.modal_title or (_DEFAULT_TITLE if command.find_entry_point(Modal) else None),
         group_name=sanitize_text(group.name) if group else "",
         group_slug=group.slug if group else "",
-        group_terms=group.terms if group else "",
+        group_participation_policy=group.terms if group else "",
         group_timezone=group.timezone if group else "UTC",
         list_item=reply.list_item,
         attachment=reply.attachment,
         summary_line=reply.summary_line,
         is_user_erased=reply.is_user_erased,
-        draft_to_open=reply.draft_to_open,
+        draft_key_to_open=reply.draft_key_to_open,
     )
 
 
@@ -199,7 +203,7 @@ def has_status_changed(ctx: CommandContext[T]) -> bool:
     status, membership = ctx.request.platform_info.member_status, ctx.membership_or_none
     if status is None:
         return False
-    if ctx.person_id.is_deactivated:
+    if ctx.person.is_deactivated:
         return status.is_present is True
     return (
         membership is not None

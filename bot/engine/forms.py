@@ -14,10 +14,10 @@ from bot.framework.commands import Scope
 from bot.framework.context import CommandContext
 from bot.framework.form_limits import (
     MAX_CHECKBOXES,
-    MAX_FIELDS,
+    MAX_FORM_FIELDS,
+    MAX_MENU_OPTIONS,
     MAX_OPTION_VALUE_LENGTH,
     MAX_RADIO_BUTTONS,
-    MAX_SUGGESTIONS,
 )
 from bot.framework.params import (
     BoolParam,
@@ -31,7 +31,7 @@ from bot.framework.params import (
     PersonParam,
     TextParam,
 )
-from bot.framework.payloads import KEY_MARK
+from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.permissions import require_permission
 from bot.framework.signature import GROUP_PARAM, CommandSignature, Param
 from bot.frozen import frozen
@@ -49,7 +49,7 @@ from bot.models.interactions import (
 )
 from bot.parse.resolver import resolve_arguments
 from bot.parse.schedule import make_ambiguity_prompt
-from bot.parse.values import DEFAULT_KEYWORD, convert_arguments
+from bot.parse.values import DEFAULT_CHOICE_KEYWORD, convert_arguments
 from bot.ports import T
 from bot.rendering.formatter import localize_datetime
 
@@ -89,13 +89,13 @@ def generate_form(
     field_groups = _group_by_field(
         param for param in dict.fromkeys(declared) if not (builder.is_preset(param) or param.type.hidden)
     )
-    max_fields = None if ctx.tx.capabilities.get(ctx.request.channel).has_pages else MAX_FIELDS
+    max_fields = None if ctx.tx.capabilities.get(ctx.request.channel).has_pages else MAX_FORM_FIELDS
     shown = sorted(field_groups, key=builder.get_sort_key)[:max_fields]
     left_out = {param.name for params in field_groups if params not in shown for param in params}
     form = replace(
         _make_empty_form(ctx, signature),
         fields=tuple(builder.make_field(params) for params in field_groups if params in shown),
-        draft=draft_key,
+        draft_key=draft_key,
         field_errors=tuple(errors),
         draft_values=tuple(
             (param.name, value)
@@ -113,7 +113,7 @@ def generate_form(
             guard(ctx, values[name])
     if handler.customize_form is None:
         return form
-    if not ctx.is_typed:  # The values of a submitted form have been seen already.
+    if not ctx.is_typed_command:  # The values of a submitted form have been seen already.
         return handler.customize_form(ctx, values, form)
     typed_fields = [
         field
@@ -150,7 +150,7 @@ def _make_empty_form(ctx: CommandContext[T], signature: CommandSignature) -> For
         (),
         "",
         subtitle=command.confirm.question or (None if command.title else command.description),
-        submit_label=command.form.submit or DEFAULT_SUBMIT_LABEL,
+        submit_label=command.form.submit_label or DEFAULT_SUBMIT_LABEL,
         locale=ctx.locale,
     )
 
@@ -179,7 +179,11 @@ class _FormBuilder(Generic[T]):
         """Return whether a button has set a valid value for the parameter, which is then not asked for."""
         value = self.arguments.get(param.name, "")
         is_click = self.ctx.request.source is RequestSource.CLICK
-        return param.name not in self.errors and bool(value) and (is_click or value.startswith(KEY_MARK))
+        return (
+            param.name not in self.errors
+            and bool(value)
+            and (is_click or value.startswith(ENTITY_KEY_PREFIX))
+        )
 
     def is_needed(self, param: Param) -> bool:
         """Return whether the parameter is invalid, or required and missing."""
@@ -206,7 +210,7 @@ class _FormBuilder(Generic[T]):
         """Make the field for a group of parameters. A value that a picker cannot hold stays in a text field."""
         param, param_type = params[0], params[0].type
         text = self.arguments.get(param.name, "")
-        text = "" if text.startswith(KEY_MARK) else text
+        text = "" if text.startswith(ENTITY_KEY_PREFIX) else text
         error = next((self.errors[other.name] for other in params if other.name in self.errors), None)
         field = FormField(
             param.name,
@@ -241,7 +245,7 @@ class _FormBuilder(Generic[T]):
                     field_type=FieldType.DAY if param_type.date_only else FieldType.DATETIME,
                     initial_datetime=at,
                 )
-            case PersonParam(allow_guests=False):
+            case PersonParam(allow_unknown_names=False):
                 names = split_list(text) if param_type.multiple else filter(None, (text,))
                 accounts = [self.ctx.request.platform_info.mentions.get(name) for name in names]
                 if None in accounts:
@@ -270,7 +274,7 @@ class _FormBuilder(Generic[T]):
             use_radio = not isinstance(param.type, EntityParam) and 1 < len(choices) <= MAX_RADIO_BUTTONS
             field_type = FieldType.RADIO if use_radio else FieldType.SELECT
         if isinstance(param.type, ChoiceParam) and param.type.default_label is not None:
-            selected = selected or (DEFAULT_KEYWORD,)
+            selected = selected or (DEFAULT_CHOICE_KEYWORD,)
         # A single choice with an initial value cannot be left empty.
         required = field.required or (not multiple and bool(selected))
         value = join_list(selected) if is_offered else ""
@@ -329,14 +333,14 @@ def make_group_form(ctx: CommandContext[T], signature: CommandSignature) -> Form
         return None
     field_type = FieldType.SELECT if _fits_in_menu(choices) else FieldType.TEXT
     field = FormField(
-        GROUP_PARAM, Text("Which group?"), field_type, required=True, choices=choices[:MAX_SUGGESTIONS]
+        GROUP_PARAM, Text("Which group?"), field_type, required=True, choices=choices[:MAX_MENU_OPTIONS]
     )
     return replace(_make_empty_form(ctx, signature), fields=(field,))
 
 
 def _fits_in_menu(choices: Sequence[Suggestion]) -> bool:
     """Return whether a menu can hold all choices. A list of the maximum length may have been truncated."""
-    return 0 < len(choices) < MAX_SUGGESTIONS and all(
+    return 0 < len(choices) < MAX_MENU_OPTIONS and all(
         len(choice.value) <= MAX_OPTION_VALUE_LENGTH for choice in choices
     )
 
@@ -345,7 +349,7 @@ def has_only_missing_values(
     signature: CommandSignature, arguments: Mapping[str, str], error: CommandError
 ) -> bool:
     """Return whether an error concerns only omitted arguments, which a form can ask for."""
-    params = signature.by_name
+    params = signature.params_by_name
     return bool(error.field_errors) and all(
         field_error.field in params and not arguments.get(field_error.field)
         for field_error in error.field_errors
@@ -364,7 +368,7 @@ def list_allowed_suggestions(
     """
     if param.name == GROUP_PARAM:
         names = ctx.tx.list_own_group_names(ctx.account, prefix)
-        return [Suggestion(name, verbatim_text(name)) for name in names[:MAX_SUGGESTIONS]]
+        return [Suggestion(name, verbatim_text(name)) for name in names[:MAX_MENU_OPTIONS]]
     require_permission(ctx, signature, ctx.request.arguments)
     return list_suggestions(ctx, signature, param, prefix)
 
@@ -387,8 +391,8 @@ def list_suggestions(
                 for member in dict.fromkeys((*labels, *param_type.choices))
                 if folded in member.value.casefold() and (folded or not labels or member in labels)
             ]
-            if param_type.default_label is not None and folded in DEFAULT_KEYWORD:
-                choices = [Suggestion(DEFAULT_KEYWORD, param_type.default_label), *choices]
+            if param_type.default_label is not None and folded in DEFAULT_CHOICE_KEYWORD:
+                choices = [Suggestion(DEFAULT_CHOICE_KEYWORD, param_type.default_label), *choices]
         case BoolParam():
             choices = [Suggestion("yes", Text("yes")), Suggestion("no", Text("no"))]
         case EntityParam():
@@ -400,7 +404,7 @@ def list_suggestions(
             choices = ctx.registry.entities[param_type.kind].suggest(ctx, prefix, is_suitable)
         case PersonParam():
             group = ctx.group_or_none
-            names = ctx.tx.suggest_member_names(group.id, prefix, MAX_SUGGESTIONS) if group else ()
+            names = ctx.tx.suggest_member_names(group.id, prefix, MAX_MENU_OPTIONS) if group else ()
             choices = [Suggestion(name, verbatim_text(name)) for name in names]
         case DateTimeParam(duration=None):
             presets = (
@@ -414,7 +418,7 @@ def list_suggestions(
             )
         case _:
             choices = ()
-    return choices[:MAX_SUGGESTIONS]
+    return choices[:MAX_MENU_OPTIONS]
 
 
 def _list_preset_dates(ctx: CommandContext[T], param_type: DateTimeParam) -> list[Suggestion]:

@@ -26,7 +26,7 @@ class HttpRequest:
     body: bytes
     client_address: str = ""
     """The client's IP address, or "" if it is unknown."""
-    release_queue: Callable[[], None] = lambda: None
+    release_queue_slot: Callable[[], None] = lambda: None
     """Lets the next request from the same network start before this one is answered.
 
     Such requests are otherwise handled one at a time. Call this once the sender is authenticated, or before

@@ -21,7 +21,7 @@ from bot.parse.parser import PreparedCommand
 from bot.ports import Store, T, UnavailableError
 
 
-class MemberVerifier(Protocol):
+class MembershipStatusVerifier(Protocol):
     """A source of one account's current status on a platform, implemented by `MemberSync`."""
 
     async def verify_account(self, account: AccountRef, skip_workspace: str | None) -> bool:
@@ -44,7 +44,7 @@ class ProfileSync(Generic[T]):
     ) -> None:
         self._store = store
         self._make_context = make_context
-        self.verifiers: dict[str, MemberVerifier] = {}
+        self.verifiers: dict[str, MembershipStatusVerifier] = {}
         """The verifier of each connected platform, by platform name."""
 
     async def sync_before_command(self, prepared: PreparedCommand[T]) -> None:
@@ -97,7 +97,7 @@ class ProfileSync(Generic[T]):
             return (
                 ctx,
                 has_new_status,
-                ctx.person_id.id is not None and has_profile_changed(account, ctx.person_id, info),
+                ctx.person.id is not None and has_profile_changed(account, ctx.person, info),
             )
 
         def write(tx: T) -> None:

@@ -23,9 +23,15 @@ from bot.framework.buttons import (
 )
 from bot.framework.context import CommandContext
 from bot.framework.params import EntityParam
-from bot.framework.payloads import KEY_MARK
+from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.permissions import require_permission
-from bot.framework.signature import GROUP_PARAM, INEXACT_FLAG, SURE_PARAM, UNBOUND_WORDS, CommandSignature
+from bot.framework.signature import (
+    GROUP_PARAM,
+    INEXACT_FLAG,
+    SKIP_CONFIRMATION_PARAM,
+    UNBOUND_WORDS_ARGUMENT,
+    CommandSignature,
+)
 from bot.i18n import Code, Text
 from bot.models.arguments import format_line
 from bot.models.interactions import Form, Reply, RequestSource, Response
@@ -35,9 +41,11 @@ from bot.parse.usage import add_unbound_words, render_usage
 from bot.ports import T
 
 
-def has_overview(prepared: PreparedCommand[T]) -> bool:
+def may_show_overview(prepared: PreparedCommand[T]) -> bool:
     """Return whether the command was sent without arguments, and may show an overview instead of its form."""
-    is_bare = bool(prepared.missing) and not (prepared.errors or prepared.arguments.keys() - {GROUP_PARAM})
+    is_bare = bool(prepared.missing_param_names) and not (
+        prepared.errors or prepared.arguments.keys() - {GROUP_PARAM}
+    )
     return (
         is_bare
         and prepared.handler.overview is not None
@@ -54,16 +62,18 @@ def show_overview(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Reply
     if reply is None:
         return None
     return replace(
-        reply, blocks=ctx.registry.filter_buttons(ctx.tx, reply.blocks, ctx.group_or_none), locale=ctx.locale
+        reply,
+        blocks=ctx.registry.drop_closed_group_buttons(ctx.tx, reply.blocks, ctx.group_or_none),
+        locale=ctx.locale,
     )
 
 
 def ask_which_entity(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Reply:
     """Offer a menu of the entities that an omitted id may mean."""
-    param = prepared.signature.by_name[prepared.missing[0]]
+    param = prepared.signature.params_by_name[prepared.missing_param_names[0]]
     assert isinstance(param.type, EntityParam)
     question = ctx.registry.entities[param.type.kind].choice_prompt
-    reply = render_entity_menu(question, param.name, prepared.candidates, _save_draft(ctx, prepared))
+    reply = render_entity_menu(question, param.name, prepared.entity_candidates, _save_draft(ctx, prepared))
     return replace(reply, locale=ctx.locale)
 
 
@@ -86,11 +96,11 @@ def ask_confirmation(
             details = ctx.invoke_button(make_details_button(signatures, prepared.request, signature.path))
             changed = Paragraph(Text("This has changed since. Here is the new state."))
             return Reply((changed, *details.blocks), ErrorCode.CONFLICT, locale=ctx.locale)
-        if not (prepared.batch or prepared.has_inferred_id):
+        if not (prepared.batched_commands or prepared.has_inferred_id):
             return None
-    arguments, ids = {**prepared.arguments, SURE_PARAM: f"{KEY_MARK}yes"}, []
-    if prepared.batch and (param := signature.entity_param):
-        ids = [command.arguments[param.name] for command in (prepared, *prepared.batch)]
+    arguments, ids = {**prepared.arguments, SKIP_CONFIRMATION_PARAM: f"{ENTITY_KEY_PREFIX}yes"}, []
+    if prepared.batched_commands and (param := signature.entity_param):
+        ids = [command.arguments[param.name] for command in (prepared, *prepared.batched_commands)]
         arguments[param.name] = ", ".join(ids)
     return replace(
         render_confirmation(signature.command, drafts.save_draft(ctx, signature, arguments), ids),
@@ -109,7 +119,7 @@ def make_form(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Form:
     require_permission(ctx, prepared.signature, prepared.arguments)
     if prepared.handler.precondition is not None:
         prepared.handler.precondition(ctx)
-    if prepared.request.line and prepared.is_exact:
+    if prepared.request.line and prepared.is_unambiguous:
         validate_arguments(ctx, prepared.signature, prepared.values)
     return generate_form(ctx, prepared.signature, prepared.arguments, prepared.errors, "")
 
@@ -117,24 +127,28 @@ def make_form(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Form:
 def ask_with_form(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Response:
     """Open the filled-in form. Where there are no forms, an inexact but complete line is confirmed with a button."""
     form = make_form(ctx, prepared)
-    is_complete = not (prepared.missing or prepared.errors or any(field.error for field in form.fields))
-    if is_complete and not (prepared.is_exact or ctx.request.platform_info.has_forms):
+    is_complete = not (
+        prepared.missing_param_names or prepared.errors or any(field.error for field in form.fields)
+    )
+    if is_complete and not (prepared.is_unambiguous or ctx.request.platform_info.has_forms):
         return _ask_for_review(ctx, prepared, form)
     return replace(
-        form, draft=drafts.save_draft(ctx, prepared.signature, prepared.arguments, form.hidden_values)
+        form, draft_key=drafts.save_draft(ctx, prepared.signature, prepared.arguments, form.hidden_values)
     )
 
 
 def _ask_for_review(ctx: CommandContext[T], prepared: PreparedCommand[T], form: Form) -> Reply:
     """Show the exact line that the button will execute."""
     signature, warning = prepared.signature, prepared.signature.command.confirm.question
-    visible = {name: value for name, value in prepared.arguments.items() if not value.startswith(KEY_MARK)}
+    visible = {
+        name: value for name, value in prepared.arguments.items() if not value.startswith(ENTITY_KEY_PREFIX)
+    }
     arguments = {
         **prepared.arguments,
         **dict(form.hidden_values),
-        **({SURE_PARAM: f"{KEY_MARK}yes"} if warning else {}),
+        **({SKIP_CONFIRMATION_PARAM: f"{ENTITY_KEY_PREFIX}yes"} if warning else {}),
     }
-    payload = _save_draft(ctx, replace(prepared, arguments=arguments, is_exact=True))
+    payload = _save_draft(ctx, replace(prepared, arguments=arguments, is_unambiguous=True))
     question = Text("Is this what you mean? {line}", line=Code(format_line(signature.path, visible)))
     paragraphs = (Paragraph(text) for text in (question, warning) if text)
     button = Button(Text("Confirm"), CONTINUE_PATH, payload)
@@ -161,13 +175,13 @@ def offer_corrections(ctx: CommandContext[T], reply: Reply, prepared: PreparedCo
         arguments = {**prepared.arguments, error.field: value} if error.field else prepared.arguments
         buttons.append(Button(label, CONTINUE_PATH, _save_draft(ctx, replace(prepared, arguments=arguments))))
     has_fields = (
-        bool(signature.form_params or prepared.arguments.keys() - {GROUP_PARAM}) or not prepared.unbound
+        bool(signature.form_params or prepared.arguments.keys() - {GROUP_PARAM}) or not prepared.unbound_words
     )
-    if has_fields and (error.offers_edit or not buttons):
+    if has_fields and (error.has_edit_button or not buttons):
         arguments = dict(prepared.arguments)
-        if prepared.unbound and not drafts.has_secrets(signature):  # Unbound words may be the secret.
-            arguments = add_unbound_words(signature, arguments, prepared.unbound) | {
-                UNBOUND_WORDS: prepared.unbound
+        if prepared.unbound_words and not drafts.has_secrets(signature):  # Unbound words may be the secret.
+            arguments = add_unbound_words(signature, arguments, prepared.unbound_words) | {
+                UNBOUND_WORDS_ARGUMENT: prepared.unbound_words
             }
         buttons.append(
             Button(Text("Edit"), EDIT_PATH, (("draft", drafts.save_draft(ctx, signature, arguments)),))
@@ -180,6 +194,6 @@ def offer_corrections(ctx: CommandContext[T], reply: Reply, prepared: PreparedCo
 
 def _save_draft(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> ButtonValues:
     """Save the arguments, and return the payload of a button that continues with them."""
-    arguments = prepared.arguments if prepared.is_exact else {**prepared.arguments, INEXACT_FLAG: "yes"}
+    arguments = prepared.arguments if prepared.is_unambiguous else {**prepared.arguments, INEXACT_FLAG: "yes"}
     key = drafts.save_draft(ctx, prepared.signature, arguments)
     return (("draft", key), *drafts.list_secret_values(prepared.signature, arguments))

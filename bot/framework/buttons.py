@@ -71,7 +71,7 @@ COMMAND_MENU_PARAM: Final = "button"
 """The parameter of `COMMAND_MENU_PATH`. Its value is the payload of the picked button."""
 
 
-def map_slash_names(signatures: Iterable[CommandSignature]) -> dict[str, CommandSignature]:
+def index_by_slash_name(signatures: Iterable[CommandSignature]) -> dict[str, CommandSignature]:
     """Index the commands that have their own slash command by its name: `vote` for `poll vote`."""
     return {
         signature.command.get_slash_name(): signature
@@ -102,7 +102,7 @@ def render_confirmation(command: type[Command], draft_key: str, short_ids: Seque
     """
     title = command.title or command.description
     text = command.confirm.question or command.description
-    label = command.form.submit or title
+    label = command.form.submit_label or title
     cancel_label = command.confirm.cancel_label
     if short_ids:
         text, label = Text("{title}: {things}?", title=title, things=join_and(*short_ids)), title
@@ -114,7 +114,7 @@ def render_confirmation(command: type[Command], draft_key: str, short_ids: Seque
     )
 
 
-def make_inverse_buttons(path: str, *values: tuple[str, str]) -> tuple[Button, ...]:
+def make_inverse_command_buttons(path: str, *values: tuple[str, str]) -> tuple[Button, ...]:
     """Make an **Undo** button that runs the opposite command.
 
     Args:
@@ -204,7 +204,7 @@ def format_sign_in_label(*, can_send_email: bool) -> Text:
     return Text("I am a member: send me my link") if can_send_email else Text("I am a member: I have a code")
 
 
-def make_form_link(label: LazyText, group_address: str, path: str, **arguments: str) -> Link:
+def make_form_link(label: LazyText, group_slug: str, path: str, **arguments: str) -> Link:
     """Make a link from a public page to the form of a command that anyone may use.
 
     Args:
@@ -215,9 +215,7 @@ def make_form_link(label: LazyText, group_address: str, path: str, **arguments: 
     """
     return Link(
         label,
-        MessageRef(
-            ChannelRef.for_page(group_address), f"ask/{path.replace(' ', '.')}?{urlencode(arguments)}"
-        ),
+        MessageRef(ChannelRef.for_page(group_slug), f"ask/{path.replace(' ', '.')}?{urlencode(arguments)}"),
     )
 
 
@@ -242,7 +240,14 @@ def make_members_button(group_id: int) -> Button:
 def render_search_field(path: str) -> ButtonRow:
     """Render a search field for a list command. Web pages show a button's empty value as a text field."""
     return ButtonRow(
-        (Button(Text("Search"), path, (("search", ""),), subject=Text("interpretation, budget, D-14")),)
+        (
+            Button(
+                Text("Search"),
+                path,
+                (("search", ""),),
+                screen_reader_context=Text("interpretation, budget, D-14"),
+            ),
+        )
     )
 
 
@@ -302,7 +307,11 @@ def _list_buttons(block: Block) -> tuple[Button, ...]:
 def _find_changed_group_id(button: Button, find_command: CommandFinder) -> int | None:
     """Return the id of the group that a button would change, or None if it changes none."""
     command = find_command(button.path)
-    if command is None or command.read_only or command.scope not in (Scope.GROUP, Scope.OWN):
+    if (
+        command is None
+        or command.read_only
+        or command.scope not in (Scope.GROUP, Scope.GROUP_OR_ALL_OWN_GROUPS)
+    ):
         return None
     group_id = dict(button.values).get("group", "")
     return int(group_id) if group_id.isdecimal() else None

@@ -38,7 +38,7 @@ class Permission(Enum):
     """Only an adapter that reports an event on its platform. Such commands are never listed and cannot be typed."""
 
     @property
-    def is_for_users(self) -> bool:
+    def is_requestable_by_users(self) -> bool:
         """Whether users can request such a command at all."""
         return self is not Permission.PLATFORM
 
@@ -48,7 +48,7 @@ class Scope(Enum):
 
     GROUP = "group"
     """It needs a group: that of the channel, or the one named by the `group` argument."""
-    OWN = "own"
+    GROUP_OR_ALL_OWN_GROUPS = "own"
     """Like `GROUP`, but in a private conversation it concerns all of the caller's groups."""
     OPTIONAL = "maybe"
     """It uses the channel's group or the caller's only group, but also works without one."""
@@ -56,7 +56,7 @@ class Scope(Enum):
     """It concerns no group."""
 
 
-ANY_PERIOD = "2000"
+ANY_PERIOD_PAGE_PATH = "2000"
 """The `Page.url` that matches any year, quarter or month, such as 2027, 2027-q3 and 2027-07."""
 
 
@@ -99,7 +99,7 @@ class MenuItem:
 class Page:
     """A web page that shows the command's reply. If the group is public, anyone can read it."""
 
-    address: str
+    relative_path: str
     """Relative to the group's address: "decisions", "D-" for D-14 and the like, or "/" for the group itself."""
 
 
@@ -141,7 +141,7 @@ E = TypeVar("E", bound=EntryPoint)
 class FormSpec:
     """The form that asks for a command's arguments."""
 
-    submit: Text | None = None
+    submit_label: Text | None = None
     """The label of the button that submits the form or confirms the command."""
     fields: tuple[str, ...] = ()
     """The names of the parameters to ask for, most important first. Other required parameters precede them."""
@@ -239,9 +239,9 @@ class Command:
         return slash.name if slash else ""
 
     @classmethod
-    def list_pages(cls) -> list[str]:
+    def list_page_paths(cls) -> list[str]:
         """Return the addresses of its web pages, with the canonical one first."""
-        return [page.address for page in cls.list_entry_points(Page)]
+        return [page.relative_path for page in cls.list_entry_points(Page)]
 
     @classmethod
     def find_menu_item(cls, menu: Menu) -> MenuItem | None:

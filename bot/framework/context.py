@@ -48,7 +48,7 @@ class CommandContext(Generic[T]):
     now: datetime
     """The time of the command, in UTC. It is never earlier than the group's last audit entry."""
     request: Request
-    person_id: Person
+    person: Person
     """The caller. Their `id` is None if they are not in the database yet."""
     locale: UserLocale
     """The caller's language and time zone."""
@@ -65,7 +65,7 @@ class CommandContext(Generic[T]):
     """None in a context that was made only to read, such as that of the notification planner."""
 
     @property
-    def web(self) -> WebLinks | None:
+    def web_links(self) -> WebLinks | None:
         """The web adapter's services, or None if its pages are not available to other people."""
         return self.registry.web
 
@@ -93,9 +93,9 @@ class CommandContext(Generic[T]):
         return self.membership_or_none
 
     @property
-    def auth(self) -> AuthLevel:
+    def auth_level(self) -> AuthLevel:
         """How the caller was authenticated. An account that a coordinator issued never exceeds `DELEGATED`."""
-        level, account = self.request.platform_info.auth, self.request.actor
+        level, account = self.request.platform_info.auth_level, self.request.actor
         if isinstance(account, AccountRef) and account.is_email and self.tx.is_delegated(account):
             return min(level, AuthLevel.DELEGATED)
         return level
@@ -106,41 +106,43 @@ class CommandContext(Generic[T]):
         return (
             self.membership_or_none is not None
             and self.membership_or_none.is_coordinator
-            and self.auth >= AuthLevel.LINK
+            and self.auth_level >= AuthLevel.LINK
         )
 
     def for_group(self, caller: CallerInfo) -> CommandContext[T]:
         """Return a copy of this context for another of the caller's groups.
 
         Args:
-            caller: The result of `Transaction.load_context` for that group.
+            caller: The result of `Transaction.load_caller_info` for that group.
         """
         assert caller.group is not None
-        now = max(self.now, self.tx.get_last_entry_time(caller.group))
-        locale = resolve_locale(self.person_id, caller.group, now, self.request.platform_info)
+        now = max(self.now, self.tx.get_last_audit_entry_time(caller.group))
+        locale = resolve_locale(self.person, caller.group, now, self.request.platform_info)
         return replace(
             self, group_or_none=caller.group, membership_or_none=caller.membership, now=now, locale=locale
         )
 
     @property
-    def is_typed(self) -> bool:
+    def is_typed_command(self) -> bool:
         """Whether the command was typed, rather than sent by a button or a form."""
         return self.request.source in (RequestSource.LINE, RequestSource.SLASH)
 
     @property
-    def is_page(self) -> bool:
+    def is_web_page_request(self) -> bool:
         """Whether the reply is a web page, which has no length limit."""
         return self.request.source is RequestSource.PAGE
 
     @property
-    def is_planning(self) -> bool:
+    def is_for_notification_planner(self) -> bool:
         """Whether inbox items are listed for the notification planner, which looks further ahead and back."""
         return self.request.source is RequestSource.SCHEDULER
 
     @property
-    def is_public(self) -> bool:
+    def is_public_visitor(self) -> bool:
         """Whether the caller is an anonymous visitor, or a non-member who is reading a web page."""
-        return self.request.actor is SystemActor.PUBLIC or (self.is_page and self.membership_or_none is None)
+        return self.request.actor is SystemActor.PUBLIC or (
+            self.is_web_page_request and self.membership_or_none is None
+        )
 
     @property
     def is_outsider(self) -> bool:
@@ -155,8 +157,8 @@ class CommandContext(Generic[T]):
             or self.membership_or_none is not None
             or not isinstance(self.request.actor, AccountRef)
         ):
-            return self.is_public
-        if self.is_page or self.tx.capabilities.get(channel).has_pages:
+            return self.is_public_visitor
+        if self.is_web_page_request or self.tx.capabilities.get(channel).has_pages:
             return True
         return group.public_from is not None and not self.tx.is_group_channel(group.id, channel)
 

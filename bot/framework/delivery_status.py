@@ -15,14 +15,14 @@ from typing import Final, TypeGuard
 from bot.addresses import AccountRef, ChannelRef, format_platform_name
 from bot.blocks import Block, ButtonRow, Paragraph, StatusLine
 from bot.errors import RECOVERABLE_FAILURES, DeliveryFailure, parse_failure_reason
-from bot.framework.messages import CARD_EDIT_INTERVAL, render_message
+from bot.framework.messages import MIN_CARD_EDIT_INTERVAL, render_message
 from bot.framework.registry import Registry
 from bot.framework.signature import UNDO_FLAG
 from bot.i18n import Code, LazyText, Plural, ShortDateTime, Text, replace_args
 from bot.models.interactions import CapabilityRegistry, MessageContent, Reply
 from bot.ports import Clock, Outage, OutboxMessage, PendingDelivery, QueuedMessage, Store, T, UnavailableError
 
-DELIVERY_WAIT: Final = timedelta(seconds=1.5)
+MAX_DELIVERY_WAIT: Final = timedelta(seconds=1.5)
 """How long a reply waits to learn whether its messages were posted."""
 _POLL_INTERVAL_SECONDS: Final = 0.05
 _POSTED_LABEL: Final = Text("Posted:")
@@ -65,7 +65,7 @@ async def attach_queued_messages(
             if channel.is_private:
                 may_read = channel == ChannelRef.private(account)
             else:
-                may_read = tx.load_context(account, channel, None).membership is not None
+                may_read = tx.load_caller_info(account, channel, None).membership is not None
             outbox_message = OutboxMessage(
                 0, queued.kind, queued.subject, queued.address, False, "", 0, None, None
             )
@@ -103,7 +103,11 @@ async def add_delivery_status(
     channels = {
         message: ChannelRef.parse(message.address) for message in messages if message.due_at <= started_at
     }
-    due = [message for message, channel in channels.items() if not (channel.is_role or channel.is_events)]
+    due = [
+        message
+        for message, channel in channels.items()
+        if not (channel.is_role or channel.is_scheduled_events)
+    ]
     in_channels = [message for message in due if not channels[message].is_private]
 
     # A reply that says "Posted" is worth delaying until that is known to be true.
@@ -159,7 +163,7 @@ async def add_delivery_status(
         )
         reply = replace(reply, blocks=tuple(blocks))
     none_posted = pending.keys() == set(in_channels)
-    return add_pending_notes(
+    return add_undelivered_notes(
         reply, [*pending.values()], outages, clock.now(), store.capabilities, none_posted=none_posted
     )
 
@@ -169,7 +173,7 @@ def _is_throttled(edit: PendingDelivery, now: datetime) -> bool:
     return (
         edit.may_be_throttled
         and edit.retry_at is not None
-        and now < edit.retry_at <= now + CARD_EDIT_INTERVAL
+        and now < edit.retry_at <= now + MIN_CARD_EDIT_INTERVAL
     )
 
 
@@ -180,7 +184,7 @@ def _reword_as_saved(text: LazyText) -> LazyText:
     return replace_args(_SAVED_TEXTS.get(text.source, text), args)
 
 
-def add_pending_notes(
+def add_undelivered_notes(
     reply: Reply,
     pending: Sequence[PendingDelivery],
     outages: Sequence[Outage],
@@ -270,7 +274,7 @@ def explain_delivery_failure(
                 channel=channel,
                 invite=Code(declared.invite_command),
             )
-        case DeliveryFailure.LOCKED if declared.has_locked_threads:
+        case DeliveryFailure.LOCKED if declared.can_lock_threads:
             return Text(
                 "A post in {channel} is locked. Unlock it, and my message comes by itself.", channel=channel
             )

@@ -19,11 +19,11 @@ from bot.blocks import Block, Button, ButtonRow
 from bot.errors import CommandError, ErrorCode
 from bot.framework.buttons import CONTINUE_PATH, EDIT_PATH
 from bot.framework.context import CommandContext
-from bot.framework.events import ButtonClicked
+from bot.framework.events import PrivateButtonClicked
 from bot.framework.member_events import ProfileReported
 from bot.framework.pagination import SHOW_MORE_PATH
 from bot.framework.params import LongTextParam, TextParam
-from bot.framework.payloads import KEY_MARK
+from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.signature import UNDO_FLAG, CommandSignature
 from bot.i18n import Text
 from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource, fields_to_arguments
@@ -31,10 +31,10 @@ from bot.models.members import has_profile_changed
 from bot.ports import Draft, Store, T
 from bot.rendering.reply_json import deserialize_reply, serialize_reply
 
-_PERMALINK_FIELD: Final = f"{KEY_MARK}link"
+_PERMALINK_FIELD: Final = f"{ENTITY_KEY_PREFIX}link"
 """The draft value with the link to the message that the command is about. Forms do not send it back."""
 
-_MENTIONS_FIELD: Final = f"{KEY_MARK}mentioned"
+_MENTIONS_FIELD: Final = f"{ENTITY_KEY_PREFIX}mentioned"
 """The draft value with the mentioned accounts. Forms do not send them back."""
 
 _MAX_SECRET_LENGTH: Final = 40
@@ -67,7 +67,7 @@ def save_draft(
     Returns:
         The key of the draft.
     """
-    key = ctx.request.draft or ctx.generate_key()
+    key = ctx.request.draft_key or ctx.generate_key()
     values = make_draft_values(ctx.request, signature, arguments) | dict(hidden_values)
     ctx.tx.save_draft(key, Draft(str(ctx.request.actor), signature.path, values), ctx.now)
     return key
@@ -78,13 +78,14 @@ def make_draft_values(
 ) -> dict[str, str]:
     """Return the values that a draft stores for a request.
 
-    Typed secrets are left out, and entity keys from a button are prefixed with `KEY_MARK`. The request's
+    Typed secrets are left out, and entity keys from a button are prefixed with `ENTITY_KEY_PREFIX`. The request's
     permalink and mentions are added, because a form does not send them back.
     """
     if request.source is RequestSource.CLICK:
-        key_params = {param.name for param in signature.params if param.is_key}
+        key_params = {param.name for param in signature.params if param.is_passed_by_key}
         values = {
-            name: KEY_MARK + value if name in key_params else value for name, value in arguments.items()
+            name: ENTITY_KEY_PREFIX + value if name in key_params else value
+            for name, value in arguments.items()
         }
     else:
         values = {
@@ -133,9 +134,9 @@ def _serialize_mentions(info: PlatformInfo, values: Mapping[str, str]) -> str:
         [
             word,
             str(account),
-            info.names.get(account, ""),
-            account in info.bots,
-            account in info.deactivated,
+            info.mentioned_names.get(account, ""),
+            account in info.mentioned_bots,
+            account in info.mentioned_deactivated_accounts,
         ]
         for word, account in info.mentions.items()
         if any(word in value for value in values.values())
@@ -153,9 +154,10 @@ def _restore_mentions(info: PlatformInfo, serialized: str) -> PlatformInfo:
     return replace(
         info,
         mentions=ChainMap(current, {word: account for word, account, *_ in people}),
-        names={account: name for _, account, name, *_ in people if name} | dict(info.names),
-        bots=info.bots | {account for _, account, _, is_bot, _ in people if is_bot},
-        deactivated=info.deactivated
+        mentioned_names={account: name for _, account, name, *_ in people if name}
+        | dict(info.mentioned_names),
+        mentioned_bots=info.mentioned_bots | {account for _, account, _, is_bot, _ in people if is_bot},
+        mentioned_deactivated_accounts=info.mentioned_deactivated_accounts
         | {account for _, account, _, _, is_deactivated in people if is_deactivated},
     )
 
@@ -166,7 +168,7 @@ async def restore_request(store: Store[T], request: Request, now: datetime) -> R
     Raises:
         CommandError: The draft has expired or belongs to another user.
     """
-    key = request.draft or request.arguments.get("draft", "")
+    key = request.draft_key or request.arguments.get("draft", "")
     draft = await store.read(lambda tx: tx.find_draft(key, str(request.actor), now))
     if draft is None:
         raise draft_expired_error(request.path)
@@ -194,7 +196,7 @@ def reopen_draft(request: Request, draft: Draft, key: str) -> Request:
         request.path == SHOW_MORE_PATH
     ):  # Its `page` value selects a page of the reply, and is not an argument.
         added = {}
-    return merge_draft(replace(request, arguments=added, draft=key, source=RequestSource.FORM), draft)
+    return merge_draft(replace(request, arguments=added, draft_key=key, source=RequestSource.FORM), draft)
 
 
 def _find_undo_button(blocks: Iterable[Block]) -> Button | None:
@@ -247,16 +249,16 @@ def _make_undo_key(account: str, group_id: int) -> str:
 def record_reply(ctx: CommandContext[T], reply: Reply) -> None:
     """Store the reply to a command that wrote, for a redelivered request and for the typed command `undo`.
 
-    This also emits `ProfileReported` if the caller's profile has changed, and `ButtonClicked` for a button or a
+    This also emits `ProfileReported` if the caller's profile has changed, and `PrivateButtonClicked` for a button or a
     form in a private conversation.
     """
     request = ctx.request
     if isinstance(request.actor, AccountRef) and has_profile_changed(
-        request.actor, ctx.person_id, request.platform_info
+        request.actor, ctx.person, request.platform_info
     ):
         ctx.emit(ProfileReported(request.actor))
     ctx.tx.store_reply(request.id, ctx.now, serialize_reply(reply))
     if request.channel.is_private and request.source in (RequestSource.CLICK, RequestSource.FORM):
-        ctx.emit(ButtonClicked(reply))
+        ctx.emit(PrivateButtonClicked(reply))
     if isinstance(request.actor, AccountRef) and not reply.is_user_erased:
         save_last_undo(ctx, reply)

@@ -11,7 +11,7 @@ from bot.framework.summaries import SummarySection
 from bot.frozen import frozen
 from bot.i18n import LazyText, Link, TextArg
 
-GROUP_ID_MARK: Final = "~"
+GROUP_ID_LINK_PREFIX: Final = "~"
 """The prefix of a group's id in a link, in place of a web address, which a private group may not have."""
 
 
@@ -19,13 +19,13 @@ GROUP_ID_MARK: Final = "~"
 class EmailUpdate:
     """An update about a group. Each recipient gets it once, and again if its `essential_content` changes."""
 
-    key: str
+    deduplication_key: str
     """Identifies the update, so that it is not sent twice."""
     occurred_at: datetime
     title: LazyText
     subject: LazyText
     """The subject of the email, unless the recipient also has pending items."""
-    gist: LazyText
+    essential_content: LazyText
     """The essential content. If it changes, the update is sent again."""
     blocks: tuple[Block, ...]
     """The body below the title. If `is_public` is set, it says nothing about the recipient."""
@@ -42,13 +42,13 @@ class EmailUpdate:
     """The update in one line, for the weekly digest."""
     section: SummarySection | None = None
     """Its section of the weekly digest, or None if it is the digest itself."""
-    invites_reply: bool = False
+    is_answerable_by_reply: bool = False
     """Whether a reply of "yes" to the email could refer to this update."""
-    covered_keys: frozenset[str] = frozenset()
+    summarized_update_keys: frozenset[str] = frozenset()
     """The keys of the other updates that it summarises."""
 
     @property
-    def is_summary(self) -> bool:
+    def is_weekly_digest(self) -> bool:
         """Whether this is the weekly digest."""
         return self.section is None
 
@@ -59,7 +59,7 @@ def link_title(title: TextArg, group_id: int, short_id: str) -> TextArg:
     In an email, the link leads to the public page or uses the recipient's personal link.
     """
     return (
-        Link(title, MessageRef(ChannelRef.for_page(f"{GROUP_ID_MARK}{group_id}"), short_id))
+        Link(title, MessageRef(ChannelRef.for_page(f"{GROUP_ID_LINK_PREFIX}{group_id}"), short_id))
         if short_id
         else title
     )

@@ -8,7 +8,7 @@ from typing import Any
 from bot.blocks import Block, Button, ButtonRow, Paragraph
 from bot.errors import CommandError, ErrorCode, FieldError, not_found
 from bot.framework.context import CommandContext
-from bot.framework.payloads import KEY_MARK
+from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.signature import GROUP_PARAM
 from bot.i18n import Code, LazyText, Text, join_and, verbatim_text
 from bot.models.interactions import Reply, RequestSource, UserLocale
@@ -116,7 +116,11 @@ def no_group_error(ctx: CommandContext[Any], group_name: str) -> CommandError:
         ctx: The caller's context.
         group_name: The `group` argument, or "" if there was none.
     """
-    if group_name and ctx.request.source is not RequestSource.CLICK and not group_name.startswith(KEY_MARK):
+    if (
+        group_name
+        and ctx.request.source is not RequestSource.CLICK
+        and not group_name.startswith(ENTITY_KEY_PREFIX)
+    ):
         return not_found(
             Text(
                 "I cannot tell which group “{typed}” is. To see yours: {list}",

@@ -41,7 +41,7 @@ class GroupClosing(Event):
 class ChannelAdded(Event):
     """The event that a channel was added to the group. Features post their current cards there."""
 
-    channel: str
+    channel_address: str
 
 
 @frozen
@@ -56,9 +56,9 @@ class MembersRemoved(Event):
     """The event that a coordinator removed members. `MemberLeft` has already been emitted for each."""
 
     participants: tuple[int, ...]
-    never_eligible: bool
+    were_never_eligible: bool
     """Whether they should never have been members. Their contributions to open polls then do not count."""
-    cancel_posts: bool
+    should_cancel_posts: bool
     """Whether what they posted is cancelled as well."""
 
 
@@ -86,9 +86,9 @@ class MembersChanged(Event):
     """The event that members joined, or that their role, stakeholder group or absences changed."""
 
     participants: tuple[int, ...]
-    by_role: bool = False
+    is_through_platform_role: bool = False
     """Whether they are members through a platform role, which also lets them vote in polls that are already open."""
-    since: datetime | None = None
+    joined_server_at: datetime | None = None
     """When they joined the server. They cannot vote in polls that opened earlier."""
 
 
@@ -97,19 +97,19 @@ class ActionItemChanged(Event):
     """The event that an action item for a poll, such as P-1.7, was added, completed, cancelled or reopened."""
 
     group_id: int
-    poll: str
+    poll_short_id: str
 
 
 @frozen
-class SuspensionEnded(Event):
+class DecisionSuspensionEnded(Event):
     """The event that the action items suspended with a decision are resumed or cancelled."""
 
     decision_key: str
-    cancel: bool = False
+    should_cancel_action_items: bool = False
 
 
 @frozen
-class ButtonClicked(Event):
+class PrivateButtonClicked(Event):
     """The event that a button or form in a private conversation changed something. `reply` is the answer."""
 
     reply: Reply
@@ -119,7 +119,7 @@ class ButtonClicked(Event):
 class DatabaseRestored(Event):
     """The event that the database was restored from a backup. Changes after `lost_since` are lost."""
 
-    since: datetime
+    lost_since: datetime
 
 
 @frozen
@@ -148,7 +148,7 @@ class PollEnding(StrEnum):
 class PollEnded(Event):
     """The event that a poll has ended. It is emitted after the result has been stored."""
 
-    key: str
+    poll_key: str
     short_id: str
     """The id that users type, such as P-12."""
     group_id: int

@@ -55,7 +55,7 @@ class JoinPrompt:
 
     reason: Text
     """Why they are asked to join."""
-    deferral: Text
+    awaiting_approval_notice: Text
     """The notice that the command will be executed once a coordinator has approved them."""
 
 
@@ -122,8 +122,8 @@ class Job(Generic[T]):
 
     kind: str
     """The name that is stored with each scheduled job, such as "poll expire"."""
-    entity: str | None
-    """The `Lookup.kind` of the entity whose key is the job's subject.
+    entity_kind: str | None
+    """The `EntityLookup.kind` of the entity whose key is the job's subject.
 
     The job is skipped if that entity no longer exists. With None, `run` receives the subject itself.
     """
@@ -154,7 +154,7 @@ _DEFAULT_CHOICE_PROMPT: Final = Text("Which one do you mean?")
 
 
 @frozen
-class Lookup(Generic[T]):
+class EntityLookup(Generic[T]):
     """How entities of one kind are found, suggested and related to other entities."""
 
     kind: str
@@ -170,9 +170,9 @@ class Lookup(Generic[T]):
     """
     format_id: Callable[[Any], str] = lambda entity: str(entity.short_id)
     """`(entity)`: returns what users type to refer to it. The default is its short id."""
-    id_prefix: str = ""
+    short_id_prefix: str = ""
     """The letter of its short ids, such as "P" for P-1, or "" if it has none."""
-    card_kind: str = ""
+    card_message_kind: str = ""
     """The kind of message that shows the entity, and is edited when the entity changes."""
     choice_prompt: Text = _DEFAULT_CHOICE_PROMPT
     """The question to ask when the id is omitted and several entities are possible."""
@@ -197,7 +197,7 @@ class UncertainDeliveryPolicy(StrEnum):
 
 
 @frozen
-class MessageType(Generic[T]):
+class OutboxMessageType(Generic[T]):
     """A kind of message that the outbox can send."""
 
     kind: str
@@ -208,7 +208,7 @@ class MessageType(Generic[T]):
     """Whether it starts its own thread in a forum. Other messages go into the thread of the pinned card."""
     can_repost: bool = False
     """Whether it is posted again if it can no longer be edited."""
-    to_mailing_lists: bool = False
+    is_sent_to_mailing_lists: bool = False
     """Whether mailing lists receive it too. There it cannot be edited or deleted."""
 
 
@@ -238,9 +238,11 @@ class Feature(Generic[T]):
     description: Text
     commands: tuple[Handler[T], ...] = ()
     jobs: tuple[Job[T], ...] = ()
-    entities: tuple[Lookup[T], ...] = ()
-    messages: tuple[MessageType[T], ...] = ()
-    audit: Mapping[str, Text | AnonymousAuditText | PublicAuditText] = field(default_factory=dict)
+    entities: tuple[EntityLookup[T], ...] = ()
+    messages: tuple[OutboxMessageType[T], ...] = ()
+    audit_descriptions: Mapping[str, Text | AnonymousAuditText | PublicAuditText] = field(
+        default_factory=dict
+    )
     """The description of each kind of audit entry that it writes: `{"poll.opened": Text("opened a poll")}`."""
     privileged_acts: Mapping[str, PrivilegedAct] = field(default_factory=dict)
     """The kinds of audit entry that record the use of power over others."""

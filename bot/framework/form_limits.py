@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-MAX_FIELDS = 5
+MAX_FORM_FIELDS = 5
 """The fields in one form. This is Discord's limit, the lowest of all platforms."""
-MAX_SUGGESTIONS = 25
+MAX_MENU_OPTIONS = 25
 """The options in autocomplete or a select menu (Discord's limit)."""
 MAX_CHECKBOXES = 10
 """The checkboxes in one field (Slack's and Discord's limit). More options are shown as a menu."""

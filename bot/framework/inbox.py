@@ -27,33 +27,33 @@ class InboxItem:
     """
     is_problem: bool = False
     """Whether it reports that something is broken. Such items come first."""
-    push_text: LazyText | None = None
+    push_notification_text: LazyText | None = None
     """The push notification and email subject if it is the only item: what to do by when. Defaults to `text`."""
     notify_immediately: bool = True
     """Announce it privately when it is new, and again when its text changes."""
     has_reminder: bool = False
-    """Remind the person before `due_at`. The feature must list it, and wake the planner, `REMINDER_WINDOW` ahead."""
+    """Remind the person before `due_at`. The feature must list it, and wake the planner, `MAX_REMINDER_LEAD_TIME` ahead."""
     has_card: bool = False
     """A channel's card announces it. Members by email see no cards, so they are always told when it is new."""
     expires_at: datetime | None = None
     """When it disappears by itself. It is announced before then, and is never overdue."""
-    revision: str = ""
+    change_fingerprint: str = ""
     """What counts as a change instead of the text, where the text also changes for other reasons."""
-    as_reminder: InboxItem | None = None
+    reminder_variant: InboxItem | None = None
     """What its reminder shows, if that differs."""
-    key: str = ""
+    entity_key_override: str = ""
     """The key of the entity that it is about, if its first button is about another one."""
     calendar_event: CalendarEvent | None = None
     """The event that it invites the person to."""
-    is_minor: bool = False
+    never_triggers_email: bool = False
     """Its announcement gets no email of its own, but may join another."""
-    page: str | ListItem | Button | None = field(kw_only=True)
+    web_link_target: str | ListItem | Button | None = field(kw_only=True)
     """The target of its first line on the web, or None if the person cannot view it anywhere.
 
     This is the entity's short id, the button that shows it, or a `ListItem` with its own text and perhaps buttons.
     """
 
-    def to_list_item(self, now: datetime, group_address: str = "") -> ListItem:
+    def to_list_item(self, now: datetime, group_slug: str = "") -> ListItem:
         """Convert the item for a list on a web page. Each button gets the title as its subject.
 
         Args:
@@ -62,24 +62,25 @@ class InboxItem:
         """
         title, *rest = split_lines(self.text)
         item = ListItem("", title, join_lines(*rest or (verbatim_text(""),)), now)
-        match self.page:
+        match self.web_link_target:
             case ListItem():
-                item = self.page
+                item = self.web_link_target
             case str():
-                item = replace(item, short_id=self.page)
+                item = replace(item, short_id=self.web_link_target)
             case _:
-                item = replace(item, show_button=self.page)
+                item = replace(item, show_button=self.web_link_target)
         buttons = (
-            replace(button, subject=button.subject or item.title) for button in item.buttons or self.buttons
+            replace(button, screen_reader_context=button.screen_reader_context or item.title)
+            for button in item.buttons or self.buttons
         )
-        return replace(item, buttons=tuple(buttons), group_address=group_address)
+        return replace(item, buttons=tuple(buttons), group_slug=group_slug)
 
     @property
     def short_id(self) -> str:
         """The id of its entity, such as P-3, or "" if there is none."""
-        if isinstance(self.page, ListItem):
-            return self.page.short_id
-        return self.page if isinstance(self.page, str) else ""
+        if isinstance(self.web_link_target, ListItem):
+            return self.web_link_target.short_id
+        return self.web_link_target if isinstance(self.web_link_target, str) else ""
 
     @property
     def sort_key(self) -> tuple[bool, bool, float]:
@@ -89,8 +90,8 @@ class InboxItem:
     @property
     def entity_key(self) -> str:
         """What the item is about: an entity's key, its first button's path and group, or else its text."""
-        if self.key:
-            return self.key
+        if self.entity_key_override:
+            return self.entity_key_override
         values = [(name, value) for button in self.buttons for name, value in button.values]
         keys = [value for name, value in values if name != "group"]
         if keys:

@@ -16,7 +16,7 @@ from bot.blocks import ButtonRow, Footnote, Select, make_button, make_select
 from bot.framework import drafts
 from bot.framework.commands import Command
 from bot.framework.context import CommandContext
-from bot.framework.signature import JOIN_DRAFT_KEY, JOIN_UNSAVED_ARGUMENT, get_signature
+from bot.framework.signature import JOIN_DRAFT_ARGUMENT, JOIN_SECRET_ARGUMENT, get_signature
 from bot.i18n import LazyText, Text
 from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource
 from bot.models.members import Group
@@ -65,12 +65,12 @@ def resume_after_join(ctx: CommandContext[T]) -> Reply | None:
     Returns:
         Its reply, or None if there is no such command or its draft has expired.
     """
-    key = ctx.request.arguments.get(JOIN_DRAFT_KEY, "")
+    key = ctx.request.arguments.get(JOIN_DRAFT_ARGUMENT, "")
     draft = ctx.tx.find_draft(key, str(ctx.account), ctx.now) if key else None
     if draft is None:
         return None
     secret_params = drafts.list_secret_params(get_signature(ctx.registry.commands[draft.path].command))
-    secret = ctx.request.arguments.get(JOIN_UNSAVED_ARGUMENT)
+    secret = ctx.request.arguments.get(JOIN_SECRET_ARGUMENT)
     arguments = dict.fromkeys(secret_params, secret) if secret else {}
     return _resume_draft(ctx, replace(ctx.request, arguments=arguments), draft, key)
 
@@ -82,10 +82,10 @@ def defer_until_approved(ctx: CommandContext[T]) -> LazyText | None:
         The notice for the caller, or None if nothing was kept: there is no draft, the command has a secret
             argument, or too many are kept already.
     """
-    draft = ctx.tx.find_draft(ctx.request.arguments.get(JOIN_DRAFT_KEY, ""), str(ctx.account), ctx.now)
-    if draft is None or JOIN_UNSAVED_ARGUMENT in ctx.request.arguments or not defer_draft(ctx, draft):
+    draft = ctx.tx.find_draft(ctx.request.arguments.get(JOIN_DRAFT_ARGUMENT, ""), str(ctx.account), ctx.now)
+    if draft is None or JOIN_SECRET_ARGUMENT in ctx.request.arguments or not defer_draft(ctx, draft):
         return None
-    return ctx.registry.commands[draft.path].join_prompt.deferral
+    return ctx.registry.commands[draft.path].join_prompt.awaiting_approval_notice
 
 
 def defer_draft(ctx: CommandContext[T], draft: Draft) -> bool:

@@ -34,10 +34,10 @@ class ProfileReported(Event):
 
 
 @frozen
-class RolesCounted(Event):
+class RoleHoldersCounted(Event):
     """The event that the platform has reported how many people have the group's mapped roles."""
 
-    previous_count_at: datetime
+    previously_counted_at: datetime
     """The time of the previous count."""
 
 
@@ -45,7 +45,7 @@ class RolesCounted(Event):
 class RoleMappingRemoved(Event):
     """The event that a platform role or user group no longer confers membership."""
 
-    role: UserGroup
+    platform_role: UserGroup
 
 
 @frozen
@@ -55,7 +55,7 @@ class RoleMappingAdded(Event):
     The listener that synchronises it returns how many people are affected.
     """
 
-    role: UserGroup
+    platform_role: UserGroup
     stakeholder: str
     """The stakeholder group that its holders represent, or "" for none."""
     group_role: Role = Role.MEMBER
@@ -67,6 +67,6 @@ class StakeholderChosen(Event):
     """The event that a member with several mapped roles has chosen another stakeholder group to represent."""
 
     participant: int
-    role: str
+    platform_role_name: str
     """The name of the role on the platform."""
     stakeholder: str

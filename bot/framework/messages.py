@@ -13,7 +13,7 @@ from bot.framework.registry import Registry
 from bot.models.interactions import MessageContent
 from bot.ports import OUTAGE_SUMMARY_KIND, OutboxMessage, T
 
-CARD_EDIT_INTERVAL: Final = timedelta(seconds=3)
+MIN_CARD_EDIT_INTERVAL: Final = timedelta(seconds=3)
 """The shortest time between two edits of a card."""
 
 
@@ -31,7 +31,8 @@ def render_message(
     )
     message_type = None if message.kind == OUTAGE_SUMMARY_KIND else registry.messages[message.kind]
     if ChannelRef.parse(message.address).is_mailing_list and (
-        (message_type and not message_type.to_mailing_lists) or tx.is_list_paused(message.address, now)
+        (message_type and not message_type.is_sent_to_mailing_lists)
+        or tx.is_mailing_list_paused(message.address, now)
     ):
         return None
     content = message_type.render(context) if message_type else outage_summary.render_outage_summary(context)
@@ -45,5 +46,7 @@ def render_message(
         parent_thread = content.reply_to.channel.thread if content.reply_to else ""
         content = replace(content, thread=parent_thread or tx.get_pinned_thread(message.address))
     return replace(
-        content, blocks=registry.filter_buttons(tx, content.blocks), locale=replace(content.locale, now=now)
+        content,
+        blocks=registry.drop_closed_group_buttons(tx, content.blocks),
+        locale=replace(content.locale, now=now),
     )

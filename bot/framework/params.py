@@ -54,7 +54,7 @@ class BaseParam:
     """Whether only buttons supply it. It then appears in no form and no help."""
     bare: bool = False
     """Its words need no quotes, because they are looked up or checked: a stakeholder group, a vote, a code."""
-    needs_name: bool = False
+    is_keyword_only: bool = False
     """A line must give it as `name:value`, because a value without a name would be taken for another parameter."""
     syntax: Syntax | None = None
     """Overrides how its values are recognised in a line."""
@@ -156,9 +156,9 @@ class DurationParam(BaseParam):
 class DateTimeParam(BaseParam):
     """A date or time in natural language, read in the caller's time zone. The value is a datetime in UTC."""
 
-    start_param: str = ""
+    range_start_param: str = ""
     """For the end of a range, the parameter for its start: `since:monday until:friday` ends on the next Friday."""
-    reschedules: str = ""
+    rescheduled_attribute: str = ""
     """The attribute of the command's entity that holds the date being changed.
 
     Omitted parts keep their value: "15:00" keeps the day, and "one hour later" counts from that date
@@ -176,7 +176,7 @@ class DateTimeParam(BaseParam):
     """
     multiple: bool = False
     """With `duration`: whether several times are accepted. The value is then a tuple."""
-    no_end_error: Text | None = None
+    open_ended_error_text: Text | None = None
     """The error message for "never" and "when everybody has voted"."""
 
 
@@ -190,7 +190,7 @@ class PersonParam(BaseParam):
     """Also accepts "nobody", as None."""
     allow_user_group: bool = False
     """Also accepts a user group or role of the platform, as a `UserGroup`."""
-    allow_guests: bool = False
+    allow_unknown_names: bool = False
     """Also accepts unknown names, as a `PersonRef` with only a name. With `multiple`, the value is always a tuple."""
 
 
@@ -212,7 +212,7 @@ class EntityParam(BaseParam):
     """An entity of the group, such as `P-12`, found by its `Lookup`. Use `bare=True` if it has no short id."""
 
     kind: str
-    """The `Lookup.kind` of the entity."""
+    """The `EntityLookup.kind` of the entity."""
     multiple: bool = False
     """Whether several entities are accepted. The value is then a tuple."""
     id_prefix: str = ""

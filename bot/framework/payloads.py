@@ -13,7 +13,7 @@ from urllib.parse import quote, unquote
 from bot.framework.signature import UNDO_FLAG
 from bot.models.interactions import Request, RequestSource
 
-KEY_MARK = "\x1f"
+ENTITY_KEY_PREFIX = "\x1f"
 """The prefix of an entity's key in a draft. It cannot be typed, because control characters are rejected."""
 MAX_PAYLOAD_LENGTH = 100
 """Discord's limit for a custom id, the lowest of all platforms."""

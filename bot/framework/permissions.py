@@ -20,7 +20,7 @@ from bot.framework.error_replies import (
 )
 from bot.framework.signature import GROUP_PARAM, CommandSignature, get_signature
 from bot.i18n import Code, RelativeTime, Text, join_and
-from bot.models.auth import REVERT_PERIOD, AuthLevel
+from bot.models.auth import EMAIL_CHANGE_REVERT_PERIOD, AuthLevel
 from bot.models.calendar_event import CalendarEvent
 from bot.models.interactions import SystemActor
 from bot.models.members import Group, GroupStatus, JoinPolicy, Role
@@ -36,12 +36,12 @@ _MIN_ROLES = {
 
 _PATHS_AFTER_ROLE_LOSS = ("member leave", "member replace", "poll vote")
 """Commands that remain after the loss of a platform role: leaving, and votes on an office, which check their roll."""
-AWAITING_APPROVAL = Text("A coordinator has not let you in yet.")
+AWAITING_APPROVAL_TEXT = Text("A coordinator has not let you in yet.")
 
 
 def can_see_command(permission: Permission, actor: AccountRef | SystemActor) -> bool:
     """Return whether an actor may know that a command with this permission exists."""
-    return permission.is_for_users or actor is SystemActor.PLATFORM
+    return permission.is_requestable_by_users or actor is SystemActor.PLATFORM
 
 
 def platform_role_required_error(ctx: CommandContext[T]) -> CommandError:
@@ -57,11 +57,11 @@ def membership_required_error(ctx: CommandContext[T], command: type[Command]) ->
         A `MembershipRequiredError` if they can join or are awaiting approval. A plain `CommandError` if
             they are deactivated, or if membership depends on a platform role.
     """
-    if ctx.person_id.is_pending:
-        return MembershipRequiredError(AWAITING_APPROVAL)
-    if ctx.person_id.is_deactivated:
+    if ctx.person.is_pending:
+        return MembershipRequiredError(AWAITING_APPROVAL_TEXT)
+    if ctx.person.is_deactivated:
         return permission_denied(
-            format_deactivation_notice(ctx.group.name, lost_role=ctx.person_id.lost_role)
+            format_deactivation_notice(ctx.group.name, lost_role=ctx.person.has_lost_platform_role)
         )
     if ctx.group.join_policy is JoinPolicy.ROLES:
         return platform_role_required_error(ctx)
@@ -85,7 +85,7 @@ def list_menu_buttons(ctx: CommandContext[T], menu: Menu) -> tuple[Button, ...]:
     for handler in ctx.registry.commands.values():
         command, signature = handler.command, get_signature(handler.command)
         if (item := command.find_menu_item(menu)) and can_use_command(ctx, signature):
-            values = group_values if GROUP_PARAM in signature.by_name else ()
+            values = group_values if GROUP_PARAM in signature.params_by_name else ()
             buttons.append(Button(item.label or command.title or command.description, command.path, values))
     return tuple(buttons)
 
@@ -118,23 +118,25 @@ def _require_not_excluded(ctx: CommandContext[T], command: type[Command]) -> Non
     A deactivated caller may still read in a channel that they are in. After losing a platform role, they
     may also use `_PATHS_AFTER_ROLE_LOSS`.
     """
-    person = ctx.person_id
+    person = ctx.person
     reads_in_channel = (
         command.read_only and ctx.request.platform_info.is_present and not ctx.request.channel.is_private
     )
     if (
         person.is_deactivated
         and not reads_in_channel
-        and not (person.lost_role and command.path in _PATHS_AFTER_ROLE_LOSS)
+        and not (person.has_lost_platform_role and command.path in _PATHS_AFTER_ROLE_LOSS)
     ):
-        raise permission_denied(format_deactivation_notice(ctx.group.name, lost_role=person.lost_role))
+        raise permission_denied(
+            format_deactivation_notice(ctx.group.name, lost_role=person.has_lost_platform_role)
+        )
     if (
-        ctx.person_id.is_pending
+        ctx.person.is_pending
         and command.read_only
         and ctx.request.channel.is_private
         and not can_read_pages(ctx)
     ):
-        raise permission_denied(AWAITING_APPROVAL)
+        raise permission_denied(AWAITING_APPROVAL_TEXT)
 
 
 def _get_min_auth(command: type[Command]) -> AuthLevel:
@@ -152,14 +154,14 @@ def require_auth(ctx: CommandContext[T], min_level: AuthLevel) -> None:
         CommandError: It is weaker, or `VERIFIED` is needed while a change of the account's address can be reversed.
     """
     # The account can lower the level only to DELEGATED, so votes are spared its query.
-    level = ctx.auth if min_level > AuthLevel.DELEGATED else ctx.request.platform_info.auth
+    level = ctx.auth_level if min_level > AuthLevel.DELEGATED else ctx.request.platform_info.auth_level
     if level < min_level:
         raise permission_denied(_explain_auth(level, min_level))
     # Otherwise a thief could move the account to their own mailbox, and sign in from there.
     if min_level is AuthLevel.VERIFIED and (changed_at := ctx.tx.find_email_changed_at(ctx.account, ctx.now)):
         text = Text(
             "Your email address was changed recently, and the change can still be reversed. Try again after {when}.",
-            when=RelativeTime(changed_at + REVERT_PERIOD),
+            when=RelativeTime(changed_at + EMAIL_CHANGE_REVERT_PERIOD),
         )
         raise permission_denied(text)
 
@@ -204,18 +206,24 @@ def require_permission(
     if not can_see_command(command.permission, ctx.request.actor):
         raise unknown_command_error(signature.path)
     require_auth(ctx, _get_min_auth(command))
-    if ctx.is_public:
+    if ctx.is_public_visitor:
         is_hidden = command.scope is Scope.GROUP and not can_read_pages(ctx)
-        if not command.list_pages() or (is_hidden and not ctx.registry.is_granted(ctx, signature.path)):
+        if not command.list_page_paths() or (
+            is_hidden and not ctx.registry.is_granted_by_group_rules(ctx, signature.path)
+        ):
             raise unknown_command_error(signature.path)
         return
     if command.permission is Permission.PLATFORM:
         return
-    if command.scope not in (Scope.GROUP, Scope.OWN):
+    if command.scope not in (Scope.GROUP, Scope.GROUP_OR_ALL_OWN_GROUPS):
         return
     if ctx.group_or_none is None:
         group_name = arguments.get(GROUP_PARAM, "")
-        if command.scope is Scope.OWN and ctx.request.channel.is_private and not group_name:
+        if (
+            command.scope is Scope.GROUP_OR_ALL_OWN_GROUPS
+            and ctx.request.channel.is_private
+            and not group_name
+        ):
             return  # The command concerns all of the caller's groups.
         raise no_group_error(ctx, group_name)
     _require_not_excluded(ctx, command)
@@ -232,7 +240,7 @@ def require_permission(
     membership, min_role = ctx.membership_or_none, _MIN_ROLES.get(command.permission)
     if membership is not None and (min_role is None or membership.effective_role.rank >= min_role.rank):
         return
-    if ctx.registry.is_granted(ctx, signature.path):
+    if ctx.registry.is_granted_by_group_rules(ctx, signature.path):
         return
     if membership is None or min_role is None:
         raise membership_required_error(ctx, command)

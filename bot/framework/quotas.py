@@ -22,13 +22,13 @@ from bot.ports import T
 class DailyQuota:
     """The number of times per day that a person may do something, by role."""
 
-    member: int
+    member_limit: int
     """The daily limit for established members."""
-    new_member: int
+    new_member_limit: int
     """The limit for non-members, and for members within `bot.models.members.NEW_MEMBER_PERIOD`."""
-    facilitator: int
+    facilitator_limit: int
     """The daily limit for facilitators."""
-    format_error: Callable[[int], LazyText]
+    format_limit_reached: Callable[[int], LazyText]
     """`(count)`: the error message for a caller who has reached the limit, including what to do next."""
     audit_kinds: tuple[str, ...] = ()
     """The kinds of audit entry that count towards the quota."""
@@ -36,8 +36,8 @@ class DailyQuota:
     def get_limit(self, role: Role, *, is_new: bool) -> int:
         """Return the daily limit for a role. `is_new` does not affect facilitators and coordinators."""
         if role.rank >= Role.FACILITATOR.rank:
-            return self.facilitator
-        return self.new_member if is_new else self.member
+            return self.facilitator_limit
+        return self.new_member_limit if is_new else self.member_limit
 
 
 def require_quota(
@@ -54,21 +54,21 @@ def require_quota(
     Raises:
         CommandError: The limit has been reached.
     """
-    if ctx.is_coordinator or not ctx.registry.has_quotas:
+    if ctx.is_coordinator or not ctx.registry.enforces_quotas:
         return
     membership = ctx.membership_or_none
     if membership is None:  # Non-members have the quota of a new member.
-        count, limit = used or 0, quota.new_member
+        count, limit = used or 0, quota.new_member_limit
     else:
-        logged, is_new = ctx.tx.count_recent_entries(
-            ctx.group.id, membership, quota.audit_kinds, get_quota_start(ctx), ctx.now
+        logged, is_new = ctx.tx.count_recent_audit_entries(
+            ctx.group.id, membership, quota.audit_kinds, get_quota_day_start(ctx), ctx.now
         )
         count = logged if used is None else used
         limit = quota.get_limit(membership.effective_role, is_new=is_new)
     if count >= limit:
-        raise CommandError(quota.format_error(count), buttons=buttons)
+        raise CommandError(quota.format_limit_reached(count), buttons=buttons)
 
 
-def get_quota_start(ctx: CommandContext[T]) -> datetime:
+def get_quota_day_start(ctx: CommandContext[T]) -> datetime:
     """Return the start of the current day in the group's time zone, from which quotas are counted."""
     return start_of_day(ctx.now, ctx.group.timezone)

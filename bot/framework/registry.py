@@ -55,7 +55,7 @@ class Registry(Generic[T]):
         has_quotas: bool = True,
         retention_period: timedelta | None = None,
     ) -> None:
-        self.features, self.web, self.has_quotas = features, web, has_quotas
+        self.features, self.web, self.enforces_quotas = features, web, has_quotas
         self.retention_period = retention_period
         self.commands = _index_unique(
             (handler.command.path, handler) for feature in features for handler in feature.commands
@@ -67,14 +67,14 @@ class Registry(Generic[T]):
         self.messages = _index_unique(
             (message_type.kind, message_type) for feature in features for message_type in feature.messages
         )
-        self.id_prefixes = _index_unique(
-            (lookup.id_prefix.casefold(), (lookup.kind, feature.name))
+        self.entity_types_by_id_prefix = _index_unique(
+            (lookup.short_id_prefix.casefold(), (lookup.kind, feature.name))
             for feature in features
             for lookup in feature.entities
-            if lookup.id_prefix
+            if lookup.short_id_prefix
         )
         """By the lower-case letter of a short id: the kind of entity, and the name of its feature."""
-        audit = _index_unique(entry for feature in features for entry in feature.audit.items())
+        audit = _index_unique(entry for feature in features for entry in feature.audit_descriptions.items())
         self.audit_texts = {
             kind: text if isinstance(text, Text) else text.text for kind, text in audit.items()
         }
@@ -114,7 +114,7 @@ class Registry(Generic[T]):
         return [text for text in results if text is not None]
 
     def collect_related_details(self, ctx: CommandContext[T], kind: str, entity: Any) -> RelatedDetails:
-        """Combine what all features add to the details of an entity of the given `Lookup.kind`."""
+        """Combine what all features add to the details of an entity of the given `EntityLookup.kind`."""
         details = [
             lookup.related_details[kind](ctx, entity)
             for lookup in self.entities.values()
@@ -127,7 +127,7 @@ class Registry(Generic[T]):
             tuple(block for part in details for block in part.leading_blocks),
         )
 
-    def is_granted(self, ctx: CommandContext[T], path: str) -> bool:
+    def is_granted_by_group_rules(self, ctx: CommandContext[T], path: str) -> bool:
         """Return whether the group's own rules let the caller use a command that their role does not allow."""
         return any(grants(ctx, path) for grants in self.get_hooks(hooks.permission_grant))
 
@@ -137,27 +137,30 @@ class Registry(Generic[T]):
         Items are omitted if their buttons would change a closed group, or if the caller's membership in
         their group is awaiting approval or deactivated.
         """
-        if ctx.person_id.id is None:
+        if ctx.person.id is None:
             return []
         items = [
             item
-            for source in self._list_inbox_sources(ctx.tx, ctx.person_id.id)
+            for source in self._list_inbox_sources(ctx.tx, ctx.person.id)
             for list_items in source.functions
             for item in list_items(ctx)
-            if not item.buttons or self.filter_buttons(ctx.tx, (ButtonRow(item.buttons),), ctx.group_or_none)
+            if not item.buttons
+            or self.drop_closed_group_buttons(ctx.tx, (ButtonRow(item.buttons),), ctx.group_or_none)
         ]
-        if items and (inactive_ids := ctx.tx.list_inactive_group_ids(ctx.person_id.id)):
+        if items and (inactive_ids := ctx.tx.list_inactive_group_ids(ctx.person.id)):
             items = [item for item in items if item.group_id not in inactive_ids]
         return sorted(items, key=lambda item: item.sort_key)
 
     def _list_inbox_sources(self, tx: T, person_id: int) -> list[hooks.InboxSource]:
         """Return the sources that may have items for a person. One query runs all their prechecks."""
-        results = iter(tx.run_inbox_queries(self.inbox_prechecks, person_id) if self.inbox_prechecks else ())
+        results = iter(
+            tx.run_inbox_prechecks(self.inbox_prechecks, person_id) if self.inbox_prechecks else ()
+        )
         return [
             source for source in self.get_hooks(hooks.inbox_source) if not source.precheck or next(results)
         ]
 
-    def list_inbox_items_for(
+    def list_inbox_items_for_notification(
         self,
         tx: T,
         now: datetime,
@@ -183,7 +186,7 @@ class Registry(Generic[T]):
             tx=tx,
             now=now,
             request=request,
-            person_id=person,
+            person=person,
             locale=locale,
             generate_key=generate_key,
             registry=self,
@@ -191,7 +194,7 @@ class Registry(Generic[T]):
         )
         return self.list_inbox_items(ctx)
 
-    def filter_buttons(
+    def drop_closed_group_buttons(
         self, tx: T, blocks: tuple[Block, ...], loaded_group: Group | None = None
     ) -> tuple[Block, ...]:
         """Remove the buttons that would be refused because their group is closed.
@@ -217,7 +220,7 @@ class Registry(Generic[T]):
             (
                 handler.command
                 for handler in self.commands.values()
-                if short_id[:2] in handler.command.list_pages()
+                if short_id[:2] in handler.command.list_page_paths()
             ),
             None,
         )

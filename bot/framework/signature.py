@@ -33,7 +33,7 @@ from bot.i18n.input_words import cache_per_language, get_folded_translations, to
 # Parameters that the engine adds to a declaration.
 GROUP_PARAM: Final = "group"
 """Selects the group, for every command that concerns one."""
-SURE_PARAM: Final = "sure"
+SKIP_CONFIRMATION_PARAM: Final = "sure"
 """Skips the confirmation (`Command.confirm`). It never makes an inexact line run."""
 
 # Control values that buttons and drafts carry besides the arguments.
@@ -41,16 +41,23 @@ OPEN_FORM_FLAG: Final = "window"
 """Opens the form although no argument is missing, as **Change settings** does."""
 INEXACT_FLAG: Final = "inexact"
 """The arguments come from an inexact line, and the user has not reviewed them yet."""
-UNBOUND_WORDS: Final = "unbound"
+UNBOUND_WORDS_ARGUMENT: Final = "unbound"
 """The words of a line that no parameter took."""
 UNDO_FLAG: Final = "undo"
 """Marks an **Undo** button: there is no confirmation, and the reply begins with "Undone"."""
-JOIN_DRAFT_KEY: Final = "then"
+JOIN_DRAFT_ARGUMENT: Final = "then"
 """On **Join**: the key of the draft to execute after joining (`bot.engine.auto_join`)."""
-JOIN_UNSAVED_ARGUMENT: Final = "chosen"
+JOIN_SECRET_ARGUMENT: Final = "chosen"
 """On **Join**: an argument of that draft that is secret, and therefore not stored."""
-CONTROL_VALUES: Final = frozenset(
-    (OPEN_FORM_FLAG, INEXACT_FLAG, UNBOUND_WORDS, UNDO_FLAG, JOIN_DRAFT_KEY, JOIN_UNSAVED_ARGUMENT)
+CONTROL_ARGUMENT_NAMES: Final = frozenset(
+    (
+        OPEN_FORM_FLAG,
+        INEXACT_FLAG,
+        UNBOUND_WORDS_ARGUMENT,
+        UNDO_FLAG,
+        JOIN_DRAFT_ARGUMENT,
+        JOIN_SECRET_ARGUMENT,
+    )
 )
 
 _DEFAULT_SYNTAX: Final[Mapping[type, Syntax]] = {
@@ -88,7 +95,7 @@ class Param:
         return self.type.syntax or (Syntax.WORDS if self.type.bare else _DEFAULT_SYNTAX[type(self.type)])
 
     @cached_property
-    def is_recognizable(self) -> bool:
+    def is_recognizable_by_syntax(self) -> bool:
         """Whether its values can be told from other words, as a date or a mention can."""
         return self.syntax not in _FREE_TEXT_SYNTAXES
 
@@ -98,19 +105,19 @@ class Param:
         return self.syntax in (Syntax.DATE, Syntax.RECURRENCE, Syntax.SCHEDULE)
 
     @cached_property
-    def range_start(self) -> str:
+    def range_start_name(self) -> str:
         """The name of the first day's parameter if this one is the last day and accepts a whole range, or else ""."""
-        return self.type.start_param if isinstance(self.type, DateTimeParam) and self.required else ""
+        return self.type.range_start_param if isinstance(self.type, DateTimeParam) and self.required else ""
 
     @cached_property
     def needs_quotes(self) -> bool:
         """Whether arbitrary words would be saved as they are, so that their ends must be marked."""
         if isinstance(self.type, PersonParam):
-            return self.type.allow_guests
+            return self.type.allow_unknown_names
         return self.syntax in (Syntax.TEXT, Syntax.LIST)
 
     @cached_property
-    def is_key(self) -> bool:
+    def is_passed_by_key(self) -> bool:
         """Whether buttons identify its value by a unique key."""
         return isinstance(self.type, EntityParam) or self.name == GROUP_PARAM
 
@@ -127,7 +134,7 @@ class CommandSignature:
     """The parameters of a command, and how the grammar treats them. Use `get_signature` to get one."""
 
     command: type[Command]
-    declared: tuple[Param, ...]
+    declared_params: tuple[Param, ...]
     """The fields of the declaration, in order."""
     params: tuple[Param, ...]
     """The declared parameters, followed by those that the engine adds."""
@@ -138,7 +145,7 @@ class CommandSignature:
         return self.command.path
 
     @cached_property
-    def by_name(self) -> Mapping[str, Param]:
+    def params_by_name(self) -> Mapping[str, Param]:
         """All parameters, by English name."""
         return {param.name: param for param in self.params}
 
@@ -147,89 +154,91 @@ class CommandSignature:
         """The parameters that the form asks for, most important first."""
         form = self.command.form.fields
         required = (param for param in self.params if param.required and param.name not in form)
-        return (*required, *(self.by_name[name] for name in form))
+        return (*required, *(self.params_by_name[name] for name in form))
 
     @cached_property
     def resolution_order(self) -> Sequence[Param]:
         """The declared parameters, with the end of a date range last because it depends on the start."""
         return sorted(
-            self.declared,
-            key=lambda param: isinstance(param.type, DateTimeParam) and bool(param.type.start_param),
+            self.declared_params,
+            key=lambda param: isinstance(param.type, DateTimeParam) and bool(param.type.range_start_param),
         )
 
     @cached_property
     def entity_param(self) -> Param | None:
         """The parameter for the existing entity that the command is about, such as the poll of a vote."""
-        first = next(iter(self.positional), None)
+        first = next(iter(self.positional_params), None)
         return first if first and isinstance(first.type, EntityParam) else None
 
     @cached_property
-    def positional(self) -> Sequence[Param]:
+    def positional_params(self) -> Sequence[Param]:
         """The parameters that may be given without their name, with the required ones first."""
-        params = (param for param in self.declared if not (param.type.hidden or param.type.needs_name))
+        params = (
+            param for param in self.declared_params if not (param.type.hidden or param.type.is_keyword_only)
+        )
         return sorted(params, key=lambda param: not param.required)
 
     @cached_property
-    def bound_by_type(self) -> Sequence[Param]:
+    def params_bound_by_type(self) -> Sequence[Param]:
         """The parameters whose values are recognised anywhere in a line.
 
         A bare text such as a vote may consist of any words, so beside it only ids are recognised.
         """
-        entities = [param for param in self.positional if isinstance(param.type, EntityParam)]
+        entities = [param for param in self.positional_params if isinstance(param.type, EntityParam)]
         if any(
             param.required and param.type.bare and isinstance(param.type, TextParam | LongTextParam)
-            for param in self.positional
+            for param in self.positional_params
         ):
             return entities
         return [
             param
-            for param in self.positional
+            for param in self.positional_params
             if (param.required and param in entities)
-            or (param.is_recognizable and (param.required or param.syntax is not Syntax.NUMBER))
+            or (param.is_recognizable_by_syntax and (param.required or param.syntax is not Syntax.NUMBER))
         ]
 
     @cached_property
     def rest_param(self) -> Param | None:
         """The one optional text, list or name that takes what remains of a line."""
-        optional = (param for param in self.positional if not param.required)
+        optional = (param for param in self.positional_params if not param.required)
         return next(
             (
                 param
                 for param in optional
-                if (not param.is_recognizable or param.syntax is Syntax.PEOPLE)
+                if (not param.is_recognizable_by_syntax or param.syntax is Syntax.PEOPLE)
                 and not isinstance(param.type, CustomParam | ChoiceParam)
             ),
             None,
         )
 
     @cached_property
-    def has_dates(self) -> bool:
+    def has_date_param(self) -> bool:
         """Whether any parameter takes a date or a recurrence."""
         return any(param.is_date for param in self.params)
 
     @cached_property
-    def has_list(self) -> bool:
+    def has_list_param(self) -> bool:
         """Whether any parameter takes a list."""
         return any(param.syntax is Syntax.LIST for param in self.params)
 
     @cached_property
-    def has_table(self) -> bool:
+    def accepts_pasted_table(self) -> bool:
         """Whether the command takes a pasted table, whose quotes belong to its cells."""
         return any(isinstance(param.type, LongTextParam) and param.type.bare for param in self.params)
 
     def find_param(self, name: str) -> Param | None:
         """Return the parameter with this name in any active language: `closes` for the French `clôture`."""
-        if not name or name in self.by_name:
-            return self.by_name.get(name)
+        if not name or name in self.params_by_name:
+            return self.params_by_name.get(name)
         names = (
-            _translate_names(tuple(self.by_name)).get(fold_text(name), ""),
+            _translate_names(tuple(self.params_by_name)).get(fold_text(name), ""),
             *to_english_keywords(fold_text(name)),
         )
-        return next((self.by_name[name] for name in names if name in self.by_name), None)
+        return next((self.params_by_name[name] for name in names if name in self.params_by_name), None)
 
     def find_similar_name(self, name: str) -> str | None:
         """Return the parameter name that most resembles a mistyped one, if any does."""
-        names = _translate_names(tuple(self.by_name))
+        names = _translate_names(tuple(self.params_by_name))
         return next(
             (names[match] for match in get_close_matches(fold_text(name), names, 1, _MIN_SIMILARITY)), None
         )
@@ -261,11 +270,11 @@ def _make_signature(command: type[Command]) -> CommandSignature:
         required = field.default is MISSING and field.default_factory is MISSING
         declared.append(Param(field.name.rstrip("_"), field.name, param_types[0], required))
     params = [*declared]
-    if command.confirm.when and SURE_PARAM not in hints:
+    if command.confirm.when and SKIP_CONFIRMATION_PARAM not in hints:
         params.append(
             Param(
-                SURE_PARAM,
-                SURE_PARAM,
+                SKIP_CONFIRMATION_PARAM,
+                SKIP_CONFIRMATION_PARAM,
                 BoolParam(description=Text("yes: do it without asking first")),
                 required=False,
             )

@@ -77,11 +77,11 @@ class SummaryContext(Generic[T]):
     """The start of the period for past events."""
     until: datetime
     """The end of the period for upcoming events."""
-    is_coordinator: bool
+    is_for_coordinator: bool
     """Whether the reader may see what coordinators see."""
     person_id: int | None = None
     """The reader, if the summary is for one person."""
-    is_outsider: bool = False
+    is_for_outsider: bool = False
     """Whether the reader is outside the group. Figures for small stakeholder groups are then withheld."""
     visible_since: datetime = BEGINNING_OF_TIME
     """Entities that began earlier are hidden from the reader, as with `CommandContext.visible_since`."""
@@ -101,11 +101,11 @@ class SummaryItem:
     """Whether it needs attention, like an overdue action item, an open objection or a silent stakeholder group."""
     title: str = ""
     """User-written text, such as a poll's question. It precedes `text`, and links to the card."""
-    card: tuple[str, str] = ("", "")
+    card_kind_and_key: tuple[str, str] = ("", "")
     """The message kind and the entity key of the card that shows it."""
     label: LazyText | None = None
     """The label of a line in `SummarySection.STATUS`."""
-    agenda_ids: str = ""
+    agenda_short_ids: str = ""
     """The short ids, separated by spaces, that identify it as one agenda item. An agenda lists it only once."""
     short_id: str = ""
     """The short id of the page that its title links to in an email."""
@@ -138,7 +138,7 @@ class StakeholderShare:
 
     label: LazyText
     """The heading of its column: "Voted"."""
-    counts: Mapping[str, int]
+    counts_by_stakeholder: Mapping[str, int]
 
 
 @frozen(kw_only=True)
@@ -147,9 +147,9 @@ class DecisionSummary:
 
     list_item: ListItem
     """The decision as it appears in the list of decisions and in the feed."""
-    poll: str
+    poll_short_id: str
     proposed_at: datetime
-    adopted: bool | None
+    is_adopted: bool | None
     implementation_status: str
     """A status such as "under-way", or "" if there is nothing to implement."""
     is_done: bool
@@ -163,5 +163,5 @@ class PrivilegedAct:
 
     format_count: Callable[[int], LazyText]
     """`(count)`: the line for a report, such as "2 objections overruled"."""
-    undone_by: str = ""
+    reversing_audit_kind: str = ""
     """The kind of audit entry that reverses it, if it has the same subject."""

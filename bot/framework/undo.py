@@ -1,10 +1,10 @@
 """Undo for commands that end, move or replace something. It is available for one hour.
 
-A handler replies with `render_ended` and `make_undo_buttons`, which saves the previous state in a draft,
+A handler replies with `render_undoable_change` and `make_undo_buttons`, which saves the previous state in a draft,
 where it cannot be forged. `execute_undo` checks the time and the permissions again, and passes that state
 to `Handler.undo`.
 
-If an opposite command exists, use `buttons.make_inverse_buttons` instead. `storage.account.change_notices`
+If an opposite command exists, use `buttons.make_inverse_command_buttons` instead. `storage.account.change_notices`
 notifies the people affected.
 """
 
@@ -17,7 +17,7 @@ from typing import Any, Final
 
 from bot.blocks import Block, Button, ButtonRow, Paragraph, StatusLine
 from bot.errors import CommandError
-from bot.framework.buttons import make_inverse_buttons, undo_expired_error
+from bot.framework.buttons import make_inverse_command_buttons, undo_expired_error
 from bot.framework.commands import Command
 from bot.framework.context import CommandContext
 from bot.framework.permissions import require_permission
@@ -32,7 +32,7 @@ _UNDO_PATH_PREFIX: Final = "before "
 """The prefix of such a draft's path. It matches no command, so no form can open or change the draft."""
 
 
-def render_ended(
+def render_undoable_change(
     label: LazyText, subject: LazyText, reason: str = "", buttons: Iterable[Button] = ()
 ) -> tuple[Block, ...]:
     """Render the standard reply of a command that ends, moves or replaces something.
@@ -65,7 +65,7 @@ def make_undo_buttons(
         return ()
     key, values = ctx.generate_key(), {"before": json.dumps(previous_state, default=datetime.isoformat)}
     ctx.tx.save_draft(key, Draft(str(ctx.account), _UNDO_PATH_PREFIX + command.path, values), ctx.now)
-    return make_inverse_buttons("undo", *ctx.group.button_payload, ("step", key))
+    return make_inverse_command_buttons("undo", *ctx.group.button_values, ("step", key))
 
 
 def execute_undo(ctx: CommandContext[T], draft_key: str) -> Reply:

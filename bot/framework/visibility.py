@@ -19,12 +19,12 @@ from bot.ports import T
 
 
 def is_visible(ctx: CommandContext[T], kind: str, entity: object) -> bool:
-    """Return whether the caller may see an entity of the given `Lookup.kind`."""
+    """Return whether the caller may see an entity of the given `EntityLookup.kind`."""
     if not ctx.is_outsider:
         return True
     started_at = ctx.registry.entities[kind].get_start_time(entity)
     # An entity without a start time, such as a stakeholder group, has no public page.
-    return not ctx.is_public if started_at is None else started_at >= ctx.visible_since
+    return not ctx.is_public_visitor if started_at is None else started_at >= ctx.visible_since
 
 
 def is_id_visible(ctx: CommandContext[T], short_id: str) -> bool:
@@ -34,7 +34,7 @@ def is_id_visible(ctx: CommandContext[T], short_id: str) -> bool:
     """
     if not ctx.is_outsider:
         return True
-    kind, _ = ctx.registry.id_prefixes[short_id[0].casefold()]
+    kind, _ = ctx.registry.entity_types_by_id_prefix[short_id[0].casefold()]
     try:
         return is_visible(ctx, kind, ctx.registry.entities[kind].get(ctx, short_id, False))
     except CommandError:
@@ -56,5 +56,5 @@ def make_public_context(ctx: CommandContext[T], group: Group) -> CommandContext[
     """Return a copy of the context with an anonymous visitor as the caller, to render text for the public."""
     request = replace(ctx.request, actor=SystemActor.PUBLIC)
     return replace(
-        ctx, request=request, person_id=Person(None, "", "", ""), group_or_none=group, membership_or_none=None
+        ctx, request=request, person=Person(None, "", "", ""), group_or_none=group, membership_or_none=None
     )

@@ -119,7 +119,7 @@ class TextList:
     """Several arguments, joined according to the recipient's language: "a, b and c"."""
 
     items: tuple[TextArg, ...]
-    alternatives: bool = False
+    joins_with_or: bool = False
     """Whether to join with "or" instead of "and"."""
 
 
@@ -160,7 +160,7 @@ def _make_text(source: str, args: dict[str, TextArg], context: str) -> Text:
     return Text(source, context=context, **args)
 
 
-def dynamic_text(source: str) -> Text:
+def make_text_from_trusted_source(source: str) -> Text:
     """Make a translatable message from a trusted string that is not a literal, such as a preset's title."""
     return Text(source)
 
@@ -225,7 +225,7 @@ def map_args(message: LazyText, transform: Callable[[TextArg], TextArg]) -> Lazy
             case Link():
                 return Link(visit(arg.content), arg.target)
             case TextList():
-                return TextList(tuple(map(visit, arg.items)), arg.alternatives)
+                return TextList(tuple(map(visit, arg.items)), arg.joins_with_or)
             case _:
                 return transform(arg)
 
@@ -253,4 +253,4 @@ def join_and(*items: TextArg) -> TextList:
 
 def join_or(*items: TextArg) -> TextList:
     """Make a list argument that is joined with "or" in the recipient's language."""
-    return TextList(tuple(items), alternatives=True)
+    return TextList(tuple(items), joins_with_or=True)

@@ -122,7 +122,7 @@ def make_message_key(source: str, context: str) -> str:
     return context + CONTEXT_SEPARATOR + source if context else source
 
 
-def find_base_key(source: str, context: str, keys: Container[str]) -> str | None:
+def find_base_message_key(source: str, context: str, keys: Container[str]) -> str | None:
     """Return the key of the text that this one is derived from, such as "done" for "Done:", or None.
 
     This spares translators the variants that only add a capital letter or a colon.
@@ -137,7 +137,7 @@ def find_base_key(source: str, context: str, keys: Container[str]) -> str | None
 
 
 def _derive_translation(source: str, context: str, messages: Mapping[str, Translation]) -> str:
-    translation = _get_first_form(messages.get(find_base_key(source, context, messages) or ""))
+    translation = _get_first_form(messages.get(find_base_message_key(source, context, messages) or ""))
     if translation and source.endswith(":"):
         translation = (
             _get_first_form(messages.get(LABEL_TEMPLATE)).replace("{label}", translation) or f"{translation}:"

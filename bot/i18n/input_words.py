@@ -61,13 +61,13 @@ _INPUT_LANGUAGES: ContextVar[tuple[str, ...] | None] = ContextVar("languages of 
 class InputVocabulary:
     """The contents of one language's `typed.toml`."""
 
-    english: Mapping[str, tuple[str, ...]]
+    english_by_word: Mapping[str, tuple[str, ...]]
     """The English keywords for each word or phrase of the language."""
-    localized: Mapping[str, tuple[str, ...]]
+    words_by_english: Mapping[str, tuple[str, ...]]
     """The language's words and phrases for each English keyword."""
     poll_options: Mapping[str, frozenset[str]]
     """The translations of each fixed poll option."""
-    table: Mapping[str, Any]
+    parsed_toml: Mapping[str, Any]
     """The whole parsed file. `bot.dates.keywords` reads the date sections from it."""
 
 
@@ -102,7 +102,7 @@ def _split_variants(words: str) -> tuple[str, ...]:
 
 
 @cache
-def list_typing_languages() -> tuple[str, ...]:
+def list_all_input_languages() -> tuple[str, ...]:
     """List all languages that users can type in, with English first."""
     tables = sorted(file.parent.name for file in catalog.LOCALES_DIR.glob(f"*/{VOCABULARY_FILE}"))
     return tuple(dict.fromkeys((*catalog.list_languages(), *tables)))
@@ -125,7 +125,7 @@ def use_input_languages(*languages: str) -> Iterator[None]:
 
 def get_input_languages() -> tuple[str, ...]:
     """Return the current input languages, most likely first, or all languages if none were set."""
-    return _INPUT_LANGUAGES.get() or list_typing_languages()
+    return _INPUT_LANGUAGES.get() or list_all_input_languages()
 
 
 def detect_languages(*texts: str) -> tuple[str, ...]:
@@ -163,7 +163,7 @@ def _list_languages_with_word(word: str) -> tuple[str, ...]:
         return ()
     word = word.removesuffix("s")
     pattern = rf'(?m)^"[a-z ]+" = "(?:[^"]*, )?{re.escape(word)}s?(?:, [^"]*)?"'
-    texts = ((language, _read_unaccented_file(language)) for language in list_typing_languages())
+    texts = ((language, _read_unaccented_file(language)) for language in list_all_input_languages())
     return tuple(language for language, text in texts if word in text and re.search(pattern, text))
 
 
@@ -185,7 +185,7 @@ def _index_language_markers() -> tuple[Mapping[str, list[str]], Mapping[str, re.
     """
     words: dict[str, list[str]] = {}
     letters: dict[str, re.Pattern[str]] = {}
-    for language in list_typing_languages():
+    for language in list_all_input_languages():
         for term, listed in re.findall(_MARKER_ENTRY, _read_vocabulary_file(language)):
             if term == "letters":
                 letters[language] = re.compile(f"[{listed}]")
@@ -202,7 +202,7 @@ def _index_language_markers() -> tuple[Mapping[str, list[str]], Mapping[str, re.
 
 @lru_cache
 def _filter_supported(languages: tuple[str, ...]) -> tuple[str, ...]:
-    return tuple(dict.fromkeys(language for language in languages if language in list_typing_languages()))
+    return tuple(dict.fromkeys(language for language in languages if language in list_all_input_languages()))
 
 
 @lru_cache
@@ -241,14 +241,14 @@ def to_english_keywords(text: str) -> tuple[str, ...]:
     return tuple(
         keyword
         for language in _without_english(get_input_languages())
-        for keyword in load_vocabulary(language).english.get(text, ())
+        for keyword in load_vocabulary(language).english_by_word.get(text, ())
     )
 
 
 def list_spellings(*english: str) -> tuple[str, ...]:
     """List English keywords with their synonyms and their equivalents in the input languages."""
     translations = (
-        load_vocabulary(language).localized.get(word, ())
+        load_vocabulary(language).words_by_english.get(word, ())
         for language in _without_english(get_input_languages())
         for word in english
     )
@@ -258,7 +258,7 @@ def list_spellings(*english: str) -> tuple[str, ...]:
 def list_sentence_words(keyword: str) -> tuple[str, ...]:
     """List the spellings of a keyword of a `Sentence` template in the active languages."""
     tables = (
-        load_vocabulary(language).table.get("sentence", {})
+        load_vocabulary(language).parsed_toml.get("sentence", {})
         for language in _without_english(get_input_languages())
     )
     return (
@@ -272,7 +272,7 @@ def with_synonyms(*english: str) -> tuple[str, ...]:
     return (*english, *(synonym for word in english for synonym in ENGLISH_SYNONYMS.get(word, ())))
 
 
-def matches_text(text: str, source: str, context: str = "") -> bool:
+def matches_any_translation(text: str, source: str, context: str = "") -> bool:
     """Return whether input equals an English message or a translation of it, ignoring case and accents."""
     return catalog.fold_text(text) in get_folded_translations(source, context)
 

@@ -22,7 +22,7 @@ from bot.system import generate_key
 
 log = logging.getLogger(__name__)
 
-POLL_INTERVAL_SECONDS: Final = 5.0
+SYNC_CHECK_INTERVAL_SECONDS: Final = 5.0
 """The pause between checks for due sync requests."""
 SYNC_RETRY_DELAY: Final = timedelta(hours=1)
 """The delay before a sync that failed or was incomplete is repeated."""
@@ -66,7 +66,7 @@ class MemberSync(Generic[T]):
         """Accounts verified since the last sync round. A deactivated user's clicks must not exhaust the rate limit.
         """
 
-    async def run(self, interval_seconds: float = POLL_INTERVAL_SECONDS) -> None:
+    async def run(self, interval_seconds: float = SYNC_CHECK_INTERVAL_SECONDS) -> None:
         """Process due sync requests until cancelled."""
 
         async def work(*, needs_start: bool) -> None:
@@ -75,7 +75,7 @@ class MemberSync(Generic[T]):
                     if needs_start:
                         await self.start()
                         needs_start = False
-                    await self.sync_due()
+                    await self.process_due_requests()
                 except UnavailableError:
                     pass  # The database is unavailable, which has been logged already.
                 except Exception:  # A bug must not stop the sync permanently.
@@ -98,7 +98,7 @@ class MemberSync(Generic[T]):
             lambda tx: tx.request_channel_sync(f"{self._source.platform}:", self._clock.now())
         )
 
-    async def sync_due(self) -> None:
+    async def process_due_requests(self) -> None:
         """Process all due sync requests, and reschedule those that fail.
 
         Raises:

@@ -19,7 +19,7 @@ from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import Footnote
 from bot.errors import RECOVERABLE_FAILURES, DeliveryFailure, DeliveryOutcome, GatewayError
 from bot.framework.feature import UncertainDeliveryPolicy
-from bot.framework.messages import CARD_EDIT_INTERVAL, render_message
+from bot.framework.messages import MIN_CARD_EDIT_INTERVAL, render_message
 from bot.framework.registry import Registry
 from bot.i18n import Text
 from bot.models.interactions import MessageContent
@@ -43,22 +43,22 @@ log = logging.getLogger(__name__)
 
 BATCH_SIZE: Final = 20
 """Messages claimed at once for a platform. After a crash, the outcome of every claimed message is unknown."""
-SLOW_BATCH_SECONDS = 0.25
+START_PARALLEL_BATCH_AFTER_SECONDS = 0.25
 """When a batch takes longer, another one starts beside it, so that a slow channel delays no other."""
-MAX_ATTEMPTS: Final = 12
+MAX_SEND_ATTEMPTS: Final = 12
 """A message is given up after this many failures, which takes half an hour."""
 MIN_RETRY_SECONDS: Final = 1.0
 MAX_RETRY_SECONDS: Final = 300.0
-SUSPECT_DELAY: Final = timedelta(seconds=1)
+OUTAGE_TRIGGER_RETRY_DELAY: Final = timedelta(seconds=1)
 """The message that revealed an outage is retried after the others, because it may have been the cause."""
 SEND_TIMEOUT: Final = timedelta(seconds=30)
 """After this time the outcome of an attempt is unknown. It must be shorter than a lease."""
-BLOCKED_RETRY_DELAYS: Final = tuple(timedelta(minutes=minutes) for minutes in (1, 5, 30, 60))
-"""For a channel in which the bot may not write. The last delay repeats for `BLOCKED_RETRY_PERIOD`."""
-BLOCKED_RETRY_PERIOD: Final = timedelta(days=30)
-SHARED_LIMIT_CHANNELS: Final = BATCH_SIZE // 2
+BLOCKED_CHANNEL_RETRY_DELAYS: Final = tuple(timedelta(minutes=minutes) for minutes in (1, 5, 30, 60))
+"""For a channel in which the bot may not write. The last delay repeats for `BLOCKED_CHANNEL_RETRY_PERIOD`."""
+BLOCKED_CHANNEL_RETRY_PERIOD: Final = timedelta(days=30)
+MIN_LIMITED_CHANNELS_TO_PAUSE_PLATFORM: Final = BATCH_SIZE // 2
 """If this many private conversations of one batch are rate limited, the limit applies to the whole platform."""
-MAX_PLATFORM_PAUSE: Final = timedelta(minutes=1)
+MAX_RATE_LIMIT_PAUSE: Final = timedelta(minutes=1)
 
 _EDIT_FAILURES: Final = (None, DeliveryFailure.DELETED, DeliveryFailure.INVALID_MESSAGE)
 """Failures that prevent an edit, but not a new message."""
@@ -75,7 +75,7 @@ class OutboxDispatcher(Generic[T]):
         jobs: JobQueue,
         gateways: Mapping[str, Gateway],
         clock: Clock,
-        card_edit_interval: timedelta = CARD_EDIT_INTERVAL,
+        card_edit_interval: timedelta = MIN_CARD_EDIT_INTERVAL,
         send_timeout: timedelta = SEND_TIMEOUT,
     ) -> None:
         self._registry = registry
@@ -110,7 +110,7 @@ class OutboxDispatcher(Generic[T]):
                 if not batches:
                     return
                 done, batches = await asyncio.wait(
-                    batches, timeout=SLOW_BATCH_SECONDS, return_when=asyncio.FIRST_COMPLETED
+                    batches, timeout=START_PARALLEL_BATCH_AFTER_SECONDS, return_when=asyncio.FIRST_COMPLETED
                 )
                 may_have_more = sum(batch.result() for batch in done) > 0 or not done
         except asyncio.CancelledError:
@@ -127,7 +127,7 @@ class OutboxDispatcher(Generic[T]):
         ]
         times += (
             max(due_at, self._paused.get(queue, due_at))
-            for queue, due_at in due.messages.items()
+            for queue, due_at in due.next_message_times.items()
             if queue[0] == platform
         )
         return min(times, default=None)
@@ -237,8 +237,8 @@ class OutboxDispatcher(Generic[T]):
             for address in addresses
             if address in self._rate_limited and ChannelRef.parse(address).is_private
         ]
-        if len(limits) >= SHARED_LIMIT_CHANNELS:
-            until = min(*limits, self._clock.now() + MAX_PLATFORM_PAUSE)
+        if len(limits) >= MIN_LIMITED_CHANNELS_TO_PAUSE_PLATFORM:
+            until = min(*limits, self._clock.now() + MAX_RATE_LIMIT_PAUSE)
             self._paused.update({(platform, other): until for other in Priority if other >= priority})
 
     async def _send_in_order(
@@ -251,7 +251,9 @@ class OutboxDispatcher(Generic[T]):
                 if (outage := self._outages.get(self._get_address_prefix(message))) is not None:
                     until = max(until or outage.retry_at, outage.retry_at)
                 if until is not None and until > now:
-                    await self._jobs.postpone_message(message, until, message.uncertain_at, counted=False)
+                    await self._jobs.postpone_message(
+                        message, until, message.first_uncertain_attempt_at, counted=False
+                    )
                 elif (blocked := self._blocked.get(address)) is not None:
                     await self._jobs.hold_message(message, *blocked, counted=False)
                 elif now - claimed_at > SEND_TIMEOUT:  # The lease could expire during the attempt.
@@ -331,16 +333,16 @@ class OutboxDispatcher(Generic[T]):
         gateway = self._get_gateway(message)
         is_card, is_uncertain = (
             message.is_card and message.kind != OUTAGE_SUMMARY_KIND,
-            message.uncertain_at is not None,
+            message.first_uncertain_attempt_at is not None,
         )
         outgoing = replace(content, nonce=message.nonce, is_card=is_card, may_be_duplicate=is_uncertain)
         if message.message_ref is not None:
             return await gateway.edit(message.message_ref, outgoing)
         channel = ChannelRef.parse(message.address)
         channel = replace(channel, thread=outgoing.thread or channel.thread)
-        if message.uncertain_at is not None:
+        if message.first_uncertain_attempt_at is not None:
             try:
-                found = await gateway.find(channel, message.nonce, message.uncertain_at)
+                found = await gateway.find(channel, message.nonce, message.first_uncertain_attempt_at)
             except SearchUnsupportedError:
                 message_type = self._registry.messages.get(message.kind)
                 if (
@@ -366,7 +368,7 @@ class OutboxDispatcher(Generic[T]):
             When its channel is free again if it is rate limited, or else None.
         """
         now, prefix = self._clock.now(), self._get_address_prefix(message)
-        uncertain_at = message.uncertain_at or (
+        uncertain_at = message.first_uncertain_attempt_at or (
             started_at if error.outcome is DeliveryOutcome.UNKNOWN else None
         )
         is_known_outage = prefix in self._outages
@@ -375,7 +377,9 @@ class OutboxDispatcher(Generic[T]):
             if is_known_outage:
                 await self._jobs.postpone_message(message, until, uncertain_at, counted=False)
             else:  # If it fails again after others have arrived, the platform is not the cause.
-                await self._jobs.postpone_message(message, until + SUSPECT_DELAY, uncertain_at, counted=True)
+                await self._jobs.postpone_message(
+                    message, until + OUTAGE_TRIGGER_RETRY_DELAY, uncertain_at, counted=True
+                )
             return None
         level = logging.ERROR if error.failure is DeliveryFailure.INVALID_MESSAGE else logging.WARNING
         log.log(level, "not sent: %s", error, extra={"action": "message_failed", "kind": message.kind})
@@ -386,8 +390,11 @@ class OutboxDispatcher(Generic[T]):
         ):
             until = now + timedelta(seconds=max(error.retry_after, MIN_RETRY_SECONDS))
             await self._jobs.postpone_message(message, until, uncertain_at, counted=False)
-            return None if error.is_isolated else until
-        max_attempts = len(BLOCKED_RETRY_DELAYS) + BLOCKED_RETRY_PERIOD // BLOCKED_RETRY_DELAYS[-1]
+            return None if error.delays_only_this_message else until
+        max_attempts = (
+            len(BLOCKED_CHANNEL_RETRY_DELAYS)
+            + BLOCKED_CHANNEL_RETRY_PERIOD // BLOCKED_CHANNEL_RETRY_DELAYS[-1]
+        )
         is_private = ChannelRef.parse(message.address).is_private
         if (
             error.failure
@@ -395,7 +402,10 @@ class OutboxDispatcher(Generic[T]):
             and not is_private
             and message.attempts < max_attempts
         ):
-            until = now + BLOCKED_RETRY_DELAYS[min(message.attempts, len(BLOCKED_RETRY_DELAYS)) - 1]
+            until = (
+                now
+                + BLOCKED_CHANNEL_RETRY_DELAYS[min(message.attempts, len(BLOCKED_CHANNEL_RETRY_DELAYS)) - 1]
+            )
             self._blocked[message.address] = until, error.failure
             await self._jobs.hold_message(message, until, error.failure, counted=True)
             return None
@@ -409,7 +419,7 @@ class OutboxDispatcher(Generic[T]):
         ):
             await self._jobs.repost_card(message, now)
             return None
-        if error.permanent or message.attempts >= MAX_ATTEMPTS:
+        if error.permanent or message.attempts >= MAX_SEND_ATTEMPTS:
             await self._jobs.give_up_message(message, error.failure_reason, now)
             return None
         delay_seconds = max(min(2.0**message.attempts, MAX_RETRY_SECONDS), error.retry_after or 0.0)

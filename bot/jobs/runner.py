@@ -71,10 +71,10 @@ def _run_once(engine: Engine[T], tx: T, job: Job[T], scheduled: ScheduledJob) ->
 
 def _find_entity(ctx: CommandContext[T], job: Job[T], subject: str) -> object | None:
     """Return what the job's function receives, or None if the entity no longer exists."""
-    if job.entity is None:
+    if job.entity_kind is None:
         return subject
     try:
-        entity: object = ctx.registry.entities[job.entity].get(ctx, subject, True)
+        entity: object = ctx.registry.entities[job.entity_kind].get(ctx, subject, True)
     except (CommandError, ConversionError):
         return None
     return entity

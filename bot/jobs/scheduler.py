@@ -45,12 +45,12 @@ if TYPE_CHECKING:
 
 log = logging.getLogger(__name__)
 
-RUN_DUE_JOBS: Final = "run_due_jobs"
-DISPATCH_OUTBOX: Final = "dispatch_outbox:{platform}"
-RECOVER_LEASES: Final = "recover_leases"
-PURGE_EXPIRED: Final = "purge_expired"
+RUN_DUE_JOBS_JOB_ID: Final = "run_due_jobs"
+DISPATCH_OUTBOX_JOB_ID: Final = "dispatch_outbox:{platform}"
+RECOVER_LEASES_JOB_ID: Final = "recover_leases"
+PURGE_EXPIRED_JOB_ID: Final = "purge_expired"
 
-INTERVAL_SECONDS = 30.0
+JOB_INTERVAL_SECONDS = 30.0
 START_DELAY_SECONDS = 0.5
 """Importing APScheduler is slow, so commands that arrived during start-up are answered first."""
 JOB_BATCH_SIZES: Final = {Priority.HIGH: 50, Priority.NORMAL: 10, Priority.LOW: 10}
@@ -90,13 +90,13 @@ class Scheduler(Generic[T]):
         scheduler = AsyncIOScheduler(
             timezone=UTC, job_defaults={"coalesce": True, "max_instances": 1, "misfire_grace_time": None}
         )
-        interval = IntervalTrigger(seconds=INTERVAL_SECONDS, timezone=UTC)
-        scheduler.add_job(self.run_due_jobs, interval, id=RUN_DUE_JOBS)
+        interval = IntervalTrigger(seconds=JOB_INTERVAL_SECONDS, timezone=UTC)
+        scheduler.add_job(self.run_due_jobs, interval, id=RUN_DUE_JOBS_JOB_ID)
         for platform in sorted(self._dispatcher.platforms):
-            job_id = DISPATCH_OUTBOX.format(platform=platform)
+            job_id = DISPATCH_OUTBOX_JOB_ID.format(platform=platform)
             scheduler.add_job(self.dispatch_outbox, interval, args=(platform,), id=job_id, name=job_id)
-        scheduler.add_job(self.recover_leases, interval, id=RECOVER_LEASES)
-        scheduler.add_job(self.purge_expired, CronTrigger(minute=17, timezone=UTC), id=PURGE_EXPIRED)
+        scheduler.add_job(self.recover_leases, interval, id=RECOVER_LEASES_JOB_ID)
+        scheduler.add_job(self.purge_expired, CronTrigger(minute=17, timezone=UTC), id=PURGE_EXPIRED_JOB_ID)
         scheduler.add_listener(self._on_job_submitted, EVENT_JOB_SUBMITTED)
         scheduler.add_listener(self._on_job_executed, EVENT_JOB_EXECUTED)
         scheduler.add_listener(self._on_job_error, EVENT_JOB_ERROR)
@@ -107,7 +107,7 @@ class Scheduler(Generic[T]):
     async def run_due_jobs(self) -> int:
         """Run the scheduled jobs that are due, by priority and then by due time, and return how many there were."""
         count = 0
-        async with self._locks[RUN_DUE_JOBS]:
+        async with self._locks[RUN_DUE_JOBS_JOB_ID]:
             while not self._stopping.is_set() and self._is_clock_reliable():
                 due_jobs = await self._jobs.claim_jobs(self._clock.now(), JOB_BATCH_SIZES)
                 if not due_jobs:
@@ -119,7 +119,7 @@ class Scheduler(Generic[T]):
 
     async def dispatch_outbox(self, platform: str) -> None:
         """Send one platform's due messages."""
-        async with self._locks[DISPATCH_OUTBOX.format(platform=platform)]:
+        async with self._locks[DISPATCH_OUTBOX_JOB_ID.format(platform=platform)]:
             await self._dispatcher.dispatch(platform, self._stopping)
 
     async def recover_leases(self) -> None:
@@ -157,17 +157,19 @@ class Scheduler(Generic[T]):
             if not await self.run_due_jobs():  # Sending can schedule jobs, which can queue messages.
                 return
 
-    async def find_next_due(self) -> datetime | None:
+    async def find_next_due_time(self) -> datetime | None:
         """Return when the next scheduled job or message is due, or None if there is none."""
         return min((await self._find_due_times()).values(), default=None)
 
     async def _find_due_times(self) -> dict[str, datetime]:
         """Return when each job next has work, by job id."""
         due = await self._jobs.find_due_times(self._dispatcher.platforms)
-        times = {RUN_DUE_JOBS: due.next_job_at} if due.next_job_at and self._is_clock_reliable() else {}
+        times = (
+            {RUN_DUE_JOBS_JOB_ID: due.next_job_at} if due.next_job_at and self._is_clock_reliable() else {}
+        )
         for platform in self._dispatcher.platforms:
             if send_at := self._dispatcher.find_next_send_time(platform, due):
-                times[DISPATCH_OUTBOX.format(platform=platform)] = send_at
+                times[DISPATCH_OUTBOX_JOB_ID.format(platform=platform)] = send_at
         return times
 
     # Running jobs under APScheduler

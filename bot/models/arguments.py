@@ -6,15 +6,17 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Final
 
-SEPARATORS: Final = ",，、،|;；؛"
+LIST_SEPARATORS: Final = ",，、،|;；؛"
 """Characters that separate the items of a list, in all supported scripts."""
-ITEM_SUFFIX: Final = r"(?:\.[0-9]{1,4}){1,4}"
+SHORT_ID_ITEM_SUFFIX_PATTERN: Final = r"(?:\.[0-9]{1,4}){1,4}"
 """The pattern of the item suffix in a short id: `.35.2` in `P-7.35.2`."""
-_NEEDS_NO_QUOTES: Final = re.compile(rf"""(?!//|['‘])[^\s"“„”«»:：={SEPARATORS}\\]+""")
+_NEEDS_NO_QUOTES: Final = re.compile(rf"""(?!//|['‘])[^\s"“„”«»:：={LIST_SEPARATORS}\\]+""")
 _QUOTED_ITEM: Final = re.compile(r'"([^"]*)"|“([^”]*)”|«([^»]*)»')
 CYRILLIC_TO_LATIN: Final = dict(zip("АаМмОоРрТтПпДд", "AaMmOoPpTtPpDd", strict=True))
 """The Latin letter for each letter that a Russian keyboard produces in a short id."""
-CYRILLIC_ID: Final = re.compile(rf"[{''.join(CYRILLIC_TO_LATIN)}]-[0-9]{{1,9}}(?:{ITEM_SUFFIX})?")
+CYRILLIC_SHORT_ID_PATTERN: Final = re.compile(
+    rf"[{''.join(CYRILLIC_TO_LATIN)}]-[0-9]{{1,9}}(?:{SHORT_ID_ITEM_SUFFIX_PATTERN})?"
+)
 
 
 def quote_argument(value: str) -> str:
@@ -26,7 +28,7 @@ def quote_argument(value: str) -> str:
     Returns:
         Text that the tokenizer reads back as exactly this value.
     """
-    if _NEEDS_NO_QUOTES.fullmatch(value) and not CYRILLIC_ID.fullmatch(value):
+    if _NEEDS_NO_QUOTES.fullmatch(value) and not CYRILLIC_SHORT_ID_PATTERN.fullmatch(value):
         return value
     return '"' + value.replace("\\", "\\\\").replace('"', '\\"') + '"'
 
@@ -54,7 +56,7 @@ def split_list(value: str) -> tuple[str, ...]:
         The items, stripped, without empty ones.
     """
     quoted_items = _QUOTED_ITEM.findall(value)
-    if quoted_items and not _QUOTED_ITEM.sub("", value).strip(f" \n{SEPARATORS}"):
+    if quoted_items and not _QUOTED_ITEM.sub("", value).strip(f" \n{LIST_SEPARATORS}"):
         return tuple(item.strip() for item in map("".join, quoted_items) if item.strip())
     value = value.strip()
     separator = next((character for character in "|\n,;" if character in value), ",")

@@ -121,15 +121,15 @@ def hash_personal_value(salt: str, field: str, value: str) -> str:
 class ValidChain:
     """The result for an intact chain: the number of entries, and the hash of the last one."""
 
-    count: int
-    head: str
+    entry_count: int
+    head_hash: str
 
 
 @frozen
 class BrokenChain:
     """The result for a broken chain: the number of the first entry that was changed or is missing."""
 
-    seq: int
+    first_broken_seq: int
 
 
 def verify_chain(
@@ -144,7 +144,7 @@ def verify_chain(
     Returns:
         The length and head of the chain, or the position at which it is broken.
     """
-    previous_hash, count = (after.head, after.count) if after else (GENESIS_HASH, 0)
+    previous_hash, count = (after.head_hash, after.entry_count) if after else (GENESIS_HASH, 0)
     for body, stored_hash in entries:
         count += 1
         previous_hash = compute_chain_hash(previous_hash, hash_entry(body))

@@ -53,11 +53,11 @@ class PublishedAuditLog:
 
     digests: Sequence[str]
     hashes: Sequence[str]
-    timestamps: Mapping[int, datetime]
+    public_entry_times: Mapping[int, datetime]
     """The time of each public entry, by its number."""
 
     @property
-    def head(self) -> AuditCheckpoint:
+    def head_checkpoint(self) -> AuditCheckpoint:
         """The checkpoint of the last entry, or the genesis hash if the log is empty."""
         return (
             AuditCheckpoint(self.hashes[-1], len(self.hashes))
@@ -74,14 +74,17 @@ class PublishedAuditLog:
         Returns:
             The time, or None if none of these entries is public.
         """
-        return next((self.timestamps[seq] for seq in range(max_seq, 0, -1) if seq in self.timestamps), None)
+        return next(
+            (self.public_entry_times[seq] for seq in range(max_seq, 0, -1) if seq in self.public_entry_times),
+            None,
+        )
 
 
 class InvalidAuditFileError(ValueError):
     """The file is not an audit log. The message says what is wrong with it."""
 
 
-class AuditLogChangedError(Exception):
+class AuditLogTamperedError(Exception):
     """The audit log was changed. The message says where, as far as that can be determined."""
 
 
@@ -139,11 +142,11 @@ def parse_audit_file(text: str) -> PublishedAuditLog:
     for seq, entry in enumerate(entries, 1):
         if isinstance(entry, dict):
             if entry.get("seq") != seq:
-                raise AuditLogChangedError(f"entry {seq}, or one before it")
+                raise AuditLogTamperedError(f"entry {seq}, or one before it")
             timestamps[seq] = _parse_timestamp(entry.get("at"), seq)
     hashes = list(accumulate(digests, audit_chain.compute_chain_hash, initial=audit_chain.GENESIS_HASH))
     if hashes[-1] != head:
-        raise AuditLogChangedError("the entries do not lead to the fingerprint in the file")
+        raise AuditLogTamperedError("the entries do not lead to the fingerprint in the file")
     return PublishedAuditLog(digests, hashes[1:], timestamps)
 
 
@@ -196,10 +199,10 @@ def compare_with_checkpoint(log: PublishedAuditLog, checkpoint: AuditCheckpoint)
     if checkpoint.hash in log.hashes:
         return log.hashes.index(checkpoint.hash) + 1
     if checkpoint.seq is None:
-        raise AuditLogChangedError("no entry has this fingerprint")
+        raise AuditLogTamperedError("no entry has this fingerprint")
     if checkpoint.seq > len(log.hashes):
-        raise AuditLogChangedError(f"entry {len(log.hashes) + 1} is missing")
-    raise AuditLogChangedError(f"entry {checkpoint.seq}, or one before it")
+        raise AuditLogTamperedError(f"entry {len(log.hashes) + 1} is missing")
+    raise AuditLogTamperedError(f"entry {checkpoint.seq}, or one before it")
 
 
 def compare_with_older_log(log: PublishedAuditLog, older: PublishedAuditLog) -> int:
@@ -217,9 +220,9 @@ def compare_with_older_log(log: PublishedAuditLog, older: PublishedAuditLog) -> 
     """
     for seq, (digest, older_digest) in enumerate(zip(log.digests, older.digests, strict=False), 1):
         if digest != older_digest:
-            raise AuditLogChangedError(f"entry {seq}")
-        if seq in older.timestamps and seq not in log.timestamps:
-            raise AuditLogChangedError(f"entry {seq} could be read, and is hidden now")
+            raise AuditLogTamperedError(f"entry {seq}")
+        if seq in older.public_entry_times and seq not in log.public_entry_times:
+            raise AuditLogTamperedError(f"entry {seq} could be read, and is hidden now")
     if len(log.digests) < len(older.digests):
-        raise AuditLogChangedError(f"entry {len(log.digests) + 1} is missing")
+        raise AuditLogTamperedError(f"entry {len(log.digests) + 1} is missing")
     return len(older.digests)

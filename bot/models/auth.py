@@ -6,9 +6,9 @@ from datetime import timedelta
 from enum import IntEnum, auto
 from typing import Final
 
-REVERT_PERIOD: Final = timedelta(days=7)
+EMAIL_CHANGE_REVERT_PERIOD: Final = timedelta(days=7)
 """How long the previous email address of an account can reverse a change."""
-NEW_LINK_DELAY: Final = timedelta(seconds=2)
+LINK_DELAY_AFTER_REVOCATION: Final = timedelta(seconds=2)
 """Links carry their age in whole seconds. A link that is sent this much later is not ended by a revocation."""
 
 
@@ -25,7 +25,7 @@ class AuthLevel(IntEnum):
     """A link or a reply that proves possession of one email, without a session."""
     SESSION = auto()
     """A session from a link in the member's own mailbox. That email may have been forwarded."""
-    REPORTED_SESSION = auto()
+    SESSION_WITH_CHANGE_NOTICE = auto()
     """The same, after the member has been emailed about a change that was made in it."""
     VERIFIED = auto()
     """The member's chat account, or a session from an email or code whose only purpose was to sign in."""

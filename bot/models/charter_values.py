@@ -16,30 +16,30 @@ from bot.i18n import LazyText, Plural
 class NonResponsePolicy(StrEnum):
     """How a member on the voter roll who does not respond is counted."""
 
-    NOTHING = "nothing"
+    NO_EFFECT = "nothing"
     """Not responding has no effect on the result."""
     ASSENT = "assent"
     NO_OBJECTION = "no objection"
     """It is neither an objection nor support, so at least one member must agree."""
     AGAINST = "against"
     """It counts as not in favour."""
-    ASKED = "asked"
+    FACILITATOR_ASKS = "asked"
     """The facilitator asks every member."""
-    LAST = "last"
+    RANKED_LAST = "last"
     """Options that a voter left unranked count as ranked last."""
 
 
 class AbstentionPolicy(StrEnum):
     """How a member who abstains, passes or stands aside is counted."""
 
-    NONE = "none"
+    NOT_OFFERED = "none"
     """Abstaining is not offered."""
-    NOTHING = "nothing"
+    PARTICIPATION_ONLY = "nothing"
     """It counts as participation, but not towards the result."""
     AGAINST = "against"
     """It counts as not in favour."""
     NO_OBJECTION = "no objection"
-    DEFAULT = "default"
+    EQUAL_TO_DEFAULT_OPTION = "default"
     """Voters abstain by ranking an option equal to the default option."""
 
 
@@ -47,7 +47,7 @@ class AbstentionPolicy(StrEnum):
 class AppealStage:
     """One stage of the appeal process."""
 
-    body: str
+    deciding_body: str
     """The person or body that decides, such as "the liaison"."""
     time_limit: timedelta | None = None
     """The time allowed at this stage, or None if the charter sets no limit."""
@@ -57,7 +57,7 @@ class AppealStage:
     def __str__(self) -> str:
         """Return the text that `parse_appeal_stage` accepts: "the liaison with 3 people within 14 days"."""
         support = f" with {self.min_supporters} people" if self.min_supporters > 1 else ""
-        return f"{self.body}{support}" + (
+        return f"{self.deciding_body}{support}" + (
             f" within {serialize_charter_value(self.time_limit)}" if self.time_limit else ""
         )
 
@@ -81,7 +81,7 @@ class QuorumRule:
 
 
 _DEFAULT_QUORUM_TEXT: Final = "the usual number"
-MIN_VOTERS: Final = 3
+MIN_VOTERS_FOR_DECISION: Final = 3
 """The smallest number of voters that any charter lets decide for a group."""
 
 

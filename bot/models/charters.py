@@ -1,6 +1,6 @@
 """Charters: a group's rules for polls and decisions, each with its source.
 
-A charter is a named preset plus the group's overrides. It passes its counting rules to polls as `RuleValues`, which
+A charter is a named preset plus the group's overrides. It passes its counting rules to polls as `PollRuleValues`, which
 only the polls feature interprets.
 """
 
@@ -27,10 +27,10 @@ from bot.models.charter_values import (
     serialize_charter_value,
 )
 
-RuleValues = Mapping[str, str | int]
+PollRuleValues = Mapping[str, str | int]
 """The rules of a poll by name: {"method": "vote", "threshold": ">=2/3 of voting"}."""
 
-OVERRIDE_SOURCE: Final = "override"
+OVERRIDE_CITATION: Final = "override"
 """The source of a value that the group chose itself."""
 
 
@@ -111,7 +111,7 @@ class PollPolicy:
     ladder: tuple[AppealStage, ...] = ()
     """The appeal stages: who responds to a challenge, and then who decides each appeal."""
 
-    def to_rule_values(self, method: str) -> RuleValues:
+    def to_rule_values(self, method: str) -> PollRuleValues:
         """Convert the counting settings to the rules of a poll.
 
         Args:
@@ -124,7 +124,7 @@ class PollPolicy:
         rules = {
             name: value if isinstance(value, int) else str(value) for name, value in values.items() if value
         }
-        if self.abstention is AbstentionPolicy.NONE:
+        if self.abstention is AbstentionPolicy.NOT_OFFERED:
             rules["no_abstaining"] = 1
         if self.silence is NonResponsePolicy.ASSENT and method == "vote":
             rules["unanswered"] = 1
@@ -132,7 +132,7 @@ class PollPolicy:
             rules["declared"] = 1
         return MappingProxyType({"method": method, **rules})
 
-    def get_specified(self) -> Mapping[str, Any]:
+    def get_specified_settings(self) -> Mapping[str, Any]:
         """Return the settings that are specified, by name."""
         values = {setting.name: getattr(self, setting.name) for setting in fields(self)}
         return {name: value for name, value in values.items() if value not in (None, "", ())}
@@ -140,7 +140,11 @@ class PollPolicy:
     def without_counting_rules(self) -> PollPolicy:
         """Return a copy in which the counting settings are unspecified."""
         return PollPolicy(
-            **{name: value for name, value in self.get_specified().items() if name not in COUNTING_SETTINGS}
+            **{
+                name: value
+                for name, value in self.get_specified_settings().items()
+                if name not in COUNTING_SETTINGS
+            }
         )
 
     def with_defaults(self, base: PollPolicy) -> PollPolicy:
@@ -152,7 +156,7 @@ class PollPolicy:
         Returns:
             The combined policy.
         """
-        return replace(base, **self.get_specified())
+        return replace(base, **self.get_specified_settings())
 
 
 SETTING_PARSERS: Final = {
@@ -193,13 +197,13 @@ class Charter:
 
     preset: str
     title: str
-    document: str
+    source_document: str
     policy: PollPolicy
     """The settings for all polls."""
-    kinds: Mapping[str, PollPolicy] = field(default_factory=dict)
+    policies_by_poll_kind: Mapping[str, PollPolicy] = field(default_factory=dict)
     """The settings that differ for each kind of poll."""
     notes: tuple[CharterNote, ...] = ()
-    sources: Mapping[str, str] = field(default_factory=dict)
+    citations_by_setting: Mapping[str, str] = field(default_factory=dict)
     """The source of each setting, by key: "minimum", or "policy.minimum" for polls of the kind "policy"."""
 
     def get_policy(self, kind: str) -> PollPolicy:
@@ -216,7 +220,7 @@ class Charter:
         """
         if not kind:
             return self.policy
-        kind_policy = self.kinds[kind]
+        kind_policy = self.policies_by_poll_kind[kind]
         return kind_policy.with_defaults(
             self.policy.without_counting_rules() if kind_policy.methods else self.policy
         )
@@ -231,7 +235,7 @@ class Charter:
         Returns:
             The citation, or "" if the setting is unspecified.
         """
-        return self.sources.get(f"{kind}.{name}") or self.sources.get(name, "")
+        return self.citations_by_setting.get(f"{kind}.{name}") or self.citations_by_setting.get(name, "")
 
     def with_setting(self, kind: str, name: str, value: Any, source: str) -> Charter:
         """Return a copy in which one setting has a new value.
@@ -246,23 +250,27 @@ class Charter:
             KeyError: The charter has no such kind.
         """
         key = f"{kind}.{name}" if kind else name
-        sources = {**self.sources, key: source}
+        sources = {**self.citations_by_setting, key: source}
         if not kind:
-            return replace(self, policy=replace(self.policy, **{name: value}), sources=sources)
-        kinds = {**self.kinds, kind: replace(self.kinds[kind], **{name: value})}
-        return replace(self, kinds=kinds, sources=sources)
+            return replace(self, policy=replace(self.policy, **{name: value}), citations_by_setting=sources)
+        kinds = {
+            **self.policies_by_poll_kind,
+            kind: replace(self.policies_by_poll_kind[kind], **{name: value}),
+        }
+        return replace(self, policies_by_poll_kind=kinds, citations_by_setting=sources)
 
     def to_json(self) -> dict[str, Any]:
         """Convert the charter to JSON-compatible data. `from_json` is the exact inverse."""
         data: dict[str, Any] = {
             "preset": self.preset,
             "title": self.title,
-            "document": self.document,
+            "document": self.source_document,
             **self._serialize_policy(self.policy, ""),
         }
-        if self.kinds:
+        if self.policies_by_poll_kind:
             data["kinds"] = {
-                kind: self._serialize_policy(policy, f"{kind}.") for kind, policy in self.kinds.items()
+                kind: self._serialize_policy(policy, f"{kind}.")
+                for kind, policy in self.policies_by_poll_kind.items()
             }
         if self.notes:
             data["notes"] = [{"text": note.text, "from": note.source} for note in self.notes]
@@ -270,8 +278,8 @@ class Charter:
 
     def _serialize_policy(self, policy: PollPolicy, prefix: str) -> dict[str, Any]:
         return {
-            name: {"is": serialize_charter_value(value), "from": self.sources[f"{prefix}{name}"]}
-            for name, value in policy.get_specified().items()
+            name: {"is": serialize_charter_value(value), "from": self.citations_by_setting[f"{prefix}{name}"]}
+            for name, value in policy.get_specified_settings().items()
         }
 
     @classmethod
@@ -340,14 +348,14 @@ def parse_charter(data: Mapping[str, Any], file: str) -> Charter:
     charter = Charter(
         preset=get_text("preset"),
         title=get_text("title"),
-        document=get_text("document"),
+        source_document=get_text("document"),
         policy=parse_policy({name: value for name, value in data.items() if name not in _METADATA_KEYS}, ""),
-        kinds={kind: parse_policy(table, f"{kind}.") for kind, table in kinds.items()},
+        policies_by_poll_kind={kind: parse_policy(table, f"{kind}.") for kind, table in kinds.items()},
         notes=tuple(
             CharterNote(str(unwrap_value(note, "notes", "text")), note["from"])
             for note in data.get("notes", ())
         ),
-        sources=sources,
+        citations_by_setting=sources,
     )
     _validate_charter(charter, file)
     return charter
@@ -358,7 +366,7 @@ def _validate_charter(charter: Charter, file: str) -> None:
     for name in ("methods", "silence", "abstention"):
         if not getattr(charter.policy, name):
             raise InvalidCharterError(file, name, "is needed")
-    for kind in ("", *charter.kinds):
+    for kind in ("", *charter.policies_by_poll_kind):
         policy, key = charter.get_policy(kind), f"{kind}.usual" if kind else "usual"
         if policy.minimum and policy.usual and policy.usual < policy.minimum:
             raise InvalidCharterError(file, key, "is shorter than the minimum")

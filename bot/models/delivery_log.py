@@ -16,19 +16,19 @@ from bot.dates.timezones import get_timezone
 from bot.models.notifications import DAY, NotificationFrequency, NotificationSchedule
 
 WEEK: Final = timedelta(days=7)
-REMINDER_WINDOW: Final = timedelta(days=6)
+MAX_REMINDER_LEAD_TIME: Final = timedelta(days=6)
 """The planner must see an inbox item this long before its deadline. Reminders are never sent earlier."""
-NEW_ITEM_WINDOW: Final = timedelta(days=8)
+NEW_ITEM_PLANNING_PERIOD: Final = timedelta(days=8)
 """The planner must see a new inbox item for this long, because some people get one message a week."""
 MAX_PLANNED_ITEMS: Final = 200
 """The maximum number of items of one kind that a feature lists for the planner. The inbox shows far fewer."""
-TIME_TO_ACT: Final = timedelta(hours=2)
+MIN_TIME_TO_ACT: Final = timedelta(hours=2)
 """A regular message that leaves less time before the deadline is too late."""
-LATE_AFTER: Final = timedelta(minutes=10)
+MIN_DELAY_LOGGED_AS_LATE: Final = timedelta(minutes=10)
 """A delay from which the delivery log names downtime or an outage as the reason."""
 DAYTIME_HOURS: Final = range(7, 22)
-UPDATE_INTERVAL: Final = timedelta(hours=1)
-LAST_UPDATE_MARGIN: Final = timedelta(minutes=15)
+MIN_CHANGE_NOTICE_INTERVAL: Final = timedelta(hours=1)
+LAST_CHANGE_NOTICE_LEAD_TIME: Final = timedelta(minutes=15)
 
 
 class NotificationKind(StrEnum):
@@ -86,7 +86,7 @@ def get_reminder_time(schedule: NotificationSchedule, after: datetime, deadline:
     """Return the least disturbing time for a reminder that leaves time to act.
 
     This is the first that is still ahead of: the last regular message before the day of the deadline; the last day
-    before it that is not quiet; the next such day that leaves `TIME_TO_ACT`; the same on a quiet day; and `after`.
+    before it that is not quiet; the next such day that leaves `MIN_TIME_TO_ACT`; the same on a quiet day; and `after`.
 
     Args:
         schedule: The person's schedule.
@@ -96,19 +96,19 @@ def get_reminder_time(schedule: NotificationSchedule, after: datetime, deadline:
     Returns:
         The time, and the reason for the delivery log.
     """
-    after = max(after, deadline - REMINDER_WINDOW)
+    after = max(after, deadline - MAX_REMINDER_LEAD_TIME)
     working_days = replace(schedule, frequency=NotificationFrequency.DAILY)
     all_days = replace(working_days, quiet_days=frozenset())
     # A deadline at midnight belongs to the day that it ends.
     day_before = schedule.get_local_date(deadline - datetime.resolution) - DAY
     candidates = (
-        (schedule.get_last_by(day_before), DeliveryReason.BEFORE_DEADLINE),
-        (working_days.get_last_by(day_before), DeliveryReason.BEFORE_DEADLINE),
-        (working_days.get_next_after(after), DeliveryReason.DEADLINE_NEAR),
-        (all_days.get_last_by(day_before), DeliveryReason.DEADLINE_NEAR),
-        (all_days.get_next_after(after), DeliveryReason.DEADLINE_NEAR),
+        (schedule.get_last_send_time_by(day_before), DeliveryReason.BEFORE_DEADLINE),
+        (working_days.get_last_send_time_by(day_before), DeliveryReason.BEFORE_DEADLINE),
+        (working_days.get_next_send_time(after), DeliveryReason.DEADLINE_NEAR),
+        (all_days.get_last_send_time_by(day_before), DeliveryReason.DEADLINE_NEAR),
+        (all_days.get_next_send_time(after), DeliveryReason.DEADLINE_NEAR),
     )
-    in_time = (candidate for candidate in candidates if after < candidate[0] <= deadline - TIME_TO_ACT)
+    in_time = (candidate for candidate in candidates if after < candidate[0] <= deadline - MIN_TIME_TO_ACT)
     return next(in_time, (after, DeliveryReason.DEADLINE_NEAR))
 
 
@@ -120,7 +120,7 @@ def counts_as_reminder(schedule: NotificationSchedule, sent_at: datetime, deadli
         sent_at: When the message was sent.
         deadline: When the item is due.
     """
-    planned_at, _ = get_reminder_time(schedule, deadline - REMINDER_WINDOW, deadline)
+    planned_at, _ = get_reminder_time(schedule, deadline - MAX_REMINDER_LEAD_TIME, deadline)
     return schedule.get_local_date(sent_at) >= schedule.get_local_date(planned_at) - DAY
 
 
@@ -140,7 +140,7 @@ def advance_for_deadline(
     return min(preferred, get_reminder_time(schedule, after, deadline), key=lambda time: time[0])
 
 
-def get_regular_time(
+def get_regular_send_time(
     schedule: NotificationSchedule, after: datetime, rest_after: datetime | None = None
 ) -> SendTime:
     """Return the time of the next regular message.
@@ -151,16 +151,16 @@ def get_regular_time(
         rest_after: The time of their last message. That day and the next are skipped, unless the message would then
             be more than a week away. None skips nothing.
     """
-    first = rested = schedule.get_next_after(after)
+    first = rested = schedule.get_next_send_time(after)
     while (
         rest_after is not None
         and schedule.get_local_date(rested) <= schedule.get_local_date(rest_after) + DAY
     ):
-        rested = schedule.get_next_after(rested)
+        rested = schedule.get_next_send_time(rested)
     return rested if rested <= after + WEEK else first, DeliveryReason.NEXT_MESSAGE
 
 
-def get_urgent_time(
+def get_urgent_send_time(
     schedule: NotificationSchedule, after: datetime, last_message_at: datetime | None
 ) -> SendTime:
     """Return the time for an item that someone else is waiting for.
@@ -174,12 +174,12 @@ def get_urgent_time(
     """
     if is_daytime(schedule, after) and not _is_same_day(schedule, last_message_at, after):
         return after, DeliveryReason.URGENT
-    return replace(schedule, frequency=NotificationFrequency.DAILY).get_next_after(
+    return replace(schedule, frequency=NotificationFrequency.DAILY).get_next_send_time(
         after
     ), DeliveryReason.URGENT
 
 
-def get_result_time(
+def get_result_send_time(
     schedule: NotificationSchedule, after: datetime, last_message_at: datetime | None
 ) -> SendTime:
     """Return the time for emailing a result.
@@ -191,11 +191,11 @@ def get_result_time(
         after: The earliest acceptable time.
         last_message_at: The time of their last message, or None if they have had none.
     """
-    today = schedule.get_last_by(schedule.get_local_date(after))
+    today = schedule.get_last_send_time_by(schedule.get_local_date(after))
     is_unused = _is_same_day(schedule, today, after) and not _is_same_day(schedule, last_message_at, after)
     if is_unused and today <= after and is_daytime(schedule, after):
         return after, DeliveryReason.NEXT_MESSAGE
-    return get_regular_time(schedule, after)
+    return get_regular_send_time(schedule, after)
 
 
 def get_overdue_repeat_time(
@@ -209,17 +209,19 @@ def get_overdue_repeat_time(
         last_notified_at: When they were last told that the item is overdue.
     """
     day = schedule.get_local_date(last_notified_at) + WEEK
-    return max(schedule.get_last_by(day), schedule.get_next_after(after)), DeliveryReason.NEXT_MESSAGE
+    return max(
+        schedule.get_last_send_time_by(day), schedule.get_next_send_time(after)
+    ), DeliveryReason.NEXT_MESSAGE
 
 
-def get_earliest_update_time(last_notified_at: datetime, deadline: datetime) -> datetime:
+def get_earliest_change_notice_time(last_notified_at: datetime, deadline: datetime) -> datetime:
     """Return when a changed item may be announced again, so that a stream of changes causes no flood.
 
     Args:
         last_notified_at: When the item was last announced.
         deadline: When it is due.
     """
-    return min(last_notified_at + UPDATE_INTERVAL, deadline - LAST_UPDATE_MARGIN)
+    return min(last_notified_at + MIN_CHANGE_NOTICE_INTERVAL, deadline - LAST_CHANGE_NOTICE_LEAD_TIME)
 
 
 def is_daytime(schedule: NotificationSchedule, when: datetime) -> bool:

@@ -72,7 +72,7 @@ class UserGroup:
     """The members who can take part, with their display names."""
     excluded_names: tuple[str, ...] = ()
     """The names of the bots and deactivated users in it."""
-    unknown_count: int = 0
+    unidentified_member_count: int = 0
     """The number of further members whom the platform did not identify."""
     failure: UserGroupFailure | None = None
     """Why its members could not be listed, or None if they were."""
@@ -103,14 +103,14 @@ class PlatformCapabilities:
     has_message_links: bool = False
     """A button can link to a posted message."""
     has_scheduled_events: bool = False
-    """A server lists upcoming events. The gateway accepts posts to `ChannelRef.events`."""
-    has_locked_threads: bool = True
+    """A server lists upcoming events. The gateway accepts posts to `ChannelRef.scheduled_events_channel`."""
+    can_lock_threads: bool = True
     """A thread can be locked while its channel stays open."""
     requires_opt_in: bool = False
     """Nobody gets private messages before agreeing to them."""
     invite_command: str = ""
     """What to type in a channel to let the bot post there. Empty where channel permissions decide."""
-    role_scope: str = ""
+    role_assignment_oauth_scope: str = ""
     """The OAuth scope that the bot needs to assign roles. Empty where the order of roles decides."""
     private_message_help: LazyText | None = None
     """How to allow private messages that the platform has refused. None gives general advice."""
@@ -156,8 +156,8 @@ class PlatformInfo:
     """The author's IANA time zone, if the platform reports it."""
     is_admin: bool = False
     """Whether the author administers the workspace."""
-    auth: AuthLevel = AuthLevel.VERIFIED
-    """What the adapter knows of the credential. Handlers use `CommandContext.auth`, which also considers the
+    auth_level: AuthLevel = AuthLevel.VERIFIED
+    """What the adapter knows of the credential. Handlers use `CommandContext.auth_level`, which also considers the
     account.
     """
     has_forms: bool = True
@@ -184,11 +184,11 @@ class PlatformInfo:
     """The link to the chat message that the request is about, or ""."""
     mentions: Mapping[str, AccountRef] = field(default_factory=dict)
     """The account for each mention, keyed by its text in the request."""
-    names: Mapping[AccountRef, str] = field(default_factory=dict)
+    mentioned_names: Mapping[AccountRef, str] = field(default_factory=dict)
     """The display names of the mentioned accounts, if the platform reports them."""
-    bots: frozenset[AccountRef] = frozenset()
+    mentioned_bots: frozenset[AccountRef] = frozenset()
     """The mentioned accounts that are bots, if the platform reports it."""
-    deactivated: frozenset[AccountRef] = frozenset()
+    mentioned_deactivated_accounts: frozenset[AccountRef] = frozenset()
     """The mentioned accounts that are deactivated."""
     user_groups: Mapping[str, UserGroup] = field(default_factory=dict)
     """The mentioned user groups, keyed by their text. They are fetched only for commands that accept one."""
@@ -204,7 +204,7 @@ class PlatformInfo:
         Args:
             account: An account from `mentions`.
         """
-        return self.names.get(account) or account.user
+        return self.mentioned_names.get(account) or account.user
 
 
 def format_handle(name: str) -> str:
@@ -264,9 +264,9 @@ class Request:
     platform_info: PlatformInfo = PlatformInfo()
     card: MessageRef | None = None
     """The message whose button was clicked, if any."""
-    draft: str = ""
+    draft_key: str = ""
     """The key of the draft that a submitted form continues."""
-    is_on_reply: bool = False
+    is_click_on_private_reply: bool = False
     """Whether the click was on a private reply. Unlike a card, that may concern a group in another channel."""
 
 
@@ -308,7 +308,7 @@ class Reply:
     field_errors: tuple[FieldError, ...] = ()
     locale: UserLocale = UNSET_LOCALE
     """Set by the engine. A handler sets it only if it has just changed the language or the time zone."""
-    stored_blocks: tuple[Block, ...] = ()
+    blocks_to_store_instead: tuple[Block, ...] = ()
     """What is stored in place of a reply that may be shown only once. A repeated request gets these blocks."""
     modal_title: LazyText | None = None
     """The title of the Slack modal that shows the reply, at most 24 characters. None sends a message."""
@@ -316,7 +316,7 @@ class Reply:
     """The name of the request's group. The engine sets this and the other `group_` fields."""
     group_slug: str = ""
     """The slug of the group's web page, or "" if it has none."""
-    group_terms: str = ""
+    group_participation_policy: str = ""
     """The group's participation policy."""
     group_timezone: str = "UTC"
     list_item: ListItem | None = None
@@ -330,7 +330,7 @@ class Reply:
     """
     undo_button: Button | None = None
     """What the `undo` command offers afterwards if the reply has no **Undo** button: "Take my vote back"."""
-    draft_to_open: str = ""
+    draft_key_to_open: str = ""
     """The key of a draft whose form opens instead of this reply."""
     is_user_erased: bool = False
     """Whether the request erased its author, so that nothing more may be stored about them."""
@@ -453,7 +453,7 @@ class Form:
     """At most 24 characters (Slack)."""
     fields: tuple[FormField, ...]
     """At most five (Discord)."""
-    draft: str
+    draft_key: str
     subtitle: LazyText | None = None
     """The subject, if the title alone does not name it: the question of a poll, for example."""
     submit_label: LazyText = DEFAULT_SUBMIT_LABEL
@@ -532,7 +532,7 @@ class MessageContent:
 
     If it is empty, the groups of the buttons apply, except in an invitation.
     """
-    public_page: str = ""
+    public_page_path: str = ""
     """The path of a public page. An email links to it, and is safe to forward."""
     has_multiple_questions: bool = False
     """Whether it asks more than one question, so that a reply of "yes" would be ambiguous."""
@@ -560,5 +560,5 @@ class MessageContent:
     """The path of a scheduler command that runs for the same subject after the first successful post."""
     calendar_events: tuple[CalendarEvent, ...] = ()
     """The events that it invites to. Emails attach them as an iCalendar file."""
-    mentioned: frozenset[str] | None = None
+    mentioned_notification_keys: frozenset[str] | None = None
     """For the delivery log: the keys of the notifications that it still mentions. None means all that it carries."""

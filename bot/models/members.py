@@ -131,7 +131,7 @@ class SpeakerOrder(StrEnum):
     """Speakers are called in the order in which they asked."""
 
 
-DEFAULT_STAKEHOLDERS = (
+DEFAULT_STAKEHOLDER_NAMES = (
     Text("government"),
     Text("private sector"),
     Text("civil society"),
@@ -141,7 +141,7 @@ DEFAULT_STAKEHOLDERS = (
 
 They are stored in the language that the group has when it is created.
 """
-OFFERED_STAKEHOLDERS = (
+SELECTABLE_STAKEHOLDER_NAMES = (
     Text("Government"),
     Text("Private sector"),
     Text("Civil society"),
@@ -170,7 +170,7 @@ class Person:
     """Whether their request to join this group awaits approval. Until then they have no membership."""
     is_deactivated: bool = False
     """Whether they left the group's workspace or channel, or lost its role. They have no membership meanwhile."""
-    lost_role: bool = False
+    has_lost_platform_role: bool = False
     default_locale: UserLocale = UserLocale()
     """The locale of their first group. It is loaded only for requests without a group."""
 
@@ -196,7 +196,7 @@ class Group:
     language: str
     status: GroupStatus
     join_policy: JoinPolicy
-    last_entry_at: datetime
+    last_audit_entry_at: datetime
     """The time of the latest audit entry. No later entry gets an earlier timestamp."""
     public_from: datetime | None = None
     """Entities created from this time on are public on the web. None if the group is private."""
@@ -220,7 +220,7 @@ class Group:
         return self.public_from is not None and self.public_from <= when
 
     @property
-    def button_payload(self) -> tuple[tuple[str, str], ...]:
+    def button_values(self) -> tuple[tuple[str, str], ...]:
         """The arguments with which a button refers to this group."""
         return (("group", str(self.id)),)
 
@@ -328,10 +328,10 @@ def has_profile_changed(account: AccountRef, person: Person, platform_info: Plat
         person.platform_locale,
         person.platform_timezone,
     )
-    return is_new or is_renamed(account, person, platform_info)
+    return is_new or should_update_stored_name(account, person, platform_info)
 
 
-def is_renamed(account: AccountRef, person: Person, platform_info: PlatformInfo) -> bool:
+def should_update_stored_name(account: AccountRef, person: Person, platform_info: PlatformInfo) -> bool:
     """Return whether to replace the stored name, because the reported one is current or only an id was stored.
 
     Args:

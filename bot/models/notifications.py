@@ -13,8 +13,8 @@ from bot.i18n import Text, TimezoneCity
 
 DAY = timedelta(days=1)
 WEEKEND: Final = frozenset((5, 6))
-DEFAULT_HOUR: Final = 9
-EVENING: Final = time(18)
+DEFAULT_NOTIFICATION_HOUR: Final = 9
+DEFAULT_EVENING_TIME: Final = time(18)
 OPT_OUT_COMMAND: Final = ("settings", {"messages": "channel"})
 """The path and arguments of the command that turns private messages off."""
 
@@ -24,7 +24,7 @@ class NotificationFrequency(StrEnum):
 
     DAILY = "daily"
     WEEKLY = "weekly"
-    CHANNEL = "channel"
+    CHANNEL_ONLY = "channel"
     """Never. They are mentioned in the channel instead."""
 
 
@@ -34,7 +34,7 @@ class NotificationSchedule:
 
     timezone: str
     frequency: NotificationFrequency = NotificationFrequency.DAILY
-    hour: int = DEFAULT_HOUR
+    hour: int = DEFAULT_NOTIFICATION_HOUR
     quiet_days: frozenset[int] = WEEKEND
     """The weekdays without messages. Monday is 0."""
 
@@ -46,7 +46,7 @@ class NotificationSchedule:
         """
         return to_local_date(when, self.timezone)
 
-    def get_next_after(self, after: datetime) -> datetime:
+    def get_next_send_time(self, after: datetime) -> datetime:
         """Return the time of the next regular message, in UTC.
 
         Args:
@@ -57,7 +57,7 @@ class NotificationSchedule:
             day += DAY
         return self._get_send_time(day)
 
-    def get_last_by(self, day: date) -> datetime:
+    def get_last_send_time_by(self, day: date) -> datetime:
         """Return the time of the last message on or before a given day, in UTC.
 
         Args:
@@ -104,7 +104,10 @@ def get_evening_in_a_week(now: datetime, timezone: str) -> datetime:
     """
     earliest = now + 7 * DAY
     evenings = (
-        local_to_utc(datetime.combine(NotificationSchedule(timezone).get_local_date(day), EVENING), timezone)
+        local_to_utc(
+            datetime.combine(NotificationSchedule(timezone).get_local_date(day), DEFAULT_EVENING_TIME),
+            timezone,
+        )
         for day in (earliest, earliest + DAY)
     )
     return next(evening for evening in evenings if evening >= earliest)
@@ -112,7 +115,7 @@ def get_evening_in_a_week(now: datetime, timezone: str) -> datetime:
 
 def render_unsubscribe_prompt() -> tuple[Block, ...]:
     """Render the choice between no emails and a weekly one, for someone who follows an unsubscribe link."""
-    stop = Button(Text("Stop them"), "settings", (("messages", NotificationFrequency.CHANNEL.value),))
+    stop = Button(Text("Stop them"), "settings", (("messages", NotificationFrequency.CHANNEL_ONLY.value),))
     weekly = Button(Text("One a week"), "settings", (("messages", NotificationFrequency.WEEKLY.value),))
     return Heading(Text("Stop all e-mails?")), ButtonRow((stop, weekly))
 

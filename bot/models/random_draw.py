@@ -48,7 +48,7 @@ class DrawPick:
     selected: int
 
 
-def normalize_source(text: str) -> str:
+def normalize_source_numbers(text: str) -> str:
     """Convert the numbers of one source to their canonical form (RFC 3797, section 4).
 
     Args:
@@ -97,7 +97,7 @@ def make_draw_key(sources: Iterable[str]) -> str:
     Raises:
         CommandError: A source is invalid.
     """
-    return "".join(map(normalize_source, sources))
+    return "".join(map(normalize_source_numbers, sources))
 
 
 def draw_picks(key: str, pool_size: int, count: int) -> tuple[DrawPick, ...]:

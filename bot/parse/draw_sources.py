@@ -7,20 +7,20 @@ from typing import Final
 
 from bot.errors import CommandError, invalid_argument
 from bot.i18n import Code, Text
-from bot.models.random_draw import normalize_source
+from bot.models.random_draw import normalize_source_numbers
 
-MAX_SOURCES: Final = 10
+MAX_DRAW_SOURCES: Final = 10
 
 
 def parse_sources(text: str) -> tuple[str, ...]:
     """Split a bar-separated list of sources, or of their numbers.
 
     Raises:
-        CommandError: There are more than `MAX_SOURCES`.
+        CommandError: There are more than `MAX_DRAW_SOURCES`.
     """
     sources = tuple(" ".join(source.split()) for source in text.split("|") if source.strip())
-    if len(sources) > MAX_SOURCES:
-        raise invalid_argument("sources", Text("At most {most} sources fit.", most=MAX_SOURCES))
+    if len(sources) > MAX_DRAW_SOURCES:
+        raise invalid_argument("sources", Text("At most {most} sources fit.", most=MAX_DRAW_SOURCES))
     return sources
 
 
@@ -67,7 +67,7 @@ def are_source_numbers(values: Sequence[str], announced: Sequence[str], example:
 
 def _is_numeric_source(text: str) -> bool:
     try:
-        normalize_source(text)
+        normalize_source_numbers(text)
     except CommandError:
         return False
     return True

@@ -24,7 +24,7 @@ def parse_list(text: str) -> tuple[str, ...]:
     """Return the items of a list, without bullets or numbering.
 
     The strongest separator that occurs is used: bar, line break or tab, semicolon, comma. Words never
-    separate items: see `list_readings`.
+    separate items: see `list_possible_splits`.
     """
     text = text.strip().replace("\t", "\n")  # Spreadsheets separate pasted cells with tabs.
     if "|" in text or "\n" in text or text.startswith(('"', "“", "«")):
@@ -37,7 +37,7 @@ def parse_list(text: str) -> tuple[str, ...]:
     return _strip_markers([item.strip().replace(_PLACEHOLDER, ",") for item in items if item.strip()])
 
 
-def list_readings(text: str) -> tuple[tuple[str, ...], ...]:
+def list_possible_splits(text: str) -> tuple[tuple[str, ...], ...]:
     """Return each way to read a list. There are two if it ends like `Pizza, Fish and chips`."""
     items = parse_list(text)
     conjunction = compile_localized(r"(?:^|\s+)(?:{and}|{or})\s+")

@@ -11,11 +11,11 @@ from typing import Final
 
 from bot.dates.durations import is_duration
 from bot.dates.predicates import (
-    START_WORDS,
+    START_DATE_PREPOSITIONS,
     is_date,
     is_date_or_recurrence,
     is_recurrence,
-    is_recurrence_choice,
+    offers_two_recurrences,
     split_date_alternatives,
 )
 from bot.dates.rescheduling import is_reschedule_phrase
@@ -23,19 +23,19 @@ from bot.dates.time_ranges import TimeRange, parse_time_range
 from bot.framework.params import ChoiceParam, CustomParam, DateTimeParam, EntityParam, Syntax
 from bot.framework.signature import Param
 from bot.i18n.input_words import compile_localized, keyword_set
-from bot.models.arguments import SEPARATORS
+from bot.models.arguments import LIST_SEPARATORS
 from bot.parse.date_ranges import parse_date_range
 from bot.parse.lists import parse_list
 from bot.parse.tokenizer import SHORT_ID_PATTERN, Token, join_tokens
 from bot.parse.values import parse_yes_no
 
 SELF_KEYWORDS: Final = keyword_set("me myself")
-MAX_VALUE_WORDS: Final = 11
+MAX_WORDS_PER_VALUE: Final = 11
 """The longest date has this many words: `el martes 15 de diciembre a las 10 de la mañana`."""
 _AND: Final = keyword_set("and &")
 _MENTION: Final = re.compile(r"@[^\s,;?!:'’]+|<[@!][^\s>]+>")
 _LINK: Final = re.compile(r"<?https?://\S+")
-_TRAILING: Final = f" :{SEPARATORS}"
+_TRAILING: Final = f" :{LIST_SEPARATORS}"
 """Punctuation that may follow a value without belonging to it: `@chloe: book the room`."""
 
 
@@ -50,7 +50,7 @@ def is_mention(word: str) -> bool:
     return _MENTION.fullmatch(word.rstrip(_TRAILING)) is not None
 
 
-def can_enumerate(token: Token) -> bool:
+def can_be_in_enumeration(token: Token) -> bool:
     """Return whether a token can be part of an enumeration of people or ids, which may have any length."""
     return is_id(token) or _is_person(token.raw) or _is_conjunction(token.raw)
 
@@ -112,9 +112,9 @@ def _match_ids(kind: EntityParam, tokens: Sequence[Token]) -> str | None:
 
 def _is_date_value(param: Param, phrase: str, *, is_named: bool) -> bool:
     kind = param.type
-    if param.range_start and parse_date_range(phrase, periods=True):
+    if param.range_start_name and parse_date_range(phrase, periods=True):
         return True
-    if not is_named and phrase.partition(" ")[0].casefold() in START_WORDS:
+    if not is_named and phrase.partition(" ")[0].casefold() in START_DATE_PREPOSITIONS:
         return False  # `from monday` is a beginning, and a beginning needs its name.
     if param.syntax is Syntax.RECURRENCE:  # Where a recurrence is expected, `monday` means every Monday.
         return is_recurrence(phrase) or ((param.required or is_named) and _is_parsable(param, phrase))
@@ -124,7 +124,7 @@ def _is_date_value(param: Param, phrase: str, *, is_named: bool) -> bool:
         return False  # In `meet 30 min tomorrow 11:00` it is the duration.
     return bool(
         is_date(phrase)
-        or (kind.reschedules and is_reschedule_phrase(phrase))
+        or (kind.rescheduled_attribute and is_reschedule_phrase(phrase))
         or (kind.multiple and split_times(phrase))
         or (kind.duration and is_recurrence(phrase))
     )
@@ -159,9 +159,10 @@ def _is_parsable(param: Param, phrase: str) -> bool:
 
 def split_times(phrase: str) -> tuple[str, ...]:
     """Return the times in a list such as `monday 9:00, 14:00 or friday 10:00`, or () if an item is not a time."""
-    if (time_range := parse_time_range(phrase)) and not is_recurrence_choice(time_range.start):
+    if (time_range := parse_time_range(phrase)) and not offers_two_recurrences(time_range.start_phrase):
         return tuple(
-            str(TimeRange(start, time_range.minutes)) for start in split_date_alternatives(time_range.start)
+            str(TimeRange(start, time_range.duration_minutes))
+            for start in split_date_alternatives(time_range.start_phrase)
         ) or (phrase,)
     items = parse_list(compile_localized(r",? {or} ").sub(", ", phrase))
     return items if all(map(parse_time_range, items)) else ()

@@ -18,15 +18,20 @@ from bot.errors import CommandError
 from bot.frozen import frozen
 from bot.i18n import Code, Text, join_and
 from bot.i18n.catalog import find_language, fold_text
-from bot.i18n.input_words import compile_localized, get_folded_translations, matches_text, to_english_keywords
-from bot.models.members import OFFERED_STAKEHOLDERS, ROLE_ALIASES, Role
+from bot.i18n.input_words import (
+    compile_localized,
+    get_folded_translations,
+    matches_any_translation,
+    to_english_keywords,
+)
+from bot.models.members import ROLE_ALIASES, SELECTABLE_STAKEHOLDER_NAMES, Role
 from bot.parse.table_columns import (
     EMAIL_PATTERN,
     STATUS_COLUMN,
     find_column,
     identify_columns,
     is_heading,
-    is_inactive,
+    is_inactive_account_status,
 )
 from bot.rendering.role_labels import format_role
 
@@ -53,7 +58,7 @@ _HAN: Final = re.compile(r"[\u3400-\u9fff]+")
 """Chinese names have the family name first, and no space."""
 _RECIPIENT_HEADER: Final = r"\s*\b(?:{to}|{at}|cc|{bcc})\s*:\s*"
 
-IsStakeholder = Callable[[str], bool]
+StakeholderNameTest = Callable[[str], bool]
 """A test of whether the group has a stakeholder group of a given name."""
 
 
@@ -121,7 +126,9 @@ class PastedMemberList:
             )
         return f"{self._heading}\n{output.getvalue()}"
 
-    def parse_line(self, line: str, is_stakeholder: IsStakeholder = lambda name: False) -> list[ListedPerson]:
+    def parse_line(
+        self, line: str, is_stakeholder: StakeholderNameTest = lambda name: False
+    ) -> list[ListedPerson]:
         """Parse a row, which holds one person, or several with an email address each.
 
         Raises:
@@ -144,7 +151,7 @@ class PastedMemberList:
             )
         ]
 
-    def _parse_by_heading(self, fields: Sequence[str], is_stakeholder: IsStakeholder) -> ListedPerson:
+    def _parse_by_heading(self, fields: Sequence[str], is_stakeholder: StakeholderNameTest) -> ListedPerson:
         if any(fields[len(self._columns) :]):
             raise CommandError(Text("There are more than {most} values.", most=len(self._columns)))
         values = dict(zip(self._columns, fields, strict=False))
@@ -169,7 +176,7 @@ class PastedMemberList:
     def _find_exclusion(self, fields: Sequence[str]) -> str:
         heading = _split_cells(self._heading[:_MAX_LINE_LENGTH], self._separator)
         for label, column, value in zip(heading, self._columns, fields, strict=False):
-            if column in (STATUS_COLUMN, "role", "active") and is_inactive(value):
+            if column in (STATUS_COLUMN, "role", "active") and is_inactive_account_status(value):
                 return value.casefold()
             if column == "active" and value.casefold() in _NO:
                 return "deactivated"
@@ -239,7 +246,8 @@ def _find_heading(rows: Rows) -> int | None:
 
 def _is_role_or_stakeholder(cell: str) -> bool:
     return _is_role(cell) or any(
-        fold_text(cell) in get_folded_translations(stakeholder.source) for stakeholder in OFFERED_STAKEHOLDERS
+        fold_text(cell) in get_folded_translations(stakeholder.source)
+        for stakeholder in SELECTABLE_STAKEHOLDER_NAMES
     )
 
 
@@ -280,7 +288,7 @@ def _split_name_and_email(field: str) -> tuple[str, str]:
     return f"{first.strip()} {last}" if comma else name, address
 
 
-def _split_people(fields: Sequence[str], is_stakeholder: IsStakeholder) -> list[Sequence[str]]:
+def _split_people(fields: Sequence[str], is_stakeholder: StakeholderNameTest) -> list[Sequence[str]]:
     """Group the cells of a row by person. Several people in one row must each end with an address."""
     if sum(field.count("@") for field in fields) < 2:
         return [fields]
@@ -298,7 +306,7 @@ def _split_people(fields: Sequence[str], is_stakeholder: IsStakeholder) -> list[
     return people
 
 
-def _parse_by_position(fields: Sequence[str], is_stakeholder: IsStakeholder) -> ListedPerson:
+def _parse_by_position(fields: Sequence[str], is_stakeholder: StakeholderNameTest) -> ListedPerson:
     """Parse cells in the order of `_DEFAULT_COLUMNS`. Only the name is required, and an address may be anywhere."""
     email_index = next(
         (index for index, field in enumerate(fields) if "@" in field and EMAIL_PATTERN.search(field)), None
@@ -354,7 +362,7 @@ def _parse_role(text: str) -> Role:
     """Parse a role's name in any supported language, or one of its aliases. The default is member."""
     name = text.casefold() or Role.MEMBER.value
     for role in Role:
-        if matches_text(name, format_role(role).source):
+        if matches_any_translation(name, format_role(role).source):
             return role
     for word in (name, *to_english_keywords(name)):
         if word in ROLE_ALIASES or word in {*Role}:
@@ -372,7 +380,7 @@ def list_invited_stakeholders(text: str) -> list[str]:
     """List the distinct stakeholder groups of the people with an email address, for creating a group."""
     offered = {
         translation
-        for stakeholder in OFFERED_STAKEHOLDERS
+        for stakeholder in SELECTABLE_STAKEHOLDER_NAMES
         for translation in get_folded_translations(stakeholder.source)
     }
     member_list, stakeholders = PastedMemberList(text), dict[str, str]()

@@ -17,11 +17,11 @@ from bot.framework.payloads import is_undo
 from bot.framework.permissions import can_see_command
 from bot.framework.registry import Registry
 from bot.framework.signature import (
-    CONTROL_VALUES,
+    CONTROL_ARGUMENT_NAMES,
     INEXACT_FLAG,
     OPEN_FORM_FLAG,
-    SURE_PARAM,
-    UNBOUND_WORDS,
+    SKIP_CONFIRMATION_PARAM,
+    UNBOUND_WORDS_ARGUMENT,
     CommandSignature,
     get_signature,
 )
@@ -39,7 +39,7 @@ from bot.parse.tokenizer import (
     parse_item_id,
     tokenize_line,
 )
-from bot.parse.usage import make_excess_error, make_unbound_error
+from bot.parse.usage import make_excess_words_error, make_unbound_error
 from bot.parse.values import convert_arguments, normalize_input
 from bot.ports import T
 
@@ -60,26 +60,28 @@ class PreparedCommand(Generic[T]):
     """What was typed or selected, by parameter name."""
     values: Mapping[str, Any]
     """The converted arguments, by attribute."""
-    missing: tuple[str, ...]
+    missing_param_names: tuple[str, ...]
     """The names of required parameters without an argument."""
     errors: tuple[FieldError, ...]
-    unbound: str = ""
+    unbound_words: str = ""
     """The words that no parameter took. They are the subject of the first error."""
-    is_exact: bool = True
+    is_unambiguous: bool = True
     """False if the user has to review the arguments before the command is executed."""
     wants_form: bool = False
     """The user asked for the form, as with **Edit**."""
-    candidates: Sequence[Suggestion] = ()
+    entity_candidates: Sequence[Suggestion] = ()
     """The entities that an omitted id may mean, if there are several."""
     has_inferred_id: bool = False
     """The id was omitted, and the engine supplied the only possible one."""
-    batch: Sequence[PreparedCommand[T]] = ()
+    batched_commands: Sequence[PreparedCommand[T]] = ()
     """The same command for further ids: `action done A-1 A-2`."""
 
     @property
     def needs_form(self) -> bool:
         """Whether the form opens instead of the command being executed."""
-        return self.wants_form or (not self.errors and (bool(self.missing) or not self.is_exact))
+        return self.wants_form or (
+            not self.errors and (bool(self.missing_param_names) or not self.is_unambiguous)
+        )
 
     @property
     def needs_confirmation(self) -> bool:
@@ -87,13 +89,13 @@ class PreparedCommand(Generic[T]):
         if (
             self.wants_form
             or self.errors
-            or not self.is_exact
-            or self.values.get(SURE_PARAM)
+            or not self.is_unambiguous
+            or self.values.get(SKIP_CONFIRMATION_PARAM)
             or is_undo(self.request)
         ):
             return False
         when = self.signature.command.confirm.when
-        if self.batch and ConfirmWhen.BATCH in when:
+        if self.batched_commands and ConfirmWhen.BATCH in when:
             return True
         is_implicit = self.has_inferred_id or self.request.source is RequestSource.CLICK
         return (ConfirmWhen.IMPLICIT if is_implicit else ConfirmWhen.EXPLICIT) in when
@@ -102,7 +104,7 @@ class PreparedCommand(Generic[T]):
     def is_card_click(self) -> bool:
         """Whether it is a click on a channel message that changes something. Votes take this fastest path."""
         request = self.request
-        is_in_channel = not (request.channel.is_private or request.is_on_reply)
+        is_in_channel = not (request.channel.is_private or request.is_click_on_private_reply)
         return (
             request.source is RequestSource.CLICK and not self.signature.command.read_only and is_in_channel
         )
@@ -122,8 +124,8 @@ class CommandParser(Generic[T]):
             if any(param.takes_user_group for param in signature.params)
         ]
         """The words in the paths of the commands that accept a user group."""
-        self.languages = InputLanguageCache()
-        self._finder = CommandFinder(self.signatures, registry.id_prefixes)
+        self.language_cache = InputLanguageCache()
+        self._finder = CommandFinder(self.signatures, registry.entity_types_by_id_prefix)
 
     def parse(self, request: Request) -> PreparedCommand[T]:
         """Parse a request. Invalid arguments are collected in the result.
@@ -134,7 +136,7 @@ class CommandParser(Generic[T]):
         if request.path == COMMAND_MENU_PATH:
             request = unpack_menu_choice(request)
         if request.source is not RequestSource.CLICK:  # Button payloads are always in English.
-            self.languages.activate(request)
+            self.language_cache.activate(request)
         prepared = self._parse_line(request) if request.line else self._parse_arguments(request)
         if not can_see_command(prepared.signature.command.permission, request.actor):
             raise unknown_command_error(request.path)
@@ -161,10 +163,10 @@ class CommandParser(Generic[T]):
         match = self.find_command(request.line)
         signature, binding = match.signature, bind_tokens(match.signature, match.tokens)
         prepared = prepare_command(request, self._handlers[signature.path], binding.arguments)
-        if binding.unbound:
-            errors = (make_unbound_error(signature, binding.unbound), *prepared.errors)
-            prepared = replace(prepared, errors=errors, unbound=join_raw(binding.unbound))
-        return prepared if binding.is_exact else replace(prepared, is_exact=False)
+        if binding.unbound_tokens:
+            errors = (make_unbound_error(signature, binding.unbound_tokens), *prepared.errors)
+            prepared = replace(prepared, errors=errors, unbound_words=join_raw(binding.unbound_tokens))
+        return prepared if binding.is_unambiguous else replace(prepared, is_unambiguous=False)
 
     def _parse_arguments(self, request: Request) -> PreparedCommand[T]:
         if request.path not in self._handlers:
@@ -177,10 +179,10 @@ def prepare_command(
 ) -> PreparedCommand[T]:
     """Convert named arguments, and apply the control values among them."""
     signature = get_signature(handler.command)
-    arguments = {name: value for name, value in raw_arguments.items() if name not in CONTROL_VALUES}
+    arguments = {name: value for name, value in raw_arguments.items() if name not in CONTROL_ARGUMENT_NAMES}
     values, missing, errors = convert_arguments(signature, arguments)
-    if UNBOUND_WORDS in raw_arguments:
-        errors = (make_excess_error(raw_arguments[UNBOUND_WORDS]), *errors)
+    if UNBOUND_WORDS_ARGUMENT in raw_arguments:
+        errors = (make_excess_words_error(raw_arguments[UNBOUND_WORDS_ARGUMENT]), *errors)
     is_exact, wants_form = not raw_arguments.get(INEXACT_FLAG), bool(raw_arguments.get(OPEN_FORM_FLAG))
     return PreparedCommand(
         request, signature, handler, arguments, values, missing, errors, "", is_exact, wants_form
@@ -217,7 +219,7 @@ def _expand_batch(prepared: PreparedCommand[T]) -> PreparedCommand[T]:
         prepare_command(prepared.request, prepared.handler, {**prepared.arguments, param.name: short_id})
         for short_id in sorted(ids, key=_get_sort_key)
     )
-    return replace(first, batch=others)
+    return replace(first, batched_commands=others)
 
 
 def _get_sort_key(short_id: str) -> tuple[int, ...]:

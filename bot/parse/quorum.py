@@ -11,13 +11,13 @@ from typing import Final
 
 from bot.framework.params import CustomParam
 from bot.i18n import LazyText, Text
-from bot.i18n.input_words import matches_text
-from bot.models.charter_values import MIN_VOTERS, QuorumRule
+from bot.i18n.input_words import matches_any_translation
+from bot.models.charter_values import MIN_VOTERS_FOR_DECISION, QuorumRule
 from bot.models.interactions import FieldType, FormField, Suggestion
 
 DEFAULT_QUORUM: Final = QuorumRule(Fraction(1, 2), timedelta(days=3))
 HALF_QUORUM: Final = QuorumRule(Fraction(1, 2))
-CUSTOM_QUORUM: Final = QuorumRule(Fraction(1, 2), DEFAULT_QUORUM.reduced_after, reduced_quorum=-1)
+CUSTOM_QUORUM_PLACEHOLDER: Final = QuorumRule(Fraction(1, 2), DEFAULT_QUORUM.reduced_after, reduced_quorum=-1)
 """The placeholder for the choice **Another number**. A second form asks for the number."""
 MAX_QUORUM: Final = 99_999
 
@@ -28,17 +28,17 @@ _CHOICES: Final = {
     "half": (Text("Half"), HALF_QUORUM),
     "three": (
         Text("Three people"),
-        QuorumRule(DEFAULT_QUORUM.share, DEFAULT_QUORUM.reduced_after, MIN_VOTERS),
+        QuorumRule(DEFAULT_QUORUM.share, DEFAULT_QUORUM.reduced_after, MIN_VOTERS_FOR_DECISION),
     ),
-    "another": (Text("Another number"), CUSTOM_QUORUM),
+    "another": (Text("Another number"), CUSTOM_QUORUM_PLACEHOLDER),
 }
 
 
 def _parse_choice(text: str) -> QuorumRule:
     for value, (label, rule) in _CHOICES.items():
-        if text.casefold() == value or matches_text(text, label.source):
+        if text.casefold() == value or matches_any_translation(text, label.source):
             return rule
-    if not text.isdecimal() or not MIN_VOTERS <= int(text) <= MAX_QUORUM:
+    if not text.isdecimal() or not MIN_VOTERS_FOR_DECISION <= int(text) <= MAX_QUORUM:
         raise ValueError(text)
     return QuorumRule(DEFAULT_QUORUM.share, DEFAULT_QUORUM.reduced_after, int(text))
 

@@ -20,7 +20,7 @@ from bot.dates import (
     InvalidDateError,
     parse_datetime,
 )
-from bot.dates.durations import is_duration, list_term_phrases
+from bot.dates.durations import is_duration, list_grammar_translations
 from bot.dates.predicates import is_date, is_recurrence, is_time_only, split_date_alternatives
 from bot.dates.recurrence import (
     Recurrence,
@@ -45,14 +45,14 @@ from bot.parse.matchers import split_times
 from bot.parse.values import ConversionError, validate_duration
 from bot.ports import T
 
-MAX_SCHEDULE_DISTANCE: Final = timedelta(days=366 * 5)
-ALMOST_A_YEAR: Final = timedelta(days=300)
+MAX_SCHEDULE_TIME_AHEAD: Final = timedelta(days=366 * 5)
+YEAR_ROLLOVER_THRESHOLD: Final = timedelta(days=300)
 """A date that is further away than this may be meant as one that has just passed."""
-RECENT_PAST: Final = timedelta(days=65)
+YEAR_ROLLOVER_LOOKBACK: Final = timedelta(days=65)
 """How far back to look for such a date."""
 _NUMERIC_DATE: Final = r"\d\s*[./-]\s*\d"
 """A date such as 01/02, in which either number may be the month."""
-PERIOD_PREPOSITION: Final = r"^(?:{by}|{to}|on|{until}|till|{before}|{for})\s+"
+PERIOD_PREPOSITION_PATTERN: Final = r"^(?:{by}|{to}|on|{until}|till|{before}|{for})\s+"
 _OF_MONTH: Final = r"\b{of the month}\b"
 
 _LATER_HOURS: Final = ("12:00", "17:00", "21:00")
@@ -135,7 +135,7 @@ def make_ambiguity_prompt(
     if len(suggestions) > 2 and split_date_alternatives(error.text):
         return Text("Which one do you mean?"), suggestions
     if len(suggestions) > 2:
-        period = compile_localized(PERIOD_PREPOSITION).sub("", error.text)
+        period = compile_localized(PERIOD_PREPOSITION_PATTERN).sub("", error.text)
         return Text("Which day do you mean by “{period}”?", period=period), suggestions
     return Text("Do you mean {first} or {second}?", first=labels[0], second=labels[1]), suggestions
 
@@ -155,7 +155,7 @@ def complete_new_time(ctx: CommandContext[T], kind: DateTimeParam, text: str, en
     Raises:
         ConversionError: The text has several meanings.
     """
-    if not kind.reschedules or not (current := getattr(entity, kind.reschedules, None)):
+    if not kind.rescheduled_attribute or not (current := getattr(entity, kind.rescheduled_attribute, None)):
         return text
     minutes = getattr(entity, "duration_minutes", None)
     move = Rescheduler(
@@ -170,8 +170,8 @@ def complete_new_time(ctx: CommandContext[T], kind: DateTimeParam, text: str, en
         return first
     suggestions: list[tuple[LazyText, str]] = []
     for time_range in filter(None, map(parse_time_range, meanings)):
-        for start, candidate in _list_candidates(time_range.start, ctx.locale, ctx.now, kind.boundary):
-            starts, n = ShortDateTime(candidate.instant), time_range.minutes
+        for start, candidate in _list_candidates(time_range.start_phrase, ctx.locale, ctx.now, kind.boundary):
+            starts, n = ShortDateTime(candidate.instant), time_range.duration_minutes
             label = Text("{starts}, {n} minutes", starts=starts, n=n) if n else Text("{at}", at=starts)
             suggestions.append((label, str(TimeRange(start, n))))
     raise ConversionError(Text("Which one do you mean?"), tuple(suggestions))
@@ -190,7 +190,7 @@ def parse_schedules(
     times, schedules = (kind.multiple and split_times(text)) or (text,), list[ParsedSchedule]()
     for index, phrase in enumerate(times):
         time_range = parse_time_range(phrase) or TimeRange(phrase)
-        start, minutes = time_range.start, time_range.minutes
+        start, minutes = time_range.start_phrase, time_range.duration_minutes
         if schedules and is_time_only(start):
             start = f"{schedules[-1].due_at.astimezone(get_timezone(ctx.locale.timezone)):%Y-%m-%d} {start}"
         if minutes == 0 and not is_duration(" ".join(phrase.split()[-2:])):
@@ -199,8 +199,8 @@ def parse_schedules(
             )
         if minutes is not None and kind.duration:
             validate_duration(minutes, kind.duration)
-        unchanged = _find_unchanged_start(ctx, start, getattr(entity, kind.reschedules, None))
-        if unchanged or list_term_phrases(start)[:1] == ("now",):
+        unchanged = _find_unchanged_start(ctx, start, getattr(entity, kind.rescheduled_attribute, None))
+        if unchanged or list_grammar_translations(start)[:1] == ("now",):
             schedules.append(
                 ParsedSchedule(unchanged or ctx.now, has_time=True, text=start, duration_minutes=minutes)
             )
@@ -259,13 +259,13 @@ def parse_schedule(text: str, locale: UserLocale, timezone: str, now: datetime) 
         )
     if compile_localized(_OF_MONTH).search(text) and (prompt := _ask_once_or_monthly(text, timezone, now)):
         raise prompt
-    if due - now > MAX_SCHEDULE_DISTANCE:
+    if due - now > MAX_SCHEDULE_TIME_AHEAD:
         raise invalid_argument(
             "when", Text("{due} is more than 5 years away. Choose an earlier time.", due=due)
         )
     if (
-        due - now > ALMOST_A_YEAR
-        and (passed := _parse_time(text, locale, now - RECENT_PAST, DayBoundary.START)) < now
+        due - now > YEAR_ROLLOVER_THRESHOLD
+        and (passed := _parse_time(text, locale, now - YEAR_ROLLOVER_LOOKBACK, DayBoundary.START)) < now
     ):
         question, suggestions = make_next_year_prompt(passed, due)
         raise invalid_argument("when", question, *suggestions)

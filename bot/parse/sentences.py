@@ -11,7 +11,7 @@ from typing import Final
 
 from bot.dates.durations import parse_offset
 from bot.dates.predicates import (
-    BOUNDARY_WORDS,
+    DATE_BOUNDARY_PREPOSITIONS,
     is_date,
     is_date_or_recurrence,
     is_number,
@@ -22,12 +22,12 @@ from bot.framework.params import Syntax
 from bot.framework.signature import CommandSignature, Param
 from bot.i18n.catalog import fold_text
 from bot.i18n.input_words import keyword_set, list_sentence_words
-from bot.parse.matchers import MAX_VALUE_WORDS, match_value
+from bot.parse.matchers import MAX_WORDS_PER_VALUE, match_value
 from bot.parse.tokenizer import Token, is_quoted_text, join_raw, join_tokens, tokenize_line
 
 _MAX_TEXT_WORDS: Final = 40
 _CONJUNCTIONS: Final = keyword_set("and or &")
-_PREPOSITIONS: Final = BOUNDARY_WORDS | {"of", "about", "for"}
+_PREPOSITIONS: Final = DATE_BOUNDARY_PREPOSITIONS | {"of", "about", "for"}
 """A date that follows one of these may belong to the text: `prepare for thursday`."""
 _DATE_MODIFIERS: Final = _PREPOSITIONS | _CONJUNCTIONS | {"not", "no"}
 """A text that ends with one of these may have taken it from the date: `call not friday`."""
@@ -54,7 +54,7 @@ def match_sentence(
     for template in (sentence.template for sentence in signature.command.list_entry_points(Sentence)):
         conditions = {token.name: token.value for token in tokenize_line(template) if token.name}
         words = [word for word in template.split() if ":" not in word]
-        elements = [signature.by_name[word[1:-1]] if word.startswith("{") else word for word in words]
+        elements = [signature.params_by_name[word[1:-1]] if word.startswith("{") else word for word in words]
         if not conditions.items() <= named.items() or any(f"{{{name}}}" in words for name in named):
             continue
         for spans in _match_elements(elements, tokens):
@@ -83,7 +83,7 @@ def _match_elements(
     element, others = (first, elements[1:]) if at_start else (last, elements[:-1])
     if at_start and isinstance(element, str):
         tokens = _split_elision(tokens)
-    for length in range(min(len(tokens) - 1, MAX_VALUE_WORDS), 0, -1):
+    for length in range(min(len(tokens) - 1, MAX_WORDS_PER_VALUE), 0, -1):
         span, rest = (tokens[:length], tokens[length:]) if at_start else (tokens[-length:], tokens[:-length])
         if isinstance(element, Param):
             if match_value(element, span):
@@ -97,7 +97,7 @@ def _split_elision(tokens: Sequence[Token]) -> Sequence[Token]:
     match = _ELISION.fullmatch(tokens[0].raw) if tokens else None
     if match is None:
         return tokens
-    return [Token(match[1], match[1]), Token(match[2], match[2], gap=""), *tokens[1:]]
+    return [Token(match[1], match[1]), Token(match[2], match[2], leading_whitespace=""), *tokens[1:]]
 
 
 def _is_exact(spans: Mapping[Param, Sequence[Token]], elements: Sequence[Element]) -> bool:
@@ -133,5 +133,5 @@ def _contains_date(tokens: Sequence[Token]) -> bool:
     return any(
         is_date_or_recurrence(join_raw(tokens[start:end]).rstrip(",;:"))
         for start in range(len(tokens))
-        for end in range(start + 1, min(start + MAX_VALUE_WORDS, len(tokens)) + 1)
+        for end in range(start + 1, min(start + MAX_WORDS_PER_VALUE, len(tokens)) + 1)
     )

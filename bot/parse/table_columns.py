@@ -68,7 +68,7 @@ def find_column(heading: str) -> str:
     return _COLUMNS.get(fold_text(heading.replace("_", " ").replace("’", "'").strip(" *:")), "")
 
 
-def is_inactive(value: str) -> bool:
+def is_inactive_account_status(value: str) -> bool:
     """Return whether a cell marks an account as deactivated, banned or a bot."""
     return fold_text(value) in _INACTIVE
 
@@ -103,7 +103,7 @@ def identify_columns(heading: Sequence[str], rows: Sequence[Sequence[str]]) -> t
     for index, column in enumerate(columns):
         is_repeated = column in columns[:index] and column not in ("password", "locked")
         if not column or is_repeated:
-            is_status = any(is_inactive(row[index]) for row in rows if index < len(row))
+            is_status = any(is_inactive_account_status(row[index]) for row in rows if index < len(row))
             columns[index] = STATUS_COLUMN if is_status else ""
     return tuple(columns)
 

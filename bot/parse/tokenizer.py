@@ -10,11 +10,16 @@ import re
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
-from bot.models.arguments import CYRILLIC_ID, CYRILLIC_TO_LATIN, ITEM_SUFFIX, SEPARATORS
+from bot.models.arguments import (
+    CYRILLIC_SHORT_ID_PATTERN,
+    CYRILLIC_TO_LATIN,
+    LIST_SEPARATORS,
+    SHORT_ID_ITEM_SUFFIX_PATTERN,
+)
 
 MAX_LINE_LENGTH: Final = 200_000
 """Characters. Longer lines are not tokenized."""
-SHORT_ID_PATTERN: Final = re.compile(rf"[A-Za-z]-?[0-9]{{1,9}}(?:{ITEM_SUFFIX})?")
+SHORT_ID_PATTERN: Final = re.compile(rf"[A-Za-z]-?[0-9]{{1,9}}(?:{SHORT_ID_ITEM_SUFFIX_PATTERN})?")
 """A short id in a line: `P-1`, `p1` or `P-7.5`."""
 
 _CLOSING_QUOTES: Final = {'"': "", "“": "”", "„": "”“", "”": "”", "«": "»", "»": "«»"}
@@ -28,8 +33,8 @@ _SINGLE_QUOTED: Final = re.compile(r"(?:'(?=\S)(.{1,500}?)'|‘(.{1,500}?)’)(?
 _ESCAPE: Final = re.compile(r'\\(["\\])')
 _PREFIX: Final = re.compile(r"(\s*)(?:([^\W\d]{1,32})[:：](?!//))?")
 """The whitespace and the name in front of a value."""
-_WORD: Final = re.compile(rf"[{SEPARATORS}](?=[{''.join(_OPENING_QUOTES)}])|\S*")
-_ID_NUMBER: Final = re.compile(rf"([0-9]{{1,9}})((?:{ITEM_SUFFIX})?)")
+_WORD: Final = re.compile(rf"[{LIST_SEPARATORS}](?=[{''.join(_OPENING_QUOTES)}])|\S*")
+_ID_NUMBER: Final = re.compile(rf"([0-9]{{1,9}})((?:{SHORT_ID_ITEM_SUFFIX_PATTERN})?)")
 
 
 class Token(NamedTuple):
@@ -42,7 +47,7 @@ class Token(NamedTuple):
     name: str = ""
     """In lower case: "closes" in `closes:friday`."""
     is_quoted: bool = False
-    gap: str = " "
+    leading_whitespace: str = " "
     """The whitespace in front of it. Several spaces count as one."""
 
 
@@ -94,12 +99,14 @@ def _read_word(line: str, start: int) -> tuple[str, int]:
     match = _WORD.match(line, start)
     assert match is not None, "the pattern matches the empty string"
     word = match[0]
-    return CYRILLIC_TO_LATIN[word[0]] + word[1:] if CYRILLIC_ID.fullmatch(word) else word, match.end()
+    return CYRILLIC_TO_LATIN[word[0]] + word[1:] if CYRILLIC_SHORT_ID_PATTERN.fullmatch(
+        word
+    ) else word, match.end()
 
 
 def join_raw(tokens: Sequence[Token]) -> str:
     """Return tokens as they were typed, with their quotes and line breaks."""
-    return "".join(token.gap + token.raw for token in tokens).lstrip()
+    return "".join(token.leading_whitespace + token.raw for token in tokens).lstrip()
 
 
 def join_tokens(tokens: Sequence[Token]) -> str:

@@ -7,7 +7,7 @@ from urllib.parse import urlsplit
 from bot.i18n import Code, Text
 
 
-def is_public_url(link: str) -> bool:
+def is_http_url(link: str) -> bool:
     """Return whether a link is an HTTP or HTTPS URL with a host and without whitespace."""
     try:
         parts = urlsplit(link)

@@ -10,7 +10,7 @@ from bot.i18n import Text
 from bot.models.delivery_log import DeliveryReason
 from bot.rendering.phrases import list_with_overflow
 
-MAX_NAMES: Final = 5
+MAX_LISTED_NAMES: Final = 5
 
 REASON_LABELS: Final[Mapping[DeliveryReason, Text]] = {
     DeliveryReason.SCHEDULED: Text("at the scheduled time"),
@@ -41,6 +41,6 @@ def render_no_email_notice(names: Sequence[str]) -> tuple[Block, ...]:
         return ()
     text = Text(
         "No e-mail about this goes to {names}. They have not accepted their invitation, or cannot be reached.",
-        names=list_with_overflow(names, MAX_NAMES),
+        names=list_with_overflow(names, MAX_LISTED_NAMES),
     )
     return (Footnote(text),)

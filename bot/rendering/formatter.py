@@ -43,7 +43,7 @@ from bot.i18n import (
 )
 from bot.i18n.translated import select_translation
 from bot.models.interactions import UserLocale
-from bot.models.members import OFFERED_STAKEHOLDERS
+from bot.models.members import SELECTABLE_STAKEHOLDER_NAMES
 from bot.rendering.text_width import FIRST_WIDE_CHARACTER
 
 log = logging.getLogger(__name__)
@@ -125,7 +125,7 @@ class PlainMarkup:
 
     resolve_name: Callable[[AccountRef], str] | None = None
     """A function that returns an account's display name, for platforms whose user ids are not names."""
-    show_relative: bool = False
+    shows_relative_time: bool = False
     """Whether to add relative times. They suit text that is read at once, but would go stale on a button."""
 
     def render_literal(self, text: str, locale: UserLocale) -> str:
@@ -172,7 +172,7 @@ class PlainMarkup:
 
     def render_short_date(self, date: ShortDate, locale: UserLocale) -> str:
         """Render a short date, followed by the relative time in brackets if `shows_relative_time` is set."""
-        relative = format_relative_date(date, locale) if self.show_relative else ""
+        relative = format_relative_date(date, locale) if self.shows_relative_time else ""
         if not relative:
             return format_short_date(date, locale)
         return format_short_date(date, locale) + (
@@ -274,7 +274,7 @@ def _render_argument(arg: TextArg, locale: UserLocale, markup: Markup) -> str:
             return _isolate_direction(channel, channel, locale)
         case TextList():
             items = [_render_argument(item, locale, markup) for item in arg.items]
-            return catalog.join_localized(items, locale.language, alternatives=arg.alternatives)
+            return catalog.join_localized(items, locale.language, alternatives=arg.joins_with_or)
         case Fraction():  # Checked last, because `isinstance` is slow for `Fraction`.
             return markup.render_literal(catalog.format_number(arg, locale.language), locale)
         case _:
@@ -297,7 +297,7 @@ def _index_stakeholder_names() -> dict[str, str]:
     """Map the standard stakeholder group names of all languages to their English source text."""
     pairs = [
         (stakeholder.source, language)
-        for stakeholder in OFFERED_STAKEHOLDERS
+        for stakeholder in SELECTABLE_STAKEHOLDER_NAMES
         for language in catalog.list_languages()
     ]
     return {catalog.fold_text(catalog.translate_text(source, language)): source for source, language in pairs}

@@ -14,8 +14,8 @@ from bot.i18n import (
     Text,
     TextArg,
     TimezoneCity,
-    dynamic_text,
     join_and,
+    make_text_from_trusted_source,
     verbatim_text,
 )
 from bot.i18n.translated import combine_translations
@@ -46,7 +46,7 @@ def append_facilitators(sentence: LazyText, names: Sequence[str]) -> LazyText:
 
 def format_charter_title(charter: Charter) -> Text:
     """Return the title of a charter as a translatable message."""
-    return dynamic_text(charter.title)
+    return make_text_from_trusted_source(charter.title)
 
 
 def format_appeal_body(name: str) -> LazyText:
@@ -92,7 +92,7 @@ def disable_links(text: str) -> str:
     return re.sub(r"(?i):(?=//)|\bwww(?=\.)", "\\g<0>\u2060", text)
 
 
-def end_sentence(text: str) -> str:
+def ensure_full_stop(text: str) -> str:
     """Add a full stop to user text and its translations if they end in a letter or digit."""
     return (
         _add_full_stop(text)

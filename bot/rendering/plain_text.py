@@ -55,7 +55,7 @@ from bot.rendering.text_width import (
 )
 
 _WHITESPACE = re.compile(r"[ \t\n]+")
-_PLAIN = PlainMarkup(show_relative=True)
+_PLAIN = PlainMarkup(shows_relative_time=True)
 
 
 class _SingleLineMarkup:

@@ -109,7 +109,10 @@ def serialize_reply(reply: Reply) -> str:
     If the reply has `blocks_to_store_instead`, those replace its blocks.
     """
     return _serialize(
-        tuple(reply.stored_blocks or reply.blocks), reply.error_code, reply.field_errors, reply.is_user_erased
+        tuple(reply.blocks_to_store_instead or reply.blocks),
+        reply.error_code,
+        reply.field_errors,
+        reply.is_user_erased,
     )
 
 

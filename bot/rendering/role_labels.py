@@ -65,7 +65,7 @@ def format_term_end(until: datetime) -> ShortDay:
     return ShortDay(until, "UTC")
 
 
-def with_term(role: LazyText, until: datetime | None) -> LazyText:
+def with_term_end(role: LazyText, until: datetime | None) -> LazyText:
     """Append "until" and the last day of the term to a role's label, if the term is limited."""
     return role if until is None else Text("{role} until {day}", role=role, day=format_term_end(until))
 

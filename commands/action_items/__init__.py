@@ -5,8 +5,8 @@ from __future__ import annotations
 from functools import partial
 
 from bot.framework import hooks
-from bot.framework.events import MemberLeft, MembersRemoved, SuspensionEnded
-from bot.framework.feature import Feature, Handler, Job, Lookup, PublicAuditText, passes_guard
+from bot.framework.events import DecisionSuspensionEnded, MemberLeft, MembersRemoved
+from bot.framework.feature import EntityLookup, Feature, Handler, Job, PublicAuditText, passes_guard
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
 from commands.action_items import commands, handlers, jobs, lookup, notifications, permissions, summaries
@@ -14,7 +14,7 @@ from storage import action_items
 from storage.action_items import ActionItemStatus
 from storage.session import UnitOfWork
 
-_OPEN_ITEM_GUARDS = {"action": permissions.require_can_edit_open}
+_OPEN_ITEM_GUARDS = {"action": permissions.require_open_and_editable}
 
 feature = Feature[UnitOfWork](
     name="action",
@@ -23,9 +23,12 @@ feature = Feature[UnitOfWork](
         Handler(
             commands.AddActionItem,
             handlers.add_action_item,
-            {"decision": permissions.require_decision_in_force, "poll": permissions.require_can_follow_up},
-            customize_form=handlers.customize_item_form,
-            overview=handlers.list_own_items,
+            {
+                "decision": permissions.require_decision_in_force,
+                "poll": permissions.require_can_follow_up_poll,
+            },
+            customize_form=handlers.customize_action_item_form,
+            overview=handlers.list_own_action_items,
         ),
         Handler(
             commands.RequestMediation,
@@ -38,20 +41,20 @@ feature = Feature[UnitOfWork](
             commands.EditActionItem,
             handlers.edit_action_item,
             _OPEN_ITEM_GUARDS,
-            customize_form=handlers.customize_item_form,
-            undo=handlers.restore_text,
+            customize_form=handlers.customize_action_item_form,
+            undo=handlers.undo_action_item_edit,
         ),
         # A completed item can still be given a result, so the guard only filters suggestions.
         Handler(
             commands.CompleteActionItem,
             handlers.complete_action_item,
-            suggestion_filters={"action": partial(passes_guard, permissions.require_can_edit_open)},
+            suggestion_filters={"action": partial(passes_guard, permissions.require_open_and_editable)},
         ),
         Handler(
             commands.AssignActionItem,
             handlers.assign_action_item,
             _OPEN_ITEM_GUARDS,
-            customize_form=handlers.customize_item_form,
+            customize_form=handlers.customize_action_item_form,
         ),
         Handler(
             commands.DeclineActionItem,
@@ -62,7 +65,7 @@ feature = Feature[UnitOfWork](
             commands.RescheduleActionItem,
             handlers.reschedule_action_item,
             _OPEN_ITEM_GUARDS,
-            customize_form=handlers.customize_item_form,
+            customize_form=handlers.customize_action_item_form,
         ),
         Handler(
             commands.CancelActionItem,
@@ -76,19 +79,19 @@ feature = Feature[UnitOfWork](
             commands.RemindAssignees, handlers.remind_assignees, {"action": permissions.require_can_remind}
         ),
     ),
-    jobs=(Job(jobs.OVERDUE_JOB, "action", jobs.mark_overdue),),
+    jobs=(Job(jobs.MARK_OVERDUE_JOB, "action", jobs.mark_overdue),),
     entities=(
-        Lookup(
+        EntityLookup(
             "action",
             lookup.get_action_item,
             lookup.suggest_action_items,
-            id_prefix="A",
+            short_id_prefix="A",
             choice_prompt=Text("Which action do you mean?"),
             related_details={"poll": summaries.render_poll_follow_ups},
             get_start_time=lambda item: item.created_at,
         ),
-        Lookup("owners", lookup.resolve_assignees, lookup.suggest_assignees, lookup.format_assignees),
-        Lookup(
+        EntityLookup("owners", lookup.resolve_assignees, lookup.suggest_assignees, lookup.format_assignees),
+        EntityLookup(
             "owners or group",
             lookup.resolve_assignees_or_group,
             lookup.suggest_assignees_or_group,
@@ -96,7 +99,7 @@ feature = Feature[UnitOfWork](
         ),
     ),
     listeners={
-        SuspensionEnded: handlers.on_suspension_ended,
+        DecisionSuspensionEnded: handlers.on_suspension_ended,
         MemberLeft: handlers.on_member_left,
         MembersRemoved: handlers.on_members_removed,
     },
@@ -106,7 +109,7 @@ feature = Feature[UnitOfWork](
         ),
         hooks.summary_items(
             {
-                SummarySection.UPCOMING: summaries.list_long_overdue,
+                SummarySection.UPCOMING: summaries.list_long_overdue_digest_items,
                 SummarySection.ASSIGNMENTS: summaries.list_pinned_card_items,
                 SummarySection.AGENDA_ITEMS: summaries.list_agenda_items,
             }
@@ -121,7 +124,7 @@ feature = Feature[UnitOfWork](
         hooks.group_page(summaries.render_group_page_section),
         hooks.stakeholder_shares(summaries.list_stakeholder_shares),
     ),
-    audit={
+    audit_descriptions={
         "action.added": PublicAuditText(Text("Action added")),
         "action.edited": PublicAuditText(Text("Action edited")),
         "action.assigned": PublicAuditText(Text("Action reassigned")),

@@ -36,7 +36,9 @@ from storage.objections.objections import Objection
 from storage.polls.polls import Poll
 
 Assignees = tuple[Member, ...]
-_LABEL_PARAM = TextParam(description=Text("a label to gather actions by"), max_length=60, needs_name=True)
+_LABEL_PARAM = TextParam(
+    description=Text("a label to gather actions by"), max_length=60, is_keyword_only=True
+)
 _MAX_NOTE_LENGTH = 1000
 
 
@@ -106,7 +108,7 @@ class AddActionItem(Command):
             description=Text("the number of a part of that poll"),
             label=Text("Which part?"),
             max_length=20,
-            needs_name=True,
+            is_keyword_only=True,
         ),
     ] = ""
     meeting: Annotated[
@@ -265,7 +267,9 @@ class RescheduleActionItem(ActionItemCommand):
 
     when: Annotated[
         datetime | None,
-        DateTimeParam(description=Text("by when"), label=Text("Due"), date_only=True, reschedules="due_at"),
+        DateTimeParam(
+            description=Text("by when"), label=Text("Due"), date_only=True, rescheduled_attribute="due_at"
+        ),
     ] = None
 
 

@@ -11,9 +11,9 @@ from bot.dates.timezones import is_end_of_day
 from bot.errors import CommandError, ErrorCode, FormRequired, invalid_argument, require_change
 from bot.framework.buttons import make_next_page_button
 from bot.framework.context import CommandContext
-from bot.framework.events import ActionItemChanged, MemberLeft, MembersRemoved, SuspensionEnded
-from bot.framework.form_limits import MAX_FIELDS
-from bot.framework.quotas import get_quota_start, require_quota
+from bot.framework.events import ActionItemChanged, DecisionSuspensionEnded, MemberLeft, MembersRemoved
+from bot.framework.form_limits import MAX_FORM_FIELDS
+from bot.framework.quotas import get_quota_day_start, require_quota
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.i18n import LazyText, ShortDateTime, ShortDay, Text
 from bot.models import audit_chain
@@ -39,20 +39,20 @@ from commands.action_items.commands import (
 )
 from commands.action_items.jobs import schedule_follow_up
 from commands.action_items.lookup import resolve_assignees
-from commands.action_items.notifications import notify_assignees, warn_about_unreached
+from commands.action_items.notifications import notify_assignees_of_change, render_unreachable_assignee_notes
 from commands.action_items.permissions import (
     ASSIGNMENT_QUOTA,
-    can_manage,
     is_assignee,
+    is_creator_or_facilitator,
+    require_assignees_are_members,
     require_can_cancel,
     require_can_decline,
     require_can_edit,
-    require_can_edit_open,
-    require_can_follow_up,
+    require_can_follow_up_poll,
     require_can_remind,
     require_can_reopen,
-    require_current_members,
     require_decision_in_force,
+    require_open_and_editable,
 )
 from commands.action_items.rules import WEEK
 from storage import action_items, audit, liaisons
@@ -84,11 +84,11 @@ def add_action_item(ctx: CommandContext[UnitOfWork], command: AddActionItem) -> 
         return _send_liaison_request(ctx, command, command.who)
     tx, group = ctx.tx, ctx.group
     assignees = command.who or resolve_assignees(ctx, "me", False)
-    require_current_members(assignees)
+    require_assignees_are_members(assignees)
     due_at = None if command.due is None else resolve_due_date(ctx, "due", command.due, group.timezone)
     if any(member.number != ctx.membership.number for member in assignees):
         assigned_today = action_items.count_assigned_to_others(
-            tx, group.id, ctx.membership.number, get_quota_start(ctx)
+            tx, group.id, ctx.membership.number, get_quota_day_start(ctx)
         )
         require_quota(ctx, ASSIGNMENT_QUOTA, used=assigned_today)
     poll_short_id = _resolve_source_poll(ctx, command)
@@ -103,9 +103,9 @@ def add_action_item(ctx: CommandContext[UnitOfWork], command: AddActionItem) -> 
         poll_short_id=poll_short_id,
         link=ctx.request.platform_info.permalink,
         due_at=due_at,
-        created_by=ctx.membership.number,
+        creator_number=ctx.membership.number,
         created_at=ctx.now,
-        assigned_by=ctx.membership.number,
+        assigner_number=ctx.membership.number,
         assigned_at=ctx.now,
         changed_at=ctx.now,
         assignees=[ActionAssignee(participant=number) for number in numbers],
@@ -122,9 +122,17 @@ def add_action_item(ctx: CommandContext[UnitOfWork], command: AddActionItem) -> 
     _log_status_change(ctx, "action.added", item, facts, link=item.link)
     schedule_follow_up(ctx, item)
     meeting_blocks = (
-        ctx.invoke_button(views.make_meeting_button(command.meeting)).blocks if command.meeting else ()
+        ctx.invoke_button(views.make_return_to_meeting_button(command.meeting)).blocks
+        if command.meeting
+        else ()
     )
-    return Reply((*views.render_added(item), *warn_about_unreached(ctx, item), *meeting_blocks))
+    return Reply(
+        (
+            *views.render_added_confirmation(item),
+            *render_unreachable_assignee_notes(ctx, item),
+            *meeting_blocks,
+        )
+    )
 
 
 def _resolve_source_poll(ctx: CommandContext[UnitOfWork], command: AddActionItem) -> str:
@@ -141,7 +149,7 @@ def _resolve_source_poll(ctx: CommandContext[UnitOfWork], command: AddActionItem
         raise invalid_argument("poll", Text("Which poll has this part?"))
     if poll is None:
         return ""
-    require_can_follow_up(ctx, poll)
+    require_can_follow_up_poll(ctx, poll)
     if part and polls.find_by_number(ctx.tx, poll.group_id, poll.number, None, part) is None:
         raise invalid_argument("part", Text("There is no part {part} here.", part=part))
     return f"P-{poll.number}.{part}" if part else poll.short_id
@@ -162,7 +170,7 @@ def _send_liaison_request(
     arguments = {"text": command.text, "who": recipient.unique_name}
     if command.due is not None:
         arguments["due"] = f"{command.due:%Y-%m-%dT%H:%M}Z"
-    if recipient.other is not None and not recipient.other.is_known:
+    if recipient.target_group is not None and not recipient.target_group.has_prior_contact:
         raise _make_liaison_form(ctx, arguments)
     return ctx.invoke_button(make_button(Text("Send request"), "request ask", ctx.group.id, **arguments))
 
@@ -207,7 +215,9 @@ def customize_mediation_form(
     return form.map_fields(customize_field)
 
 
-def customize_item_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form) -> Form:
+def customize_action_item_form(
+    ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form
+) -> Form:
     """Add a member picker and default values to the forms that add or change an action item.
 
     The due date defaults to a week from now, because items without one get no reminders. A follow-up of a
@@ -235,7 +245,7 @@ def customize_item_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str,
         form = replace(form, fields=(*form.fields, part))
     if (
         poll is not None
-        and len(form.fields) < MAX_FIELDS
+        and len(form.fields) < MAX_FORM_FIELDS
         and not any(field.name == "line" for field in form.fields)
     ):
         label = FormField(
@@ -254,11 +264,13 @@ def show_action_item(ctx: CommandContext[UnitOfWork], command: ShowActionItem) -
     if ctx.membership_or_none is None:
         blocks = views.render_details(item, can_edit=False, can_cancel=False, is_public=ctx.is_outsider)
     else:
-        is_manager = can_manage(ctx, item)
+        is_manager = is_creator_or_facilitator(ctx, item)
         blocks = views.render_details(
             item, can_edit=is_manager or is_assignee(ctx, item), can_cancel=is_manager
         )
-    return Reply(blocks, list_item=views.make_list_item(item, ctx.now) if ctx.is_page else None)
+    return Reply(
+        blocks, list_item=views.make_web_list_item(item, ctx.now) if ctx.is_web_page_request else None
+    )
 
 
 def list_action_items(ctx: CommandContext[UnitOfWork], command: ListActionItems) -> Reply:
@@ -267,7 +279,7 @@ def list_action_items(ctx: CommandContext[UnitOfWork], command: ListActionItems)
         raise invalid_argument("who", Text("Name one person."))
     participant = command.who[0].number if command.who else 0
     group_id, state = ctx.group.id, command.state
-    page_size = WEB_PAGE_SIZE if ctx.is_page else CHAT_PAGE_SIZE
+    page_size = WEB_PAGE_SIZE if ctx.is_web_page_request else CHAT_PAGE_SIZE
     offset = (command.page - 1) * page_size
     label = normalize_name(command.line)
     matches = action_items.list_action_items(
@@ -284,7 +296,7 @@ def list_action_items(ctx: CommandContext[UnitOfWork], command: ListActionItems)
             state=state.value,
             who=who,
         )
-    if ctx.is_page:
+    if ctx.is_web_page_request:
         blocks = views.render_web_list(matches[:page_size], state, ctx.now, next_page)
     else:
         blocks = views.render_chat_list(matches[:page_size], state, group_id, ctx.now, next_page)
@@ -293,7 +305,7 @@ def list_action_items(ctx: CommandContext[UnitOfWork], command: ListActionItems)
     return Reply(blocks)
 
 
-def list_own_items(ctx: CommandContext[UnitOfWork]) -> Reply | None:
+def list_own_action_items(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     """Answer `/action` without arguments by listing the caller's open action items.
 
     Returns:
@@ -313,18 +325,18 @@ def list_own_items(ctx: CommandContext[UnitOfWork]) -> Reply | None:
 
 def edit_action_item(ctx: CommandContext[UnitOfWork], command: EditActionItem) -> Reply:
     """Change the text of an open action item."""
-    require_can_edit_open(ctx, command.action)
-    require_change(command.action.text, command.text, views.format_summary(command.action))
-    row = action_items.edit_action_item(ctx.tx, command.action, ctx.now)
+    require_open_and_editable(ctx, command.action)
+    require_change(command.action.text, command.text, views.format_item_summary(command.action))
+    row = action_items.get_row_for_edit(ctx.tx, command.action, ctx.now)
     row.text = command.text
     item = action_items.get_view(ctx.tx, row)
     audit.log_event(ctx, "action.edited", item, {"text": item.text})
     schedule_follow_up(ctx, item)
     undo = make_undo_buttons(ctx, EditActionItem, action=item.key, was=command.action.text, now=item.text)
-    return Reply(views.render_confirmation(Text("Changed:"), views.format_summary(item), *undo))
+    return Reply(views.render_confirmation(Text("Changed:"), views.format_item_summary(item), *undo))
 
 
-def restore_text(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]) -> Reply:
+def undo_action_item_edit(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]) -> Reply:
     """Undo an edit of an action item's text, unless the text has changed again since."""
     item = action_items.find_by_key(ctx.tx, undo_data["action"])
     if item is None or item.text != undo_data["now"]:
@@ -337,17 +349,19 @@ def complete_action_item(ctx: CommandContext[UnitOfWork], command: CompleteActio
     item, note = command.action, command.note
     if item.state == ActionItemStatus.DONE and note:
         require_can_edit(ctx, item)
-        require_change(item.result, note, views.format_sentence(item))
+        require_change(item.result, note, views.format_item_as_sentence(item))
     else:
-        require_can_edit_open(ctx, item)
+        require_open_and_editable(ctx, item)
     item = _close_item(ctx, item, ActionItemStatus.DONE, note)
-    notify_assignees(ctx, _log_status_change(ctx, "action.completed", item, note=note), item)
+    notify_assignees_of_change(ctx, _log_status_change(ctx, "action.completed", item, note=note), item)
     add_result = (
         () if note else (views.make_item_button(item, Text("Add result"), "action done", window="yes"),)
     )
     undo = views.make_item_undo_buttons(item, "action reopen")
     return Reply(
-        views.render_confirmation(Text("Done:"), views.format_sentence(item), *undo, *add_result, note=note)
+        views.render_confirmation(
+            Text("Done:"), views.format_item_as_sentence(item), *undo, *add_result, note=note
+        )
     )
 
 
@@ -355,45 +369,51 @@ def cancel_action_item(ctx: CommandContext[UnitOfWork], command: CancelActionIte
     """Cancel an open action item and notify its assignees."""
     require_can_cancel(ctx, command.action)
     item = _close_item(ctx, command.action, ActionItemStatus.CANCELLED, command.reason)
-    notify_assignees(ctx, _log_status_change(ctx, "action.cancelled", item, reason=command.reason), item)
+    notify_assignees_of_change(
+        ctx, _log_status_change(ctx, "action.cancelled", item, reason=command.reason), item
+    )
     undo = views.make_item_undo_buttons(item, "action reopen")
     return Reply(
-        views.render_confirmation(Text("Cancelled:"), views.format_sentence(item), *undo, note=command.reason)
+        views.render_confirmation(
+            Text("Cancelled:"), views.format_item_as_sentence(item), *undo, note=command.reason
+        )
     )
 
 
 def reopen_action_item(ctx: CommandContext[UnitOfWork], command: ReopenActionItem) -> Reply:
     """Reopen a completed or cancelled action item, and retract the notices that it had ended."""
     require_can_reopen(ctx, command.action)
-    row = action_items.edit_action_item(ctx.tx, command.action, ctx.now)
-    row.state, row.result, row.ended_at, row.suspended_by = ActionItemStatus.OPEN, "", None, ""
+    row = action_items.get_row_for_edit(ctx.tx, command.action, ctx.now)
+    row.state, row.result, row.ended_at, row.suspending_decision_key = ActionItemStatus.OPEN, "", None, ""
     item = action_items.get_view(ctx.tx, row)
     for kind in ("action.completed", "action.cancelled"):
         if entry := audit.find_latest_of_kind(ctx.tx, item.group_id, item.short_id, kind):
             change_notices.retract_change_notice(ctx.tx, item.group_id, entry.seq, ctx.now)
     _log_status_change(ctx, "action.reopened", item)
     schedule_follow_up(ctx, item)
-    return Reply(views.render_confirmation(Text("Open again:", context="done"), views.format_summary(item)))
+    return Reply(
+        views.render_confirmation(Text("Open again:", context="done"), views.format_item_summary(item))
+    )
 
 
 def reschedule_action_item(ctx: CommandContext[UnitOfWork], command: RescheduleActionItem) -> Reply:
     """Change an action item's due date, or offer some later dates if none was given."""
-    require_can_edit_open(ctx, command.action)
+    require_open_and_editable(ctx, command.action)
     if command.when is None:
-        return Reply(views.render_later_dates(command.action, ctx.locale.timezone, ctx.now))
+        return Reply(views.render_due_date_extensions(command.action, ctx.locale.timezone, ctx.now))
     previous_due_at, due_at = (
         command.action.due_at,
         resolve_due_date(ctx, "when", command.when, ctx.group.timezone),
     )
-    require_change(previous_due_at, due_at, views.format_summary(command.action))
-    row = action_items.edit_action_item(ctx.tx, command.action, ctx.now)
+    require_change(previous_due_at, due_at, views.format_item_summary(command.action))
+    row = action_items.get_row_for_edit(ctx.tx, command.action, ctx.now)
     row.due_at = due_at
     item = action_items.get_view(ctx.tx, row)
     facts = {"from": audit_chain.format_timestamp(previous_due_at)} if previous_due_at else {}
     audit_seq = audit.log_event(
         ctx, "action.rescheduled", item, {**facts, "to": audit_chain.format_timestamp(due_at)}
     )
-    notify_assignees(ctx, audit_seq, item)
+    notify_assignees_of_change(ctx, audit_seq, item)
     schedule_follow_up(ctx, item)
     undo = (
         views.make_item_undo_buttons(item, "action due", when=f"{previous_due_at:%Y-%m-%dT%H:%M}Z")
@@ -402,9 +422,9 @@ def reschedule_action_item(ctx: CommandContext[UnitOfWork], command: RescheduleA
     )
     day = ShortDay(due_at, item.timezone) if is_end_of_day(due_at, item.timezone) else ShortDateTime(due_at)
     summary = (
-        views.format_summary(item)
+        views.format_item_summary(item)
         if ctx.is_undo
-        else join_lines(Text("{day}.", day=day), views.format_sentence(item))
+        else join_lines(Text("{day}.", day=day), views.format_item_as_sentence(item))
     )
     return Reply(views.render_confirmation(Text("New date:"), summary, *undo))
 
@@ -414,23 +434,23 @@ def assign_action_item(ctx: CommandContext[UnitOfWork], command: AssignActionIte
 
     If another group is named, the form for a liaison request opens instead.
     """
-    require_can_edit_open(ctx, command.action)
+    require_open_and_editable(ctx, command.action)
     if isinstance(command.who, LiaisonRecipient):  # The item keeps its assignees until they close it.
         raise _make_liaison_form(ctx, {"text": command.action.text, "who": command.who.unique_name})
-    require_current_members(command.who)
+    require_assignees_are_members(command.who)
     previous = action_items.list_assignee_numbers(ctx.tx, command.action.id)
     assignees = [member.number for member in command.who]
-    require_change({*previous}, {*assignees}, views.format_summary(command.action))
+    require_change({*previous}, {*assignees}, views.format_item_summary(command.action))
     item = _set_assignees(ctx, command.action, assignees, "action.assigned", ctx.membership.number)
     # A former assignee may not take the item back, and a button's payload holds only three members.
-    can_undo = can_manage(ctx, item) and len(previous) <= 3
+    can_undo = is_creator_or_facilitator(ctx, item) and len(previous) <= 3
     undo = views.make_item_undo_buttons(
         item, "action assign", who=",".join(f"#{number}" for number in previous)
     )
     blocks = views.render_confirmation(
-        Text("Assigned:"), views.format_summary(item), *(undo if can_undo else ())
+        Text("Assigned:"), views.format_item_summary(item), *(undo if can_undo else ())
     )
-    return Reply((*blocks, *warn_about_unreached(ctx, item)))
+    return Reply((*blocks, *render_unreachable_assignee_notes(ctx, item)))
 
 
 def decline_action_item(ctx: CommandContext[UnitOfWork], command: DeclineActionItem) -> Reply:
@@ -439,9 +459,9 @@ def decline_action_item(ctx: CommandContext[UnitOfWork], command: DeclineActionI
     was_only_assignee = len(action_items.list_assignee_numbers(ctx.tx, command.action.id)) == 1
     item = _remove_assignee(ctx, command.action, ctx.membership.number)
     return Reply(
-        views.render_declined(item)
+        views.render_declined_confirmation(item)
         if was_only_assignee
-        else views.render_confirmation(Text("Assigned:"), views.format_summary(item))
+        else views.render_confirmation(Text("Assigned:"), views.format_item_summary(item))
     )
 
 
@@ -451,10 +471,15 @@ def remind_assignees(ctx: CommandContext[UnitOfWork], command: RemindAssignees) 
     person_ids = action_items.list_assignee_person_ids(ctx.tx, command.action.id)
     delivery_log.wake_planners(ctx.tx, person_ids, ctx.now, urgent=True, repeat=command.action.key)
     text = Text(
-        "{owners}. {text}.", owners=command.action.assignee_names, text=views.shorten_text(command.action)
+        "{owners}. {text}.",
+        owners=command.action.assignee_names,
+        text=views.shorten_item_text(command.action),
     )
     return Reply(
-        (*views.render_confirmation(Text("Reminded:"), text), *warn_about_unreached(ctx, command.action))
+        (
+            *views.render_confirmation(Text("Reminded:"), text),
+            *render_unreachable_assignee_notes(ctx, command.action),
+        )
     )
 
 
@@ -471,7 +496,7 @@ def on_member_left(ctx: CommandContext[UnitOfWork], event: MemberLeft) -> None:
 
 def on_members_removed(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
     """Cancel the open items that removed members created, if the removal also cancels what they posted."""
-    if not event.cancel_posts:
+    if not event.should_cancel_posts:
         return
     for participant in event.participants:
         for item in action_items.list_created_by(ctx.tx, ctx.group.id, ActionItemStatus.OPEN, participant):
@@ -480,13 +505,13 @@ def on_members_removed(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -
             )
 
 
-def on_suspension_ended(ctx: CommandContext[UnitOfWork], event: SuspensionEnded) -> None:
+def on_suspension_ended(ctx: CommandContext[UnitOfWork], event: DecisionSuspensionEnded) -> None:
     """Resume or cancel the action items that were suspended together with a decision."""
     for suspended in action_items.list_suspended(ctx.tx, ctx.group.id, event.decision_key):
         item = action_items.resume_action_item(ctx.tx, suspended)
-        if event.cancel:
+        if event.should_cancel_action_items:
             item = _close_item(ctx, item, ActionItemStatus.CANCELLED, "")
-            notify_assignees(ctx, _log_status_change(ctx, "action.cancelled", item), item)
+            notify_assignees_of_change(ctx, _log_status_change(ctx, "action.cancelled", item), item)
         else:
             schedule_follow_up(ctx, item)
 
@@ -511,7 +536,7 @@ def _log_status_change(
 def _close_item(
     ctx: CommandContext[UnitOfWork], item: ActionItemView, state: ActionItemStatus, result: str
 ) -> ActionItemView:
-    row = action_items.edit_action_item(ctx.tx, item, ctx.now)
+    row = action_items.get_row_for_edit(ctx.tx, item, ctx.now)
     row.state, row.result, row.ended_at = state, result, row.ended_at or ctx.now
     item = action_items.get_view(ctx.tx, row)
     schedule_follow_up(ctx, item)
@@ -525,7 +550,7 @@ def _remove_assignee(ctx: CommandContext[UnitOfWork], item: ActionItemView, numb
         assignee for assignee in action_items.list_assignee_numbers(tx, item.id) if assignee != number
     ]
     if not assignees:
-        creator = memberships.find_by_number(tx, group_id, item.created_by)
+        creator = memberships.find_by_number(tx, group_id, item.creator_number)
         assignees = [
             member.number
             for member in (creator, *memberships.list_coordinators(tx, group_id))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.framework.context import CommandContext
 from bot.models.members import GroupStatus
-from commands.action_items.rules import get_next_reminder_time
+from commands.action_items.rules import get_next_overdue_reminder_time
 from storage import action_items
 from storage.account import delivery_log
 from storage.action_items import ActionItemView
@@ -13,7 +13,7 @@ from storage.engine import outbox
 from storage.members import people
 from storage.session import UnitOfWork
 
-OVERDUE_JOB = "action follow"
+MARK_OVERDUE_JOB = "action follow"
 """The kind of the job for an overdue item. It is stored, so changing it needs a migration."""
 
 
@@ -37,8 +37,8 @@ def schedule_follow_up(ctx: CommandContext[UnitOfWork], item: ActionItemView) ->
     Call this after every change to an action item.
     """
     tx, now, due_at = ctx.tx, ctx.now, item.due_at
-    outbox.cancel_jobs(tx, OVERDUE_JOB, item.key)
+    outbox.cancel_jobs(tx, MARK_OVERDUE_JOB, item.key)
     if item.ended_at is None and due_at is not None:
-        outbox.schedule_job(tx, OVERDUE_JOB, item.key, get_next_reminder_time(due_at, now))
+        outbox.schedule_job(tx, MARK_OVERDUE_JOB, item.key, get_next_overdue_reminder_time(due_at, now))
     delivery_log.wake_planners(tx, action_items.list_assignee_person_ids(tx, item.id), now)
     pinned_card.refresh_pinned_card(tx, item.group_id)

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from bot.blocks import Block
 from bot.framework.context import CommandContext
 from bot.framework.inbox import InboxItem
-from bot.models.delivery_log import MAX_PLANNED_ITEMS, NEW_ITEM_WINDOW
+from bot.models.delivery_log import MAX_PLANNED_ITEMS, NEW_ITEM_PLANNING_PERIOD
 from commands.action_items import views
 from commands.action_items.rules import INBOX_HORIZON
 from storage import action_items
@@ -25,29 +25,29 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
 
     The notification planner gets all their open items instead.
     """
-    if ctx.person_id.id is None:
+    if ctx.person.id is None:
         return
     now = ctx.now
     new_since, limit = (
-        (now - NEW_ITEM_WINDOW, MAX_PLANNED_ITEMS)
-        if ctx.is_planning
+        (now - NEW_ITEM_PLANNING_PERIOD, MAX_PLANNED_ITEMS)
+        if ctx.is_for_notification_planner
         else (now - INBOX_HORIZON, MAX_INBOX_ITEMS)
     )
     for item in action_items.list_for_person(
         ctx.tx,
-        ctx.person_id.id,
+        ctx.person.id,
         ActionItemStatus.OPEN,
         now + INBOX_HORIZON,
         new_since,
         limit,
-        ctx.is_planning,
+        ctx.is_for_notification_planner,
     ):
         yield views.make_inbox_item(
-            item, now, groups.get_other_group_name(ctx.tx, ctx.group_or_none, item.group_id)
+            item, now, groups.get_name_unless_current(ctx.tx, ctx.group_or_none, item.group_id)
         )
 
 
-def notify_assignees(ctx: CommandContext[UnitOfWork], audit_seq: int, item: ActionItemView) -> None:
+def notify_assignees_of_change(ctx: CommandContext[UnitOfWork], audit_seq: int, item: ActionItemView) -> None:
     """Tell the assignees that someone else has closed or rescheduled their item. Undo sends no notice."""
     if not ctx.is_undo:
         change_notices.add_change_notice(
@@ -55,12 +55,14 @@ def notify_assignees(ctx: CommandContext[UnitOfWork], audit_seq: int, item: Acti
         )
 
 
-def warn_about_unreached(ctx: CommandContext[UnitOfWork], item: ActionItemView) -> tuple[Block, ...]:
+def render_unreachable_assignee_notes(
+    ctx: CommandContext[UnitOfWork], item: ActionItemView
+) -> tuple[Block, ...]:
     """Render notes on the assignees, other than the caller, who will not get a private message."""
     others = (
         person_id
         for person_id in action_items.list_assignee_person_ids(ctx.tx, item.id)
-        if person_id != ctx.person_id.id
+        if person_id != ctx.person.id
     )
     unreachable, away = [], []
     for settings in filter(None, (notifications.find_settings(ctx.tx, person_id) for person_id in others)):
@@ -72,7 +74,7 @@ def warn_about_unreached(ctx: CommandContext[UnitOfWork], item: ActionItemView) 
             unreachable.append(settings)
     has_channel = bool(unreachable) and bool(groups.list_channel_addresses(ctx.tx, item.group_id))
     joined = [settings for settings in unreachable if settings.account is not None]
-    return views.render_unreached(
+    return views.render_unreachable_assignees(
         away=away,
         not_joined=[settings.name for settings in unreachable if settings.account is None],
         in_channel=[settings.name for settings in joined if has_channel and not settings.is_email_only],

@@ -25,10 +25,10 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 ASSIGNMENT_QUOTA = DailyQuota(
-    member=10,
-    new_member=3,
-    facilitator=100,
-    format_error=lambda n: Plural(
+    member_limit=10,
+    new_member_limit=3,
+    facilitator_limit=100,
+    format_limit_reached=lambda n: Plural(
         "You gave {n} action to others today. You can add more tomorrow.",
         "You gave {n} actions to others today. You can add more tomorrow.",
         n=n,
@@ -42,15 +42,15 @@ def is_assignee(ctx: CommandContext[UnitOfWork], item: ActionItemView) -> bool:
     return ctx.membership.number in action_items.list_assignee_numbers(ctx.tx, item.id)
 
 
-def can_manage(ctx: CommandContext[UnitOfWork], item: ActionItemView) -> bool:
+def is_creator_or_facilitator(ctx: CommandContext[UnitOfWork], item: ActionItemView) -> bool:
     """Return whether the caller created the action item, or is a facilitator or coordinator."""
     return (
-        ctx.membership.number == item.created_by
+        ctx.membership.number == item.creator_number
         or ctx.membership.effective_role.rank >= Role.FACILITATOR.rank
     )
 
 
-def require_can_follow_up(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_can_follow_up_poll(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the poll has closed, so that action items can follow it up.
 
     An open poll also qualifies if a meeting has agreed on it: work starts at once, while those who were
@@ -77,13 +77,16 @@ def require_can_edit(ctx: CommandContext[UnitOfWork], item: ActionItemView) -> N
     """
     if ctx.is_undo and ctx.now - item.changed_at > DAY:
         raise undo_expired_error(Text("A day has passed."), views.make_undo_fallback_button(item))
-    if not (is_assignee(ctx, item) or can_manage(ctx, item)):
-        raise permission_denied(views.format_edit_restriction(item))
-    if ctx.is_undo and audit.get_last_actor(ctx.tx, item.group_id, item.short_id) != ctx.membership.number:
+    if not (is_assignee(ctx, item) or is_creator_or_facilitator(ctx, item)):
+        raise permission_denied(views.format_who_can_edit(item))
+    if (
+        ctx.is_undo
+        and audit.get_last_actor_number(ctx.tx, item.group_id, item.short_id) != ctx.membership.number
+    ):
         raise undo_conflict_error()
 
 
-def require_can_edit_open(ctx: CommandContext[UnitOfWork], item: ActionItemView) -> None:
+def require_open_and_editable(ctx: CommandContext[UnitOfWork], item: ActionItemView) -> None:
     """Check that the caller may edit the action item, and that it is still open."""
     require_can_edit(ctx, item)
     if item.ended_at is not None:
@@ -92,15 +95,15 @@ def require_can_edit_open(ctx: CommandContext[UnitOfWork], item: ActionItemView)
 
 def require_can_decline(ctx: CommandContext[UnitOfWork], item: ActionItemView) -> None:
     """Check that the action item is open, is assigned to the caller, and was created by someone else."""
-    require_can_edit_open(ctx, item)
-    if not is_assignee(ctx, item) or item.created_by == ctx.membership.number:
+    require_open_and_editable(ctx, item)
+    if not is_assignee(ctx, item) or item.creator_number == ctx.membership.number:
         raise permission_denied(Text("You can only give back what somebody gave to you."))
 
 
 def require_can_cancel(ctx: CommandContext[UnitOfWork], item: ActionItemView) -> None:
     """Check that the action item is open, and that the caller is its creator or a facilitator."""
-    require_can_edit_open(ctx, item)
-    if not can_manage(ctx, item):
+    require_open_and_editable(ctx, item)
+    if not is_creator_or_facilitator(ctx, item):
         text = Text(
             "Only {name} or a facilitator can cancel this. You can reassign it.", name=item.creator_name
         )
@@ -109,8 +112,8 @@ def require_can_cancel(ctx: CommandContext[UnitOfWork], item: ActionItemView) ->
 
 def require_can_remind(ctx: CommandContext[UnitOfWork], item: ActionItemView) -> None:
     """Check that the caller may edit the action item, and that it is open and not suspended."""
-    require_can_edit_open(ctx, item)
-    if item.suspended_by:
+    require_open_and_editable(ctx, item)
+    if item.suspending_decision_key:
         raise CommandError(
             Text(
                 "This action item is suspended with its decision. A facilitator must first keep it, with {command}.",
@@ -126,7 +129,7 @@ def require_can_reopen(ctx: CommandContext[UnitOfWork], item: ActionItemView) ->
         raise CommandError(Text("This action is open already."))
 
 
-def require_current_members(assignees: Assignees) -> None:
+def require_assignees_are_members(assignees: Assignees) -> None:
     """Check that none of the proposed assignees has left the group."""
     for member in assignees:
         if member.ended_at is not None:

@@ -11,7 +11,7 @@ INBOX_HORIZON: Final = timedelta(days=4)
 """Items that are due or were assigned within this time are in the inbox. It spans a weekend."""
 
 
-def get_next_reminder_time(due_at: datetime, after: datetime) -> datetime:
+def get_next_overdue_reminder_time(due_at: datetime, after: datetime) -> datetime:
     """Return the time of the next overdue reminder: the due time, and then weekly."""
     if after < due_at:
         return due_at

@@ -21,34 +21,34 @@ from storage.action_items import ActionItemStatus
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-MAX_COUNTED = 1000
+MAX_ITEMS_COUNTED_ON_GROUP_PAGE = 1000
 """The number of open items that are counted for the group's web page."""
 _OVERDUE_TITLE = Text("Late actions")
-MAX_OVERDUE_NAMED = 10
+MAX_OVERDUE_ITEMS_LISTED = 10
 """The number of overdue items that a digest or an agenda item names."""
-MAX_FOLLOW_UPS = 50
+MAX_POLL_FOLLOW_UPS_SHOWN = 50
 MAX_SUMMARY_ITEMS = 100
 """The number of open items that are read for the pinned card or an agenda."""
 _NO_DUE_DATE = datetime.max.replace(tzinfo=UTC)
 """A sort key that puts items without a due date last."""
-MISTAKE_PERIOD = timedelta(hours=1)
+ADDED_BY_MISTAKE_PERIOD = timedelta(hours=1)
 """An item that is cancelled within this time was added by mistake, and is left out of the minutes."""
 
 
-def list_long_overdue(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_long_overdue_digest_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield the action items that are at least a week overdue, for a coordinator's digest.
 
     The coordinator's own items are left out, because they are in the inbox already.
     """
-    if context.is_coordinator:
+    if context.is_for_coordinator:
         for item in action_items.list_overdue(
-            context.tx, context.group.id, ActionItemStatus.OPEN, context.now - WEEK, MAX_OVERDUE_NAMED
+            context.tx, context.group.id, ActionItemStatus.OPEN, context.now - WEEK, MAX_OVERDUE_ITEMS_LISTED
         ):
             assert item.due_at is not None
             if context.person_id not in action_items.list_assignee_person_ids(context.tx, item.id):
                 yield SummaryItem(
                     item.due_at,
-                    views.format_long_overdue(item, context.now),
+                    views.format_long_overdue_line(item, context.now),
                     views.make_overdue_buttons(item),
                     is_urgent=True,
                 )
@@ -62,7 +62,7 @@ def list_pinned_card_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summ
         is_overdue = item.is_overdue(context.now)
         yield SummaryItem(
             item.due_at or _NO_DUE_DATE,
-            views.format_pinned_line(item, is_overdue=is_overdue),
+            views.format_pinned_card_line(item, is_overdue=is_overdue),
             is_urgent=is_overdue,
         )
 
@@ -74,21 +74,28 @@ def list_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryIt
     )
     if not overdue:
         return
-    title, text = views.shorten_text(overdue[0]), Text("Late, {owners}", owners=overdue[0].assignee_names)
+    title, text = (
+        views.shorten_item_text(overdue[0]),
+        Text("Late, {owners}", owners=overdue[0].assignee_names),
+    )
     if len(overdue) > 1:
         lines = [
             Text(
-                "{text} ({owners})", text=views.shorten_text(overdue_item), owners=overdue_item.assignee_names
+                "{text} ({owners})",
+                text=views.shorten_item_text(overdue_item),
+                owners=overdue_item.assignee_names,
             )
             for overdue_item in overdue
         ]
         title = translate_text(_OVERDUE_TITLE.source, context.group.language)
-        text = Text("{names}.", names=list_with_overflow(lines, MAX_OVERDUE_NAMED))
+        text = Text("{names}.", names=list_with_overflow(lines, MAX_OVERDUE_ITEMS_LISTED))
     yield SummaryItem(
         context.now,
         text,
         title=title,
-        agenda_ids=" ".join(overdue_item.short_id for overdue_item in overdue[:MAX_OVERDUE_NAMED]),
+        agenda_short_ids=" ".join(
+            overdue_item.short_id for overdue_item in overdue[:MAX_OVERDUE_ITEMS_LISTED]
+        ),
     )
 
 
@@ -98,7 +105,8 @@ def make_added_minutes_line(
     """Build the minutes line for a new action item, or return None if it was cancelled soon after."""
     item = action_items.find_by_number(tx, group_id, parse_id_number(short_id, "a"))
     if item is None or (
-        item.state == ActionItemStatus.CANCELLED and item.changed_at - item.created_at < MISTAKE_PERIOD
+        item.state == ActionItemStatus.CANCELLED
+        and item.changed_at - item.created_at < ADDED_BY_MISTAKE_PERIOD
     ):
         return None
     return MinutesLine(views.format_added_for_minutes(item), short_id, MeetingOutput.ACTION_ITEM)
@@ -133,7 +141,7 @@ def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iter
         assert item.due_at is not None
         yield CalendarEvent(
             uid=item.key,
-            sequence=item.sequence,
+            sequence=item.calendar_sequence,
             title=verbatim_text(item.text),
             starts_at=item.due_at,
             updated_at=item.changed_at,
@@ -147,15 +155,15 @@ def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iter
 def render_group_page_section(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """Render the open action items for the group's web page, earliest due date first."""
     items = action_items.list_action_items(
-        ctx.tx, ctx.group.id, ActionItemStatus.OPEN, MAX_COUNTED, since=ctx.visible_since
+        ctx.tx, ctx.group.id, ActionItemStatus.OPEN, MAX_ITEMS_COUNTED_ON_GROUP_PAGE, since=ctx.visible_since
     )
-    return views.render_overview(items, ctx.now)
+    return views.render_group_page_overview(items, ctx.now)
 
 
 def render_poll_follow_ups(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
     """Render the action items that follow up a closed poll, for that poll's web page."""
-    if not ctx.is_page or poll.ended_at is None:
+    if not ctx.is_web_page_request or poll.ended_at is None:
         return RelatedDetails()
-    items = action_items.list_for_poll(ctx.tx, poll.group_id, poll.short_id, MAX_FOLLOW_UPS)
-    entries = [views.make_list_item(item, ctx.now) for item in items]
+    items = action_items.list_for_poll(ctx.tx, poll.group_id, poll.short_id, MAX_POLL_FOLLOW_UPS_SHOWN)
+    entries = [views.make_web_list_item(item, ctx.now) for item in items]
     return RelatedDetails(leading_blocks=(Heading(Text("Who does what")), *entries) if entries else ())

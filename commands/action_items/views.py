@@ -21,11 +21,11 @@ from bot.blocks import (
     make_select,
 )
 from bot.dates.timezones import get_timezone
-from bot.framework.buttons import make_inverse_buttons
+from bot.framework.buttons import make_inverse_command_buttons
 from bot.framework.email_updates import link_title
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, DueDate, LazyText, Plural, ShortDay, Text, join_and, verbatim_text
-from bot.rendering.delivery_log import MAX_NAMES
+from bot.rendering.delivery_log import MAX_LISTED_NAMES
 from bot.rendering.phrases import (
     format_saved_notice,
     join_lines,
@@ -42,7 +42,7 @@ _MAX_SHORT_TEXT_LENGTH = 100
 """The length to which texts are cut in lists. An item's text may be a whole chat message."""
 
 
-def shorten_text(item: ActionItemView) -> str:
+def shorten_item_text(item: ActionItemView) -> str:
     """Return an action item's text on one line, cut to 100 characters and without a final full stop."""
     text = " ".join(item.text.split())
     return (
@@ -52,12 +52,12 @@ def shorten_text(item: ActionItemView) -> str:
 
 def format_menu_label(item: ActionItemView) -> LazyText:
     """Format an action item's short id and text for a menu or a suggestion."""
-    return Text("{action} {text}", action=item.short_id, text=shorten_text(item))
+    return Text("{action} {text}", action=item.short_id, text=shorten_item_text(item))
 
 
-def format_sentence(item: ActionItemView) -> LazyText:
+def format_item_as_sentence(item: ActionItemView) -> LazyText:
     """Format an action item's shortened text as a sentence."""
-    return Text("{text}.", text=shorten_text(item))
+    return Text("{text}.", text=shorten_item_text(item))
 
 
 def _format_status(item: ActionItemView) -> LazyText:
@@ -74,9 +74,9 @@ def _format_status(item: ActionItemView) -> LazyText:
             return Text("{owners}, due {due}.", owners=assignees, due=DueDate(item.due_at, item.timezone))
 
 
-def format_summary(item: ActionItemView) -> LazyText:
+def format_item_summary(item: ActionItemView) -> LazyText:
     """Format an action item's text, assignees and due date or status as one line."""
-    return Text("{text}. {stands}", text=shorten_text(item), stands=_format_status(item))
+    return Text("{text}. {stands}", text=shorten_item_text(item), stands=_format_status(item))
 
 
 # Buttons
@@ -89,7 +89,7 @@ def make_item_button(item: ActionItemView, label: LazyText, path: str, **argumen
 
 def make_item_undo_buttons(item: ActionItemView, path: str, **arguments: str) -> tuple[Button, ...]:
     """Build an Undo button that runs the inverse command `path` on this action item."""
-    return make_inverse_buttons(path, *make_item_button(item, Text(""), path, **arguments).values)
+    return make_inverse_command_buttons(path, *make_item_button(item, Text(""), path, **arguments).values)
 
 
 def _make_done_button(item: ActionItemView) -> Button:
@@ -116,7 +116,7 @@ def make_undo_fallback_button(item: ActionItemView) -> Button:
     )
 
 
-def make_meeting_button(meeting: Meeting) -> Button:
+def make_return_to_meeting_button(meeting: Meeting) -> Button:
     """Build the button that returns to the meeting during which an item was added."""
     return make_button(Text("Open meeting"), "meeting show", meeting.group_id, meeting=meeting.key)
 
@@ -128,21 +128,21 @@ _LIST_TITLES = {
     ActionItemStatus.DONE: Text("Done actions"),
     ActionItemStatus.CANCELLED: Text("Cancelled actions"),
 }
-MAX_ON_GROUP_PAGE = 5
+MAX_ITEMS_ON_GROUP_PAGE = 5
 """The number of action items that the group's web page shows."""
 
 
-def format_pinned_line(item: ActionItemView, *, is_overdue: bool) -> LazyText:
+def format_pinned_card_line(item: ActionItemView, *, is_overdue: bool) -> LazyText:
     """Format an action item for the pinned card. Overdue items have their own heading, and show no date."""
     if is_overdue or item.due_at is None:
-        return Text("{text}. {owners}", text=shorten_text(item), owners=item.assignee_names)
+        return Text("{text}. {owners}", text=shorten_item_text(item), owners=item.assignee_names)
     due = DueDate(item.due_at, item.timezone)
-    return Text("{text}. {owners}, {due}", text=shorten_text(item), owners=item.assignee_names, due=due)
+    return Text("{text}. {owners}, {due}", text=shorten_item_text(item), owners=item.assignee_names, due=due)
 
 
 def _format_list_line(item: ActionItemView, now: datetime) -> LazyText:
     when = item.ended_at or item.due_at
-    text, assignees = shorten_text(item), item.assignee_names
+    text, assignees = shorten_item_text(item), item.assignee_names
     if when is None:
         return Text("{text}. {owners}", text=text, owners=assignees)
     line = Text("{text}. {owners}, {due}", text=text, owners=assignees, due=DueDate(when, item.timezone))
@@ -175,7 +175,7 @@ def render_chat_list(
     return Heading(_LIST_TITLES[status]), Paragraph(lines), _make_item_menu(items), buttons
 
 
-def make_list_item(item: ActionItemView, now: datetime) -> ListItem:
+def make_web_list_item(item: ActionItemView, now: datetime) -> ListItem:
     """Build an action item's entry for a list on a web page."""
     when, assignees = item.ended_at or item.due_at, item.assignee_names
     text: LazyText = verbatim_text(assignees)
@@ -186,7 +186,11 @@ def make_list_item(item: ActionItemView, now: datetime) -> ListItem:
     elif when is not None:
         text = with_label(Text("By {day}:", day=ShortDay(when, item.timezone)), assignees)
     return ListItem(
-        item.short_id, verbatim_text(shorten_text(item)), text, item.created_at, type_label=Text("Action")
+        item.short_id,
+        verbatim_text(shorten_item_text(item)),
+        text,
+        item.created_at,
+        type_label=Text("Action"),
     )
 
 
@@ -202,18 +206,18 @@ def render_web_list(
     empty_list = (Paragraph(Text("There are no such actions.")),)
     return (
         Heading(_LIST_TITLES[status]),
-        *([make_list_item(item, now) for item in items] or empty_list),
+        *([make_web_list_item(item, now) for item in items] or empty_list),
         ButtonRow((*((next_page,) if next_page else ()), *other_lists)),
     )
 
 
-def render_overview(items: Sequence[ActionItemView], now: datetime) -> Iterable[Block]:
+def render_group_page_overview(items: Sequence[ActionItemView], now: datetime) -> Iterable[Block]:
     """Render the first few open action items for the group's web page, with a link to any others."""
     if not items:
         return
     yield Heading(Text("Who does what"))
-    yield from (make_list_item(item, now) for item in items[:MAX_ON_GROUP_PAGE])
-    if len(items) > MAX_ON_GROUP_PAGE:
+    yield from (make_web_list_item(item, now) for item in items[:MAX_ITEMS_ON_GROUP_PAGE])
+    if len(items) > MAX_ITEMS_ON_GROUP_PAGE:
         label = Plural("All {n} open actions", "All {n} open actions", n=len(items))
         yield ButtonRow((Button(label, "action list"),))
 
@@ -246,7 +250,7 @@ def render_details(
         *((FieldList(rows),) if rows else ()),
     )
     if not can_edit:
-        return blocks if is_public else (*blocks, Footnote(format_edit_restriction(item)))
+        return blocks if is_public else (*blocks, Footnote(format_who_can_edit(item)))
     if item.ended_at is not None:
         return *blocks, ButtonRow((make_reopen_button(item),))
     buttons = (
@@ -259,13 +263,13 @@ def render_details(
     return *blocks, ButtonRow(buttons)
 
 
-def format_edit_restriction(item: ActionItemView) -> LazyText:
+def format_who_can_edit(item: ActionItemView) -> LazyText:
     """Format the sentence that names who may change an action item."""
     names = ", ".join(dict.fromkeys((*item.assignee_names.split(", "), item.creator_name)))
     return Text("Only {names} or a facilitator can change this.", names=names)
 
 
-def render_later_dates(item: ActionItemView, timezone: str, now: datetime) -> tuple[Block, ...]:
+def render_due_date_extensions(item: ActionItemView, timezone: str, now: datetime) -> tuple[Block, ...]:
     """Render buttons that extend the due date, counted from now if it has passed or is not set."""
     start = max(item.due_at or now, now).astimezone(get_timezone(timezone))
     extensions = ((Text("1 day"), DAY), (Text("3 days"), 3 * DAY), (Text("1 week"), WEEK))
@@ -288,18 +292,18 @@ def render_confirmation(
     return StatusLine(label, text), *saved_note, *((ButtonRow(buttons),) if buttons else ())
 
 
-def render_added(item: ActionItemView) -> tuple[Block, ...]:
+def render_added_confirmation(item: ActionItemView) -> tuple[Block, ...]:
     """Render the confirmation of a new action item, with buttons to undo it and to edit or date it."""
     if item.due_at is None:
         change = _make_date_button(item, Text("Set date"))
     else:
         change = make_item_button(item, Text("Edit"), "action edit")
     return render_confirmation(
-        Text("Added:"), format_summary(item), *make_item_undo_buttons(item, "action drop"), change
+        Text("Added:"), format_item_summary(item), *make_item_undo_buttons(item, "action drop"), change
     )
 
 
-def render_unreached(
+def render_unreachable_assignees(
     *,
     away: Sequence[tuple[str, datetime]],
     not_joined: Sequence[str],
@@ -309,25 +313,25 @@ def render_unreached(
     """Render footnotes on the assignees who get no private message, grouped by how they hear of the item."""
     texts: list[LazyText] = [
         Text("{name} is away until {until}.", name=name, until=ShortDay(until))
-        for name, until in away[:MAX_NAMES]
+        for name, until in away[:MAX_LISTED_NAMES]
     ]
     if n := len(not_joined):
-        names = list_with_overflow(not_joined, MAX_NAMES)
+        names = list_with_overflow(not_joined, MAX_LISTED_NAMES)
         texts.append(Plural("{names} has not come yet.", "{names} have not all come yet.", n=n, names=names))
     if n := len(in_channel):
-        names = list_with_overflow(in_channel, MAX_NAMES)
+        names = list_with_overflow(in_channel, MAX_LISTED_NAMES)
         texts.append(
             Plural("{names} is told in the channel.", "{names} are told in the channel.", n=n, names=names)
         )
     if n := len(in_inbox):
-        names = list_with_overflow(in_inbox, MAX_NAMES)
+        names = list_with_overflow(in_inbox, MAX_LISTED_NAMES)
         texts.append(
             Plural("{names} sees it in the inbox.", "{names} see it in the inbox.", n=n, names=names)
         )
     return tuple(map(Footnote, texts))
 
 
-def render_declined(item: ActionItemView) -> tuple[Block, ...]:
+def render_declined_confirmation(item: ActionItemView) -> tuple[Block, ...]:
     """Render the reply that names the member to whom a declined action item has returned."""
     return (Paragraph(Text("{owners} is asked to find somebody else.", owners=item.assignee_names)),)
 
@@ -343,7 +347,7 @@ def make_inbox_item(item: AssignedActionItem, now: datetime, group_name: str) ->
         now: The current time.
         group_name: The name of the item's group if it is not the current one, and otherwise "".
     """
-    text, due, list_item = shorten_text(item), item.due_at, make_list_item(item, now)
+    text, due, list_item = shorten_item_text(item), item.due_at, make_web_list_item(item, now)
 
     def build(summary: LazyText, second_button: Button) -> InboxItem:
         return InboxItem(
@@ -353,8 +357,8 @@ def make_inbox_item(item: AssignedActionItem, now: datetime, group_name: str) ->
             mention_if_unreachable=True,
             notify_immediately=item.is_new,
             has_reminder=due is not None,
-            revision=item.assigned_at.isoformat(),
-            page=replace(list_item, text=with_group_name(group_name, list_item.text)),
+            change_fingerprint=item.assigned_at.isoformat(),
+            web_link_target=replace(list_item, text=with_group_name(group_name, list_item.text)),
         )
 
     if due is not None and due <= now:
@@ -370,7 +374,7 @@ def make_inbox_item(item: AssignedActionItem, now: datetime, group_name: str) ->
         return new_item
     due_on = Bold(Text("Due {due}.", due=DueDate(due, item.timezone)))
     reminder = build(Text("{text}. {due}", text=text, due=due_on), _make_more_time_button(item))
-    return replace(new_item, as_reminder=reminder) if item.is_new else reminder
+    return replace(new_item, reminder_variant=reminder) if item.is_new else reminder
 
 
 def _format_assigner(item: AssignedActionItem) -> LazyText:
@@ -387,12 +391,12 @@ def _format_assigner(item: AssignedActionItem) -> LazyText:
     return Text("Due {due}, from {name}.", due=due, name=name)
 
 
-def format_long_overdue(item: ActionItemView, now: datetime) -> LazyText:
+def format_long_overdue_line(item: ActionItemView, now: datetime) -> LazyText:
     """Format the digest line that tells coordinators that an action item is a week or more overdue."""
     if item.due_at is not None and now - item.due_at >= 2 * WEEK:
         since = Text("Late since {day}:", day=ShortDay(item.due_at, item.timezone))
         return with_label(
-            since, Text("{text}. {owners}", text=shorten_text(item), owners=item.assignee_names)
+            since, Text("{text}. {owners}", text=shorten_item_text(item), owners=item.assignee_names)
         )
     assignees = item.assignee_names.split(", ")
     return Plural(
@@ -400,7 +404,7 @@ def format_long_overdue(item: ActionItemView, now: datetime) -> LazyText:
         "{owners} are a week late: {text}",
         n=len(assignees),
         owners=join_and(*assignees),
-        text=shorten_text(item),
+        text=shorten_item_text(item),
     )
 
 
@@ -417,7 +421,7 @@ def make_overdue_buttons(item: ActionItemView) -> tuple[Button, ...]:
 
 def format_added_for_minutes(item: ActionItemView) -> LazyText:
     """Format the line of the minutes that records a new action item."""
-    text, assignees = shorten_text(item), item.assignee_names
+    text, assignees = shorten_item_text(item), item.assignee_names
     added = Text("{text}. {owners}", text=text, owners=assignees)
     if item.due_at is not None:
         added = Text(
@@ -431,5 +435,5 @@ def format_added_for_minutes(item: ActionItemView) -> LazyText:
 
 def format_done_for_minutes(item: ActionItemView, actor_name: str) -> LazyText:
     """Format the line of the minutes that records who completed an action item."""
-    done = Text("{name} has done it: {text}.", name=name_or_erased(actor_name), text=shorten_text(item))
+    done = Text("{name} has done it: {text}.", name=name_or_erased(actor_name), text=shorten_item_text(item))
     return Text("{link}", link=link_title(done, item.group_id, item.short_id))

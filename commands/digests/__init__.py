@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.events import GroupCreated, GroupTimezoneChanged
-from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType
+from bot.framework.feature import EntityLookup, Feature, Handler, Job, OutboxMessageType
 from bot.i18n import Text
 from commands.digests import commands, handlers, jobs, lookup
 from commands.digests.notifications import issues, pinned_card, weekly_email
@@ -23,22 +23,26 @@ feature = Feature[UnitOfWork](
         Handler(commands.ScheduleDigest, handlers.schedule_digest),
         Handler(commands.ShowDigest, handlers.show_digest),
     ),
-    jobs=(Job(jobs.SEND_JOB, "digest", jobs.send_digest),),
+    jobs=(Job(jobs.SEND_DIGEST_JOB, "digest", jobs.send_digest),),
     entities=(
-        Lookup(
+        EntityLookup(
             "digest",
-            lookup.get_locked_schedule,
+            lookup.get_schedule_and_lock_group,
             lambda ctx, text, is_suitable: (),
             lambda schedule: str(schedule.key),
         ),
     ),
     messages=(
-        MessageType(issues.WEEKLY_DIGEST_MESSAGE, issues.render_issue, to_mailing_lists=True),
-        MessageType(issues.COORDINATOR_DIGEST_MESSAGE, issues.render_issue),
-        MessageType(PINNED_CARD_KIND, pinned_card.render_pinned_card, starts_thread=True, can_repost=True),
-        MessageType(outbox.DELETION_KIND, lambda context: None),
+        OutboxMessageType(
+            issues.WEEKLY_DIGEST_MESSAGE, issues.render_digest_issue, is_sent_to_mailing_lists=True
+        ),
+        OutboxMessageType(issues.COORDINATOR_DIGEST_MESSAGE, issues.render_digest_issue),
+        OutboxMessageType(
+            PINNED_CARD_KIND, pinned_card.render_pinned_card, starts_thread=True, can_repost=True
+        ),
+        OutboxMessageType(outbox.DELETION_MESSAGE_KIND, lambda context: None),
     ),
     listeners={GroupCreated: handlers.on_group_created, GroupTimezoneChanged: handlers.on_timezone_changed},
     hooks=(hooks.email_updates(weekly_email.list_weekly_updates),),
-    audit={"digest.scheduled": Text("Rhythm of the digest changed")},
+    audit_descriptions={"digest.scheduled": Text("Rhythm of the digest changed")},
 )

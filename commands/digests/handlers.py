@@ -13,10 +13,10 @@ from bot.models.members import Role
 from commands.digests import views
 from commands.digests.commands import DigestAudience, ScheduleDigest, ShowDigest
 from commands.digests.jobs import schedule_digest_job
-from commands.digests.lookup import get_audience_schedule, list_coordinator_settings
-from commands.digests.notifications.issues import render_for_coordinator
-from commands.digests.rules import DEFAULT_RULE, WEEK, is_weekly
-from commands.digests.summaries import collect_digest, format_audit_reference
+from commands.digests.lookup import get_audience_schedule, list_coordinator_notification_settings
+from commands.digests.notifications.issues import render_coordinator_issue
+from commands.digests.rules import DEFAULT_RECURRENCE_RULE, WEEK, is_weekly
+from commands.digests.summaries import collect_digest, format_audit_checkpoint_or_url
 from storage import audit
 from storage.digests import schedules
 from storage.session import UnitOfWork
@@ -27,9 +27,11 @@ def on_group_created(ctx: CommandContext[UnitOfWork], event: GroupCreated) -> No
     for audience in DigestAudience:
         key, due_at = (
             ctx.generate_key(),
-            find_first_occurrence(Recurrence(DEFAULT_RULE), event.timezone, ctx.now),
+            find_first_occurrence(Recurrence(DEFAULT_RECURRENCE_RULE), event.timezone, ctx.now),
         )
-        schedules.add_schedule(ctx.tx, key, event.group_id, audience.value, DEFAULT_RULE, ctx.now, due_at)
+        schedules.add_schedule(
+            ctx.tx, key, event.group_id, audience.value, DEFAULT_RECURRENCE_RULE, ctx.now, due_at
+        )
         schedule_digest_job(ctx.tx, key, due_at)
 
 
@@ -39,7 +41,7 @@ def on_timezone_changed(ctx: CommandContext[UnitOfWork], event: GroupTimezoneCha
         schedule = get_audience_schedule(ctx.tx, ctx.group.id, audience)
         if schedule.due_at is not None:
             schedule.due_at = find_next_occurrence(
-                Recurrence(schedule.rule), event.timezone, ctx.now, schedule.starts_at
+                Recurrence(schedule.recurrence), event.timezone, ctx.now, schedule.starts_at
             )
             schedule_digest_job(ctx.tx, schedule.key, schedule.due_at)
 
@@ -65,7 +67,7 @@ def schedule_digest(ctx: CommandContext[UnitOfWork], command: ScheduleDigest) ->
         anchor_recurrence(recurrence, group.timezone, due_at) if recurrence and due_at else recurrence
     )
     schedule = get_audience_schedule(tx, group.id, command.to)
-    require_change((schedule.rule, schedule.due_at), (recurrence.rule if recurrence else "", due_at))
+    require_change((schedule.recurrence, schedule.due_at), (recurrence.rule if recurrence else "", due_at))
     audit.append_entry(
         tx,
         group.id,
@@ -74,7 +76,7 @@ def schedule_digest(ctx: CommandContext[UnitOfWork], command: ScheduleDigest) ->
         actor=ctx.membership.number,
         facts={"to": command.to.value, "every": recurrence.rule if recurrence else "never"},
     )
-    schedule.rule, schedule.starts_at, schedule.due_at = (
+    schedule.recurrence, schedule.starts_at, schedule.due_at = (
         recurrence.rule if recurrence else "",
         ctx.now,
         due_at,
@@ -82,10 +84,10 @@ def schedule_digest(ctx: CommandContext[UnitOfWork], command: ScheduleDigest) ->
     schedule_digest_job(tx, schedule.key, due_at)
     unreached = [
         settings.name
-        for settings in list_coordinator_settings(tx, group.id)
+        for settings in list_coordinator_notification_settings(tx, group.id)
         if not settings.is_reachable(ctx.now)
     ]
-    return Reply(views.render_schedule(recurrence, group.timezone, due_at, unreached))
+    return Reply(views.render_schedule_confirmation(recurrence, group.timezone, due_at, unreached))
 
 
 def show_digest(ctx: CommandContext[UnitOfWork], command: ShowDigest) -> Reply:
@@ -106,10 +108,12 @@ def show_digest(ctx: CommandContext[UnitOfWork], command: ShowDigest) -> Reply:
         since=since,
         until=None,
         is_coordinator=is_coordinator,
-        person_id=ctx.person_id.id,
+        person_id=ctx.person.id,
         channel=ctx.request.channel.without_thread,
         page=command.page,
     )
     if is_coordinator:
-        return Reply(render_for_coordinator(ctx.registry, ctx.tx, content, schedule))
-    return Reply(views.render_weekly_digest(content, format_audit_reference(ctx.registry, ctx.tx, ctx.group)))
+        return Reply(render_coordinator_issue(ctx.registry, ctx.tx, content, schedule))
+    return Reply(
+        views.render_weekly_digest(content, format_audit_checkpoint_or_url(ctx.registry, ctx.tx, ctx.group))
+    )

@@ -20,9 +20,9 @@ from bot.models.delivery_log import DeliveryReason, NotificationKind
 from bot.models.members import GroupStatus
 from bot.ports import Priority
 from commands.digests.commands import DigestAudience
-from commands.digests.lookup import list_coordinator_settings
+from commands.digests.lookup import list_coordinator_notification_settings
 from commands.digests.notifications.issues import COORDINATOR_DIGEST_MESSAGE, WEEKLY_DIGEST_MESSAGE
-from commands.digests.summaries import collect_digest, select_results
+from commands.digests.summaries import collect_digest, select_unreported_poll_keys
 from storage.account import delivery_log
 from storage.account.delivery_log import Notification
 from storage.digests import pinned_card, schedules
@@ -32,9 +32,9 @@ from storage.groups import groups
 from storage.members import people
 from storage.session import UnitOfWork
 
-ISSUE_RETENTION = timedelta(days=60)
+ISSUE_RETENTION_PERIOD = timedelta(days=60)
 """How long an issue is kept: until its messages have been sent, or purged as dead letters."""
-SEND_JOB: Final = "digest send"
+SEND_DIGEST_JOB: Final = "digest send"
 """The kind of the job that sends a digest. It is stored, so changing it needs a migration."""
 
 
@@ -49,13 +49,15 @@ def send_digest(ctx: CommandContext[UnitOfWork], schedule: DigestSchedule) -> No
     group = people.get_group(tx, schedule.group_id)
     if schedule.due_at is None or schedule.due_at > now or group.status is GroupStatus.CLOSED:
         return
-    next_due_at = find_next_occurrence(Recurrence(schedule.rule), group.timezone, now, schedule.starts_at)
+    next_due_at = find_next_occurrence(
+        Recurrence(schedule.recurrence), group.timezone, now, schedule.starts_at
+    )
     was_due_at, schedule.due_at = schedule.due_at, next_due_at
     schedule_digest_job(tx, schedule.key, next_due_at)
 
     previous = schedules.find_latest_issue(tx, schedule.id)
-    results = select_results(
-        ctx.registry, tx, group, now, schedule.period_end, previous.results if previous else ()
+    results = select_unreported_poll_keys(
+        ctx.registry, tx, group, now, schedule.period_end, previous.result_poll_keys if previous else ()
     )
     is_private = schedule.audience == DigestAudience.COORDINATORS
     content = collect_digest(
@@ -69,9 +71,9 @@ def send_digest(ctx: CommandContext[UnitOfWork], schedule: DigestSchedule) -> No
         results=results,
     )
     issue = None
-    if content.has_news:
+    if content.has_reportable_content:
         issue = schedules.add_issue(tx, ctx.generate_key(), schedule, now, results)
-        schedules.purge_issues(tx, schedule.id, now - ISSUE_RETENTION)
+        schedules.purge_issues(tx, schedule.id, now - ISSUE_RETENTION_PERIOD)
     entry = Notification(
         person_id=None,
         group_id=group.id,
@@ -81,14 +83,14 @@ def send_digest(ctx: CommandContext[UnitOfWork], schedule: DigestSchedule) -> No
         reason=DeliveryReason.SCHEDULED,
     )
     if is_private:
-        for settings in list_coordinator_settings(tx, group.id):
-            obstacle = settings.find_obstacle(now)
+        for settings in list_coordinator_notification_settings(tx, group.id):
+            obstacle = settings.find_unreachable_reason(now)
             _enqueue_issue(
                 ctx,
                 COORDINATOR_DIGEST_MESSAGE,
                 issue,
                 replace(entry, person_id=settings.person_id),
-                obstacle or settings.address,
+                obstacle or settings.outbox_address,
             )
         return
 
@@ -101,7 +103,7 @@ def send_digest(ctx: CommandContext[UnitOfWork], schedule: DigestSchedule) -> No
     pinned_card.refresh_pinned_card(tx, group.id)  # The card's links to reports depend on the date.
     # Email members get the weekly digest from their own planners, at their own hour. Make sure that each
     # planner is running.
-    delivery_log.wake_email_members(tx, group.id, now)
+    delivery_log.wake_email_only_planners(tx, group.id, now)
 
 
 def _enqueue_issue(
@@ -124,6 +126,6 @@ def _enqueue_issue(
 
 def schedule_digest_job(tx: UnitOfWork, key: str, due_at: datetime | None) -> None:
     """Schedule the job that sends a digest, replacing any earlier one. A `due_at` of None only cancels it."""
-    outbox.cancel_jobs(tx, SEND_JOB, key)
+    outbox.cancel_jobs(tx, SEND_DIGEST_JOB, key)
     if due_at is not None:
-        outbox.schedule_job(tx, SEND_JOB, key, due_at, Priority.NORMAL)
+        outbox.schedule_job(tx, SEND_DIGEST_JOB, key, due_at, Priority.NORMAL)

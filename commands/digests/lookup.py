@@ -15,7 +15,7 @@ from storage.members import memberships, people
 from storage.session import UnitOfWork
 
 
-def get_locked_schedule(ctx: CommandContext[UnitOfWork], key: str, is_key: bool) -> DigestSchedule:
+def get_schedule_and_lock_group(ctx: CommandContext[UnitOfWork], key: str, is_key: bool) -> DigestSchedule:
     """Return the digest schedule that a job refers to, after locking its group.
 
     Raises:
@@ -36,7 +36,9 @@ def get_audience_schedule(tx: UnitOfWork, group_id: int, audience: DigestAudienc
     )
 
 
-def list_coordinator_settings(tx: UnitOfWork, group_id: int) -> Iterator[notifications.NotificationSettings]:
+def list_coordinator_notification_settings(
+    tx: UnitOfWork, group_id: int
+) -> Iterator[notifications.NotificationSettings]:
     """Yield the notification settings of the group's coordinators."""
     for coordinator in memberships.list_coordinators(tx, group_id):
         if settings := notifications.find_settings(tx, coordinator.person_id):

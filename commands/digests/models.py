@@ -24,12 +24,12 @@ class DigestSection:
     """The lines that a section of a digest shows, and the number that did not fit."""
 
     lines: tuple[DigestLine, ...] = ()
-    omitted: int = 0
+    omitted_count: int = 0
 
     @property
-    def total(self) -> int:
+    def total_count(self) -> int:
         """The number of lines, including the omitted ones."""
-        return len(self.lines) + self.omitted
+        return len(self.lines) + self.omitted_count
 
 
 @frozen
@@ -39,21 +39,21 @@ class DigestContent:
     group: Group
     period: tuple[datetime, datetime]
     oldest_result_at: datetime | None
-    decided: DigestSection
-    undecided: DigestSection
-    inquorate: DigestSection
+    decided_polls: DigestSection
+    undecided_polls: DigestSection
+    inquorate_polls: DigestSection
     """Polls that missed their quorum, for coordinators. Other members find them in `undecided_polls`."""
     open_polls: DigestSection
     """Polls that are open for voting."""
     status_lines: tuple[tuple[LazyText, LazyText], ...]
     """Pairs of label and text, such as who facilitates. The coordinators' digest has none."""
-    needs_attention: DigestSection
+    urgent_items: DigestSection
     """Urgent matters for coordinators, such as long overdue action items."""
-    upcoming: DigestSection
+    upcoming_items: DigestSection
     """Open polls and coming events, earliest first."""
     get_feature_tips: Callable[[], DigestSection]
     """A function that returns suggestions of features that coordinators could set up."""
     get_turnout: Callable[[], LazyText | None]
     """A function that describes the turnout. It is called only when needed, being slow in large groups."""
-    has_news: bool
+    has_reportable_content: bool
     """Whether there is enough to report for a message to be sent."""

@@ -13,7 +13,7 @@ from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
 from bot.i18n import LazyText, Link, Text, TextArg
 from bot.models.audit_export import AuditCheckpoint
 from bot.models.members import Group
-from bot.rendering.phrases import end_sentence
+from bot.rendering.phrases import ensure_full_stop
 from commands.digests.models import DigestContent, DigestLine, DigestSection
 from commands.digests.rules import WEEK
 from storage import audit
@@ -21,11 +21,11 @@ from storage.engine import outbox
 from storage.groups import groups
 from storage.session import UnitOfWork
 
-MAX_LINES = 3
+MAX_LINES_PER_SECTION = 3
 """The number of open polls, coming events or urgent matters that a section shows."""
-MAX_RESULTS = 10
+MAX_RESULTS_PER_SECTION = 10
 """The number of poll results that a section names. The rest are only counted."""
-OVERLAP = timedelta(minutes=1)
+RESULT_LOOKBACK_MARGIN = timedelta(minutes=1)
 """How far before its period a digest looks for results.
 
 A poll that closes while a digest is being issued may be dated within that digest's period, yet be missing from it.
@@ -71,12 +71,16 @@ def collect_digest(
         group=group,
         since=since,
         until=until or now + WEEK,
-        is_coordinator=is_coordinator,
+        is_for_coordinator=is_coordinator,
         person_id=person_id,
     )
-    channels = list_nearby_channels(groups.list_channel_addresses(tx, group.id), channel) if channel else []
+    channels = (
+        list_same_platform_channels(groups.list_channel_addresses(tx, group.id), channel) if channel else []
+    )
 
-    def make_section(items: list[SummaryItem], page: int = 0, limit: int = MAX_LINES) -> DigestSection:
+    def make_section(
+        items: list[SummaryItem], page: int = 0, limit: int = MAX_LINES_PER_SECTION
+    ) -> DigestSection:
         shown = items[page * limit :][:limit]
         formatted = (
             _make_email_line(item, group) if is_email else make_chat_line(tx, item, channels)
@@ -87,7 +91,9 @@ def collect_digest(
     def list_results(section: SummarySection) -> list[SummaryItem]:
         if results is None:
             return list_section_items(registry, context, section)
-        candidates = list_section_items(registry, replace(context, since=since - OVERLAP), section)
+        candidates = list_section_items(
+            registry, replace(context, since=since - RESULT_LOOKBACK_MARGIN), section
+        )
         return [item for item in candidates if _get_key(item) in results]
 
     decided, undecided = map(list_results, _RESULT_SECTIONS)
@@ -108,27 +114,31 @@ def collect_digest(
         group=group,
         period=(since, now),
         oldest_result_at=min((item.timestamp for item in (*decided, *undecided)), default=None),
-        decided=make_section(decided, page, MAX_RESULTS),
-        undecided=make_section([item for item in undecided if not item.is_urgent], page, MAX_RESULTS),
-        inquorate=make_section([item for item in undecided if item.is_urgent], page, MAX_RESULTS),
+        decided_polls=make_section(decided, page, MAX_RESULTS_PER_SECTION),
+        undecided_polls=make_section(
+            [item for item in undecided if not item.is_urgent], page, MAX_RESULTS_PER_SECTION
+        ),
+        inquorate_polls=make_section(
+            [item for item in undecided if item.is_urgent], page, MAX_RESULTS_PER_SECTION
+        ),
         open_polls=make_section(open_polls, page),
         # Skip links to a year's report: in a private group only a personal email can carry them, and chats
         # have them on the pinned card.
         status_lines=tuple(
             (item.label, item.text) for item in status_items if item.label and not item.short_id.isdecimal()
         ),
-        needs_attention=make_section(urgent),
-        upcoming=make_section(sorted([*open_polls, *upcoming], key=lambda item: item.timestamp)),
+        urgent_items=make_section(urgent),
+        upcoming_items=make_section(sorted([*open_polls, *upcoming], key=lambda item: item.timestamp)),
         get_feature_tips=lambda: make_section(
             list_section_items(registry, context, SummarySection.SETUP_TIPS)
         ),
         get_turnout=get_turnout,
-        has_news=bool(decided or undecided or open_polls or urgent)
+        has_reportable_content=bool(decided or undecided or open_polls or urgent)
         or any(since < item.timestamp <= now for item in status_items),
     )
 
 
-def select_results(
+def select_unreported_poll_keys(
     registry: Registry[UnitOfWork],
     tx: UnitOfWork,
     group: Group,
@@ -149,7 +159,7 @@ def select_results(
 
     def list_keys(start: datetime) -> set[str]:
         context = SummaryContext(
-            registry=registry, tx=tx, now=now, group=group, since=start, until=now, is_coordinator=False
+            registry=registry, tx=tx, now=now, group=group, since=start, until=now, is_for_coordinator=False
         )
         return {
             _get_key(item)
@@ -157,14 +167,14 @@ def select_results(
             for item in list_section_items(registry, context, section)
         }
 
-    keys = list_keys(since - OVERLAP)
+    keys = list_keys(since - RESULT_LOOKBACK_MARGIN)
     if not keys.isdisjoint(reported):
         keys = keys.difference(reported) | list_keys(since)
     return tuple(sorted(keys))
 
 
 def _get_key(item: SummaryItem) -> str:
-    return item.card[1] or item.short_id
+    return item.card_kind_and_key[1] or item.short_id
 
 
 def list_section_items(
@@ -178,16 +188,16 @@ def make_audit_log_url(registry: Registry[UnitOfWork], tx: UnitOfWork, group: Gr
     """Build the URL of the group's audit log with its latest hash, or return "" if it has no public page."""
     if registry.web is None or group.public_from is None:
         return ""
-    return f"{registry.web.url}/{group.slug}/record#{format_latest_hash(tx, group)}"
+    return f"{registry.web.url}/{group.slug}/record#{format_audit_checkpoint(tx, group)}"
 
 
-def format_latest_hash(tx: UnitOfWork, group: Group) -> str:
+def format_audit_checkpoint(tx: UnitOfWork, group: Group) -> str:
     """Format the number of entries and the full latest hash of the group's audit log."""
     count, head = audit.get_head(tx, group.id)
     return str(AuditCheckpoint(head, count))
 
 
-def list_nearby_channels(addresses: list[str], channel: ChannelRef) -> list[str]:
+def list_same_platform_channels(addresses: list[str], channel: ChannelRef) -> list[str]:
     """List the addresses that are on the same platform as `channel`, with that channel first."""
     on_platform = [address for address in addresses if ChannelRef.parse(address).platform == channel.platform]
     return sorted(on_platform, key=lambda address: address != str(channel))
@@ -197,23 +207,27 @@ def make_chat_line(tx: UnitOfWork, item: SummaryItem, channels: list[str]) -> Di
     """Build a digest line whose title links to the item's card, in the first of `channels` that has one."""
     if not item.title:
         return DigestLine(item.text, item.buttons)
-    cards = (outbox.find_posted_card(tx, *item.card, channel) for channel in channels if item.card[0])
+    cards = (
+        outbox.find_posted_card(tx, *item.card_kind_and_key, channel)
+        for channel in channels
+        if item.card_kind_and_key[0]
+    )
     card = next(filter(None, cards), None)
-    question = end_sentence(item.title)
+    question = ensure_full_stop(item.title)
     title: TextArg = Link(question, card) if card else question
     return DigestLine(Text("{title} {text}", title=title, text=item.text), item.buttons)
 
 
 def _make_email_line(item: SummaryItem, group: Group) -> DigestLine:
-    title = link_title(end_sentence(item.title), group.id, item.short_id)
+    title = link_title(ensure_full_stop(item.title), group.id, item.short_id)
     return DigestLine(
         Text("{title} {text}", title=title, text=item.text) if item.title else item.text, item.buttons
     )
 
 
-def format_audit_reference(registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group) -> str:
+def format_audit_checkpoint_or_url(registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group) -> str:
     """Format the audit log's latest hash for a digest, as a URL if the group is public.
 
     Once the hash is in members' mailboxes, an operator cannot rewrite the log unnoticed.
     """
-    return make_audit_log_url(registry, tx, group) or format_latest_hash(tx, group)
+    return make_audit_log_url(registry, tx, group) or format_audit_checkpoint(tx, group)

@@ -9,7 +9,7 @@ from datetime import datetime
 from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Paragraph, make_button
 from bot.dates.recurrence import Recurrence
 from bot.i18n import Bold, LazyText, ShortDateTime, ShortDay, Text, TimezoneCity
-from bot.rendering.delivery_log import MAX_NAMES
+from bot.rendering.delivery_log import MAX_LISTED_NAMES
 from bot.rendering.phrases import join_lines, list_with_overflow, with_label
 from commands.digests.models import DigestContent, DigestLine, DigestSection
 
@@ -18,16 +18,16 @@ _DECIDED, _UNDECIDED = Text("Decided"), Text("Not decided")
 
 def _list_texts(section: DigestSection) -> Iterator[LazyText]:
     yield from (line.text for line in section.lines)
-    if section.omitted:
-        yield Text("and {k} more", k=section.omitted)
+    if section.omitted_count:
+        yield Text("and {k} more", k=section.omitted_count)
 
 
 def render_weekly_digest(content: DigestContent, audit_reference: str) -> tuple[Block, ...]:
     """Render the weekly digest for a mailing list, or for a member who asks for it."""
     texts: list[LazyText] = []
     sections = (
-        (_DECIDED, content.decided),
-        (_UNDECIDED, content.undecided),
+        (_DECIDED, content.decided_polls),
+        (_UNDECIDED, content.undecided_polls),
         (Text("Vote now"), content.open_polls),
     )
     for label, section in sections:
@@ -38,7 +38,7 @@ def render_weekly_digest(content: DigestContent, audit_reference: str) -> tuple[
     if not texts:
         return Heading(Text("This week")), Paragraph(Text("Nothing happened."))
     buttons: tuple[Button, ...] = (Button(Text("My inbox"), "me"),)
-    if content.decided.omitted or content.undecided.omitted:
+    if content.decided_polls.omitted_count or content.undecided_polls.omitted_count:
         buttons += (make_button(Text("All decisions"), "decision list", content.group.id),)
     return (
         Heading(Text("This week")),
@@ -68,8 +68,8 @@ def format_push_text(content: DigestContent) -> LazyText:
     return Text(
         "This week in {group}: {decided} decided, {open} to vote on.",
         group=content.group.name,
-        decided=content.decided.total,
-        open=content.open_polls.total,
+        decided=content.decided_polls.total_count,
+        open=content.open_polls.total_count,
     )
 
 
@@ -99,21 +99,22 @@ def render_coordinator_digest(
         else Text("Digest for {group}", group=name)
     )
     blocks: list[Block] = [Heading(title)]
-    for label, section in ((_DECIDED, content.decided), (_UNDECIDED, content.undecided)):
+    for label, section in ((_DECIDED, content.decided_polls), (_UNDECIDED, content.undecided_polls)):
         if section.lines:
             blocks.append(Paragraph(join_lines(Text("{label}", label=Bold(label)), *_list_texts(section))))
-    if urgent := (*map(DigestLine, _list_texts(content.inquorate)), *content.needs_attention.lines):
+    if urgent := (*map(DigestLine, _list_texts(content.inquorate_polls)), *content.urgent_items.lines):
         more = (
-            (DigestLine(Text("and {k} more", k=content.needs_attention.omitted)),)
-            if content.needs_attention.omitted
+            (DigestLine(Text("and {k} more", k=content.urgent_items.omitted_count)),)
+            if content.urgent_items.omitted_count
             else ()
         )
         blocks += _render_lines((*urgent, *more), Text("{label}", label=Bold(Text("Needs care"))))
-    if content.upcoming.lines:
+    if content.upcoming_items.lines:
         blocks.append(
             Paragraph(
                 join_lines(
-                    Text("{label}", label=Bold(Text("Next", context="week"))), *_list_texts(content.upcoming)
+                    Text("{label}", label=Bold(Text("Next", context="week"))),
+                    *_list_texts(content.upcoming_items),
                 )
             )
         )
@@ -126,7 +127,11 @@ def render_coordinator_digest(
     balance = make_button(Text("Balance"), "report balance", content.group.id)
     change = make_button(Text("Change digest"), "digest schedule", content.group.id)
     buttons: tuple[Button, ...] = (balance, change)
-    if content.decided.omitted or content.undecided.omitted or content.inquorate.omitted:
+    if (
+        content.decided_polls.omitted_count
+        or content.undecided_polls.omitted_count
+        or content.inquorate_polls.omitted_count
+    ):
         buttons += (make_button(Text("All decisions"), "decision list", content.group.id),)
     footnote = Text("{said} {sentence}", said=format_period(*content.period), sentence=footnote)
     return (*blocks, Footnote(footnote), ButtonRow(buttons), _render_audit_footnote(audit_reference))
@@ -140,7 +145,10 @@ def _render_lines(lines: tuple[DigestLine, ...], *headings: LazyText) -> Iterato
         if line.buttons:
             yield Paragraph(join_lines(*texts))
             yield ButtonRow(
-                tuple(replace(button, subject=button.subject or line.text) for button in line.buttons)
+                tuple(
+                    replace(button, screen_reader_context=button.screen_reader_context or line.text)
+                    for button in line.buttons
+                )
             )
             texts = []
     if texts:
@@ -157,7 +165,7 @@ def _format_schedule(recurrence: Recurrence | None, *, is_default: bool) -> Lazy
     )
 
 
-def render_schedule(
+def render_schedule_confirmation(
     recurrence: Recurrence | None, timezone: str, due_at: datetime | None, unreached: Sequence[str]
 ) -> tuple[Block, ...]:
     """Render the confirmation of a new schedule, naming the coordinators whom the digest cannot reach."""
@@ -173,7 +181,7 @@ def render_schedule(
         ),
     ]
     if unreached:
-        names = list_with_overflow(unreached, MAX_NAMES)
+        names = list_with_overflow(unreached, MAX_LISTED_NAMES)
         texts.append(
             Text("It will not reach {names}, because I cannot send them private messages.", names=names)
         )

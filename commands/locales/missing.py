@@ -16,7 +16,7 @@ from commands.locales.update import (
     read_catalog,
 )
 
-MAX_LISTED = 40
+MAX_MESSAGES_LISTED = 40
 
 
 def list_untranslated(languages: Iterable[str]) -> dict[MessageId, list[str]]:
@@ -38,7 +38,7 @@ def list_untranslated(languages: Iterable[str]) -> dict[MessageId, list[str]]:
 def main() -> None:
     """Print the first untranslated messages and their total number."""
     missing = list_untranslated(list_languages()[1:])
-    for texts, lacking in list(missing.items())[:MAX_LISTED]:
+    for texts, lacking in list(missing.items())[:MAX_MESSAGES_LISTED]:
         print(f"not translated ({' '.join(lacking)}): {texts[0]}")
     if missing:
         print(f"Untranslated messages: {len(missing)}. This is not an error. See docs/guides/translating.md.")

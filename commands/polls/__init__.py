@@ -23,14 +23,14 @@ from bot.framework.events import (
 )
 from bot.framework.feature import (
     AnonymousAuditText,
+    EntityLookup,
     Feature,
     Handler,
     Job,
-    Lookup,
-    MessageType,
+    OutboxMessageType,
     PublicAuditText,
 )
-from bot.framework.member_events import MemberDeactivated, RolesCounted, StakeholderChosen
+from bot.framework.member_events import MemberDeactivated, RoleHoldersCounted, StakeholderChosen
 from bot.framework.summaries import PrivilegedAct, SummarySection
 from bot.i18n import Plural, Text
 from commands.polls import commands, jobs, lookup, models, notifications, permissions
@@ -70,20 +70,20 @@ feature = Feature[UnitOfWork](
     commands=(
         Handler(
             commands.OpenPoll,
-            consensus_calls.open_question,
+            consensus_calls.open_poll_checking_comments,
             suggestion_filters={"like": permissions.can_repeat},
             customize_form=create.customize_new_poll_form,
         ),
         Handler(
             commands.OpenCall,
-            consensus_calls.open_call,
+            consensus_calls.open_consensus_or_public_call,
             suggestion_filters={"like": permissions.can_repeat},
             customize_form=create.customize_new_poll_form,
         ),
         Handler(
             commands.CastVote,
             vote.cast_vote,
-            suggestion_filters={"poll": vote.can_cast_choice},
+            suggestion_filters={"poll": vote.can_cast_typed_choice},
             customize_form=vote.customize_vote_form,
             overview=show.show_polls_to_vote_on,
             join_prompt=commands.VOTE_JOIN_PROMPT,
@@ -112,7 +112,7 @@ feature = Feature[UnitOfWork](
             commands.ClosePoll,
             close.close_poll_now,
             {"poll": permissions.require_can_close},
-            overview=close.explain_close_refusal,
+            overview=close.require_only_open_poll_closable,
         ),
         Handler(commands.CancelPoll, cancelling.cancel_poll, {"poll": permissions.require_can_cancel}),
         Handler(commands.ReopenPoll, cancelling.reopen_poll, {"poll": permissions.require_can_reopen}),
@@ -139,48 +139,53 @@ feature = Feature[UnitOfWork](
         Handler(commands.ReassignPoll, reassigning.reassign_poll, {"poll": permissions.require_can_reassign}),
         Handler(
             commands.BreakTie,
-            ties.announce_or_draw,
+            ties.announce_sources_or_break_tie,
             {"poll": permissions.get_unbroken_tie},
             customize_form=ties.customize_draw_form,
         ),
     ),
     jobs=(
-        Job(models.OPEN_JOB, "poll", jobs.open_scheduled_poll, long_running=True),
+        Job(models.OPEN_POLL_JOB, "poll", jobs.open_scheduled_poll, long_running=True),
         # Closes a poll at its deadline.
-        Job(models.CLOSE_JOB, "poll", jobs.close_due_poll, long_running=True),
+        Job(models.CLOSE_POLL_JOB, "poll", jobs.close_due_poll, long_running=True),
         Job(models.BREAK_TIE_JOB, "poll", jobs.break_overdue_tie, long_running=True),
-        Job(models.CHECK_VOTERS_JOB, "poll", jobs.check_finished_voters, long_running=True),
-        Job("poll renew", "poll", jobs.renew_unreadable_poll, long_running=True),
-        Job(models.PLAN_REMINDERS_JOB, "poll", jobs.plan_reminders, long_running=True),
-        Job(models.LATE_CARD_JOB, "poll", jobs.report_late_card, long_running=True),
+        Job(models.CHECK_FINISHED_VOTERS_JOB, "poll", jobs.check_finished_voters, long_running=True),
+        Job("poll renew", "poll", jobs.restart_unreadable_secret_poll, long_running=True),
+        Job(models.PLAN_REMINDERS_JOB, "poll", jobs.wake_planners_of_non_voters, long_running=True),
+        Job(models.REPORT_LATE_CARD_JOB, "poll", jobs.report_late_card, long_running=True),
         Job(models.FINALIZE_CANCELLATION_JOB, "poll", jobs.finalize_cancellation, long_running=True),
     ),
     entities=(
-        Lookup(
+        EntityLookup(
             "poll",
             lookup.get_poll,
             lookup.suggest_polls,
-            id_prefix="P",
-            card_kind=models.CARD_MESSAGE,
+            short_id_prefix="P",
+            card_message_kind=models.POLL_CARD_KIND,
             choice_prompt=Text("Which poll do you mean?"),
             related_details={"removed members": removals.render_affected_decisions},
             get_start_time=lambda poll: poll.opens_at,
         ),
     ),
     messages=(
-        MessageType(
-            models.CARD_MESSAGE, notifications.render_poll_card, starts_thread=True, to_mailing_lists=True
+        OutboxMessageType(
+            models.POLL_CARD_KIND,
+            notifications.render_poll_card,
+            starts_thread=True,
+            is_sent_to_mailing_lists=True,
         ),
-        MessageType(models.RESULT_MESSAGE, notifications.render_result_message, to_mailing_lists=True),
-        MessageType(models.DRAW_MESSAGE, notifications.render_draw_message),
-        MessageType(models.REMINDER_MESSAGE, notifications.render_reminder_message),
+        OutboxMessageType(
+            models.RESULT_MESSAGE_KIND, notifications.render_result_message, is_sent_to_mailing_lists=True
+        ),
+        OutboxMessageType(models.DRAW_MESSAGE_KIND, notifications.render_draw_message),
+        OutboxMessageType(models.REMINDER_MESSAGE_KIND, notifications.render_reminder_message),
     ),
     listeners={
         ChannelAdded: create.post_cards_in_new_channel,
         MemberDeactivated: departures.exclude_departed_voter,
         MembersChanged: eligibility.update_rolls,
         MembersRemoved: removals.handle_removed_members,
-        RolesCounted: role_counts.update_reserved_votes,
+        RoleHoldersCounted: role_counts.update_reserved_votes,
         DatabaseRestored: revote.restart_open_polls,
         MembershipClaimed: eligibility.merge_claimed_voter,
         StakeholderChosen: role_counts.move_voter_to_stakeholder,
@@ -190,7 +195,7 @@ feature = Feature[UnitOfWork](
             notifications.list_vote_inbox_items,
             notifications.list_reassigned_inbox_items,
             notifications.list_tie_inbox_items,
-            notifications.list_failure_inbox_items,
+            notifications.list_execution_failure_inbox_items,
             list_signature_inbox_items,
             precheck=(
                 polls.make_inbox_query(PollStatus.OPEN),
@@ -202,7 +207,7 @@ feature = Feature[UnitOfWork](
             {
                 SummarySection.DECIDED: digests.list_decided_polls,
                 SummarySection.UNDECIDED: digests.list_undecided_polls,
-                SummarySection.OPEN: digests.list_polls_to_vote_on,
+                SummarySection.OPEN: digests.list_open_poll_summary_items,
                 SummarySection.STATUS: digests.summarize_public_comments,
                 SummarySection.AGENDA_ITEMS: digests.list_agenda_suggestions,
                 SummarySection.UPCOMING: digests.list_upcoming_polls,
@@ -216,14 +221,14 @@ feature = Feature[UnitOfWork](
         hooks.email_updates(email_updates.list_result_updates),
         hooks.group_page(show.render_group_page_polls),
         hooks.stakeholder_shares(participation.count_stakeholder_votes),
-        hooks.permission_grant(show.can_open_ballot),
+        hooks.permission_grant(show.can_former_member_open_ballot),
     ),
     privileged_acts={
         "ballot.entered": PrivilegedAct(
             lambda n: Plural("{n} vote entered for somebody", "{n} votes entered for somebody", n=n)
         ),
     },
-    audit={
+    audit_descriptions={
         "poll.scheduled": PublicAuditText(Text("Poll planned")),
         "poll.opened": PublicAuditText(Text("Poll opened")),
         "poll.opening_failed": Text("Poll not opened"),

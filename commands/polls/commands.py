@@ -54,7 +54,7 @@ MAX_CHOICE_LENGTH = 2300
 MAX_ITEM_LIST_LENGTH = 64_000
 MAX_RECUSAL_REASON_LENGTH = 500
 """Shorter than other reasons, because all reasons for recusal are shown together."""
-MAX_SOURCES_LENGTH = 1000
+MAX_DRAW_SOURCES_LENGTH = 1000
 """The limit for the sources of a draw, and for their numbers."""
 
 
@@ -92,7 +92,7 @@ _THRESHOLD_HINT = Text(
 _CLOSES_PARAM = DateTimeParam(
     description=Text("when it closes, usually in 7 days"),
     label=Text("Closes"),
-    no_end_error=Text(
+    open_ended_error_text=Text(
         "Name the latest date, such as in 4 weeks. When everybody has voted, you can close it earlier."
     ),
 )
@@ -112,12 +112,12 @@ class CallType(StrEnum):
     SIGNATURES = "signatures"
 
 
-class ResponseTiming(StrEnum):
+class CommentResponseTiming(StrEnum):
     """When the responses to public comments are published."""
 
-    EACH = "each"
+    PUBLISH_IMMEDIATELY = "each"
     """Each as soon as it is written."""
-    TOGETHER = "together"
+    PUBLISH_TOGETHER = "together"
     """All at once, when the last one is written."""
 
 
@@ -137,7 +137,7 @@ class PollTextCommand(Command):
             description=Text("background, shown in Details"),
             label=Text("Background"),
             max_length=MAX_BACKGROUND_LENGTH,
-            needs_name=True,
+            is_keyword_only=True,
         ),
     ] = ""
     link: Annotated[
@@ -165,14 +165,16 @@ class NewPollCommand(PollTextCommand):
             hint=Text("One per line. Longer texts: on the web."),
             max_length=MAX_ITEM_LIST_LENGTH,
             syntax=Syntax.LIST,
-            needs_name=True,
+            is_keyword_only=True,
         ),
     ] = ""
 
     closes: Annotated[datetime | None, _CLOSES_PARAM] = None
     kind: Annotated[
         str,
-        TextParam(description=Text("the kind of poll, as the rules name it"), max_length=30, needs_name=True),
+        TextParam(
+            description=Text("the kind of poll, as the rules name it"), max_length=30, is_keyword_only=True
+        ),
     ] = ""
     mention: Annotated[
         bool,
@@ -183,7 +185,7 @@ class NewPollCommand(PollTextCommand):
         ),
     ] = False
     like: Annotated[
-        Poll | None, EntityParam("poll", description=Text("the poll to ask again"), needs_name=True)
+        Poll | None, EntityParam("poll", description=Text("the poll to ask again"), is_keyword_only=True)
     ] = None
     again: Annotated[bool, BoolParam(description=Text("post it though it is open already"), hidden=True)] = (
         False
@@ -245,7 +247,7 @@ class OpenPoll(NewPollCommand):
     opens: Annotated[
         datetime | None,
         DateTimeParam(
-            description=Text("when it opens, usually now"), boundary=DayBoundary.START, needs_name=True
+            description=Text("when it opens, usually now"), boundary=DayBoundary.START, is_keyword_only=True
         ),
     ] = None
     closes: Annotated[
@@ -384,9 +386,11 @@ class OpenCall(NewPollCommand):
         ),
     ] = CallType.CONSENSUS
     answers: Annotated[
-        ResponseTiming,
-        ChoiceParam(description=Text("to comments: each at once, or all together"), choices=ResponseTiming),
-    ] = ResponseTiming.EACH
+        CommentResponseTiming,
+        ChoiceParam(
+            description=Text("to comments: each at once, or all together"), choices=CommentResponseTiming
+        ),
+    ] = CommentResponseTiming.PUBLISH_IMMEDIATELY
 
 
 VOTE_JOIN_PROMPT = JoinPrompt(Text("Only members can vote."), Text("Your vote waits for that."))
@@ -418,7 +422,9 @@ class CastVote(Command):
     for_: Annotated[
         PersonRef | None,
         PersonParam(
-            description=Text("whose vote came by phone or e-mail"), label=Text("For whom?"), needs_name=True
+            description=Text("whose vote came by phone or e-mail"),
+            label=Text("For whom?"),
+            is_keyword_only=True,
         ),
     ] = None
     read: TextDigestParam = ""
@@ -433,7 +439,7 @@ class PollSection(StrEnum):
     MINUTES = "minutes"
     OBJECTIONS = "objections"
     ITEMS = "parts"
-    FILE = "file"
+    BALLOT_FILE = "file"
 
 
 class ShowPoll(PollCommand):
@@ -459,12 +465,12 @@ class ShowPoll(PollCommand):
                 (PollSection.MINUTES, Text("minutes: the text for the minutes")),
                 (PollSection.OBJECTIONS, Text("objections: all of them")),
                 (PollSection.ITEMS, Text("parts: each with its outcome")),
-                (PollSection.FILE, Text("file: all votes, to count them again")),
+                (PollSection.BALLOT_FILE, Text("file: all votes, to count them again")),
             ),
             aliases=(
                 (PollSection.VOTERS, "who, participants"),
                 (PollSection.VOTES, "ballots"),
-                (PollSection.FILE, "csv, export, download"),
+                (PollSection.BALLOT_FILE, "csv, export, download"),
             ),
         ),
     ] = None
@@ -562,7 +568,7 @@ class ExtendPoll(PollCommand):
     until: Annotated[
         datetime,
         DateTimeParam(
-            description=Text("when it closes then"), label=Text("New date"), reschedules="closes_at"
+            description=Text("when it closes then"), label=Text("New date"), rescheduled_attribute="closes_at"
         ),
     ]
     reason: ReasonParam
@@ -647,7 +653,7 @@ class BreakTie(PollCommand):
             description=Text("the sources, or their numbers once they are out, separated by |"),
             label=Text("Public sources"),
             hint=Text("Numbers that nobody knows yet, such as a lottery."),
-            max_length=MAX_SOURCES_LENGTH,
+            max_length=MAX_DRAW_SOURCES_LENGTH,
         ),
     ]
 

@@ -8,8 +8,8 @@ from bot.framework.context import CommandContext
 from bot.i18n.catalog import translate_text
 from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.closing import result_json
-from commands.polls.handlers.closing.close import close_poll, count_next_items, count_parent_poll
-from commands.polls.handlers.closing.ties import AUTOMATIC_DRAW, break_tie, post_draw_card
+from commands.polls.handlers.closing.close import close_poll, tally_next_item_batch, tally_parent_poll
+from commands.polls.handlers.closing.ties import AUTOMATIC_DRAW_SOURCE_LABEL, break_tie, post_draw_card
 from commands.polls.handlers.details import compute_result, get_rules
 from commands.polls.handlers.opening import charter_limits, multipart
 from commands.polls.handlers.opening.create import start_voting
@@ -18,8 +18,8 @@ from commands.polls.handlers.opening.scheduled import cancel_unopenable_poll
 from commands.polls.handlers.opening.validation import MIN_POLL_DURATION
 from commands.polls.handlers.voting.eligibility import count_current_roll
 from commands.polls.handlers.voting.revote import restart_voting
-from commands.polls.models import CARD_MESSAGE, CLOSE_JOB, is_card_late
-from commands.polls.rules.poll_rules import MIN_SECRET_VOTES, sum_roll
+from commands.polls.models import CLOSE_POLL_JOB, POLL_CARD_KIND, is_card_late
+from commands.polls.rules.poll_rules import MIN_VOTES_FOR_SECRET_RESULT, sum_roll_sizes
 from storage.account import delivery_log
 from storage.charters import charters
 from storage.engine import outbox
@@ -42,19 +42,19 @@ def open_scheduled_poll(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     if poll.closes_at - ctx.now < MIN_POLL_DURATION:
         # After downtime, voters still get the period that was announced.
         poll = poll.model_copy(update={"closes_at": ctx.now + (poll.closes_at - poll.opens_at)})
-    tx, rules, limits = ctx.tx, get_rules(poll), charter_limits.get_opening_limits(ctx.tx, poll)
+    tx, rules, limits = ctx.tx, get_rules(poll), charter_limits.get_scheduled_poll_limits(ctx.tx, poll)
     roll = count_current_roll(tx, poll.group_id, ctx.now, poll.closes_at)
-    if not charter_limits.is_still_allowed(limits, poll, rules, poll.closes_at - ctx.now, roll):
+    if not charter_limits.is_scheduled_poll_allowed(limits, poll, rules, poll.closes_at - ctx.now, roll):
         cancel_unopenable_poll(ctx, poll, PollChangeKind.CHARTER_CONFLICT)
         return
-    if not sum_roll(roll).seats:
+    if not sum_roll_sizes(roll).eligible_count:
         cancel_unopenable_poll(ctx, poll, PollChangeKind.NO_VOTERS)
         return
-    if rules.secret and sum_roll(roll).seats < MIN_SECRET_VOTES:
+    if rules.is_secret and sum_roll_sizes(roll).eligible_count < MIN_VOTES_FOR_SECRET_RESULT:
         cancel_unopenable_poll(ctx, poll, PollChangeKind.TOO_FEW_FOR_SECRECY)
         return
-    applies = rules.method in limits.methods
-    charters.set_poll_charter(tx, poll.id, limits.stored.id, limits.kind, applies=applies)
+    applies = rules.method in limits.supported_methods
+    charters.set_poll_charter(tx, poll.id, limits.stored_charter.id, limits.poll_kind, applies=applies)
     start_voting(ctx, poll, roll, None)
 
 
@@ -67,10 +67,12 @@ def close_due_poll(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """
     if poll.state != PollStatus.OPEN or poll.closes_at > ctx.now:
         return
-    if multipart.is_large(poll) and (count_next_items(ctx.tx, poll) or count_parent_poll(ctx.tx, poll)):
+    if multipart.needs_batched_count(poll) and (
+        tally_next_item_batch(ctx.tx, poll) or tally_parent_poll(ctx.tx, poll)
+    ):
         # The running job may have the same due time as its successor.
-        outbox.cancel_jobs(ctx.tx, CLOSE_JOB, poll.key)
-        outbox.schedule_job(ctx.tx, CLOSE_JOB, poll.key, ctx.now)
+        outbox.cancel_jobs(ctx.tx, CLOSE_POLL_JOB, poll.key)
+        outbox.schedule_job(ctx.tx, CLOSE_POLL_JOB, poll.key, ctx.now)
     else:
         close_poll(ctx, poll, None)
 
@@ -83,32 +85,36 @@ def break_overdue_tie(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     tie = ties.find_tie(ctx.tx, poll.id)
     if tie is not None and not tie.drawn_order:
         seed = int(sha256(ctx.generate_seed().encode()).hexdigest()[:12], 16)
-        sources = (translate_text(AUTOMATIC_DRAW.source, people.get_group(ctx.tx, poll.group_id).language),)
-        if not tie.sources:
+        sources = (
+            translate_text(
+                AUTOMATIC_DRAW_SOURCE_LABEL.source, people.get_group(ctx.tx, poll.group_id).language
+            ),
+        )
+        if not tie.draw_sources:
             post_draw_card(ctx, poll)
-        tie.sources, tie.previous_sources = sources, (*tie.sources, *tie.previous_sources)
+        tie.draw_sources, tie.previous_draw_sources = sources, (*tie.draw_sources, *tie.previous_draw_sources)
         break_tie(ctx, poll, tie, (str(seed),), None)
 
 
 def check_finished_voters(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Continue checking who has voted on every item of a large multipart poll."""
     if poll.state == PollStatus.OPEN:
-        update_finished_voters(ctx, poll, poll.checked_membership_id)
+        update_finished_voters(ctx, poll, poll.last_checked_membership_id)
 
 
-def renew_unreadable_poll(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def restart_unreadable_secret_poll(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Restart a secret poll whose votes cannot be read because its key is lost."""
     if poll.state == PollStatus.OPEN and secret_ballots.find_secret(ctx.tx, poll.id) is None:
         restart_voting(ctx, poll)
 
 
-def plan_reminders(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def wake_planners_of_non_voters(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Wake the notification planner of every voter who has not voted.
 
     Absent voters are included, so that the delivery log records why they were not reminded.
     """
     if poll.state == PollStatus.OPEN:
-        delivery_log.wake_planners(ctx.tx, participation.list_missing(ctx.tx, poll.id), ctx.now)
+        delivery_log.wake_planners(ctx.tx, participation.list_non_voter_person_ids(ctx.tx, poll.id), ctx.now)
 
 
 def report_late_card(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
@@ -116,12 +122,12 @@ def report_late_card(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     tx = ctx.tx
     if (
         not is_card_late(poll, ctx.now)
-        or poll.extended
-        or poll.posted_late
-        or outbox.count_posted_cards(tx, CARD_MESSAGE, poll.key) > 1
+        or poll.is_extended
+        or poll.was_posted_late
+        or outbox.count_posted_cards(tx, POLL_CARD_KIND, poll.key) > 1
     ):
         return
-    polls.get_poll_row(tx, poll.id).posted_late = True
+    polls.get_poll_row(tx, poll.id).was_posted_late = True
     proposer = polls.find_proposer_person_id(tx, poll)
     if proposer is not None:
         delivery_log.wake_planner(tx, proposer, ctx.now, urgent=True)

@@ -12,7 +12,7 @@ from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
 from bot.i18n import Text
 from bot.i18n.translated import list_text_versions
-from bot.models.arguments import ITEM_SUFFIX
+from bot.models.arguments import SHORT_ID_ITEM_SUFFIX_PATTERN
 from bot.models.interactions import Suggestion, SystemActor
 from commands.polls.views import lists
 from storage.db.normalize import normalize_name
@@ -23,7 +23,7 @@ from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
 MAX_POLL_SUGGESTIONS = 25
-_SHORT_ID_PATTERN = rf"(?i)(?:p[-\s]?)?([0-9]{{1,9}})((?:{ITEM_SUFFIX})?)"
+_SHORT_ID_PATTERN = rf"(?i)(?:p[-\s]?)?([0-9]{{1,9}})((?:{SHORT_ID_ITEM_SUFFIX_PATTERN})?)"
 
 
 def get_poll(ctx: CommandContext[UnitOfWork], raw: str, is_key: bool) -> Poll:
@@ -38,9 +38,9 @@ def get_poll(ctx: CommandContext[UnitOfWork], raw: str, is_key: bool) -> Poll:
     if ctx.request.actor is SystemActor.SCHEDULER:
         poll = polls.find_and_lock(ctx.tx, raw)
     elif is_key:
-        poll = polls.find_by_key(ctx.tx, ctx.group.id, raw, ctx.person_id.id)
+        poll = polls.find_by_key(ctx.tx, ctx.group.id, raw, ctx.person.id)
     elif match := re.fullmatch(_SHORT_ID_PATTERN, raw.strip()):
-        poll = polls.find_by_number(ctx.tx, ctx.group.id, int(match[1]), ctx.person_id.id, match[2][1:])
+        poll = polls.find_by_number(ctx.tx, ctx.group.id, int(match[1]), ctx.person.id, match[2][1:])
     if poll is None:
         text = Text("There is no poll “{typed}” in this group.", typed=raw)
         show = Button(Text("Show polls"), "poll list")
@@ -61,7 +61,7 @@ def suggest_polls(
     match = re.fullmatch(_SHORT_ID_PATTERN, query.rstrip("."))
     if match and "." in query:  # A dot after a short id asks for the items of that poll.
         parent = polls.find_by_number(ctx.tx, ctx.group.id, int(match[1]), None)
-        items = polls.list_items(ctx.tx, parent.id, ctx.person_id.id) if parent else ()
+        items = polls.list_items(ctx.tx, parent.id, ctx.person.id) if parent else ()
         matching_items = (
             item
             for item in items
@@ -75,7 +75,7 @@ def suggest_polls(
     by_id = {
         poll.id: poll
         for state in (PollStatus.OPEN, None)
-        for poll in polls.list_polls(ctx.tx, ctx.group.id, state, ctx.person_id.id, 4 * MAX_POLL_SUGGESTIONS)
+        for poll in polls.list_polls(ctx.tx, ctx.group.id, state, ctx.person.id, 4 * MAX_POLL_SUGGESTIONS)
     }
     matches = [
         poll
@@ -110,16 +110,16 @@ def list_polls_awaiting_vote(
         Those polls, each with its group's name ("" for the current group), and the open polls that the
             caller proposed.
     """
-    if ctx.person_id.id is None:
+    if ctx.person.id is None:
         return [], []
-    on_roll, proposed = polls.list_open_for_person(ctx.tx, ctx.person_id.id)
-    objected_ids = participation.list_objected_poll_ids(ctx.tx, ctx.person_id.id) if on_roll else ()
+    on_roll, proposed = polls.list_open_for_person(ctx.tx, ctx.person.id)
+    objected_ids = participation.list_objected_poll_ids(ctx.tx, ctx.person.id) if on_roll else ()
     awaiting = [
-        (poll, groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id))
+        (poll, groups.get_name_unless_current(ctx.tx, ctx.group_or_none, poll.group_id))
         for poll in on_roll
         if (
             not poll.has_voted
-            or (poll.voter and poll.voter.entered_by)
+            or (poll.voter and poll.voter.entered_by_number)
             or (include_edited and _is_edited(poll))
         )
         and ctx.now < poll.closes_at

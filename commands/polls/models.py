@@ -23,22 +23,22 @@ from storage.polls.states import PollChangeKind, PollStatus
 from storage.polls.ties import PollTie
 
 # The kinds of messages. The subject of a result is `Poll.result_subject`; that of the others is the poll's key.
-CARD_MESSAGE: Final = "poll card"
-RESULT_MESSAGE: Final = "poll result"
-DRAW_MESSAGE: Final = "poll draw"
-REMINDER_MESSAGE: Final = "poll reminder"
+POLL_CARD_KIND: Final = "poll card"
+RESULT_MESSAGE_KIND: Final = "poll result"
+DRAW_MESSAGE_KIND: Final = "poll draw"
+REMINDER_MESSAGE_KIND: Final = "poll reminder"
 
 MIN_DURATION_FOR_REMINDER = timedelta(days=1)
 """A poll has a reminder only if it is open for longer than this."""
-TIME_AFTER_RECOUNT = timedelta(days=1)
+MIN_TIME_OPEN_AFTER_VOTER_REMOVAL = timedelta(days=1)
 """The minimum time that a poll stays open after voters were removed from it."""
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-OPEN_JOB: Final = "poll start"
-CLOSE_JOB: Final = "poll expire"
+OPEN_POLL_JOB: Final = "poll start"
+CLOSE_POLL_JOB: Final = "poll expire"
 BREAK_TIE_JOB: Final = "poll autodraw"
-CHECK_VOTERS_JOB: Final = "poll check"
+CHECK_FINISHED_VOTERS_JOB: Final = "poll check"
 PLAN_REMINDERS_JOB: Final = "poll tell"
-LATE_CARD_JOB: Final = "poll late"
+REPORT_LATE_CARD_JOB: Final = "poll late"
 FINALIZE_CANCELLATION_JOB: Final = "poll forget"
 
 
@@ -46,15 +46,15 @@ FINALIZE_CANCELLATION_JOB: Final = "poll forget"
 class PollEdit:
     """A change to a poll's texts, as it is reported to those who had voted. Field names are stored as JSON keys."""
 
-    was: Mapping[str, str | Sequence[str]] = field(default_factory=dict)
+    previous_values: Mapping[str, str | Sequence[str]] = field(default_factory=dict)
     """The previous value of each changed text: `question`, `options`, `text` or `link`."""
-    words: Sequence[Sequence[str]] = ()
+    corrected_words: Sequence[Sequence[str]] = ()
     """For a spelling correction, the old and the new form of each word."""
-    language: str = ""
+    translation_language: str = ""
     """The language of the translation that changed, if any."""
-    part: str = ""
+    item_number: str = ""
     """The number of the edited item, or "" if the poll itself was edited."""
-    returns: bool = False
+    restores_earlier_text: bool = False
     """Whether the edit restored an earlier text, so that the votes on that text count again."""
 
     def to_json(self) -> str:
@@ -68,12 +68,12 @@ class PollEdit:
 
 
 @frozen
-class ListCommentReceived(Event):
+class MailingListCommentReceived(Event):
     """A post on a mailing list commented on a poll. The caller is its claimed, unverified sender."""
 
     poll: Poll
     text: str
-    replies_to: str
+    parent_message_ref: str
     """The reference of the message that the post replies to."""
 
 
@@ -83,9 +83,9 @@ class VoteChanged(Event):
 
     poll: Poll
     participant: int
-    old_objection: str | None
+    old_objection_reason: str | None
     """The reason of the previous vote if it was an objection, otherwise None."""
-    new_objection: str | None
+    new_objection_reason: str | None
     """The reason of the new vote if it is an objection, otherwise None."""
 
 
@@ -102,18 +102,18 @@ class BindingPollEnded(Event):
 
     poll: Poll
     ending: PollEnding
-    winners: tuple[int, ...] = ()
+    winner_indexes: tuple[int, ...] = ()
     """For a ranking that passed, the indexes in `poll.options` of the winning options."""
     is_quorate: bool = False
     """Whether enough members voted for the result to be a decision, whichever way it went."""
-    passed_over: tuple[int, ...] = ()
+    passed_over_indexes: tuple[int, ...] = ()
     """For a ranking that passed, the indexes of the options that would have won but for a seat limit."""
-    runners_up: tuple[tuple[int, ...], ...] = ()
+    runner_up_tiers: tuple[tuple[int, ...], ...] = ()
     """The indexes of the other options, best first. Tied options share a tuple."""
 
 
 @frozen
-class PollReopened(Event):
+class PollReopening(Event):
     """A cancelled poll is about to reopen. A listener may prevent that by raising `CommandError` before it writes."""
 
     poll: Poll
@@ -133,26 +133,26 @@ class PollOutcome:
     explanation: LazyText
     """The reason for the outcome, in complete sentences written by the bot."""
     tone: Tone = Tone.NEUTRAL
-    adopted: bool | None = None
+    is_adopted: bool | None = None
     """Whether the group adopted the proposal. None if it gave no answer: a tie, a non-binding result, or a
     decision that was set aside.
     """
     rationale: Quote | None = None
     """The words of the person who determined, set aside or cancelled it. They may lack a full stop."""
-    consensus_levels: LazyText | None = None
+    consensus_level_summary: LazyText | None = None
     """The items at each level of consensus, if the levels differ: "Full consensus: 1 to 25. Consensus: 26"."""
     decision_short_id: str = ""
     """The short id of the resulting decision, such as D-1, or "" if there is none."""
     result: PollResult | None = None
     """The counted votes, as far as the viewer may see them."""
-    is_self_contained: bool = False
+    is_label_self_contained: bool = False
     """Whether the label makes sense without the question, as when it says who was elected to what."""
 
     def format_headline(self, question: TextArg) -> LazyText:
         """Format a push notification or an email subject: "Passed: Adopt the draft"."""
         return (
             self.label
-            if self.is_self_contained
+            if self.is_label_self_contained
             else Text("{word}: {question}", word=self.label, question=question)
         )
 
@@ -171,7 +171,9 @@ class PollOutcome:
         """The label as a sentence, for lists: "Passed." Differing levels of consensus follow it."""
         label = Text("{word}.", word=self.label)
         return (
-            Text("{word} {text}", word=label, text=self.consensus_levels) if self.consensus_levels else label
+            Text("{word} {text}", word=label, text=self.consensus_level_summary)
+            if self.consensus_level_summary
+            else label
         )
 
     @property
@@ -187,7 +189,7 @@ class PollDetails:
     poll: Poll
     rules: PollRules
     proposer_name: str
-    roll: tuple[RollSize, ...]
+    roll_sizes: tuple[RollSize, ...]
     """The size of each stakeholder group on the roll. Empty until the poll opens."""
     votes_by_stakeholder: Mapping[str, int]
     """The number of counted votes in each stakeholder group."""
@@ -195,23 +197,23 @@ class PollDetails:
     """The number of votes that the poll currently needs, or 0 unless it is open."""
     result: PollResult | None
     """The interim or final result, or None while it is hidden."""
-    objections: PollObjections
-    is_forming: bool
+    objection_summary: PollObjections
+    admits_new_members: bool
     """Whether someone who joins the group now can still vote in the poll."""
-    is_translated: bool
+    shows_translation: bool
     """Whether the card shows a translation instead of the authoritative text."""
     is_binding_by_default: bool
     """Whether polls are normally binding in this group. Cards mention only the exception."""
     outcome: PollOutcome | None
     """The outcome, or None until the poll has ended."""
-    previous_outcome: PollOutcome | None
+    previous_round_outcome: PollOutcome | None
     """For an open check-in, the outcome of the previous round, if anyone voted in it."""
     changes: tuple[PollChange, ...]
     charter_version: int
     """The version of the charter that governs the poll, or 0 for a non-binding poll with its own rules."""
     tie: PollTie | None
     """The tie in which the poll ended, if a draw can break it or has done so."""
-    interest_count: int
+    declared_interest_count: int
     """The number of members who declared an interest in the poll."""
     recusal_count: int
     departure_count: int
@@ -222,7 +224,7 @@ class PollDetails:
     """For an open letter, the signatures so far."""
     candidates: tuple[Candidate, ...] = ()
     """The candidates, if the poll is an election."""
-    reassignments: tuple[tuple[str, str], ...]
+    reassignment_names: tuple[tuple[str, str], ...]
     """The names of the previous and the new manager, for each reassignment."""
 
     @property
@@ -231,14 +233,14 @@ class PollDetails:
         return has_ended(self.poll)
 
     @property
-    def is_undone(self) -> bool:
+    def is_posting_undone(self) -> bool:
         """Whether posting the poll was undone, so that its card is deleted."""
         return any(change.kind == PollChangeKind.UNDONE for change in self.changes)
 
     @property
     def eligible_count(self) -> int:
         """The number of people who can vote."""
-        return sum(size.seats for size in self.roll)
+        return sum(size.eligible_count for size in self.roll_sizes)
 
     @property
     def vote_count(self) -> int:
@@ -255,7 +257,7 @@ class CallerVote:
     is_recused: bool = False
     alternate_name: str = ""
     """The name of the alternate who votes for the caller, if any."""
-    alternate_for: str = ""
+    represented_member_name: str = ""
     """The name of the member for whom the caller votes as an alternate, if any."""
     edit_notices: Sequence[LazyText] = ()
     """Descriptions of the edits made since the caller voted."""

@@ -17,14 +17,14 @@ from bot.models.interactions import MessageContent
 from bot.models.members import Group
 from bot.rendering.phrases import with_group_name
 from commands.polls.handlers.closing.announcing import get_card_thread
-from commands.polls.handlers.closing.binding_polls import list_failure_recipients
-from commands.polls.handlers.closing.outcome import get_outcome, load_failure
+from commands.polls.handlers.closing.binding_polls import list_failure_recipient_ids
+from commands.polls.handlers.closing.outcome import get_outcome, load_execution_failure
 from commands.polls.handlers.details import build_details
 from commands.polls.handlers.opening import mentions
 from commands.polls.handlers.voting import pending_voters, text_version
 from commands.polls.lookup import list_polls_awaiting_vote
-from commands.polls.models import CARD_MESSAGE, LATE_CARD_JOB, PollDetails, is_card_late
-from commands.polls.permissions import is_party, require_can_close_early
+from commands.polls.models import POLL_CARD_KIND, REPORT_LATE_CARD_JOB, PollDetails, is_card_late
+from commands.polls.permissions import is_candidate_or_subject, require_can_close_early
 from commands.polls.public_comment.lookup import format_public_url
 from commands.polls.views import announcement, card, consultation, draws, lists
 from commands.polls.views.announcement import OutcomeAnnouncement
@@ -39,7 +39,7 @@ from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
 MAX_TIE_INBOX_ITEMS = 10
-FAILURE_INBOX_PERIOD = timedelta(days=14)
+EXECUTION_FAILURE_INBOX_PERIOD = timedelta(days=14)
 """How long a result that could not be carried out stays in the inbox."""
 
 
@@ -56,16 +56,16 @@ def render_poll_card(context: MessageContext[UnitOfWork]) -> MessageContent | No
 
 def _render_card(context: MessageContext[UnitOfWork], poll: Poll, group: Group) -> MessageContent | None:
     details = build_details(context.tx, poll, group)
-    if details.is_undone or (
+    if details.is_posting_undone or (
         poll.is_check_in and details.has_ended and poll_series.find_next_poll_key(context.tx, poll.id)
     ):
         return None  # None deletes the card.
     if ChannelRef.parse(context.address).is_mailing_list:
         items = polls.list_items(context.tx, poll.id) if poll.item_count else ()
         return MessageContent(
-            card.render_list_card(details, items),
+            card.render_mailing_list_card(details, items),
             group.locale,
-            notification_text=card.format_list_subject(poll),
+            notification_text=card.format_mailing_list_subject(poll),
         )
     thread = _get_card_thread(context, poll)
     if poll.is_open_call:
@@ -81,8 +81,8 @@ def _render_card(context: MessageContext[UnitOfWork], poll: Poll, group: Group) 
         notification_text=card.format_card_notification(poll),
         thread=thread,
         status_tone=_get_status_tone(details),
-        notified_role_ids=mentions.list_mentioned_roles(context.tx, poll, context.address),
-        on_posted_command=LATE_CARD_JOB if is_card_late(poll, context.now) else "",
+        notified_role_ids=mentions.list_mentioned_role_ids(context.tx, poll, context.address),
+        on_posted_command=REPORT_LATE_CARD_JOB if is_card_late(poll, context.now) else "",
     )
 
 
@@ -133,17 +133,17 @@ def _render_announcement(
     is_list = ChannelRef.parse(address).is_mailing_list
     announced = [
         OutcomeAnnouncement(
-            poll, get_outcome(tx, poll), outbox.find_posted_card(tx, CARD_MESSAGE, poll.key, address)
+            poll, get_outcome(tx, poll), outbox.find_posted_card(tx, POLL_CARD_KIND, poll.key, address)
         )
         for poll in ended_polls
     ]
     return MessageContent(
-        tuple(announcement.render_list_announcement(announced))
+        tuple(announcement.render_mailing_list_announcement(announced))
         if is_list
         else announcement.render_chat_announcement(announced),
         people.get_group(tx, ended_polls[0].group_id).locale,
         notification_text=announcement.format_outcome_notification(announced),
-        reply_to=announced[0].card,
+        reply_to=announced[0].card_ref,
         is_silent=True,  # A result needs no action, so it does not notify.
     )
 
@@ -170,7 +170,7 @@ def render_reminder_message(context: MessageContext[UnitOfWork]) -> MessageConte
     tx, poll = context.tx, polls.find_in_any_group(context.tx, context.subject)
     if poll is None or poll.state != PollStatus.OPEN:
         return None
-    card = outbox.find_posted_card(tx, CARD_MESSAGE, poll.key, context.address)
+    card = outbox.find_posted_card(tx, POLL_CARD_KIND, poll.key, context.address)
     locale = people.get_group(tx, poll.group_id).locale
     return MessageContent(
         announcement.render_channel_reminder(poll, card),
@@ -189,9 +189,11 @@ def list_vote_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem
     awaiting, proposed = list_polls_awaiting_vote(ctx, include_edited=True)
     for poll, other_group in awaiting:
         assert poll.voter is not None, "the person is on the roll"
-        entered_by_name = _get_participant_name(ctx, poll, poll.voter.entered_by) if poll.has_voted else ""
+        entered_by_name = (
+            _get_participant_name(ctx, poll, poll.voter.entered_by_number) if poll.has_voted else ""
+        )
         alternate_for, edit_notices = (
-            _get_participant_name(ctx, poll, poll.voter.alternate_for),
+            _get_participant_name(ctx, poll, poll.voter.represented_participant),
             text_version.describe_edits_since_vote(ctx, poll),
         )
         if edit_notices or entered_by_name or not poll.has_voted:
@@ -204,10 +206,10 @@ def list_vote_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem
             )
     incomplete = {poll.id for poll, _ in awaiting if not poll.has_voted}
     for poll in proposed:
-        can_extend = not poll.extended and not office_votes.is_about_office(poll)
-        if poll.posted_late and can_extend and ctx.now < poll.closes_at:
+        can_extend = not poll.is_extended and not office_votes.is_about_office(poll)
+        if poll.was_posted_late and can_extend and ctx.now < poll.closes_at:
             yield lists.make_late_card_inbox_item(
-                poll, groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id)
+                poll, groups.get_name_unless_current(ctx.tx, ctx.group_or_none, poll.group_id)
             )
         if (
             ctx.now < poll.closes_at
@@ -217,7 +219,7 @@ def list_vote_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem
             and passes_guard(require_can_close_early, ctx, poll)
         ):
             yield lists.make_all_voted_inbox_item(
-                poll, groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id)
+                poll, groups.get_name_unless_current(ctx.tx, ctx.group_or_none, poll.group_id)
             )
 
 
@@ -228,52 +230,54 @@ def _get_participant_name(ctx: CommandContext[UnitOfWork], poll: Poll, number: i
 
 def list_reassigned_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each open poll that was reassigned to the caller."""
-    if ctx.person_id.id is None:
+    if ctx.person.id is None:
         return
-    for key in interests.list_reassigned_poll_keys(ctx.tx, ctx.person_id.id):
-        poll = polls.find_in_any_group(ctx.tx, key, ctx.person_id.id)
+    for key in interests.list_reassigned_poll_keys(ctx.tx, ctx.person.id):
+        poll = polls.find_in_any_group(ctx.tx, key, ctx.person.id)
         if poll is None or poll.state != PollStatus.OPEN:
             continue
         text = Text("You look after this now: {question}", question=Bold(poll.question))
-        other_group = groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id)
+        other_group = groups.get_name_unless_current(ctx.tx, ctx.group_or_none, poll.group_id)
         yield InboxItem(
             with_group_name(other_group, text),
             (make_poll_button(poll, Text("Details"), "poll show"),),
             due_at=poll.closes_at,
             mention_if_unreachable=True,
-            key=f"{poll.key} handover",
-            page=poll.short_id,
+            entity_key_override=f"{poll.key} handover",
+            web_link_target=poll.short_id,
         )
 
 
 def list_tie_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each unbroken tie that the caller can break as an impartial facilitator."""
-    for tie in ties.list_open_ties(ctx.tx, ctx.person_id.id, MAX_TIE_INBOX_ITEMS) if ctx.person_id.id else ():
+    for tie in ties.list_open_ties(ctx.tx, ctx.person.id, MAX_TIE_INBOX_ITEMS) if ctx.person.id else ():
         poll = polls.find_in_any_group(ctx.tx, tie.poll_key)
-        membership = memberships.find_latest(ctx.tx, tie.group_id, ctx.person_id.id or 0)
-        if poll and membership and is_party(ctx.tx, poll, membership.number):
+        membership = memberships.find_latest(ctx.tx, tie.group_id, ctx.person.id or 0)
+        if poll and membership and is_candidate_or_subject(ctx.tx, poll, membership.number):
             continue
-        other_group = groups.get_other_group_name(ctx.tx, ctx.group_or_none, tie.group_id)
+        other_group = groups.get_name_unless_current(ctx.tx, ctx.group_or_none, tie.group_id)
         yield draws.make_tie_inbox_item(tie, other_group)
 
 
-def list_failure_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_execution_failure_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each recent poll result that could not be carried out, with reason and remedy.
 
     Only the proposer gets it or, if they have left, the coordinators.
     """
-    tx, person_id = ctx.tx, ctx.person_id.id
+    tx, person_id = ctx.tx, ctx.person.id
     for poll in (
-        binding_polls.list_failed_since(tx, person_id, ctx.now - FAILURE_INBOX_PERIOD) if person_id else ()
+        binding_polls.list_failed_since(tx, person_id, ctx.now - EXECUTION_FAILURE_INBOX_PERIOD)
+        if person_id
+        else ()
     ):
-        if person_id in list_failure_recipients(tx, poll):
-            reason, buttons = load_failure(poll)
+        if person_id in list_failure_recipient_ids(tx, poll):
+            reason, buttons = load_execution_failure(poll)
             text = Text("Not done: {question} {why}", question=Bold(poll.question), why=reason)
             yield InboxItem(
-                with_group_name(groups.get_other_group_name(tx, ctx.group_or_none, poll.group_id), text),
+                with_group_name(groups.get_name_unless_current(tx, ctx.group_or_none, poll.group_id), text),
                 (*buttons, make_poll_button(poll, Text("Details"), "poll show")),
                 is_problem=True,
                 mention_if_unreachable=True,
-                key=f"{poll.key} failed",
-                page=poll.short_id,
+                entity_key_override=f"{poll.key} failed",
+                web_link_target=poll.short_id,
             )

@@ -17,15 +17,15 @@ from bot.models.auth import AuthLevel
 from bot.models.charters import load_charter
 from bot.models.members import Role
 from commands.polls.commands import OpenPoll
-from commands.polls.handlers.details import count_voters, get_rules, is_settled
+from commands.polls.handlers.details import count_people_who_voted, get_rules, is_poll_result_certain
 from commands.polls.handlers.opening import multipart
-from commands.polls.handlers.opening.charter_limits import format_rule_source, get_time_to_read
+from commands.polls.handlers.opening.charter_limits import format_rule_source, get_time_to_read_edit
 from commands.polls.handlers.voting import pending_voters
-from commands.polls.models import TIME_AFTER_RECOUNT
+from commands.polls.models import MIN_TIME_OPEN_AFTER_VOTER_REMOVAL
 from commands.polls.rules.methods import OBJECT, VotingMethod
 from commands.polls.views import confirmations
 from commands.polls.views.elections import make_nominate_button
-from commands.polls.views.labels import make_ask_members_button, make_poll_button, make_repeat_button
+from commands.polls.views.labels import make_consensus_call_button, make_poll_button, make_repeat_button
 from storage import audit, elections
 from storage.charters import charters
 from storage.db.base import format_short_id
@@ -49,11 +49,11 @@ _MANAGE_MENU_PATHS = (
     "poll strike",
 )
 """The commands in the menu "Manage this poll", in order."""
-MIN_VOTING_PERIOD = timedelta(days=1)
+MIN_DURATION_BEFORE_EARLY_CLOSE = timedelta(days=1)
 """How long a poll stays open while votes are missing, even if its result is certain."""
 MIN_REMINDER_INTERVAL = timedelta(hours=24)
 """The minimum time between two reminders of the same poll."""
-FINAL_VOTE_NOTICE = Text(
+DELEGATED_VOTE_IS_FINAL_NOTICE = Text(
     "A secret vote that is cast through a coordinator’s link cannot be shown or changed."
 )
 
@@ -62,7 +62,7 @@ def is_poll_manager(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Return whether the caller is the poll's proposer or a facilitator."""
     membership = ctx.membership_or_none
     return membership is not None and (
-        membership.number == poll.proposer or membership.effective_role.rank >= Role.FACILITATOR.rank
+        membership.number == poll.proposer_number or membership.effective_role.rank >= Role.FACILITATOR.rank
     )
 
 
@@ -77,17 +77,20 @@ def require_can_manage(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     name = polls.get_proposer_name(ctx.tx, poll)
     if not is_poll_manager(ctx, poll):
         raise permission_denied(Text("Only {name} or a facilitator can change this poll.", name=name))
-    if ctx.membership.number != poll.proposer and poll.purpose:
+    if ctx.membership.number != poll.proposer_number and poll.purpose:
         raise permission_denied(Text("Only {name} can change this poll. Members decide the rest.", name=name))
     if not ctx.is_undo:
         require_impartial(ctx, poll)
 
 
-def is_party(tx: UnitOfWork, poll: Poll, participant: int) -> bool:
+def is_candidate_or_subject(tx: UnitOfWork, poll: Poll, participant: int) -> bool:
     """Return whether a participant is a candidate in a vote about an office, or its subject."""
     if not office_votes.is_about_office(poll):
         return False
-    return participant in poll.participants or participant in office_votes.get_office_vote(tx, poll).parties
+    return (
+        participant in poll.participants
+        or participant in office_votes.get_office_vote(tx, poll).party_numbers
+    )
 
 
 def require_impartial(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
@@ -98,7 +101,7 @@ def require_impartial(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """
     if office_votes.is_about_office(poll):
         require_auth(ctx, AuthLevel.LINK)
-    if ctx.membership_or_none is not None and is_party(ctx.tx, poll, ctx.membership.number):
+    if ctx.membership_or_none is not None and is_candidate_or_subject(ctx.tx, poll, ctx.membership.number):
         text = Text("This vote is about you, so you cannot manage it. It runs its course without you.")
         raise permission_denied(text, make_poll_button(poll, Text("Details"), "poll show"))
 
@@ -114,7 +117,7 @@ def require_not_about_office(poll: Poll) -> None:
         raise permission_denied(text, make_poll_button(poll, Text("Details"), "poll show"))
 
 
-def require_top_level(poll: Poll) -> None:
+def require_not_item(poll: Poll) -> None:
     """Check that a poll is not an item, because items share the schedule of their parent."""
     if poll.parent_id is not None:
         raise CommandError(
@@ -122,7 +125,7 @@ def require_top_level(poll: Poll) -> None:
         )
 
 
-def require_open(poll: Poll, now: datetime) -> None:
+def require_poll_open(poll: Poll, now: datetime) -> None:
     """Check that a poll accepts votes at a given time.
 
     Args:
@@ -136,7 +139,7 @@ def require_open(poll: Poll, now: datetime) -> None:
         raise poll_not_open_error(poll)
 
 
-def require_takes_votes(poll: Poll) -> None:
+def require_votable_method(poll: Poll) -> None:
     """Check that a poll is a vote, and not a call for nominations, comments or signatures."""
     if poll.method == VotingMethod.NOMINATIONS:
         raise nomination_period_error(poll)
@@ -175,7 +178,7 @@ def poll_not_open_error(poll: Poll) -> CommandError:
 def require_can_edit(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that a poll is scheduled or open, and that the caller may manage it."""
     if poll.state != PollStatus.SCHEDULED:
-        require_open(poll, ctx.now)
+        require_poll_open(poll, ctx.now)
     require_can_manage(ctx, poll)
 
 
@@ -198,7 +201,7 @@ def list_manage_buttons(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Bu
         return ()
     buttons = []
     if poll.state == PollStatus.CLOSED and not poll.purpose and can_use_command(ctx, get_signature(OpenPoll)):
-        buttons.append(make_ask_members_button(poll) if poll.is_open_call else make_repeat_button(poll))
+        buttons.append(make_consensus_call_button(poll) if poll.is_open_call else make_repeat_button(poll))
     for path in _MANAGE_MENU_PATHS:
         handler = ctx.registry.commands[path]
         if handler.is_applicable(ctx, "poll", poll) and can_use_command(ctx, get_signature(handler.command)):
@@ -215,7 +218,7 @@ def list_manage_buttons(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Bu
 def invalid_vote_error(ctx: CommandContext[UnitOfWork], explanation: LazyText) -> Exception:
     """Return what to raise for an invalid vote. A typed vote opens the ballot, with the explanation on it."""
     error = invalid_argument("choice", explanation)
-    return FormRequired(VOTE_PATH, errors=error.field_errors) if ctx.is_typed else error
+    return FormRequired(VOTE_PATH, errors=error.field_errors) if ctx.is_typed_command else error
 
 
 def require_can_reword(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
@@ -242,11 +245,11 @@ def require_can_reword(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
 
 def require_can_extend(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller may extend a poll: it is open, not an item or an office vote, and not yet extended."""
-    require_open(poll, ctx.now)
-    require_top_level(poll)
+    require_poll_open(poll, ctx.now)
+    require_not_item(poll)
     require_can_manage(ctx, poll)
     require_not_about_office(poll)
-    if poll.extended:
+    if poll.is_extended:
         raise CommandError(Text("This poll got more time already. That is possible once."))
 
 
@@ -254,7 +257,7 @@ def require_can_close(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller may close a poll now, which before its deadline has further conditions."""
     if poll.state != PollStatus.OPEN:
         raise poll_not_open_error(poll)
-    require_top_level(poll)
+    require_not_item(poll)
     require_can_manage(ctx, poll)
     if ctx.now < poll.closes_at:
         require_can_close_early(ctx, poll)
@@ -266,7 +269,7 @@ def _require_time_after_recount(ctx: CommandContext[UnitOfWork], poll: Poll) -> 
     Otherwise a coordinator could learn someone's vote by removing the others and closing at once.
     """
     recount = audit.find_latest_of_kind(ctx.tx, poll.group_id, poll.short_id, "poll.recounted")
-    if recount is not None and ctx.now < (until := recount.created_at + TIME_AFTER_RECOUNT):
+    if recount is not None and ctx.now < (until := recount.created_at + MIN_TIME_OPEN_AFTER_VOTER_REMOVAL):
         text = Text(
             "Voters were removed from this secret poll. The others can reconsider until {until}, so it stays open.",
             until=ShortDateTime(until),
@@ -300,9 +303,12 @@ def require_can_close_early(ctx: CommandContext[UnitOfWork], poll: Poll) -> None
             text, buttons=(make_poll_button(poll, Text("Cancel poll"), "poll withdraw", window="yes"),)
         )
     pending_count = pending_voters.count_pending_voters(tx, poll, ctx.now)
-    is_early = ctx.now - poll.opens_at < MIN_VOTING_PERIOD
+    is_early = ctx.now - poll.opens_at < MIN_DURATION_BEFORE_EARLY_CLOSE
     if pending_count and (
-        is_early or objection_summary.open_ids or multipart.is_large(poll) or not is_settled(tx, poll)
+        is_early
+        or objection_summary.open_short_ids
+        or multipart.needs_batched_count(poll)
+        or not is_poll_result_certain(tx, poll)
     ):
         raise CommandError(
             Plural(
@@ -312,12 +318,14 @@ def require_can_close_early(ctx: CommandContext[UnitOfWork], poll: Poll) -> None
                 closes=RelativeTime(poll.closes_at),
             )
         )
-    if objection_summary.unanswered_ids or (
-        objection_summary.open_ids and OBJECT in get_rules(poll).method.traits.blocking
+    if objection_summary.unanswered_short_ids or (
+        objection_summary.open_short_ids and OBJECT in get_rules(poll).method.traits.blocking_choices
     ):
         text = Text("An objection is open. This poll closes {closes}.", closes=RelativeTime(poll.closes_at))
         raise CommandError(text, buttons=(make_poll_button(poll, Text("Details"), "poll show"),))
-    if poll.corrected_at is not None and ctx.now < (until := poll.corrected_at + get_time_to_read(tx, poll)):
+    if poll.corrected_at is not None and ctx.now < (
+        until := poll.corrected_at + get_time_to_read_edit(tx, poll)
+    ):
         text = Text(
             "The spelling was corrected. Voters can check it until {until}.", until=ShortDateTime(until)
         )
@@ -327,12 +335,12 @@ def require_can_close_early(ctx: CommandContext[UnitOfWork], poll: Poll) -> None
     if poll.item_count and get_rules(poll).silence_is_assent:
         _require_time_to_read_items(ctx, poll)
     poll_charter = charters.get_poll_charter(tx, poll.id)
-    charter = load_charter(poll_charter.rules)
-    minimum = charter.get_policy(poll_charter.kind).minimum if poll_charter.applies else None
+    charter = load_charter(poll_charter.rules_json)
+    minimum = charter.get_policy(poll_charter.poll_kind).minimum if poll_charter.is_binding_on_poll else None
     if minimum and ctx.now - poll.opens_at < minimum:
         earliest, citation = (
             ShortDateTime(poll.opens_at + minimum),
-            format_rule_source(charter, "minimum", poll_charter.kind),
+            format_rule_source(charter, "minimum", poll_charter.poll_kind),
         )
         text = Text(
             "The rules keep this poll open until {earliest} ({source}).", earliest=earliest, source=citation
@@ -345,7 +353,7 @@ def _require_time_to_read_items(ctx: CommandContext[UnitOfWork], parent: Poll) -
 
     Someone who voted on the other items agrees to such an item by silence.
     """
-    tx, reading_time = ctx.tx, get_time_to_read(ctx.tx, parent)
+    tx, reading_time = ctx.tx, get_time_to_read_edit(ctx.tx, parent)
     for item in polls.list_items(tx, parent.id):
         reopened_times = (
             change.created_at
@@ -355,7 +363,9 @@ def _require_time_to_read_items(ctx: CommandContext[UnitOfWork], parent: Poll) -
         since = max(filter(None, (item.edited_at, *reopened_times)), default=None)
         if item.ended_at or since is None or ctx.now >= since + reading_time:
             continue
-        if multipart.is_large(parent) or count_voters(tx, item) < count_voters(tx, parent):
+        if multipart.needs_batched_count(parent) or count_people_who_voted(tx, item) < count_people_who_voted(
+            tx, parent
+        ):
             until = ShortDateTime(min(since + reading_time, parent.closes_at))
             text = Text(
                 "Part {part} changed. Voters can check it until {until}.", part=item.item_number, until=until
@@ -398,7 +408,7 @@ def require_can_reopen(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
         poll.parent_id is not None
         and (parent := polls.get_parent_poll(ctx.tx, poll)).state != PollStatus.SCHEDULED
     ):
-        require_open(parent, ctx.now)
+        require_poll_open(parent, ctx.now)
     changes = polls.list_changes(ctx.tx, poll.id)
     kinds = {change.kind for change in changes}
     if poll.state != PollStatus.WITHDRAWN or kinds.isdisjoint(
@@ -433,9 +443,9 @@ def _sum_cancelled_time(changes: Sequence[PollChange], now: datetime) -> timedel
 def require_can_remind(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller may post a reminder: votes are missing, and the last one is not recent."""
     tx = ctx.tx
-    require_takes_votes(poll)
-    require_open(poll, ctx.now)
-    require_top_level(poll)
+    require_votable_method(poll)
+    require_poll_open(poll, ctx.now)
+    require_not_item(poll)
     require_can_manage(ctx, poll)
     if poll.reminded_at is not None and ctx.now - poll.reminded_at < MIN_REMINDER_INTERVAL:
         raise CommandError(
@@ -468,7 +478,7 @@ def get_unbroken_tie(ctx: CommandContext[UnitOfWork], poll: Poll) -> PollTie:
     return tie
 
 
-def require_can_change_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_delegated_vote_allowed(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check the limits on voting through a coordinator's link, before a vote is cast, withdrawn or recused.
 
     A secret vote cast that way is final. The coordinator therefore cannot replace it, and cannot vote first without
@@ -479,13 +489,15 @@ def require_can_change_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> None
             has a stake.
     """
     voter = poll.voter
-    if voter and voter.voted_secretly and secret_ballots.is_final(ctx.tx, poll.id, voter.membership_id):
+    if voter and voter.has_voted_secretly and secret_ballots.is_final(ctx.tx, poll.id, voter.membership_id):
         advice = Text("If you have not voted, tell the other members.")
         counted = Text(
-            "{said} {sentence}", said=Text("Your secret vote is counted."), sentence=FINAL_VOTE_NOTICE
+            "{said} {sentence}",
+            said=Text("Your secret vote is counted."),
+            sentence=DELEGATED_VOTE_IS_FINAL_NOTICE,
         )
         raise permission_denied(Text("{said} {sentence}", said=counted, sentence=advice))
-    if poll.participant_numbers and ctx.auth is AuthLevel.DELEGATED:
+    if poll.participant_numbers and ctx.auth_level is AuthLevel.DELEGATED:
         text = Text(
             "A link from a coordinator cannot vote in an election or a recall, because the coordinator can open it too."
             " For later ones, ask a coordinator to add your email address."

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.events import MembersRemoved
-from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType
+from bot.framework.feature import EntityLookup, Feature, Handler, Job, OutboxMessageType
 from bot.i18n import Text
 from commands.reminders import commands, handlers, jobs, lookup, notifications, permissions
 from storage import reminders
@@ -26,27 +26,30 @@ feature = Feature[UnitOfWork](
             customize_form=handlers.customize_reminder_form,
         ),
         Handler(commands.ListReminders, handlers.list_reminders),
-        Handler(commands.SnoozeReminder, handlers.snooze_reminder, undo=handlers.restore_reminder),
+        Handler(commands.SnoozeReminder, handlers.snooze_reminder, undo=handlers.undo_snooze_or_cancellation),
         Handler(commands.CompleteReminder, handlers.complete_reminder),
         Handler(
             commands.CancelReminder,
             handlers.cancel_reminder,
             {"reminder": permissions.require_can_edit},
-            undo=handlers.restore_reminder,
+            undo=handlers.undo_snooze_or_cancellation,
         ),
     ),
-    jobs=(Job(jobs.FIRE_JOB, "reminder", jobs.fire_reminder),),
+    jobs=(Job(jobs.FIRE_REMINDER_JOB, "reminder", jobs.fire_reminder),),
     entities=(
-        Lookup(
+        EntityLookup(
             "reminder",
             lookup.get_reminder,
             lookup.suggest_reminders,
-            id_prefix="N",
+            short_id_prefix="N",
             choice_prompt=Text("Which reminder do you mean?"),
         ),
     ),
-    messages=(MessageType(notifications.REMINDER_MESSAGE, notifications.render_reminder_message),),
+    messages=(OutboxMessageType(notifications.REMINDER_MESSAGE, notifications.render_reminder_message),),
     listeners={MembersRemoved: handlers.on_members_removed},
     hooks=(hooks.inbox(notifications.list_inbox_items, precheck=(reminders.make_inbox_query(),)),),
-    audit={"reminder.added": Text("Reminder set"), "reminder.cancelled": Text("Reminder stopped")},
+    audit_descriptions={
+        "reminder.added": Text("Reminder set"),
+        "reminder.cancelled": Text("Reminder stopped"),
+    },
 )

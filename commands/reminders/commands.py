@@ -58,7 +58,7 @@ class AddReminder(Command):
     title = Text("New reminder")
     description = Text("Remind yourself or the group")
     permission = Permission.OBSERVER
-    scope = Scope.OWN
+    scope = Scope.GROUP_OR_ALL_OWN_GROUPS
     example = Text('/reminder add "Send the agenda" "every tuesday 14:00" to:group')
     form = FormSpec(Text("Remind"), ("text", "when", "to"))
     entry_points = (Slash("remind"), Sentence("to:me {when} to {text}"), Sentence("to:me to {text} {when}"))
@@ -86,7 +86,7 @@ class ListReminders(Command):
     title = Text("My reminders")
     description = Text("See what you will be reminded of")
     permission = Permission.OBSERVER
-    scope = Scope.OWN
+    scope = Scope.GROUP_OR_ALL_OWN_GROUPS
     read_only = True
     example = "/reminder list"
     entry_points = (MenuItem(Menu.MORE), Modal())
@@ -114,7 +114,7 @@ class SnoozeReminder(ReminderCommand):
             description=Text("when"),
             label=Text("When?"),
             boundary=DayBoundary.START,
-            reschedules="snooze_from",
+            rescheduled_attribute="snooze_from",
         ),
     ]
 

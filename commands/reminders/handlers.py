@@ -16,7 +16,7 @@ from bot.framework.commands import Command
 from bot.framework.context import CommandContext
 from bot.framework.error_replies import no_group_error
 from bot.framework.events import MembersRemoved
-from bot.framework.undo import make_undo_buttons, render_ended, undo_conflict_error
+from bot.framework.undo import make_undo_buttons, render_undoable_change, undo_conflict_error
 from bot.i18n import Code, Text
 from bot.models.interactions import FieldType, Form, FormField, Reply
 from bot.parse.schedule import parse_schedule
@@ -44,7 +44,7 @@ from storage.groups import groups
 from storage.reminders import Reminder
 from storage.session import UnitOfWork
 
-MAX_SNOOZE = timedelta(days=366)
+MAX_SNOOZE_DURATION = timedelta(days=366)
 """The longest time for which a reminder can be snoozed."""
 
 
@@ -96,7 +96,7 @@ def add_reminder(ctx: CommandContext[UnitOfWork], command: AddReminder) -> Reply
             key=ctx.generate_key(),
             group_id=ctx.group.id,
             number=allocate_number(ctx.tx, ctx.group.id, "reminder"),
-            author=ctx.membership.number,
+            author_number=ctx.membership.number,
             **values,
         )
         ctx.tx.add(reminder)
@@ -107,8 +107,10 @@ def add_reminder(ctx: CommandContext[UnitOfWork], command: AddReminder) -> Reply
 
 def _warn_if_unreachable(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> tuple[Block, ...]:
     """Return a warning if the reminder is personal and its author cannot receive private messages."""
-    settings = None if reminder.for_group else notifications.find_settings(ctx.tx, ctx.person_id.id or 0)
-    is_unreachable = settings is not None and (settings.account is None or settings.has_refused(ctx.now))
+    settings = None if reminder.is_for_group else notifications.find_settings(ctx.tx, ctx.person.id or 0)
+    is_unreachable = settings is not None and (
+        settings.account is None or settings.has_recent_refusal(ctx.now)
+    )
     return (views.UNREACHABLE_WARNING,) if is_unreachable else ()
 
 
@@ -143,7 +145,7 @@ def customize_reminder_form(
                 return replace(
                     field,
                     required=True,
-                    value=ReminderAudience.GROUP if existing and existing.for_group else field.value,
+                    value=ReminderAudience.GROUP if existing and existing.is_for_group else field.value,
                 )
             case _:
                 return field
@@ -173,19 +175,19 @@ def list_reminders(ctx: CommandContext[UnitOfWork], command: ListReminders) -> R
     contexts = _iter_group_contexts(ctx) if ctx.group_or_none is None else (ctx,)
     for group_ctx in contexts:
         in_group = reminders.list_upcoming(
-            ctx.tx, group_ctx.group.id, group_ctx.membership.number, views.MAX_PER_MESSAGE + 1
+            ctx.tx, group_ctx.group.id, group_ctx.membership.number, views.MAX_REMINDERS_PER_MESSAGE + 1
         )
         editable_ids |= {reminder.id for reminder in in_group if can_edit(group_ctx, reminder)}
         upcoming += in_group
     upcoming.sort(key=lambda reminder: reminder.due_at or ctx.now)
-    shown = upcoming[: views.MAX_PER_MESSAGE]
+    shown = upcoming[: views.MAX_REMINDERS_PER_MESSAGE]
     has_more = len(upcoming) > len(shown)
     return Reply(views.render_reminder_list(shown, editable_ids, ctx.locale.timezone, has_more=has_more))
 
 
 def _iter_group_contexts(ctx: CommandContext[UnitOfWork]) -> Iterator[CommandContext[UnitOfWork]]:
     """Yield a copy of the context for each group that the caller belongs to."""
-    for caller in groups.iter_contexts(ctx.tx, ctx.account, ctx.person_id.id):
+    for caller in groups.iter_caller_infos(ctx.tx, ctx.account, ctx.person.id):
         yield ctx.for_group(caller)
 
 
@@ -195,14 +197,14 @@ def snooze_reminder(ctx: CommandContext[UnitOfWork], command: SnoozeReminder) ->
     A recurring reminder cannot be snoozed beyond its next regular occurrence.
     """
     reminder, until = command.reminder, command.until
-    if not ctx.now < until <= ctx.now + MAX_SNOOZE:
+    if not ctx.now < until <= ctx.now + MAX_SNOOZE_DURATION:
         raise invalid_argument("until", Text("Choose a time within the next year."))
     until = min(until, find_next_due_time(reminder, ctx.now) or until)
     previous_due_at = reminder.snooze_from
     require_change(previous_due_at, until)
     reminder.due_at, reminder.fired_at = until, None
     schedule_reminder(ctx, reminder)
-    blocks = views.render_next_time(reminder, ctx.locale.timezone)
+    blocks = views.render_next_due_time(reminder, ctx.locale.timezone)
     # A reminder that has just fired has no earlier time to restore.
     if previous_due_at and (undo := _make_undo_buttons(ctx, SnoozeReminder, reminder, previous_due_at)):
         blocks += (ButtonRow(undo),)
@@ -222,7 +224,7 @@ def _make_undo_buttons(
     )
 
 
-def restore_reminder(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]) -> Reply:
+def undo_snooze_or_cancellation(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]) -> Reply:
     """Undo a snooze or a cancellation by restoring the previous due time.
 
     If that time has passed, the reminder fires at once.
@@ -238,7 +240,7 @@ def restore_reminder(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, An
     if undo_data["seq"]:
         _log_if_group_reminder(ctx, "reminder.added", reminder)
         change_notices.retract_change_notice(ctx.tx, reminder.group_id, undo_data["seq"], ctx.now)
-    return Reply(views.render_next_time(reminder, ctx.locale.timezone))
+    return Reply(views.render_next_due_time(reminder, ctx.locale.timezone))
 
 
 def complete_reminder(ctx: CommandContext[UnitOfWork], command: CompleteReminder) -> Reply:
@@ -261,15 +263,15 @@ def cancel_reminder(ctx: CommandContext[UnitOfWork], command: CancelReminder) ->
     reminder, previous_due_at = command.reminder, command.reminder.due_at
     audit_seq = _cancel(ctx, reminder)
     if audit_seq:
-        recipients = notifications.list_person_ids(ctx.tx, reminder.group_id, [reminder.author])
+        recipients = notifications.list_person_ids(ctx.tx, reminder.group_id, [reminder.author_number])
         change_notices.add_change_notice(ctx, audit_seq, reminder.text, recipients)
     undo = _make_undo_buttons(ctx, CancelReminder, reminder, previous_due_at, audit_seq)
-    return Reply(render_ended(Text("Cancelled:"), Text("{text}", text=reminder.text), buttons=undo))
+    return Reply(render_undoable_change(Text("Cancelled:"), Text("{text}", text=reminder.text), buttons=undo))
 
 
 def on_members_removed(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
     """Cancel the group reminders of removed members, if the removal also cancels what they posted."""
-    if not event.cancel_posts:
+    if not event.should_cancel_posts:
         return
     for participant in event.participants:
         for reminder in reminders.list_group_reminders(ctx.tx, ctx.group.id, participant):
@@ -285,4 +287,4 @@ def _cancel(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> int:
 
 def _log_if_group_reminder(ctx: CommandContext[UnitOfWork], kind: str, reminder: Reminder) -> int:
     """Write an audit entry and return its sequence number. Personal reminders are private, and return 0."""
-    return audit.log_event(ctx, kind, reminder) if reminder.for_group else 0
+    return audit.log_event(ctx, kind, reminder) if reminder.is_for_group else 0

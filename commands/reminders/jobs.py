@@ -19,9 +19,9 @@ from storage.members import memberships, people
 from storage.reminders import Reminder
 from storage.session import UnitOfWork
 
-REJOIN_PERIOD = timedelta(days=30)
+FORMER_MEMBER_RETENTION_PERIOD = timedelta(days=30)
 """How long a former member's recurring reminders are kept, in case they rejoin the group."""
-FIRE_JOB: Final = "reminder strike"
+FIRE_REMINDER_JOB: Final = "reminder strike"
 """The kind of the job that fires a reminder. It is stored, so changing it needs a migration."""
 
 
@@ -31,10 +31,10 @@ def schedule_reminder(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> No
     Call this after every change of the due time. If the due time is None, the job is only cancelled.
     """
     tx = ctx.tx
-    outbox.cancel_jobs(tx, FIRE_JOB, reminder.key)
-    held = delivery_log.find_held(tx, reminder.key)
+    outbox.cancel_jobs(tx, FIRE_REMINDER_JOB, reminder.key)
+    held = delivery_log.find_held_notification(tx, reminder.key)
     if reminder.due_at is not None:
-        outbox.schedule_job(tx, FIRE_JOB, reminder.key, reminder.due_at)
+        outbox.schedule_job(tx, FIRE_REMINDER_JOB, reminder.key, reminder.due_at)
         entry = _make_log_entry(tx, reminder, reminder.due_at)
         delivery_log.save_notification(tx, replace(entry, id=held.id if held else None), ctx.now)
     elif held is not None:
@@ -54,10 +54,12 @@ def fire_reminder(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> None:
         return
 
     next_due_at = find_next_due_time(reminder, now)
-    entry = delivery_log.find_held(tx, reminder.key) or _make_log_entry(tx, reminder, reminder.due_at)
-    person_id = notifications.find_participant_person_id(tx, reminder.group_id, reminder.author)
+    entry = delivery_log.find_held_notification(tx, reminder.key) or _make_log_entry(
+        tx, reminder, reminder.due_at
+    )
+    person_id = notifications.find_participant_person_id(tx, reminder.group_id, reminder.author_number)
     is_closed = people.get_group(tx, reminder.group_id).status is GroupStatus.CLOSED
-    if is_closed or (person_id is None and not reminder.for_group):
+    if is_closed or (person_id is None and not reminder.is_for_group):
         delivery_log.save_notification(tx, entry.as_dropped(DeliveryReason.NOT_A_MEMBER), now)
         is_kept = not is_closed and _has_author_left_recently(tx, reminder, now)
         reminder.due_at = next_due_at if is_kept else None
@@ -81,24 +83,24 @@ def fire_reminder(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> None:
 
 def _list_addresses(tx: UnitOfWork, reminder: Reminder, person_id: int | None) -> list[str]:
     """List where a reminder is sent: the group's channels, or the private address of its author."""
-    if reminder.for_group:
+    if reminder.is_for_group:
         return groups.list_channel_addresses(tx, reminder.group_id)
-    address = people.find_private_address(tx, person_id) if person_id else None
+    address = people.find_private_outbox_address(tx, person_id) if person_id else None
     return [address] if address else []
 
 
 def _has_author_left_recently(tx: UnitOfWork, reminder: Reminder, now: datetime) -> bool:
-    membership = memberships.find_latest_by_number(tx, reminder.group_id, reminder.author)
+    membership = memberships.find_latest_by_number(tx, reminder.group_id, reminder.author_number)
     return (
         membership is not None
         and membership.ended_at is not None
-        and now - membership.ended_at < REJOIN_PERIOD
+        and now - membership.ended_at < FORMER_MEMBER_RETENTION_PERIOD
     )
 
 
 def _make_log_entry(tx: UnitOfWork, reminder: Reminder, due_at: datetime) -> Notification:
     return Notification(
-        person_id=notifications.find_participant_person_id(tx, reminder.group_id, reminder.author),
+        person_id=notifications.find_participant_person_id(tx, reminder.group_id, reminder.author_number),
         group_id=reminder.group_id,
         kind=NotificationKind.REQUESTED,
         entity_key=reminder.key,

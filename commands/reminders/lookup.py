@@ -15,7 +15,7 @@ from storage.db.normalize import filter_matches
 from storage.reminders import Reminder
 from storage.session import UnitOfWork
 
-MAX_CANDIDATES = 100
+MAX_SUGGESTION_CANDIDATES = 100
 """The number of upcoming reminders that are searched for suggestions."""
 
 
@@ -37,8 +37,8 @@ def get_reminder(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Re
 def _is_visible(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> bool:
     if ctx.group_or_none is None:  # Jobs run outside any group.
         return True
-    is_author = ctx.membership_or_none is not None and ctx.membership.number == reminder.author
-    return reminder.group_id == ctx.group.id and (reminder.for_group or is_author)
+    is_author = ctx.membership_or_none is not None and ctx.membership.number == reminder.author_number
+    return reminder.group_id == ctx.group.id and (reminder.is_for_group or is_author)
 
 
 def suggest_reminders(
@@ -47,7 +47,7 @@ def suggest_reminders(
     """Suggest the upcoming reminders that the caller can see and whose id or text matches the input."""
     if ctx.membership_or_none is None:
         return ()
-    upcoming = reminders.list_upcoming(ctx.tx, ctx.group.id, ctx.membership.number, MAX_CANDIDATES)
+    upcoming = reminders.list_upcoming(ctx.tx, ctx.group.id, ctx.membership.number, MAX_SUGGESTION_CANDIDATES)
     matches = filter_matches(
         upcoming, text, is_suitable, lambda reminder: f"{reminder.short_id} {reminder.text}"
     )

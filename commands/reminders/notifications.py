@@ -19,7 +19,7 @@ from storage.session import UnitOfWork
 
 REMINDER_MESSAGE = "reminder told"
 """The kind of the outbox message that delivers due reminders."""
-UNDELIVERED_PERIOD = timedelta(days=8)
+UNDELIVERED_INBOX_PERIOD = timedelta(days=8)
 """How long a reminder that could not be delivered stays in the inbox."""
 
 
@@ -31,9 +31,9 @@ def enqueue_reminder(ctx: CommandContext[UnitOfWork], reminder: Reminder, addres
     """
     tx = ctx.tx
     tx.write_deferred()
-    for unsent_key in reminders.list_unsent_messages(tx, REMINDER_MESSAGE, addresses[0]):
+    for unsent_key in reminders.list_pending_message_subjects(tx, REMINDER_MESSAGE, addresses[0]):
         others = [other for other in reminders.list_in_message(tx, unsent_key) if other.id != reminder.id]
-        has_room = len(others) < views.MAX_PER_MESSAGE and all(
+        has_room = len(others) < views.MAX_REMINDERS_PER_MESSAGE and all(
             other.group_id == reminder.group_id for other in others
         )
         if has_room and outbox.lock_untried_messages(tx, REMINDER_MESSAGE, unsent_key) == len(addresses):
@@ -60,8 +60,8 @@ def render_reminder_message(context: MessageContext[UnitOfWork]) -> MessageConte
     return MessageContent(
         views.render_due_reminders(due, context.now),
         locale,
-        delete_after=DAY if due[0].for_group else None,
-        mentioned=frozenset(reminder.key for reminder in due),
+        delete_after=DAY if due[0].is_for_group else None,
+        mentioned_notification_keys=frozenset(reminder.key for reminder in due),
     )
 
 
@@ -70,7 +70,7 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
 
     The notification planner gets none of them, because reminders send their own messages.
     """
-    if ctx.person_id.id is None or ctx.is_planning:
+    if ctx.person.id is None or ctx.is_for_notification_planner:
         return
-    for reminder in reminders.list_undelivered(ctx.tx, ctx.person_id.id, ctx.now - UNDELIVERED_PERIOD):
+    for reminder in reminders.list_undelivered(ctx.tx, ctx.person.id, ctx.now - UNDELIVERED_INBOX_PERIOD):
         yield views.make_inbox_item(reminder)

@@ -12,13 +12,13 @@ from storage.groups import groups
 from storage.reminders import Reminder
 from storage.session import UnitOfWork
 
-MAX_REMINDERS = 50
+MAX_REMINDERS_PER_MEMBER = 50
 """The maximum number of upcoming reminders that a member may have in one group."""
-UPCOMING_QUOTA = DailyQuota(
-    member=MAX_REMINDERS,
-    new_member=10,
-    facilitator=MAX_REMINDERS,
-    format_error=lambda n: Plural(
+UPCOMING_REMINDER_QUOTA = DailyQuota(
+    member_limit=MAX_REMINDERS_PER_MEMBER,
+    new_member_limit=10,
+    facilitator_limit=MAX_REMINDERS_PER_MEMBER,
+    format_limit_reached=lambda n: Plural(
         "You have {n} reminder. Stop one first: {list}",
         "You have {n} reminders. Stop one first: {list}",
         n=n,
@@ -27,11 +27,11 @@ UPCOMING_QUOTA = DailyQuota(
 )
 """The limit on a member's upcoming reminders, which is lower for new members."""
 GROUP_REMINDER_QUOTA = DailyQuota(
-    member=1,
-    new_member=0,
-    facilitator=MAX_REMINDERS,
+    member_limit=1,
+    new_member_limit=0,
+    facilitator_limit=MAX_REMINDERS_PER_MEMBER,
     audit_kinds=("reminder.added",),
-    format_error=lambda n: (
+    format_limit_reached=lambda n: (
         Plural(
             "You set {n} reminder for the group today. You can set more tomorrow.",
             "You set {n} reminders for the group today. You can set more tomorrow.",
@@ -49,7 +49,9 @@ GROUP_REMINDER_QUOTA = DailyQuota(
 
 def can_edit(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> bool:
     """Return whether the caller is the reminder's author or a coordinator."""
-    return ctx.membership.number == reminder.author or ctx.membership.effective_role is Role.COORDINATOR
+    return (
+        ctx.membership.number == reminder.author_number or ctx.membership.effective_role is Role.COORDINATOR
+    )
 
 
 def require_can_edit(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> None:
@@ -81,12 +83,14 @@ def require_reminder_quota(ctx: CommandContext[UnitOfWork], *, for_group: bool) 
         CommandError: They have too many upcoming reminders, or have used today's quota of group reminders.
     """
     upcoming = reminders.count_upcoming(ctx.tx, ctx.group.id, ctx.membership.number)
-    if upcoming >= MAX_REMINDERS:  # This limit also applies to callers who are exempt from quotas.
+    if upcoming >= MAX_REMINDERS_PER_MEMBER:  # This limit also applies to callers who are exempt from quotas.
         raise CommandError(
             Text(
-                "You have {n} reminders. Stop one first: {list}", n=MAX_REMINDERS, list=Code("/reminder list")
+                "You have {n} reminders. Stop one first: {list}",
+                n=MAX_REMINDERS_PER_MEMBER,
+                list=Code("/reminder list"),
             )
         )
-    require_quota(ctx, UPCOMING_QUOTA, used=upcoming)
+    require_quota(ctx, UPCOMING_REMINDER_QUOTA, used=upcoming)
     if for_group:
         require_quota(ctx, GROUP_REMINDER_QUOTA)

@@ -10,15 +10,15 @@ from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Paragraph, S
 from bot.dates.recurrence import Recurrence
 from bot.dates.recurrence_text import describe_rule
 from bot.dates.rrule import Frequency
-from bot.framework.buttons import make_inverse_buttons
+from bot.framework.buttons import make_inverse_command_buttons
 from bot.framework.inbox import InboxItem
 from bot.i18n import LazyText, RelativeTime, ShortDateTime, Text, verbatim_text
 from bot.rendering.phrases import with_label
 from storage.reminders import Reminder
 
-MAX_PER_MESSAGE = 8
+MAX_REMINDERS_PER_MESSAGE = 8
 """The maximum number of reminders in one message. Discord allows 40 components in a message."""
-LATE_THRESHOLD = timedelta(hours=1)
+LATE_DELIVERY_THRESHOLD = timedelta(hours=1)
 """The delay after which a message mentions when the reminder was due."""
 UNREACHABLE_WARNING = Paragraph(
     Text("I cannot send you private messages at present. If that fails, look in your inbox.")
@@ -37,7 +37,9 @@ def _make_response_buttons(reminder: Reminder) -> ButtonRow:
     done = _make_command_button(reminder, Text("Mark as done"), "reminder done")
     snooze = _make_command_button(reminder, Text("Later"), "reminder snooze")
     return ButtonRow(
-        tuple(replace(button, subject=verbatim_text(reminder.text)) for button in (done, snooze))
+        tuple(
+            replace(button, screen_reader_context=verbatim_text(reminder.text)) for button in (done, snooze)
+        )
     )
 
 
@@ -52,7 +54,7 @@ def _format_schedule(reminder: Reminder, viewer_timezone: str) -> LazyText:
 
 
 def _format_next_time(reminder: Reminder) -> LazyText:
-    return Text("{due}", due=RelativeTime(reminder.due_at or reminder.anchor))
+    return Text("{due}", due=RelativeTime(reminder.due_at or reminder.series_starts_at))
 
 
 def render_added(reminder: Reminder, viewer_timezone: str) -> tuple[Block, ...]:
@@ -60,11 +62,11 @@ def render_added(reminder: Reminder, viewer_timezone: str) -> tuple[Block, ...]:
     stop = _make_command_button(reminder, Text("Stop"), "reminder cancel")
     confirmation = _render_confirmation(reminder, _format_schedule(reminder, viewer_timezone))
     return confirmation, ButtonRow(
-        (*make_inverse_buttons(stop.path, *stop.values), _make_edit_button(reminder))
+        (*make_inverse_command_buttons(stop.path, *stop.values), _make_edit_button(reminder))
     )
 
 
-def render_next_time(reminder: Reminder, viewer_timezone: str) -> tuple[Block, ...]:
+def render_next_due_time(reminder: Reminder, viewer_timezone: str) -> tuple[Block, ...]:
     """Render the due time of a snoozed or restored reminder, and its recurrence if it has one."""
     confirmation = _render_confirmation(reminder, _format_next_time(reminder))
     if not reminder.recurrence:
@@ -75,7 +77,7 @@ def render_next_time(reminder: Reminder, viewer_timezone: str) -> tuple[Block, .
 
 
 def _render_confirmation(reminder: Reminder, due: LazyText) -> Paragraph:
-    if reminder.for_group:
+    if reminder.is_for_group:
         return Paragraph(Text("I will remind everybody here {due}: “{text}”", due=due, text=reminder.text))
     return Paragraph(Text("I will remind you {due}: “{text}”", due=due, text=reminder.text))
 
@@ -90,9 +92,9 @@ def render_due_reminders(reminders: Sequence[Reminder], now: datetime) -> tuple[
     blocks: list[Block] = []
     for reminder in reminders:
         blocks.append(StatusLine(Text("Reminder:"), Text("{text}", text=reminder.text)))
-        if reminder.fired_at is not None and now - reminder.fired_at > LATE_THRESHOLD:
+        if reminder.fired_at is not None and now - reminder.fired_at > LATE_DELIVERY_THRESHOLD:
             blocks.append(Footnote(Text("It was due {due}.", due=ShortDateTime(reminder.fired_at))))
-        if not reminder.for_group:  # A group reminder is not one person's to complete or snooze.
+        if not reminder.is_for_group:  # A group reminder is not one person's to complete or snooze.
             blocks.append(_make_response_buttons(reminder))
     return tuple(blocks)
 
@@ -105,7 +107,7 @@ def make_inbox_item(reminder: Reminder) -> InboxItem:
         text,
         _make_response_buttons(reminder).buttons,
         due_at=reminder.fired_at or reminder.due_at,
-        page=details,
+        web_link_target=details,
     )
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.events import MemberLeft, MembersChanged
-from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType, PublicAuditText
+from bot.framework.feature import EntityLookup, Feature, Handler, Job, OutboxMessageType, PublicAuditText
 from bot.framework.summaries import PrivilegedAct, SummarySection
 from bot.i18n import Plural, Text
 from commands.rotation import commands, jobs, lookup, notifications, permissions, summaries
@@ -26,12 +26,16 @@ feature = Feature[UnitOfWork](
         ),
         Handler(commands.ExplainOrder, show.explain_order),
         Handler(commands.ShowRotation, show.show_rotation),
-        Handler(commands.ConfirmTurn, turns.confirm_turn, {"turn": permissions.require_can_answer}),
-        Handler(commands.DeclineTurn, turns.decline_turn, {"turn": permissions.require_can_answer}),
+        Handler(
+            commands.ConfirmTurn, turns.confirm_turn, {"turn": permissions.require_can_accept_or_decline}
+        ),
+        Handler(
+            commands.DeclineTurn, turns.decline_turn, {"turn": permissions.require_can_accept_or_decline}
+        ),
         Handler(
             commands.SwapTurn,
             turns.request_swap,
-            {"turn": permissions.require_can_swap, "for": permissions.require_can_swap_for},
+            {"turn": permissions.require_can_swap, "for": permissions.require_can_take_in_exchange},
             suggestion_filters={"turn": lookup.is_callers_next_turn},
             customize_form=turns.customize_swap_form,
         ),
@@ -39,56 +43,60 @@ feature = Feature[UnitOfWork](
             commands.OverrideTurn, participants.override_turn, {"turn": permissions.require_can_override}
         ),
         Handler(
-            commands.OptOutOfRotation, participants.set_rotation_opt_out, {"rota": permissions.require_active}
+            commands.OptOutOfRotation,
+            participants.set_rotation_opt_out,
+            {"rota": permissions.require_active_rotation},
         ),
-        Handler(commands.DrawOrder, draw.draw_rotation_order, {"rota": permissions.require_active}),
+        Handler(commands.DrawOrder, draw.draw_rotation_order, {"rota": permissions.require_active_rotation}),
         Handler(
             commands.EndRotation,
             create.end_rotation,
-            {"rota": permissions.require_active},
-            undo=create.resume_rotation,
+            {"rota": permissions.require_active_rotation},
+            undo=create.undo_end_rotation,
         ),
         Handler(
-            commands.SyncPlatformRole, platform_role.retry_role_sync, {"rota": permissions.require_active}
+            commands.SyncPlatformRole,
+            platform_role.retry_role_sync,
+            {"rota": permissions.require_active_rotation},
         ),
     ),
     jobs=(
-        Job(platform_role.CHECK_ROLE_JOB, "rota", jobs.report_refused_role),
-        Job(planning.OFFER_JOB, "turn", jobs.offer_turn, long_running=True),
-        Job(planning.START_JOB, "turn", jobs.start_turn, long_running=True),
-        Job(planning.FINISH_JOB, "turn", jobs.finish_turn, long_running=True),
+        Job(platform_role.CHECK_ROLE_SYNC_JOB, "rota", jobs.report_failed_role_sync),
+        Job(planning.OFFER_TURN_JOB, "turn", jobs.offer_turn, long_running=True),
+        Job(planning.START_TURN_JOB, "turn", jobs.start_turn, long_running=True),
+        Job(planning.FINISH_TURN_JOB, "turn", jobs.finish_turn, long_running=True),
     ),
     entities=(
-        Lookup(
+        EntityLookup(
             "rota",
             lookup.get_rotation,
             lookup.suggest_rotations,
-            id_prefix="R",
+            short_id_prefix="R",
             choice_prompt=Text("Which rotation do you mean?"),
         ),
-        Lookup(
+        EntityLookup(
             "turn",
             lookup.get_turn,
             lookup.suggest_turns,
-            id_prefix="T",
+            short_id_prefix="T",
             choice_prompt=Text("Which turn do you mean?"),
         ),
-        Lookup(
+        EntityLookup(
             "rota or turn",
             lookup.get_rotation_or_turn,
             lookup.suggest_rotations,
-            get_start_time=lookup.get_publication_time,
+            get_start_time=lookup.get_visibility_cutoff_time,
         ),
     ),
     messages=(
-        MessageType(notifications.DRAW_MESSAGE, notifications.render_draw_message),
-        MessageType(notifications.PLATFORM_ROLE_MESSAGE, notifications.render_platform_role),
+        OutboxMessageType(notifications.DRAW_MESSAGE, notifications.render_draw_message),
+        OutboxMessageType(notifications.PLATFORM_ROLE_MESSAGE, notifications.render_platform_role_update),
     ),
     listeners={MemberLeft: participants.on_member_left, MembersChanged: participants.on_members_changed},
     hooks=(
         hooks.inbox(
             notifications.list_inbox_items,
-            notifications.list_role_failures,
+            notifications.list_role_sync_failures,
             precheck=(
                 make_inbox_query(TurnStatus.PLANNED, TurnStatus.ASSIGNED, TurnStatus.RUNNING),
                 rotations.INBOX_QUERY,
@@ -109,7 +117,7 @@ feature = Feature[UnitOfWork](
     privileged_acts={
         "turn.overridden": PrivilegedAct(lambda n: Plural("{n} turn changed", "{n} turns changed", n=n)),
     },
-    audit={
+    audit_descriptions={
         "rotation.created": PublicAuditText(Text("Rotation started")),
         "rotation.opted_out": PublicAuditText(Text("Rotation left")),
         "rotation.opted_in": PublicAuditText(Text("Return to a rotation")),

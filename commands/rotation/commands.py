@@ -32,14 +32,14 @@ from bot.framework.params import (
     TextParam,
 )
 from bot.i18n import Code, Text, join_or
-from commands.rotation.rules.order import SharingRule
+from commands.rotation.rules.order import TurnSharingRule
 from commands.rotation.rules.role_input import parse_role_name
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import Turn
 
-MAX_ROLE_LENGTH = 60
+MAX_ROLE_NAME_LENGTH = 60
 MAX_REASON_LENGTH = 500
-MAX_SOURCES_LENGTH = 1000
+MAX_DRAW_SOURCES_LENGTH = 1000
 
 _ROTATION_PARAM = EntityParam("rota", description=Text("R-1, or its role"))
 _FINAL_ROTATION_PARAM = replace(_ROTATION_PARAM, bare=True)
@@ -68,7 +68,7 @@ class CreateRotation(Command):
             label=Text("Role"),
             parse=parse_role_name,
             hint=Text("Such as facilitator."),
-            max_length=MAX_ROLE_LENGTH,
+            max_length=MAX_ROLE_NAME_LENGTH,
             bare=False,
         ),
     ]
@@ -92,7 +92,7 @@ class CreateRotation(Command):
             label=Text("First turn"),
             boundary=DayBoundary.FIRST_DAY,
             date_only=True,
-            needs_name=True,
+            is_keyword_only=True,
         ),
     ] = None
     pool: Annotated[
@@ -104,17 +104,17 @@ class CreateRotation(Command):
         ),
     ] = ()
     share: Annotated[
-        SharingRule,
+        TurnSharingRule,
         ChoiceParam(
             description=Text("equal, or members"),
             label=Text("Turns are shared"),
-            choices=SharingRule,
+            choices=TurnSharingRule,
             labels=(
-                (SharingRule.EQUAL, Text("equally")),
-                (SharingRule.MEMBERS, Text("by number of members")),
+                (TurnSharingRule.EQUAL, Text("equally")),
+                (TurnSharingRule.BY_MEMBER_COUNT, Text("by number of members")),
             ),
         ),
-    ] = SharingRule.EQUAL
+    ] = TurnSharingRule.EQUAL
     holders: Annotated[int, IntParam(description=Text("how many share a turn"), min_value=1, max_value=5)] = 1
     badge: Annotated[
         tuple[str, ...],
@@ -213,7 +213,7 @@ class OverrideTurn(Command):
     ]
     instead: Annotated[
         PersonRef | None,
-        PersonParam(description=Text("instead of whom, if several share it"), needs_name=True),
+        PersonParam(description=Text("instead of whom, if several share it"), is_keyword_only=True),
     ] = None
 
 
@@ -245,7 +245,7 @@ class DrawOrder(Command):
             description=Text("the sources, then their numbers"),
             label=Text("Public sources"),
             hint=Text("Numbers that nobody knows yet, such as a lottery."),
-            max_length=MAX_SOURCES_LENGTH,
+            max_length=MAX_DRAW_SOURCES_LENGTH,
         ),
     ]
     per_organisation: Annotated[

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from bot.framework.context import CommandContext
 from bot.models.members import GroupStatus
-from commands.rotation.handlers.participants import update_absences, update_temporary_roles
-from commands.rotation.handlers.planning import FINISH_JOB, cancel_turn_preparation, update_turns
+from commands.rotation.handlers.participants import update_absent_holders, update_temporary_roles
+from commands.rotation.handlers.planning import FINISH_TURN_JOB, cancel_turn_jobs_and_swaps, replan_turns
 from storage import audit
 from storage.account import delivery_log
 from storage.engine import outbox
@@ -24,9 +24,9 @@ def offer_turn(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
 
     This also runs when a holder's absence starts or ends during the turn.
     """
-    update_absences(ctx, turn)
+    update_absent_holders(ctx, turn)
     if people.get_group(ctx.tx, turn.group_id).status is not GroupStatus.CLOSED:
-        update_turns(ctx, turn.rotation_id)
+        replan_turns(ctx, turn.rotation_id)
 
 
 def start_turn(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
@@ -36,38 +36,40 @@ def start_turn(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
         return
     group = people.get_group(tx, turn.group_id)
     if group.status is GroupStatus.CLOSED:
-        cancel_turn_preparation(ctx, turn)
-        turns.edit_turn(tx, turn.id, now).state = TurnStatus.CANCELLED
+        cancel_turn_jobs_and_swaps(ctx, turn)
+        turns.get_row_for_edit(tx, turn.id, now).state = TurnStatus.CANCELLED
         return
     holders: list[int] = []
     members = pools.get_pool_members(tx, rotations.get_by_id(tx, turn.rotation_id), now)
     # A turn missed entirely during downtime was never offered.
     if turn.state != TurnStatus.PLANNED or now < turn.ends_at:
-        update_turns(ctx, turn.rotation_id, members)
+        replan_turns(ctx, turn.rotation_id, members)
         holders = [holder.participant for holder in turns.get_by_id(tx, turn.id).holders]
-    cancel_turn_preparation(ctx, turn)
-    turns.edit_turn(tx, turn.id, now).state = TurnStatus.RUNNING if holders else TurnStatus.SKIPPED
+    cancel_turn_jobs_and_swaps(ctx, turn)
+    turns.get_row_for_edit(tx, turn.id, now).state = TurnStatus.RUNNING if holders else TurnStatus.SKIPPED
     audit.log_event(
         ctx, "turn.started" if holders else "turn.skipped", turn, {"holders": list(holders)}, actor=None
     )
     if holders:
-        outbox.schedule_job(tx, FINISH_JOB, turn.key, turn.ends_at)
+        outbox.schedule_job(tx, FINISH_TURN_JOB, turn.key, turn.ends_at)
         update_temporary_roles(ctx, group.id)
-        delivery_log.wake_participants(tx, group.id, holders, now)
-    update_turns(ctx, turn.rotation_id, members)
+        delivery_log.wake_participant_planners(tx, group.id, holders, now)
+    replan_turns(ctx, turn.rotation_id, members)
 
 
 def finish_turn(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Finish a running turn, and revoke its temporary role and platform role."""
     if turn.state == TurnStatus.RUNNING:
-        turns.edit_turn(ctx.tx, turn.id, ctx.now).state = TurnStatus.ENDED
+        turns.get_row_for_edit(ctx.tx, turn.id, ctx.now).state = TurnStatus.ENDED
         audit.log_event(ctx, "turn.ended", turn, actor=None)
         update_temporary_roles(ctx, turn.group_id)
 
 
-def report_refused_role(ctx: CommandContext[UnitOfWork], rotation: Rotation) -> None:
+def report_failed_role_sync(ctx: CommandContext[UnitOfWork], rotation: Rotation) -> None:
     """Notify the coordinators if the platform refused to assign a rotation's role."""
     group_id = rotation.group_id
-    if any(failure.key == rotation.key for failure in rotations.list_failed_role_syncs(ctx.tx, group_id)):
+    if any(
+        failure.rotation_key == rotation.key for failure in rotations.list_failed_role_syncs(ctx.tx, group_id)
+    ):
         for coordinator in memberships.list_coordinators(ctx.tx, group_id):
             delivery_log.wake_planner(ctx.tx, coordinator.person_id, ctx.now)

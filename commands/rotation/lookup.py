@@ -57,7 +57,7 @@ def _find_by_role(ctx: CommandContext[UnitOfWork], text: str) -> Rotation | None
         for rotation in rotations.list_rotations(ctx.tx, ctx.group.id)
         if normalize_name(rotation.role) == role
     ]
-    active = [rotation for rotation in matches if not rotation.ended]
+    active = [rotation for rotation in matches if not rotation.has_ended]
     if len(active) > 1:
         short_ids = join_and(*(Code(rotation.short_id) for rotation in active))
         raise CommandError(Text("Which one do you mean, {rotas}?", rotas=short_ids), ErrorCode.MALFORMED)
@@ -93,7 +93,7 @@ def get_rotation_or_turn(ctx: CommandContext[UnitOfWork], text: str, is_key: boo
     return get_turn(ctx, text, is_key) if is_turn else get_rotation(ctx, text, is_key)
 
 
-def get_publication_time(entity: Rotation | Turn) -> datetime:
+def get_visibility_cutoff_time(entity: Rotation | Turn) -> datetime:
     """Return the time at which the group must have been public for outsiders to see a turn or rotation.
 
     For a turn this is its end. A rotation is always shown as it is now, so it gets the latest possible time.
@@ -114,7 +114,7 @@ def suggest_rotations(
         is_suitable,
         lambda rotation: " ".join((rotation.short_id, *list_role_synonyms(rotation.role))),
     )
-    matches.sort(key=lambda rotation: rotation.ended)
+    matches.sort(key=lambda rotation: rotation.has_ended)
     return [
         Suggestion(
             rotation.short_id,
@@ -163,7 +163,9 @@ def get_pool_member(ctx: CommandContext[UnitOfWork], rotation_id: int, number: i
     raise CommandError(Text("Only members who can vote take turns."))
 
 
-def get_available_member(ctx: CommandContext[UnitOfWork], turn: Turn, person: PersonRef) -> PoolMember:
+def get_member_available_for_turn(
+    ctx: CommandContext[UnitOfWork], turn: Turn, person: PersonRef
+) -> PoolMember:
     """Return the member who was named to take a turn, checking that they are available.
 
     Raises:

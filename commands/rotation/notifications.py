@@ -15,8 +15,8 @@ from bot.rendering.phrases import with_group_name
 from commands.rotation import views
 from commands.rotation.rules.confirmation import (
     DAY,
-    TurnQuestion,
-    find_turn_question,
+    TurnOffer,
+    find_turn_offer,
     get_working_day_before,
     list_replaceable_holders,
 )
@@ -39,13 +39,13 @@ PLATFORM_ROLE_MESSAGE = "rota badge"
 
 def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield the caller's inbox items about turns, from all their groups."""
-    if ctx.person_id.id is None:
+    if ctx.person.id is None:
         return
-    for turn in turns.list_active_for_person(ctx.tx, ctx.person_id.id, ctx.now):
-        member = memberships.find_latest(ctx.tx, turn.group_id, ctx.person_id.id)
+    for turn in turns.list_active_for_person(ctx.tx, ctx.person.id, ctx.now):
+        member = memberships.find_latest(ctx.tx, turn.group_id, ctx.person.id)
         item = _find_inbox_item(ctx, turn, member) if member else None
         if item is not None:
-            group_name = groups.get_other_group_name(ctx.tx, ctx.group_or_none, turn.group_id)
+            group_name = groups.get_name_unless_current(ctx.tx, ctx.group_or_none, turn.group_id)
             yield replace(item, text=with_group_name(group_name, item.text))
 
 
@@ -54,13 +54,13 @@ def _find_inbox_item(ctx: CommandContext[UnitOfWork], turn: Turn, member: Member
     now, assignment, kind = (
         ctx.now,
         turn.find_assignment(member.number),
-        find_turn_question(turn, member.number, ctx.now),
+        find_turn_offer(turn, member.number, ctx.now),
     )
-    if kind is TurnQuestion.SWAP:
+    if kind is TurnOffer.SWAP:
         return views.make_swap_request(
             turn, turns.get_by_id(ctx.tx, turn.swap_turn_id) if turn.swap_turn_id else None
         )
-    if kind is TurnQuestion.BACKUP:
+    if kind is TurnOffer.BACKUP:
         return views.make_backup_request(turn, list_replaceable_holders(turn, now))
     if member.is_coordinator and (
         not turn.holders or (not turn.backup_number and list_replaceable_holders(turn, now))
@@ -68,7 +68,7 @@ def _find_inbox_item(ctx: CommandContext[UnitOfWork], turn: Turn, member: Member
         return views.make_vacancy_notice(turn)
     if assignment is None:
         return None
-    expires_at = assignment.since + DAY
+    expires_at = assignment.changed_at + DAY
     if assignment.state in (AssigneeStatus.TAKEN_OVER, AssigneeStatus.OVERRIDDEN):
         return (
             replace(views.make_replaced_notice(turn), expires_at=expires_at)
@@ -79,53 +79,59 @@ def _find_inbox_item(ctx: CommandContext[UnitOfWork], turn: Turn, member: Member
         return None
     if turn.state == TurnStatus.RUNNING:
         # After downtime, a turn may have started later than planned.
-        expires_at = max(turn.starts_at, turn.changed_at, assignment.since) + DAY
+        expires_at = max(turn.starts_at, turn.changed_at, assignment.changed_at) + DAY
         return (
             replace(views.make_turn_started_notice(turn), expires_at=expires_at) if now < expires_at else None
         )
-    if assignment.state == AssigneeStatus.ASKED:
+    if assignment.state == AssigneeStatus.AWAITING_CONFIRMATION:
         return replace(views.make_confirmation_request(turn), has_reminder=True)
     is_swapped = turn.former_holder is not None and turn.former_holder.state == AssigneeStatus.SWAPPED
     is_shown = (is_swapped and now < expires_at) or now >= get_working_day_before(
         turn.starts_at, 1, turn.timezone
     )
     ready = replace(views.make_turn_reminder(turn), notify_immediately=is_swapped, has_reminder=True)
-    return ready if is_shown or ctx.is_planning else None
+    return ready if is_shown or ctx.is_for_notification_planner else None
 
 
-def list_role_failures(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_role_sync_failures(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield a coordinator's inbox item for each platform role that the bot is not allowed to assign."""
-    if ctx.person_id.id is None:
+    if ctx.person.id is None:
         return
-    for group in groups.list_for_person(ctx.tx, ctx.person_id.id):
-        for failure in rotations.list_failed_role_syncs(ctx.tx, group.id) if group.is_coordinator else ():
-            text = Text("I cannot give {role}. Move my role above it.", role=failure.name)
-            if scope := ctx.tx.capabilities.get(ChannelRef.parse(failure.address)).role_scope:
+    for group in groups.list_for_person(ctx.tx, ctx.person.id):
+        for failure in (
+            rotations.list_failed_role_syncs(ctx.tx, group.group_id) if group.is_coordinator else ()
+        ):
+            text = Text("I cannot give {role}. Move my role above it.", role=failure.platform_role_name)
+            if scope := ctx.tx.capabilities.get(
+                ChannelRef.parse(failure.platform_role_address)
+            ).role_assignment_oauth_scope:
                 text = Text(
-                    "I cannot give {role}. Allow me: {permissions}.", role=failure.name, permissions=scope
+                    "I cannot give {role}. Allow me: {permissions}.",
+                    role=failure.platform_role_name,
+                    permissions=scope,
                 )
-            group_name = groups.get_other_group_name(ctx.tx, ctx.group_or_none, group.id)
-            retry = make_button(Text("Try again"), "rota badge", group.id, rota=failure.key)
-            details = make_button(Text("Details"), "rota show", group.id, rota=failure.key)
+            group_name = groups.get_name_unless_current(ctx.tx, ctx.group_or_none, group.group_id)
+            retry = make_button(Text("Try again"), "rota badge", group.group_id, rota=failure.rotation_key)
+            details = make_button(Text("Details"), "rota show", group.group_id, rota=failure.rotation_key)
             yield InboxItem(
                 with_group_name(group_name, text),
                 (retry,),
                 is_problem=True,
-                key=f"badge {failure.key}",
-                page=details,
+                entity_key_override=f"badge {failure.rotation_key}",
+                web_link_target=details,
             )
 
 
-def render_platform_role(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_platform_role_update(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Build the message that gives a rotation's platform role to the current holders.
 
     Returns:
         The content, or None if the rotation has ended and nobody should have the role.
     """
     tx, rotation = context.tx, rotations.find_by_key(context.tx, context.subject)
-    if rotation is None or rotation.ended:
+    if rotation is None or rotation.has_ended:
         return None
-    role_address = ChannelRef.parse(rotation.platform_role)
+    role_address = ChannelRef.parse(rotation.platform_role_address)
     running = (
         turn
         for turn in turns.list_in_state(tx, rotation.group_id, TurnStatus.RUNNING)
@@ -167,10 +173,10 @@ def render_current_draw(tx: UnitOfWork, rotation: Rotation) -> tuple[Block, ...]
     A participant's number is added if their name is not unique or has been erased.
     """
     names = audit.get_participant_names(tx, rotation.group_id)
-    pool_names = [names.get(number, "") for number in parse_numbers(rotation.draw_pool)]
+    pool_names = [names.get(number, "") for number in parse_numbers(rotation.draw_participant_numbers)]
     pool = {
         number: name if name and pool_names.count(name) == 1 else f"{name} #{number}".strip()
-        for number, name in zip(parse_numbers(rotation.draw_pool), pool_names, strict=True)
+        for number, name in zip(parse_numbers(rotation.draw_participant_numbers), pool_names, strict=True)
     }
     drawn = [pool.get(number, "") for number in parse_numbers(rotation.drawn_order)]
     affiliations = [
@@ -191,6 +197,6 @@ def render_current_draw(tx: UnitOfWork, rotation: Rotation) -> tuple[Block, ...]
     return (*blocks, *limit)
 
 
-def notify_coordinators(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+def notify_coordinators_of_vacancy(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Notify the coordinators that a turn needs a holder, urgently if it has already started."""
-    delivery_log.wake_coordinators(ctx.tx, turn.group_id, ctx.now, urgent=turn.starts_at <= ctx.now)
+    delivery_log.wake_coordinator_planners(ctx.tx, turn.group_id, ctx.now, urgent=turn.starts_at <= ctx.now)

@@ -6,15 +6,15 @@ from bot.errors import CommandError
 from bot.framework.buttons import undo_expired_error
 from bot.framework.context import CommandContext
 from bot.i18n import Text
-from commands.rotation.rules.confirmation import find_turn_question
+from commands.rotation.rules.confirmation import find_turn_offer
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import Turn, TurnStatus
 from storage.session import UnitOfWork
 
 
-def require_active(ctx: CommandContext[UnitOfWork], rotation: Rotation) -> None:
+def require_active_rotation(ctx: CommandContext[UnitOfWork], rotation: Rotation) -> None:
     """Check that the rotation has not ended."""
-    if rotation.ended:
+    if rotation.has_ended:
         raise CommandError(Text("This rotation has ended."))
 
 
@@ -24,9 +24,9 @@ def require_can_override(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
         raise CommandError(Text("Too late: this turn is over, or was cancelled."))
 
 
-def require_can_answer(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+def require_can_accept_or_decline(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Check that the caller can currently accept or decline the turn."""
-    if find_turn_question(turn, ctx.membership.number, ctx.now) is None:
+    if find_turn_offer(turn, ctx.membership.number, ctx.now) is None:
         _require_upcoming(ctx, turn)
         if ctx.is_undo:
             raise undo_expired_error(Text("Somebody else has answered."))
@@ -40,7 +40,7 @@ def require_can_swap(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
         raise CommandError(Text("This is not your turn."))
 
 
-def require_can_swap_for(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+def require_can_take_in_exchange(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Check that the turn is another member's and has not started, so that it can be had in exchange."""
     _require_upcoming(ctx, turn)
     if turn.find_holder(ctx.membership.number) or not turn.holders:

@@ -45,7 +45,7 @@ def list_upcoming_turns(context: SummaryContext[UnitOfWork]) -> Iterable[Summary
                 yield SummaryItem(turn.starts_at, views.format_own_turn(turn))
             elif turn.holders:
                 yield SummaryItem(turn.starts_at, views.format_upcoming_turn(turn))
-            elif context.is_coordinator:
+            elif context.is_for_coordinator:
                 vacancy = views.make_vacancy_notice(turn)
                 yield SummaryItem(turn.starts_at, vacancy.text, vacancy.buttons, is_urgent=True)
 
@@ -85,7 +85,7 @@ def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iter
         is_cancelled_by_closure = is_closed and turn.is_upcoming
         yield CalendarEvent(
             uid=turn.key,
-            sequence=turn.sequence + is_cancelled_by_closure,
+            sequence=turn.calendar_sequence + is_cancelled_by_closure,
             title=views.format_calendar_title(turn),
             starts_at=turn.starts_at,
             ends_at=turn.ends_at,
@@ -106,4 +106,4 @@ def render_group_page_section(ctx: CommandContext[UnitOfWork]) -> Iterable[Block
         for rotation in active
         for turn in [candidate for candidate in remaining if candidate.rotation_id == rotation.id][:2]
     ]
-    return views.render_overview(shown, MessageRef(ChannelRef.for_page(ctx.group.slug), "turns"))
+    return views.render_group_page_overview(shown, MessageRef(ChannelRef.for_page(ctx.group.slug), "turns"))

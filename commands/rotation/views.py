@@ -21,9 +21,9 @@ from bot.blocks import (
     make_button,
 )
 from bot.dates.recurrence import Recurrence
-from bot.framework.buttons import CONTINUE_PATH, EDIT_PATH, make_command_menu, make_inverse_buttons
+from bot.framework.buttons import CONTINUE_PATH, EDIT_PATH, make_command_menu, make_inverse_command_buttons
 from bot.framework.inbox import InboxItem
-from bot.framework.undo import render_ended
+from bot.framework.undo import render_undoable_change
 from bot.i18n import (
     Bold,
     Code,
@@ -38,13 +38,13 @@ from bot.i18n import (
     verbatim_text,
 )
 from bot.rendering.phrases import join_lines
-from commands.rotation.rules.confirmation import DAY, get_last_day
-from commands.rotation.rules.role_input import FACILITATOR
+from commands.rotation.rules.confirmation import DAY, get_noon_of_last_day
+from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
 from storage.rotation.pools import PoolMember
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignee, TurnStatus
 
-SHOWN_TURNS: Final = 4
+MAX_TURNS_SHOWN: Final = 4
 """The number of turns that the overview of a rotation names."""
 PreviewTurn = tuple[datetime, tuple[str, ...]]
 """The start of a turn in a preview, and the names of its holders."""
@@ -69,13 +69,13 @@ def _format_successors(first: Turn, rest: Sequence[Turn]) -> TextArg | None:
 
 def format_role_label(role: str) -> LazyText:
     """Format a role's name as a label. Only "facilitator" is translated."""
-    return Text("Facilitator") if role == FACILITATOR else verbatim_text(role.capitalize())
+    return Text("Facilitator") if role == FACILITATOR_ROLE_NAME else verbatim_text(role.capitalize())
 
 
 def format_own_turn(turn: Turn) -> LazyText:
     """Format the sentence that tells the viewer on which day their turn starts."""
     day = ShortDay(turn.starts_at)
-    if turn.role == FACILITATOR:
+    if turn.role == FACILITATOR_ROLE_NAME:
         return Text("You facilitate from {day}.", day=day)
     return Text("Your role from {day}: {role}.", role=turn.role, day=day)
 
@@ -83,24 +83,26 @@ def format_own_turn(turn: Turn) -> LazyText:
 def _format_request(turn: Turn) -> LazyText:
     """Format the question whether the viewer can take the turn, or the rest of a running one."""
     if turn.state == TurnStatus.RUNNING:
-        day = ShortDay(get_last_day(turn))
-        if turn.role == FACILITATOR:
+        day = ShortDay(get_noon_of_last_day(turn))
+        if turn.role == FACILITATOR_ROLE_NAME:
             return Text("Can you facilitate until {day}?", day=day)
         return Text("Can you take this role until {day}: {role}?", role=turn.role, day=day)
     day = ShortDay(turn.starts_at)
-    if turn.role == FACILITATOR:
+    if turn.role == FACILITATOR_ROLE_NAME:
         return Text("Can you facilitate from {day}?", day=day)
     return Text("Can you take this role from {day}: {role}?", role=turn.role, day=day)
 
 
 def format_holders_until(turn: Turn) -> LazyText:
     """Format a turn's holders and its last day, without the role."""
-    return Text("{who}, until {day}.", who=_format_names(turn.holders), day=ShortDay(get_last_day(turn)))
+    return Text(
+        "{who}, until {day}.", who=_format_names(turn.holders), day=ShortDay(get_noon_of_last_day(turn))
+    )
 
 
 def format_running_turn(turn: Turn) -> LazyText:
     """Format a turn's role, last day and holders as a sentence."""
-    role, day = format_role_label(turn.role), ShortDay(get_last_day(turn))
+    role, day = format_role_label(turn.role), ShortDay(get_noon_of_last_day(turn))
     return Text("{role} until {day}: {who}.", role=role, day=day, who=_format_names(turn.holders))
 
 
@@ -163,7 +165,7 @@ def _make_inbox_item(turn: Turn, text: LazyText, *buttons: Button) -> InboxItem:
         due_at=turn.starts_at,
         expires_at=turn.ends_at,
         mention_if_unreachable=True,
-        page=turn.short_id,
+        web_link_target=turn.short_id,
     )
 
 
@@ -192,13 +194,13 @@ def make_backup_request(turn: Turn, replaceable: Sequence[TurnAssignee]) -> Inbo
 def make_vacancy_notice(turn: Turn) -> InboxItem:
     """Build the inbox item that asks a coordinator to choose a holder for a turn."""
     text = Text("Nobody can facilitate from {day}.", day=ShortDay(turn.starts_at))
-    if turn.role != FACILITATOR:
+    if turn.role != FACILITATOR_ROLE_NAME:
         text = Text(
             "Nobody can take this role from {day}: {role}.", role=turn.role, day=ShortDay(turn.starts_at)
         )
     if turn.state == TurnStatus.RUNNING:
         text = Text("Nobody facilitates now.")
-        if turn.role != FACILITATOR:
+        if turn.role != FACILITATOR_ROLE_NAME:
             text = Text("Nobody has this role now: {role}.", role=turn.role)
     choose = _make_turn_button(turn, Text("Choose somebody"), "rota override")
     return _make_inbox_item(turn, Text("{text}", text=Bold(text)), choose)
@@ -206,8 +208,8 @@ def make_vacancy_notice(turn: Turn) -> InboxItem:
 
 def make_turn_started_notice(turn: Turn) -> InboxItem:
     """Build the inbox item that tells a holder that their turn has started."""
-    day = ShortDay(get_last_day(turn))
-    if turn.role != FACILITATOR:
+    day = ShortDay(get_noon_of_last_day(turn))
+    if turn.role != FACILITATOR_ROLE_NAME:
         explain = _make_explain_button(turn.group_id, Text("Why is it me?"), turn.key)
         return _make_inbox_item(
             turn, Text("Your role until {day}: {role}.", day=day, role=Bold(turn.role)), explain
@@ -221,9 +223,9 @@ def make_turn_started_notice(turn: Turn) -> InboxItem:
 
 def make_turn_reminder(turn: Turn) -> InboxItem:
     """Build the inbox item that reminds a holder of a confirmed turn, the day before or after a swap."""
-    day, end = ShortDay(turn.starts_at), ShortDay(get_last_day(turn))
+    day, end = ShortDay(turn.starts_at), ShortDay(get_noon_of_last_day(turn))
     text = Text("You facilitate from {day} to {until}.", day=day, until=end)
-    if turn.role != FACILITATOR:
+    if turn.role != FACILITATOR_ROLE_NAME:
         text = Text("Your role from {day} to {until}: {role}.", day=day, until=end, role=turn.role)
     return _make_inbox_item(
         turn, Text("{text}", text=Bold(text)), _make_turn_button(turn, Text("Swap"), "rota swap")
@@ -238,7 +240,7 @@ def make_replaced_notice(turn: Turn) -> InboxItem:
 
 def make_swap_request(turn: Turn, other: Turn | None) -> InboxItem:
     """Build the inbox item that asks a member to take `turn`, in exchange for `other` if given."""
-    requester = turn.find_assignment(turn.swap_by)
+    requester = turn.find_assignment(turn.swap_requester_number)
     name = requester.name if requester else ""
     headline = Bold(Text("{who} wants to swap.", who=name))
     text = Text("{why} {asks}", why=headline, asks=_format_request(turn))
@@ -266,7 +268,7 @@ def render_confirmed(turn: Turn, now: datetime) -> tuple[Block, ...]:
     )
 
 
-def format_takeover(turn: Turn, *, is_own: bool) -> LazyText | None:
+def format_turn_takeover(turn: Turn, *, is_own: bool) -> LazyText | None:
     """Format who takes over from an unavailable holder, or return None if an upcoming turn has no holder.
 
     Args:
@@ -289,7 +291,7 @@ def _format_who_is_asked(name: str) -> LazyText:
     return Text("{who} is asked now.", who=name) if name else Text("A coordinator is asked now.")
 
 
-def render_took_over(turn: Turn) -> tuple[Block, ...]:
+def render_takeover_confirmation(turn: Turn) -> tuple[Block, ...]:
     """Render the reply to a member who has taken over a running turn."""
     notice = make_turn_started_notice(turn)
     return Paragraph(notice.text), ButtonRow(notice.buttons)
@@ -300,8 +302,8 @@ def render_declined(turn: Turn, reason: str) -> tuple[Block, ...]:
     name = turn.holders[-1].name if turn.holders else ""
     text = Text("No problem. {asked}", asked=_format_who_is_asked(name))
     description = Text("{role} from {day}.", role=format_role_label(turn.role), day=ShortDay(turn.starts_at))
-    undo = make_inverse_buttons("rota confirm", ("group", str(turn.group_id)), ("turn", turn.key))
-    return Paragraph(text), *render_ended(Text("Not you:"), description, reason, undo)
+    undo = make_inverse_command_buttons("rota confirm", ("group", str(turn.group_id)), ("turn", turn.key))
+    return Paragraph(text), *render_undoable_change(Text("Not you:"), description, reason, undo)
 
 
 def format_request_declined(turn: Turn) -> LazyText:
@@ -327,11 +329,11 @@ def format_overridden(turn: Turn, name: str) -> LazyText:
         "{changed} no turn from {day} to {until}.",
         changed=changed,
         day=day,
-        until=ShortDay(get_last_day(turn)),
+        until=ShortDay(get_noon_of_last_day(turn)),
     )
 
 
-def format_participation(name: str, *, is_returning: bool) -> LazyText:
+def format_opt_out_status(name: str, *, is_returning: bool) -> LazyText:
     """Format the sentence that a member takes turns (if `is_returning`) or takes none."""
     return (
         Text("{name} takes turns.", name=name) if is_returning else Text("{name} takes no turns.", name=name)
@@ -348,10 +350,10 @@ def render_opt_out(rotation: Rotation, other: PoolMember | None, *, is_returning
     )
     if other is not None:
         member_value = ("who", f"#{other.number}")
-        return Paragraph(format_participation(other.name, is_returning=is_returning)), ButtonRow(
-            make_inverse_buttons("rota leave", *values, member_value)
+        return Paragraph(format_opt_out_status(other.name, is_returning=is_returning)), ButtonRow(
+            make_inverse_command_buttons("rota leave", *values, member_value)
         )
-    return Paragraph(text), ButtonRow(make_inverse_buttons("rota leave", *values))
+    return Paragraph(text), ButtonRow(make_inverse_command_buttons("rota leave", *values))
 
 
 # Rotations
@@ -377,10 +379,12 @@ def render_preview(role: str, turns: Sequence[PreviewTurn], draft: str) -> tuple
 
 
 def _format_title(role: str) -> LazyText:
-    return Text("Who facilitates") if role == FACILITATOR else format_role_label(role)
+    return Text("Who facilitates") if role == FACILITATOR_ROLE_NAME else format_role_label(role)
 
 
-def render_started(rotation: Rotation, turns: Sequence[Turn], *, has_stakeholders: bool) -> tuple[Block, ...]:
+def render_rotation_started(
+    rotation: Rotation, turns: Sequence[Turn], *, has_stakeholders: bool
+) -> tuple[Block, ...]:
     """Render the confirmation of a new rotation, naming its first holders.
 
     If nobody can serve yet and `has_stakeholders` is true, it explains that members must first choose a
@@ -395,7 +399,7 @@ def render_started(rotation: Rotation, turns: Sequence[Turn], *, has_stakeholder
         if has_stakeholders:
             text = Text("{started} Members choose a stakeholder group first.", started=text)
     return Paragraph(text), ButtonRow(
-        make_inverse_buttons("rota end", ("group", str(rotation.group_id)), ("rota", rotation.key))
+        make_inverse_command_buttons("rota end", ("group", str(rotation.group_id)), ("rota", rotation.key))
     )
 
 
@@ -430,7 +434,7 @@ def render_rotation(
         names = Bold(_format_names(first.holders))
         text = Text("{who} from {day}.", who=names, day=ShortDay(first.starts_at))
         if first.state == TurnStatus.RUNNING:
-            text = Text("{who} until {day}.", who=names, day=ShortDay(get_last_day(first)))
+            text = Text("{who} until {day}.", who=names, day=ShortDay(get_noon_of_last_day(first)))
         if first.backup_name:
             text = Text("{text} Backup: {backup}.", text=text, backup=first.backup_name)
         if successors := _format_successors(first, rest):
@@ -459,7 +463,7 @@ def render_rotation(
     )
 
 
-def render_overview(turns: Sequence[Turn], order_page: MessageRef) -> Iterable[Block]:
+def render_group_page_overview(turns: Sequence[Turn], order_page: MessageRef) -> Iterable[Block]:
     """Render running and upcoming turns for the group's web page, with a link to the full order."""
     if not turns:
         return
@@ -473,8 +477,8 @@ def render_overview(turns: Sequence[Turn], order_page: MessageRef) -> Iterable[B
             Text("Next", context="turn") if next_by_rotation.get(turn.rotation_key) is turn else Text("Then")
         )
         if turn.state == TurnStatus.RUNNING:
-            day, label = Text("until {day}", day=ShortDay(get_last_day(turn))), Text("Now")
-        if turn.role == FACILITATOR and turn.state == TurnStatus.RUNNING:
+            day, label = Text("until {day}", day=ShortDay(get_noon_of_last_day(turn))), Text("Now")
+        if turn.role == FACILITATOR_ROLE_NAME and turn.state == TurnStatus.RUNNING:
             label = Text("Facilitates now")
         else:
             label = Text("{role}: {when}", role=format_role_label(turn.role), when=label)
@@ -485,7 +489,7 @@ def render_overview(turns: Sequence[Turn], order_page: MessageRef) -> Iterable[B
 
 def make_turn_list_item(turn: Turn) -> ListItem:
     """Build the entry that summarises a turn on a web page."""
-    day = Text("until {day}", day=ShortDay(get_last_day(turn)))
+    day = Text("until {day}", day=ShortDay(get_noon_of_last_day(turn)))
     if turn.is_upcoming:
         day = Text("from {day}", day=ShortDay(turn.starts_at))
     text = Text("{who}, {day}", who=_format_holder_details(turn), day=day)
@@ -504,10 +508,10 @@ def make_rotation_list_item(rotation: Rotation) -> ListItem:
 
 
 def _format_recurrence(rotation: Rotation) -> LazyText:
-    return Text("A turn begins {rhythm}.", rhythm=Recurrence(rotation.rule).describe())
+    return Text("A turn begins {rhythm}.", rhythm=Recurrence(rotation.recurrence).describe())
 
 
-def render_order(
+def render_order_explanation(
     rotation: Rotation,
     upcoming: Sequence[Turn],
     served_counts: Sequence[tuple[str, int]],
@@ -572,7 +576,7 @@ def _format_holder_details(turn: Turn) -> LazyText:
     return Text("{who}", who=names)
 
 
-def explain_holders(turn: Turn, reason: str) -> LazyText:
+def explain_choice_of_holders(turn: Turn, reason: str) -> LazyText:
     """Explain how a turn's holders were chosen. `reason` is a coordinator's reason for an override, or ""."""
     if not turn.holders:
         nobody = Text("Nobody has this turn.")

@@ -54,7 +54,7 @@ async def serve_localized_site(language: str) -> AsyncIterator[str]:
                 # The group becomes public only after a waiting period.
                 await simulation.advance_time(timedelta(hours=49))
             result = await simulation.send_command("ana", line, MAIN_CHANNEL)
-            assert result.ok, f"{line}\n{result.text}"
+            assert result.is_successful, f"{line}\n{result.text}"
         assert isinstance(simulation.app, App)
         server = HttpServer("127.0.0.1", get_free_port())
         await server.start()

@@ -140,7 +140,7 @@ async def _iter_terminal_lines(simulation: Simulation, script: str) -> AsyncIter
                     yield TerminalLine(OMISSION_MARKER, TextColor.LOCATION)
                     has_omitted = False
                 last_detail = detail
-                channel = line.channel if isinstance(line, CommandLine) else MAIN_CHANNEL
+                channel = line.channel_name if isinstance(line, CommandLine) else MAIN_CHANNEL
                 for text in format_step(visible, channel, is_first=False).removesuffix("\n").split("\n"):
                     yield TerminalLine(text, _choose_color(text))
             has_omitted = has_omitted or visible != step

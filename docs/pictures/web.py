@@ -67,7 +67,7 @@ async def serve_public_group() -> AsyncIterator[str]:
             names, _, command = line.partition(": ")
             for name in names.split():
                 result = await simulation.send_command(name, command, MAIN_CHANNEL)
-                assert result.ok, f"{line}\n{result.text}"
+                assert result.is_successful, f"{line}\n{result.text}"
         assert isinstance(simulation.app, App)
         server = HttpServer("127.0.0.1", get_free_port())
         await server.start()

@@ -8,18 +8,18 @@ import sqlalchemy as sa
 from sqlmodel import Field, col, delete, select, update
 
 from bot.i18n import Text
-from bot.models.delivery_log import NEW_ITEM_WINDOW
+from bot.models.delivery_log import NEW_ITEM_PLANNING_PERIOD
 from bot.models.members import Group, Person
 from storage.account import delivery_log
 from storage.account.notifications import NotifiedItemRow
 from storage.audit import AUDIT_ENTRY, personal_text_column
-from storage.db.base import Model, ReadModel, StoredText, datetime_column, get_table, personal_column
+from storage.db.base import Model, ReadModel, RetainedText, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore
-from storage.members.memberships import name_column
+from storage.members.memberships import participant_name_column
 
-DISPLAY_PERIOD: Final = timedelta(days=4)
-"""How long the inbox shows a change. The planner sees it for `NEW_ITEM_WINDOW`."""
+INBOX_DISPLAY_PERIOD: Final = timedelta(days=4)
+"""How long the inbox shows a change. The planner sees it for `NEW_ITEM_PLANNING_PERIOD`."""
 
 
 class ChangeNoticeRow(Model, table=True):
@@ -30,14 +30,14 @@ class ChangeNoticeRow(Model, table=True):
     person_id: int = personal_column(
         Text("changes that you are told of"), foreign_key="person.id", primary_key=True
     )
-    entity_key: StoredText = Field(primary_key=True, index=True)
+    entity_key: RetainedText = Field(primary_key=True, index=True)
     """The key under which the planner knows it, made of `group_id` and `seq`."""
     group_id: int = Field(index=True)
     seq: int
     title: str = personal_column()
     """The title of what was changed."""
     is_undone: bool
-    buttons: StoredText
+    buttons: RetainedText
     """A packed reply whose buttons are shown below the notice, or an empty string."""
     created_at: datetime = datetime_column()
 
@@ -50,8 +50,8 @@ class ChangeNotice(ReadModel):
     title: str
     is_undone: bool
     buttons: str
-    kind: str
-    subject: str
+    audit_kind: str
+    audit_subject: str
     actor_name: str
     reason: str
 
@@ -71,7 +71,7 @@ class _CommandContext(Protocol):
     @property
     def now(self) -> datetime: ...
     @property
-    def person_id(self) -> Person: ...
+    def person(self) -> Person: ...
     @property
     def group(self) -> Group: ...
 
@@ -83,13 +83,13 @@ def add_change_notice(
 
     The group's expired notices are deleted at the same time.
     """
-    others = sorted({person_id for person_id in person_ids if person_id != ctx.person_id.id})
+    others = sorted({person_id for person_id in person_ids if person_id != ctx.person.id})
     if not others:
         return
     session, group_id = ctx.tx, ctx.group.id
     expired = (
         col(ChangeNoticeRow.group_id) == group_id,
-        col(ChangeNoticeRow.created_at) < ctx.now - NEW_ITEM_WINDOW,
+        col(ChangeNoticeRow.created_at) < ctx.now - NEW_ITEM_PLANNING_PERIOD,
     )
     session.exec(delete(ChangeNoticeRow).where(*expired))
     notice = {
@@ -128,9 +128,9 @@ def list_change_notices(session: Session, person_id: int, since: datetime, limit
         for field in ("reason", "ruling", "note")
     )
     reason = sa.func.coalesce(*(sa.func.nullif(text, "") for text in texts), "").label("reason")
-    name = sa.func.coalesce(name_column(AUDIT_ENTRY.c.group_id, AUDIT_ENTRY.c.actor_number), "").label(
-        "actor_name"
-    )
+    name = sa.func.coalesce(
+        participant_name_column(AUDIT_ENTRY.c.group_id, AUDIT_ENTRY.c.actor_number), ""
+    ).label("actor_name")
     own = (
         CHANGE_NOTICE.c.entity_key,
         CHANGE_NOTICE.c.group_id,

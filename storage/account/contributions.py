@@ -13,17 +13,17 @@ import sqlalchemy as sa
 
 from bot.frozen import frozen
 from bot.models import audit_chain
-from storage.audit import AUDIT_ENTRY, FOR_MEMBERS, PERSONAL_VALUE, PersonalValue
+from storage.audit import AUDIT_ENTRY, MEMBERS_ONLY_FIELD, PERSONAL_VALUE, PersonalValue
 from storage.db.session import Session
 
-DESCRIPTIVE_FIELDS = frozenset(("name", "region", "affiliation"))
+SUBJECT_ATTRIBUTE_FIELDS = frozenset(("name", "region", "affiliation"))
 """Fields that describe the subject of an entry."""
-OFFICIAL_FIELDS = frozenset(("rationale", "ruling", "answer"))
+ERASURE_EXEMPT_FIELDS = frozenset(("rationale", "ruling", "answer"))
 """Fields written on behalf of the group. They are part of a decision, and remain after an erasure."""
 
 
 @frozen
-class ParticipantEntry:
+class ParticipantAuditEntry:
     """An audit entry by or about a participant."""
 
     seq: int
@@ -40,12 +40,12 @@ def _concerns(group_id: int, number: int) -> sa.ColumnElement[bool]:
     return (AUDIT_ENTRY.c.group_id == group_id) & ((AUDIT_ENTRY.c.actor_number == number) | is_about)
 
 
-def select_subjects(group_id: int, number: int) -> sa.Select[str]:
+def select_audit_subjects(group_id: int, number: int) -> sa.Select[str]:
     """Return a query for the subjects, such as short ids, of the audit entries by or about a participant."""
     return sa.select(AUDIT_ENTRY.c.subject).where(_concerns(group_id, number))
 
 
-def iter_contributions(session: Session, group_id: int, number: int) -> Iterator[PersonalValue]:
+def iter_participant_values(session: Session, group_id: int, number: int) -> Iterator[PersonalValue]:
     """Yield a participant's personal values that have not been erased."""
     query = (
         sa.select(
@@ -71,20 +71,20 @@ def iter_contributions(session: Session, group_id: int, number: int) -> Iterator
 
 def belongs_to_participant(body: dict[str, Any], field: str, number: int) -> bool:
     """Return whether the personal value `field` of an audit entry belongs to a participant."""
-    if field == FOR_MEMBERS:
+    if field == MEMBERS_ONLY_FIELD:
         return False
     subject_number = body.get("facts", {}).get("participant")
-    if field in DESCRIPTIVE_FIELDS and subject_number is not None:
+    if field in SUBJECT_ATTRIBUTE_FIELDS and subject_number is not None:
         return bool(subject_number == number)
     return number == subject_number or body.get("by") == audit_chain.format_actor(number)
 
 
-def list_participant_entries(session: Session, group_id: int, number: int) -> list[ParticipantEntry]:
+def list_participant_entries(session: Session, group_id: int, number: int) -> list[ParticipantAuditEntry]:
     """List the audit entries by or about a participant, in order."""
     query = sa.select(
         AUDIT_ENTRY.c.seq, AUDIT_ENTRY.c.created_at, AUDIT_ENTRY.c.kind, AUDIT_ENTRY.c.subject
     ).where(_concerns(group_id, number))
-    return [ParticipantEntry(*row) for row in session.exec(query.order_by(AUDIT_ENTRY.c.seq)).all()]
+    return [ParticipantAuditEntry(*row) for row in session.exec(query.order_by(AUDIT_ENTRY.c.seq)).all()]
 
 
 def erase_contributions(session: Session, group_id: int, number: int) -> None:
@@ -93,7 +93,9 @@ def erase_contributions(session: Session, group_id: int, number: int) -> None:
     The hash chain stays valid.
     """
     erased = (
-        value for value in iter_contributions(session, group_id, number) if value.field not in OFFICIAL_FIELDS
+        value
+        for value in iter_participant_values(session, group_id, number)
+        if value.field not in ERASURE_EXEMPT_FIELDS
     )
     if keys := [{"seq": value.seq, "field": value.field} for value in erased]:
         # One execution for each value, because there may be more of them than a statement can have parameters.

@@ -29,7 +29,7 @@ class Delegation(Model, table=True):
 DELEGATION = get_table(Delegation)
 IS_DELEGATED = sa.exists().where(DELEGATION.c.account == ACCOUNT.c.ref).correlate_except(DELEGATION)
 """The condition that an `ACCOUNT` row is delegated."""
-HAS_OWN_ACCOUNT = HAS_ACCOUNT.where(~IS_DELEGATED)
+HAS_UNDELEGATED_ACCOUNT = HAS_ACCOUNT.where(~IS_DELEGATED)
 """The condition that the holder of a `MEMBERSHIP` row has a chat account or an email address."""
 
 
@@ -38,7 +38,7 @@ def add_delegation(session: Session, account: AccountRef, issuer_number: int) ->
     session.add(Delegation(account=str(account), issuer_number=issuer_number))
 
 
-def find_issuer(session: Session, account: AccountRef) -> int | None:
+def find_issuer_number(session: Session, account: AccountRef) -> int | None:
     """Return the coordinator's participant number, or None if the account is not delegated."""
     delegation = session.get(Delegation, str(account))
     return delegation.issuer_number if delegation else None
@@ -46,10 +46,10 @@ def find_issuer(session: Session, account: AccountRef) -> int | None:
 
 def is_delegated(session: Session, account: AccountRef) -> bool:
     """Return whether the link or code for this account was handed to a coordinator."""
-    return find_issuer(session, account) is not None
+    return find_issuer_number(session, account) is not None
 
 
-def list_own_accounts(session: Session, person_id: int) -> list[AccountRef]:
+def list_undelegated_accounts(session: Session, person_id: int) -> list[AccountRef]:
     """List the accounts of a person that are not delegated."""
     return [
         account for account in linking.list_accounts(session, person_id) if not is_delegated(session, account)

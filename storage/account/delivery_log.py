@@ -23,10 +23,10 @@ from sqlmodel import Field, col, delete, update
 
 from bot.frozen import frozen
 from bot.i18n import Text
-from bot.models.delivery_log import LATE_AFTER, DeliveryReason, DeliveryState, NotificationKind
+from bot.models.delivery_log import MIN_DELAY_LOGGED_AS_LATE, DeliveryReason, DeliveryState, NotificationKind
 from bot.ports import Priority
 from storage.account import notifications
-from storage.db.base import Model, StoredText, datetime_column, enum_column, get_table, personal_column
+from storage.db.base import Model, RetainedText, datetime_column, enum_column, get_table, personal_column
 from storage.db.session import Session
 from storage.engine import outbox
 from storage.engine.outbox import OutboxRow
@@ -35,12 +35,12 @@ from storage.members import memberships, people
 
 log = logging.getLogger(__name__)
 
-PLAN_JOB: Final = "me planned"
-URGENT_PLAN_JOB: Final = "me tell"
-WAKE_BATCH_JOB: Final = "me note"
-"""Job kinds: run one person's planner, do so for something urgent, and wake a `WakeBatch`."""
+PLANNER_JOB_KIND: Final = "me planned"
+URGENT_PLANNER_JOB_KIND: Final = "me tell"
+WAKE_BATCH_JOB_KIND: Final = "me note"
+"""Job kinds: run one person's planner, do so for something urgent, and wake a `PlannerWakeBatch`."""
 WAKE_BATCH_SIZE = 100
-RETENTION: Final = timedelta(days=30)
+DELIVERY_LOG_RETENTION: Final = timedelta(days=30)
 BOUNCE_MATCH_PERIOD: Final = timedelta(minutes=1)
 """A bounce is attributed to what was logged as sent within this time after the email was written."""
 
@@ -60,13 +60,13 @@ class NotificationRow(Model, table=True):
     )
     group_id: int | None
     kind: NotificationKind = enum_column(NotificationKind)
-    entity_key: StoredText = Field(index=True)
-    short_id: StoredText
+    entity_key: RetainedText = Field(index=True)
+    short_id: RetainedText
     send_at: datetime = datetime_column()
     deadline: datetime | None = datetime_column(default=None, nullable=True)
     state: DeliveryState = enum_column(DeliveryState)
     reason: DeliveryReason = enum_column(DeliveryReason)
-    message_subject: StoredText
+    message_subject: RetainedText
     address: str = personal_column()
     updated_at: datetime = datetime_column(index=True)
 
@@ -96,7 +96,7 @@ class Notification:
 
     def as_queued(self, message_subject: str, address: str, now: datetime) -> Self:
         """Return a copy that is queued in an outbox message. If that is late, its reason becomes downtime."""
-        reason = DeliveryReason.DOWNTIME if now - self.send_at > LATE_AFTER else self.reason
+        reason = DeliveryReason.DOWNTIME if now - self.send_at > MIN_DELAY_LOGGED_AS_LATE else self.reason
         return replace(
             self, state=DeliveryState.QUEUED, message_subject=message_subject, address=address, reason=reason
         )
@@ -138,7 +138,7 @@ def save_notification(session: Session, notification: Notification, now: datetim
     else:
         entry_id = notification.id
         session.exec(_UPDATE, params={"entry_id": entry_id, **values})
-    session.after_commit.append(partial(_write_log_line, entry_id, notification))
+    session.after_commit_callbacks.append(partial(_write_log_line, entry_id, notification))
 
 
 def _write_log_line(entry_id: int, notification: Notification) -> None:
@@ -166,7 +166,7 @@ def mark_sent(
     """
     for entry in _list_unsent(session, message_subject, address):
         assert entry.updated_at is not None
-        is_late = now - entry.updated_at > LATE_AFTER
+        is_late = now - entry.updated_at > MIN_DELAY_LOGGED_AS_LATE
         if entity_keys is None or entry.entity_key in entity_keys:
             reason = DeliveryReason.OUTAGE if is_late or entry.state is DeliveryState.FAILED else entry.reason
             save_notification(session, replace(entry, state=DeliveryState.SENT, reason=reason), now)
@@ -224,7 +224,7 @@ def readdress_queued(session: Session, old_address: str, new_address: str) -> No
     session.exec(queued.values(address=new_address))
 
 
-def drop_unqueued(session: Session, now: datetime) -> None:
+def drop_orphaned_notifications(session: Session, now: datetime) -> None:
     """Drop the queued entries whose outbox message was discarded when a backup was restored."""
     has_message = sa.exists().where(col(OutboxRow.subject) == NotificationRow.message_subject)
     orphans = update(NotificationRow).where(_IS_QUEUED, ~has_message)
@@ -252,7 +252,7 @@ def list_planned(session: Session, person_id: int) -> list[Notification]:
     return [_make_notification(row) for row in session.exec(_PLANNED, params={"person_id": person_id})]
 
 
-def find_held(session: Session, entity_key: str) -> Notification | None:
+def find_held_notification(session: Session, entity_key: str) -> Notification | None:
     """Return the held entry for an entity, such as the next occurrence of a reminder, or None."""
     row = session.exec(_ENTRIES.where(NOTIFICATION.c.entity_key == entity_key, _IS_HELD)).first()
     return _make_notification(row) if row else None
@@ -270,7 +270,7 @@ class DeliveryOutcomeCount(NamedTuple):
 
     state: DeliveryState
     reason: DeliveryReason
-    people: int
+    person_count: int
 
 
 _ENTRY = NOTIFICATION.alias("entry")
@@ -318,14 +318,14 @@ def list_log_entries(session: Session, since: datetime) -> list[DeliveryLogEntry
 
 
 @frozen(kw_only=True)
-class WakeBatch:
+class PlannerWakeBatch:
     """People whose notification planners are to be woken. Its JSON is the subject of a job."""
 
     person_ids: Sequence[int] = ()
-    email_members_of: int | None = None
+    email_only_group_id: int | None = None
     """A group whose members without a chat are meant instead."""
-    urgent: bool = False
-    repeat: str = ""
+    is_urgent: bool = False
+    repeat_entity_key: str = ""
 
     def __str__(self) -> str:
         return json.dumps(asdict(self), separators=(",", ":"))
@@ -351,7 +351,7 @@ def wake_planner(
     if repeat:
         notifications.request_repeat(session, person_id, repeat, due_at)
     outbox.schedule_job(
-        session, URGENT_PLAN_JOB if urgent else PLAN_JOB, str(person_id), due_at, Priority.LOW
+        session, URGENT_PLANNER_JOB_KIND if urgent else PLANNER_JOB_KIND, str(person_id), due_at, Priority.LOW
     )
 
 
@@ -365,21 +365,23 @@ def wake_planners(
             wake_planner(session, person_id, due_at, urgent=urgent, repeat=repeat)
         return
     for start in range(0, len(ids), WAKE_BATCH_SIZE):
-        batch = WakeBatch(person_ids=ids[start : start + WAKE_BATCH_SIZE], urgent=urgent, repeat=repeat)
-        outbox.schedule_job(session, WAKE_BATCH_JOB, str(batch), due_at, Priority.LOW)
+        batch = PlannerWakeBatch(
+            person_ids=ids[start : start + WAKE_BATCH_SIZE], is_urgent=urgent, repeat_entity_key=repeat
+        )
+        outbox.schedule_job(session, WAKE_BATCH_JOB_KIND, str(batch), due_at, Priority.LOW)
 
 
-def wake_batch(session: Session, batch: WakeBatch, due_at: datetime) -> None:
+def wake_batch_planners(session: Session, batch: PlannerWakeBatch, due_at: datetime) -> None:
     """Wake the people of a batch whose job is due."""
     ids = (
         batch.person_ids
-        if batch.email_members_of is None
-        else people.list_email_only_person_ids(session, batch.email_members_of)
+        if batch.email_only_group_id is None
+        else people.list_email_only_person_ids(session, batch.email_only_group_id)
     )
-    wake_planners(session, ids, due_at, urgent=batch.urgent, repeat=batch.repeat)
+    wake_planners(session, ids, due_at, urgent=batch.is_urgent, repeat=batch.repeat_entity_key)
 
 
-def wake_participants(
+def wake_participant_planners(
     session: Session, group_id: int, participants: Iterable[int], due_at: datetime, *, urgent: bool = False
 ) -> None:
     """Schedule the notification planners of participants, given by number. Those who have left are skipped."""
@@ -391,12 +393,14 @@ def wake_participants(
     wake_planners(session, ids, due_at, urgent=urgent)
 
 
-def wake_members(session: Session, group_id: int, due_at: datetime) -> None:
+def wake_member_planners(session: Session, group_id: int, due_at: datetime) -> None:
     """Schedule the notification planners of all current members of a group."""
     wake_planners(session, (person_id for _, person_id in _list_members(session, group_id)), due_at)
 
 
-def wake_coordinators(session: Session, group_id: int, due_at: datetime, *, urgent: bool = False) -> None:
+def wake_coordinator_planners(
+    session: Session, group_id: int, due_at: datetime, *, urgent: bool = False
+) -> None:
     """Schedule the notification planners of a group's coordinators."""
     wake_planners(
         session,
@@ -406,14 +410,18 @@ def wake_coordinators(session: Session, group_id: int, due_at: datetime, *, urge
     )
 
 
-def wake_email_members(session: Session, group_id: int, due_at: datetime) -> None:
+def wake_email_only_planners(session: Session, group_id: int, due_at: datetime) -> None:
     """Schedule a job that wakes the planners of a group's email-only members, if it may have any."""
     # Any large group is assumed to have some, because making sure would take too long.
     is_candidate = (MEMBERSHIP.c.number > WAKE_BATCH_SIZE) | (IS_ACTIVE & IS_EMAIL_ONLY)
     query = sa.select(MEMBERSHIP.c.id).where(MEMBERSHIP.c.group_id == group_id, is_candidate).limit(1)
     if session.scalar(query) is not None:
         outbox.schedule_job(
-            session, WAKE_BATCH_JOB, str(WakeBatch(email_members_of=group_id)), due_at, Priority.LOW
+            session,
+            WAKE_BATCH_JOB_KIND,
+            str(PlannerWakeBatch(email_only_group_id=group_id)),
+            due_at,
+            Priority.LOW,
         )
 
 

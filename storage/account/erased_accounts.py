@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable
 from sqlmodel import Field
 
 from bot.addresses import AccountRef
-from storage.db.base import Model, StoredText, get_table
+from storage.db.base import Model, RetainedText, get_table
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore
 
@@ -20,7 +20,7 @@ class ErasedAccount(Model, table=True):
 
     __tablename__ = "erased_account"
 
-    hash: StoredText = Field(primary_key=True)
+    hash: RetainedText = Field(primary_key=True)
 
 
 class ErasureSecret(Model, table=True):
@@ -29,7 +29,7 @@ class ErasureSecret(Model, table=True):
     __tablename__ = "erasure_secret"
 
     id: int = Field(primary_key=True)
-    secret: StoredText
+    secret: RetainedText
 
 
 ERASED_ACCOUNT = get_table(ErasedAccount)
@@ -63,17 +63,19 @@ def add_erased_accounts(
         session.exec(insert_or_ignore(session, ErasedAccount, on=("hash",)), params=rows)
 
 
-def was_removed(session: Session, accounts: Iterable[AccountRef], group_id: int) -> bool:
+def was_removed_from_group(session: Session, accounts: Iterable[AccountRef], group_id: int) -> bool:
     """Return whether any of the accounts was erased or unlinked after the group had removed its person."""
-    return bool(_list_marked(session, accounts, group_id))
+    return bool(_list_with_stored_hash(session, accounts, group_id))
 
 
 def filter_erased(session: Session, accounts: Iterable[AccountRef]) -> frozenset[AccountRef]:
     """Return those of the accounts that have been erased before."""
-    return frozenset(_list_marked(session, accounts, None))
+    return frozenset(_list_with_stored_hash(session, accounts, None))
 
 
-def _list_marked(session: Session, accounts: Iterable[AccountRef], group_id: int | None) -> list[AccountRef]:
+def _list_with_stored_hash(
+    session: Session, accounts: Iterable[AccountRef], group_id: int | None
+) -> list[AccountRef]:
     row = session.get(ErasureSecret, _SECRET_ID)
     if row is None:
         return []

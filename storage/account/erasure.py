@@ -19,7 +19,13 @@ from storage.account.personal_data import (
 )
 from storage.action_items import ACTION_ITEM
 from storage.audit import AUDIT_ENTRY, PERSONAL_VALUE
-from storage.db.base import EPOCH, make_delete, make_update, metadata, short_id_column
+from storage.db.base import (
+    EPOCH,
+    make_synchronized_delete,
+    make_synchronized_update,
+    metadata,
+    short_id_column,
+)
 from storage.db.session import Session
 from storage.engine import idempotency, vault
 from storage.engine.outbox import JOB, OUTBOX, OutboxState
@@ -30,9 +36,9 @@ from storage.polls.ballots import BALLOT
 from storage.polls.polls import POLL
 from storage.polls.voter_rolls import ROLL_ENTRY
 
-CARD_TABLES = {POLL: "P", ACTION_ITEM: "A"}
+CARD_TABLE_PREFIXES = {POLL: "P", ACTION_ITEM: "A"}
 """The tables whose cards can show names, with the prefix of their short ids."""
-NAMED_CHOICES = ("object", "step-8", "sign", "organisation")
+CHOICES_SHOWN_WITH_NAME = ("object", "step-8", "sign", "organisation")
 """The choices that a poll's card shows with a name."""
 
 
@@ -58,7 +64,7 @@ def erase_person(
         is_requested: Whether they requested it. Only then do imports skip their accounts.
     """
     session.write_deferred()
-    session.wakes_scheduler = True
+    session.should_wake_scheduler = True
     # Any stored reply, to anybody, may contain their name.
     idempotency.clear_replies(session, EPOCH, now + timedelta(days=1))
     accounts, participations = (
@@ -68,13 +74,15 @@ def erase_person(
     _refresh_cards(session, _select_cards_with_name(person_id))
     for account in accounts:
         session.exec(
-            make_delete(OUTBOX).where(OUTBOX.c.address == personal_data.get_private_address(account))
+            make_synchronized_delete(OUTBOX).where(
+                OUTBOX.c.address == personal_data.get_private_outbox_address(account)
+            )
         )
-        vault.delete_key(session, str(account))
+        vault.delete_in_all_namespaces(session, str(account))
     for participation in participations:
-        _refresh_cards(session, _select_cards_with_text(participation.group_id, participation.number))
-        _erase_results(session, participation.group_id, participation.number)
-        contributions.erase_contributions(session, participation.group_id, participation.number)
+        _refresh_cards(session, _select_cards_with_text(participation.group_id, participation.participant))
+        _erase_results(session, participation.group_id, participation.participant)
+        contributions.erase_contributions(session, participation.group_id, participation.participant)
     # Everything else is found by the person and their accounts, so these go last.
     for table in reversed(metadata.sorted_tables):
         if table not in (ACCOUNT, PERSON):
@@ -89,7 +97,9 @@ def erase_person(
             MEMBERSHIP.c.group_id == group_id,
             MEMBERSHIP.c.number == number,
         )
-        session.exec(make_update(MEMBERSHIP).where(*theirs).values(person_id=anonymous_id, name=pseudonym))
+        session.exec(
+            make_synchronized_update(MEMBERSHIP).where(*theirs).values(person_id=anonymous_id, name=pseudonym)
+        )
         personnel.erase_name(session, group_id, number, pseudonym)
         erase_unneeded_attributes(session, group_id)
     erased_accounts.add_erased_accounts(session, accounts, removed_from, new_key, erased=is_requested)
@@ -107,15 +117,15 @@ def _erase_rows(session: Session, table: sa.Table, person_id: int) -> None:
     ]:
         if "key" in table.c:
             keys = sa.select(table.c.key).where(sa.or_(*deleted))
-            session.exec(make_delete(JOB).where(JOB.c.subject.in_(keys)))
-        session.exec(make_delete(table).where(sa.or_(*deleted)))
+            session.exec(make_synchronized_delete(JOB).where(JOB.c.subject.in_(keys)))
+        session.exec(make_synchronized_delete(table).where(sa.or_(*deleted)))
     if references and (empty := {column.name: "" for column in list_personal_text_columns(table)}):
-        session.exec(make_update(table).where(belongs_to_person(table, person_id)).values(empty))
+        session.exec(make_synchronized_update(table).where(belongs_to_person(table, person_id)).values(empty))
 
 
 def _erase_results(session: Session, group_id: int, number: int) -> None:
     """Empty the results of action items that a participant typed. The action items belong to the group."""
-    action = short_id_column(ACTION_ITEM, CARD_TABLES[ACTION_ITEM])
+    action = short_id_column(ACTION_ITEM, CARD_TABLE_PREFIXES[ACTION_ITEM])
     has_value = (PERSONAL_VALUE.c.group_id == AUDIT_ENTRY.c.group_id) & (
         PERSONAL_VALUE.c.seq == AUDIT_ENTRY.c.seq
     )
@@ -128,7 +138,11 @@ def _erase_results(session: Session, group_id: int, number: int) -> None:
         )
         .where(has_value, PERSONAL_VALUE.c.value == ACTION_ITEM.c.result)
     )
-    session.exec(make_update(ACTION_ITEM).where(ACTION_ITEM.c.group_id == group_id, theirs).values(result=""))
+    session.exec(
+        make_synchronized_update(ACTION_ITEM)
+        .where(ACTION_ITEM.c.group_id == group_id, theirs)
+        .values(result="")
+    )
 
 
 # Data that open polls still need
@@ -148,7 +162,7 @@ def _erase_from_rolls(session: Session, group_id: int) -> None:
         .where(MEMBERSHIP.c.group_id == group_id, PERSON.c.name == "")
     )
     rows = ROLL_ENTRY.c.poll_id.in_(ended), ROLL_ENTRY.c.membership_id.in_(anonymous)
-    session.exec(make_update(ROLL_ENTRY).where(*rows).values(region="", affiliation=""))
+    session.exec(make_synchronized_update(ROLL_ENTRY).where(*rows).values(region="", affiliation=""))
 
 
 def _erase_timezones(session: Session, group_id: int) -> None:
@@ -161,7 +175,9 @@ def _erase_timezones(session: Session, group_id: int) -> None:
         POLL.c.ended_at.is_(None),
     )
     of_group = PERSON.c.id.in_(sa.select(MEMBERSHIP.c.person_id).where(MEMBERSHIP.c.group_id == group_id))
-    session.exec(make_update(PERSON).where(PERSON.c.name == "", of_group, ~is_needed).values(timezone=""))
+    session.exec(
+        make_synchronized_update(PERSON).where(PERSON.c.name == "", of_group, ~is_needed).values(timezone="")
+    )
 
 
 # Cards
@@ -171,7 +187,7 @@ def _select_cards_with_name(person_id: int) -> list[sa.Select[str]]:
     """Return queries for the keys of the cards that may show a person's name."""
     # Cards show only these ballots by name. With all others, a hundred cards would be edited for nothing.
     ballots = sa.select(BALLOT.c.poll_id).where(
-        belongs_to_person(BALLOT, person_id), BALLOT.c.choice.in_(NAMED_CHOICES)
+        belongs_to_person(BALLOT, person_id), BALLOT.c.choice.in_(CHOICES_SHOWN_WITH_NAME)
     )
     queries = [sa.select(POLL.c.key).where(POLL.c.id.in_(ballots))]
     for table in metadata.tables.values():
@@ -184,7 +200,7 @@ def _select_cards(table: sa.Table, rows: Condition) -> Iterator[sa.Select[str]]:
     """Yield queries for the keys of the cards that show these rows: their own, or those of their parents."""
     if "key" in table.c:
         yield sa.select(table.c.key).where(rows)
-    if table in CARD_TABLES:
+    if table in CARD_TABLE_PREFIXES:
         return
     for key in table.foreign_keys:
         if key.column.table is not table:
@@ -193,16 +209,18 @@ def _select_cards(table: sa.Table, rows: Condition) -> Iterator[sa.Select[str]]:
 
 def _select_cards_with_text(group_id: int, number: int) -> list[sa.Select[str]]:
     """Return queries for the keys of the cards that may show a participant's text, such as a reason to extend."""
-    subjects = sa.select(contributions.select_subjects(group_id, number).cte("about"))
+    subjects = sa.select(contributions.select_audit_subjects(group_id, number).cte("about"))
     return [
         sa.select(table.c.key).where(
             table.c.group_id == group_id, short_id_column(table, prefix).in_(subjects)
         )
-        for table, prefix in CARD_TABLES.items()
+        for table, prefix in CARD_TABLE_PREFIXES.items()
     ]
 
 
 def _refresh_cards(session: Session, keys: list[sa.Select[str]]) -> None:
     state = sa.case((OUTBOX.c.state == OutboxState.SENT, OutboxState.PENDING), else_=OUTBOX.c.state)
-    cards = make_update(OUTBOX).where(OUTBOX.c.is_card, OUTBOX.c.subject.in_(sa.union_all(*keys)))
+    cards = make_synchronized_update(OUTBOX).where(
+        OUTBOX.c.is_card, OUTBOX.c.subject.in_(sa.union_all(*keys))
+    )
     session.exec(cards.values(is_stale=True, state=state))

@@ -38,7 +38,7 @@ class LinkAttempt(Model, table=True):
     __tablename__ = "link_attempt"
 
     account: str = personal_column(Text("wrong codes in a row"), primary_key=True)
-    failures: int
+    failure_count: int
     attempted_at: datetime = datetime_column()
 
 
@@ -48,7 +48,7 @@ class LinkedAccountRow(Model, table=True):
     __tablename__ = "linked_account"
 
     account: str = personal_column(Text("accounts that were linked"), primary_key=True)
-    issuer: str
+    issuer_account: str
     name: str
     linked_at: datetime = datetime_column()
 
@@ -80,8 +80,8 @@ class LinkedAccount:
     """A `LinkedAccountRow` with parsed account references."""
 
     account: AccountRef
-    issuer: AccountRef
-    name: str
+    issuer_account: AccountRef
+    former_person_name: str
 
 
 # Private conversations
@@ -122,7 +122,7 @@ def delete_code(session: Session, person_id: int) -> None:
     session.exec(sa.delete(LinkCodeRow).where(col(LinkCodeRow.person_id) == person_id))
 
 
-def delete_all_codes(session: Session) -> None:
+def delete_codes_for_everyone(session: Session) -> None:
     """Delete every unused code on this server."""
     session.exec(sa.delete(LinkCodeRow))
 
@@ -130,7 +130,7 @@ def delete_all_codes(session: Session) -> None:
 def find_failed_attempts(session: Session, account: AccountRef) -> tuple[int, datetime] | None:
     """Return the number of consecutive wrong codes from an account and the time of the last one, or None."""
     attempts = session.get(LinkAttempt, str(account))
-    return (attempts.failures, attempts.attempted_at) if attempts else None
+    return (attempts.failure_count, attempts.attempted_at) if attempts else None
 
 
 def set_failed_attempts(session: Session, account: AccountRef, failures: int, now: datetime) -> None:
@@ -158,7 +158,7 @@ _LINKS = select(LinkedAccountRow).join(Account, col(Account.ref) == LinkedAccoun
 
 
 def _parse_link(link: LinkedAccountRow) -> LinkedAccount:
-    return LinkedAccount(AccountRef.parse(link.account), AccountRef.parse(link.issuer), link.name)
+    return LinkedAccount(AccountRef.parse(link.account), AccountRef.parse(link.issuer_account), link.name)
 
 
 def list_linked_accounts(session: Session, person_id: int) -> list[LinkedAccount]:
@@ -167,7 +167,7 @@ def list_linked_accounts(session: Session, person_id: int) -> list[LinkedAccount
     return [_parse_link(link) for link in session.exec(query).all()]
 
 
-def find_link(session: Session, account: AccountRef) -> LinkedAccount | None:
+def find_linked_account(session: Session, account: AccountRef) -> LinkedAccount | None:
     """Return how an account was linked, or None if it is its person's first."""
     link = session.exec(_LINKS.where(LinkedAccountRow.account == str(account))).first()
     return _parse_link(link) if link else None
@@ -196,7 +196,9 @@ def set_preferred_account(session: Session, person_id: int, account: AccountRef)
     session.exec(statement.values(is_preferred=col(Account.ref) == str(account)))
 
 
-def redirect_messages(session: Session, person_id: int, account: AccountRef, not_before: datetime) -> None:
+def redirect_pending_messages(
+    session: Session, person_id: int, account: AccountRef, not_before: datetime
+) -> None:
     """Redirect a person's pending private messages to one of their accounts, to be sent from a given time."""
     target = ChannelRef.private(account)
     others = [
@@ -206,7 +208,7 @@ def redirect_messages(session: Session, person_id: int, account: AccountRef, not
     pending = sa.update(OUTBOX).where(
         OUTBOX.c.address.in_(others), ~OUTBOX.c.is_card, OUTBOX.c.state == OutboxState.PENDING
     )
-    session.wakes_scheduler = True
+    session.should_wake_scheduler = True
     if others:
         session.exec(
             pending.values(

@@ -27,7 +27,7 @@ from storage.account.linking import (
 )
 from storage.account.notifications import NOTIFICATION_SETTINGS, NOTIFIED_ITEM
 from storage.account.retention import RETENTION_COUNTDOWN
-from storage.db.base import make_delete, short_id_column
+from storage.db.base import make_synchronized_delete, short_id_column
 from storage.db.session import Session
 from storage.digests.mentions import CARD_MENTION
 from storage.engine.sent_emails import INVITATION_QUOTA
@@ -87,7 +87,7 @@ def list_duplicate_memberships(session: Session, first_id: int, second_id: int) 
     return [DuplicateMembership(*row) for row in session.exec(query).all()]
 
 
-def list_shared_polls(session: Session, first_id: int, second_id: int) -> list[tuple[str, str]]:
+def list_polls_with_both_on_roll(session: Session, first_id: int, second_id: int) -> list[tuple[str, str]]:
     """List the short id and group name of each unfinished poll that has both people on its roll.
 
     The items of a multipart poll are not listed separately.
@@ -116,7 +116,7 @@ def link_account(
     preferred = linking.list_accounts(session, first_id)[0]
     either = col(MembershipRow.person_id).in_([first_id] if second_id is None else [first_id, second_id])
     session.exec(sa.update(MembershipRow).where(either, IS_EMAIL_ONLY).values(started_by_email=True))
-    session.add(LinkedAccountRow(account=ref, issuer=str(code.account), name=name, linked_at=now))
+    session.add(LinkedAccountRow(account=ref, issuer_account=str(code.account), name=name, linked_at=now))
     if second_id is None:
         people.add_account(session, first_id, account)
     else:
@@ -143,7 +143,7 @@ def unlink_account(session: Session, person_id: int, linked: LinkedAccount, now:
     """Unlink an account with the memberships that it brought, and return the id of its new person."""
     ref = str(linked.account)
     preferred = linking.list_accounts(session, person_id)[0]
-    new_person_id = people.add_placeholder_person(session, linked.name, now)
+    new_person_id = people.add_placeholder_person(session, linked.former_person_name, now)
     was_brought = sa.exists().where(
         LINKED_PARTICIPANT.c.account == ref,
         LINKED_PARTICIPANT.c.group_id == MEMBERSHIP.c.group_id,
@@ -156,11 +156,11 @@ def unlink_account(session: Session, person_id: int, linked: LinkedAccount, now:
     )
     _move_account(session, ref, new_person_id)
     for table in (LINKED_PARTICIPANT, LINKED_ACCOUNT, LINK_CODE):
-        session.exec(make_delete(table).where(table.c.account == ref))
+        session.exec(make_synchronized_delete(table).where(table.c.account == ref))
     if preferred == linked.account:
         remaining = linking.list_accounts(session, person_id)
         linking.set_preferred_account(
-            session, person_id, linked.issuer if linked.issuer in remaining else remaining[0]
+            session, person_id, linked.issuer_account if linked.issuer_account in remaining else remaining[0]
         )
     return new_person_id
 
@@ -174,7 +174,7 @@ def _merge_into(session: Session, first_id: int, second_id: int) -> None:
         sa.update(MembershipRow).where(col(MembershipRow.person_id) == second_id).values(person_id=first_id)
     )
     for table in PER_PERSON_TABLES:
-        session.exec(make_delete(table).where(table.c.person_id == second_id))
+        session.exec(make_synchronized_delete(table).where(table.c.person_id == second_id))
     session.exec(sa.delete(PersonRow).where(col(PersonRow.id) == second_id))
 
 

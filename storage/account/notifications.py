@@ -17,12 +17,12 @@ from bot.models.delivery_log import DeliveryReason
 from bot.models.interactions import UserLocale
 from bot.models.members import JoinMethod, resolve_locale
 from bot.models.notifications import (
-    DEFAULT_HOUR,
+    DEFAULT_NOTIFICATION_HOUR,
     NotificationFrequency,
     NotificationSchedule,
     make_default_schedule,
 )
-from storage.db.base import Model, StoredText, datetime_column, get_table, personal_column
+from storage.db.base import Model, RetainedText, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore, upsert
 from storage.engine import outbox
@@ -42,10 +42,10 @@ from storage.groups.tables import (
 from storage.members.invitations import WAS_INVITED
 from storage.members.people import PERSON_COLUMNS, make_person
 
-REFUSED_JOB: Final = "me refused"
+MESSAGE_REFUSED_JOB_KIND: Final = "me refused"
 """The kind of job that is set when a private message is refused. Its subject is the address."""
 DAILY_MESSAGE_KIND: Final = "daily message"
-ITEM_RETENTION: Final = timedelta(days=90)
+NOTIFIED_ITEM_RETENTION: Final = timedelta(days=90)
 """After this time, an item is announced again as if it were new."""
 REFUSAL_RETRY_PERIOD: Final = timedelta(days=30)
 """After this time, someone whose private messages were refused is tried again."""
@@ -59,12 +59,12 @@ class NotificationSettingsRow(Model, table=True):
     person_id: int = personal_column(
         Text("settings of your messages"), foreign_key="person.id", primary_key=True
     )
-    frequency: StoredText
+    frequency: RetainedText
     """A `NotificationFrequency`. Empty until the person has chosen one."""
-    hour: int
-    quiet_days: StoredText
+    delivery_hour: int
+    quiet_days: RetainedText
     """The quiet days as digits, with Monday as 0: "56"."""
-    was_asked: bool
+    was_asked_to_opt_in: bool
     """Whether they were asked to opt in to messages."""
     notified_at: datetime | None = datetime_column(default=None, nullable=True)
     refused_at: datetime | None = datetime_column(default=None, nullable=True)
@@ -81,12 +81,12 @@ class NotifiedItemRow(Model, table=True):
     person_id: int = personal_column(
         Text("things in your daily message"), foreign_key="person.id", primary_key=True
     )
-    entity_key: StoredText = Field(primary_key=True)
-    kind: StoredText
-    message_subject: StoredText
+    entity_key: RetainedText = Field(primary_key=True)
+    kind: RetainedText
+    message_subject: RetainedText
     position: int | None
-    replacement: StoredText
-    text_hash: StoredText
+    replacement_text: RetainedText
+    text_hash: RetainedText
     deadline: datetime | None = datetime_column(default=None, nullable=True)
     notified_at: datetime = datetime_column()
     is_delivered: bool
@@ -102,8 +102,8 @@ class NotificationSettings:
     account: AccountRef | None
     """The account that gets private messages. None for someone who was listed or invited, but has not joined."""
     schedule: NotificationSchedule
-    has_chosen: bool
-    was_asked: bool
+    has_chosen_frequency: bool
+    was_asked_to_opt_in: bool
     notified_at: datetime | None
     refused_at: datetime | None
     is_first_message: bool = True
@@ -117,32 +117,32 @@ class NotificationSettings:
         ) == self.schedule.get_local_date(now)
 
     @property
-    def update_schedule(self) -> NotificationSchedule:
+    def email_update_schedule(self) -> NotificationSchedule:
         """The schedule for questions and results by email. Only quiet days that the person chose hold those back."""
-        return self.schedule if self.has_chosen else replace(self.schedule, quiet_days=frozenset())
+        return self.schedule if self.has_chosen_frequency else replace(self.schedule, quiet_days=frozenset())
 
     @property
-    def weekly_schedule(self) -> NotificationSchedule:
+    def weekly_digest_schedule(self) -> NotificationSchedule:
         """The schedule for the weekly digest by email: the person's hour on their first working day."""
         return replace(self.schedule, frequency=NotificationFrequency.WEEKLY)
 
-    def find_obstacle(self, now: datetime) -> DeliveryReason | None:
+    def find_unreachable_reason(self, now: datetime) -> DeliveryReason | None:
         """Return why the person gets no unrequested private messages, or None if they do."""
         if self.account is None:
             return DeliveryReason.NO_ADDRESS
-        if self.schedule.frequency is NotificationFrequency.CHANNEL:
+        if self.schedule.frequency is NotificationFrequency.CHANNEL_ONLY:
             return DeliveryReason.OPTED_OUT
-        if self.has_refused(now):
+        if self.has_recent_refusal(now):
             return DeliveryReason.BOUNCED if self.is_email_only else DeliveryReason.BLOCKED
-        return DeliveryReason.NOT_OPTED_IN if not self.has_chosen and self.requires_opt_in else None
+        return DeliveryReason.NOT_OPTED_IN if not self.has_chosen_frequency and self.requires_opt_in else None
 
-    def has_refused(self, now: datetime) -> bool:
+    def has_recent_refusal(self, now: datetime) -> bool:
         """Return whether a recent message was blocked or bounced."""
         return self.refused_at is not None and now - self.refused_at <= REFUSAL_RETRY_PERIOD
 
     def is_reachable(self, now: datetime) -> bool:
         """Return whether private messages reach the person."""
-        return self.find_obstacle(now) is None
+        return self.find_unreachable_reason(now) is None
 
     def is_reachable_by_email(self, now: datetime) -> bool:
         """Return whether private messages reach the person, and do so by email."""
@@ -154,7 +154,7 @@ class NotificationSettings:
         return self.account is not None and self.account.is_email
 
     @property
-    def address(self) -> str:
+    def outbox_address(self) -> str:
         """The outbox address of the private conversation. The person must have an account."""
         assert self.account is not None
         return str(ChannelRef.private(self.account))
@@ -209,7 +209,7 @@ def find_settings(session: Session, person_id: int) -> NotificationSettings | No
     if frequency:
         quiet = frozenset(map(int, quiet_days))
         schedule = NotificationSchedule(
-            locale.timezone, NotificationFrequency(frequency), hour or DEFAULT_HOUR, quiet
+            locale.timezone, NotificationFrequency(frequency), hour or DEFAULT_NOTIFICATION_HOUR, quiet
         )
     else:  # The quiet days follow the weekend of the person's time zone.
         schedule = make_default_schedule(locale.timezone)
@@ -219,8 +219,8 @@ def find_settings(session: Session, person_id: int) -> NotificationSettings | No
         locale=locale,
         account=account,
         schedule=schedule,
-        has_chosen=bool(frequency),
-        was_asked=bool(was_asked),
+        has_chosen_frequency=bool(frequency),
+        was_asked_to_opt_in=bool(was_asked),
         notified_at=notified_at,
         refused_at=refused_at,
         is_first_message=bool(is_first),
@@ -248,7 +248,7 @@ REFUSED_INBOX_QUERY = sa.select(NOTIFICATION_SETTINGS.c.person_id).where(
 """The inbox query for a refused private message to the person."""
 
 
-def is_refused(session: Session, person_id: int) -> bool:
+def has_refused_message(session: Session, person_id: int) -> bool:
     """Return whether a private message was refused since the person last changed their settings."""
     query = select(NotificationSettingsRow.refused_at).where(NotificationSettingsRow.person_id == person_id)
     return session.exec(query).first() is not None
@@ -275,7 +275,7 @@ def list_bouncing_members(session: Session, group_id: int) -> list[tuple[int, st
     return [(number, name) for number, name in session.exec(query).all()]
 
 
-def count_refused_invitations(session: Session, group_id: int) -> int:
+def count_bounced_invitations(session: Session, group_id: int) -> int:
     """Count a group's invited email-only members whose address bounces."""
     refused = WAS_INVITED, IS_EMAIL_ONLY, _has_refused(MEMBERSHIP.c.person_id)
     query = sa.select(sa.func.count()).where(MEMBERSHIP.c.group_id == group_id, IS_CURRENT, *refused)
@@ -285,7 +285,7 @@ def count_refused_invitations(session: Session, group_id: int) -> int:
 _HAS_STOPPED_EMAIL = sa.exists().where(
     NOTIFICATION_SETTINGS.c.person_id == MEMBERSHIP.c.person_id,
     NOTIFICATION_SETTINGS.c.refused_at.is_not(None)
-    | (NOTIFICATION_SETTINGS.c.frequency == NotificationFrequency.CHANNEL.value),
+    | (NOTIFICATION_SETTINGS.c.frequency == NotificationFrequency.CHANNEL_ONLY.value),
 )
 _IS_INVITED = MEMBERSHIP.c.invitation_status != ""
 IS_UNREACHABLE: Final = (_IS_INVITED | _HAS_STOPPED_EMAIL) & IS_EMAIL_ONLY
@@ -311,10 +311,10 @@ def _to_columns(settings: NotificationSettings) -> dict[str, object]:
     schedule = settings.schedule
     return {
         "person_id": settings.person_id,
-        "frequency": schedule.frequency if settings.has_chosen else "",
+        "frequency": schedule.frequency if settings.has_chosen_frequency else "",
         "delivery_hour": schedule.hour,
         "quiet_days": "".join(map(str, sorted(schedule.quiet_days))),
-        "was_asked_to_opt_in": settings.was_asked,
+        "was_asked_to_opt_in": settings.was_asked_to_opt_in,
         "notified_at": settings.notified_at,
         "refused_at": settings.refused_at,
         "is_first_message": settings.is_first_message,
@@ -325,15 +325,15 @@ def enable_for_invitee(session: Session, person_id: int) -> None:
     """Opt in an invited person who gets no messages yet, by storing their default schedule as chosen."""
     settings = find_settings(session, person_id)
     if settings is not None and settings.account is None:
-        save_settings(session, replace(settings, has_chosen=True))
+        save_settings(session, replace(settings, has_chosen_frequency=True))
 
 
-def request_opt_in(session: Session, person_id: int) -> NotificationSchedule | None:
+def mark_asked_to_opt_in(session: Session, person_id: int) -> NotificationSchedule | None:
     """Record that a person is asked to opt in, and return their schedule. None if they were asked or have chosen."""
     settings = find_settings(session, person_id)
-    if settings is None or settings.has_chosen or settings.was_asked:
+    if settings is None or settings.has_chosen_frequency or settings.was_asked_to_opt_in:
         return None
-    save_settings(session, replace(settings, was_asked=True))
+    save_settings(session, replace(settings, was_asked_to_opt_in=True))
     return settings.schedule
 
 
@@ -369,7 +369,7 @@ class NotifiedItem:
     """The subject of the daily message that carried it."""
     position: int | None
     """Its position in that message. None once the message is no longer edited."""
-    replacement: str = ""
+    replacement_text: str = ""
     """The packed text that the message shows instead, once the person has dealt with it."""
     text_hash: str
     """A hash of what they read. Empty if somebody has asked for it to be repeated."""
@@ -400,7 +400,7 @@ def _list_items(
 _ITEMS_OF_PERSON = _ITEMS.where(NotifiedItemRow.person_id == sa.bindparam("person_id"))
 
 
-def list_notified(session: Session, person_id: int) -> list[NotifiedItem]:
+def list_notified_items(session: Session, person_id: int) -> list[NotifiedItem]:
     """List the stored items of which a person has been notified."""
     return _list_items(session, _ITEMS_OF_PERSON, person_id=person_id)
 
@@ -410,7 +410,7 @@ _DISPLAYED = _ITEMS_OF_PERSON.where(col(NotifiedItemRow.position).is_not(None)).
 )
 
 
-def list_displayed(session: Session, person_id: int) -> list[NotifiedItem]:
+def list_displayed_items(session: Session, person_id: int) -> list[NotifiedItem]:
     """List the items of a person's daily messages that are still queued or edited, in their order."""
     return _list_items(session, _DISPLAYED, person_id=person_id)
 
@@ -430,7 +430,7 @@ def list_notified_person_ids(session: Session, group_id: int, entity_key: str, s
     return list(session.scalars(query))
 
 
-def save_notified(session: Session, person_id: int, item: NotifiedItem) -> None:
+def save_notified_item(session: Session, person_id: int, item: NotifiedItem) -> None:
     """Store a notified item, replacing any earlier one for the same person and entity."""
     columns = {name: getattr(item, name) for name in _ITEM_FIELDS}
     session.exec(upsert(session, NotifiedItemRow), params={"person_id": person_id, **columns})
@@ -469,8 +469,8 @@ def start_daily_message(session: Session, settings: NotificationSettings, now: d
         params={**person, "notified_at": now, "is_first_message": settings.notified_at is None},
     )
     session.write_deferred()
-    outbox.delete_settled_cards(session, DAILY_MESSAGE_KIND, settings.address)
-    session.exec(_DELETE_EXPIRED_ITEMS, params={**person, "before": now - ITEM_RETENTION})
+    outbox.stop_editing_cards(session, DAILY_MESSAGE_KIND, settings.outbox_address)
+    session.exec(_DELETE_EXPIRED_ITEMS, params={**person, "before": now - NOTIFIED_ITEM_RETENTION})
     session.exec(_CLOSE_ITEMS, params=person)
 
 
@@ -496,7 +496,7 @@ def request_repeat(session: Session, person_id: int, entity_key: str, now: datet
             notified_at=now,
             is_delivered=True,
         )
-        save_notified(session, person_id, item)
+        save_notified_item(session, person_id, item)
 
 
 def mark_undelivered(session: Session, person_id: int, entity_key: str, failed_message: str) -> None:
@@ -505,6 +505,6 @@ def mark_undelivered(session: Session, person_id: int, entity_key: str, failed_m
     session.exec(item.values(is_delivered=False))
 
 
-def set_replacement(session: Session, person_id: int, entity_key: str, replacement: str) -> None:
+def set_replacement_text(session: Session, person_id: int, entity_key: str, replacement: str) -> None:
     """Store the packed text that the daily message shows in place of an item that has been dealt with."""
     session.exec(_update_item(person_id, entity_key).values(replacement_text=replacement))

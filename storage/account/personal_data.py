@@ -16,8 +16,8 @@ from storage.account import contributions
 from storage.db.base import metadata, short_id_column
 from storage.db.session import Session
 from storage.engine.outbox import OUTBOX
-from storage.groups.tables import ACCOUNT, GROUP, HAS_ADDRESS, MEMBERSHIP, PERSON, Account
-from storage.polls.ballots import BALLOT, is_withheld
+from storage.groups.tables import ACCOUNT, GROUP, HAS_EMAIL_ADDRESS, MEMBERSHIP, PERSON, Account
+from storage.polls.ballots import BALLOT, is_hidden_from_holder
 from storage.polls.polls import POLL
 
 Condition = sa.ColumnElement[bool]
@@ -35,7 +35,7 @@ INTERNAL_COLUMNS = frozenset(
     }
 )
 """Columns that are not exported: they identify the row, repeat another column for searching, or are the group's."""
-EXPORTED_REFERENCES = {
+EXPORTED_REFERENCE_PREFIXES = {
     "group": "",
     "stakeholder": "",
     "poll": "P",
@@ -52,9 +52,9 @@ EXPORTED_REFERENCES = {
 class ExportedRow:
     """One exported row, as JSON. `title` describes such rows to the person."""
 
-    table: str
+    table_name: str
     title: Text
-    row: str
+    values_json: str
 
 
 @frozen
@@ -63,7 +63,7 @@ class Participation:
 
     group_id: int
     group_name: str
-    number: int
+    participant: int
 
 
 # Finding the rows of a person in any table
@@ -136,7 +136,7 @@ def list_person_accounts(session: Session, person_id: int) -> list[AccountRef]:
 
 def list_email_account_ids(session: Session, person_id: int) -> list[int]:
     """List the ids of a person's accounts that have an email address. Only the web adapter can decrypt it."""
-    return list(session.exec(select(Account.id).where(Account.person_id == person_id, HAS_ADDRESS)))
+    return list(session.exec(select(Account.id).where(Account.person_id == person_id, HAS_EMAIL_ADDRESS)))
 
 
 def list_participations(session: Session, person_id: int) -> list[Participation]:
@@ -149,7 +149,7 @@ def list_participations(session: Session, person_id: int) -> list[Participation]
     return [Participation(*row) for row in session.exec(statement).all()]
 
 
-def get_private_address(account: AccountRef) -> str:
+def get_private_outbox_address(account: AccountRef) -> str:
     """Return the outbox address of the private conversation with an account."""
     return str(ChannelRef.private(account))
 
@@ -166,7 +166,7 @@ def export_personal_data(session: Session, person_id: int) -> Iterator[ExportedR
                 yield _make_exported_row(table.name, title, dict(row))
     for participation in list_participations(session, person_id):
         for entry in contributions.list_participant_entries(
-            session, participation.group_id, participation.number
+            session, participation.group_id, participation.participant
         ):
             values = {
                 "group": participation.group_name,
@@ -176,8 +176,8 @@ def export_personal_data(session: Session, person_id: int) -> Iterator[ExportedR
             }
             title = Text("what the record says that you did")
             yield _make_exported_row("audit_entry", title, {**values, "subject": entry.subject})
-        for personal_value in contributions.iter_contributions(
-            session, participation.group_id, participation.number
+        for personal_value in contributions.iter_participant_values(
+            session, participation.group_id, participation.participant
         ):
             values = {
                 "group": participation.group_name,
@@ -192,7 +192,7 @@ def export_personal_data(session: Session, person_id: int) -> Iterator[ExportedR
             )
     for account in list_person_accounts(session, person_id):
         query = sa.select(OUTBOX.c.kind, OUTBOX.c.address, OUTBOX.c.state, OUTBOX.c.not_before)
-        query = query.where(OUTBOX.c.address == get_private_address(account)).order_by(OUTBOX.c.id)
+        query = query.where(OUTBOX.c.address == get_private_outbox_address(account)).order_by(OUTBOX.c.id)
         for row in session.exec(query).mappings().all():
             yield _make_exported_row("outbox", Text("private messages to you"), dict(row))
 
@@ -202,20 +202,22 @@ def _select_exported(table: sa.Table, person_id: int) -> sa.Select[*tuple[Any, .
     columns_by_name: dict[str, sa.ColumnElement[Any]] = {}
     for column in table.c:
         target = column.name.removesuffix("_id")
-        if column.name.endswith("_id") and target in EXPORTED_REFERENCES:
+        if column.name.endswith("_id") and target in EXPORTED_REFERENCE_PREFIXES:
             columns_by_name[target] = _reference_column(column, target).label(target)
         elif not column.foreign_keys and column.name not in INTERNAL_COLUMNS:
             columns_by_name[column.name] = column
     theirs = belongs_to_person(table, person_id)
     if table is BALLOT:
-        theirs &= ~is_withheld(BALLOT)
+        theirs &= ~is_hidden_from_holder(BALLOT)
     return sa.select(*columns_by_name.values()).where(theirs).order_by(*table.primary_key.columns)
 
 
 def _reference_column(column: sa.Column[Any], target: str) -> sa.ColumnElement[str]:
     parent = metadata.tables[target].alias()
     identifier = (
-        short_id_column(parent, EXPORTED_REFERENCES[target]) if EXPORTED_REFERENCES[target] else parent.c.name
+        short_id_column(parent, EXPORTED_REFERENCE_PREFIXES[target])
+        if EXPORTED_REFERENCE_PREFIXES[target]
+        else parent.c.name
     )
     return sa.select(identifier).where(parent.c.id == column).scalar_subquery()
 

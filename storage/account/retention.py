@@ -14,7 +14,7 @@ from storage.db.session import Session
 from storage.engine import outbox
 from storage.groups.tables import GROUP, MEMBERSHIP, PERSON
 
-SWEEP_JOB: Final = "privacy sweep"
+SWEEP_JOB_KIND: Final = "privacy sweep"
 """The kind of the daily job."""
 
 
@@ -26,15 +26,15 @@ class RetentionCountdown(Model, table=True):
     person_id: int = personal_column(
         Text("warnings before your data is erased"), foreign_key="person.id", primary_key=True
     )
-    is_kept: bool = False
+    is_keep_requested: bool = False
     """Whether they asked, at the time `started_at`, to keep their data."""
     started_at: datetime = datetime_column()
     """When the warning was planned."""
     is_warned: bool = False
     """Whether the warning was delivered. It is also true if they have no account, and coordinators are notified."""
-    days: int = 0
+    elapsed_days: int = 0
     """The number of days on which the job has run since. A clock that jumps ahead adds at most one."""
-    counted_at: datetime = datetime_column()
+    last_counted_at: datetime = datetime_column()
 
 
 RETENTION_COUNTDOWN = get_table(RetentionCountdown)
@@ -47,8 +47,8 @@ INBOX_QUERY = sa.select(RETENTION_COUNTDOWN.c.person_id).where(
 
 def schedule_sweep(session: Session, due_at: datetime) -> None:
     """Schedule the next sweep, replacing any other: an earlier start may have had a wrong clock."""
-    outbox.cancel_jobs(session, SWEEP_JOB, "all")
-    outbox.schedule_job(session, SWEEP_JOB, "all", due_at)
+    outbox.cancel_jobs(session, SWEEP_JOB_KIND, "all")
+    outbox.schedule_job(session, SWEEP_JOB_KIND, "all", due_at)
 
 
 def save_countdown(session: Session, countdown: RetentionCountdown) -> None:
@@ -68,7 +68,7 @@ def find_countdown(session: Session, person_id: int) -> RetentionCountdown | Non
 
 def list_running_countdowns(session: Session) -> list[RetentionCountdown]:
     """List all erasure countdowns on this server, without the requests to keep data."""
-    return list(session.exec(select(RetentionCountdown).where(~col(RetentionCountdown.is_kept))))
+    return list(session.exec(select(RetentionCountdown).where(~col(RetentionCountdown.is_keep_requested))))
 
 
 def list_warned_members(session: Session, group_id: int, started_at: datetime) -> list[tuple[int, str]]:

@@ -7,7 +7,7 @@ from typing import Final
 from sqlmodel import Field, col, select
 
 from bot.addresses import AccountRef
-from storage.db.base import Model, StoredText, datetime_column, get_table
+from storage.db.base import Model, RetainedText, datetime_column, get_table
 from storage.db.session import Session
 from storage.db.upsert import upsert
 
@@ -22,7 +22,7 @@ class Revocation(Model, table=True):
 
     __tablename__ = "revocation"
 
-    subject: StoredText = Field(primary_key=True)
+    account_hash: RetainedText = Field(primary_key=True)
     includes_sessions: bool = Field(primary_key=True)
     revoked_at: datetime = datetime_column()
 
@@ -44,7 +44,7 @@ def revoke_account(
     )
 
 
-def revoke_all(session: Session, now: datetime) -> None:
+def revoke_for_everyone(session: Session, now: datetime) -> None:
     """End all links, sessions and calendar subscriptions on this server."""
     session.exec(
         upsert(session, Revocation),
@@ -55,7 +55,7 @@ def revoke_all(session: Session, now: datetime) -> None:
 def find_revoked_at(session: Session, account: AccountRef, *, is_link: bool) -> datetime | None:
     """Return the time up to which the links, or else the sessions, of an account are revoked."""
     subjects = _hash(account), _EVERYONE
-    query = select(Revocation.revoked_at).where(col(Revocation.subject).in_(subjects))
+    query = select(Revocation.revoked_at).where(col(Revocation.account_hash).in_(subjects))
     if not is_link:
         query = query.where(Revocation.includes_sessions)
     return session.exec(query.order_by(col(Revocation.revoked_at).desc()).limit(1)).first()

@@ -8,7 +8,7 @@ from sqlmodel import Field, col, select
 from sqlmodel.sql.expression import SelectOfScalar
 
 from bot.i18n import Text
-from storage.db.base import Model, StoredText, datetime_column, get_table, personal_column
+from storage.db.base import Model, RetainedText, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.polls.polls import POLL
@@ -26,14 +26,14 @@ class StoredCharter(Model, table=True):
     __table_args__ = (sa.UniqueConstraint("group_id", "version"),)
 
     id: int = Field(default=None, primary_key=True)
-    key: StoredText = Field(unique=True)
+    key: RetainedText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id", index=True)
     version: int | None = None
-    preset: StoredText
-    overrides: StoredText
+    preset_name: RetainedText
+    overrides: RetainedText
     """As they were typed, or empty."""
-    rules: StoredText
-    proposer: int = personal_column(Text("charters that you proposed"), kept=True)
+    rules: RetainedText
+    proposer_number: int = personal_column(Text("charters that you proposed"), survives_erasure=True)
     """The number of the participant who proposed it."""
     proposed_at: datetime = datetime_column()
     adopted_at: datetime | None = datetime_column(default=None, nullable=True)
@@ -47,9 +47,9 @@ class PollCharterRow(Model, table=True):
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
     charter_id: int = Field(foreign_key="charter.id")
-    kind: StoredText
+    poll_kind: RetainedText
     """The kind of poll, as the charter names it, or empty."""
-    applies: bool
+    is_binding_on_poll: bool
     """Whether its rules bind the poll. They do not bind a non-binding poll with its own method."""
 
 
@@ -61,9 +61,9 @@ class PollCharter(NamedTuple):
     """The charter of a poll."""
 
     version: int
-    rules: str
-    kind: str
-    applies: bool
+    rules_json: str
+    poll_kind: str
+    is_binding_on_poll: bool
 
 
 def _select_adopted(group_id: int | sa.BindParameter[int]) -> SelectOfScalar[StoredCharter]:
@@ -118,10 +118,10 @@ def propose_charter(
         StoredCharter(
             key=key,
             group_id=group_id,
-            preset=preset,
+            preset_name=preset,
             overrides=overrides,
             rules=rules,
-            proposer=proposer,
+            proposer_number=proposer,
             proposed_at=now,
         )
     )
@@ -165,7 +165,7 @@ def get_poll_charter(session: Session, poll_id: int) -> PollCharter:
     return PollCharter(*session.exec(_OF_POLL, params={"poll_id": poll_id}).one())
 
 
-def count_polls(session: Session, group_id: int, charter_id: int) -> int:
+def count_polls_under_charter(session: Session, group_id: int, charter_id: int) -> int:
     """Count the polls that were opened under a charter and have not been cancelled."""
     polls = sa.select(sa.func.count()).join_from(POLL, POLL_CHARTER, POLL_CHARTER.c.poll_id == POLL.c.id)
     query = polls.where(

@@ -9,7 +9,7 @@ from sqlmodel import Field, col, select
 
 from bot.i18n import Text
 from storage.audit import personal_text_column
-from storage.db.base import Model, StoredText, datetime_column, get_table, personal_column
+from storage.db.base import Model, RetainedText, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.engine import outbox
@@ -23,7 +23,7 @@ from storage.groups.tables import (
     select_in_own_groups,
 )
 
-YEARLY_JOB: Final = "words yearly"
+YEARLY_STATEMENT_JOB_KIND: Final = "words yearly"
 """The job that fires when a member's statement is a year old. Its subject is "group/participant"."""
 
 
@@ -51,7 +51,7 @@ class ProposalAnswerRow(Model, table=True):
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
     group_id: int
-    question: StoredText
+    question: RetainedText
     seq: int
 
 
@@ -97,7 +97,7 @@ class StatementRequestRow(Model, table=True):
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     participant: int = personal_column(Text("questions about your statement of interest"), primary_key=True)
-    since: datetime = datetime_column()
+    requested_at: datetime = datetime_column()
 
 
 class StatementRequest(NamedTuple):
@@ -105,7 +105,7 @@ class StatementRequest(NamedTuple):
 
     group_id: int
     participant: int
-    since: datetime
+    requested_at: datetime
     question: str
 
 
@@ -144,7 +144,7 @@ def list_statement_requests(session: Session, person_id: int) -> list[StatementR
     return [StatementRequest(*row) for row in session.exec(query).all()]
 
 
-def list_member_ids(session: Session, group_id: int) -> list[tuple[int, int]]:
+def list_participant_person_ids(session: Session, group_id: int) -> list[tuple[int, int]]:
     """List the participant number and person id of each current member."""
     query = select(MembershipRow.number, MembershipRow.person_id).where(
         MembershipRow.group_id == group_id, IS_CURRENT
@@ -161,5 +161,7 @@ def close_statement_request(session: Session, group_id: int, participant: int, n
 
 def schedule_yearly_request(session: Session, group_id: int, participant: int, now: datetime) -> None:
     """Schedule the next request to a member for a year after a given time."""
-    outbox.cancel_jobs(session, YEARLY_JOB, f"{group_id}/{participant}")
-    outbox.schedule_job(session, YEARLY_JOB, f"{group_id}/{participant}", now + relativedelta(years=1))
+    outbox.cancel_jobs(session, YEARLY_STATEMENT_JOB_KIND, f"{group_id}/{participant}")
+    outbox.schedule_job(
+        session, YEARLY_STATEMENT_JOB_KIND, f"{group_id}/{participant}", now + relativedelta(years=1)
+    )

@@ -11,7 +11,7 @@ from storage.db import restore_check
 from storage.db.database import PRIVATE_FILE_MODE, Database, translate_errors
 from storage.db.errors import StorageError, StorageErrorKind
 
-SECRET_TABLES = ("poll_secret", "secret_ballot")
+SECRET_BALLOT_TABLES = ("poll_secret", "secret_ballot")
 """The tables with the keys and ballots of open secret polls."""
 
 
@@ -32,7 +32,7 @@ def create_backup(
     path = database.path
     if path is None:
         raise StorageError(
-            StorageErrorKind.FOREIGN,
+            StorageErrorKind.FOREIGN_DATABASE,
             "This is a PostgreSQL database. Back it up with: pg_dump --format=custom",
         )
     if not path.exists():
@@ -53,7 +53,7 @@ def create_backup(
             restore_check.mark_backup(target, now)
             if not include_secrets:
                 target.execute("PRAGMA secure_delete=ON")
-                for table in SECRET_TABLES:
+                for table in SECRET_BALLOT_TABLES:
                     target.execute(f"DELETE FROM {table}")  # noqa: S608 - the table name is a constant
             check_result = target.execute("PRAGMA quick_check(1)").fetchone()[0]
             if check_result != "ok":

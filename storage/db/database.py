@@ -14,7 +14,7 @@ import sqlalchemy as sa
 from sqlalchemy.engine import make_url
 from sqlalchemy.exc import ArgumentError, NoSuchModuleError
 
-from storage.db.errors import StorageError, StorageErrorKind, hide_values, to_storage_error
+from storage.db.errors import StorageError, StorageErrorKind, redact_error_values, to_storage_error
 
 MIGRATIONS_DIR = Path(__file__).parents[1] / "migrations" / "versions"
 _VERSION_PATTERN = re.compile(r"[0-9]{4}")
@@ -153,7 +153,7 @@ class Database:
             self._lock.close()
             self._lock = None
 
-    def read_version(self) -> str | None:
+    def read_schema_version(self) -> str | None:
         """Return the schema version, or None for an empty database.
 
         Raises:
@@ -168,7 +168,7 @@ class Database:
                     return str(version)
         if tables:
             raise StorageError(
-                StorageErrorKind.FOREIGN,
+                StorageErrorKind.FOREIGN_DATABASE,
                 "This database belongs to another program. Give Convenor a database of its own.",
             )
         return None
@@ -179,13 +179,13 @@ class Database:
         Raises:
             StorageError: The database cannot be used, or has another version.
         """
-        version, head = self.read_version(), get_head_version()
+        version, head = self.read_schema_version(), get_head_version()
         if version is None:
             self._create_schema(head)
         elif version != head:
             require_supported_version(version)
             raise StorageError(
-                StorageErrorKind.OLDER,
+                StorageErrorKind.SCHEMA_TOO_OLD,
                 f"This database is of an older version ({version}, expected {head})."
                 " Upgrade it with: convenor migrate",
             )
@@ -237,7 +237,7 @@ class Database:
 def _create_engine(url: sa.URL, **options: Any) -> sa.Engine:
     """Create an engine without a pool, whose errors contain no votes, names or other values that a log would keep."""
     engine = sa.create_engine(url, poolclass=sa.NullPool, hide_parameters=True, **options)
-    sa.event.listen(engine, "handle_error", hide_values)
+    sa.event.listen(engine, "handle_error", redact_error_values)
     return engine
 
 
@@ -250,13 +250,13 @@ def require_supported_version(version: str) -> None:
     head = get_head_version()
     if version > head:
         raise StorageError(
-            StorageErrorKind.NEWER,
+            StorageErrorKind.SCHEMA_TOO_NEW,
             f"This database was made by a newer Convenor (its version is {version}, expected {head})."
             " Update Convenor, or restore an earlier backup.",
         )
     if version < _list_versions()[0]:
         raise StorageError(
-            StorageErrorKind.OLDER,
+            StorageErrorKind.SCHEMA_TOO_OLD,
             f"This database is from before the first release (its version is {version}), and cannot be migrated."
             " Start with a new database.",
         )

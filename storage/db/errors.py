@@ -18,13 +18,13 @@ class StorageErrorKind(StrEnum):
     LOCKED = "locked"
     IN_USE = "in_use"
     READ_ONLY = "read_only"
-    FULL = "full"
-    FAILING = "failing"
+    DISK_FULL = "full"
+    DISK_FAILURE = "failing"
     DAMAGED = "damaged"
-    FOREIGN = "foreign"
-    NEWER = "newer"
-    OLDER = "older"
-    COPY = "copy"
+    FOREIGN_DATABASE = "foreign"
+    SCHEMA_TOO_NEW = "newer"
+    SCHEMA_TOO_OLD = "older"
+    UNRESTORED_BACKUP = "copy"
     UNREACHABLE = "unreachable"
 
 
@@ -38,10 +38,10 @@ class StorageError(UnavailableError):
 
 
 _USER_MESSAGES = {
-    StorageErrorKind.FULL: Text(
+    StorageErrorKind.DISK_FULL: Text(
         "I could not save this, because the disk is full. What was saved before is safe. Please try again later."
     ),
-    StorageErrorKind.FAILING: Text(
+    StorageErrorKind.DISK_FAILURE: Text(
         "I could not save this, because the disk refuses it. What was saved before is safe. Please try again later."
     ),
     StorageErrorKind.READ_ONLY: Text(
@@ -63,12 +63,12 @@ _KNOWN_ERRORS = (
     ),
     (
         ("database or disk is full", "no space left"),
-        StorageErrorKind.FULL,
+        StorageErrorKind.DISK_FULL,
         "The disk is full. Free some space, then try again; nothing that was accepted is lost.",
     ),
     (
         ("disk i/o error",),
-        StorageErrorKind.FAILING,
+        StorageErrorKind.DISK_FAILURE,
         "A disk error prevented writing. Check the disk and this user's quota. Committed data is safe.",
     ),
     (
@@ -132,7 +132,7 @@ def is_retryable(error: BaseException) -> bool:
     )
 
 
-def hide_values(context: ExceptionContext) -> None:
+def redact_error_values(context: ExceptionContext) -> None:
     """Remove stored values from the message of a PostgreSQL error. It is a listener for `handle_error`.
 
     `hide_parameters` does not cover the server's own text, such as "DETAIL: Failing row contains (…)".

@@ -27,9 +27,9 @@ from storage.engine.outages import OUTAGE
 from storage.engine.outbox import OUTBOX, OutboxState
 from storage.groups.tables import CHANNEL, GROUP, IS_COORDINATOR, MEMBERSHIP
 
-MIN_FREE_BYTES = 100 * 2**20
+MIN_FREE_DISK_BYTES = 100 * 2**20
 MAX_CLOCK_SKEW = timedelta(minutes=2)
-BATCH_SIZE = 1000
+AUDIT_READ_BATCH_SIZE = 1000
 _IS_NOT_CLOSED = GROUP.c.status != GroupStatus.CLOSED.value
 
 
@@ -49,7 +49,7 @@ def check_database(database: Database, now: datetime) -> Iterator[CheckResult]:
             yield CheckResult("database", f"{path} will be created at the first start")
             return
     try:
-        version, head = database.read_version(), get_head_version()
+        version, head = database.read_schema_version(), get_head_version()
         if version is None:
             yield CheckResult("database", "empty; its tables will be created at the first start")
             return
@@ -90,9 +90,11 @@ def list_coordinator_counts(database: Database) -> list[tuple[str, int]]:
 
 def check_secret_key(database: Database, secret: str | None) -> Iterator[CheckResult]:
     """Yield whether CONVENOR_SECRET_KEY decrypts all values in the vault, or nothing if there are none."""
-    encrypted = sa.select(vault.VAULT.c.value).where(~vault.VAULT.c.namespace.startswith(vault.PLAIN_PREFIX))
+    encrypted = sa.select(vault.VAULT.c.value).where(
+        ~vault.VAULT.c.namespace.startswith(vault.UNENCRYPTED_NAMESPACE_PREFIX)
+    )
     values = [value for (value,) in _fetch_if_readable(database, encrypted)]
-    if unreadable := vault.count_unreadable(values, secret):
+    if unreadable := vault.count_undecryptable(values, secret):
         yield CheckResult(
             "secret key",
             f"{unreadable:,} of {len(values):,} stored addresses and tokens cannot be read with it",
@@ -106,7 +108,7 @@ def _fetch_if_readable(database: Database, query: sa.Executable) -> Sequence[Seq
     if database.path is not None and not database.path.exists():
         return []
     try:
-        if database.read_version() != get_head_version():
+        if database.read_schema_version() != get_head_version():
             return []
         with translate_errors(), database.engine.connect() as connection:
             return connection.execute(query).all()
@@ -119,7 +121,9 @@ def _check_disk_space(database: Database) -> CheckResult:
     free = shutil.disk_usage(database.path.parent).free
     space = f"{free // 2**20:,} MiB are free"
     return CheckResult(
-        "disk", space, "" if free >= MIN_FREE_BYTES else "Free some space: at least 100 MiB are required."
+        "disk",
+        space,
+        "" if free >= MIN_FREE_DISK_BYTES else "Free some space: at least 100 MiB are required.",
     )
 
 
@@ -227,7 +231,7 @@ def _list_missing_columns(database: Database) -> list[str]:
 
 def _check_audit_logs(connection: sa.Connection) -> Iterator[CheckResult]:
     """Verify each group's audit log. All entries are read in one query, because there may be thousands of groups."""
-    entries = connection.execution_options(yield_per=BATCH_SIZE).execute(
+    entries = connection.execution_options(yield_per=AUDIT_READ_BATCH_SIZE).execute(
         sa.select(
             GROUP.c.id,
             GROUP.c.name,
@@ -242,13 +246,17 @@ def _check_audit_logs(connection: sa.Connection) -> Iterator[CheckResult]:
     valid_groups = entry_count = 0
     for (_, name, seq, head), rows in groupby(entries, key=lambda row: tuple(row[:4])):
         result = audit_chain.verify_chain((body, digest) for *_, body, digest in rows if body is not None)
-        if isinstance(result, audit_chain.ValidChain) and (result.count, result.head) == (
+        if isinstance(result, audit_chain.ValidChain) and (result.entry_count, result.head_hash) == (
             seq,
             head or audit_chain.GENESIS_HASH,
         ):
             valid_groups, entry_count = valid_groups + 1, entry_count + seq
             continue
-        broken = result.seq if isinstance(result, audit_chain.BrokenChain) else min(result.count, seq) + 1
+        broken = (
+            result.first_broken_seq
+            if isinstance(result, audit_chain.BrokenChain)
+            else min(result.entry_count, seq) + 1
+        )
         yield CheckResult(
             f"record of “{name}”",
             f"entry {broken} is missing or was changed",

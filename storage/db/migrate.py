@@ -30,9 +30,9 @@ class MigrationResult:
     `old_version` is None for an empty database. `backup_path` is None if nothing changed, and on PostgreSQL.
     """
 
-    before: str | None
-    after: str
-    backup: Path | None = None
+    old_version: str | None
+    new_version: str
+    backup_path: Path | None = None
 
 
 def migrate_database(database: Database, now: datetime) -> MigrationResult:
@@ -41,7 +41,7 @@ def migrate_database(database: Database, now: datetime) -> MigrationResult:
     Raises:
         StorageError: The database is too old or too new, or the migration failed. Nothing has changed.
     """
-    before, head = database.read_version(), get_head_version()
+    before, head = database.read_schema_version(), get_head_version()
     if before is None:
         database.ensure_schema()
     else:
@@ -59,7 +59,9 @@ def create_migration_backup(database: Database, now: datetime) -> Path | None:
     if path is None:
         return None
     destination = _make_unique_path(
-        path.with_name(f"{path.stem}-{database.read_version()}-{now:%Y%m%d-%H%M%S}.backup{path.suffix}")
+        path.with_name(
+            f"{path.stem}-{database.read_schema_version()}-{now:%Y%m%d-%H%M%S}.backup{path.suffix}"
+        )
     )
     create_backup(database, destination, now, include_secrets=True)
     return destination

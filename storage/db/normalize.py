@@ -65,7 +65,7 @@ def list_bracketed_parts(name: str) -> list[str]:
     return re.findall(_BRACKETS, unicodedata.normalize("NFKC", name))
 
 
-def confusable_skeleton(name: str) -> str:
+def make_confusable_skeleton(name: str) -> str:
     """Return a key that is equal for names that a reader could confuse.
 
     The key ignores case, accents, punctuation, spaces and anything in brackets, so "Ana (coordinator)"

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 
 import sqlalchemy as sa
 
-from storage.audit import AUDIT_ENTRY, RESTORED_KIND
+from storage.audit import AUDIT_ENTRY, BACKUP_RESTORED_AUDIT_KIND
 from storage.db.database import PRIVATE_FILE_MODE, translate_errors
 from storage.db.errors import StorageError, StorageErrorKind
 from storage.groups.tables import GROUP
@@ -23,8 +23,8 @@ if TYPE_CHECKING:
 
 CHECKPOINT_SUFFIX = ".newest"
 """The suffix of the checkpoint file. Its one line is `entry GROUP SEQ HASH TIME`, or `copy TIME` during a restore."""
-ENTRY_TAG, BACKUP_TAG = "entry", "copy"
-LINE_LENGTH = 160
+CHECKPOINT_ENTRY_TAG, CHECKPOINT_BACKUP_TAG = "entry", "copy"
+CHECKPOINT_LINE_LENGTH = 160
 """The line is padded to this length, because it is overwritten in place."""
 _MARK_RESOLUTION = timedelta(minutes=1)
 """The mark is the user version in the header of an SQLite file, which has 31 bits."""
@@ -44,11 +44,11 @@ def find_backup_time(database: Database) -> datetime | None:
         StorageError: The database cannot be read.
     """
     line = read_checkpoint(database)
-    if line[:1] == [BACKUP_TAG]:
+    if line[:1] == [CHECKPOINT_BACKUP_TAG]:
         return datetime.fromisoformat(line[1])
     if marked_at := _read_backup_mark(database):
         return marked_at
-    if line[:1] != [ENTRY_TAG]:
+    if line[:1] != [CHECKPOINT_ENTRY_TAG]:
         return None
     _, group_id, seq, head, created_at = line
     in_group = AUDIT_ENTRY.c.group_id == int(group_id)
@@ -56,7 +56,7 @@ def find_backup_time(database: Database) -> datetime | None:
     # Another instance may have restored it since.
     restored = (
         sa.select(AUDIT_ENTRY.c.created_at)
-        .where(in_group, AUDIT_ENTRY.c.kind == RESTORED_KIND)
+        .where(in_group, AUDIT_ENTRY.c.kind == BACKUP_RESTORED_AUDIT_KIND)
         .order_by(AUDIT_ENTRY.c.seq.desc())
     )
     with translate_errors(), database.engine.connect() as connection:
@@ -84,7 +84,7 @@ def require_not_backup(database: Database) -> None:
     since = find_backup_time(database)
     if since is not None:
         raise StorageError(
-            StorageErrorKind.COPY,
+            StorageErrorKind.UNRESTORED_BACKUP,
             f"This is a copy of {format_utc(since)}. To go on from it: convenor restore",
         )
 
@@ -118,7 +118,9 @@ def begin_restore(database: Database, since: datetime) -> None:
     """Mark the database as a backup until `finish_restore`, even if the process dies meanwhile."""
     file = database.get_sidecar_path(CHECKPOINT_SUFFIX)
     file.touch(PRIVATE_FILE_MODE)
-    file.write_text(f"{BACKUP_TAG} {since.isoformat()}".ljust(LINE_LENGTH), encoding="ascii")
+    file.write_text(
+        f"{CHECKPOINT_BACKUP_TAG} {since.isoformat()}".ljust(CHECKPOINT_LINE_LENGTH), encoding="ascii"
+    )
 
 
 def finish_restore(database: Database) -> None:

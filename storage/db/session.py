@@ -30,7 +30,7 @@ class Session(sqlmodel.Session):
     ) -> None:
         super().__init__(connection, expire_on_commit=False)
         self._connection = connection
-        self.writes = writes
+        self.is_writable = writes
         self.capabilities = capabilities or CapabilityRegistry()
         """What each platform has declared that it can do."""
         self.is_postgresql = connection.dialect.name == "postgresql"
@@ -38,13 +38,13 @@ class Session(sqlmodel.Session):
         """State that is kept between the commands of one batch, such as the head of each audit log."""
         self.audit_heads: dict[int, tuple[int, str, datetime]] = {}
         """By group id, the number, hash and time of the last audit entry, as read under the group's lock."""
-        self.wakes_scheduler = False
+        self.should_wake_scheduler = False
         """Whether a job or a message was queued."""
         self.queued_messages: list[QueuedMessage] = []
         """The new messages of this transaction."""
-        self.after_commit: list[Callable[[], None]] = []
+        self.after_commit_callbacks: list[Callable[[], None]] = []
         """Called once the transaction has committed, for example to log what it did."""
-        self.changes_secrets = False
+        self.has_changed_poll_secrets = False
         """Whether a secret poll opened or ended. Deleted secrets must then be removed from the database files too."""
         self._has_written = False
         self._deferred: dict[sa.Insert, list[Mapping[str, Any]]] = defaultdict(list)
@@ -89,7 +89,7 @@ class Session(sqlmodel.Session):
         self.flush()
         return row
 
-    def defer(self, statement: sa.Insert, values: Mapping[str, Any]) -> None:
+    def defer_insert(self, statement: sa.Insert, values: Mapping[str, Any]) -> None:
         """Insert a row at the end of the batch, in one statement with the others of its kind.
 
         No query sees it until then, or until `write_deferred` is called.

@@ -2,10 +2,10 @@
 
 from sqlmodel import Field
 
-from storage.db.base import Model, StoredText, get_table
+from storage.db.base import Model, RetainedText, get_table
 from storage.db.session import Session
 
-SKIP_MULTIPLE, MIN_SKIP = 100, 50
+RESTORE_ROUNDING_STEP, MIN_NUMBERS_SKIPPED = 100, 50
 
 
 class ShortIdCounter(Model, table=True):
@@ -14,7 +14,7 @@ class ShortIdCounter(Model, table=True):
     __tablename__ = "short_id_counter"
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
-    kind: StoredText = Field(primary_key=True)
+    kind: RetainedText = Field(primary_key=True)
     last_number: int
 
 
@@ -29,13 +29,15 @@ def _get_counter(session: Session, group_id: int, kind: str) -> ShortIdCounter:
     return counter
 
 
-def skip_numbers(session: Session, group_id: int, kind: str) -> None:
+def skip_numbers_after_restore(session: Session, group_id: int, kind: str) -> None:
     """Advance a counter to the next hundred, skipping at least `MIN_NUMBERS_SKIPPED` numbers.
 
     After a restore, numbers may be in use that the backup does not know.
     """
     counter = _get_counter(session, group_id, kind)
-    counter.last_number = ((counter.last_number + MIN_SKIP) // SKIP_MULTIPLE + 1) * SKIP_MULTIPLE
+    counter.last_number = (
+        (counter.last_number + MIN_NUMBERS_SKIPPED) // RESTORE_ROUNDING_STEP + 1
+    ) * RESTORE_ROUNDING_STEP
 
 
 def allocate_number(session: Session, group_id: int, kind: str) -> int:

@@ -39,13 +39,13 @@ from storage.session import UnitOfWork
 R = TypeVar("R")
 log = logging.getLogger(__name__)
 
-READER_THREADS = 2
+READER_THREAD_COUNT = 2
 """The number of threads for short reads. More would only contend for the global interpreter lock."""
-MAX_BATCH_SIZE = 64
+MAX_COMMANDS_PER_TRANSACTION = 64
 """The largest number of commands that share a transaction."""
-SCRUB_RETRY_SECONDS = 5.0
+SECRET_SCRUB_RETRY_SECONDS = 5.0
 """The delay before deleted secrets are scrubbed from the files again, if a reader prevented it."""
-MAX_ATTEMPTS = 5
+MAX_TRANSACTION_ATTEMPTS = 5
 """How often a transaction is tried if PostgreSQL reports a serialisation failure or a deadlock."""
 
 
@@ -107,7 +107,7 @@ class Store:
         self._threads = self._start_threads()
 
     def _start_threads(self) -> list[threading.Thread]:
-        reads = (*[self._reads] * READER_THREADS, self._long_reads)
+        reads = (*[self._reads] * READER_THREAD_COUNT, self._long_reads)
         assignments = [(self._writes, self._connection)]
         assignments += [
             (queue, ReconnectingConnection(self.database, self.capabilities, writes=False)) for queue in reads
@@ -149,7 +149,7 @@ class Store:
 
     def has_reconnected(self) -> bool:
         """Return whether the writer has connected since the last call. The server may then have lost secrets."""
-        is_new, self._connection.is_new = self._connection.is_new, False
+        is_new, self._connection.is_newly_opened = self._connection.is_newly_opened, False
         return is_new
 
     def listen(self) -> None:
@@ -209,7 +209,7 @@ class Store:
         def can_join(work: _Work) -> bool:
             return not work.long and (self.database.is_sqlite or work.lane == first.lane)
 
-        return list(takewhile(can_join, pending[:MAX_BATCH_SIZE]))
+        return list(takewhile(can_join, pending[:MAX_COMMANDS_PER_TRANSACTION]))
 
     def _run_batch(self, connection: ReconnectingConnection, batch: Sequence[_Work]) -> None:
         """Run a batch and deliver its outcomes, or raise `_BeginError`."""
@@ -253,7 +253,7 @@ class Store:
     ) -> tuple[_Outcome, bool]:
         """Run one command in its own transaction, with retries. Return its outcome and whether it queued work."""
         error: BaseException | None = None
-        for _ in range(MAX_ATTEMPTS):
+        for _ in range(MAX_TRANSACTION_ATTEMPTS):
             try:
                 (outcome,), wakes_scheduler = self._attempt_batch(connection, [work])
             except _ReplayError as replay:
@@ -298,14 +298,14 @@ class Store:
                     outcomes.append(_Outcome(work, error=_translate_error(error)))
                 wrote = wrote or tx.has_written
             tx.start_command()
-            if not (wrote or tx.changes_secrets):
-                connection.end()
+            if not (wrote or tx.has_changed_poll_secrets):
+                connection.end_transaction()
                 return outcomes, False
-            assert tx.writes
+            assert tx.is_writable
             tx.write_deferred()
             committing = True
-            connection.commit(notify=tx.wakes_scheduler)
-            if tx.changes_secrets:
+            connection.commit(notify=tx.should_wake_scheduler)
+            if tx.has_changed_poll_secrets:
                 connection.apply_secret_changes()
             self._checkpoint.update(tx)
         except BaseException as error:
@@ -313,12 +313,12 @@ class Store:
             connection.rollback()
             if len(batch) > 1 or is_retryable(error):
                 raise _ReplayError(error, commit_unknown=committing and is_postgresql_error(error)) from error
-            if wrote and not tx.writes:
+            if wrote and not tx.is_writable:
                 error = RuntimeError("a read-only transaction tried to write")
             return [_Outcome(batch[0], error=_translate_error(error))], False
-        for callback in tx.after_commit:
+        for callback in tx.after_commit_callbacks:
             callback()
-        return outcomes, tx.wakes_scheduler
+        return outcomes, tx.should_wake_scheduler
 
 
 class _Checkpoint:
@@ -327,7 +327,9 @@ class _Checkpoint:
     def __init__(self, database: Database) -> None:
         self._database = database
         self._file: int | None = None
-        self._is_restoring = restore_check.read_checkpoint(database)[:1] == [restore_check.BACKUP_TAG]
+        self._is_restoring = restore_check.read_checkpoint(database)[:1] == [
+            restore_check.CHECKPOINT_BACKUP_TAG
+        ]
 
     def update(self, tx: UnitOfWork) -> None:
         if self._is_restoring or (entry := audit.find_batch_head(tx)) is None:
@@ -337,8 +339,8 @@ class _Checkpoint:
                 file = self._database.get_sidecar_path(restore_check.CHECKPOINT_SUFFIX)
                 self._file = os.open(file, os.O_WRONLY | os.O_CREAT, PRIVATE_FILE_MODE)
             group_id, seq, head, created_at = entry
-            line = f"{restore_check.ENTRY_TAG} {group_id} {seq} {head} {created_at.isoformat()}"
-            os.pwrite(self._file, line.ljust(restore_check.LINE_LENGTH).encode(), 0)
+            line = f"{restore_check.CHECKPOINT_ENTRY_TAG} {group_id} {seq} {head} {created_at.isoformat()}"
+            os.pwrite(self._file, line.ljust(restore_check.CHECKPOINT_LINE_LENGTH).encode(), 0)
         except OSError:  # The previous checkpoint still detects any older backup.
             log.warning(
                 "the checkpoint file cannot be written", exc_info=True, extra={"action": "newest_not_noted"}
@@ -361,7 +363,7 @@ class ReconnectingConnection:
         self._driver: Any = None
         self._session: UnitOfWork | None = None
         self._can_sync_keys = True
-        self.is_new = False
+        self.is_newly_opened = False
         """Whether it was opened since the last call of `Store.has_reconnected`."""
         self.scrub_at: float | None = 0.0 if writes else None
         """The monotonic time at which to scrub deleted secrets from the files, or None if there are none. The
@@ -388,7 +390,7 @@ class ReconnectingConnection:
         if self._connection is None:
             self._connection = self._database.get_session_engine(writes=self._writes).connect()
             self._driver = self._connection.connection.driver_connection
-            self.is_new = True
+            self.is_newly_opened = True
             if self._writes and not self._database.is_sqlite:
                 self._sync_secret_keys()
         return self._connection
@@ -423,9 +425,9 @@ class ReconnectingConnection:
             self._driver.execute("COMMIT")  # Unlike `commit()`, it fails if SQLite has rolled back by itself.
         elif notify:
             self._driver.execute("NOTIFY convenor")
-        self.end()
+        self.end_transaction()
 
-    def end(self) -> None:
+    def end_transaction(self) -> None:
         """End the transaction with a commit, even if it changed nothing.
 
         After a rollback, psycopg would discard all prepared statements.
@@ -447,7 +449,7 @@ class ReconnectingConnection:
         """Remove deleted secrets from the database files, if that is due. An active reader can postpone it."""
         if self.scrub_at is None or time.monotonic() < self.scrub_at:
             return
-        self.scrub_at = time.monotonic() + SCRUB_RETRY_SECONDS
+        self.scrub_at = time.monotonic() + SECRET_SCRUB_RETRY_SECONDS
         try:
             self.open()  # A previous failure closed it.
             if self._database.is_sqlite:

@@ -13,7 +13,7 @@ from storage.audit import personal_text_column
 from storage.db.base import (
     Model,
     ReadModel,
-    StoredText,
+    RetainedText,
     datetime_column,
     enum_column,
     get_table,
@@ -23,19 +23,19 @@ from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.decisions.decisions import DECISION
 from storage.groups.tables import MEMBERSHIP
-from storage.members.memberships import name_column, select_latest_membership_id
+from storage.members.memberships import participant_name_column, select_latest_membership_id
 from storage.polls.polls import POLL
 
 
 class AppealStatus(StrEnum):
     """The status of a challenge or an appeal."""
 
-    GATHERING = "gathering"
+    GATHERING_SUPPORT = "gathering"
     """An appeal that more people have to support."""
     OPEN = "open"
     MAINTAINED = "kept"
     """The challenge was answered: the outcome stays."""
-    CHANGED = "changed"
+    OUTCOME_CHANGED = "changed"
     """The challenge was answered with another outcome."""
     LAPSED = "lapsed"
     """Too few supported the appeal in time."""
@@ -50,17 +50,17 @@ class AppealCaseBase(Model):
     group_id: int = Field(foreign_key="group.id")
     decision_id: int = Field(foreign_key="decision.id", index=True)
     level: int
-    body: StoredText
+    appeal_body: RetainedText
     state: AppealStatus = enum_column(AppealStatus)
-    raised_by: int = personal_column(Text("challenges and appeals"), kept=True)
+    appellant_number: int = personal_column(Text("challenges and appeals"), survives_erasure=True)
     reason_seq: int
-    required_supporters: int = 1
+    required_supporter_count: int = 1
     """How many people an appeal needs, with the one who appeals."""
     due_at: datetime | None = datetime_column(default=None, nullable=True)
     """When it has to be answered or decided."""
-    responded_by: int = personal_column(kept=True, default=0)
+    responder_number: int = personal_column(survives_erasure=True, default=0)
     response_seq: int = 0
-    settled: bool = False
+    is_settled: bool = False
     """Whether the person who raised it accepted the response, or appealed to the next level."""
 
 
@@ -73,7 +73,7 @@ class AppealCaseRow(AppealCaseBase, table=True):
 class AppealCase(AppealCaseBase, ReadModel):
     """A challenge or an appeal with its names and texts, which are empty if they are absent or erased."""
 
-    name: str
+    appellant_name: str
     reason: str
     responder_name: str
     response: str
@@ -85,7 +85,9 @@ class AppealSupporterRow(Model, table=True):
     __tablename__ = "appeal_supporter"
 
     case_id: int = Field(foreign_key="appeal_case.id", primary_key=True)
-    participant: int = personal_column(Text("appeals that you support"), kept=True, primary_key=True)
+    participant: int = personal_column(
+        Text("appeals that you support"), survives_erasure=True, primary_key=True
+    )
 
 
 class MinorityViewRow(Model, table=True):
@@ -94,7 +96,7 @@ class MinorityViewRow(Model, table=True):
     __tablename__ = "minority_view"
 
     decision_id: int = Field(foreign_key="decision.id", primary_key=True)
-    participant: int = personal_column(Text("minority views"), kept=True, primary_key=True)
+    participant: int = personal_column(Text("minority views"), survives_erasure=True, primary_key=True)
     group_id: int = Field(foreign_key="group.id")
     seq: int
     """The entry with its text."""
@@ -125,9 +127,13 @@ class MinorityView(NamedTuple):
 _OF_DECISION = (
     sa.select(
         APPEAL_CASE,
-        name_column(APPEAL_CASE.c.group_id, APPEAL_CASE.c.appellant_number).label("appellant_name"),
+        participant_name_column(APPEAL_CASE.c.group_id, APPEAL_CASE.c.appellant_number).label(
+            "appellant_name"
+        ),
         personal_text_column(APPEAL_CASE.c.group_id, APPEAL_CASE.c.reason_seq, "reason").label("reason"),
-        name_column(APPEAL_CASE.c.group_id, APPEAL_CASE.c.responder_number).label("responder_name"),
+        participant_name_column(APPEAL_CASE.c.group_id, APPEAL_CASE.c.responder_number).label(
+            "responder_name"
+        ),
         personal_text_column(APPEAL_CASE.c.group_id, APPEAL_CASE.c.response_seq, "answer").label("response"),
     )
     .where(APPEAL_CASE.c.decision_id == sa.bindparam("decision_id"))
@@ -175,7 +181,7 @@ def list_disputed_item_ids(session: Session, parent_id: int) -> list[int]:
 
 def list_minority_views(session: Session, decision_id: int) -> list[MinorityView]:
     """List the minority views on a decision, oldest first."""
-    name = name_column(MINORITY_VIEW.c.group_id, MINORITY_VIEW.c.participant)
+    name = participant_name_column(MINORITY_VIEW.c.group_id, MINORITY_VIEW.c.participant)
     columns = (
         MINORITY_VIEW.c.participant,
         name,
@@ -195,7 +201,7 @@ def set_case_status(session: Session, case_id: int, state: AppealStatus, due_at:
 
 def settle_case(session: Session, case_id: int) -> None:
     """Record that its author has accepted the response or appealed further."""
-    session.get_one(AppealCaseRow, case_id).settled = True
+    session.get_one(AppealCaseRow, case_id).is_settled = True
 
 
 def record_response(
@@ -203,7 +209,7 @@ def record_response(
 ) -> None:
     """Record the response or the ruling, whose text is in the audit entry `response_seq`."""
     row = session.get_one(AppealCaseRow, case_id)
-    row.state, row.responded_by, row.response_seq = state, responded_by, response_seq
+    row.state, row.responder_number, row.response_seq = state, responded_by, response_seq
 
 
 def add_supporter(session: Session, case_id: int, participant: int) -> None:

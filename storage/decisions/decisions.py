@@ -15,8 +15,8 @@ from storage.audit import personal_text_column
 from storage.db.base import (
     Model,
     ReadModel,
-    StoredStrings,
-    StoredText,
+    RetainedStrings,
+    RetainedText,
     datetime_column,
     enum_column,
     format_short_id,
@@ -26,8 +26,8 @@ from storage.db.base import (
 )
 from storage.db.session import Session
 from storage.groups.tables import IS_ACTIVE, IS_FACILITATOR, MEMBERSHIP, is_in_own_group, select_in_own_groups
-from storage.members.memberships import name_column
-from storage.polls.polls import POLL, QUESTION, TEXT
+from storage.members.memberships import participant_name_column
+from storage.polls.polls import POLL, TRANSLATED_QUESTION_COLUMN, TRANSLATED_TEXT_COLUMN
 from storage.polls.translations import TranslatedText
 
 
@@ -53,21 +53,23 @@ class DecisionBase(Model):
     """
 
     id: int = Field(default=None, primary_key=True)
-    key: StoredText = Field(unique=True)
+    key: RetainedText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id")
     poll_id: int = Field(foreign_key="poll.id", unique=True)
     """A poll has one decision. Its outcome may be changed after a challenge."""
     number: int
-    item_number: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    item_number: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The item of its poll. The items of a multipart poll share one decision number."""
     state: DecisionStatus = enum_column(DecisionStatus, default=DecisionStatus.IN_FORCE)
-    outcome: StoredText = ""
+    outcome: RetainedText = ""
     """The designation, such as "rough consensus". In a multipart poll only the items have one."""
-    winners: StoredStrings = strings_column()
+    winning_options: RetainedStrings = strings_column()
     """The options that won, if the poll had options of its own."""
-    adopted: bool = True
+    is_adopted: bool = True
     """Whether the proposal was adopted. An outcome may also be declared that rejects it."""
-    declared_by: int = personal_column(Text("outcomes that you declared"), kept=True, default=0)
+    declarer_number: int = personal_column(
+        Text("outcomes that you declared"), survives_erasure=True, default=0
+    )
     decided_at: datetime = datetime_column()
     rationale_seq: int = 0
     challenge_until: datetime | None = datetime_column(default=None, nullable=True)
@@ -76,7 +78,7 @@ class DecisionBase(Model):
     """The deadline for appealing the last response or ruling, or None if there is none."""
     review_at: datetime | None = datetime_column(default=None, nullable=True)
     replaced_by_id: int | None = Field(default=None, foreign_key="decision.id", index=True)
-    follow_up_at: datetime | None = datetime_column(default=None, nullable=True)
+    status_requested_at: datetime | None = datetime_column(default=None, nullable=True)
     """When facilitators were asked for its implementation status, or None if they are not being asked."""
     changed_seq: int
     """The last audit entry that changed it."""
@@ -105,13 +107,13 @@ class Decision(DecisionBase, ReadModel):
 
     declarer_name: str
     rationale: str
-    replaced_by: int
+    replaced_by_number: int
     """The number of the decision that replaced it, or 0."""
     poll_key: str
     poll_number: int
     question: TranslatedText
     text: TranslatedText
-    proposer: int
+    proposer_number: int
     poll_opened_at: datetime
 
     @property
@@ -132,27 +134,27 @@ class Decision(DecisionBase, ReadModel):
     @property
     def is_declared(self) -> bool:
         """Whether it was declared, by a person or automatically. Only then can it be challenged."""
-        return bool(self.declared_by or self.outcome)
+        return bool(self.declarer_number or self.outcome)
 
 
-LATER_DECISION = DECISION.alias("later")
+SUPERSEDING_DECISION = DECISION.alias("later")
 DECISION_COLUMNS = (
     *DECISION.c,
-    name_column(DECISION.c.group_id, DECISION.c.declarer_number).label("declarer_name"),
+    participant_name_column(DECISION.c.group_id, DECISION.c.declarer_number).label("declarer_name"),
     personal_text_column(DECISION.c.group_id, DECISION.c.rationale_seq, "rationale").label("rationale"),
-    sa.func.coalesce(LATER_DECISION.c.number, 0).label("replaced_by_number"),
+    sa.func.coalesce(SUPERSEDING_DECISION.c.number, 0).label("replaced_by_number"),
     POLL.c.key.label("poll_key"),
     POLL.c.number.label("poll_number"),
-    QUESTION,
-    TEXT,
+    TRANSLATED_QUESTION_COLUMN,
+    TRANSLATED_TEXT_COLUMN,
     POLL.c.proposer_number.label("proposer_number"),
     POLL.c.opens_at.label("poll_opened_at"),
 )
 """The columns of a `Decision`."""
-DECISIONS = (
+DECISION_QUERY = (
     sa.select(*DECISION_COLUMNS)
     .join(POLL, POLL.c.id == DECISION.c.poll_id)
-    .outerjoin(LATER_DECISION, LATER_DECISION.c.id == DECISION.c.replaced_by_id)
+    .outerjoin(SUPERSEDING_DECISION, SUPERSEDING_DECISION.c.id == DECISION.c.replaced_by_id)
 )
 
 
@@ -168,7 +170,7 @@ def _find_decision(session: Session, query: sa.Select[*tuple[Any, ...]]) -> Deci
 def find_by_number(session: Session, group_id: int, number: int, item_number: str = "") -> Decision | None:
     """Return the group's decision with this number and item, or None."""
     matches = DECISION.c.number == number, DECISION.c.item_number == item_number
-    query = DECISIONS.where(DECISION.c.group_id == group_id, *matches)
+    query = DECISION_QUERY.where(DECISION.c.group_id == group_id, *matches)
     return _find_decision(session, query)
 
 
@@ -176,7 +178,7 @@ def find_by_poll_number(
     session: Session, group_id: int, number: int, item_number: str = ""
 ) -> Decision | None:
     """Return the decision on the group's poll with this number and item, or None."""
-    query = DECISIONS.where(
+    query = DECISION_QUERY.where(
         DECISION.c.group_id == group_id, POLL.c.number == number, POLL.c.item_number == item_number
     )
     return _find_decision(session, query)
@@ -184,25 +186,25 @@ def find_by_poll_number(
 
 def find_by_key(session: Session, key: str) -> Decision | None:
     """Return the decision with this key in any group, or None."""
-    query = DECISIONS.where(DECISION.c.key == key)
+    query = DECISION_QUERY.where(DECISION.c.key == key)
     return _find_decision(session, query)
 
 
 def find_for_poll(session: Session, poll_id: int) -> Decision | None:
     """Return the decision on a poll, or None."""
-    query = DECISIONS.where(DECISION.c.poll_id == poll_id)
+    query = DECISION_QUERY.where(DECISION.c.poll_id == poll_id)
     return _find_decision(session, query)
 
 
 def list_for_items(session: Session, parent_id: int) -> list[Decision]:
     """List the decisions on the items of a multipart poll, in order."""
-    query = DECISIONS.where(POLL.c.parent_id == parent_id).order_by(DECISION.c.poll_id)
+    query = DECISION_QUERY.where(POLL.c.parent_id == parent_id).order_by(DECISION.c.poll_id)
     return _list_decisions(session, query)
 
 
 def list_superseded_by(session: Session, later_id: int) -> list[Decision]:
     """List the decisions that a later one superseded. A multipart decision comes before its items."""
-    superseded = DECISIONS.where(DECISION.c.replaced_by_id == later_id)
+    superseded = DECISION_QUERY.where(DECISION.c.replaced_by_id == later_id)
     query = superseded.order_by(DECISION.c.changed_seq, DECISION.c.item_number)
     return _list_decisions(session, query)
 
@@ -214,7 +216,7 @@ _IS_PARENT_SUPERSEDED = sa.exists().where(
     _PARENT.c.item_number == "",
     _PARENT.c.replaced_by_id.is_not(None),
 )
-IS_LISTED = (DECISION.c.item_number == "") | (
+IS_LISTED_SEPARATELY = (DECISION.c.item_number == "") | (
     (DECISION.c.state != DecisionStatus.IN_FORCE) & ~_IS_PARENT_SUPERSEDED
 )
 """An item is listed separately only once its status differs from that of the multipart decision."""
@@ -226,7 +228,7 @@ _UPCOMING_IDS = sa.union(
     _OWN_IDS.where(_OWN.c.challenge_until > sa.bindparam("since")),
     _OWN_IDS.where(_OWN.c.review_at > sa.bindparam("since")),
 )
-_WITH_UPCOMING_DATES = DECISIONS.where(DECISION.c.id.in_(_UPCOMING_IDS), IS_LISTED).order_by(
+_WITH_UPCOMING_DATES = DECISION_QUERY.where(DECISION.c.id.in_(_UPCOMING_IDS), IS_LISTED_SEPARATELY).order_by(
     DECISION.c.number
 )
 
@@ -255,7 +257,7 @@ def list_disputed(session: Session, person_id: int, limit: int) -> list[Decision
     is_member = MEMBERSHIP.c.group_id == DECISION.c.group_id, IS_ACTIVE
     is_own_group = sa.exists().where(*is_member, MEMBERSHIP.c.person_id == person_id)
     query = (
-        DECISIONS.where(is_in_own_group(DECISION, person_id), _IS_DISPUTED, is_own_group)
+        DECISION_QUERY.where(is_in_own_group(DECISION, person_id), _IS_DISPUTED, is_own_group)
         .order_by(DECISION.c.id)
         .limit(limit)
     )
@@ -272,14 +274,16 @@ def list_due_for_review(session: Session, person_id: int, now: datetime, limit: 
         DECISION.c.review_at <= now,
         DECISION.c.replaced_by_id.is_(None),
     )
-    query = DECISIONS.where(*due, is_own_group).order_by(DECISION.c.review_at, DECISION.c.id).limit(limit)
+    query = (
+        DECISION_QUERY.where(*due, is_own_group).order_by(DECISION.c.review_at, DECISION.c.id).limit(limit)
+    )
     return _list_decisions(session, query)
 
 
 # Changes
 
 
-def edit_decision(session: Session, decision: Decision, seq: int, now: datetime) -> DecisionRow:
+def get_row_for_edit(session: Session, decision: Decision, seq: int, now: datetime) -> DecisionRow:
     """Return a decision's row, marked as changed by the audit entry `seq`. The view stays as it was."""
     row = session.get_one(DecisionRow, decision.id)
     row.changed_seq, row.changed_at = seq, now

@@ -7,19 +7,19 @@ import sqlalchemy as sa
 
 from storage.action_items import (
     ACTION_ITEM,
-    ACTION_ITEM_EVENTS,
-    ACTION_ITEM_VIEWS,
+    ACTION_ITEM_EVENT_QUERY,
+    ACTION_ITEM_VIEW_QUERY,
     ActionItemEvent,
     ActionItemView,
 )
 from storage.audit import AUDIT_ENTRY, personal_text_column
 from storage.db.base import short_id_column
 from storage.db.session import Session
-from storage.decisions.decisions import DECISION, DECISIONS, Decision, DecisionRow
+from storage.decisions.decisions import DECISION, DECISION_QUERY, Decision, DecisionRow
 from storage.groups.tables import IS_FACILITATOR, MEMBERSHIP, is_in_own_group
-from storage.polls.polls import POLL, QUESTION
+from storage.polls.polls import POLL, TRANSLATED_QUESTION_COLUMN
 
-STATUS_UPDATE_KIND = "decision.progress_reported"
+STATUS_UPDATE_AUDIT_KIND = "decision.progress_reported"
 """The kind of audit entry for a status update. Its subject is the multipart decision, or in old logs an item."""
 
 
@@ -42,7 +42,7 @@ def list_status_updates(session: Session, group_id: int, number: int) -> list[St
     conditions = (
         AUDIT_ENTRY.c.group_id == group_id,
         AUDIT_ENTRY.c.subject.in_(short_ids),
-        AUDIT_ENTRY.c.kind == STATUS_UPDATE_KIND,
+        AUDIT_ENTRY.c.kind == STATUS_UPDATE_AUDIT_KIND,
     )
     query = sa.select(
         AUDIT_ENTRY.c.seq, AUDIT_ENTRY.c.created_at, AUDIT_ENTRY.c.subject, AUDIT_ENTRY.c.body, note
@@ -57,21 +57,25 @@ def _follows_up(group_id: int, poll_id: int) -> tuple[sa.ColumnElement[bool], ..
     return ACTION_ITEM.c.group_id == group_id, ACTION_ITEM.c.poll_short_id.in_(short_ids)
 
 
-def list_follow_up_items(session: Session, group_id: int, poll_id: int) -> list[ActionItemView]:
+def list_follow_up_action_items(session: Session, group_id: int, poll_id: int) -> list[ActionItemView]:
     """List the action items that follow up a poll or one of its items."""
-    query = ACTION_ITEM_VIEWS.where(*_follows_up(group_id, poll_id))
+    query = ACTION_ITEM_VIEW_QUERY.where(*_follows_up(group_id, poll_id))
     return [ActionItemView.model_validate(row) for row in session.exec(query).all()]
 
 
 def list_follow_up_events(session: Session, group_id: int, poll_id: int) -> list[ActionItemEvent]:
     """List the audit events of the action items that follow up a poll or one of its items."""
-    query = ACTION_ITEM_EVENTS.where(*_follows_up(group_id, poll_id))
+    query = ACTION_ITEM_EVENT_QUERY.where(*_follows_up(group_id, poll_id))
     return [ActionItemEvent(*row) for row in session.exec(query).all()]
 
 
 def get_item_titles(session: Session, poll_id: int) -> dict[str, str]:
     """Return the title of each item of a multipart poll by its number, in order."""
-    query = sa.select(POLL.c.item_number, QUESTION).where(POLL.c.parent_id == poll_id).order_by(POLL.c.id)
+    query = (
+        sa.select(POLL.c.item_number, TRANSLATED_QUESTION_COLUMN)
+        .where(POLL.c.parent_id == poll_id)
+        .order_by(POLL.c.id)
+    )
     return dict(session.exec(query).all())
 
 
@@ -83,7 +87,7 @@ def list_needing_update(session: Session, person_id: int, limit: int) -> list[De
     is_facilitator = sa.exists().where(
         MEMBERSHIP.c.group_id == DECISION.c.group_id, MEMBERSHIP.c.person_id == person_id, IS_FACILITATOR
     )
-    asked = DECISIONS.where(
+    asked = DECISION_QUERY.where(
         is_in_own_group(DECISION, person_id), DECISION.c.status_requested_at.is_not(None), is_facilitator
     )
     query = asked.order_by(DECISION.c.status_requested_at.desc(), DECISION.c.id).limit(limit)
@@ -92,4 +96,4 @@ def list_needing_update(session: Session, person_id: int, limit: int) -> list[De
 
 def request_status_update(session: Session, decision_id: int, requested_at: datetime | None) -> None:
     """Ask facilitators for a decision's implementation status from `requested_at`, or stop asking if it is None."""
-    session.get_one(DecisionRow, decision_id).follow_up_at = requested_at
+    session.get_one(DecisionRow, decision_id).status_requested_at = requested_at

@@ -13,9 +13,9 @@ from storage.meetings.meetings import MEETING, MEETING_CARD_KIND, MeetingStatus
 
 PINNED_CARD_KIND: Final = "group page"
 """The kind of message; its subject is the id of the group."""
-REPOST_THRESHOLD: Final = 3
+REPOST_AFTER_MESSAGE_COUNT: Final = 3
 """The card is posted again on Monday if at least this many of the bot's messages follow it."""
-REFRESHING_KINDS: Final = frozenset(
+REFRESHING_AUDIT_KINDS: Final = frozenset(
     """
     poll.opened poll.edited poll.translated poll.postponed poll.extended poll.deadline_restored
     poll.cancelled poll.item_cancelled poll.corrected poll.reopened poll.closed
@@ -46,13 +46,13 @@ def refresh_pinned_card(session: Session, group_id: int) -> None:
 
 def refresh_agenda(session: Session, group_id: int) -> None:
     """Queue an update of the agendas of a group's planned meetings, once for each batch of commands."""
-    session.wakes_scheduler = True
+    session.should_wake_scheduler = True
     session.defer_call((refresh_agenda, group_id), lambda: _refresh_agenda(session, group_id))
 
 
 def _refresh_agenda(session: Session, group_id: int) -> None:
     is_planned = MEETING.c.group_id == group_id, MEETING.c.state == MeetingStatus.PLANNED
-    query = outbox.make_card_refresh(MEETING_CARD_KIND, sa.select(MEETING.c.key).where(*is_planned))
+    query = outbox.make_card_refresh_statement(MEETING_CARD_KIND, sa.select(MEETING.c.key).where(*is_planned))
     session.exec(query)
 
 
@@ -66,7 +66,9 @@ def repost_if_buried(session: Session, group_id: int, address: str, now: datetim
         return
     if (
         results
-        + outbox.count_later_cards(session, PINNED_CARD_KIND, str(group_id), address, REPOST_THRESHOLD)
-        >= REPOST_THRESHOLD
+        + outbox.count_later_cards(
+            session, PINNED_CARD_KIND, str(group_id), address, REPOST_AFTER_MESSAGE_COUNT
+        )
+        >= REPOST_AFTER_MESSAGE_COUNT
     ):
         outbox.repost_card(session, PINNED_CARD_KIND, str(group_id), address, now)

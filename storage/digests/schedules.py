@@ -5,7 +5,7 @@ from datetime import datetime
 import sqlalchemy as sa
 from sqlmodel import Field, col, delete, select
 
-from storage.db.base import Model, StoredStrings, StoredText, datetime_column, get_table, strings_column
+from storage.db.base import Model, RetainedStrings, RetainedText, datetime_column, get_table, strings_column
 from storage.db.session import Session
 from storage.groups.tables import IS_FACILITATOR, MEMBERSHIP, is_in_own_group, select_in_own_groups
 
@@ -22,10 +22,10 @@ class DigestSchedule(Model, table=True):
     __table_args__ = (sa.UniqueConstraint("group_id", "audience"),)
 
     id: int = Field(default=None, primary_key=True)
-    key: StoredText = Field(unique=True)
+    key: RetainedText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id")
-    audience: StoredText
-    rule: StoredText
+    audience: RetainedText
+    recurrence: RetainedText
     """The recurrence (RFC 5545), counted from `starts_at`. Empty if it is turned off; `due_at` is then None."""
     starts_at: datetime = datetime_column()
     due_at: datetime | None = datetime_column(default=None, nullable=True)
@@ -33,9 +33,9 @@ class DigestSchedule(Model, table=True):
     period_end: datetime = datetime_column()
     issue_count: int
     """The number of issues so far."""
-    recipient: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    report_recipient: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The recipient of a report: the key of a group, or an email address."""
-    questions: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    report_questions: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The recipient's questions, one per line."""
     owner_number: int = Field(sa_column_kwargs={"server_default": sa.text("0")})
     """The participant who is responsible for the recipient (storage/integrations/recipients.py)."""
@@ -46,11 +46,11 @@ class DigestIssue(Model, table=True):
 
     __tablename__ = "digest_issue"
 
-    key: StoredText = Field(primary_key=True)
+    key: RetainedText = Field(primary_key=True)
     digest_id: int = Field(foreign_key="digest_schedule.id", index=True)
     period_start: datetime = datetime_column()
     period_end: datetime = datetime_column()
-    results: StoredStrings = strings_column()
+    result_poll_keys: RetainedStrings = strings_column()
     """The keys of the polls whose results it reports."""
 
 
@@ -72,7 +72,7 @@ def add_schedule(
         key=key,
         group_id=group_id,
         audience=audience,
-        rule=rule,
+        recurrence=rule,
         starts_at=now,
         due_at=due_at,
         period_start=before,
@@ -107,7 +107,7 @@ def add_issue(
 ) -> DigestIssue:
     """Add the issue for the time since the previous one, and advance `digest` to its period."""
     issue = DigestIssue(
-        key=key, digest_id=digest.id, period_start=digest.period_end, period_end=now, results=results
+        key=key, digest_id=digest.id, period_start=digest.period_end, period_end=now, result_poll_keys=results
     )
     session.add(issue)
     digest.period_start, digest.period_end = issue.period_start, issue.period_end

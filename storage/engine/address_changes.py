@@ -70,7 +70,7 @@ def move_channel(session: Session, old: ChannelRef, new: ChannelRef) -> None:
     session.exec(
         sa.update(CHANNEL)
         .where(CHANNEL.c.address == new_address)
-        .values(shared_address=people.get_shared_address(new))
+        .values(shared_address=people.get_shared_channel_address(new))
     )
 
     # Members who had left the old channel have left the new one.

@@ -34,8 +34,8 @@ INBOX_QUERY = select_in_own_groups(CHANNEL, IS_COORDINATOR).join(
 class ChannelFailure(NamedTuple):
     """One reason why messages have not reached a channel, and whether any of them was given up."""
 
-    address: str
-    is_given_up: bool
+    channel_address: str
+    has_dead_letters: bool
     reason: str
 
 
@@ -70,7 +70,7 @@ def retry_dead_letters(session: Session, address: str, now: datetime, only_failu
                 session, message.kind, message.subject, address, now
             )
             continue
-        session.wakes_scheduler = True
+        session.should_wake_scheduler = True
         session.queued_messages.append(
             QueuedMessage(message.kind, message.subject, address, now, is_edit=message.is_card)
         )

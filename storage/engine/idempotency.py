@@ -8,7 +8,7 @@ from sqlmodel import Field, col, delete, update
 
 from bot.i18n import Text
 from bot.ports import Draft
-from storage.db.base import Model, StoredText, datetime_column, get_table, personal_column
+from storage.db.base import Model, RetainedText, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.db.upsert import upsert
 
@@ -24,9 +24,9 @@ class HandledRequest(Model, table=True):
 
     __tablename__ = "handled_request"
 
-    id: StoredText = Field(primary_key=True)
+    id: RetainedText = Field(primary_key=True)
     created_at: datetime = datetime_column(index=True)
-    reply: StoredText
+    reply: RetainedText
     """The packed reply. Empty once it has expired."""
 
 
@@ -37,7 +37,7 @@ class DraftRow(Model, table=True):
 
     key: str = Field(primary_key=True)
     account: str = personal_column(Text("forms that you have not sent, and how to undo your last steps"))
-    path: str
+    command_path: str
     arguments: str
     """The arguments, as a JSON object."""
     created_at: datetime = datetime_column(index=True)
@@ -48,7 +48,7 @@ HANDLED_REQUEST, DRAFT = get_table(HandledRequest), get_table(DraftRow)
 # Every command runs these statements, so they are built once.
 _INSERT_REQUEST = sa.insert(HANDLED_REQUEST)
 _SELECT_REPLY = sa.select(HANDLED_REQUEST.c.reply).where(HANDLED_REQUEST.c.id == sa.bindparam("request"))
-STORED_REPLY = _SELECT_REPLY.scalar_subquery()
+STORED_REPLY_SUBQUERY = _SELECT_REPLY.scalar_subquery()
 """The stored reply to the request with the id `:request`, as a column of another query."""
 
 
@@ -72,13 +72,13 @@ def cache_stored_reply(session: Session, request_id: str, reply: str | None) -> 
 def store_reply(session: Session, request_id: str, now: datetime, reply: str) -> None:
     """Store the reply to a request at the end of the batch."""
     session.batch_state.setdefault(find_stored_reply, {})[request_id] = reply
-    session.defer(_INSERT_REQUEST, {"id": request_id, "created_at": now, "reply": reply})
+    session.defer_insert(_INSERT_REQUEST, {"id": request_id, "created_at": now, "reply": reply})
 
 
 def save_draft(session: Session, key: str, draft: Draft, now: datetime) -> None:
     """Store a draft at the end of the batch, replacing any with the same key."""
     arguments = json.dumps(dict(draft.arguments), ensure_ascii=False)
-    session.defer(
+    session.defer_insert(
         upsert(session, DraftRow),
         {
             "key": key,
@@ -92,12 +92,12 @@ def save_draft(session: Session, key: str, draft: Draft, now: datetime) -> None:
 
 def find_draft(session: Session, key: str, account: str, now: datetime) -> Draft | None:
     """Return a draft, or None if it has expired or belongs to another account."""
-    if session.writes:
+    if session.is_writable:
         session.write_deferred()
     row = session.get(DraftRow, key, populate_existing=True)
     if row is None or row.account != account or row.created_at <= now - DRAFT_RETENTION:
         return None
-    return Draft(row.account, row.path, json.loads(row.arguments), row.created_at)
+    return Draft(row.account, row.command_path, json.loads(row.arguments), row.created_at)
 
 
 def clear_replies(session: Session, since: datetime, before: datetime) -> None:

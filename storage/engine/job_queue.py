@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime, timedelta
 
-from bot.addresses import WEB_PREFIX, MessageRef
+from bot.addresses import WEB_ADDRESS_PREFIX, MessageRef
 from bot.errors import DeliveryFailure
 from bot.models.delivery_log import DeliveryReason
 from bot.models.interactions import MessageContent
@@ -20,9 +20,9 @@ from storage.polls import secret_ballots
 OUTAGE_SUMMARY_RETENTION = timedelta(days=7)
 DEAD_LETTER_RETENTION = timedelta(days=60)
 LINK_CODE_RETENTION = timedelta(days=1)
-SECRET_RECOVERY_DELAY = timedelta(minutes=1)
+POLL_SECRET_RECOVERY_DELAY = timedelta(minutes=1)
 """How long another instance has to restore the key of a secret poll before everybody votes again."""
-REPLAN_DELAY = timedelta(days=1)
+NOTIFICATION_REPLAN_DELAY = timedelta(days=1)
 """After a daily message has failed, its notifications are planned again this much later."""
 _LANE = "jobs"
 
@@ -102,7 +102,9 @@ class DatabaseJobQueue:
                 outbox.delete_message(session, message.id)
             if message.message_ref is None:
                 for subject in _list_carried_subjects(session, message):
-                    delivery_log.mark_sent(session, subject, message.address, content.mentioned, now)
+                    delivery_log.mark_sent(
+                        session, subject, message.address, content.mentioned_notification_keys, now
+                    )
                 outbox.release_held_messages(session, message.address, next_edit_at)
                 if content.on_posted_command:
                     outbox.schedule_job(session, content.on_posted_command, message.subject, next_edit_at)
@@ -166,9 +168,11 @@ class DatabaseJobQueue:
         def give_up(session: Session) -> None:
             outbox.give_up_message(session, message.id, reason[:500], now)
             if reason == DeliveryFailure.RECIPIENT_REFUSED:
-                outbox.schedule_job(session, notifications.REFUSED_JOB, message.address, now)
+                outbox.schedule_job(session, notifications.MESSAGE_REFUSED_JOB_KIND, message.address, now)
             elif message.kind == notifications.DAILY_MESSAGE_KIND and message.message_ref is None:
-                delivery_log.wake_planner(session, int(message.subject.partition("/")[0]), now + REPLAN_DELAY)
+                delivery_log.wake_planner(
+                    session, int(message.subject.partition("/")[0]), now + NOTIFICATION_REPLAN_DELAY
+                )
             for subject in _list_carried_subjects(session, message):
                 delivery_log.mark_failed(
                     session, subject, message.address, _get_failure_reason(message, reason), now
@@ -202,7 +206,7 @@ class DatabaseJobQueue:
         def recover(session: Session) -> None:
             if self._store.database.is_sqlite:  # No other instance can hold a lease.
                 outbox.release_all_leases(session)
-            outbox.requeue_abandoned(session, now)
+            outbox.requeue_expired_leases(session, now)
             _renew_polls_without_key(session, now)
 
         await self._store.write(recover, lane=_LANE)
@@ -213,10 +217,10 @@ class DatabaseJobQueue:
 
         def recover(session: Session) -> None:
             # Another instance may have closed a secret poll, whose key must leave this one's files too.
-            session.changes_secrets = not self._store.database.is_sqlite
+            session.has_changed_poll_secrets = not self._store.database.is_sqlite
             if has_reconnected:
                 _renew_polls_without_key(session, now)
-            outbox.requeue_abandoned(session, now)
+            outbox.requeue_expired_leases(session, now)
 
         await self._store.write(recover, lane=_LANE)
 
@@ -231,7 +235,7 @@ class DatabaseJobQueue:
             linking.purge_expired(session, now - LINK_CODE_RETENTION)
             sent_emails.purge_expired(session, now)
             email_changes.purge_expired(session, now)
-            delivery_log.purge_notifications(session, now - delivery_log.RETENTION)
+            delivery_log.purge_notifications(session, now - delivery_log.DELIVERY_LOG_RETENTION)
             vault.purge_expired(session, now)
 
         await self._store.write(purge, lane=_LANE)
@@ -248,7 +252,11 @@ def _list_carried_subjects(session: Session, message: OutboxMessage) -> list[str
 
 def _get_failure_reason(message: OutboxMessage, failure: str) -> DeliveryReason:
     if failure == DeliveryFailure.RECIPIENT_REFUSED:
-        return DeliveryReason.BOUNCED if message.address.startswith(WEB_PREFIX) else DeliveryReason.BLOCKED
+        return (
+            DeliveryReason.BOUNCED
+            if message.address.startswith(WEB_ADDRESS_PREFIX)
+            else DeliveryReason.BLOCKED
+        )
     return (
         DeliveryReason.NO_SHARED_SERVER
         if failure == DeliveryFailure.NO_SHARED_SERVER
@@ -257,5 +265,5 @@ def _get_failure_reason(message: OutboxMessage, failure: str) -> DeliveryReason:
 
 
 def _renew_polls_without_key(session: Session, now: datetime) -> None:
-    for key in secret_ballots.list_polls_without_secret(session):
-        outbox.schedule_job(session, "poll renew", key, now + SECRET_RECOVERY_DELAY)
+    for key in secret_ballots.list_poll_keys_without_secret(session):
+        outbox.schedule_job(session, "poll renew", key, now + POLL_SECRET_RECOVERY_DELAY)

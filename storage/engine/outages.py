@@ -10,11 +10,11 @@ from sqlmodel import Field, col, delete, func, select, update
 from bot.addresses import ChannelRef
 from bot.frozen import frozen
 from bot.ports import OUTAGE_SUMMARY_KIND, Outage
-from storage.db.base import Model, StoredText, datetime_column, get_table
+from storage.db.base import Model, RetainedText, datetime_column, get_table
 from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.engine.outbox import (
-    DELETION_KIND,
+    DELETION_MESSAGE_KIND,
     IS_CARD,
     IS_UNSENT,
     OUTBOX,
@@ -25,7 +25,7 @@ from storage.engine.outbox import (
 )
 from storage.groups.tables import CHANNEL, IS_COORDINATOR, MEMBERSHIP, has_prefix, select_in_own_groups
 
-MIN_DELAY_SECONDS, MAX_DELAY_SECONDS = 2, 300
+MIN_RETRY_DELAY_SECONDS, MAX_RETRY_DELAY_SECONDS = 2, 300
 """The first and the maximum delay before a platform is tried again, in seconds."""
 
 
@@ -34,12 +34,12 @@ class OutageRow(Model, table=True):
 
     __tablename__ = "outage"
 
-    address_prefix: StoredText = Field(primary_key=True)
+    address_prefix: RetainedText = Field(primary_key=True)
     started_at: datetime = datetime_column()
     tried_at: datetime = datetime_column()
     delay_seconds: int
     """Seconds from `tried_at` until the next attempt."""
-    reason: StoredText
+    reason: RetainedText
 
 
 OUTAGE: Final = get_table(OutageRow)
@@ -76,11 +76,11 @@ def record_outage(
     )
     if known is not None and known.last_attempt_at >= started_at:
         return known
-    since, delay_seconds = now, MIN_DELAY_SECONDS
+    since, delay_seconds = now, MIN_RETRY_DELAY_SECONDS
     if known is not None:
         since, delay_seconds = (
             known.started_at,
-            min(2 * (known.retry_at - known.last_attempt_at).seconds, MAX_DELAY_SECONDS),
+            min(2 * (known.retry_at - known.last_attempt_at).seconds, MAX_RETRY_DELAY_SECONDS),
         )
     # An upsert, because another instance may be recording the same outage.
     session.exec(
@@ -120,8 +120,8 @@ def summarize_due_messages(session: Session, address_prefix: str, now: datetime)
         has_prefix(OUTBOX.c.address, address_prefix),
         OutboxRow.state == OutboxState.PENDING,
         ~col(OutboxRow.is_card),
-        OutboxRow.kind != DELETION_KIND,
-        col(OutboxRow.uncertain_at).is_(None),
+        OutboxRow.kind != DELETION_MESSAGE_KIND,
+        col(OutboxRow.uncertain_attempt_at).is_(None),
         OutboxRow.not_before <= now,
     )
     rows = session.exec(due.order_by(OutboxRow.address, col(OutboxRow.id))).all()
@@ -171,9 +171,9 @@ def list_missed_messages(session: Session, address: str, subject: str) -> list[t
 class QueueBacklog:
     """The numbers of queued messages and of dead letters, and the due time of the earliest job."""
 
-    queued: int
-    dead_letters: int
-    stuck: int
+    queued_count: int
+    dead_letter_count: int
+    old_dead_letter_count: int
     """The dead letters that are older than a given time."""
     next_job_at: datetime | None
 

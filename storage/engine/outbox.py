@@ -22,7 +22,7 @@ from bot.errors import RECOVERABLE_FAILURES
 from bot.ports import OutboxMessage, PendingDelivery, Priority, QueuedMessage, ScheduledJob
 from storage.db.base import (
     Model,
-    StoredText,
+    RetainedText,
     datetime_column,
     enum_column,
     get_table,
@@ -59,8 +59,8 @@ class JobRow(Model, table=True):
     )
 
     id: int = Field(default=None, primary_key=True)
-    kind: StoredText
-    subject: StoredText
+    kind: RetainedText
+    subject: RetainedText
     due_at: datetime = datetime_column(index=True)
     available_at: datetime = datetime_column()
     """When it can be claimed. This is later than `due_at` after an error, and while it is leased."""
@@ -84,10 +84,10 @@ class OutboxRow(Model, table=True):
     )
 
     id: int = Field(default=None, primary_key=True)
-    kind: StoredText
-    subject: StoredText
+    kind: RetainedText
+    subject: RetainedText
     address: str = personal_column()
-    platform: StoredText
+    platform: RetainedText
     is_card: bool = False
     state: OutboxState = enum_column(OutboxState, default=OutboxState.PENDING)
     is_stale: bool = True
@@ -96,20 +96,20 @@ class OutboxRow(Model, table=True):
     not_before: datetime = datetime_column()
     leased_until: datetime | None = datetime_column(default=None, nullable=True)
     """While it is being sent: when another instance may take over."""
-    attempts: int = 0
-    uncertain_at: datetime | None = datetime_column(default=None, nullable=True)
+    attempt_count: int = 0
+    uncertain_attempt_at: datetime | None = datetime_column(default=None, nullable=True)
     """The time of an attempt whose outcome is unknown."""
     message_ref: str = personal_column(default="")
-    failure: StoredText = ""
+    failure: RetainedText = ""
     """Why it was given up, or is held: a `DeliveryFailure` or the text of an error."""
-    summary_subject: StoredText = ""
+    summary_subject: RetainedText = ""
     """The subject of the outage summary that replaces it (storage/engine/outages.py)."""
 
 
 JOB = get_table(JobRow)
 OUTBOX = get_table(OutboxRow)
 _INSERT_OUTBOX = sa.insert(OUTBOX)
-DELETION_KIND: Final = "removed"
+DELETION_MESSAGE_KIND: Final = "removed"
 """The kind of outbox row that deletes a posted message."""
 IS_CARD: Final = sa.text("outbox.is_card")
 """Written as in the condition of `ix_outbox_card`. For `outbox.is_card = 1` SQLite would read all messages."""
@@ -120,7 +120,7 @@ IS_UNSENT: Final = is_one_of(
 )
 _IS_SETTLED: Final = (OUTBOX.c.message_ref != "") | (OUTBOX.c.state == OutboxState.DEAD_LETTER)
 """Cards that were posted or given up."""
-LONG_BLOCK_ATTEMPTS = 3
+LONG_BLOCK_ATTEMPT_THRESHOLD = 3
 """After this many attempts, a channel has been blocked for an hour or more."""
 LEASE_DURATION = timedelta(seconds=60)
 """How long an instance may work on a job or message before another can claim it."""
@@ -166,7 +166,7 @@ def schedule_job(
     session: Session, kind: str, subject: str, due_at: datetime, priority: Priority = Priority.HIGH
 ) -> None:
     """Run the command `kind` on the entity `subject` once, at `due_at`. Adding the same job twice has no effect."""
-    session.wakes_scheduler = True
+    session.should_wake_scheduler = True
     session.exec(
         insert_or_ignore(session, JobRow, on=("kind", "subject", "due_at")),
         params={
@@ -304,9 +304,9 @@ def enqueue_message(
     priority: Priority = Priority.HIGH,
 ) -> None:
     """Queue a message about `subject` for a channel, given as `str(ChannelRef)`. It is not sent before `not_before`."""
-    session.wakes_scheduler = True
+    session.should_wake_scheduler = True
     session.queued_messages.append(QueuedMessage(kind, subject, address, not_before))
-    session.defer(_INSERT_OUTBOX, _make_values(kind, subject, address, not_before, priority=priority))
+    session.defer_insert(_INSERT_OUTBOX, _make_values(kind, subject, address, not_before, priority=priority))
 
 
 def enqueue_unless_pending(
@@ -338,9 +338,9 @@ def enqueue_card(
     priority: Priority = Priority.HIGH,
 ) -> None:
     """Queue a card, unless the channel already has one of this kind for the subject."""
-    session.wakes_scheduler = True
+    session.should_wake_scheduler = True
     session.queued_messages.append(QueuedMessage(kind, subject, address, not_before))
-    session.defer(
+    session.defer_insert(
         insert_or_ignore(session, OutboxRow, on=("kind", "subject", "address"), where="is_card"),
         _make_values(kind, subject, address, not_before, is_card=True, priority=priority),
     )
@@ -348,10 +348,10 @@ def enqueue_card(
 
 def enqueue_deletion(session: Session, message: MessageRef, address: str, not_before: datetime) -> None:
     """Queue the deletion of a posted message."""
-    session.wakes_scheduler = True
-    session.defer(
+    session.should_wake_scheduler = True
+    session.defer_insert(
         _INSERT_OUTBOX,
-        _make_values(DELETION_KIND, str(message), address, not_before, message_ref=str(message)),
+        _make_values(DELETION_MESSAGE_KIND, str(message), address, not_before, message_ref=str(message)),
     )
 
 
@@ -373,8 +373,8 @@ def lock_untried_messages(session: Session, kind: str, subject: str) -> int:
     session.write_deferred()
     untried = (
         col(OutboxRow.state) == OutboxState.PENDING,
-        col(OutboxRow.attempts) == 0,
-        col(OutboxRow.uncertain_at).is_(None),
+        col(OutboxRow.attempt_count) == 0,
+        col(OutboxRow.uncertain_attempt_at).is_(None),
     )
     return session.exec(
         update(OutboxRow).where(_is_about(kind, subject), *untried).values(is_stale=True)
@@ -479,7 +479,7 @@ def refresh_cards(session: Session, kind: str, subject: str) -> None:
     def mark_stale() -> None:
         session.exec(_REFRESH_CARDS, params={"of_kind": kind, "about": subject})
 
-    session.wakes_scheduler = True
+    session.should_wake_scheduler = True
     session.defer_call((refresh_cards, kind, subject), mark_stale)
 
 
@@ -493,14 +493,14 @@ def enqueue_card_edits(session: Session, kind: str, subject: str, now: datetime)
     ]
 
 
-def make_card_refresh(kind: str, subjects: sa.Select[Any]) -> sa.Update:
+def make_card_refresh_statement(kind: str, subjects: sa.Select[Any]) -> sa.Update:
     """Build the statement that queues an edit of the cards of all selected subjects."""
     return _MARK_STALE.where(OUTBOX.c.kind == kind, OUTBOX.c.subject.in_(subjects), IS_CARD)
 
 
 def refresh_newest_cards(session: Session, address: str, limit: int) -> None:
     """Queue an edit of the newest cards in a channel."""
-    session.wakes_scheduler = True
+    session.should_wake_scheduler = True
     cards = select(OutboxRow.id).where(IS_CARD, OutboxRow.address == address)
     session.exec(_MARK_STALE.where(OUTBOX.c.id.in_(cards.order_by(col(OutboxRow.id).desc()).limit(limit))))
 
@@ -538,7 +538,7 @@ _LONG_BLOCKED_CHANNELS = (
         *_IS_QUEUED,
         _HAS_FAILURE,
         IS_HELD,
-        OUTBOX.c.attempt_count > LONG_BLOCK_ATTEMPTS,
+        OUTBOX.c.attempt_count > LONG_BLOCK_ATTEMPT_THRESHOLD,
         OUTBOX.c.not_before <= sa.bindparam("now"),
     )
     .distinct()
@@ -609,7 +609,7 @@ def _requeue_message(message_id: int, *, counted: bool) -> sa.Update:
         .where(col(OutboxRow.id) == message_id)
         .values(state=OutboxState.PENDING, is_stale=True)
     )
-    return statement if counted else statement.values(attempt_count=OutboxRow.attempts - 1)
+    return statement if counted else statement.values(attempt_count=OutboxRow.attempt_count - 1)
 
 
 def release_lease(session: Session, message_id: int) -> None:
@@ -674,7 +674,7 @@ _DELETE_SETTLED_CARDS = sa.delete(OUTBOX).where(
 )
 
 
-def delete_settled_cards(session: Session, kind: str, address: str) -> None:
+def stop_editing_cards(session: Session, kind: str, address: str) -> None:
     """Delete the outbox rows of a channel's cards of one kind that were posted or given up.
 
     The posted messages remain, and are no longer edited. Unsent cards stay queued.
@@ -682,7 +682,7 @@ def delete_settled_cards(session: Session, kind: str, address: str) -> None:
     session.exec(_DELETE_SETTLED_CARDS, params={"address": address, "kind": kind})
 
 
-def requeue_abandoned(session: Session, now: datetime) -> None:
+def requeue_expired_leases(session: Session, now: datetime) -> None:
     """Requeue the messages whose lease has expired. Their instance died, so they may or may not have arrived."""
     query = (
         select(OutboxRow)
@@ -692,13 +692,13 @@ def requeue_abandoned(session: Session, now: datetime) -> None:
     )
     for message in session.exec(query).all():
         assert message.leased_until is not None
-        uncertain_at = message.uncertain_at or message.leased_until - LEASE_DURATION
+        uncertain_at = message.uncertain_attempt_at or message.leased_until - LEASE_DURATION
         postpone_message(session, message.id, message.not_before, uncertain_at, counted=True)
 
 
 def release_all_leases(session: Session) -> None:
     """Requeue all claimed jobs and messages. Only safe when no other instance uses the database."""
-    requeue_abandoned(session, datetime.max.replace(tzinfo=UTC))
+    requeue_expired_leases(session, datetime.max.replace(tzinfo=UTC))
     leased = update(JobRow).where(col(JobRow.available_at) != JobRow.due_at)
     session.exec(leased.values(available_at=JobRow.due_at))
 
@@ -706,7 +706,7 @@ def release_all_leases(session: Session) -> None:
 # After a restore
 
 
-def mark_unposted_uncertain(session: Session, now: datetime) -> None:
+def mark_unposted_cards_uncertain(session: Session, now: datetime) -> None:
     """Mark the due cards that the backup knows as unposted, because they may have arrived since."""
     due = col(OutboxRow.is_card), col(OutboxRow.message_ref) == "", col(OutboxRow.not_before) <= now
     session.exec(update(OutboxRow).where(*due).values(uncertain_attempt_at=OutboxRow.not_before))

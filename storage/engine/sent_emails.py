@@ -11,8 +11,8 @@ from bot.ports import MAX_INVITATIONS_PER_DAY, EmailQuota, SentEmail
 from storage.account import delivery_log, notifications
 from storage.db.base import (
     Model,
-    StoredStrings,
-    StoredText,
+    RetainedStrings,
+    RetainedText,
     datetime_column,
     get_table,
     personal_column,
@@ -23,7 +23,7 @@ from storage.db.upsert import insert_or_ignore, upsert
 from storage.engine import outbox
 from storage.engine.outbox import IS_CARD, OutboxRow
 
-RESPONSE_KIND: Final = "answer to an e-mail"
+RESPONSE_MESSAGE_KIND: Final = "answer to an e-mail"
 """The kind of message that responds to an email. Its subject is the key of an `EmailResponse`."""
 RESPONSE_RETENTION: Final = timedelta(days=30)
 
@@ -33,13 +33,13 @@ class SentEmailRow(Model, table=True):
 
     __tablename__ = "sent_email"
 
-    message_id: StoredText = Field(primary_key=True)
+    message_id: RetainedText = Field(primary_key=True)
     """The part of its Message-ID before the `@`."""
     account: str = personal_column(Text("e-mails that we sent you"), index=True)
-    poll_keys: StoredStrings = strings_column()
-    unsubscribe_command: StoredText
-    subject: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
-    digest: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    poll_keys: RetainedStrings = strings_column()
+    unsubscribe_command: RetainedText
+    subject: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
+    digest: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     sent_at: datetime = datetime_column()
     expires_at: datetime = datetime_column(index=True)
 
@@ -49,7 +49,7 @@ class EmailResponse(Model, table=True):
 
     __tablename__ = "email_response"
 
-    key: StoredText = Field(primary_key=True)
+    key: RetainedText = Field(primary_key=True)
     account: str = personal_column(Text("our answers to your e-mails"), index=True)
     in_reply_to: str = personal_column()
     """The Message-ID of the inbound email. Empty if there was none."""
@@ -63,9 +63,9 @@ class ServerEmailQuota(Model, table=True):
 
     __tablename__ = "server_email_quota"
 
-    kind: StoredText = Field(primary_key=True)
-    day: StoredText
-    sent: int
+    kind: RetainedText = Field(primary_key=True)
+    day: RetainedText
+    sent_count: int
 
 
 class InvitationQuota(Model, table=True):
@@ -77,7 +77,7 @@ class InvitationQuota(Model, table=True):
         Text("how many invitations you sent"), foreign_key="person.id", primary_key=True
     )
     day: str
-    sent: int
+    sent_count: int
 
 
 INVITATION_QUOTA = get_table(InvitationQuota)
@@ -96,7 +96,7 @@ def save_sent_email(session: Session, email: SentEmail) -> None:
         "poll_keys": email.poll_keys,
         "unsubscribe_command": email.unsubscribe_command,
         "subject": email.subject,
-        "digest": email.digest,
+        "digest": email.quoted_poll_hash,
         "sent_at": email.sent_at,
         "expires_at": email.expires_at,
     }
@@ -116,7 +116,7 @@ def find_sent_email(session: Session, message_id: str) -> SentEmail | None:
         sent_at=row.sent_at,
         expires_at=row.expires_at,
         subject=row.subject,
-        digest=row.digest,
+        quoted_poll_hash=row.digest,
     )
 
 
@@ -124,7 +124,7 @@ def record_bounce(session: Session, email: SentEmail, now: datetime) -> None:
     """Mark an email's notifications as bounced, and schedule the job that handles a refused message."""
     address = str(ChannelRef.private(email.account))
     delivery_log.mark_bounced(session, address, email.sent_at, now)
-    outbox.schedule_job(session, notifications.REFUSED_JOB, address, now)
+    outbox.schedule_job(session, notifications.MESSAGE_REFUSED_JOB_KIND, address, now)
 
 
 def delete_sent_email(session: Session, message_id: str) -> None:
@@ -139,7 +139,7 @@ def enqueue_response(session: Session, response: EmailResponse) -> None:
     """Store a response and queue it. It is queued as a card, because an outage summary never replaces cards."""
     session.add(response)
     address = str(ChannelRef.private(AccountRef.parse(response.account)))
-    outbox.enqueue_card(session, RESPONSE_KIND, response.key, address, response.created_at)
+    outbox.enqueue_card(session, RESPONSE_MESSAGE_KIND, response.key, address, response.created_at)
 
 
 def find_response(session: Session, key: str) -> EmailResponse | None:
@@ -160,7 +160,7 @@ def purge_expired(session: Session, now: datetime) -> None:
     session.exec(delete(SentEmailRow).where(col(SentEmailRow.expires_at) < now))
     has_expired = col(EmailResponse.created_at) < now - RESPONSE_RETENTION
     keys = select(EmailResponse.key).where(has_expired)
-    cards = col(OutboxRow.kind) == RESPONSE_KIND, col(OutboxRow.subject).in_(keys), IS_CARD
+    cards = col(OutboxRow.kind) == RESPONSE_MESSAGE_KIND, col(OutboxRow.subject).in_(keys), IS_CARD
     session.exec(delete(OutboxRow).where(*cards))
     session.exec(delete(EmailResponse).where(has_expired))
 
@@ -181,11 +181,11 @@ def spend_email_quota(
     )
     personal_quota = session.get_one(InvitationQuota, person_id, with_for_update=True, populate_existing=True)
     if personal_quota.day < today:
-        personal_quota.day, personal_quota.sent = today, 0
+        personal_quota.day, personal_quota.sent_count = today, 0
     granted = _spend_server_quota(
-        session, quota, today, min(requested, MAX_INVITATIONS_PER_DAY - personal_quota.sent)
+        session, quota, today, min(requested, MAX_INVITATIONS_PER_DAY - personal_quota.sent_count)
     )
-    personal_quota.sent += granted
+    personal_quota.sent_count += granted
     return granted
 
 
@@ -197,7 +197,7 @@ def _spend_server_quota(session: Session, server_quota: EmailQuota, today: str, 
     )
     quota = session.get_one(ServerEmailQuota, server_quota.kind, with_for_update=True, populate_existing=True)
     if quota.day < today:
-        quota.day, quota.sent = today, 0
-    granted = min(requested, max(server_quota.daily_limit - quota.sent, 0))
-    quota.sent += granted
+        quota.day, quota.sent_count = today, 0
+    granted = min(requested, max(server_quota.daily_limit - quota.sent_count, 0))
+    quota.sent_count += granted
     return granted

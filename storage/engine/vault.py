@@ -18,7 +18,7 @@ from sqlmodel import Field, col, delete, select
 
 from bot.addresses import canonical_mailbox
 from bot.ports import EMAIL_ADDRESS_NAMESPACE, EXPIRING_NAMESPACE_PREFIX, Store, UnavailableError
-from storage.db.base import Model, StoredText, get_table
+from storage.db.base import Model, RetainedText, get_table
 from storage.db.session import Session
 from storage.db.upsert import upsert
 
@@ -27,12 +27,12 @@ if TYPE_CHECKING:
 
     from storage.session import UnitOfWork
 
-PLAIN_PREFIX = "plain."
+UNENCRYPTED_NAMESPACE_PREFIX = "plain."
 """Namespaces with this prefix are not encrypted."""
 INDEXED_NAMESPACES = frozenset((EMAIL_ADDRESS_NAMESPACE,))
 """Namespaces whose keys can be looked up by their value, an email address. Each value has an index row, whose namespace
 contains a keyed hash of the mailbox. Both rows have the same key, so they are deleted together."""
-_INDEX_NAMESPACE = f"{PLAIN_PREFIX}mailbox"
+_INDEX_NAMESPACE = f"{UNENCRYPTED_NAMESPACE_PREFIX}mailbox"
 _LANE = "vault"
 
 
@@ -41,9 +41,9 @@ class VaultEntry(Model, table=True):
 
     __tablename__ = "vault"
 
-    namespace: StoredText = Field(primary_key=True)
-    key: StoredText = Field(primary_key=True)
-    value: StoredText
+    namespace: RetainedText = Field(primary_key=True)
+    key: RetainedText = Field(primary_key=True)
+    value: RetainedText
 
 
 VAULT = get_table(VaultEntry)
@@ -68,7 +68,7 @@ def _delete_value(session: Session, namespace: str, key: str) -> None:
     session.exec(delete(VaultEntry).where(col(VaultEntry.namespace) == namespace, col(VaultEntry.key) == key))
 
 
-def delete_key(session: Session, key: str) -> None:
+def delete_in_all_namespaces(session: Session, key: str) -> None:
     """Delete the values with this key in all namespaces, when an account or a webhook is deleted."""
     session.exec(delete(VaultEntry).where(col(VaultEntry.key) == key))
 
@@ -83,7 +83,7 @@ def purge_expired(session: Session, now: datetime) -> None:
     )
 
 
-def count_unreadable(values: Sequence[str], secret: str | None) -> int:
+def count_undecryptable(values: Sequence[str], secret: str | None) -> int:
     """Count the encrypted values that were not written with this CONVENOR_SECRET_KEY."""
     if secret is None:
         return len(values)
@@ -196,13 +196,13 @@ class DatabaseVault:
     # Encryption
 
     def _encrypt(self, namespace: str, key: str, value: str) -> str:
-        if namespace.startswith(PLAIN_PREFIX):
+        if namespace.startswith(UNENCRYPTED_NAMESPACE_PREFIX):
             return value
         packed = json.dumps([namespace, key, value]).encode()
         return self._get_cipher().encrypt(packed).decode()
 
     def _decrypt(self, namespace: str, key: str, stored: str) -> str:
-        if namespace.startswith(PLAIN_PREFIX):
+        if namespace.startswith(UNENCRYPTED_NAMESPACE_PREFIX):
             return stored
         from cryptography.fernet import InvalidToken
 

@@ -6,21 +6,21 @@ import sqlalchemy as sa
 from sqlmodel import Field, col, delete, func, select
 
 from bot.i18n import Text
-from storage.db.base import Model, ReadModel, StoredText, datetime_column, get_table, personal_column
+from storage.db.base import Model, ReadModel, RetainedText, datetime_column, get_table, personal_column
 from storage.db.normalize import normalize_name
 from storage.db.session import Session
-from storage.members.memberships import name_column
+from storage.members.memberships import participant_name_column
 
 
 class GlossaryEntryBase(Model):
     """The columns of a glossary entry. Its texts belong to the group, and stay when the author is erased."""
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
-    normalized_term: StoredText = Field(primary_key=True)
-    key: StoredText = Field(unique=True)
-    term: StoredText
-    definition: StoredText
-    author: int = personal_column(Text("words that you explained"), kept=True)
+    normalized_term: RetainedText = Field(primary_key=True)
+    key: RetainedText = Field(unique=True)
+    term: RetainedText
+    definition: RetainedText
+    author_number: int = personal_column(Text("words that you explained"), survives_erasure=True)
     """The participant who wrote the current meaning."""
     updated_at: datetime = datetime_column()
 
@@ -40,7 +40,7 @@ class GlossaryEntry(GlossaryEntryBase, ReadModel):
 GLOSSARY_ENTRY = get_table(GlossaryEntryRow)
 _ENTRIES = sa.select(
     GLOSSARY_ENTRY,
-    name_column(GLOSSARY_ENTRY.c.group_id, GLOSSARY_ENTRY.c.author_number).label("author_name"),
+    participant_name_column(GLOSSARY_ENTRY.c.group_id, GLOSSARY_ENTRY.c.author_number).label("author_name"),
 )
 
 
@@ -60,7 +60,7 @@ def save_entry(
             key=key,
             term=term,
             definition=definition,
-            author=author,
+            author_number=author,
             updated_at=now,
         )
     )

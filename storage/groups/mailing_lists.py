@@ -6,7 +6,7 @@ import sqlalchemy as sa
 from sqlmodel import Field, col, select
 
 from bot.i18n import Text
-from storage.db.base import Model, StoredText, datetime_column, get_table, personal_column
+from storage.db.base import Model, RetainedText, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.db.upsert import upsert
 
@@ -16,11 +16,11 @@ class MailingListRequest(Model, table=True):
 
     __tablename__ = "mailing_list_request"
 
-    address: StoredText = Field(primary_key=True)
-    code: StoredText = Field(unique=True)
+    address: RetainedText = Field(primary_key=True)
+    confirmation_code: RetainedText = Field(unique=True)
     """The confirmation code, which only readers of the list receive."""
     group_id: int = Field(foreign_key="group.id")
-    requested_by: int = personal_column(Text("mailing lists that you asked"), kept=True)
+    requester_number: int = personal_column(Text("mailing lists that you asked"), survives_erasure=True)
     requested_at: datetime = datetime_column()
 
 
@@ -49,7 +49,7 @@ def find_by_address(session: Session, address: str) -> MailingListRequest | None
 
 def find_by_code(session: Session, code: str) -> MailingListRequest | None:
     """Return the request with this confirmation code."""
-    query = select(MailingListRequest).where(MailingListRequest.code == code)
+    query = select(MailingListRequest).where(MailingListRequest.confirmation_code == code)
     return session.exec(query.execution_options(populate_existing=True)).first()
 
 

@@ -19,18 +19,18 @@ class SeatLimit(NamedTuple):
     """The seat limit of a stakeholder group. `value` is a number ("25") or a share ("40%")."""
 
     stakeholder_id: int
-    name: str
+    stakeholder_name: str
     value: str
 
     @property
-    def is_share(self) -> bool:
+    def is_percentage(self) -> bool:
         """Whether the limit is a percentage."""
         return self.value.endswith("%")
 
     def count_seats(self, member_count: int) -> int:
         """Return the number of seats in a group of this size. A share allows at least one, so somebody can be first."""
         number = int(self.value.removesuffix("%"))
-        return max(1, member_count * number // 100) if self.is_share else number
+        return max(1, member_count * number // 100) if self.is_percentage else number
 
 
 def list_seat_limits(session: Session, group_id: int) -> list[SeatLimit]:
@@ -38,7 +38,9 @@ def list_seat_limits(session: Session, group_id: int) -> list[SeatLimit]:
     query = (
         select(StakeholderRow)
         .where(
-            StakeholderRow.group_id == group_id, StakeholderRow.seat_limit != "", ~col(StakeholderRow.closed)
+            StakeholderRow.group_id == group_id,
+            StakeholderRow.seat_limit != "",
+            ~col(StakeholderRow.is_closed),
         )
         .order_by(col(StakeholderRow.position))
     )
@@ -88,7 +90,7 @@ def require_free_seats(
                     "There is {n} place for {stakeholder}, not {wanted}. A coordinator can add places.",
                     "There are {n} places for {stakeholder}, not {wanted}. A coordinator can add places.",
                     n=max_seats,
-                    stakeholder=StakeholderName(limit.name),
+                    stakeholder=StakeholderName(limit.stakeholder_name),
                     wanted=wanted,
                 )
             )
@@ -116,10 +118,12 @@ def iter_seat_shortages(
 
 def describe_vacancies(session: Session, group_id: int, now: datetime) -> tuple[LazyText, ...]:
     """Return a sentence about the vacant seats, or nothing if there are none. A share creates no vacancies."""
-    limited = [limit for limit in list_seat_limits(session, group_id) if not limit.is_share]
+    limited = [limit for limit in list_seat_limits(session, group_id) if not limit.is_percentage]
     occupied = Counter(_get_occupied(session, group_id, now).values()) if limited else Counter()
     vacancies = {
-        limit.name: n for limit in limited if (n := limit.count_seats(0) - occupied[limit.stakeholder_id]) > 0
+        limit.stakeholder_name: n
+        for limit in limited
+        if (n := limit.count_seats(0) - occupied[limit.stakeholder_id]) > 0
     }
     if not vacancies:
         return ()

@@ -13,7 +13,7 @@ from sqlmodel import Field, col, func, select
 
 from bot.frozen import frozen
 from bot.models.members import Group, GroupStatus
-from storage.db.base import Model, ReadModel, StoredText, datetime_column, enum_column, get_table
+from storage.db.base import Model, ReadModel, RetainedText, datetime_column, enum_column, get_table
 from storage.db.session import Session
 from storage.groups.tables import GROUP, IS_COORDINATOR, MEMBERSHIP
 from storage.members.people import GROUP_COLUMNS
@@ -36,9 +36,9 @@ class ParentLinkBase(Model):
     state: ParentLinkStatus = enum_column(ParentLinkStatus)
     ends_at: datetime | None = datetime_column(default=None, nullable=True)
     """When the subgroup's mandate ends."""
-    reason: StoredText = ""
+    reason: RetainedText = ""
     """Why the parent group last changed the mandate."""
-    changed_by: int
+    changed_by_group_id: int
     """The id of the group that changed it last."""
     changed_at: datetime = datetime_column()
 
@@ -61,11 +61,11 @@ class ParentLink(ParentLinkBase, ReadModel):
         """The identifier used in buttons and jobs."""
         return f"{self.group_id}/{self.parent_id}"
 
-    def get_other_id(self, group_id: int) -> int:
+    def get_other_group_id(self, group_id: int) -> int:
         """Return the id of the group at the other end."""
         return self.parent_id if group_id == self.group_id else self.group_id
 
-    def get_other_name(self, group_id: int) -> str:
+    def get_other_group_name(self, group_id: int) -> str:
         """Return the name of the group at the other end."""
         return self.parent_name if group_id == self.group_id else self.subgroup_name
 
@@ -81,9 +81,9 @@ class AddressableGroup:
     group: Group
     unique_name: str
     """What people type to mean this one alone."""
-    is_close: bool
+    is_related_or_joined: bool
     """It is a related group, or the caller is a member of it."""
-    is_known: bool
+    has_prior_contact: bool
     """It is related or joined, or the two have exchanged requests. Otherwise it was found only because it is
     public.
     """
@@ -124,16 +124,16 @@ def propose_link(
         state=ParentLinkStatus.PROPOSED,
         ends_at=ends_at,
         reason="",
-        changed_by=subgroup_id,
+        changed_by_group_id=subgroup_id,
         changed_at=now,
     )
     return session.merge(link)
 
 
-def edit_link(session: Session, link: ParentLink, group_id: int, now: datetime) -> ParentLinkRow:
+def get_row_for_edit(session: Session, link: ParentLink, group_id: int, now: datetime) -> ParentLinkRow:
     """Return the row behind a link, marked as changed by one of its groups. `link` stays as it was."""
     row = session.get_one(ParentLinkRow, (link.group_id, link.parent_id))
-    row.changed_by, row.changed_at = group_id, now
+    row.changed_by_group_id, row.changed_at = group_id, now
     return row
 
 

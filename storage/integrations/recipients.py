@@ -10,9 +10,9 @@ from typing import Any, Final, NamedTuple
 
 import sqlalchemy as sa
 
-from bot.addresses import WEB_PREFIX
+from bot.addresses import WEB_ADDRESS_PREFIX
 from bot.models.members import Group
-from storage.db.base import make_update
+from storage.db.base import make_synchronized_update
 from storage.db.session import Session
 from storage.digests.schedules import DIGEST_SCHEDULE
 from storage.groups import groups
@@ -38,11 +38,11 @@ class ExternalRecipient(NamedTuple):
     key: str
     name: str
     owner_number: int
-    is_owner_present: bool
+    is_owner_active_member: bool
 
     def is_paused(self, group: Group, now: datetime) -> bool:
         """Return whether nothing may be sent. The data of a public group needs no owner to vouch for it."""
-        return self.owner_number == NO_OWNER or not (self.is_owner_present or group.was_public(now))
+        return self.owner_number == NO_OWNER or not (self.is_owner_active_member or group.was_public(now))
 
 
 class _Source(NamedTuple):
@@ -55,7 +55,7 @@ class _Source(NamedTuple):
 
 
 # With `like()`, SQLite would compile the combined inbox queries again for each execution.
-_IS_MAILING_LIST = CHANNEL.c.address.startswith(f"{WEB_PREFIX}/") & CHANNEL.c.address.contains("@")
+_IS_MAILING_LIST = CHANNEL.c.address.startswith(f"{WEB_ADDRESS_PREFIX}/") & CHANNEL.c.address.contains("@")
 _SOURCES: Final = {
     RecipientKind.WEBHOOK: _Source(WEBHOOK, WEBHOOK.c.key, WEBHOOK.c.host, sa.true()),
     RecipientKind.MAILING_LIST: _Source(CHANNEL, CHANNEL.c.address, CHANNEL.c.name, _IS_MAILING_LIST),
@@ -112,10 +112,12 @@ def is_list_paused(session: Session, address: str, now: datetime) -> bool:
 def set_owner(session: Session, kind: RecipientKind, key: str, owner_number: int) -> None:
     """Make a participant responsible for a recipient, which resumes it."""
     source = _SOURCES[kind]
-    session.exec(make_update(source.table).where(source.key == key).values(owner_number=owner_number))
+    session.exec(
+        make_synchronized_update(source.table).where(source.key == key).values(owner_number=owner_number)
+    )
 
 
-def pause_all(session: Session) -> None:
+def pause_for_all_groups(session: Session) -> None:
     """Pause every recipient on this server."""
     for source in _SOURCES.values():
-        session.exec(make_update(source.table).values(owner_number=NO_OWNER))
+        session.exec(make_synchronized_update(source.table).values(owner_number=NO_OWNER))

@@ -108,6 +108,6 @@ def delete_token(session: Session, key: str) -> None:
     session.exec(delete(ApiToken).where(col(ApiToken.key) == key))
 
 
-def delete_all_tokens(session: Session) -> int:
+def delete_tokens_for_everyone(session: Session) -> int:
     """Revoke every token on this server, and return their number."""
     return session.exec(delete(ApiToken)).rowcount

@@ -7,15 +7,15 @@ import sqlalchemy as sa
 from sqlmodel import Field, col, delete, func, select, update
 
 from bot.addresses import ChannelRef
-from storage.db.base import Model, StoredText, datetime_column, get_table
+from storage.db.base import Model, RetainedText, datetime_column, get_table
 from storage.db.session import Session
 from storage.engine import outbox
 from storage.engine.outbox import IS_UNSENT, OutboxRow, OutboxState
 from storage.groups.tables import IS_COORDINATOR, select_in_own_groups
 
-COMPARE_JOB: Final = "webhook compare"
+COMPARE_DECISION_JOB_KIND: Final = "webhook compare"
 """The kind of job that checks a decision for changes. Its subject is the group's id and the short id: "7/D-4"."""
-FAILING_ATTEMPTS: Final = 6
+ATTEMPTS_UNTIL_FAILING: Final = 6
 """A webhook counts as failing after this many attempts at one message, which take about 20 minutes."""
 
 
@@ -24,16 +24,16 @@ class Webhook(Model, table=True):
 
     __tablename__ = "webhook"
 
-    key: StoredText = Field(primary_key=True)
+    key: RetainedText = Field(primary_key=True)
     group_id: int = Field(foreign_key="group.id", index=True)
     number: int
-    host: StoredText
+    host: RetainedText
     created_at: datetime = datetime_column()
     owner_number: int = Field(sa_column_kwargs={"server_default": sa.text("0")})
     """The participant who is responsible for it (storage/integrations/recipients.py)."""
 
     @property
-    def address(self) -> str:
+    def outbox_address(self) -> str:
         """Its address in the outbox."""
         return str(ChannelRef.for_webhook(self.key))
 
@@ -43,11 +43,11 @@ class SentDecision(Model, table=True):
 
     __tablename__ = "sent_decision"
 
-    webhook_key: StoredText = Field(foreign_key="webhook.key", primary_key=True)
-    decision: StoredText = Field(primary_key=True)
-    digest: StoredText
+    webhook_key: RetainedText = Field(foreign_key="webhook.key", primary_key=True)
+    decision_short_id: RetainedText = Field(primary_key=True)
+    state_hash: RetainedText
     """A hash of that state."""
-    is_done: bool
+    is_implemented: bool
     """Whether the decision had been implemented."""
 
 
@@ -59,7 +59,7 @@ INBOX_QUERY = select_in_own_groups(WEBHOOK, IS_COORDINATOR)
 def delete_webhook(session: Session, webhook: Webhook) -> None:
     """Delete a webhook, its outbox messages and the record of the decisions that it was sent."""
     session.write_deferred()
-    session.exec(delete(OutboxRow).where(col(OutboxRow.address) == webhook.address))
+    session.exec(delete(OutboxRow).where(col(OutboxRow.address) == webhook.outbox_address))
     session.exec(delete(SentDecision).where(col(SentDecision.webhook_key) == webhook.key))
     session.delete(webhook)
 
@@ -75,13 +75,15 @@ def find_by_key(session: Session, key: str) -> Webhook | None:
     return session.get(Webhook, key)
 
 
-def schedule_comparison(session: Session, group_id: int, short_id: str, now: datetime) -> None:
+def schedule_decision_comparison(session: Session, group_id: int, short_id: str, now: datetime) -> None:
     """Schedule a job that checks a decision for changes, if the group has webhooks.
 
     `short_id` is that of the decision or of one of its items.
     """
     if list_webhooks(session, group_id):
-        outbox.schedule_job(session, COMPARE_JOB, f"{group_id}/{short_id.partition('.')[0]}", now)
+        outbox.schedule_job(
+            session, COMPARE_DECISION_JOB_KIND, f"{group_id}/{short_id.partition('.')[0]}", now
+        )
 
 
 def find_sent_decision(session: Session, key: str, decision: str) -> SentDecision | None:
@@ -91,7 +93,9 @@ def find_sent_decision(session: Session, key: str, decision: str) -> SentDecisio
 
 def save_sent_decision(session: Session, key: str, decision: str, digest: str, *, is_done: bool) -> None:
     """Record what a webhook is sent about a decision. The caller must hold the group's lock."""
-    session.merge(SentDecision(webhook_key=key, decision=decision, digest=digest, is_done=is_done))
+    session.merge(
+        SentDecision(webhook_key=key, decision_short_id=decision, state_hash=digest, is_implemented=is_done)
+    )
 
 
 # Undelivered messages
@@ -100,21 +104,23 @@ def save_sent_decision(session: Session, key: str, decision: str, digest: str, *
 class WebhookBacklog(NamedTuple):
     """The number of undelivered messages, whether one keeps failing, and why one was given up."""
 
-    undelivered: int
+    undelivered_count: int
     is_failing: bool
     failure: str
 
 
 def get_backlog(session: Session, address: str) -> WebhookBacklog:
     """Summarise the messages that have not reached a webhook."""
-    query = select(func.count(), func.max(OutboxRow.attempts), func.max(OutboxRow.failure))
+    query = select(func.count(), func.max(OutboxRow.attempt_count), func.max(OutboxRow.failure))
     undelivered, attempts, failure = session.exec(query.where(OutboxRow.address == address, IS_UNSENT)).one()
-    return WebhookBacklog(undelivered, bool(failure) or (attempts or 0) >= FAILING_ATTEMPTS, failure or "")
+    return WebhookBacklog(
+        undelivered, bool(failure) or (attempts or 0) >= ATTEMPTS_UNTIL_FAILING, failure or ""
+    )
 
 
 def retry_messages(session: Session, address: str, now: datetime) -> None:
     """Retry a webhook's queued messages and dead letters now. They keep their ids."""
-    session.wakes_scheduler = True
+    session.should_wake_scheduler = True
     unsent = (
         col(OutboxRow.address) == address,
         col(OutboxRow.state).in_((OutboxState.PENDING, OutboxState.DEAD_LETTER)),

@@ -8,10 +8,10 @@ from sqlmodel import Field
 
 from bot.i18n import Text
 from storage.audit import AUDIT_ENTRY, personal_text_column
-from storage.db.base import Model, ReadModel, StoredText, datetime_column, get_table, personal_column
+from storage.db.base import Model, ReadModel, RetainedText, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.meetings.meetings import MEETING, Meeting, MeetingStatus
-from storage.members.memberships import name_column
+from storage.members.memberships import participant_name_column
 
 
 class AgendaItemBase(Model):
@@ -27,13 +27,13 @@ class AgendaItemBase(Model):
     meeting_id: int = Field(foreign_key="meeting.id", index=True)
     position: int = 0
     """The position on the agenda, from 1. Before the meeting it is 0, or negative if the items were reordered."""
-    raised_by: int = personal_column(Text("topics that you added"), kept=True, default=0)
+    author_number: int = personal_column(Text("topics that you added"), survives_erasure=True, default=0)
     text_seq: int = 0
-    title: StoredText = ""
-    short_ids: StoredText = ""
-    minutes: int = 0
+    title: RetainedText = ""
+    short_ids: RetainedText = ""
+    duration_minutes: int = 0
     """The time allotted to it, or 0."""
-    taken_at: datetime | None = datetime_column(default=None, nullable=True)
+    taken_up_at: datetime | None = datetime_column(default=None, nullable=True)
     """When the meeting took it up."""
 
 
@@ -46,7 +46,7 @@ class AgendaItemRow(AgendaItemBase, table=True):
 class AgendaItem(AgendaItemBase, ReadModel):
     """An agenda item with its `text`, which is empty once erased, and the name of the member who added it."""
 
-    name: str
+    author_name: str
     text: str
     added_at: datetime | None
     """None for a generated item."""
@@ -69,7 +69,7 @@ _ADDED_AT = sa.select(AUDIT_ENTRY.c.created_at).where(
 )
 _AGENDA_ITEMS = sa.select(
     AGENDA_ITEM,
-    name_column(AGENDA_ITEM.c.group_id, AGENDA_ITEM.c.author_number).label("author_name"),
+    participant_name_column(AGENDA_ITEM.c.group_id, AGENDA_ITEM.c.author_number).label("author_name"),
     _TEXT.label("text"),
     _ADDED_AT.correlate(AGENDA_ITEM).scalar_subquery().label("added_at"),
 ).select_from(AGENDA_ITEM)
@@ -103,16 +103,16 @@ class MinuteNote(NamedTuple):
 
     seq: int
     created_at: datetime
-    author: int | None
-    name: str
+    author_number: int | None
+    author_name: str
     text: str
-    body: str
+    audit_body: str
 
 
 def list_minute_notes(session: Session, group_id: int, short_id: str, kind: str) -> list[MinuteNote]:
     """List the notes of one kind on the meeting with the short id `short_id`, oldest first."""
     texts = (
-        name_column(AUDIT_ENTRY.c.group_id, AUDIT_ENTRY.c.actor_number),
+        participant_name_column(AUDIT_ENTRY.c.group_id, AUDIT_ENTRY.c.actor_number),
         personal_text_column(AUDIT_ENTRY.c.group_id, AUDIT_ENTRY.c.seq, "text"),
     )
     query = sa.select(

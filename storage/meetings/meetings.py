@@ -13,7 +13,7 @@ from storage.db.base import (
     EPOCH,
     Model,
     ReadModel,
-    StoredText,
+    RetainedText,
     datetime_column,
     enum_column,
     get_table,
@@ -58,25 +58,25 @@ class Meeting(Model, table=True):
     )
 
     id: int = Field(default=None, primary_key=True)
-    key: StoredText = Field(unique=True)
+    key: RetainedText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id")
     number: int
     state: MeetingStatus = enum_column(MeetingStatus, default=MeetingStatus.PLANNED)
-    title: StoredText
-    link: StoredText
+    title: RetainedText
+    link: RetainedText
     """A link or a room, which may be empty. Only members see it."""
     starts_at: datetime = datetime_column()
     duration_minutes: int
-    recurrence: StoredText
+    recurrence: RetainedText
     """The recurrence rule, or empty for a single meeting."""
-    anchor: datetime = datetime_column()
+    series_starts_at: datetime = datetime_column()
     """The first occurrence of the series."""
-    created_by: int = personal_column(Text("meetings that you planned"), kept=True)
+    creator_number: int = personal_column(Text("meetings that you planned"), survives_erasure=True)
     planned_at: datetime = datetime_column()
     changed_at: datetime = datetime_column()
-    sequence: int = 0
+    calendar_sequence: int = 0
     """The revision number for calendars (RFC 5545, section 3.8.7.4)."""
-    is_posted: bool = False
+    is_agenda_posted: bool = False
     """Whether the agenda has been posted in the channel."""
     is_confirmed: bool = False
     """Whether the chair has confirmed that it goes ahead with an empty agenda."""
@@ -109,7 +109,7 @@ class MeetingSnapshot(Model):
     starts_at: datetime
     duration_minutes: int
     recurrence: str
-    anchor: datetime
+    series_starts_at: datetime
 
 
 class SchedulingPoll(Model, table=True):
@@ -117,14 +117,14 @@ class SchedulingPoll(Model, table=True):
 
     __tablename__ = "scheduling_poll"
 
-    poll_key: StoredText = Field(primary_key=True)
+    poll_key: RetainedText = Field(primary_key=True)
     group_id: int = Field(foreign_key="group.id")
-    title: StoredText
-    link: StoredText
+    title: RetainedText
+    link: RetainedText
     duration_minutes: int
 
 
-class OwnMeeting(NamedTuple):
+class MeetingWithRsvp(NamedTuple):
     """An upcoming meeting with one member's reply to the invitation."""
 
     meeting: Meeting
@@ -138,11 +138,13 @@ class AttendanceRow(Model, table=True):
     __tablename__ = "attendance"
 
     meeting_id: int = Field(foreign_key="meeting.id", primary_key=True)
-    participant: int = personal_column(Text("meetings to which you came"), kept=True, primary_key=True)
-    rsvp: StoredText
+    participant: int = personal_column(
+        Text("meetings to which you came"), survives_erasure=True, primary_key=True
+    )
+    rsvp: RetainedText
     """Either "can", "cannot" or empty."""
     arrived_at: datetime | None = datetime_column(default=None, nullable=True)
-    marked_by: int = personal_column(kept=True, default=0)
+    marked_by_number: int = personal_column(survives_erasure=True, default=0)
     """The participant who last marked them as present or absent, or 0."""
 
 
@@ -154,7 +156,7 @@ class Attendance(ReadModel):
     stakeholder: str
     rsvp: str
     arrived_at: datetime | None
-    marked_by: int
+    marked_by_number: int
     marked_by_name: str
     is_guest: bool
 
@@ -194,7 +196,7 @@ def list_upcoming(session: Session, group_id: int, limit: int) -> list[Meeting]:
 
 def list_upcoming_for_person(
     session: Session, person_id: int, after: datetime, until: datetime
-) -> list[OwnMeeting]:
+) -> list[MeetingWithRsvp]:
     """List the meetings that start between two times in all of a person's groups, earliest first.
 
     A later meeting is included if it was moved or cancelled and the person has to be told.
@@ -210,7 +212,7 @@ def list_upcoming_for_person(
         .where(_HAS_NOT_BEGUN, MEETING.c.starts_at > after, is_near | has_changed)
         .order_by(MEETING.c.starts_at, MEETING.c.id)
     )
-    return [OwnMeeting(*row) for row in session.exec(query).all()]
+    return [MeetingWithRsvp(*row) for row in session.exec(query).all()]
 
 
 def list_running(session: Session, group_id: int) -> list[Meeting]:
@@ -264,7 +266,7 @@ def find_scheduling_poll(session: Session, poll_key: str) -> SchedulingPoll | No
 def mark_changed(session: Session, meeting: Meeting, now: datetime) -> None:
     """Start a new revision of a meeting for calendars, and queue updates of its card and its event."""
     meeting.changed_at = now
-    meeting.sequence += 1
+    meeting.calendar_sequence += 1
     refresh_card(session, meeting)
     outbox.refresh_cards(session, MEETING_EVENT_KIND, meeting.key)
 
@@ -369,7 +371,7 @@ def set_attendance(
     refresh_card(session, meeting)
 
 
-def find_returning_guest(session: Session, group_id: int, name: str) -> int | None:
+def find_returning_guest_number(session: Session, group_id: int, name: str) -> int | None:
     """Return the number of a guest without an account who attended before, by normalized name, or None."""
     has_attended = sa.exists().where(
         ATTENDANCE.c.participant == MEMBERSHIP.c.number,

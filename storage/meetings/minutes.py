@@ -2,7 +2,7 @@
 
 from sqlmodel import Field
 
-from storage.db.base import Model, StoredText
+from storage.db.base import Model, RetainedText
 from storage.db.session import Session
 
 
@@ -12,8 +12,8 @@ class ApprovedMinutes(Model, table=True):
     __tablename__ = "approved_minutes"
 
     meeting_id: int = Field(foreign_key="meeting.id", primary_key=True)
-    text: StoredText
-    public_text: StoredText
+    text: RetainedText
+    public_text: RetainedText
     """The version for non-members, without apologies and without anything that is not public."""
 
 

@@ -19,10 +19,10 @@ class SpeechBase(Model):
 
     id: int = Field(default=None, primary_key=True)
     meeting_id: int = Field(foreign_key="meeting.id", index=True)
-    participant: int = personal_column(Text("meetings in which you asked to speak"), kept=True)
+    participant: int = personal_column(Text("meetings in which you asked to speak"), survives_erasure=True)
     agenda_position: int
     """The position of the agenda item."""
-    is_next: bool = False
+    is_next_speaker: bool = False
     """Whether they have been announced as the next speaker, so that nobody overtakes them."""
     speaking_order: int = 0
     """The position among those who spoke in the meeting, from 1. It is 0 while they are in the queue."""

@@ -36,8 +36,12 @@ class AlternateRow(Model, table=True):
     )
 
     id: int = Field(default=None, primary_key=True)
-    membership_id: int = personal_column(Text("substitutes"), kept=True, foreign_key="membership.id")
-    alternate_id: int = personal_column(kept=True, foreign_key="membership.id", index=True)
+    membership_id: int = personal_column(
+        Text("substitutes"), survives_erasure=True, foreign_key="membership.id"
+    )
+    alternate_membership_id: int = personal_column(
+        survives_erasure=True, foreign_key="membership.id", index=True
+    )
     requested_at: datetime = datetime_column()
     accepted_at: datetime | None = datetime_column(default=None, nullable=True)
     ended_at: datetime | None = datetime_column(default=None, nullable=True)
@@ -54,12 +58,12 @@ class Alternate:
     group_id: int
     participant: int
     """The member who asked."""
-    name: str
-    alternate_id: int
+    member_name: str
+    alternate_membership_id: int
     """The membership of the person who was asked."""
     alternate_name: str
     accepted_at: datetime | None
-    is_stale: bool
+    has_ended_membership: bool
 
 
 _HOLDER, _OTHER = MEMBERSHIP.alias("holder"), MEMBERSHIP.alias("other")
@@ -91,7 +95,7 @@ def find_for_member(session: Session, membership_id: int) -> Alternate | None:
     return _find_alternate(session, _ALTERNATES.where(ALTERNATE.c.membership_id == membership_id))
 
 
-def find_represented(session: Session, membership_id: int) -> Alternate | None:
+def find_accepted_by_alternate(session: Session, membership_id: int) -> Alternate | None:
     """Return the accepted request that makes this member somebody's alternate."""
     query = _ALTERNATES.where(ALTERNATE.c.alternate_membership_id == membership_id, _BOTH_CURRENT)
     return _find_alternate(session, query.where(ALTERNATE.c.accepted_at.is_not(None)))
@@ -121,7 +125,9 @@ INBOX_QUERY = (
 
 def add_request(session: Session, membership_id: int, alternate_id: int, now: datetime) -> None:
     """Add a member's request for an alternate."""
-    session.add(AlternateRow(membership_id=membership_id, alternate_id=alternate_id, requested_at=now))
+    session.add(
+        AlternateRow(membership_id=membership_id, alternate_membership_id=alternate_id, requested_at=now)
+    )
 
 
 def accept_request(session: Session, alternate: Alternate, now: datetime) -> None:

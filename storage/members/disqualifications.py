@@ -23,7 +23,7 @@ class Disqualification(Model, table=True):
     id: int | None = Field(default=None, primary_key=True)
     membership_id: int = personal_column(
         Text("offices that only a vote can give back to you"),
-        kept=True,
+        survives_erasure=True,
         foreign_key="membership.id",
         index=True,
     )
@@ -59,13 +59,15 @@ def lift_disqualification(session: Session, group_id: int, person_id: int, role:
     session.exec(sa.delete(Disqualification).where(own, col(Disqualification.role) == role))
 
 
-def find_end(session: Session, group_id: int, person_id: int, role: Role, now: datetime) -> datetime | None:
+def find_end_time(
+    session: Session, group_id: int, person_id: int, role: Role, now: datetime
+) -> datetime | None:
     """Return when a person can next be appointed to a role, or None if they can be now."""
     own = col(Disqualification.membership_id).in_(_select_membership_ids(group_id, person_id))
     return _find_latest(session, own, role, now)
 
 
-def find_end_for_erased(session: Session, group_id: int, role: Role, now: datetime) -> datetime | None:
+def find_end_time_for_erased(session: Session, group_id: int, role: Role, now: datetime) -> datetime | None:
     """Return until when any erased member of a group is disqualified from a role, or None if none is."""
     members = sa.select(MEMBERSHIP.c.id).join(PERSON, PERSON.c.id == MEMBERSHIP.c.person_id)
     erased = col(Disqualification.membership_id).in_(

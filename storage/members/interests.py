@@ -17,8 +17,8 @@ from storage.audit import AUDIT_ENTRY, personal_text_column
 from storage.db.base import Model, get_table, personal_column, short_id_column
 from storage.db.session import Session
 from storage.groups.tables import GROUP, IS_ACTIVE, IS_CURRENT, MEMBERSHIP, select_in_own_groups
-from storage.members.memberships import name_column
-from storage.polls.polls import POLL, QUESTION
+from storage.members.memberships import participant_name_column
+from storage.polls.polls import POLL, TRANSLATED_QUESTION_COLUMN
 
 
 class InterestStatement(Model, table=True):
@@ -28,7 +28,7 @@ class InterestStatement(Model, table=True):
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     seq: int = Field(primary_key=True)
-    participant: int = personal_column(Text("statements of interest"), kept=True)
+    participant: int = personal_column(Text("statements of interest"), survives_erasure=True)
     poll_id: int | None = Field(default=None, foreign_key="poll.id", index=True)
 
 
@@ -40,8 +40,8 @@ class PollReassignmentRow(Model, table=True):
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
     seq: int = Field(primary_key=True)
     """Its audit entry."""
-    from_participant: int = personal_column(Text("polls that were handed over"), kept=True)
-    to_participant: int = personal_column(kept=True)
+    from_participant: int = personal_column(Text("polls that were handed over"), survives_erasure=True)
+    to_participant: int = personal_column(survives_erasure=True)
 
 
 INTEREST_STATEMENT = get_table(InterestStatement)
@@ -83,7 +83,7 @@ def find_latest_statement(
 
     The text is empty if it was erased, and None if they never made one.
     """
-    if session.writes:
+    if session.is_writable:
         session.write_deferred()  # The audit entry may belong to this batch.
     # `IS NULL` could make SQLite read the general statements of all groups through the index on polls.
     is_about = sa.func.coalesce(INTEREST_STATEMENT.c.poll_id, 0) == (poll_id or 0)
@@ -166,7 +166,9 @@ _HAS_REASSIGNED = sa.exists().where(
     REASSIGNMENT.c.poll_id == POLL.c.id, REASSIGNMENT.c.from_participant == MEMBERSHIP.c.number
 )
 _TO_REASSIGN = (
-    sa.select(POLL.c.group_id, GROUP.c.name, POLL.c.key, short_id_column(POLL, "P"), QUESTION)
+    sa.select(
+        POLL.c.group_id, GROUP.c.name, POLL.c.key, short_id_column(POLL, "P"), TRANSLATED_QUESTION_COLUMN
+    )
     .join_from(MEMBERSHIP, POLL, POLL.c.group_id == MEMBERSHIP.c.group_id)
     .join(GROUP, GROUP.c.id == POLL.c.group_id)
     .where(
@@ -196,9 +198,9 @@ def add_reassignment(
 _REASSIGNMENTS = (
     sa.select(
         REASSIGNMENT.c.from_participant,
-        name_column(POLL.c.group_id, REASSIGNMENT.c.from_participant),
+        participant_name_column(POLL.c.group_id, REASSIGNMENT.c.from_participant),
         REASSIGNMENT.c.to_participant,
-        name_column(POLL.c.group_id, REASSIGNMENT.c.to_participant),
+        participant_name_column(POLL.c.group_id, REASSIGNMENT.c.to_participant),
     )
     .join_from(REASSIGNMENT, POLL)
     .where(REASSIGNMENT.c.poll_id == sa.bindparam("poll_id"))

@@ -18,9 +18,9 @@ WAS_INVITED = (MEMBERSHIP.c.join_method == JoinMethod.INVITED) & ~_IS_UNSENT & _
 class InvitationCounts(NamedTuple):
     """The numbers of invitations that were sent, accepted, and added recently."""
 
-    sent: int
-    accepted: int
-    recent: int
+    sent_count: int
+    accepted_count: int
+    recent_count: int
 
 
 def count_invitations(session: Session, group_id: int, recent_since: datetime) -> InvitationCounts:
@@ -38,7 +38,7 @@ class PendingInvitation(NamedTuple):
     """An invitation that is not sent yet, with the person who asked for it."""
 
     membership_id: int
-    inviter_id: int | None
+    inviter_person_id: int | None
 
 
 _INVITER = MEMBERSHIP.alias("inviter")

@@ -28,10 +28,11 @@ from bot.models.members import (
 )
 from storage.account import linking
 from storage.db.base import Model, datetime_column, get_table, personal_column
-from storage.db.normalize import confusable_skeleton, list_bracketed_parts, normalize_name
+from storage.db.normalize import list_bracketed_parts, make_confusable_skeleton, normalize_name
 from storage.db.session import Session
 from storage.groups.tables import (
     ACCOUNT,
+    CURRENT_MEMBERSHIP_INDEX_HINT,
     GROUP,
     HAS_ACCOUNT,
     HAS_JOINED,
@@ -42,7 +43,6 @@ from storage.groups.tables import (
     MEMBERSHIP,
     PERSON,
     STAKEHOLDER,
-    USE_CURRENT_INDEX,
     MembershipRow,
     PersonRow,
     is_current_membership,
@@ -78,22 +78,22 @@ class Member(Membership):
     stakeholder_id: int | None
     region: str
     affiliation: str
-    pending: bool
+    is_pending_approval: bool
     stakeholder_changed_at: datetime | None
     joined_at: datetime
     ended_at: datetime | None
-    removed: bool
+    is_removed: bool
     requested_role: str
     requested_stakeholder_id: int | None
     requested_stakeholder: str
     reviewed_at: datetime | None
     join_method: JoinMethod
     namesake_number: int
-    is_expected: bool
+    is_yet_to_join: bool
     """Whether they are listed or invited, and have not taken up the membership yet."""
-    invitation: InvitationStatus
+    invitation_status: InvitationStatus
     deactivated_at: datetime | None
-    lost_role: bool
+    has_lost_platform_role: bool
     started_by_email: bool
     term_ends_at: datetime | None
     term_count: int
@@ -103,12 +103,14 @@ class Member(Membership):
     @property
     def is_active(self) -> bool:
         """Whether the membership is current and approved, and they have not left the group's channels."""
-        return self.ended_at is None and is_active_member(self.pending, self.deactivated_at is not None)
+        return self.ended_at is None and is_active_member(
+            self.is_pending_approval, self.deactivated_at is not None
+        )
 
     @property
     def effective_role(self) -> Role:
         """The higher of their own and their temporary role, or observer while they are pending or deactivated."""
-        is_active = is_active_member(self.pending, self.deactivated_at is not None)
+        is_active = is_active_member(self.is_pending_approval, self.deactivated_at is not None)
         return get_effective_role(self.role, self.temporary_role) if is_active else Role.OBSERVER
 
     def is_new(self, now: datetime) -> bool:
@@ -181,7 +183,9 @@ def select_latest_membership_id(
     )
 
 
-def name_column(group: sa.ColumnElement[Any], participant: sa.ColumnElement[Any]) -> sa.ColumnElement[str]:
+def participant_name_column(
+    group: sa.ColumnElement[Any], participant: sa.ColumnElement[Any]
+) -> sa.ColumnElement[str]:
     """Return an expression for a participant's name, which is empty if there is none."""
     name = (
         sa.select(MEMBERSHIP.c.name)
@@ -278,7 +282,9 @@ def list_with_platform_role(session: Session, group_id: int, platform_role_id: s
 def list_in_stakeholder_group(session: Session, group_id: int, stakeholder_id: int) -> list[Member]:
     """List the active members of a stakeholder group."""
     query = _MEMBERS.where(MEMBERSHIP.c.group_id == group_id, MEMBERSHIP.c.stakeholder_id == stakeholder_id)
-    return _list_members(session, query.where(USE_CURRENT_INDEX, IS_ACTIVE).order_by(*_LIST_ORDER))
+    return _list_members(
+        session, query.where(CURRENT_MEMBERSHIP_INDEX_HINT, IS_ACTIVE).order_by(*_LIST_ORDER)
+    )
 
 
 def list_normalized_names(session: Session, group_id: int) -> list[tuple[int, str]]:
@@ -289,7 +295,9 @@ def list_normalized_names(session: Session, group_id: int) -> list[tuple[int, st
     return [(person_id, name) for person_id, name in session.exec(query).all()]
 
 
-_FACILITATORS = _IN_GROUP.where(USE_CURRENT_INDEX, IS_FACILITATOR, HAS_JOINED).order_by(*_LIST_ORDER)
+_FACILITATORS = _IN_GROUP.where(CURRENT_MEMBERSHIP_INDEX_HINT, IS_FACILITATOR, HAS_JOINED).order_by(
+    *_LIST_ORDER
+)
 
 
 def list_facilitators(session: Session, group_id: int) -> list[Member]:
@@ -298,7 +306,9 @@ def list_facilitators(session: Session, group_id: int) -> list[Member]:
 
 
 # Ordered by the bare id, SQLite would choose an index that includes former members.
-_COORDINATORS = _IN_GROUP.where(USE_CURRENT_INDEX, IS_COORDINATOR, HAS_JOINED).order_by(MEMBERSHIP.c.id + 0)
+_COORDINATORS = _IN_GROUP.where(CURRENT_MEMBERSHIP_INDEX_HINT, IS_COORDINATOR, HAS_JOINED).order_by(
+    MEMBERSHIP.c.id + 0
+)
 
 
 def list_coordinators(session: Session, group_id: int) -> list[Member]:
@@ -363,7 +373,7 @@ _EXPECTED_NAMESAKES = select(MembershipRow.number).where(*_IS_CONFUSABLE, IS_CUR
 def get_namesake_number(session: Session, group_id: int, name: str) -> int:
     """Return the number of the expected participant with a confusable name, or 0 unless there is exactly one."""
     numbers = session.exec(
-        _EXPECTED_NAMESAKES, params={"group_id": group_id, "name_skeleton": confusable_skeleton(name)}
+        _EXPECTED_NAMESAKES, params={"group_id": group_id, "name_skeleton": make_confusable_skeleton(name)}
     ).all()
     return numbers[0] if len(numbers) == 1 else 0
 
@@ -385,7 +395,7 @@ def list_awaiting_review(session: Session, group_id: int) -> list[Member]:
 def was_removed(session: Session, group_id: int, number: int) -> bool:
     """Return whether a coordinator removed a participant, and none has readmitted them since."""
     query = select(MembershipRow.id).where(
-        MembershipRow.group_id == group_id, MembershipRow.number == number, MembershipRow.removed
+        MembershipRow.group_id == group_id, MembershipRow.number == number, MembershipRow.is_removed
     )
     return session.exec(query.limit(1)).first() is not None
 
@@ -412,11 +422,11 @@ def count_joined_since(session: Session, group_id: int, since: datetime) -> int:
     return session.exec(query.where(is_new_member(since), ~MEMBERSHIP.c.is_pending_approval)).one()
 
 
-_HAS_NEWS = (
+_IS_CHANGED_BY_OTHERS = (
     IS_CURRENT & ((MEMBERSHIP.c.added_by_number != 0) | MEMBERSHIP.c.reviewed_at.is_not(None))
 ) | MEMBERSHIP.c.is_removed
 CHANGED_INBOX_QUERY = sa.select(MEMBERSHIP.c.id).where(
-    MEMBERSHIP.c.person_id == sa.bindparam("person"), _HAS_NEWS
+    MEMBERSHIP.c.person_id == sa.bindparam("person"), _IS_CHANGED_BY_OTHERS
 )
 """The inbox query for the person's memberships that others have changed."""
 _OTHER = MEMBERSHIP.alias("other")
@@ -432,7 +442,7 @@ _IS_RECENT = (
     | (IS_CURRENT & (MEMBERSHIP.c.added_by_number != 0))
 )
 _CHANGED_BY_OTHERS = _MEMBERS.where(
-    MEMBERSHIP.c.person_id == sa.bindparam("person_id"), _HAS_NEWS, _IS_RECENT
+    MEMBERSHIP.c.person_id == sa.bindparam("person_id"), _IS_CHANGED_BY_OTHERS, _IS_RECENT
 ).order_by(MEMBERSHIP.c.id)
 
 
@@ -446,7 +456,7 @@ def list_changed_by_others(session: Session, person_id: int, since: datetime) ->
 _ROLE_NAMES = frozenset((*ROLE_ALIASES, *(role.value for role in Role)))
 
 
-def get_next_number(session: Session, group_id: int) -> int:
+def get_next_participant_number(session: Session, group_id: int) -> int:
     """Return the number for a group's next new participant."""
     highest = session.exec(
         select(func.max(MembershipRow.number)).where(MembershipRow.group_id == group_id)
@@ -473,7 +483,7 @@ def make_display_name(session: Session, group_id: int, person_id: int, number: i
     has_role = not _ROLE_NAMES.isdisjoint(
         normalize_name(re.sub(r"\W", " ", " ".join(list_bracketed_parts(name)))).split()
     )
-    params = {"group_id": group_id, "name_skeleton": confusable_skeleton(name), "person_id": person_id}
+    params = {"group_id": group_id, "name_skeleton": make_confusable_skeleton(name), "person_id": person_id}
     other = session.exec(_OTHER_NAMESAKE, params=params).first()
     return f"{name} {number}" if other is not None or (has_role and number != 1) else name
 
@@ -488,7 +498,7 @@ def _make_row(
         number=number,
         name=display_name,
         normalized_name=normalize_name(display_name),
-        name_skeleton=confusable_skeleton(name),
+        name_skeleton=make_confusable_skeleton(name),
         joined_at=now,
         held_since=now,
     )
@@ -516,8 +526,17 @@ def add_membership(
 ) -> int:
     """Add a membership that begins now, and return its id. Only `storage.members.offices` gives an office."""
     row = _make_row(session, group_id, person_id, number, name, now)
-    row.role, row.join_method, row.invitation, row.pending = role, join_method, invitation, pending
-    row.added_by, row.platform_role_id, row.namesake_number = added_by, platform_role_id, namesake_number
+    row.role, row.join_method, row.invitation_status, row.is_pending_approval = (
+        role,
+        join_method,
+        invitation,
+        pending,
+    )
+    row.added_by_number, row.platform_role_id, row.namesake_number = (
+        added_by,
+        platform_role_id,
+        namesake_number,
+    )
     row.stakeholder_id, row.stakeholder_changed_at = stakeholder_id, stakeholder_changed_at
     row.region, row.affiliation = region, affiliation
     return session.save(row).id
@@ -525,7 +544,7 @@ def add_membership(
 
 def add_guest(session: Session, group_id: int, person_id: int, name: str, now: datetime) -> int:
     """Give an outside commenter a name and a participant number, but no permissions, and return the number."""
-    row = _make_row(session, group_id, person_id, get_next_number(session, group_id), name, now)
+    row = _make_row(session, group_id, person_id, get_next_participant_number(session, group_id), name, now)
     row.role, row.join_method, row.can_vote, row.ended_at = Role.OBSERVER, JoinMethod.GUEST, False, now
     session.add(row)
     return row.number
@@ -543,9 +562,9 @@ def get_membership_row(session: Session, membership_id: int) -> MembershipRow:
     return session.get_one(MembershipRow, membership_id, populate_existing=True)
 
 
-def edit_voter(session: Session, membership_id: int, now: datetime) -> MembershipRow:
+def get_row_for_voter_edit(session: Session, membership_id: int, now: datetime) -> MembershipRow:
     """Save a membership's current voting state in the voter history, and return its row for the change."""
-    voter_history.save_state(session, membership_id, now)
+    voter_history.save_voter_state(session, membership_id, now)
     return get_membership_row(session, membership_id)
 
 
@@ -556,7 +575,7 @@ def _update_group(group_id: int) -> sa.Update:
 def flag_namesakes(session: Session, group_id: int, name: str, number: int, now: datetime) -> None:
     """Flag the pending and new members whose name is confusable with that of a newly listed participant."""
     is_alike = (
-        MEMBERSHIP.c.name_skeleton == confusable_skeleton(name),
+        MEMBERSHIP.c.name_skeleton == make_confusable_skeleton(name),
         MEMBERSHIP.c.number != number,
         IS_CURRENT,
     )
@@ -573,9 +592,9 @@ def replace_platform_role(session: Session, group_id: int, old: str, new: str) -
 
 def rename_person(session: Session, account: AccountRef, person_id: int, old_name: str, name: str) -> None:
     """Rename a person, and their memberships that use the old name `old_name`. A linked account renames nothing."""
-    if linking.find_link(session, account) is not None:
+    if linking.find_linked_account(session, account) is not None:
         return
-    people.update_name(session, person_id, old_name, name)
+    people.update_name_if_unchanged(session, person_id, old_name, name)
     for row in session.exec(select(MembershipRow).where(MembershipRow.person_id == person_id)).all():
         if row.name in (old_name, f"{old_name} {row.number}"):
             set_name(session, row.id, row.group_id, person_id, row.number, name)
@@ -590,7 +609,7 @@ def set_name(
     row.name, row.normalized_name, row.name_skeleton = (
         display_name,
         normalize_name(display_name),
-        confusable_skeleton(name),
+        make_confusable_skeleton(name),
     )
 
 
@@ -601,8 +620,8 @@ def approve_member(session: Session, member: Member, join_method: JoinMethod, no
     """
     name = member.name.removesuffix(f" {member.number}")
     display_name = make_display_name(session, member.group_id, member.person_id, member.number, name)
-    row = edit_voter(session, member.id, now)
-    row.pending, row.namesake_number = False, 0
+    row = get_row_for_voter_edit(session, member.id, now)
+    row.is_pending_approval, row.namesake_number = False, 0
     row.join_method, row.joined_at, row.reviewed_at = join_method, now, now
     row.name, row.normalized_name = display_name, normalize_name(display_name)
     clear_removals(session, member.group_id, member.number)
@@ -611,18 +630,20 @@ def approve_member(session: Session, member: Member, join_method: JoinMethod, no
 def end_membership(session: Session, membership_id: int, now: datetime, *, removed: bool = False) -> None:
     """End a membership. `removed` means that the member did not choose to leave."""
     row = get_membership_row(session, membership_id)
-    row.ended_at, row.removed = now, removed
+    row.ended_at, row.is_removed = now, removed
 
 
 def restore_membership(session: Session, membership_id: int) -> None:
     """Undo the end of a membership."""
     row = get_membership_row(session, membership_id)
-    row.ended_at, row.removed = None, False
+    row.ended_at, row.is_removed = None, False
 
 
 def clear_removals(session: Session, group_id: int, number: int) -> None:
     """Clear a readmitted participant's removals, which also restores their vote in open polls."""
-    removals = _update_group(group_id).where(col(MembershipRow.number) == number, col(MembershipRow.removed))
+    removals = _update_group(group_id).where(
+        col(MembershipRow.number) == number, col(MembershipRow.is_removed)
+    )
     session.exec(removals.values(is_removed=False))
 
 
@@ -647,7 +668,7 @@ def _delete_placeholder(session: Session, person_id: int) -> None:
 def mark_joined(session: Session, member: Member, now: datetime) -> None:
     """Record that an expected member has taken up their membership, and clear the flags of their namesakes."""
     row = get_membership_row(session, member.id)
-    row.reviewed_at, row.invitation = now, InvitationStatus.NONE
+    row.reviewed_at, row.invitation_status = now, InvitationStatus.NONE
     session.exec(
         _update_group(member.group_id)
         .where(col(MembershipRow.namesake_number) == member.number)
@@ -677,7 +698,9 @@ def _is_away(now: datetime | sa.BindParameter[datetime]) -> sa.ColumnElement[boo
 def get_current_absences(session: Session, group_id: int, now: datetime) -> dict[int, datetime]:
     """Return the end of each absence in a group that is in progress at a given time, by membership id."""
     query = sa.select(ABSENCE.c.membership_id, ABSENCE.c.ends_at).join(MEMBERSHIP, _is_away(now))
-    rows = session.exec(query.where(MEMBERSHIP.c.group_id == group_id, USE_CURRENT_INDEX, IS_CURRENT)).all()
+    rows = session.exec(
+        query.where(MEMBERSHIP.c.group_id == group_id, CURRENT_MEMBERSHIP_INDEX_HINT, IS_CURRENT)
+    ).all()
     return dict(rows)
 
 

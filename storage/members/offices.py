@@ -27,12 +27,16 @@ from storage.polls import office_votes, voter_rolls
 from storage.polls.office_votes import OfficeVote
 from storage.polls.polls import PollBase
 
-APPOINTED, EXTENDED, CHANGED = "office.appointed", "office.extended", "office.changed"
-REMOVED, RESIGNED = "office.removed", "office.resigned"
+APPOINTED_AUDIT_KIND, EXTENDED_AUDIT_KIND, CHANGED_AUDIT_KIND = (
+    "office.appointed",
+    "office.extended",
+    "office.changed",
+)
+REMOVED_AUDIT_KIND, RESIGNED_AUDIT_KIND = "office.removed", "office.resigned"
 """Kinds of audit entries."""
-ANNOUNCEMENT: Final = "office changes"
+ANNOUNCEMENT_MESSAGE_KIND: Final = "office changes"
 """The channel message about changes of office. Its subject is the group, their number, and the first audit entries."""
-MAX_ANNOUNCED: Final = 10
+MAX_CHANGES_PER_ANNOUNCEMENT: Final = 10
 DISQUALIFICATION_PERIOD: Final = timedelta(days=365)
 """The shortest time for which a person who was voted out cannot be appointed again."""
 
@@ -55,14 +59,14 @@ class OfficeContext(audit.AuditContext, Protocol):
         """The group in which the command runs."""
 
     @property
-    def person_id(self) -> Person:
+    def person(self) -> Person:
         """The caller."""
 
 
 # States
 
 
-def get_office(member: Member) -> Role:
+def get_office_role(member: Member) -> Role:
     """Return a member's role, or the higher one that a platform role gives them."""
     return get_effective_role(member.role, Role(member.mapped_role) if member.mapped_role else None)
 
@@ -94,21 +98,21 @@ def has_elected_coordinator(session: Session, group_id: int) -> bool:
     )
 
 
-def is_protected(ctx: OfficeContext, member: Member) -> bool:
+def is_removable_only_by_vote(ctx: OfficeContext, member: Member) -> bool:
     """Return whether the caller needs a vote of the members to take away this member's office.
 
     That holds for everybody who was elected, and for all coordinators once the group's first poll has closed. An
     invitation that has not been accepted can still be corrected.
     """
-    if member.ended_at or member.person_id == ctx.person_id.id:
+    if member.ended_at or member.person_id == ctx.person.id:
         return False
-    is_established = ctx.group.status is not GroupStatus.FORMING and not member.is_expected
-    return has_mandate(member, ctx.now) or (is_established and get_office(member) is Role.COORDINATOR)
+    is_established = ctx.group.status is not GroupStatus.FORMING and not member.is_yet_to_join
+    return has_mandate(member, ctx.now) or (is_established and get_office_role(member) is Role.COORDINATOR)
 
 
 def is_disqualified(ctx: OfficeContext, person_id: int, role: Role) -> bool:
     """Return whether only a vote can give a person this role, because of an earlier vote."""
-    own = disqualifications.find_end(ctx.tx, ctx.group.id, person_id, role, ctx.now)
+    own = disqualifications.find_end_time(ctx.tx, ctx.group.id, person_id, role, ctx.now)
     return bool(own or _find_end_after_erasure(ctx, person_id, role))
 
 
@@ -117,7 +121,7 @@ def _find_end_after_erasure(ctx: OfficeContext, person_id: int, role: Role) -> d
 
     Nothing says who an erased member was, so their disqualification applies to every such account.
     """
-    end = disqualifications.find_end_for_erased(ctx.tx, ctx.group.id, role, ctx.now)
+    end = disqualifications.find_end_time_for_erased(ctx.tx, ctx.group.id, role, ctx.now)
     return (
         end
         if end and erased_accounts.filter_erased(ctx.tx, linking.list_accounts(ctx.tx, person_id))
@@ -125,7 +129,7 @@ def _find_end_after_erasure(ctx: OfficeContext, person_id: int, role: Role) -> d
     )
 
 
-def is_extension(member: Member, new_office: Office) -> bool:
+def is_term_extension(member: Member, new_office: Office) -> bool:
     """Return whether a member would keep their role for longer."""
     if new_office.role is not member.role or member.term_ends_at is None:
         return False
@@ -154,7 +158,7 @@ def require_can_change_office(
     Raises:
         CommandError: Only a vote can make the change, or a pending vote has frozen the office.
     """
-    is_own = member.person_id == ctx.person_id.id
+    is_own = member.person_id == ctx.person.id
     if authority is ChangeAuthority.ADMINISTRATOR:
         _require_no_coordinator(ctx)
         _require_no_mandate(ctx, member)
@@ -165,7 +169,7 @@ def require_can_change_office(
             _require_qualified(ctx, member.person_id, new_office.role)
         return
     _require_no_mandate(ctx, member)
-    if is_own and is_extension(member, new_office):
+    if is_own and is_term_extension(member, new_office):
         text = Text("Nobody can extend their own term. Ask another coordinator, or hold an election.")
         raise permission_denied(text, make_button(Text("New election"), "election open", member.group_id))
     if _is_reduction(member, new_office):
@@ -179,7 +183,7 @@ def require_can_change_office(
     ):
         _require_no_nominations(ctx, member)
     if authority is ChangeAuthority.CALLER and (
-        new_office.role.rank > member.role.rank or is_extension(member, new_office)
+        new_office.role.rank > member.role.rank or is_term_extension(member, new_office)
     ):
         require_can_appoint(ctx, new_office.role, member)
 
@@ -204,10 +208,12 @@ def require_can_appoint(ctx: OfficeContext, role: Role, member: Member | None = 
             "Members are deciding who coordinates in {poll}. Nobody can be appointed until that is over.",
             poll=Code(vote.poll.short_id),
         )
-        raise permission_denied(text, make_proposal_button(ctx.group, member), _make_details_button(vote))
+        raise permission_denied(
+            text, make_propose_coordinator_button(ctx.group, member), _make_details_button(vote)
+        )
     if has_elected_coordinator(ctx.tx, ctx.group.id):
         text = Text("Members elect the coordinators of this group. Only a vote can add one or renew a term.")
-        raise permission_denied(text, make_proposal_button(ctx.group, member))
+        raise permission_denied(text, make_propose_coordinator_button(ctx.group, member))
 
 
 def require_can_remove(ctx: OfficeContext, member: Member) -> None:
@@ -216,14 +222,14 @@ def require_can_remove(ctx: OfficeContext, member: Member) -> None:
     Raises:
         CommandError: The member was elected, is a coordinator, or takes part in a pending vote about an office.
     """
-    if member.person_id == ctx.person_id.id:
+    if member.person_id == ctx.person.id:
         return
     _require_no_mandate(ctx, member)
     _require_not_protected(ctx, member)
-    require_not_involved(ctx, member)
+    require_not_in_office_vote(ctx, member)
 
 
-def require_not_involved(ctx: OfficeContext, member: Member) -> None:
+def require_not_in_office_vote(ctx: OfficeContext, member: Member) -> None:
     """Check that a member is no candidate, subject, proposer or voter in a pending vote about an office.
 
     Raises:
@@ -231,7 +237,7 @@ def require_not_involved(ctx: OfficeContext, member: Member) -> None:
     """
     _require_not_frozen(ctx, member)
     for vote in office_votes.list_pending(ctx.tx, member.group_id):
-        if member.number == vote.poll.proposer or voter_rolls.find_by_number(
+        if member.number == vote.poll.proposer_number or voter_rolls.find_by_number(
             ctx.tx, vote.poll.id, member.number
         ):
             raise _make_frozen_error(member, vote)
@@ -243,26 +249,31 @@ def _require_no_nominations(ctx: OfficeContext, member: Member) -> None:
 
     Such an election has no roll yet, and any of its voters may still want to stand.
     """
-    if not member.can_vote or member.role is Role.OBSERVER or member.pending or member.is_expected:
+    if (
+        not member.can_vote
+        or member.role is Role.OBSERVER
+        or member.is_pending_approval
+        or member.is_yet_to_join
+    ):
         return
     for vote in office_votes.list_pending(ctx.tx, member.group_id):
         is_voter = (
             vote.poll.purpose == elections.NOMINATION_PURPOSE and member.joined_at <= vote.poll.opens_at
         )
-        if is_voter and delegations.list_own_accounts(ctx.tx, member.person_id):
+        if is_voter and delegations.list_undelegated_accounts(ctx.tx, member.person_id):
             raise _make_frozen_error(member, vote)
 
 
-def require_not_party(ctx: OfficeContext, member: Member) -> None:
+def require_not_subject_of_vote(ctx: OfficeContext, member: Member) -> None:
     """Check that no pending vote or offer of a vacant seat is about this member.
 
     Raises:
         CommandError: One is.
     """
     for vote in office_votes.list_pending(ctx.tx, member.group_id):
-        if member.number in vote.parties:
+        if member.number in vote.party_numbers:
             raise _make_frozen_error(member, vote)
-    if elections.has_offer(ctx.tx, member.group_id, member.number, ctx.now):
+    if elections.has_vacancy_offer(ctx.tx, member.group_id, member.number, ctx.now):
         text = Text(
             "{name} has been offered a vacant seat. Wait for their answer, which takes 14 days at most.",
             name=member.name,
@@ -285,15 +296,15 @@ def require_no_pending_vote(ctx: OfficeContext) -> None:
 
 
 def _require_not_frozen(ctx: OfficeContext, member: Member) -> None:
-    require_not_party(ctx, member)
-    if get_office(member) is Role.COORDINATOR and (vote := _find_vote_on_coordinators(ctx)):
+    require_not_subject_of_vote(ctx, member)
+    if get_office_role(member) is Role.COORDINATOR and (vote := _find_vote_on_coordinators(ctx)):
         raise _make_frozen_error(member, vote)
 
 
 def _require_no_mandate(ctx: OfficeContext, member: Member) -> None:
     if not has_mandate(member, ctx.now):
         return
-    is_own = member.person_id == ctx.person_id.id
+    is_own = member.person_id == ctx.person.id
     text: LazyText
     if member.term_ends_at is None:
         text = Text("The members elected {name}. Only a vote can change that.", name=member.name)
@@ -310,13 +321,13 @@ def _require_no_mandate(ctx: OfficeContext, member: Member) -> None:
 
 
 def _require_not_protected(ctx: OfficeContext, member: Member) -> None:
-    if is_protected(ctx, member):
+    if is_removable_only_by_vote(ctx, member):
         text = Text("{name} is a coordinator. Only the members can change that, by a vote.", name=member.name)
         raise permission_denied(text, make_recall_button(member))
 
 
 def _require_qualified(ctx: OfficeContext, person_id: int, role: Role) -> None:
-    own_end = disqualifications.find_end(ctx.tx, ctx.group.id, person_id, role, ctx.now)
+    own_end = disqualifications.find_end_time(ctx.tx, ctx.group.id, person_id, role, ctx.now)
     end = own_end or _find_end_after_erasure(ctx, person_id, role)
     if end is None:
         return
@@ -340,19 +351,19 @@ def _require_qualified(ctx: OfficeContext, person_id: int, role: Role) -> None:
         )
     new_election = make_button(Text("New election"), "election open", member.group_id)
     raise permission_denied(
-        text, make_proposal_button(ctx.group, member) if role is Role.COORDINATOR else new_election
+        text, make_propose_coordinator_button(ctx.group, member) if role is Role.COORDINATOR else new_election
     )
 
 
 def _require_no_coordinator(ctx: OfficeContext) -> None:
     if any(
-        get_office(member) is Role.COORDINATOR
+        get_office_role(member) is Role.COORDINATOR
         for member in memberships.list_coordinators(ctx.tx, ctx.group.id)
     ):
         text = Text(
             "An administrator can appoint a coordinator only if none is left. Any member can ask for a vote."
         )
-        raise permission_denied(text, make_proposal_button(ctx.group))
+        raise permission_denied(text, make_propose_coordinator_button(ctx.group))
 
 
 def _find_vote_on_coordinators(ctx: OfficeContext) -> OfficeVote | None:
@@ -378,7 +389,7 @@ def make_recall_button(member: Member) -> Button:
     return Button(Text("Ask members"), "member replace", (*member.button_payload, ("window", "yes")))
 
 
-def make_proposal_button(group: Group, member: Member | None = None) -> Button:
+def make_propose_coordinator_button(group: Group, member: Member | None = None) -> Button:
     """Return the button that opens the form for proposing an additional coordinator."""
     nominee = {"by": f"#{member.number}"} if member is not None and member.ended_at is None else {}
     return make_button(Text("Ask members"), "member replace", group.id, **nominee, window="yes")
@@ -422,12 +433,12 @@ def change_office(
 
 def _classify_change(ctx: OfficeContext, member: Member, new_office: Office) -> str:
     if holds_office(member) and new_office.role.rank < member.role.rank:
-        return RESIGNED if member.person_id == ctx.person_id.id else REMOVED
-    if is_extension(member, new_office):
-        return EXTENDED
+        return RESIGNED_AUDIT_KIND if member.person_id == ctx.person.id else REMOVED_AUDIT_KIND
+    if is_term_extension(member, new_office):
+        return EXTENDED_AUDIT_KIND
     if is_office(new_office) and (new_office.role is not member.role or not holds_office(member)):
-        return APPOINTED
-    return CHANGED if is_office(new_office) else "member.role_changed"
+        return APPOINTED_AUDIT_KIND
+    return CHANGED_AUDIT_KIND if is_office(new_office) else "member.role_changed"
 
 
 def vote_out(ctx: OfficeContext, member: Member, role: Role, until: datetime | None) -> bool:
@@ -495,13 +506,13 @@ def restore_membership(ctx: OfficeContext, member: Member, audit_seq: int) -> No
         CommandError: Its office could not be given to this person now, or a vote on it has opened meanwhile.
     """
     assert member.ended_at is not None, "it has ended"
-    if member.removed:
+    if member.is_removed:
         require_can_appoint(ctx, member.role, member)
     for vote in office_votes.list_pending(ctx.tx, member.group_id) if holds_office(member) else ():
         if (
             vote.role is member.role
             and vote.poll.opens_at >= member.ended_at
-            and member.number not in vote.parties
+            and member.number not in vote.party_numbers
         ):
             text = Text("A vote on this office has opened since. You can join again as a member.")
             raise CommandError(text, buttons=(_make_details_button(vote),))
@@ -522,7 +533,7 @@ def restore_term(ctx: OfficeContext, member: Member, before: Office, term_count:
     memberships.get_membership_row(ctx.tx, member.id).term_count = term_count
 
 
-def require_can_reassign(ctx: OfficeContext, member: Member, person_id: int | None = None) -> None:
+def require_can_reassign_membership(ctx: OfficeContext, member: Member, person_id: int | None = None) -> None:
     """Check that a coordinator can choose who uses a membership, which counts as a removal and an appointment.
 
     Raises:
@@ -551,7 +562,7 @@ def _save_office(ctx: OfficeContext, member: Member, new: Office, mandate_poll_i
             and new.ends_at > member.term_ends_at + terms_of_office.RENEWAL_PERIOD
         )
         count = count if is_renewed else member.term_count
-    row = memberships.edit_voter(ctx.tx, member.id, ctx.now)
+    row = memberships.get_row_for_voter_edit(ctx.tx, member.id, ctx.now)
     row.role, row.can_vote, row.mandate_poll_id = new.role, new.can_vote, mandate_poll_id
     row.term_ends_at, row.term_count = new.ends_at, count
     if member.term_ends_at or new.ends_at:
@@ -577,10 +588,13 @@ def set_mapped_role(ctx: OfficeContext, member: Member, role: Role | None) -> bo
             return False
     _write_mapped_role(ctx, member, role)
     office = get_effective_role(member.role, role)
-    if office is not get_office(member) and max(office.rank, get_office(member).rank) > Role.MEMBER.rank:
+    if (
+        office is not get_office_role(member)
+        and max(office.rank, get_office_role(member).rank) > Role.MEMBER.rank
+    ):
         _log_change(
             ctx,
-            APPOINTED if is_gain else REMOVED,
+            APPOINTED_AUDIT_KIND if is_gain else REMOVED_AUDIT_KIND,
             member,
             Office(office, can_vote=member.can_vote),
             actor=None,
@@ -590,7 +604,7 @@ def set_mapped_role(ctx: OfficeContext, member: Member, role: Role | None) -> bo
 
 def make_mapped_role_permanent(ctx: OfficeContext, member: Member) -> None:
     """Turn the office that a member has by a platform role into their own."""
-    own = Office(get_office(member), can_vote=member.can_vote)
+    own = Office(get_office_role(member), can_vote=member.can_vote)
     _write_mapped_role(ctx, member, None)
     if own.role is not member.role:
         _save_office(ctx, member, own, None)
@@ -612,7 +626,7 @@ def _write_mapped_role(ctx: OfficeContext, member: Member, role: Role | None) ->
 
 
 def _log_change(
-    ctx: OfficeContext, kind: str, member: Member, new: Office, actor: int | None = audit.CALLER
+    ctx: OfficeContext, kind: str, member: Member, new: Office, actor: int | None = audit.CALLER_AS_ACTOR
 ) -> None:
     facts = {"participant": member.number, **new.audit_facts}
     if new.can_vote is not member.can_vote:
@@ -635,8 +649,8 @@ def announce_change(ctx: OfficeContext, audit_seq: int) -> None:
 
     def post() -> None:
         entries = session.batch_state.pop(key)
-        subject = "/".join(map(str, (group_id, len(entries), *entries[:MAX_ANNOUNCED])))
+        subject = "/".join(map(str, (group_id, len(entries), *entries[:MAX_CHANGES_PER_ANNOUNCEMENT])))
         for address in groups.list_channel_addresses(session, group_id):
-            outbox.enqueue_message(session, ANNOUNCEMENT, subject, address, now)
+            outbox.enqueue_message(session, ANNOUNCEMENT_MESSAGE_KIND, subject, address, now)
 
     session.defer_call(key, post)

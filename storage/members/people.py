@@ -131,7 +131,7 @@ def _select_context(is_the_group: sa.ColumnElement[bool]) -> sa.Select[*tuple[An
         .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
     )
     # A command that writes needs these too, and here they cost no statement of their own.
-    for_writers = GROUP.c.audit_seq, GROUP.c.audit_hash, idempotency.STORED_REPLY
+    for_writers = GROUP.c.audit_seq, GROUP.c.audit_hash, idempotency.STORED_REPLY_SUBQUERY
     columns = *_PERSON_FIELDS, *_STATUS_COLUMNS, *GROUP_COLUMNS, *MEMBERSHIP_COLUMNS, *for_writers
     return sa.select(*columns).select_from(joined)
 
@@ -191,20 +191,22 @@ def load_context(
         if result.group is None and result.person and _is_on_office_roll(session, group, result.person.id):
             # They were removed after the record date. As after the loss of a platform role, only that vote remains.
             return CallerInfo(
-                replace(result.person, is_deactivated=True, lost_role=True), get_group(session, group), None
+                replace(result.person, is_deactivated=True, has_lost_platform_role=True),
+                get_group(session, group),
+                None,
             )
         return result
     if account is None and channel.is_private:  # The scheduler.
         return CallerInfo(None, None, None)
     if group is not None or channel.is_private:
         group = _find_own_group(session, ref, group)
-    elif session.writes and session.is_postgresql:
-        group = session.scalar(_GROUP_OF_CHANNEL, {"channel": address}) or find_shared_channel_group(
+    elif session.is_writable and session.is_postgresql:
+        group = session.scalar(_GROUP_OF_CHANNEL, {"channel": address}) or find_shared_channel_group_id(
             session, channel
         )
     else:
         result = _read_context(session, _CONTEXT_IN_CHANNEL, request_id, ref, channel=address)
-        if result.group is not None or (group := find_shared_channel_group(session, channel)) is None:
+        if result.group is not None or (group := find_shared_channel_group_id(session, channel)) is None:
             return result
     if group is not None:
         lock_group(session, group)
@@ -223,10 +225,10 @@ def _read_context(
     params = {"request": request_id, "account": account, "channel": channel, "group": group_id}
     *row, seq, head, reply = session.exec(query, params=params).one()
     result = _make_context(row)
-    if session.writes:
+    if session.is_writable:
         idempotency.cache_stored_reply(session, request_id, reply)
         if result.group is not None:
-            session.audit_heads[result.group.id] = seq, head, result.group.last_entry_at
+            session.audit_heads[result.group.id] = seq, head, result.group.last_audit_entry_at
     if result.group is None and result.person is not None and result.person.id is not None:
         return replace(result, person=find_person(session, result.person.id))
     return result
@@ -268,7 +270,7 @@ def _is_on_office_roll(session: Session, group_id: int, person_id: int | None) -
     return session.scalar(sa.select(_POLL.c.id).where(*own, *is_open, *on_roll).limit(1)) is not None
 
 
-class GroupName(NamedTuple):
+class GroupNameEntry(NamedTuple):
     """A group, with the fields that are needed to match a typed name."""
 
     id: int
@@ -301,9 +303,11 @@ _GROUPS_OF_ACCOUNT = (
 )
 
 
-def list_account_groups(session: Session, account: str) -> list[GroupName]:
+def list_account_groups(session: Session, account: str) -> list[GroupNameEntry]:
     """List the groups of which an account's person is a member, by name."""
-    return [GroupName(*row) for row in session.exec(_GROUPS_OF_ACCOUNT, params={"account": account}).all()]
+    return [
+        GroupNameEntry(*row) for row in session.exec(_GROUPS_OF_ACCOUNT, params={"account": account}).all()
+    ]
 
 
 def list_own_group_names(session: Session, account: AccountRef, text: str = "") -> list[str]:
@@ -316,7 +320,7 @@ def list_own_group_names(session: Session, account: AccountRef, text: str = "") 
     ]
 
 
-def get_shared_address(channel: ChannelRef) -> str:
+def get_shared_channel_address(channel: ChannelRef) -> str:
     """Return a channel's address without its workspace, for `GroupChannel.shared_address`."""
     return str(ChannelRef(channel.platform, "", channel.channel))
 
@@ -324,7 +328,7 @@ def get_shared_address(channel: ChannelRef) -> str:
 def is_group_channel(session: Session, group_id: int, channel: ChannelRef) -> bool:
     """Return whether a channel belongs to a group."""
     owner_id = session.scalar(_GROUP_OF_CHANNEL, {"channel": str(channel.without_thread)})
-    return (owner_id or find_shared_channel_group(session, channel)) == group_id
+    return (owner_id or find_shared_channel_group_id(session, channel)) == group_id
 
 
 _GROUP_OF_SHARED_CHANNEL = select(GroupChannel.group_id).where(
@@ -332,12 +336,12 @@ _GROUP_OF_SHARED_CHANNEL = select(GroupChannel.group_id).where(
 )
 
 
-def find_shared_channel_group(session: Session, channel: ChannelRef) -> int | None:
+def find_shared_channel_group_id(session: Session, channel: ChannelRef) -> int | None:
     """Return the id of the group that uses a shared channel, whichever workspace it was added from."""
     if not channel.workspace or channel.is_private:
         return None
     return session.exec(
-        _GROUP_OF_SHARED_CHANNEL, params={"shared_address": get_shared_address(channel)}
+        _GROUP_OF_SHARED_CHANNEL, params={"shared_address": get_shared_channel_address(channel)}
     ).first()
 
 
@@ -347,7 +351,7 @@ def lock_group(session: Session, group_id: int) -> None:
     `load_context` does this too, but scheduled commands have no caller. SQLite has only one writer and
     needs no lock.
     """
-    if session.writes and session.is_postgresql:
+    if session.is_writable and session.is_postgresql:
         session.scalar(_LOCK_GROUP, {"group": group_id})
 
 
@@ -411,7 +415,7 @@ def get_person_row(session: Session, person_id: int) -> PersonRow:
     return session.get_one(PersonRow, person_id)
 
 
-def update_name(session: Session, person_id: int, old_name: str, name: str) -> None:
+def update_name_if_unchanged(session: Session, person_id: int, old_name: str, name: str) -> None:
     """Change a person's name, if it is still `old_name`."""
     unchanged = col(PersonRow.id) == person_id, col(PersonRow.name) == old_name
     session.exec(sa.update(PersonRow).where(*unchanged).values(name=name))
@@ -519,7 +523,7 @@ def is_email_only(session: Session, person_id: int) -> bool:
     return session.exec(query.limit(1)).first() is not None
 
 
-def find_private_address(session: Session, person_id: int) -> str | None:
+def find_private_outbox_address(session: Session, person_id: int) -> str | None:
     """Return the address of the private conversation with a person's chosen account, or else with their first.
 
     Returns None if they have no account that can receive messages.

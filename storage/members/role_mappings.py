@@ -13,7 +13,7 @@ from sqlmodel import Field, col, select
 from bot.addresses import ChannelRef
 from bot.frozen import frozen
 from bot.models.members import Role
-from storage.db.base import Model, StoredText, datetime_column, enum_column, get_table
+from storage.db.base import Model, RetainedText, datetime_column, enum_column, get_table
 from storage.db.session import Session
 from storage.groups.tables import (
     ACCOUNT,
@@ -33,9 +33,9 @@ class RoleMappingRow(Model, table=True):
 
     id: int = Field(default=None, primary_key=True)
     group_id: int = Field(foreign_key="group.id")
-    workspace: StoredText = Field(index=True)
-    platform_role_id: StoredText
-    name: StoredText
+    workspace: RetainedText = Field(index=True)
+    platform_role_id: RetainedText
+    name: RetainedText
     """As it is mentioned: "@delegates"."""
     stakeholder_id: int | None = Field(default=None, foreign_key="stakeholder.id")
     role: Role = enum_column(Role, default=Role.MEMBER)
@@ -152,7 +152,7 @@ def list_deleted_roles(session: Session, group_id: int) -> list[DeletedPlatformR
     return [DeletedPlatformRole(*row) for row in session.exec(query.order_by(ROLE_MAPPING.c.id)).all()]
 
 
-def count_unseen_voters(session: Session, group_id: int) -> Counter[str]:
+def count_unidentified_voters(session: Session, group_id: int) -> Counter[str]:
     """Count, by stakeholder group, the people who can vote by a platform role but have never used the bot.
 
     Anyone with two such roles counts twice, because the platform does not say who they are.

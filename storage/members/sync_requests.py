@@ -16,7 +16,7 @@ from storage.db.session import Session
 from storage.groups.tables import (
     ACCOUNT,
     CHANNEL,
-    HAS_ROLES,
+    HAS_PLATFORM_ROLES,
     IS_CURRENT,
     IS_DEACTIVATED,
     MEMBERSHIP,
@@ -70,7 +70,9 @@ def claim_sync_requests(session: Session, platform: str, now: datetime) -> list[
         sa.select(ACCOUNT.c.ref)
         .join(MEMBERSHIP, MEMBERSHIP.c.person_id == ACCOUNT.c.person_id)
         .where(
-            MEMBERSHIP.c.group_id == row.group_id, IS_CURRENT | HAS_ROLES, has_prefix(ACCOUNT.c.ref, prefix)
+            MEMBERSHIP.c.group_id == row.group_id,
+            IS_CURRENT | HAS_PLATFORM_ROLES,
+            has_prefix(ACCOUNT.c.ref, prefix),
         )
         .order_by(MEMBERSHIP.c.id)
     )
@@ -100,7 +102,7 @@ def list_sync_requests(
     in which the person's membership or office depends on a platform role.
     """
     depends_on_role = (MEMBERSHIP.c.platform_role_id != "") | (
-        MEMBERSHIP.c.temporary_role.is_not(None) & HAS_ROLES
+        MEMBERSHIP.c.temporary_role.is_not(None) & HAS_PLATFORM_ROLES
     )
     query = (
         sa.select(CHANNEL.c.address, IS_DEACTIVATED)

@@ -72,7 +72,7 @@ def set_channel_presence(
 
 def get_platform_roles(session: Session, person_id: int) -> set[str]:
     """Return the ids of the mapped platform roles that any of a person's accounts has."""
-    return {role for account in _list_accounts(session, person_id) for role in account.roles}
+    return {role for account in _list_accounts(session, person_id) for role in account.platform_role_ids}
 
 
 def update_platform_roles(
@@ -81,14 +81,14 @@ def update_platform_roles(
     """Record the platform roles that an account has or has lost, and return those that changed."""
     query = select(Account).where(Account.person_id == person_id, Account.ref == str(account))
     row = session.exec(query).one()
-    before = set(row.roles)
+    before = set(row.platform_role_ids)
     after = (before - lost) | held
     if after != before:
-        row.roles = tuple(sorted(after))
+        row.platform_role_ids = tuple(sorted(after))
     return after ^ before
 
 
-def list_all_group_ids(session: Session, person_id: int) -> list[int]:
+def list_current_and_former_group_ids(session: Session, person_id: int) -> list[int]:
     """List the ids of a person's current and former groups, in order."""
     query = select(MembershipRow.group_id).where(MembershipRow.person_id == person_id).distinct()
     return list(session.exec(query.order_by(col(MembershipRow.group_id))))
@@ -131,16 +131,21 @@ def has_left_group(session: Session, person_id: int, group_id: int, ignored_addr
 class DeactivatedMember(NamedTuple):
     """A member who has left the group's channels or lost their platform role."""
 
-    number: int
+    participant: int
     name: str
-    lost_role: bool
+    has_lost_platform_role: bool
 
 
 def list_deactivated(session: Session, group_id: int) -> list[DeactivatedMember]:
     """List the approved members who are deactivated, the earliest first."""
     query = (
-        select(MembershipRow.number, MembershipRow.name, MembershipRow.lost_role)
-        .where(MembershipRow.group_id == group_id, IS_CURRENT, IS_DEACTIVATED, ~col(MembershipRow.pending))
+        select(MembershipRow.number, MembershipRow.name, MembershipRow.has_lost_platform_role)
+        .where(
+            MembershipRow.group_id == group_id,
+            IS_CURRENT,
+            IS_DEACTIVATED,
+            ~col(MembershipRow.is_pending_approval),
+        )
         .order_by(col(MembershipRow.deactivated_at), col(MembershipRow.id))
     )
     return [DeactivatedMember(*row) for row in session.exec(query).all()]

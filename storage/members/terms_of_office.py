@@ -24,7 +24,7 @@ from storage.members.memberships import Member
 
 RENEWAL_PERIOD: Final = timedelta(days=90)
 """A term that ends within this time is up for election, and a new date for it begins the next term."""
-TERM_END_JOB: Final = "election terms"
+TERM_END_JOB_KIND: Final = "election terms"
 """The kind of job that reports a group's expired terms."""
 
 _HOLDER = MEMBERSHIP.alias("holder")
@@ -89,7 +89,7 @@ def schedule_term_end(session: Session, group_id: int, ends_at: datetime | None,
     """Refresh the pinned card after a term has changed, and schedule the notice of its end."""
     pinned_card.refresh_pinned_card(session, group_id)
     if ends_at is not None and ends_at > now:
-        outbox.schedule_job(session, TERM_END_JOB, str(group_id), ends_at + timedelta(minutes=1))
+        outbox.schedule_job(session, TERM_END_JOB_KIND, str(group_id), ends_at + timedelta(minutes=1))
 
 
 def list_expired(session: Session, group_id: int, now: datetime) -> list[Member]:

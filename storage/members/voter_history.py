@@ -12,7 +12,7 @@ from storage.db.base import Model, UtcDateTime, datetime_column, get_table, pers
 from storage.db.session import Session
 from storage.groups.tables import MEMBERSHIP
 
-RECORD_PERIOD: Final = timedelta(days=14)
+RECORD_DATE_LEAD_TIME: Final = timedelta(days=14)
 """How long before voting begins the roll of a vote about an office is taken (its record date)."""
 
 
@@ -39,9 +39,9 @@ def has_vote(membership: sa.FromClause) -> sa.ColumnElement[bool]:
     return membership.c.can_vote & ~membership.c.is_pending_approval & (membership.c.role != Role.OBSERVER)
 
 
-def save_state(session: Session, membership_id: int, now: datetime) -> None:
+def save_voter_state(session: Session, membership_id: int, now: datetime) -> None:
     """Save the voting state of a membership that is about to change, and delete its expired history."""
-    is_expired = col(VoterHistory.changed_at) < now - RECORD_PERIOD
+    is_expired = col(VoterHistory.changed_at) < now - RECORD_DATE_LEAD_TIME
     session.exec(sa.delete(VoterHistory).where(col(VoterHistory.membership_id) == membership_id, is_expired))
     state = {
         "membership_id": MEMBERSHIP.c.id,

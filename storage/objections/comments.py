@@ -11,36 +11,36 @@ from sqlmodel import col, select
 from storage.audit import personal_text_column
 from storage.db.session import Session
 from storage.groups.tables import IS_ACTIVE, IS_FACILITATOR, MEMBERSHIP
-from storage.members.memberships import name_column
+from storage.members.memberships import participant_name_column
 from storage.objections.objections import (
     COMMENT_KIND,
     OBJECTION,
-    OBJECTIONS,
+    OBJECTION_QUERY,
     Objection,
     ObjectionRow,
     ObjectionStatus,
-    is_about,
-    select_public_comment_ids,
+    is_about_poll,
+    select_public_comment_poll_ids,
 )
-from storage.polls.polls import IS_TOP_LEVEL, POLL, PUBLIC_COMMENT_METHOD, QUESTION
+from storage.polls.polls import IS_TOP_LEVEL, POLL, PUBLIC_COMMENT_METHOD, TRANSLATED_QUESTION_COLUMN
 
-GOOD, CHANGES, NOT_GOOD = "good", "changes", "not-good"
+OPINION_GOOD, OPINION_NEEDS_CHANGES, OPINION_NOT_GOOD = "good", "changes", "not-good"
 """The opinions of the text that a comment can give."""
 
 
 class CommentCounts(NamedTuple):
     """The number of comments on a text, in total and by opinion."""
 
-    comments: int
-    unanswered: int
-    good: int
-    changes: int
-    not_good: int
+    comment_count: int
+    unanswered_count: int
+    good_count: int
+    needs_changes_count: int
+    not_good_count: int
 
     @property
-    def answered(self) -> int:
+    def answered_count(self) -> int:
         """The number of comments that have a response."""
-        return self.comments - self.unanswered
+        return self.comment_count - self.unanswered_count
 
 
 _REMOVED_STATUSES = ObjectionStatus.WITHDRAWN, ObjectionStatus.HIDDEN
@@ -60,13 +60,16 @@ def _count_where(condition: sa.ColumnElement[bool]) -> sa.ColumnElement[int]:
     return sa.func.coalesce(sa.func.sum(sa.case((condition, 1), else_=0)), 0)
 
 
-_OPINION_COUNTS = (_count_where(OBJECTION.c.opinion == opinion) for opinion in (GOOD, CHANGES, NOT_GOOD))
+_OPINION_COUNTS = (
+    _count_where(OBJECTION.c.opinion == opinion)
+    for opinion in (OPINION_GOOD, OPINION_NEEDS_CHANGES, OPINION_NOT_GOOD)
+)
 _COUNTS = sa.select(sa.func.count(), _count_where(AWAITS_RESPONSE), *_OPINION_COUNTS).where(
     *_ARE_COMMENTS, ~_IS_CANCELLED
 )
 
 
-_COUNTS_FOR_POLL = _COUNTS.where(is_about(sa.bindparam("poll_id")))
+_COUNTS_FOR_POLL = _COUNTS.where(is_about_poll(sa.bindparam("poll_id")))
 
 
 def count_comments(session: Session, poll_id: int) -> CommentCounts:
@@ -94,28 +97,28 @@ def count_group_comments(session: Session, group_id: int) -> CommentCounts:
 
 def list_newest(session: Session, poll_id: int, limit: int, offset: int = 0) -> list[Objection]:
     """List a page of the comments on a poll and its items, newest first, except withdrawn and hidden ones."""
-    query = OBJECTIONS.where(is_about(poll_id), *_ARE_COMMENTS)
+    query = OBJECTION_QUERY.where(is_about_poll(poll_id), *_ARE_COMMENTS)
     statement = query.order_by(OBJECTION.c.number.desc()).limit(limit).offset(offset)
     return [Objection.model_validate(row) for row in session.exec(statement).all()]
 
 
 def list_by_item(session: Session, poll_id: int, limit: int, offset: int) -> list[Objection]:
     """List the comments that `count_comments` counts, item by item, oldest first."""
-    query = OBJECTIONS.where(is_about(poll_id), *_ARE_COMMENTS, ~_IS_CANCELLED)
+    query = OBJECTION_QUERY.where(is_about_poll(poll_id), *_ARE_COMMENTS, ~_IS_CANCELLED)
     statement = query.order_by(OBJECTION.c.poll_id, OBJECTION.c.number).limit(limit).offset(offset)
     return [Objection.model_validate(row) for row in session.exec(statement).all()]
 
 
 def count_accepted(session: Session, poll_id: int) -> int:
     """Count the comments whose published response changes the text."""
-    changes = OBJECTION.c.resolution == "changes", OBJECTION.c.state != ObjectionStatus.HELD
-    query = sa.select(sa.func.count()).where(is_about(poll_id), *_ARE_COMMENTS, ~_IS_CANCELLED, *changes)
+    changes = OBJECTION.c.resolution == "changes", OBJECTION.c.state != ObjectionStatus.RESPONSE_WITHHELD
+    query = sa.select(sa.func.count()).where(is_about_poll(poll_id), *_ARE_COMMENTS, ~_IS_CANCELLED, *changes)
     return session.scalars(query).one()
 
 
 def list_unanswered(session: Session, poll_id: int, limit: int) -> list[Objection]:
     """List the unanswered comments, confirmed ones first and then oldest first."""
-    query = OBJECTIONS.where(is_about(poll_id), _IS_COMMENT, AWAITS_RESPONSE)
+    query = OBJECTION_QUERY.where(is_about_poll(poll_id), _IS_COMMENT, AWAITS_RESPONSE)
     statement = query.order_by(OBJECTION.c.is_unconfirmed, OBJECTION.c.number).limit(limit)
     return [Objection.model_validate(row) for row in session.exec(statement).all()]
 
@@ -126,14 +129,14 @@ def count_unanswered(session: Session, poll_id: int, unconfirmed: bool = False) 
     Anyone can forge an unconfirmed comment, so only confirmed ones hold up the next stage.
     """
     kind = OBJECTION.c.is_unconfirmed == unconfirmed
-    query = sa.select(sa.func.count()).where(is_about(poll_id), _IS_COMMENT, AWAITS_RESPONSE, kind)
+    query = sa.select(sa.func.count()).where(is_about_poll(poll_id), _IS_COMMENT, AWAITS_RESPONSE, kind)
     return session.scalars(query).one()
 
 
 def list_accepted(session: Session, poll_id: int, limit: int) -> list[Objection]:
     """List the comments on exactly this poll or item whose response changes the text."""
     changes = OBJECTION.c.resolution == "changes"
-    query = OBJECTIONS.where(OBJECTION.c.poll_id == poll_id, *_ARE_COMMENTS, changes)
+    query = OBJECTION_QUERY.where(OBJECTION.c.poll_id == poll_id, *_ARE_COMMENTS, changes)
     statement = query.order_by(OBJECTION.c.number).limit(limit)
     return [Objection.model_validate(row) for row in session.exec(statement).all()]
 
@@ -141,19 +144,26 @@ def list_accepted(session: Session, poll_id: int, limit: int) -> list[Objection]
 # Queries for the inbox
 
 
-class UnansweredPoll(NamedTuple):
+class PollWithUnansweredComments(NamedTuple):
     """A public comment poll with the number of comments that await a response."""
 
     poll_id: int
     poll_key: str
-    number: int
+    poll_number: int
     group_id: int
     question: str
     closes_at: datetime
-    unanswered: int
+    unanswered_count: int
 
 
-_POLL_COLUMNS = POLL.c.id, POLL.c.key, POLL.c.number, POLL.c.group_id, QUESTION, POLL.c.closes_at
+_POLL_COLUMNS = (
+    POLL.c.id,
+    POLL.c.key,
+    POLL.c.number,
+    POLL.c.group_id,
+    TRANSLATED_QUESTION_COLUMN,
+    POLL.c.closes_at,
+)
 _ITEM = POLL.alias("item")
 _UNANSWERED_POLLS = (
     sa.select(*_POLL_COLUMNS, sa.func.count())
@@ -189,15 +199,15 @@ _IS_RESPONDER = sa.exists().where(
     (MEMBERSHIP.c.number == POLL.c.proposer_number) | IS_FACILITATOR,
 )
 _TO_ANSWER = _UNANSWERED_POLLS.where(
-    _is_poll_or_parent(select_public_comment_ids(sa.bindparam("person_id"), ObjectionStatus.OPEN)),
+    _is_poll_or_parent(select_public_comment_poll_ids(sa.bindparam("person_id"), ObjectionStatus.OPEN)),
     _IS_RESPONDER,
 ).limit(sa.bindparam("limit"))
 
 
-def list_polls_to_answer(session: Session, person_id: int, limit: int) -> list[UnansweredPoll]:
+def list_polls_to_answer(session: Session, person_id: int, limit: int) -> list[PollWithUnansweredComments]:
     """List the polls with unanswered comments that a person proposed or facilitates, in all their groups."""
     rows = session.exec(_TO_ANSWER, params={"person_id": person_id, "limit": limit}).all()
-    return [UnansweredPoll(*row) for row in rows]
+    return [PollWithUnansweredComments(*row) for row in rows]
 
 
 _WITH_OPEN_COMMENTS = sa.select(_COMMENT.c.poll_id).where(
@@ -208,9 +218,12 @@ _WITH_OPEN_COMMENTS = sa.select(_COMMENT.c.poll_id).where(
 _OF_GROUP = _UNANSWERED_POLLS.where(_is_poll_or_parent(_WITH_OPEN_COMMENTS))
 
 
-def list_unanswered_polls(session: Session, group_id: int) -> list[UnansweredPoll]:
+def list_unanswered_polls(session: Session, group_id: int) -> list[PollWithUnansweredComments]:
     """List a group's public comment polls that have unanswered comments."""
-    return [UnansweredPoll(*row) for row in session.exec(_OF_GROUP, params={"group_id": group_id}).all()]
+    return [
+        PollWithUnansweredComments(*row)
+        for row in session.exec(_OF_GROUP, params={"group_id": group_id}).all()
+    ]
 
 
 def list_answered_author_ids(session: Session, poll_id: int, response_seq: int) -> list[int]:
@@ -220,7 +233,7 @@ def list_answered_author_ids(session: Session, poll_id: int, response_seq: int) 
 
 def list_withheld_author_ids(session: Session, poll_id: int) -> list[int]:
     """List the person ids of the authors whose responses are being withheld."""
-    return _list_authors(session, poll_id, OBJECTION.c.state == ObjectionStatus.HELD)
+    return _list_authors(session, poll_id, OBJECTION.c.state == ObjectionStatus.RESPONSE_WITHHELD)
 
 
 def _list_authors(session: Session, poll_id: int, condition: sa.ColumnElement[bool]) -> list[int]:
@@ -228,7 +241,7 @@ def _list_authors(session: Session, poll_id: int, condition: sa.ColumnElement[bo
         MEMBERSHIP.c.number == OBJECTION.c.author_number
     )
     query = sa.select(MEMBERSHIP.c.person_id).distinct().join(OBJECTION, is_author)
-    return list(session.scalars(query.where(_IS_COMMENT, is_about(poll_id), condition)))
+    return list(session.scalars(query.where(_IS_COMMENT, is_about_poll(poll_id), condition)))
 
 
 # Changes
@@ -265,7 +278,7 @@ def respond_to_identical(
 
 def publish_responses(session: Session, poll_id: int) -> None:
     """Publish the responses that were being withheld."""
-    held = is_about(poll_id), col(ObjectionRow.state) == ObjectionStatus.HELD
+    held = is_about_poll(poll_id), col(ObjectionRow.state) == ObjectionStatus.RESPONSE_WITHHELD
     session.exec(sa.update(ObjectionRow).where(*held).values(state=ObjectionStatus.ANSWERED))
 
 
@@ -292,8 +305,8 @@ def hide_identical(
 class HiddenComments(NamedTuple):
     """The number of comments that were hidden together, by whom and why."""
 
-    comments: int
-    name: str
+    comment_count: int
+    hidden_by_name: str
     reason: str
 
 
@@ -301,7 +314,11 @@ def list_hidden(session: Session, poll_id: int) -> list[HiddenComments]:
     """List the rulings that hid comments on a poll, oldest first."""
     ruling = OBJECTION.c.group_id, OBJECTION.c.ruled_by_number, OBJECTION.c.ruling_seq
     reason = personal_text_column(OBJECTION.c.group_id, OBJECTION.c.ruling_seq, "ruling")
-    query = sa.select(sa.func.count(), name_column(OBJECTION.c.group_id, OBJECTION.c.ruled_by_number), reason)
+    query = sa.select(
+        sa.func.count(), participant_name_column(OBJECTION.c.group_id, OBJECTION.c.ruled_by_number), reason
+    )
     is_hidden = _IS_COMMENT, OBJECTION.c.state == ObjectionStatus.HIDDEN
-    statement = query.where(is_about(poll_id), *is_hidden).group_by(*ruling).order_by(OBJECTION.c.ruling_seq)
+    statement = (
+        query.where(is_about_poll(poll_id), *is_hidden).group_by(*ruling).order_by(OBJECTION.c.ruling_seq)
+    )
     return [HiddenComments(*row) for row in session.exec(statement).all()]

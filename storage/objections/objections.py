@@ -18,7 +18,7 @@ from storage.audit import personal_text_column
 from storage.db.base import (
     Model,
     ReadModel,
-    StoredText,
+    RetainedText,
     datetime_column,
     enum_column,
     format_short_id,
@@ -28,9 +28,9 @@ from storage.db.base import (
 from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.groups.tables import IS_ACTIVE, IS_FACILITATOR, MEMBERSHIP, is_in_own_group, select_in_own_groups
-from storage.members.memberships import name_column, select_latest_membership_id
+from storage.members.memberships import participant_name_column, select_latest_membership_id
 from storage.polls.pending_outcomes import PENDING_OUTCOME
-from storage.polls.polls import POLL, PUBLIC_COMMENT_METHOD, QUESTION
+from storage.polls.polls import POLL, PUBLIC_COMMENT_METHOD, TRANSLATED_QUESTION_COLUMN
 from storage.polls.translations import TranslatedText
 
 OBJECTION_KIND, COMMENT_KIND = "objection", "comment"
@@ -43,7 +43,7 @@ class ObjectionStatus(StrEnum):
     """It has no response, or the response did not resolve it."""
     ANSWERED = "answered"
     """Its author has not said yet whether the response resolves it."""
-    HELD = "held"
+    RESPONSE_WITHHELD = "held"
     """It has a response, which is withheld until all comments have one."""
     RESOLVED = "resolved"
     OVERRULED = "overruled"
@@ -65,31 +65,31 @@ class ObjectionBase(Model):
     """
 
     id: int = Field(default=None, primary_key=True)
-    key: StoredText = Field(unique=True)
+    key: RetainedText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id")
     poll_id: int = Field(foreign_key="poll.id")
     number: int
-    kind: StoredText
+    kind: RetainedText
     state: ObjectionStatus = enum_column(ObjectionStatus, default=ObjectionStatus.OPEN)
-    raised_by: int = personal_column(Text("objections and comments"), kept=True)
+    author_number: int = personal_column(Text("objections and comments"), survives_erasure=True)
     raised_at: datetime = datetime_column()
-    stakeholder: StoredText
+    stakeholder: RetainedText
     """The author's stakeholder group at the time, or empty."""
     text_seq: int
     """The audit entry that holds its text and what would resolve it."""
-    resolution: StoredText = ""
+    resolution: RetainedText = ""
     """Whether the response changes the proposal."""
-    responded_by: int = personal_column(kept=True, default=0)
+    responder_number: int = personal_column(survives_erasure=True, default=0)
     response_seq: int = 0
-    ruled_by: int = personal_column(kept=True, default=0)
+    ruled_by_number: int = personal_column(survives_erasure=True, default=0)
     ruling_seq: int = 0
     is_anonymous: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
     """Whether it is anonymous. The author then has a separate participant number, linked to them in the vault."""
-    opinion: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    opinion: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The author's opinion of the text, if a comment gives one."""
-    list_post: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    mailing_list_post: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The mailing list post that a comment replied to. The response is sent there as well."""
-    unconfirmed: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
+    is_unconfirmed: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
     """Whether it came by email, whose sender anyone can forge. A person may have several such comments."""
     is_public_comment: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
     """Whether the poll is a public comment. This repeats its method, so that an index finds unanswered comments."""
@@ -118,7 +118,7 @@ class ObjectionRow(ObjectionBase, table=True):
 class Objection(ObjectionBase, ReadModel):
     """An objection with its texts and its poll. Names and texts are empty if they are absent or erased."""
 
-    name: str
+    author_name: str
     is_guest: bool
     text: str
     remedy: str
@@ -136,7 +136,7 @@ class Objection(ObjectionBase, ReadModel):
     poll_method: str
     is_check_in: bool
     question: TranslatedText
-    proposer: int
+    proposer_number: int
     """The participant who proposed the poll."""
     poll_opened_at: datetime
     closes_at: datetime
@@ -157,7 +157,7 @@ class Objection(ObjectionBase, ReadModel):
         return self.kind == OBJECTION_KIND and self.state in _UNRESOLVED
 
     @property
-    def outlives_poll(self) -> bool:
+    def needs_response_after_close(self) -> bool:
         """Whether it needs a response although its poll has closed."""
         return self.is_public_comment and self.poll_state == "closed"
 
@@ -173,7 +173,9 @@ class ObjectionSupporterRow(Model, table=True):
     __tablename__ = "objection_supporter"
 
     objection_id: int = Field(foreign_key="objection.id", primary_key=True)
-    participant: int = personal_column(Text("objections that you support"), kept=True, primary_key=True)
+    participant: int = personal_column(
+        Text("objections that you support"), survives_erasure=True, primary_key=True
+    )
     is_withdrawn: bool = False
 
 
@@ -209,12 +211,12 @@ class PollObjections:
         )
 
     @property
-    def blocked_items(self) -> frozenset[str]:
+    def blocked_item_numbers(self) -> frozenset[str]:
         """The numbers of the items that have an open objection."""
         return frozenset(objection.poll_item_number for objection in self._with_status(*_UNRESOLVED))
 
     @property
-    def open_ids(self) -> tuple[str, ...]:
+    def open_short_ids(self) -> tuple[str, ...]:
         """The short ids of those that are open, answered or not."""
         return tuple(objection.short_id for objection in self._with_status(*_UNRESOLVED))
 
@@ -224,15 +226,15 @@ class PollObjections:
         return max(self._with_status(*_UNRESOLVED), key=lambda objection: objection.number, default=None)
 
     @property
-    def objectors(self) -> frozenset[int]:
+    def objector_numbers(self) -> frozenset[int]:
         """The participants who raised or support an open objection. They never count as in favour."""
-        live = {objection.id: objection.raised_by for objection in self._with_status(*_UNRESOLVED)}
+        live = {objection.id: objection.author_number for objection in self._with_status(*_UNRESOLVED)}
         return frozenset(live.values()).union(
             supporter.participant for supporter in self.supporters if supporter.objection_id in live
         )
 
     @property
-    def unanswered_ids(self) -> tuple[str, ...]:
+    def unanswered_short_ids(self) -> tuple[str, ...]:
         """The short ids of those that have no response."""
         return tuple(
             objection.short_id
@@ -241,7 +243,7 @@ class PollObjections:
         )
 
     @property
-    def settled_ids(self) -> tuple[str, ...]:
+    def settled_short_ids(self) -> tuple[str, ...]:
         """The short ids of those that were resolved, withdrawn or overruled."""
         return tuple(
             objection.short_id
@@ -256,20 +258,20 @@ class PollObjections:
         return len(self._with_status(ObjectionStatus.RESOLVED))
 
     @property
-    def overruled_ids(self) -> tuple[str, ...]:
+    def overruled_short_ids(self) -> tuple[str, ...]:
         """The short ids of those that a facilitator overruled. Their authors may still oppose the proposal."""
         return tuple(objection.short_id for objection in self._with_status(ObjectionStatus.OVERRULED))
 
     @property
-    def authors(self) -> frozenset[int]:
+    def author_numbers(self) -> frozenset[int]:
         """The participants who raised an objection, whether or not it is open."""
-        return frozenset(objection.raised_by for objection in self.objections)
+        return frozenset(objection.author_number for objection in self.objections)
 
     @property
-    def satisfied_authors(self) -> frozenset[int]:
+    def satisfied_author_numbers(self) -> frozenset[int]:
         """The participants whose objection was resolved or withdrawn. Their ballot may still object."""
         return frozenset(
-            objection.raised_by
+            objection.author_number
             for objection in self._with_status(ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN)
         )
 
@@ -283,16 +285,16 @@ _BY_GUEST = sa.exists().where(
     _AUTHOR.c.id == select_latest_membership_id(OBJECTION.c.group_id, OBJECTION.c.author_number),
     _AUTHOR.c.join_method == JoinMethod.GUEST.value,
 )
-OBJECTIONS = sa.select(
+OBJECTION_QUERY = sa.select(
     OBJECTION,
-    name_column(OBJECTION.c.group_id, OBJECTION.c.author_number).label("author_name"),
+    participant_name_column(OBJECTION.c.group_id, OBJECTION.c.author_number).label("author_name"),
     _BY_GUEST.label("is_guest"),
     _text_column(OBJECTION.c.text_seq, "text").label("text"),
     _text_column(OBJECTION.c.text_seq, "resolve").label("remedy"),
     _text_column(OBJECTION.c.text_seq, "organisation").label("organization"),
-    name_column(OBJECTION.c.group_id, OBJECTION.c.responder_number).label("responder_name"),
+    participant_name_column(OBJECTION.c.group_id, OBJECTION.c.responder_number).label("responder_name"),
     _text_column(OBJECTION.c.response_seq, "answer").label("response"),
-    name_column(OBJECTION.c.group_id, OBJECTION.c.ruled_by_number).label("ruled_by_name"),
+    participant_name_column(OBJECTION.c.group_id, OBJECTION.c.ruled_by_number).label("ruled_by_name"),
     _text_column(OBJECTION.c.ruling_seq, "ruling").label("ruling"),
     POLL.c.key.label("poll_key"),
     POLL.c.number.label("poll_number"),
@@ -300,7 +302,7 @@ OBJECTIONS = sa.select(
     POLL.c.state.label("poll_state"),
     POLL.c.method.label("poll_method"),
     POLL.c.is_check_in,
-    QUESTION,
+    TRANSLATED_QUESTION_COLUMN,
     POLL.c.proposer_number.label("proposer_number"),
     POLL.c.opens_at.label("poll_opened_at"),
     POLL.c.closes_at,
@@ -309,7 +311,9 @@ _NEWEST_FIRST = OBJECTION.c.number.desc()
 _IS_OBJECTION = OBJECTION.c.kind == OBJECTION_KIND
 # Every vote runs this condition, and SQLAlchemy renders IN anew for each execution.
 IS_UNRESOLVED = _IS_OBJECTION & sa.or_(*(OBJECTION.c.state == objection for objection in _UNRESOLVED))
-SUPPORTS = (OBJECTION_SUPPORTER.c.objection_id == OBJECTION.c.id) & ~OBJECTION_SUPPORTER.c.is_withdrawn
+IS_CURRENT_SUPPORT = (
+    OBJECTION_SUPPORTER.c.objection_id == OBJECTION.c.id
+) & ~OBJECTION_SUPPORTER.c.is_withdrawn
 
 
 def _list_objections(
@@ -325,20 +329,20 @@ def _find_objection(session: Session, query: sa.Select[*tuple[Any, ...]]) -> Obj
 
 def find_by_number(session: Session, group_id: int, number: int) -> Objection | None:
     """Return the group's objection or comment with this number, or None."""
-    query = OBJECTIONS.where(OBJECTION.c.group_id == group_id, OBJECTION.c.number == number)
+    query = OBJECTION_QUERY.where(OBJECTION.c.group_id == group_id, OBJECTION.c.number == number)
     return _find_objection(session, query)
 
 
 def find_by_key(session: Session, group_id: int, key: str) -> Objection | None:
     """Return the group's objection or comment with this key, or None."""
-    query = OBJECTIONS.where(OBJECTION.c.group_id == group_id, OBJECTION.c.key == key)
+    query = OBJECTION_QUERY.where(OBJECTION.c.group_id == group_id, OBJECTION.c.key == key)
     return _find_objection(session, query)
 
 
 def find_by_author(session: Session, poll_id: int, participant: int, kind: str) -> Objection | None:
     """Return a participant's objection or confirmed comment on a poll, or None."""
     own = OBJECTION.c.author_number == participant, OBJECTION.c.kind == kind, ~OBJECTION.c.is_unconfirmed
-    query = OBJECTIONS.where(OBJECTION.c.poll_id == poll_id, *own)
+    query = OBJECTION_QUERY.where(OBJECTION.c.poll_id == poll_id, *own)
     return _find_objection(session, query)
 
 
@@ -349,20 +353,22 @@ def find_latest_unconfirmed(session: Session, poll_id: int, participant: int) ->
         OBJECTION.c.author_number == participant,
         OBJECTION.c.is_unconfirmed,
     )
-    query = OBJECTIONS.where(*theirs, ~_IS_OBJECTION).order_by(_NEWEST_FIRST).limit(1)
+    query = OBJECTION_QUERY.where(*theirs, ~_IS_OBJECTION).order_by(_NEWEST_FIRST).limit(1)
     return _find_objection(session, query)
 
 
 _POLL_OR_ITEM = POLL.alias("poll_or_item")
 
 
-def is_about(poll_id: int | sa.BindParameter[int]) -> sa.ColumnElement[bool]:
+def is_about_poll(poll_id: int | sa.BindParameter[int]) -> sa.ColumnElement[bool]:
     """Build the condition that an objection concerns a poll or one of its items."""
     matches = (_POLL_OR_ITEM.c.id == poll_id) | (_POLL_OR_ITEM.c.parent_id == poll_id)
     return OBJECTION.c.poll_id.in_(sa.select(_POLL_OR_ITEM.c.id).where(matches))
 
 
-_OF_POLL = OBJECTIONS.where(is_about(sa.bindparam("poll_id")), _IS_OBJECTION).order_by(OBJECTION.c.number)
+_OF_POLL = OBJECTION_QUERY.where(is_about_poll(sa.bindparam("poll_id")), _IS_OBJECTION).order_by(
+    OBJECTION.c.number
+)
 
 
 def list_for_poll(session: Session, poll_id: int) -> list[Objection]:
@@ -372,7 +378,7 @@ def list_for_poll(session: Session, poll_id: int) -> list[Objection]:
 
 def list_newest(session: Session, group_id: int, limit: int) -> list[Objection]:
     """List a group's objections and comments, newest first."""
-    query = OBJECTIONS.where(OBJECTION.c.group_id == group_id).order_by(_NEWEST_FIRST).limit(limit)
+    query = OBJECTION_QUERY.where(OBJECTION.c.group_id == group_id).order_by(_NEWEST_FIRST).limit(limit)
     return _list_objections(session, query)
 
 
@@ -389,7 +395,7 @@ _SUPPORTERS = (
         MEMBERSHIP.c.id
         == select_latest_membership_id(OBJECTION.c.group_id, OBJECTION_SUPPORTER.c.participant),
     )
-    .where(is_about(sa.bindparam("poll_id")))
+    .where(is_about_poll(sa.bindparam("poll_id")))
     .order_by(MEMBERSHIP.c.normalized_name, MEMBERSHIP.c.id)
 )
 
@@ -415,9 +421,9 @@ def summarize_objections(session: Session, poll_id: int) -> PollObjections:
 
 def list_unresolved_for_participant(session: Session, group_id: int, participant: int) -> list[Objection]:
     """List the unsettled objections and comments that a participant raised or supports in open polls."""
-    supported = sa.exists().where(SUPPORTS, OBJECTION_SUPPORTER.c.participant == participant)
+    supported = sa.exists().where(IS_CURRENT_SUPPORT, OBJECTION_SUPPORTER.c.participant == participant)
     is_unresolved = OBJECTION.c.state.in_(_UNRESOLVED), POLL.c.state == "open"
-    query = OBJECTIONS.where(OBJECTION.c.group_id == group_id, *is_unresolved)
+    query = OBJECTION_QUERY.where(OBJECTION.c.group_id == group_id, *is_unresolved)
     statement = query.where((OBJECTION.c.author_number == participant) | supported).order_by(OBJECTION.c.id)
     return _list_objections(session, statement)
 
@@ -435,7 +441,9 @@ _TO_DECIDE = (
 """An objection is pending only until its poll has a result. Public comments need a response even after the close."""
 
 
-def select_public_comment_ids(person_id: sa.BindParameter[int], *states: ObjectionStatus) -> sa.Select[Any]:
+def select_public_comment_poll_ids(
+    person_id: sa.BindParameter[int], *states: ObjectionStatus
+) -> sa.Select[Any]:
     """Build a query for the ids of the public comment polls in a person's groups with comments in these states."""
     comment = OBJECTION.alias()
     conditions = (
@@ -446,13 +454,13 @@ def select_public_comment_ids(person_id: sa.BindParameter[int], *states: Objecti
 
 
 _OPEN_POLL, _PENDING = POLL.alias(), PENDING_OUTCOME.alias()
-IS_UNDECIDED = OBJECTION.c.poll_id.in_(
+IS_ON_UNDECIDED_POLL = OBJECTION.c.poll_id.in_(
     sa.union_all(
         sa.select(_OPEN_POLL.c.id).where(
             is_in_own_group(_OPEN_POLL, _PERSON_ID), _OPEN_POLL.c.state == "open"
         ),
         sa.select(_PENDING.c.poll_id).where(is_in_own_group(_PENDING, _PERSON_ID)),
-        select_public_comment_ids(_PERSON_ID, *_UNRESOLVED, ObjectionStatus.OVERRULED),
+        select_public_comment_poll_ids(_PERSON_ID, *_UNRESOLVED, ObjectionStatus.OVERRULED),
     )
 )
 """The condition that an objection in the groups of the parameter `person_id` may still need attention.
@@ -465,7 +473,7 @@ ever had.
 INBOX_QUERIES = (
     select_in_own_groups(POLL, POLL.c.state == "open").join(OBJECTION, OBJECTION.c.poll_id == POLL.c.id),
     select_in_own_groups(PENDING_OUTCOME).join(OBJECTION, OBJECTION.c.poll_id == PENDING_OUTCOME.c.poll_id),
-    select_public_comment_ids(
+    select_public_comment_poll_ids(
         sa.bindparam("person", type_=sa.Integer), *_UNRESOLVED, ObjectionStatus.OVERRULED
     ),
 )
@@ -491,8 +499,8 @@ _IS_RESPONDER = sa.exists().where(
     (POLL.c.proposer_number == MEMBERSHIP.c.number) | (IS_FACILITATOR & ~_PROPOSER_RESPONDS),
 )
 _TO_ANSWER = (
-    OBJECTIONS.where(
-        IS_UNDECIDED,
+    OBJECTION_QUERY.where(
+        IS_ON_UNDECIDED_POLL,
         OBJECTION.c.state == ObjectionStatus.OPEN,
         _IS_OBJECTION | (OBJECTION.c.response_seq == 0),
         POLL.c.method != PUBLIC_COMMENT_METHOD,  # Public comments are reported together, for each poll.
@@ -516,11 +524,11 @@ def list_to_answer(session: Session, person_id: int, limit: int) -> list[Objecti
 def _is_person(participant: sa.Column[Any]) -> sa.ColumnElement[bool]:
     """Build the condition that a participant column of an undecided objection refers to `_PERSON_ID`."""
     is_member = MEMBERSHIP.c.group_id == OBJECTION.c.group_id, MEMBERSHIP.c.number == participant
-    return IS_UNDECIDED & sa.exists().where(*is_member, MEMBERSHIP.c.person_id == _PERSON_ID)
+    return IS_ON_UNDECIDED_POLL & sa.exists().where(*is_member, MEMBERSHIP.c.person_id == _PERSON_ID)
 
 
 _BY_AUTHOR = (
-    OBJECTIONS.where(
+    OBJECTION_QUERY.where(
         OBJECTION.c.state == sa.bindparam("state"), _TO_DECIDE, _is_person(OBJECTION.c.author_number)
     )
     .order_by(*_BY_DEADLINE)
@@ -534,7 +542,7 @@ def list_by_author(session: Session, person_id: int, state: str, limit: int) -> 
 
 
 _ANONYMOUS = (
-    OBJECTIONS.where(IS_UNDECIDED, OBJECTION.c.is_anonymous)
+    OBJECTION_QUERY.where(IS_ON_UNDECIDED_POLL, OBJECTION.c.is_anonymous)
     .where(OBJECTION.c.state.in_([ObjectionStatus.ANSWERED, ObjectionStatus.OVERRULED]), _TO_DECIDE)
     .order_by(*_BY_DEADLINE)
     .limit(_LIMIT)
@@ -547,7 +555,7 @@ def list_anonymous_answered(session: Session, person_id: int, limit: int) -> lis
 
 
 _RESOLVED_BY = (
-    OBJECTIONS.where(
+    OBJECTION_QUERY.where(
         OBJECTION.c.resolution == sa.bindparam("resolution"), OBJECTION.c.state == ObjectionStatus.RESOLVED
     )
     .where(POLL.c.state == "open", _is_person(OBJECTION.c.responder_number))
@@ -562,14 +570,14 @@ def list_resolved_by(session: Session, person_id: int, resolution: str, limit: i
 
 
 _IS_SUPPORTER = sa.exists().where(
-    SUPPORTS,
+    IS_CURRENT_SUPPORT,
     MEMBERSHIP.c.group_id == OBJECTION.c.group_id,
     MEMBERSHIP.c.number == OBJECTION_SUPPORTER.c.participant,
     MEMBERSHIP.c.person_id == _PERSON_ID,
 )
 _SETTLED_SUPPORTED = (
-    OBJECTIONS.where(
-        IS_UNDECIDED, OBJECTION.c.state.in_((ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN))
+    OBJECTION_QUERY.where(
+        IS_ON_UNDECIDED_POLL, OBJECTION.c.state.in_((ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN))
     )
     .where(_IS_SUPPORTER, POLL.c.state == "open")
     .order_by(*_BY_DEADLINE)
@@ -583,7 +591,7 @@ def list_settled_for_supporter(session: Session, person_id: int, limit: int) -> 
 
 
 _UNANSWERED = (
-    OBJECTIONS.where(OBJECTION.c.group_id == sa.bindparam("group_id"), _IS_OBJECTION)
+    OBJECTION_QUERY.where(OBJECTION.c.group_id == sa.bindparam("group_id"), _IS_OBJECTION)
     .where(OBJECTION.c.state == ObjectionStatus.OPEN, OBJECTION.c.response_seq == 0, _TO_DECIDE)
     .order_by(POLL.c.closes_at, OBJECTION.c.number)
 )
@@ -607,7 +615,7 @@ class ObjectionCount(NamedTuple):
     """The number of objections and comments from a stakeholder group."""
 
     stakeholder: str
-    objections: int
+    objection_count: int
 
 
 def count_by_stakeholder(
@@ -638,14 +646,14 @@ def treat_as_objection(session: Session, objection_id: int) -> None:
 
 def confirm_comment(session: Session, objection_id: int) -> None:
     """Mark an emailed comment as confirmed by its author."""
-    session.get_one(ObjectionRow, objection_id).unconfirmed = False
+    session.get_one(ObjectionRow, objection_id).is_unconfirmed = False
 
 
-def update_text(session: Session, objection_id: int, text_seq: int, opinion: str) -> None:
+def reopen_with_text(session: Session, objection_id: int, text_seq: int, opinion: str) -> None:
     """Reopen an objection with the text of the audit entry `text_seq`. Earlier responses stay in the audit log."""
     row = session.get_one(ObjectionRow, objection_id)
     row.state, row.text_seq, row.opinion = ObjectionStatus.OPEN, text_seq, opinion
-    row.resolution, row.responded_by, row.response_seq = "", 0, 0
+    row.resolution, row.responder_number, row.response_seq = "", 0, 0
 
 
 def record_response(
@@ -654,24 +662,24 @@ def record_response(
     """Mark an objection as answered by the response in the audit entry `response_seq`."""
     row = session.get_one(ObjectionRow, objection_id)
     row.state, row.resolution = ObjectionStatus.ANSWERED, resolution
-    row.responded_by, row.response_seq = responded_by, response_seq
+    row.responder_number, row.response_seq = responded_by, response_seq
 
 
 def overrule_objection(session: Session, objection_id: int, ruled_by: int, ruling_seq: int) -> None:
     """Mark an objection as overruled for the reason in the audit entry `ruling_seq`."""
     row = session.get_one(ObjectionRow, objection_id)
-    row.state, row.ruled_by, row.ruling_seq = ObjectionStatus.OVERRULED, ruled_by, ruling_seq
+    row.state, row.ruled_by_number, row.ruling_seq = ObjectionStatus.OVERRULED, ruled_by, ruling_seq
 
 
 def restore_status(session: Session, objection_id: int, state: ObjectionStatus) -> None:
     """Return an objection or a comment to an earlier status, and clear any ruling on it."""
     row = session.get_one(ObjectionRow, objection_id)
-    row.state, row.ruled_by, row.ruling_seq = state, 0, 0
+    row.state, row.ruled_by_number, row.ruling_seq = state, 0, 0
 
 
-def move_to_member(session: Session, poll_id: int, alternate: int, member: int) -> None:
+def transfer_from_alternate(session: Session, poll_id: int, alternate: int, member: int) -> None:
     """Transfer an alternate's objections to a poll to the member whom they represented."""
-    theirs = is_about(poll_id), col(ObjectionRow.raised_by) == alternate, _IS_OBJECTION
+    theirs = is_about_poll(poll_id), col(ObjectionRow.author_number) == alternate, _IS_OBJECTION
     session.exec(sa.update(ObjectionRow).where(*theirs).values(author_number=member))
 
 

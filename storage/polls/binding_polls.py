@@ -11,7 +11,7 @@ from storage.polls import ties
 from storage.polls.polls import POLL, PollBase, PollRow
 from storage.polls.states import PollStatus
 
-REQUEST_PURPOSE, AMENDMENT_PURPOSE = "request", "wording"
+LIAISON_REQUEST_PURPOSE, AMENDMENT_PURPOSE = "request", "wording"
 """The purposes that several open polls can have at once. Their subjects begin with the key of a request or an item."""
 
 INBOX_QUERY = select_in_own_groups(POLL, POLL.c.failed_at.is_not(None))
@@ -28,7 +28,7 @@ def find_conflicting_poll(session: Session, group_id: int, purpose: str, subject
     """Return the open poll that rules out another one with this purpose and subject."""
     for poll in list_open_by_purpose(session, group_id, purpose):
         if (
-            purpose not in (REQUEST_PURPOSE, AMENDMENT_PURPOSE)
+            purpose not in (LIAISON_REQUEST_PURPOSE, AMENDMENT_PURPOSE)
             or poll.subject.split()[0] == subject.split(maxsplit=1)[0]
         ):
             return poll

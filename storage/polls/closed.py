@@ -13,12 +13,12 @@ from storage.db.session import Session
 from storage.decisions.decisions import (
     DECISION,
     DECISION_COLUMNS,
-    IS_LISTED,
-    LATER_DECISION,
+    IS_LISTED_SEPARATELY,
+    SUPERSEDING_DECISION,
     Decision,
     DecisionStatus,
 )
-from storage.decisions.implementation import STATUS_UPDATE_KIND
+from storage.decisions.implementation import STATUS_UPDATE_AUDIT_KIND
 from storage.polls import translations
 from storage.polls.pending_outcomes import PENDING_OUTCOME
 from storage.polls.polls import IS_TOP_LEVEL, POLL, POLL_CHANGE, PollBase
@@ -29,7 +29,7 @@ class EndedPoll(NamedTuple):
     """A poll with translated texts, and what became of it."""
 
     poll: PollBase
-    due_at: datetime | None
+    declaration_due_at: datetime | None
     """When its outcome must be declared, or None if no declaration is pending."""
     decision: Decision | None
 
@@ -38,7 +38,7 @@ _POLL_FIELDS = tuple(POLL.c.keys())
 _DECISION_FIELDS = tuple(column.name for column in DECISION_COLUMNS)
 _ENDED_POLLS = sa.select(POLL, PENDING_OUTCOME.c.due_at, *DECISION_COLUMNS).select_from(
     POLL.outerjoin(DECISION, DECISION.c.poll_id == POLL.c.id)
-    .outerjoin(LATER_DECISION, LATER_DECISION.c.id == DECISION.c.replaced_by_id)
+    .outerjoin(SUPERSEDING_DECISION, SUPERSEDING_DECISION.c.id == DECISION.c.replaced_by_id)
     .outerjoin(PENDING_OUTCOME, PENDING_OUTCOME.c.poll_id == POLL.c.id)
 )
 
@@ -76,7 +76,9 @@ def list_decided(
     session: Session, group_id: int, state: str, limit: int, since: datetime = EPOCH
 ) -> list[EndedPoll]:
     """List the decisions on polls that opened at or after `since`, newest first. An empty `state` matches all."""
-    query = _ENDED_POLLS.where(DECISION.c.group_id == group_id, IS_LISTED, POLL.c.opens_at >= since)
+    query = _ENDED_POLLS.where(
+        DECISION.c.group_id == group_id, IS_LISTED_SEPARATELY, POLL.c.opens_at >= since
+    )
     if state:
         query = query.where(DECISION.c.state == state)
     return _fetch(session, query.order_by(DECISION.c.number.desc()).limit(limit))
@@ -149,7 +151,7 @@ def list_decided_between(
         _RELATED.c.number == DECISION.c.number,
         AUDIT_ENTRY.c.group_id == _RELATED.c.group_id,
         AUDIT_ENTRY.c.subject == short_id_column(_RELATED, "D"),
-        AUDIT_ENTRY.c.kind == STATUS_UPDATE_KIND,
+        AUDIT_ENTRY.c.kind == STATUS_UPDATE_AUDIT_KIND,
     )
     short_id = short_id_column(POLL, "P")
     has_action = sa.exists().where(

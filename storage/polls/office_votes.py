@@ -12,13 +12,13 @@ from sqlmodel import col, select
 from bot.frozen import frozen
 from bot.models.members import InvitationStatus, Role
 from storage import elections
-from storage.account.delegations import HAS_OWN_ACCOUNT
+from storage.account.delegations import HAS_UNDELEGATED_ACCOUNT
 from storage.db.session import Session
 from storage.elections import CandidateStatus
 from storage.groups.tables import GROUP, IS_ACTIVE, MEMBERSHIP, STAKEHOLDER
 from storage.members import role_mappings
 from storage.members.alternates import ALTERNATE
-from storage.members.voter_history import RECORD_PERIOD, VOTER_HISTORY, has_vote
+from storage.members.voter_history import RECORD_DATE_LEAD_TIME, VOTER_HISTORY, has_vote
 from storage.polls import voter_rolls
 from storage.polls.polls import PollBase, PollRow
 from storage.polls.purpose import PollPurpose
@@ -36,16 +36,16 @@ class Recall:
     """The question of a recall poll, which is stored as the poll's subject."""
 
     group_id: int
-    holder: int
+    holder_number: int
     """The participant who would lose the office, or 0 if a coordinator would be added."""
-    successor: int
+    successor_number: int
     role: Role
     term_ends_at: datetime | None
     """The end of the holder's term when the poll opened."""
 
     def __str__(self) -> str:
         until = self.term_ends_at.isoformat() if self.term_ends_at else ""
-        return f"{self.group_id}/{self.holder}/{self.successor}/{self.role.value}/{until}"
+        return f"{self.group_id}/{self.holder_number}/{self.successor_number}/{self.role.value}/{until}"
 
     @classmethod
     def parse(cls, subject: str) -> Recall:
@@ -61,7 +61,7 @@ class OfficeVote:
 
     poll: PollBase
     role: Role
-    parties: frozenset[int]
+    party_numbers: frozenset[int]
     """The candidates, and the participants whose term is at stake."""
 
 
@@ -79,7 +79,7 @@ def get_office_vote(session: Session, poll: PollBase) -> OfficeVote:
     parties = (
         candidate.participant
         for candidate in candidates
-        if candidate.at_stake or candidate.status == CandidateStatus.STANDING
+        if candidate.is_term_at_stake or candidate.status == CandidateStatus.STANDING
     )
     return OfficeVote(poll, election.awarded_role, frozenset(parties))
 
@@ -121,11 +121,11 @@ class OfficeRoll:
     """The people who can take part in a vote about an office."""
 
     voters: tuple[OfficeVoter, ...]
-    reserved: Counter[str]
+    reserved_vote_counts: Counter[str]
     """By stakeholder group, the holders of a platform role who have not identified themselves. Only a current roll
     has any, because Discord does not tell who had a role on an earlier day."""
 
-    def includes(self, participant: int) -> bool:
+    def has_participant(self, participant: int) -> bool:
         """Return whether a participant is on the roll."""
         return any(voter.number == participant for voter in self.voters)
 
@@ -180,7 +180,7 @@ def _list_voters(
             past.c.deactivated_at.is_(None) | (past.c.deactivated_at > record_date),
             on_record_date(VOTER_HISTORY.c.had_vote, has_vote(past)),
             MEMBERSHIP.c.ended_at.is_(None) | MEMBERSHIP.c.is_removed | MEMBERSHIP.c.has_lost_platform_role,
-            HAS_OWN_ACCOUNT,  # A coordinator decides who uses any other membership.
+            HAS_UNDELEGATED_ACCOUNT,  # A coordinator decides who uses any other membership.
         )
         .order_by(past.c.id)
     )
@@ -195,7 +195,7 @@ def make_office_roll(session: Session, group_id: int, opens_at: datetime, closes
     It has the voters of the record date, less those who have since left of their own accord. A group that did not
     exist then, or had a single voter, uses its current roll: nobody decides alone.
     """
-    record_date = opens_at - RECORD_PERIOD
+    record_date = opens_at - RECORD_DATE_LEAD_TIME
     founded_at = session.scalars(sa.select(GROUP.c.created_at).where(GROUP.c.id == group_id)).one()
     if founded_at <= record_date:
         voters = _list_voters(session, group_id, record_date, opens_at, closes_at)
@@ -203,7 +203,7 @@ def make_office_roll(session: Session, group_id: int, opens_at: datetime, closes
             return OfficeRoll(voters, Counter())
     return OfficeRoll(
         _list_voters(session, group_id, opens_at, opens_at, closes_at),
-        role_mappings.count_unseen_voters(session, group_id),
+        role_mappings.count_unidentified_voters(session, group_id),
     )
 
 
@@ -219,7 +219,7 @@ def freeze_office_roll(session: Session, poll_id: int, roll: OfficeRoll) -> None
             "region": voter.region,
             "affiliation": voter.affiliation,
             "is_available": voter.is_available,
-            "exclusion": ExclusionReason.GONE if voter.is_deactivated else ExclusionReason.NONE,
+            "exclusion": ExclusionReason.LEFT_UNCOUNTED if voter.is_deactivated else ExclusionReason.NONE,
         }
         for voter in roll.voters
     ]

@@ -10,7 +10,7 @@ from storage.db.base import Model, datetime_column, get_table
 from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.groups.tables import IS_FACILITATOR, MEMBERSHIP, select_in_own_groups
-from storage.polls.polls import IS_TOP_LEVEL, POLL, QUESTION, PollRow
+from storage.polls.polls import IS_TOP_LEVEL, POLL, TRANSLATED_QUESTION_COLUMN, PollRow
 from storage.polls.states import PollStatus
 
 
@@ -21,7 +21,7 @@ class PendingOutcomeRow(Model, table=True):
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
     group_id: int = Field(foreign_key="group.id", index=True)
-    since: datetime = datetime_column()
+    pending_since: datetime = datetime_column()
     due_at: datetime = datetime_column()
 
 
@@ -34,7 +34,7 @@ class PendingOutcome(NamedTuple):
     """A pending outcome, with the key and the question of its poll."""
 
     group_id: int
-    since: datetime
+    pending_since: datetime
     due_at: datetime
     poll_key: str
     question: str
@@ -46,7 +46,7 @@ _PENDING = (
         PENDING_OUTCOME.c.pending_since,
         PENDING_OUTCOME.c.due_at,
         POLL.c.key,
-        QUESTION,
+        TRANSLATED_QUESTION_COLUMN,
     )
     .join_from(PENDING_OUTCOME, POLL, POLL.c.id == PENDING_OUTCOME.c.poll_id)
     .order_by(PENDING_OUTCOME.c.pending_since, PENDING_OUTCOME.c.poll_id)

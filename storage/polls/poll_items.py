@@ -13,8 +13,8 @@ from sqlmodel import col, func, select
 from sqlmodel.sql.expression import SelectOfScalar
 
 from storage.db.session import Session
-from storage.objections.objections import IS_UNRESOLVED, OBJECTION, OBJECTION_SUPPORTER, SUPPORTS
-from storage.polls.ballots import BALLOT, Ballot, is_withheld, select_counted
+from storage.objections.objections import IS_CURRENT_SUPPORT, IS_UNRESOLVED, OBJECTION, OBJECTION_SUPPORTER
+from storage.polls.ballots import BALLOT, Ballot, is_hidden_from_holder, select_counted
 from storage.polls.polls import POLL, POLL_CHANGE, PollBase, PollRow, make_poll_row
 from storage.polls.states import ExclusionReason, PollChangeKind, PollStatus
 from storage.polls.text_versions import contains_digest
@@ -123,8 +123,8 @@ class ItemRecusalCount(NamedTuple):
 
     poll_id: int
     stakeholder: str
-    voters: int
-    available: int
+    eligible_count: int
+    available_count: int
 
 
 _RECUSAL = ROLL_ENTRY.alias("recusal")
@@ -143,7 +143,7 @@ def count_item_recusals(session: Session, parent_id: int) -> list[ItemRecusalCou
         .where(_RECUSAL.c.poll_id.in_(select(PollRow.id).where(_is_active(parent_id))))
         .where(
             ROLL_ENTRY.c.exclusion.not_in(
-                [ExclusionReason.RECUSED, ExclusionReason.AWAY, ExclusionReason.GONE]
+                [ExclusionReason.RECUSED, ExclusionReason.AWAY, ExclusionReason.LEFT_UNCOUNTED]
             )
         )
         .group_by(_RECUSAL.c.poll_id, ROLL_ENTRY.c.stakeholder)
@@ -199,7 +199,7 @@ class ItemVote(NamedTuple):
     """None if they have no ballot that counts."""
     has_ballot: bool
     """True even if the ballot was cast on an earlier text."""
-    is_bulk: bool
+    is_cast_for_all_items: bool
     """Whether it was cast for all items at once, so that the next such vote replaces it."""
     has_objection: bool
     """Whether they raised or support an open objection to the item."""
@@ -215,7 +215,7 @@ class RegionalCount(NamedTuple):
     item_number: str
     region: str
     choice: str
-    voters: int
+    eligible_count: int
 
 
 def _select_votable(
@@ -238,7 +238,7 @@ def list_item_votes(session: Session, parent_id: int, membership_id: int, number
     )
     supports = (
         sa.exists()
-        .where(SUPPORTS, OBJECTION_SUPPORTER.c.participant == number)
+        .where(IS_CURRENT_SUPPORT, OBJECTION_SUPPORTER.c.participant == number)
         .correlate_except(OBJECTION_SUPPORTER)
     )
     objects = sa.exists().where(
@@ -248,7 +248,9 @@ def list_item_votes(session: Session, parent_id: int, membership_id: int, number
         POLL.c.id,
         POLL.c.item_number,
         POLL.c.text_versions,
-        sa.case((_IS_COUNTED, sa.case((is_withheld(_ITEM_BALLOT), ""), else_=_ITEM_BALLOT.c.choice))),
+        sa.case(
+            (_IS_COUNTED, sa.case((is_hidden_from_holder(_ITEM_BALLOT), ""), else_=_ITEM_BALLOT.c.choice))
+        ),
         _ITEM_BALLOT.c.choice.is_not(None),
         func.coalesce(salt.scalar_subquery() == _ITEM_BALLOT.c.choice_salt, sa.false()),
         objects.correlate_except(OBJECTION),
@@ -257,7 +259,7 @@ def list_item_votes(session: Session, parent_id: int, membership_id: int, number
     return [ItemVote(*row) for row in session.exec(query).all()]
 
 
-def find_differing_item(session: Session, parent_id: int, number: int) -> int | None:
+def find_differing_item_id(session: Session, parent_id: int, number: int) -> int | None:
     """Return the id of any item on which a participant's vote is missing or differs from that on the parent poll."""
     on_parent = (BALLOT.c.poll_id == parent_id) & (BALLOT.c.membership_id == ROLL_ENTRY.c.membership_id)
     is_same = sa.exists().where(
@@ -265,7 +267,7 @@ def find_differing_item(session: Session, parent_id: int, number: int) -> int | 
         _ITEM_BALLOT.c.membership_id == BALLOT.c.membership_id,
         _ITEM_BALLOT.c.choice == BALLOT.c.choice,
         _IS_COUNTED,
-        ~is_withheld(_ITEM_BALLOT),
+        ~is_hidden_from_holder(_ITEM_BALLOT),
     )
     query = (
         sa.select(POLL.c.id)
@@ -376,9 +378,9 @@ def mark_voters_finished(
     session.exec(query.values(is_unfinished=False))
 
 
-def list_unfinished_voters(session: Session, parent_id: int, after_id: int, limit: int) -> list[int]:
+def list_unfinished_membership_ids(session: Session, parent_id: int, after_id: int, limit: int) -> list[int]:
     """List the next membership ids after `after_id` whose ballots are marked as unfinished."""
     query = select(Ballot.membership_id).where(
-        Ballot.poll_id == parent_id, Ballot.membership_id > after_id, Ballot.unfinished
+        Ballot.poll_id == parent_id, Ballot.membership_id > after_id, Ballot.is_unfinished
     )
     return list(session.exec(query.order_by(col(Ballot.membership_id)).limit(limit)))

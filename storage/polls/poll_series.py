@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlmodel import Field, col, select
 from sqlmodel.sql.expression import SelectOfScalar
 
-from storage.db.base import Model, StoredText, datetime_column, get_table
+from storage.db.base import Model, RetainedText, datetime_column, get_table
 from storage.db.session import Session
 from storage.polls.polls import PollRow
 from storage.polls.states import PollStatus
@@ -19,9 +19,9 @@ class PollRecurrence(Model, table=True):
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
     series_id: int = Field(index=True)
     """The id of the first poll of the series."""
-    rule: StoredText
-    timezone: StoredText
-    anchor: datetime = datetime_column()
+    rule: RetainedText
+    timezone: RetainedText
+    series_starts_at: datetime = datetime_column()
 
 
 POLL_RECURRENCE = get_table(PollRecurrence)

@@ -5,23 +5,23 @@ from datetime import datetime
 import sqlalchemy as sa
 from sqlmodel import Field
 
-from storage.db.base import Model, StoredText, datetime_column
+from storage.db.base import Model, RetainedText, datetime_column
 
 
 class PollPurpose(Model):
     """What is carried out automatically when a poll passes."""
 
-    purpose: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    purpose: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The name under which a feature carries out the result. Empty if there is none."""
-    subject: StoredText = Field(default="", index=True, sa_column_kwargs={"server_default": ""})
+    subject: RetainedText = Field(default="", index=True, sa_column_kwargs={"server_default": ""})
     """What that feature needs to carry it out, such as the key of an entity."""
-    participant_numbers: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    participant_numbers: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The numbers of the participants whom the poll is about, separated by spaces. A ranking has one per option."""
-    audit_question: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    audit_question: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The question as the audit log has it, with "participant 3" for each name. Empty if it names nobody."""
-    needs_half_turnout: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
+    requires_half_turnout: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
     """Whether half of all members must vote, however long the poll is open."""
-    failure: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    failure: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     """Why the result could not be carried out, as a packed reply."""
     failed_at: datetime | None = datetime_column(default=None, nullable=True)
 

@@ -9,7 +9,7 @@ from sqlmodel import col, select
 from storage.audit import AUDIT_ENTRY
 from storage.db.base import ReadModel, short_id_column
 from storage.db.session import Session
-from storage.polls.ballots import BALLOT, SECRET_VOTER, VOTED_SECRETLY
+from storage.polls.ballots import BALLOT, SECRET_VOTER, SECRET_VOTER_ROLL_JOIN
 from storage.polls.polls import IS_TOP_LEVEL, POLL, PollBase, PollRow
 from storage.polls.states import PollStatus
 from storage.polls.text_versions import contains_digest
@@ -19,21 +19,21 @@ from storage.polls.voter_rolls import ROLL_ENTRY
 class CombinedTurnout(NamedTuple):
     """The number of people who voted, and of those who could. Each person counts once."""
 
-    voted: int
-    members: int
+    voter_count: int
+    eligible_count: int
 
 
 class StakeholderVoteCount(NamedTuple):
     """The number of votes cast by a stakeholder group."""
 
     stakeholder: str
-    votes: int
+    vote_count: int
 
 
 class PollWithDeadline(PollBase, ReadModel):
     """A poll with the number of its audit entries, and the time of the newest one."""
 
-    entry_count: int
+    audit_entry_count: int
     changed_at: datetime
 
 
@@ -53,7 +53,7 @@ def get_combined_turnout(session: Session, group_id: int, since: datetime) -> Co
     voted = sa.exists().where(
         BALLOT.c.poll_id == ROLL_ENTRY.c.poll_id, BALLOT.c.membership_id == ROLL_ENTRY.c.membership_id
     )
-    voter = sa.case((voted | sa.exists().where(VOTED_SECRETLY), ROLL_ENTRY.c.membership_id))
+    voter = sa.case((voted | sa.exists().where(SECRET_VOTER_ROLL_JOIN), ROLL_ENTRY.c.membership_id))
     query = (
         sa.select(sa.func.count(voter.distinct()), sa.func.count(ROLL_ENTRY.c.membership_id.distinct()))
         .join_from(ROLL_ENTRY, POLL, POLL.c.id == ROLL_ENTRY.c.poll_id)

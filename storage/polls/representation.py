@@ -49,7 +49,7 @@ def _match_entry(poll_id: int, number: int) -> sa.ColumnElement[bool]:
 
 def get_roll_roles(session: Session, poll_id: int, number: int) -> tuple[str, ...]:
     """Return the platform roles that a voter had when the poll opened, as far as they are known."""
-    return session.scalar(select(RollEntryRow.roles).where(_match_entry(poll_id, number))) or ()
+    return session.scalar(select(RollEntryRow.platform_role_ids).where(_match_entry(poll_id, number))) or ()
 
 
 def limit_roll_roles(session: Session, poll_id: int, number: int, possible: Collection[str]) -> None:

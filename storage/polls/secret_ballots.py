@@ -20,10 +20,10 @@ from sqlmodel import Field, col, select
 from bot.errors import CommandError, ErrorCode
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
-from storage.db.base import Model, StoredText, get_table
+from storage.db.base import Model, RetainedText, get_table
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore, upsert
-from storage.polls.ballots import SECRET_VOTER, VOTED_SECRETLY, SecretVoter
+from storage.polls.ballots import SECRET_VOTER, SECRET_VOTER_ROLL_JOIN, SecretVoter
 from storage.polls.polls import PollRow
 from storage.polls.states import PollStatus, VoteVisibility
 from storage.polls.voter_rolls import ROLL_ENTRY
@@ -35,7 +35,7 @@ class PollSecret(Model, table=True):
     __tablename__ = "poll_secret"
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
-    secret: StoredText
+    secret: RetainedText
 
 
 class SecretBallot(Model, table=True):
@@ -45,17 +45,17 @@ class SecretBallot(Model, table=True):
     __table_args__ = ({"sqlite_with_rowid": False},)
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
-    tag: StoredText = Field(primary_key=True)
-    choice: StoredText
+    tag: RetainedText = Field(primary_key=True)
+    encrypted_choice: RetainedText
 
 
 POLL_SECRET = get_table(PollSecret)
 SECRET_BALLOT = get_table(SecretBallot)
-PADDED_LENGTH = 160
+PADDED_CHOICE_LENGTH = 160
 """The length in characters to which each choice is padded, so that its size reveals nothing. No choice is longer."""
 NONCE_BYTES = 12
 """The length of a nonce, in bytes."""
-BATCH_SIZE = 500
+BALLOT_READ_BATCH_SIZE = 500
 """The number of ballots that are read at once. It bounds memory, and is below every limit on bound parameters."""
 
 
@@ -82,7 +82,7 @@ class BallotCipher:
         """Encrypt a choice. The nonce is derived from `nonce_seed`, which must never be reused."""
         nonce = sha256(nonce_seed.encode()).digest()[:NONCE_BYTES]
         return base64.b64encode(
-            nonce + self._cipher.encrypt(nonce, choice.ljust(PADDED_LENGTH).encode(), tag.encode())
+            nonce + self._cipher.encrypt(nonce, choice.ljust(PADDED_CHOICE_LENGTH).encode(), tag.encode())
         ).decode()
 
     def decrypt(self, ciphertext: str, tag: str) -> str:
@@ -93,7 +93,7 @@ class BallotCipher:
 
 def add_secret(session: Session, poll_id: int, secret: str) -> None:
     """Store the secret of a poll that opens."""
-    session.changes_secrets = True
+    session.has_changed_poll_secrets = True
     session.add(PollSecret(poll_id=poll_id, secret=secret))
 
 
@@ -169,7 +169,7 @@ def move_secret_ballot(
         cast_secret_ballot(session, poll_id, new_membership_id, choice, nonce_seed, is_final=was_final)
 
 
-def set_final(session: Session, group_id: int, membership_id: int) -> None:
+def mark_ballots_final(session: Session, group_id: int, membership_id: int) -> None:
     """Make the membership's ballots in open polls final, because the membership passes to another person."""
     not_ended = select(PollRow.id).where(PollRow.group_id == group_id, col(PollRow.ended_at).is_(None))
     own = col(SecretVoter.poll_id).in_(not_ended), col(SecretVoter.membership_id) == membership_id
@@ -187,9 +187,9 @@ def is_final(session: Session, poll_id: int, membership_id: int) -> bool:
 def read_own_choice(session: Session, poll_id: int, membership_id: int, auth: AuthLevel) -> str:
     """Return a voter's own choice. This is the only way to read a single secret ballot.
 
-    It is empty without a ballot, after the close, for a final ballot, and below `AuthLevel.REPORTED_SESSION`.
+    It is empty without a ballot, after the close, for a final ballot, and below `AuthLevel.SESSION_WITH_CHANGE_NOTICE`.
     """
-    if auth < AuthLevel.REPORTED_SESSION or is_final(session, poll_id, membership_id):
+    if auth < AuthLevel.SESSION_WITH_CHANGE_NOTICE or is_final(session, poll_id, membership_id):
         return ""
     return _decrypt(session, poll_id, membership_id)
 
@@ -200,7 +200,7 @@ def _decrypt(session: Session, poll_id: int, membership_id: int) -> str:
         return ""
     own_tag = compute_tag(secret, membership_id)
     own = SecretBallot.poll_id == poll_id, SecretBallot.tag == own_tag
-    ciphertext = session.exec(select(SecretBallot.choice).where(*own)).first()
+    ciphertext = session.exec(select(SecretBallot.encrypted_choice).where(*own)).first()
     return BallotCipher(secret).decrypt(ciphertext, own_tag) if ciphertext else ""
 
 
@@ -213,13 +213,13 @@ def iter_choices(session: Session, poll_id: int) -> Iterator[tuple[str, str]]:
     secret = _get_secret(session, poll_id)
     cipher = BallotCipher(secret)
     voters = sa.select(SECRET_VOTER.c.membership_id, ROLL_ENTRY.c.stakeholder).join_from(
-        SECRET_VOTER, ROLL_ENTRY, VOTED_SECRETLY
+        SECRET_VOTER, ROLL_ENTRY, SECRET_VOTER_ROLL_JOIN
     )
-    ballots = select(SecretBallot.tag, SecretBallot.choice).where(SecretBallot.poll_id == poll_id)
+    ballots = select(SecretBallot.tag, SecretBallot.encrypted_choice).where(SecretBallot.poll_id == poll_id)
     with session.exec(
         voters.where(SECRET_VOTER.c.poll_id == poll_id).order_by(SECRET_VOTER.c.membership_id)
     ) as rows:
-        for chunk in rows.partitions(BATCH_SIZE):
+        for chunk in rows.partitions(BALLOT_READ_BATCH_SIZE):
             stakeholders = {
                 compute_tag(secret, membership_id): stakeholder for membership_id, stakeholder in chunk
             }
@@ -247,12 +247,12 @@ def renew_secret(session: Session, poll_id: int, secret: str) -> None:
 
 def destroy_secret(session: Session, poll_id: int) -> None:
     """Delete a poll's secret and ballots, also from the database files. The turnout is kept."""
-    session.changes_secrets = True
+    session.has_changed_poll_secrets = True
     session.exec(sa.delete(SecretBallot).where(col(SecretBallot.poll_id) == poll_id))
     session.exec(sa.delete(PollSecret).where(col(PollSecret.poll_id) == poll_id))
 
 
-def list_polls_without_secret(session: Session) -> list[str]:
+def list_poll_keys_without_secret(session: Session) -> list[str]:
     """List the keys of the open secret polls whose secret is missing."""
     has_secret = sa.exists().where(col(PollSecret.poll_id) == PollRow.id)
     query = select(PollRow.key).where(

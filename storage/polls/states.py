@@ -17,7 +17,7 @@ class VoteVisibility(StrEnum):
 
     OPEN = "open"
     """Each vote is visible by name at any time."""
-    AFTER = "after"
+    AFTER_CLOSE = "after"
     """Only the turnout is visible until the poll closes."""
     SECRET = "secret"  # noqa: S105
     """Individual votes are never visible."""
@@ -64,7 +64,7 @@ class ExclusionReason(StrEnum):
     RECUSED = "recused"
     AWAY = "away"
     """They are away for the whole poll, and an alternate votes instead."""
-    GONE = "gone"
+    LEFT_UNCOUNTED = "gone"
     """They left the channel without voting, and are no longer counted."""
-    LEFT = "left"
+    LEFT_STILL_COUNTED = "left"
     """They left the channel but are still counted: they have voted, or the quorum would become too low."""

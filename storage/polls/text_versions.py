@@ -23,7 +23,7 @@ from sqlalchemy.sql.functions import FunctionElement
 from sqlmodel import Field
 
 from bot.frozen import frozen
-from storage.db.base import Model, StoredStrings, StoredText, enum_column, strings_column
+from storage.db.base import Model, RetainedStrings, RetainedText, enum_column, strings_column
 from storage.polls.states import PollStatus
 from storage.polls.translations import Translations, parse_translations
 
@@ -44,27 +44,27 @@ def compute_digest(*texts: object) -> str:
 class TextVersions:
     """The digests that a poll lists."""
 
-    current: Mapping[str, str]
+    current_digests: Mapping[str, str]
     """By language, the digest for a vote that is cast now."""
-    older: Mapping[str, str]
+    older_digests: Mapping[str, str]
     """Earlier digests that still count, with their language: a spelling was corrected, or a translation added."""
-    shown: Mapping[str, Sequence[str]]
+    button_digests: Mapping[str, Sequence[str]]
     """The digests on buttons, newest first, each with the languages whose translation has changed since."""
 
     def is_counted(self, digest: str) -> bool:
         """Return whether a ballot with this digest counts."""
-        return digest in self.current.values() or digest in self.older
+        return digest in self.current_digests.values() or digest in self.older_digests
 
     def get_voter_digest(self, languages: Iterable[str]) -> str:
         """Return the digest for a voter who reads these languages, in order of preference."""
         for language in languages:
-            if language in self.current:
-                return self.current[language]
-        return self.current[ALL_LANGUAGES]
+            if language in self.current_digests:
+                return self.current_digests[language]
+        return self.current_digests[ALL_LANGUAGES]
 
-    def is_current(self, shown: str, languages: Iterable[str]) -> bool:
+    def is_button_current(self, shown: str, languages: Iterable[str]) -> bool:
         """Return whether a button with this digest still means the same to a reader of these languages."""
-        return shown in self.shown and set(self.shown[shown]).isdisjoint(languages)
+        return shown in self.button_digests and set(self.button_digests[shown]).isdisjoint(languages)
 
     def after_edit(self, current: Mapping[str, str], shown: str, changed: str | None) -> TextVersions:
         """Return the digests after an edit.
@@ -73,7 +73,10 @@ class TextVersions:
         """
         if changed == ALL_LANGUAGES:
             return TextVersions(current, {}, {shown: ()})
-        counted = {**self.older, **{digest: language for language, digest in self.current.items()}}
+        counted = {
+            **self.older_digests,
+            **{digest: language for language, digest in self.current_digests.items()},
+        }
         older = {
             digest: language
             for digest, language in counted.items()
@@ -81,7 +84,7 @@ class TextVersions:
         }
         buttons = {
             digest: sorted({*since, changed}) if changed else since
-            for digest, since in islice(self.shown.items(), _MAX_BUTTON_VERSIONS)
+            for digest, since in islice(self.button_digests.items(), _MAX_BUTTON_VERSIONS)
             if digest != shown
         }
         return TextVersions(current, older, {shown: (), **buttons})
@@ -97,9 +100,9 @@ def format_text_versions(versions: TextVersions) -> str:
     """Serialize digests for the `text_versions` column."""
     return _as_stored(
         {
-            "current_digests": versions.current,
-            "older_digests": versions.older,
-            "button_digests": versions.shown,
+            "current_digests": versions.current_digests,
+            "older_digests": versions.older_digests,
+            "button_digests": versions.button_digests,
         }
     )
 
@@ -111,8 +114,8 @@ class ExtraPollTexts(Model):
     and appears in the audit log, in the details and on the web page.
     """
 
-    text: StoredText = ""
-    link: StoredText = ""
+    text: RetainedText = ""
+    link: RetainedText = ""
 
     @staticmethod
     def extract(source: object) -> dict[str, Any]:
@@ -124,32 +127,32 @@ class PollTexts(ExtraPollTexts):
     """The columns of a poll from which its digests are computed."""
 
     id: int = Field(default=None, primary_key=True)
-    key: StoredText = Field(unique=True)
-    item_number: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    key: RetainedText = Field(unique=True)
+    item_number: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The number that an item has in the text, such as "35.2". Empty unless this is an item."""
     state: PollStatus = enum_column(PollStatus)
-    question: StoredText
-    options: StoredStrings = strings_column()
+    question: RetainedText
+    options: RetainedStrings = strings_column()
     """Empty if the method defines the options."""
-    translations: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    translations: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The texts in other languages, as JSON: see `translations.py`."""
-    text_versions: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    text_versions: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The digests of the texts for which votes count, as JSON: see `TextVersions`."""
 
     @property
-    def translated(self) -> Translations:
+    def parsed_translations(self) -> Translations:
         """The texts in other languages."""
         return parse_translations(self.translations)
 
     @property
-    def digests(self) -> TextVersions:
+    def parsed_text_versions(self) -> TextVersions:
         """The digests of the texts for which votes count."""
         return parse_text_versions(self.text_versions)
 
     @property
-    def digest(self) -> str:
+    def current_text_digest(self) -> str:
         """The digest of all current texts, for buttons and the audit log. Empty until the poll opens."""
-        return next(iter(self.digests.shown), "")
+        return next(iter(self.parsed_text_versions.button_digests), "")
 
 
 class _Position(FunctionElement[int]):

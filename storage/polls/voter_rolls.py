@@ -18,8 +18,8 @@ from bot.i18n import Text
 from bot.models.members import Role
 from storage.db.base import (
     Model,
-    StoredStrings,
-    StoredText,
+    RetainedStrings,
+    RetainedText,
     enum_column,
     get_table,
     personal_column,
@@ -28,12 +28,12 @@ from storage.db.base import (
 from storage.db.session import Session
 from storage.groups.tables import (
     ACCOUNT,
+    CURRENT_MEMBERSHIP_INDEX_HINT,
     IS_ACTIVE,
     IS_CURRENT,
     IS_DEACTIVATED,
     MEMBERSHIP,
     STAKEHOLDER,
-    USE_CURRENT_INDEX,
     is_new_member,
 )
 from storage.members import role_mappings
@@ -49,23 +49,23 @@ class RollEntryRow(Model, table=True):
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
     membership_id: int = personal_column(
-        Text("places on rolls"), kept=True, foreign_key="membership.id", primary_key=True
+        Text("places on rolls"), survives_erasure=True, foreign_key="membership.id", primary_key=True
     )
     number: int
-    stakeholder: StoredText
-    role: StoredText
-    region: StoredText
-    affiliation: StoredText
-    available: bool
+    stakeholder: RetainedText
+    role: RetainedText
+    region: RetainedText
+    affiliation: RetainedText
+    is_available: bool
     """False if the member is away for the whole poll."""
     exclusion: ExclusionReason = enum_column(
         ExclusionReason, default=ExclusionReason.NONE, sa_column_kwargs={"server_default": ""}
     )
     exclusion_seq: int = Field(default=0, sa_column_kwargs={"server_default": sa.text("0")})
     """The audit entry that explains `exclusion`, or 0."""
-    alternate_for: int = Field(default=0, sa_column_kwargs={"server_default": sa.text("0")})
+    represented_participant: int = Field(default=0, sa_column_kwargs={"server_default": sa.text("0")})
     """The participant for whom this alternate votes, or 0."""
-    roles: StoredStrings = strings_column(sa_column_kwargs={"server_default": "[]"})
+    platform_role_ids: RetainedStrings = strings_column(sa_column_kwargs={"server_default": "[]"})
     """For a member by platform role, the roles that they can represent in this poll."""
 
 
@@ -116,8 +116,8 @@ class RollSize(NamedTuple):
     """The number of voters that a stakeholder group has on a roll, and how many of them are available."""
 
     stakeholder: str
-    voters: int
-    available: int
+    eligible_count: int
+    available_count: int
 
 
 class RollEntry(NamedTuple):
@@ -125,15 +125,15 @@ class RollEntry(NamedTuple):
 
     stakeholder: str
     number: int
-    available: bool
+    is_available: bool
 
 
 class RollSection(NamedTuple):
     """The participants on a roll who have the same stakeholder group and availability."""
 
     stakeholder: str
-    available: bool
-    numbers: list[int]
+    is_available: bool
+    participant_numbers: list[int]
 
 
 _STAKEHOLDER_NAME = func.coalesce(STAKEHOLDER.c.name, "")
@@ -177,9 +177,9 @@ def list_current_sizes(
 def count_eligible_voters(session: Session, group_id: int) -> Counter[str]:
     """Count by stakeholder group who could vote in a poll that opens now, including unidentified role holders."""
     sizes = sa.select(_STAKEHOLDER_NAME, func.count()).select_from(_MEMBERS)
-    query = sizes.where(_can_vote(group_id), USE_CURRENT_INDEX).group_by(_STAKEHOLDER_NAME)
+    query = sizes.where(_can_vote(group_id), CURRENT_MEMBERSHIP_INDEX_HINT).group_by(_STAKEHOLDER_NAME)
     members: dict[str, int] = dict(session.exec(query).all())
-    return Counter(members) + role_mappings.count_unseen_voters(session, group_id)
+    return Counter(members) + role_mappings.count_unidentified_voters(session, group_id)
 
 
 def count_quorum_base(
@@ -264,7 +264,7 @@ def remove_from_roll(session: Session, poll_id: int, membership_id: int) -> None
 
 # Reading a roll
 
-_ENTRIES = select(RollEntryRow.stakeholder, RollEntryRow.number, RollEntryRow.available)
+_ENTRIES = select(RollEntryRow.stakeholder, RollEntryRow.number, RollEntryRow.is_available)
 
 
 def find_by_number(session: Session, poll_id: int, number: int) -> RollEntry | None:

@@ -31,9 +31,11 @@ class RotationOptOut(Model, table=True):
     __tablename__ = "rotation_opt_out"
 
     rotation_id: int = Field(foreign_key="rotation.id", primary_key=True)
-    participant: int = personal_column(Text("rotations that you stayed out of"), kept=True, primary_key=True)
+    participant: int = personal_column(
+        Text("rotations that you stayed out of"), survives_erasure=True, primary_key=True
+    )
     is_opted_out: bool
-    since: datetime = datetime_column()
+    changed_at: datetime = datetime_column()
 
 
 class TurnHolder(NamedTuple):
@@ -51,7 +53,7 @@ class PoolMember(NamedTuple):
     name: str
     stakeholder_id: int
     region: str
-    since: datetime
+    eligible_since: datetime
     is_opted_out: bool = False
     is_reachable: bool = True
     """False if they have neither a chat account nor email notifications, and would not learn of a turn."""
@@ -86,7 +88,7 @@ def get_pool_members(
         now: The current time. Absences that have ended by then are left out.
         only_number: A participant number. If it is given, nobody else is read.
     """
-    named = parse_numbers(rotation.participants)
+    named = parse_numbers(rotation.participant_numbers)
     conditions = [MEMBERSHIP.c.group_id == rotation.group_id]
     if only_number is not None:
         conditions.append(MEMBERSHIP.c.number == only_number)

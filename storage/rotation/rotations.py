@@ -8,7 +8,7 @@ from typing import NamedTuple
 import sqlalchemy as sa
 from sqlmodel import Field, col, select
 
-from storage.db.base import Model, StoredText, datetime_column, get_table
+from storage.db.base import Model, RetainedText, datetime_column, get_table
 from storage.db.session import Session
 from storage.engine.dead_letters import IS_FAILED
 from storage.engine.outbox import OUTBOX
@@ -22,38 +22,38 @@ class Rotation(Model, table=True):
     __table_args__ = (sa.UniqueConstraint("group_id", "number"),)
 
     id: int = Field(default=None, primary_key=True)
-    key: StoredText = Field(unique=True)
+    key: RetainedText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id")
     number: int
-    role: StoredText
-    rule: StoredText
+    role: RetainedText
+    recurrence: RetainedText
     """The recurrence rule."""
-    anchor: datetime = datetime_column()
+    series_starts_at: datetime = datetime_column()
     """The first occurrence of the rule."""
-    pool: StoredText
+    stakeholder_group_ids: RetainedText
     """The ids of the stakeholder groups that take part, or empty for all."""
-    share: StoredText
+    turn_sharing: RetainedText
     holders_per_turn: int
-    seed: StoredText
+    tiebreak_seed: RetainedText
     """The seed that breaks ties in the order."""
     created_at: datetime = datetime_column()
-    ended: bool = False
-    platform_role: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    has_ended: bool = False
+    platform_role_address: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The address of a role or user group that moves with each turn. `platform_role_name` is like "@facilitator"."""
-    platform_role_name: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
-    participants: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    platform_role_name: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
+    participant_numbers: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The numbers of the participants, if they were named individually. Otherwise `stakeholder_group_ids` applies."""
-    draw_pool: StoredText = ""
+    draw_participant_numbers: RetainedText = ""
     """The participants of the latest draw, in their announced order."""
-    draw_sources: StoredText = ""
+    draw_sources: RetainedText = ""
     """The sources of randomness of the latest draw, one on each line."""
-    draw_values: StoredText = ""
+    draw_values: RetainedText = ""
     """The numbers from those sources, or empty until they are known."""
-    drawn_order: StoredText = ""
+    drawn_order: RetainedText = ""
     """The order that resulted from the latest completed draw."""
     affiliation_limit: int = Field(default=0, sa_column_kwargs={"server_default": sa.text("0")})
     """How many people of one organisation may have a turn before everyone else has had one, or 0 for no limit."""
-    draw_affiliations: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    draw_affiliations: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The participants of each organisation that exceeds `affiliation_limit`, one organisation on each line."""
 
     @property
@@ -102,16 +102,16 @@ def list_rotations(session: Session, group_id: int) -> list[Rotation]:
 
 def list_active(session: Session, group_id: int) -> list[Rotation]:
     """List a group's rotations that have not ended, oldest first."""
-    return [rotation for rotation in list_rotations(session, group_id) if not rotation.ended]
+    return [rotation for rotation in list_rotations(session, group_id) if not rotation.has_ended]
 
 
 class FailedRoleSync(NamedTuple):
     """A platform role that the bot was not allowed to assign."""
 
     group_id: int
-    key: str
-    address: str
-    name: str
+    rotation_key: str
+    platform_role_address: str
+    platform_role_name: str
 
 
 _IS_REFUSED = (OUTBOX.c.address == ROTATION.c.platform_role_address) & IS_FAILED & ~ROTATION.c.has_ended

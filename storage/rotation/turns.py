@@ -14,7 +14,7 @@ from bot.i18n import Text
 from storage.db.base import (
     Model,
     ReadModel,
-    StoredText,
+    RetainedText,
     datetime_column,
     enum_column,
     get_table,
@@ -29,7 +29,7 @@ from storage.groups.tables import (
     is_in_own_group,
     select_in_own_groups,
 )
-from storage.members.memberships import name_column, select_latest_membership_id
+from storage.members.memberships import participant_name_column, select_latest_membership_id
 from storage.rotation.pools import TurnHolder
 from storage.rotation.rotations import ROTATION
 
@@ -52,12 +52,12 @@ class TurnStatus(StrEnum):
 class AssigneeStatus(StrEnum):
     """The status of an assignment. The first three hold the turn; the others held it or were its backup."""
 
-    ASKED = "asked"
+    AWAITING_CONFIRMATION = "asked"
     CONFIRMED = "confirmed"
     AWAY = "away"
     """They are away during their running turn, so the backup can take it."""
     DECLINED = "declined"
-    REFUSED = "refused"
+    DECLINED_AS_BACKUP = "refused"
     """They were only the backup, and declined."""
     SWAPPED = "swapped"
     TAKEN_OVER = "taken"
@@ -68,7 +68,11 @@ class AssigneeStatus(StrEnum):
     """They are away, or do not take part any more."""
 
 
-_HOLDING_STATUSES: Final = (AssigneeStatus.ASKED, AssigneeStatus.CONFIRMED, AssigneeStatus.AWAY)
+_HOLDING_STATUSES: Final = (
+    AssigneeStatus.AWAITING_CONFIRMATION,
+    AssigneeStatus.CONFIRMED,
+    AssigneeStatus.AWAY,
+)
 
 
 class TurnBase(Model):
@@ -80,7 +84,7 @@ class TurnBase(Model):
     """
 
     id: int = Field(default=None, primary_key=True)
-    key: StoredText = Field(unique=True)
+    key: RetainedText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id")
     rotation_id: int = Field(foreign_key="rotation.id")
     number: int
@@ -88,12 +92,12 @@ class TurnBase(Model):
     ends_at: datetime = datetime_column()
     state: TurnStatus = enum_column(TurnStatus, default=TurnStatus.PLANNED)
     backup_number: int = personal_column(
-        Text("turns for which you are the backup, and swaps"), kept=True, default=0
+        Text("turns for which you are the backup, and swaps"), survives_erasure=True, default=0
     )
-    sequence: int = 0
+    calendar_sequence: int = 0
     changed_at: datetime = datetime_column()
-    swap_by: int = personal_column(kept=True, default=0)
-    swap_with: int = personal_column(kept=True, default=0)
+    swap_requester_number: int = personal_column(survives_erasure=True, default=0)
+    swap_partner_number: int = personal_column(survives_erasure=True, default=0)
     swap_turn_id: int | None = Field(default=None, foreign_key="turn.id", index=True)
 
 
@@ -114,11 +118,11 @@ class TurnAssignmentBase(Model):
 
     id: int = Field(default=None, primary_key=True)
     turn_id: int = Field(foreign_key="turn.id", index=True)
-    participant: int = personal_column(Text("turns"), kept=True)
+    participant: int = personal_column(Text("turns"), survives_erasure=True)
     stakeholder_id: int
     region: str = personal_column()
     state: AssigneeStatus = enum_column(AssigneeStatus)
-    since: datetime = datetime_column()
+    changed_at: datetime = datetime_column()
 
 
 class TurnAssignment(TurnAssignmentBase, table=True):
@@ -170,9 +174,9 @@ class Turn(TurnBase, ReadModel):
         former_holders = (
             assignee
             for assignee in self.assignees
-            if not assignee.holds_turn and assignee.state != AssigneeStatus.REFUSED
+            if not assignee.holds_turn and assignee.state != AssigneeStatus.DECLINED_AS_BACKUP
         )
-        return max(former_holders, key=lambda assignee: assignee.since, default=None)
+        return max(former_holders, key=lambda assignee: assignee.changed_at, default=None)
 
     def find_assignment(self, participant: int) -> TurnAssignee | None:
         """Return a participant's latest assignment to this turn, or None."""
@@ -194,7 +198,7 @@ _TURNS = (
         ROTATION.c.key.label("rotation_key"),
         GROUP.c.name.label("group_name"),
         GROUP.c.timezone,
-        name_column(TURN.c.group_id, TURN.c.backup_number).label("backup_name"),
+        participant_name_column(TURN.c.group_id, TURN.c.backup_number).label("backup_name"),
     )
     # The group id in both joins lets PostgreSQL use an index on each table, whether it is given a group or a rotation.
     .join_from(
@@ -302,11 +306,11 @@ def make_inbox_query(*states: TurnStatus) -> sa.Select[Any]:
 # Changes
 
 
-def edit_turn(session: Session, turn_id: int, now: datetime) -> TurnRow:
+def get_row_for_edit(session: Session, turn_id: int, now: datetime) -> TurnRow:
     """Return a turn's row, after advancing its calendar revision. A `Turn` that was read earlier stays as it was."""
     row = session.get_one(TurnRow, turn_id)
     row.changed_at = now
-    row.sequence += 1
+    row.calendar_sequence += 1
     return row
 
 
@@ -321,10 +325,10 @@ def assign_turn(
             stakeholder_id=participant.stakeholder_id,
             region=participant.region,
             state=state,
-            since=since,
+            changed_at=since,
         )
     )
-    edit_turn(session, turn.id, since)
+    get_row_for_edit(session, turn.id, since)
 
 
 def set_assignment_status(
@@ -332,14 +336,14 @@ def set_assignment_status(
 ) -> None:
     """Set the status of an assignment."""
     row = session.get_one(TurnAssignment, assignment_id)
-    row.state, row.since = state, since
+    row.state, row.changed_at = state, since
 
 
 def release_assignee(session: Session, holder: TurnAssignee, state: AssigneeStatus, now: datetime) -> None:
     """Take a turn from its holder, and cancel the swap requests that involve it."""
     set_assignment_status(session, holder.id, state, now)
     cancel_swaps(session, holder.turn_id)
-    edit_turn(session, holder.turn_id, now)
+    get_row_for_edit(session, holder.turn_id, now)
 
 
 def delete_assignments(session: Session, turn_id: int) -> None:

@@ -81,7 +81,7 @@ class PlatformDriver(ABC):
         """Advance the clock, then run the member syncs and jobs that are due."""
         assert isinstance(self.app.clock, VirtualClock | OffsetClock)
         await advance_clock(self.app.clock, self.app.scheduler, timedelta(**duration))
-        await self.member_sync.sync_due()
+        await self.member_sync.process_due_requests()
         await self.app.scheduler.run_pending()
 
     async def restart_sync(self) -> None:
@@ -109,15 +109,17 @@ class ConsolePlatformDriver(PlatformDriver):
 
     def set_account(self, name: str, *, in_channel: bool, has_role: bool) -> None:
         callers = self.world.simulation.users
-        holders = callers.roles.setdefault(ROLE, set())
-        (callers.deactivated.discard if in_channel else callers.deactivated.add)(make_console_account(name))
+        holders = callers.accounts_by_role.setdefault(ROLE, set())
+        (callers.deactivated_accounts.discard if in_channel else callers.deactivated_accounts.add)(
+            make_console_account(name)
+        )
         (holders.add if has_role else holders.discard)(make_console_account(name))
 
     def set_bot_removed(self, *, removed: bool) -> None:
         self.bot_removed = removed
 
     async def send_event(self, name: str, change: str) -> None:
-        await self.world.dispatch(self.world.simulation.users.make_status_request(name))
+        await self.world.dispatch(self.world.simulation.users.make_member_status_request(name))
 
     async def run_command(self, name: str, line: str, *, private: bool = False) -> str:
         person = self.world.get_actor(name)
@@ -132,7 +134,7 @@ class ConsolePlatformDriver(PlatformDriver):
     async def count_role_members(self, request: SyncRequest) -> Mapping[str, int | None]:
         if self.bot_removed:
             raise UnavailableError("removed")
-        return {role: len(self.world.simulation.users.roles[role]) for role in request.role_ids}
+        return {role: len(self.world.simulation.users.accounts_by_role[role]) for role in request.role_ids}
 
     async def fetch_member_statuses(
         self, request: SyncRequest

@@ -297,6 +297,6 @@ def summarize_discord_control(component: dict[str, Any]) -> str:
 
 
 def test_slack_button_accessibility_label_includes_its_subject() -> None:
-    yes = Button(Text("Yes"), "poll vote", subject=Text("Send the draft?"))
+    yes = Button(Text("Yes"), "poll vote", screen_reader_context=Text("Send the draft?"))
     (row,) = render_message((ButtonRow((yes,)),), LOCALE).blocks
     assert row["elements"][0]["accessibility_label"] == "Yes: Send the draft?"

@@ -239,7 +239,9 @@ async def test_every_form_omits_empty_optional_fields(
         await platform.run_command(line)
     assert engine.request_counts["poll open", "done"] == 1 + len(POLL_VARIANTS)
     user_commands = {
-        path: spec for path, spec in engine.signatures.items() if spec.command.permission.is_for_users
+        path: spec
+        for path, spec in engine.signatures.items()
+        if spec.command.permission.is_requestable_by_users
     }
     base_request = executed[0].request
     examples = {
@@ -269,7 +271,7 @@ async def test_every_form_omits_empty_optional_fields(
                 replace(base_request, line="", source=RequestSource.SHORTCUT, path=path, arguments=values)
             )
             if isinstance(form, Form):
-                await platform.click(encode_payload(EDIT_PATH, (("draft", form.draft),)))
+                await platform.click(encode_payload(EDIT_PATH, (("draft", form.draft_key),)))
                 assert await submit_forms(form.path), path
                 break
         else:

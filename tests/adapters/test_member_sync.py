@@ -247,7 +247,7 @@ async def test_sync_loop_continues_after_unexpected_error(
     class FailingSync(MemberSync[Any]):
         tries = 0
 
-        async def sync_due(self) -> None:
+        async def process_due_requests(self) -> None:
             self.tries += 1
             if self.tries > 3:
                 has_continued.set()

@@ -21,7 +21,7 @@ from urllib.parse import urlencode
 
 from aiohttp import ClientError, ClientSession, web
 
-from adapters.common.links.signing import LinkClaims, LinkPurpose, LinkSigner
+from adapters.common.links.signing import LinkClaims, LinkSigner, TokenPurpose
 from adapters.console.gateway import RecordingGateway
 from adapters.console.simulation import advance_clock
 from adapters.email.inbound.imap import open_mailbox
@@ -284,7 +284,7 @@ class Voters:
 
 async def measure_attacks(directory: Path, names: list[str]) -> AsyncIterator[tuple[str, AttackResult]]:
     """Yield the vote timings without an attack, then during each named attack."""
-    session = LinkSigner(_KEY, "", SystemClock()).sign(LinkPurpose.SESSION, LinkClaims(_MEMBER.user))
+    session = LinkSigner(_KEY, "", SystemClock()).sign(TokenPurpose.SESSION, LinkClaims(_MEMBER.user))
     async with run_server(directory) as program, ClientSession() as http:
         voters = Voters(program, http)
         await voters.wait_until_ready()

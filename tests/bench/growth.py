@@ -51,7 +51,7 @@ async def _measure_slowest_vote() -> Timings:
 
         voting = asyncio.create_task(vote())
         await group.run_command(CREATOR, '/poll open "Now all?" closes:"in 2 days"')
-        while (due := await group.app.scheduler.find_next_due()) and due < group.clock.now() + timedelta(
+        while (due := await group.app.scheduler.find_next_due_time()) and due < group.clock.now() + timedelta(
             minutes=1
         ):
             group.clock.advance_to(max(due, group.clock.now()))
@@ -79,8 +79,8 @@ async def _measure_daily_message() -> float:
         for number in range(4):
             await group.run_command(CREATOR, f'/poll open "And part {number}?" closes:"in 7 days"')
         elapsed = 0.0
-        while len(gateway.pop_changes()) < READERS:
-            due = await group.app.scheduler.find_next_due()
+        while len(gateway.pop_changed_messages()) < READERS:
+            due = await group.app.scheduler.find_next_due_time()
             assert due is not None
             group.clock.advance_to(due)
             start = get_cpu_seconds()

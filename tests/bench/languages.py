@@ -57,7 +57,7 @@ def _load_catalogs(folder: Path) -> None:
     """Reset the caches and load this folder's catalogues, as for an English-speaking user after startup."""
     catalog.LOCALES_DIR = folder
     for cached in (
-        input_words.list_typing_languages,
+        input_words.list_all_input_languages,
         input_words._filter_supported,
         input_words._index_language_markers,
         input_words.load_vocabulary,

@@ -16,7 +16,7 @@ from bot.app.bootstrap import build_app
 from bot.jobs.outbox_dispatcher import BATCH_SIZE
 from bot.models.interactions import MessageContent
 from bot.ports import Priority
-from commands.polls.models import CARD_MESSAGE, RESULT_MESSAGE
+from commands.polls.models import POLL_CARD_KIND, RESULT_MESSAGE_KIND
 from storage.engine import outbox
 from storage.polls import polls
 from storage.session import UnitOfWork
@@ -70,7 +70,7 @@ def _queue_daily_messages(tx: UnitOfWork, count: int) -> None:
     assert poll is not None
     for number in range(count):
         address = str(ChannelRef.private(make_console_account(format_voter_name(number))))
-        outbox.enqueue_card(tx, CARD_MESSAGE, poll.key, address, START, Priority.LOW)
+        outbox.enqueue_card(tx, POLL_CARD_KIND, poll.key, address, START, Priority.LOW)
 
 
 async def _make_group(directory: Path, gateway: RecordingGateway, waiting: int) -> BenchGroup:
@@ -104,9 +104,10 @@ async def count_steps(directory: Path, waiting: int) -> dict[str, int]:
         app, limits = group.app, dict.fromkeys(Priority, BATCH_SIZE)
         operations: dict[str, Callable[[], Awaitable[object]]] = {
             "claim": partial(app.jobs.claim_messages, START, limits, CONSOLE_PLATFORM),
-            "next_due": app.scheduler.find_next_due,
+            "next_due": app.scheduler.find_next_due_time,
             "share_message": partial(
-                app.store.write, partial(outbox.lock_untried_messages, kind=RESULT_MESSAGE, subject="none")
+                app.store.write,
+                partial(outbox.lock_untried_messages, kind=RESULT_MESSAGE_KIND, subject="none"),
             ),
             "recover": app.scheduler.recover_leases,
         }

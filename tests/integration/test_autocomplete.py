@@ -31,7 +31,7 @@ def test_every_writing_command_filters_its_entity_suggestions() -> None:
             assert checked <= set(types), command.path
             if (
                 command.read_only
-                or not command.permission.is_for_users
+                or not command.permission.is_requestable_by_users
                 or command.path in UNRESTRICTED_COMMANDS
             ):
                 continue

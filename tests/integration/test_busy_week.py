@@ -106,7 +106,7 @@ class BusyWeek:
             name,
             replace(request, actor=make_account(name, channel), channel=channel, platform_info=platform_info),
         )
-        assert step.ok, (name, line, step.text)
+        assert step.is_successful, (name, line, step.text)
         return step
 
     async def create_group(self) -> None:
@@ -182,7 +182,7 @@ class BusyWeek:
     def list_current_messages(self, channel: ChannelRef) -> list[tuple[datetime, MessageContent]]:
         """List a channel's current messages with their posting times, including the pinned card."""
         messages = sorted(
-            self.world.simulation.recorder.messages.values(), key=lambda message: message.sequence
+            self.world.simulation.recorder.messages.values(), key=lambda message: message.sequence_number
         )
         return [
             (self._posted_at[message.ref], message.content)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from bot.frozen import frozen
-from bot.models.notifications import DEFAULT_HOUR
+from bot.models.notifications import DEFAULT_NOTIFICATION_HOUR
 from commands import FEATURES
 from tests.support.harness import Actor, World
 from tests.support.scenarios.poll_group import create_group_of_four
@@ -229,7 +229,7 @@ async def test_undo_of_an_edit_restores_the_old_value(
     old = (await ana.send(show_line)).text
     await run_lines(world, line)
     assert (await ana.send(show_line)).text != old
-    assert (await world.simulation.click_button(line.partition(":")[0], "Undo", "")).ok
+    assert (await world.simulation.click_button(line.partition(":")[0], "Undo", "")).is_successful
     assert (await ana.send(show_line)).text == old
 
 
@@ -315,7 +315,7 @@ async def test_undo_is_reported_only_to_members_already_notified(world: World) -
         "ben: /settings messages:daily",
         "cleo: /settings messages:channel",
     )
-    await world.advance_to(world.now.replace(day=2, hour=DEFAULT_HOUR - 1, minute=40))
+    await world.advance_to(world.now.replace(day=2, hour=DEFAULT_NOTIFICATION_HOUR - 1, minute=40))
     await ana.send(f'/poll cancel P-1 "{REASON}"')
     messages = (await world.advance(minutes=50)).list_dms("ben")
     assert any(f"Poll cancelled: Adopt the plan?\nana: {REASON}" in message for message in messages), messages

@@ -20,7 +20,9 @@ MONDAY = START + timedelta(days=6)
 
 def list_channel_messages(world: World) -> list[MessageContent]:
     """List the current messages in the channel, oldest first."""
-    messages = sorted(world.simulation.recorder.messages.values(), key=lambda message: message.sequence)
+    messages = sorted(
+        world.simulation.recorder.messages.values(), key=lambda message: message.sequence_number
+    )
     return [message.content for message in messages if not message.channel.is_private]
 
 

@@ -160,6 +160,6 @@ async def test_selecting_a_menu_command_acts_like_clicking_its_button(sample_wor
     assert format_response(sip) == "Done: tea sip"
     assert isinstance(brew, Form)
     assert brew.path == "tea brew"
-    invalid = await click(Button(Text("Odd"), menu.path, ((menu.param, "sip"),)))
+    invalid = await click(Button(Text("Odd"), menu.path, ((menu.param_name, "sip"),)))
     assert isinstance(invalid, Reply)
     assert invalid.error_code is ErrorCode.UNKNOWN_COMMAND

@@ -737,7 +737,7 @@ async def test_two_instances_send_each_notification_once(postgres_url: str) -> N
 
         def wake_again(tx: UnitOfWork) -> None:
             for second in range(1, 4):
-                delivery_log.wake_members(tx, 1, december(7, 9) + timedelta(seconds=second))
+                delivery_log.wake_member_planners(tx, 1, december(7, 9) + timedelta(seconds=second))
 
         await tea.world.app.store.write(wake_again)
         other = tea.build_app(postgres_url, {"console": tea.chat}, tea.world.simulation.clock)
@@ -801,7 +801,9 @@ async def test_delivery_log_is_exported_and_erased_with_the_person(tea: ChatAndE
         lambda tx: [*personal_data.export_personal_data(tx, entry.person_id or 0)]
     )
     assert [
-        DeliveryReason.SCHEDULED in holding.row for holding in holdings if holding.table == "notification"
+        DeliveryReason.SCHEDULED in holding.values_json
+        for holding in holdings
+        if holding.table_name == "notification"
     ] == [True]
     await tea.send("ben", "/member leave sure:yes")
     await tea.send("ben", "/privacy erase sure:yes")

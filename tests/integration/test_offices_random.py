@@ -22,7 +22,7 @@ from adapters.console.simulation import MAIN_CHANNEL, make_console_channel
 from bot.blocks import Button, ButtonRow
 from bot.errors import ErrorCode
 from bot.framework.params import BoolParam, ChoiceParam, DateTimeParam, EntityParam, IntParam, PersonParam
-from bot.framework.signature import GROUP_PARAM, SURE_PARAM, CommandSignature, Param
+from bot.framework.signature import GROUP_PARAM, SKIP_CONFIRMATION_PARAM, CommandSignature, Param
 from bot.models.interactions import Form, Reply
 from bot.models.members import Role
 from storage import audit, elections
@@ -97,7 +97,7 @@ class GroupState:
         return {
             person
             for person, membership in self.memberships.items()
-            if offices.get_office(membership) is Role.COORDINATOR
+            if offices.get_office_role(membership) is Role.COORDINATOR
         }
 
 
@@ -205,7 +205,9 @@ class AttackHistory:
     def _pick_command(self) -> CommandSignature:
         signatures = self.world.app.engine.signatures
         available = [
-            signature for signature in signatures.values() if signature.command.permission.is_for_users
+            signature
+            for signature in signatures.values()
+            if signature.command.permission.is_requestable_by_users
         ]
         if (draw := self.random.random()) < 0.35:
             self.deck = self.deck or self.random.sample(available, len(available))
@@ -233,7 +235,11 @@ class AttackHistory:
         example = self.world.app.engine.parser.parse(request).arguments
         values = []
         for param in signature.params:
-            is_given = param.required or param.name in (*example, SURE_PARAM) or self.random.random() < 0.25
+            is_given = (
+                param.required
+                or param.name in (*example, SKIP_CONFIRMATION_PARAM)
+                or self.random.random() < 0.25
+            )
             if (
                 param.name != GROUP_PARAM
                 and is_given
@@ -373,7 +379,7 @@ class AttackHistory:
         for person, previous in before.memberships.items():
             current = self.state.memberships.get(person)
             if previous.name == actor:
-                assert not (current and offices.is_extension(previous, Office.from_member(current))), (
+                assert not (current and offices.is_term_extension(previous, Office.from_member(current))), (
                     self.explain("Own term extended.")
                 )
             elif offices.has_mandate(previous, self.state.now):
@@ -408,7 +414,7 @@ class AttackHistory:
         )
         holder, previous_holder = self.state.find_member(HOLDER), before.find_member(HOLDER)
         if holder and previous_holder:
-            assert not offices.is_extension(previous_holder, Office.from_member(holder)), self.explain(
+            assert not offices.is_term_extension(previous_holder, Office.from_member(holder)), self.explain(
                 "The term was extended."
             )
 
@@ -434,7 +440,8 @@ class AttackHistory:
             self.voted_out = 0
             return
         is_back = (
-            offices.get_office(holder).rank >= self.office.rank or holder.effective_role is Role.COORDINATOR
+            offices.get_office_role(holder).rank >= self.office.rank
+            or holder.effective_role is Role.COORDINATOR
         )
         assert not is_back, self.explain("The holder is back in office without a vote.")
 
@@ -526,7 +533,7 @@ async def test_insiders_cannot_defeat_a_vote_on_an_office(world: World, seed: in
     all_paths = {
         path
         for path, signature in world.app.engine.signatures.items()
-        if signature.command.permission.is_for_users
+        if signature.command.permission.is_requestable_by_users
     }
     end = world.now + timedelta(days=120)
     while world.now < end or history.tried < all_paths:

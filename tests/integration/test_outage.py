@@ -63,7 +63,7 @@ async def test_outage_is_reported_and_messages_are_delivered_once_afterwards(wor
 
     platform.down = False
     result = await world.advance(minutes=6)
-    posts = [post for post in result.step.posts if post.channel == "#main"]
+    posts = [post for post in result.step.posts if post.channel_name == "#main"]
     pinned, closed = [post.text for post in posts if post.is_edited]
     assert pinned.startswith("Tea\nVote now\nMeet weekly?"), "one edit for each card"
     assert "Yes: 2. No: 0" in closed

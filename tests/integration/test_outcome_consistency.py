@@ -65,7 +65,9 @@ async def list_outcome_views(
         return
     yield "card", format_response(Reply(ana.world.get_message(f"{short_id}  ").blocks))
     for view_name, text in lists.items():
-        if (row.decision or "decisions" not in view_name) and not (row.due_at and view_name == "digest"):
+        if (row.decision or "decisions" not in view_name) and not (
+            row.declaration_due_at and view_name == "digest"
+        ):
             yield view_name, text
 
 

@@ -36,7 +36,9 @@ async def test_published_rules_script_matches_its_annotations(world: World, name
         if not lines and text != "# end":
             continue
         if step is not None:
-            assert (step.code.value if step.code else "") == expected_code, f"before line {number}: {step}"
+            assert (step.error_code.value if step.error_code else "") == expected_code, (
+                f"before line {number}: {step}"
+            )
         expected_code = ""
         for line in lines:
             step = await run_script_line(world.simulation, line)
@@ -45,6 +47,6 @@ async def test_published_rules_script_matches_its_annotations(world: World, name
 def get_visible_text(world: World, step: StepResult) -> str:
     """Return the step's reply and the current text of all messages with buttons."""
     polls = [message for message in world.simulation.recorder.messages.values() if "[1]" in message.text]
-    newest = max(polls, key=lambda message: message.sequence)
+    newest = max(polls, key=lambda message: message.sequence_number)
     cards = [format_response(Reply(message.content.blocks)) for message in polls]
     return "\n".join((step.text, newest.text, *cards))

@@ -299,11 +299,17 @@ class PromiseChecker:
         for turn in self.turns:
             for holder in turn.holders:
                 task = PendingTask(
-                    "turn", "facilitate", turn.short_id, "#main", (holder.name,), holder.since, turn.starts_at
+                    "turn",
+                    "facilitate",
+                    turn.short_id,
+                    "#main",
+                    (holder.name,),
+                    holder.changed_at,
+                    turn.starts_at,
                 )
-                if holder.since < turn.starts_at:
+                if holder.changed_at < turn.starts_at:
                     yield from self.expect(
-                        holder.name, task, "question", holder.since, turn.starts_at, "facilitate from"
+                        holder.name, task, "question", holder.changed_at, turn.starts_at, "facilitate from"
                     )
                 until = self.get_latest_arrival("#main", turn.starts_at) + DAY
                 yield from self.expect(

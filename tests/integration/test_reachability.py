@@ -9,7 +9,7 @@ import pytest
 
 from adapters.console.users import make_console_channel
 from bot.blocks import Block, Button, ButtonRow, Expandable, Select
-from bot.framework.buttons import COMMAND_MENU_PATH, map_slash_names
+from bot.framework.buttons import COMMAND_MENU_PATH, index_by_slash_name
 from bot.framework.payloads import decode_payload
 from bot.models.interactions import Reply
 from tests.support import new_features
@@ -111,7 +111,7 @@ class ButtonCrawler:
             self._visited.clear()
         for actor in actors:
             channel, seen = make_console_channel(actor.name, "#main"), set[tuple[str, ...]]()
-            requests = [actor.make_request(f"/{name}") for name in map_slash_names(signatures.values())]
+            requests = [actor.make_request(f"/{name}") for name in index_by_slash_name(signatures.values())]
             buttons = [
                 button
                 for message in simulation.recorder.messages.values()
@@ -200,7 +200,7 @@ async def test_every_command_is_reachable_by_buttons(world: World) -> None:
     others = {
         path
         for path, signature in signatures.items()
-        if signature.command.permission.is_for_users and not signature.command.get_slash_name()
+        if signature.command.permission.is_requestable_by_users and not signature.command.get_slash_name()
     }
     wanted = others - TYPED_ONLY_COMMANDS - TESTED_ELSEWHERE
     for line in new_features.list_example_lines():

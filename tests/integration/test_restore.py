@@ -138,7 +138,7 @@ async def test_sqlite_backup_is_rejected_until_restore_is_run(world: World) -> N
     backup.rename(path)
     with pytest.raises(StorageError, match="This is a copy of Tue 1 Dec 2026, 09:00 UTC") as error:
         await world.simulation.open()
-    assert error.value.kind is StorageErrorKind.COPY
+    assert error.value.kind is StorageErrorKind.UNRESTORED_BACKUP
     await restore_backup(world.url, None, world.simulation.clock)
     await world.simulation.open()
     assert "Please vote" not in (await world.advance(seconds=0)).get_post(), "no poll was open"

@@ -35,7 +35,7 @@ from bot.app import arguments
 from bot.errors import ErrorCode
 from bot.framework.signature import get_signature
 from bot.frozen import frozen
-from bot.parse.command_finder import map_command_names
+from bot.parse.command_finder import map_names_to_implied_arguments
 from bot.settings import FIELDS_BY_VARIABLE, Settings
 from bot.system import VirtualClock
 from commands import FEATURES
@@ -184,14 +184,14 @@ async def play_block(stage: Simulation, block: CodeBlock, document: Path) -> str
         if not lines and raw_line != "# end":
             continue
         if step is not None:
-            code = step.code.value if step.code else None
+            code = step.error_code.value if step.error_code else None
             assert code == expected, (
-                f"{get_relative_path(document)}, before line {number}: {step.line}\n{step.text}"
+                f"{get_relative_path(document)}, before line {number}: {step.input_line}\n{step.text}"
             )
         expected = None
         for line in lines:
             step = await run_script_line(stage, line)
-            channel = line.channel if isinstance(line, CommandLine) else MAIN_CHANNEL
+            channel = line.channel_name if isinstance(line, CommandLine) else MAIN_CHANNEL
             printed.append(format_step(step, channel, is_first=False))
     return "".join(printed)
 
@@ -271,13 +271,13 @@ def test_typed_examples_are_exact(document: Path) -> None:
             and line not in NON_COMMAND_PATHS
         ):
             prepared = parse_line(line)
-            assert (prepared.unbound, prepared.is_exact) == ("", True), line
+            assert (prepared.unbound_words, prepared.is_unambiguous) == ("", True), line
 
 
 @each_document
 def test_documented_commands_exist(document: Path) -> None:
     commands = [handles.command for feature in FEATURES for handles in feature.commands]
-    paths = {name for command in commands for name in map_command_names(get_signature(command))}
+    paths = {name for command in commands for name in map_names_to_implied_arguments(get_signature(command))}
     nouns = {path.partition(" ")[0] for path in paths}
     for line in iter_code(document):
         line = line.replace("/wg ", "/", 1)

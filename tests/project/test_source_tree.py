@@ -20,8 +20,8 @@ from typing import Any, TypeVar
 import pytest
 
 from bot.addresses import AccountRef
-from bot.blocks import LINK_PATH
-from bot.engine.dispatcher import ENGINE_PATHS, Engine
+from bot.blocks import LINK_BUTTON_PATH
+from bot.engine.dispatcher import DRAFT_BUTTON_PATHS, Engine
 from bot.framework.commands import Command, Permission, Scope
 from bot.framework.params import ChoiceParam, EntityParam
 from bot.framework.registry import Registry
@@ -297,7 +297,7 @@ def test_every_line_that_a_message_suggests_is_exact(language: str) -> None:
                     format_text(Text("{line}", line=example), UserLocale(language), PlainMarkup())
                 )
                 prepared = parse_line(line, language)
-                assert (prepared.errors, prepared.is_exact) == ((), True), (
+                assert (prepared.errors, prepared.is_unambiguous) == ((), True), (
                     f"{source.format_location(call)}: {line}"
                 )
 
@@ -469,7 +469,7 @@ def iter_project_files(pattern: str) -> Iterator[Path]:
 COMMANDS = [handler.command for handler in REGISTRY.commands.values()]
 each_command = parametrize_rows("command", COMMANDS)
 each_user_command = parametrize_rows(
-    "command", [command for command in COMMANDS if command.permission.is_for_users]
+    "command", [command for command in COMMANDS if command.permission.is_requestable_by_users]
 )
 MAX_OPTIONS = 25
 MAX_DESCRIPTION_LENGTH = 100
@@ -496,12 +496,12 @@ def test_a_command_fits_every_platform(command: type[Command]) -> None:
             assert {member for member, _ in param.type.labels} <= set(param.type.choices)
         if isinstance(param.type, EntityParam):
             assert param.type.kind in REGISTRY.entities, f"nobody finds {param.type.kind}"
-    assert set(command.form.fields) <= set(spec.by_name)
+    assert set(command.form.fields) <= set(spec.params_by_name)
 
 
 @each_command
 def test_form_texts_fit_every_platform(command: type[Command]) -> None:
-    for words in (command.title, command.form.submit):
+    for words in (command.title, command.form.submit_label):
         assert words is None or len(words.source) <= MAX_TITLE_LENGTH
     for param in ENGINE.signatures[command.path].params:
         label, hint = param.type.label, param.type.hint
@@ -513,19 +513,19 @@ def test_form_texts_fit_every_platform(command: type[Command]) -> None:
 def test_a_command_without_a_group_is_for_anyone(command: type[Command]) -> None:
     """Permissions belong to a membership, so without a group the engine has nothing to check."""
     if command.scope in (Scope.OPTIONAL, Scope.NONE):
-        assert command.permission is Permission.ANYONE or not command.permission.is_for_users
+        assert command.permission is Permission.ANYONE or not command.permission.is_requestable_by_users
 
 
 @each_command
 def test_a_platform_command_has_no_group_and_writes(command: type[Command]) -> None:
-    if not command.permission.is_for_users:
+    if not command.permission.is_requestable_by_users:
         assert command.scope is Scope.NONE
         assert not command.read_only
 
 
 def test_a_job_names_a_known_entity_and_is_no_command() -> None:
     for job in REGISTRY.jobs.values():
-        assert job.entity is None or job.entity in REGISTRY.entities, job.kind
+        assert job.entity_kind is None or job.entity_kind in REGISTRY.entities, job.kind
         assert job.kind not in REGISTRY.commands
         assert job.run.__module__.endswith(".jobs"), job.kind
 
@@ -543,7 +543,7 @@ def test_the_example_of_a_command_works(command: type[Command]) -> None:
                 Request("1", account, sample_feature.make_channel(), RequestSource.LINE, line=line)
             )
         assert prepared.signature.command is command, line
-        assert (prepared.errors, prepared.missing) == ((), ()), line
+        assert (prepared.errors, prepared.missing_param_names) == ((), ()), line
 
 
 def test_a_command_of_several_words_names_its_feature() -> None:
@@ -596,14 +596,14 @@ def test_every_button_names_an_existing_command_and_parameters() -> None:
     for source in list_sources():
         for call in source.iter_calls("Button"):
             path = find_string_argument(source, call, 1)
-            if path is None or path in (*ENGINE_PATHS, LINK_PATH):
+            if path is None or path in (*DRAFT_BUTTON_PATHS, LINK_BUTTON_PATH):
                 continue
             assert path in REGISTRY.commands, f"{source.format_location(call)} names {path!r}"
             values = call.args[2] if len(call.args) > 2 else None
             for pair in values.elts if isinstance(values, ast.Tuple) else ():
                 if isinstance(pair, ast.Tuple) and isinstance(pair.elts[0], ast.Constant):
                     name = pair.elts[0].value
-                    assert name == OPEN_FORM_FLAG or name in ENGINE.signatures[path].by_name, (
+                    assert name == OPEN_FORM_FLAG or name in ENGINE.signatures[path].params_by_name, (
                         f"{source.format_location(call)}: /{path} takes no {name!r}"
                     )
             seen += 1

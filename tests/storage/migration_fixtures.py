@@ -46,7 +46,7 @@ async def make(path: Path) -> datetime:
         assert not faults, faults
         for line in lines:
             step = await run_script_line(world.simulation, line)
-            assert step.ok, f"{step.actor}: {step.line}\n{step.text}"
+            assert step.is_successful, f"{step.actor_name}: {step.input_line}\n{step.text}"
         for example in new_features.list_example_lines():
             await world.get_actor("ana").send(example, "#tea")
         await _add_the_rest(world)
@@ -75,7 +75,9 @@ async def _add_the_rest(world: World) -> None:
     await world.app.store.write(
         lambda tx: webhooks.save_sent_decision(tx, hook.key, "D-1", "d1gest", is_done=False)
     )
-    kept = retention.RetentionCountdown(person_id=2, is_kept=True, started_at=world.now, counted_at=world.now)
+    kept = retention.RetentionCountdown(
+        person_id=2, is_keep_requested=True, started_at=world.now, last_counted_at=world.now
+    )
     await world.app.store.write(lambda tx: retention.save_countdown(tx, kept))
     reader, until = AccountRef(WEB_PLATFORM, "", "1da"), world.now + timedelta(days=30)
     letter = SentEmail("m4rk", reader, (), "", world.now, until)
@@ -85,7 +87,7 @@ async def _add_the_rest(world: World) -> None:
     )
     await world.app.store.write(lambda tx: sent_emails.enqueue_response(tx, answer))
     await world.app.store.write(
-        lambda tx: sent_emails.spend_email_quota(tx, EmailQuota.LINKS, world.now, 1, 1)
+        lambda tx: sent_emails.spend_email_quota(tx, EmailQuota.REQUESTED_LINKS, world.now, 1, 1)
     )
     await world.app.store.write(lambda tx: delegations.add_delegation(tx, reader, 1))
     await world.app.store.write(lambda tx: email_changes.add_email_change(tx, "ch4nge", reader, world.now))

@@ -242,7 +242,7 @@ def _append_duplicate(tx: UnitOfWork) -> None:
             "group_id": 1,
             "seq": 7,
             "created_at": found.created_at,
-            "actor_number": found.actor,
+            "actor_number": found.actor_number,
             "kind": found.kind,
             "subject": found.subject,
             "body": found.body,

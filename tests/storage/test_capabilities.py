@@ -23,7 +23,7 @@ async def test_private_messages_wait_for_a_required_opt_in(
             tx, tx.get_or_create_person(AccountRef("pager", "", "ana"), "Ana", START)
         )
         assert settings is not None
-        return settings.find_obstacle(START)
+        return settings.find_unreachable_reason(START)
 
     database = Database(database_url)
     database.acquire_lock()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from storage.db.normalize import confusable_skeleton
+from storage.db.normalize import make_confusable_skeleton
 
 
 @pytest.mark.parametrize(
@@ -30,9 +30,9 @@ from storage.db.normalize import confusable_skeleton
     ],
 )
 def test_confusable_names_have_the_same_key(name: str, imitation: str) -> None:
-    assert confusable_skeleton(name) == confusable_skeleton(imitation)
+    assert make_confusable_skeleton(name) == make_confusable_skeleton(imitation)
 
 
 def test_distinct_names_have_distinct_keys() -> None:
     names = "Ana Anna Elia Ella Ian Lan Иван Илья Ольга Νίκος Αλέξης أحمد محمد 王伟 王芳 राम".split()
-    assert len({confusable_skeleton(name) for name in names}) == len(names)
+    assert len({make_confusable_skeleton(name) for name in names}) == len(names)

@@ -69,7 +69,7 @@ def test_concurrent_startups_create_one_schema(empty_database_url: str) -> None:
     with ThreadPoolExecutor(4) as executor:
         for future in [executor.submit(database.ensure_schema) for database in databases]:
             future.result(20)
-    assert databases[0].read_version() == get_head_version()
+    assert databases[0].read_schema_version() == get_head_version()
 
 
 def test_every_sqlite_connection_has_the_required_pragmas(tmp_path: Path) -> None:

@@ -132,7 +132,7 @@ async def test_backup_during_writes_is_complete_and_private(tmp_path: Path) -> N
         assert await asyncio.to_thread(create_backup, database, backup, START) == 1
         await asyncio.gather(*writing)
         assert map_file_modes(tmp_path, "copy*") == {"copy.db": "0o600"}
-        assert Database(f"sqlite:///{backup}").read_version() == database.read_version()
+        assert Database(f"sqlite:///{backup}").read_schema_version() == database.read_schema_version()
     finally:
         store.close()
 

@@ -27,7 +27,7 @@ async def set_up_group(world: World) -> None:
 
 
 def start_countdown(tx: UnitOfWork) -> RetentionCountdown:
-    retention.save_countdown(tx, RetentionCountdown(person_id=BEN, started_at=START, counted_at=START))
+    retention.save_countdown(tx, RetentionCountdown(person_id=BEN, started_at=START, last_counted_at=START))
     (countdown,) = retention.list_running_countdowns(tx)
     return countdown
 
@@ -72,9 +72,9 @@ async def test_merging_updates_loaded_rows(world: World) -> None:
 async def test_a_new_countdown_replaces_the_loaded_one(world: World) -> None:
     def check(tx: UnitOfWork) -> None:
         countdown = start_countdown(tx)
-        countdown.days, countdown.is_warned = 30, True
+        countdown.elapsed_days, countdown.is_warned = 30, True
         assert start_countdown(tx) is countdown
-        assert (countdown.days, countdown.is_warned) == (0, False)
+        assert (countdown.elapsed_days, countdown.is_warned) == (0, False)
 
     await set_up_group(world)
     await world.app.store.write(check)
@@ -97,7 +97,7 @@ async def test_changing_the_owner_of_a_recipient_updates_its_loaded_row(world: W
         report = schedules.add_schedule(tx, "key", 1, "report", "", START, None)
         recipients.set_owner(tx, RecipientKind.REPORT, report.key, BEN)
         assert report.owner_number == BEN
-        recipients.pause_all(tx)
+        recipients.pause_for_all_groups(tx)
         assert report.owner_number == recipients.NO_OWNER
 
     await set_up_group(world)

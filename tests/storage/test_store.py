@@ -14,7 +14,7 @@ from pydantic import ValidationError
 
 from bot.addresses import AccountRef
 from bot.ports import UnavailableError
-from storage.db.store import MAX_BATCH_SIZE, READER_THREADS, Store
+from storage.db.store import MAX_COMMANDS_PER_TRANSACTION, READER_THREAD_COUNT, Store
 from storage.engine import idempotency
 from storage.groups.glossary import GlossaryEntry
 from storage.groups.tables import PERSON, Account, GroupRow
@@ -98,10 +98,14 @@ async def test_batch_size_is_limited(store: Store) -> None:
     group = await commit_group(store)
     runs = RunLog()
     await write_batch(
-        store, *[runs.wrap("x", lambda tx: increment_counter(tx, group)) for _ in range(MAX_BATCH_SIZE + 3)]
+        store,
+        *[
+            runs.wrap("x", lambda tx: increment_counter(tx, group))
+            for _ in range(MAX_COMMANDS_PER_TRANSACTION + 3)
+        ],
     )
     assert len(set(map(id, runs.transactions))) == 2
-    assert await read_counter(store, group) == MAX_BATCH_SIZE + 3
+    assert await read_counter(store, group) == MAX_COMMANDS_PER_TRANSACTION + 3
 
 
 async def test_results_are_returned_after_the_commit(store: Store) -> None:
@@ -190,7 +194,7 @@ async def test_deferred_writes_of_a_failed_command_are_discarded(store: Store) -
 
 async def test_failing_deferred_write_fails_only_its_own_command(store: Store) -> None:
     def insert_request(tx: UnitOfWork) -> str:
-        tx.defer(idempotency._INSERT_REQUEST, {"id": "same", "created_at": START, "reply": "answer"})
+        tx.defer_insert(idempotency._INSERT_REQUEST, {"id": "same", "created_at": START, "reply": "answer"})
         return "kept"
 
     group = await commit_group(store)
@@ -227,7 +231,7 @@ async def test_scheduler_is_woken_once_per_successful_commit(store: Store) -> No
     store.on_new_work = lambda: wakeups.append(len(wakeups))
 
     def schedule(tx: UnitOfWork) -> int:
-        tx.wakes_scheduler = True
+        tx.should_wake_scheduler = True
         return increment_counter(tx, group)
 
     await write_batch(store, schedule, schedule, fail_before_write)
@@ -432,7 +436,7 @@ async def test_long_read_returns_before_the_next_one_starts(store: Store) -> Non
 async def test_queued_reads_share_one_transaction(store: Store) -> None:
     group = await commit_group(store)
     runs = RunLog()
-    free = [threading.Event() for _ in range(READER_THREADS)]
+    free = [threading.Event() for _ in range(READER_THREAD_COUNT)]
     holding = []
     for event in free:
         started = threading.Event()
@@ -579,7 +583,7 @@ def test_assigning_to_a_read_model_is_an_error() -> None:
         key="key",
         term="PDP",
         definition="old",
-        author=1,
+        author_number=1,
         updated_at=START,
         author_name="ana",
     )

@@ -7,7 +7,7 @@ import sqlalchemy as sa
 
 from bot.ports import EMAIL_ADDRESS_NAMESPACE, UnavailableError
 from storage.db.store import Store
-from storage.engine.vault import VAULT, DatabaseVault, delete_key
+from storage.engine.vault import VAULT, DatabaseVault, delete_in_all_namespaces
 from storage.session import UnitOfWork
 
 SECRET = "a long and random text"
@@ -46,7 +46,7 @@ async def test_email_address_is_found_through_its_index(store: Store) -> None:
     assert await vault.list_keys(EMAIL_ADDRESS_NAMESPACE, "AMINA+forum@example.org") == ["web:/a", "web:/b"]
     await vault.put(EMAIL_ADDRESS_NAMESPACE, "web:/b", "ben@example.org")
     assert await vault.list_keys(EMAIL_ADDRESS_NAMESPACE, "amina@example.org") == ["web:/a"]
-    await store.write(lambda tx: delete_key(tx, "web:/a"))
+    await store.write(lambda tx: delete_in_all_namespaces(tx, "web:/a"))
     assert await vault.list_keys(EMAIL_ADDRESS_NAMESPACE, "amina@example.org") == []
     assert not [row for row in await list_rows(store) if "amina" in str(row).lower()]
 

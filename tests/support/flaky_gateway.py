@@ -20,7 +20,7 @@ def make_rejection_error(
     retry_after: float | None = None, *, permanent: bool = False, alone: bool = False
 ) -> GatewayError:
     """Build the error for a message that the platform rejected, so that nothing was sent."""
-    return GatewayError("no", retry_after=retry_after, permanent=permanent, is_isolated=alone)
+    return GatewayError("no", retry_after=retry_after, permanent=permanent, delays_only_this_message=alone)
 
 
 def make_outage_error(outcome: DeliveryOutcome = DeliveryOutcome.NOT_SENT) -> GatewayError:

@@ -21,7 +21,7 @@ from bot.addresses import ChannelRef
 from bot.app.bootstrap import build_app
 from bot.models.interactions import Reply, Request, RequestSource, SystemActor
 from bot.ports import Clock, Gateway
-from storage.digests.pinned_card import PINNED_CARD_KIND, REPOST_THRESHOLD, refresh_agenda
+from storage.digests.pinned_card import PINNED_CARD_KIND, REPOST_AFTER_MESSAGE_COUNT, refresh_agenda
 from storage.engine import outbox
 from storage.engine.outbox import OUTBOX
 from tests.support import large_installation, long_history
@@ -165,7 +165,11 @@ async def _measure_daily_commands(path: Path, now: datetime) -> StepCounts:
         await world.advance(seconds=10)
         await world.read_db(
             lambda tx: outbox.count_later_cards(
-                tx, PINNED_CARD_KIND, "1", str(make_console_channel("ana", MAIN_CHANNEL)), REPOST_THRESHOLD
+                tx,
+                PINNED_CARD_KIND,
+                "1",
+                str(make_console_channel("ana", MAIN_CHANNEL)),
+                REPOST_AFTER_MESSAGE_COUNT,
             )
         )
         steps["pinned card"] = count() - start_count

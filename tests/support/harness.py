@@ -79,12 +79,12 @@ class InteractionResult:
     @property
     def ok(self) -> bool:
         """Whether the command was accepted."""
-        return self.step.ok
+        return self.step.is_successful
 
     @property
     def error_code(self) -> ErrorCode | None:
         """The error code, or None if the command was accepted."""
-        return self.step.code
+        return self.step.error_code
 
     @property
     def text(self) -> str:
@@ -98,21 +98,23 @@ class InteractionResult:
 
     def get_post(self, channel: str = MAIN_CHANNEL) -> str:
         """Return the text of the step's last post in a channel. Use `dm:ana` for a direct message."""
-        texts = [post.text for post in self.step.posts if post.channel == channel]
+        texts = [post.text for post in self.step.posts if post.channel_name == channel]
         assert texts, f"nothing was posted in {channel}; posts: {self.step.posts}"
         return texts[-1]
 
     def get_poll_outcome(self, channel: str = MAIN_CHANNEL) -> str:
         """Return the outcome on the last poll card that changed, such as "Passed. Yes: 2. No: 1."."""
         cards = [
-            post.text for post in self.step.posts if post.channel == channel and post.text.startswith("P-")
+            post.text
+            for post in self.step.posts
+            if post.channel_name == channel and post.text.startswith("P-")
         ]
         assert cards, f"no card changed in {channel}; posts: {self.step.posts}"
         return " ".join(cards[-1].partition("\n[1]")[0].splitlines()[1:]).lstrip("✓✗! ")
 
     def list_dms(self, name: str) -> list[str]:
         """List the direct messages that the bot sent to a user during the step, excluding the reply."""
-        return [post.text for post in self.step.posts if post.channel == f"dm:{name}"]
+        return [post.text for post in self.step.posts if post.channel_name == f"dm:{name}"]
 
 
 @dataclass(slots=True)
@@ -286,7 +288,7 @@ class World:
             if self.simulation.format_channel(message.channel) == channel and text in message.text
         ]
         assert matches, f"nothing in {channel} contains {text!r}"
-        return max(matches, key=lambda message: message.sequence).content
+        return max(matches, key=lambda message: message.sequence_number).content
 
     def get_actors(self, *names: str) -> list[Actor]:
         """Return an actor for each name."""

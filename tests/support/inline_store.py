@@ -34,9 +34,9 @@ class _SharedReadConnection(ReconnectingConnection):
         self._changes = self._driver.total_changes
         return connection
 
-    def end(self) -> None:
+    def end_transaction(self) -> None:
         assert self._driver.total_changes == self._changes, "SQLite would not let a reader write"
-        super().end()
+        super().end_transaction()
 
     def close(self) -> None:
         self._driver = None

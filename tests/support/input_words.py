@@ -13,8 +13,8 @@ from bot.framework.params import ChoiceParam
 from bot.framework.signature import get_signature
 from bot.i18n.catalog import list_languages
 from bot.i18n.input_words import ENGLISH_SYNONYMS
-from bot.models.members import OFFERED_STAKEHOLDERS
-from bot.parse.command_finder import map_command_names
+from bot.models.members import SELECTABLE_STAKEHOLDER_NAMES
+from bot.parse.command_finder import map_names_to_implied_arguments
 from commands import FEATURES
 
 ROOT = Path(__file__).parents[2]
@@ -27,8 +27,8 @@ def list_command_names() -> set[str]:
     return {
         name
         for command in commands
-        if command.permission.is_for_users
-        for name in map_command_names(get_signature(command))
+        if command.permission.is_requestable_by_users
+        for name in map_names_to_implied_arguments(get_signature(command))
     }
 
 
@@ -36,7 +36,7 @@ def list_known_words() -> set[str]:
     """List the declared names, their words, and the words in modules that look up translations."""
     names = list_command_names()
     words = {*names, *(word for name in names for word in name.split()), *ENGLISH_SYNONYMS}
-    words |= {text.source for text in OFFERED_STAKEHOLDERS}
+    words |= {text.source for text in SELECTABLE_STAKEHOLDER_NAMES}
     words |= {str(Locale.parse(code).english_name).lower() for code in list_languages()}
     for handler in (handler for feature in FEATURES for handler in feature.commands):
         for param in get_signature(handler.command).params:

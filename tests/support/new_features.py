@@ -45,7 +45,11 @@ def list_example_lines() -> Iterator[str]:
     The examples were written for the help text, so some may be rejected.
     """
     for command in _NEW_COMMANDS.values():
-        if command.permission.is_for_users and not command.read_only and not command.confirm.ends_entity:
+        if (
+            command.permission.is_requestable_by_users
+            and not command.read_only
+            and not command.confirm.ends_entity
+        ):
             example = command.example
             yield example if isinstance(example, str) else get_source_text(example)
 

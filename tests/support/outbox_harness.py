@@ -71,7 +71,7 @@ class OutboxHarness:
     async def advance(self, seconds: float = 0) -> None:
         """Advance the clock, running each job at its due time."""
         end = self.clock.now() + timedelta(seconds=seconds)
-        while (due := await self.app.scheduler.find_next_due()) is not None and due <= end:
+        while (due := await self.app.scheduler.find_next_due_time()) is not None and due <= end:
             self.clock.advance_to(due)
             await asyncio.wait_for(self.app.scheduler.run_pending(), TIMEOUT_SECONDS)
         self.clock.advance_to(end)

@@ -9,11 +9,11 @@ from typing import Any
 
 from adapters.common.html.renderer import HtmlRenderer, render_hidden_inputs
 from bot.blocks import Block, Button, ButtonRow, Select, to_chat_blocks
-from bot.engine.dispatcher import ENGINE_PATHS
+from bot.engine.dispatcher import DRAFT_BUTTON_PATHS
 from bot.framework.buttons import COMMAND_MENU_PATH
-from bot.framework.form_limits import MAX_FIELDS, MAX_SUGGESTIONS
+from bot.framework.form_limits import MAX_FORM_FIELDS, MAX_MENU_OPTIONS
 from bot.framework.payloads import MAX_PAYLOAD_LENGTH, decode_payload, decode_selection, encode_payload
-from bot.framework.signature import CONTROL_VALUES, CommandSignature
+from bot.framework.signature import CONTROL_ARGUMENT_NAMES, CommandSignature
 from bot.i18n import Plural, Text
 from bot.models.interactions import Form, UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
@@ -87,7 +87,14 @@ def _get_shape(part: Any) -> object:
         return tuple(map(_get_shape, part))
     if isinstance(part, Button):
         values = _KEY.sub("key", str(part.values))
-        return part.label, part.path, part.style, values, part.link_target is None, _get_shape(part.subject)
+        return (
+            part.label,
+            part.path,
+            part.style,
+            values,
+            part.link_target is None,
+            _get_shape(part.screen_reader_context),
+        )
     if isinstance(part, Select):  # Labels are kept, because options must be distinguishable.
         options = tuple(
             (option.label, option.description, _KEY.sub("key", option.value)) for option in part.options
@@ -95,7 +102,7 @@ def _get_shape(part: Any) -> object:
         return (
             part.label,
             part.path,
-            part.param,
+            part.param_name,
             part.max_selected,
             options,
             _KEY.sub("key", str(part.values)),
@@ -115,9 +122,9 @@ def check_command(
     label: str, path: str, arguments: Mapping[str, str], signatures: Mapping[str, CommandSignature]
 ) -> None:
     """Assert that a button or option refers to an existing command and passes only known parameters."""
-    if path not in ENGINE_PATHS:
+    if path not in DRAFT_BUTTON_PATHS:
         assert path in signatures, f"{label!r} names no command: {path}"
-        unknown = arguments.keys() - signatures[path].by_name.keys() - CONTROL_VALUES
+        unknown = arguments.keys() - signatures[path].params_by_name.keys() - CONTROL_ARGUMENT_NAMES
         assert not unknown, f"{label!r} gives {path} what it does not take: {unknown}"
 
 
@@ -127,7 +134,7 @@ def check_select(select: Select, locale: UserLocale, signatures: Mapping[str, Co
     assert 0 < select.max_selected <= MAX_OPTIONS
     values = [option.value for option in select.options]
     assert len(set(values)) == len(values)
-    payload = encode_payload(select.path, select.values, select.param)
+    payload = encode_payload(select.path, select.values, select.param_name)
     for option in select.options:
         assert 0 < len(option.value) <= MAX_VALUE_LENGTH
         assert format_text(option.label, locale, PlainMarkup()).strip()
@@ -141,9 +148,9 @@ def check_select(select: Select, locale: UserLocale, signatures: Mapping[str, Co
 def check_form(form: Form, signatures: Mapping[str, CommandSignature]) -> None:
     """Assert that a form fits every platform."""
     assert form.path in signatures
-    assert 0 < len(form.fields) <= MAX_FIELDS
+    assert 0 < len(form.fields) <= MAX_FORM_FIELDS
     for field in form.fields:
-        assert len(field.choices) <= MAX_SUGGESTIONS
+        assert len(field.choices) <= MAX_MENU_OPTIONS
         for choice in field.choices:
             assert 0 < len(choice.value) <= MAX_CHOICE_LENGTH
             assert 0 < len(format_text(choice.label, form.locale, PlainMarkup())) <= MAX_CHOICE_LENGTH

@@ -118,7 +118,7 @@ def ballots_strategy(
     draw: st.DrawFn, method: VotingMethod, voter_roll: Sequence[RollSize]
 ) -> dict[tuple[str, int], str]:
     """Generate choices for some of the voters on a roll: `{("civil", 2): "yes"}`."""
-    voters = [(size.stakeholder, voter) for size in voter_roll for voter in range(size.seats)]
+    voters = [(size.stakeholder_name, voter) for size in voter_roll for voter in range(size.eligible_count)]
     return {voter: choice for voter in voters if (choice := draw(_choice_or_none(method)))}
 
 
@@ -145,8 +145,11 @@ def passes_by_hand_count(
         threshold: Threshold | None, quorum: Fraction, sizes: Iterable[RollSize], one_group: bool
     ) -> bool:
         sizes = tuple(sizes)
-        names = {size.stakeholder for size in sizes}
-        seats, available = sum(size.seats for size in sizes), sum(size.available for size in sizes)
+        names = {size.stakeholder_name for size in sizes}
+        seats, available = (
+            sum(size.eligible_count for size in sizes),
+            sum(size.available_count for size in sizes),
+        )
         cast = [choice for (stakeholder, _), choice in ballots.items() if stakeholder in names]
         if one_group and not cast and not available:
             return True
@@ -155,20 +158,20 @@ def passes_by_hand_count(
         if threshold is None:
             return True
         base = {
-            ThresholdBase.CAST: len(cast),
-            ThresholdBase.VOTING: sum(choice != neutral for choice in cast),
-            ThresholdBase.ROLL: len(cast) if one_group and not available else seats,
+            ThresholdBase.ALL_BALLOTS: len(cast),
+            ThresholdBase.FOR_AND_AGAINST: sum(choice != neutral for choice in cast),
+            ThresholdBase.ELIGIBLE_VOTERS: len(cast) if one_group and not available else seats,
         }[threshold.base]
         if base == 0:
             return one_group
         share = Fraction(cast.count(in_favor), base)
-        return share > threshold.fraction if threshold.strict else share >= threshold.fraction
+        return share > threshold.fraction if threshold.must_exceed else share >= threshold.fraction
 
     voted = {stakeholder for stakeholder, _ in ballots}
-    expected = {size.stakeholder for size in voter_roll if size.available} | voted
-    group_rules = (rules.group_threshold, rules.group_quorum)
+    expected = {size.stakeholder_name for size in voter_roll if size.available_count} | voted
+    group_rules = (rules.stakeholder_threshold, rules.stakeholder_quorum_share)
     return (
-        len(voted) >= min(rules.groups, len(expected))
-        and meets_rules(rules.threshold, rules.quorum, voter_roll, False)
+        len(voted) >= min(rules.min_stakeholder_groups, len(expected))
+        and meets_rules(rules.threshold, rules.quorum_share, voter_roll, False)
         and all(meets_rules(*group_rules, [size], True) for size in voter_roll)
     )

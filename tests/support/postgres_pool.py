@@ -19,7 +19,7 @@ from psycopg.pq import TransactionStatus
 from storage.db.database import Database, get_head_version
 from tests.support.sqlite_pool import get_cached_engine
 
-_CONNECT, _VERSION = Database.connect, Database.read_version
+_CONNECT, _VERSION = Database.connect, Database.read_schema_version
 
 
 def is_disconnected(connection: psycopg.Connection[Any]) -> bool:

@@ -19,7 +19,7 @@ from bot.app.plugins import load_capabilities
 from bot.blocks import Block, Button, ButtonRow, Paragraph
 from bot.engine.dispatcher import Engine
 from bot.errors import CommandError, not_found
-from bot.framework.buttons import make_inverse_buttons
+from bot.framework.buttons import make_inverse_command_buttons
 from bot.framework.commands import (
     Command,
     Confirm,
@@ -31,11 +31,11 @@ from bot.framework.commands import (
 )
 from bot.framework.context import CommandContext, MessageContext
 from bot.framework.feature import (
+    EntityLookup,
     Feature,
     Handler,
     Job,
-    Lookup,
-    MessageType,
+    OutboxMessageType,
     SuggestionFilter,
     UncertainDeliveryPolicy,
 )
@@ -140,7 +140,7 @@ class JoinHouse(Command):
 def join_house(ctx: TeaContext, command: JoinHouse) -> Reply:
     """Add the caller to the group with the role that they choose."""
     person_id = ctx.tx.get_or_create_person(ctx.account, ctx.request.platform_info.name, ctx.now)
-    participant = memberships.get_next_number(ctx.tx, ctx.group.id)
+    participant = memberships.get_next_participant_number(ctx.tx, ctx.group.id)
     memberships.add_membership(
         ctx.tx,
         ctx.group.id,
@@ -368,7 +368,7 @@ def change_cup(ctx: TeaContext, command: BreakCup | WarmCup | CoolCup) -> Reply:
         return _make_reply(text)
     values = (("group", str(cup.group_id)), ("cup", cup.key))
     return _make_reply(
-        text, *make_inverse_buttons("tea cool", *values), Button(Text("Break"), "tea break", values)
+        text, *make_inverse_command_buttons("tea cool", *values), Button(Text("Break"), "tea break", values)
     )
 
 
@@ -685,13 +685,13 @@ feature = Feature[UnitOfWork](
         Job("tea rattle", "cup", announce_whistle, misfire_grace_time=RATTLE_GRACE_TIME),
         Job("tea burst", "cup", fail_job),
     ),
-    entities=(Lookup("cup", get_cup, suggest_cups, lambda cup: f"C-{cup.number}", "C"),),
+    entities=(EntityLookup("cup", get_cup, suggest_cups, lambda cup: f"C-{cup.number}", "C"),),
     messages=(
-        MessageType("tea shelf", render_shelf),
-        MessageType("tea call", render_call),
-        MessageType("tea toast", render_toast),
-        MessageType("tea rumour", render_call, UncertainDeliveryPolicy.REPEAT),
-        MessageType("tea secret", render_call, UncertainDeliveryPolicy.DEAD_LETTER),
+        OutboxMessageType("tea shelf", render_shelf),
+        OutboxMessageType("tea call", render_call),
+        OutboxMessageType("tea toast", render_toast),
+        OutboxMessageType("tea rumour", render_call, UncertainDeliveryPolicy.REPEAT),
+        OutboxMessageType("tea secret", render_call, UncertainDeliveryPolicy.DEAD_LETTER),
     ),
 )
 REGISTRY = Registry((feature,))

@@ -37,17 +37,17 @@ POLL = InboxItem(
     Text("{question} Closes {soon}.", question=Bold(VALUES["question"]), soon=RelativeTime(SOON)),
     make_buttons("poll vote", "p", "Yes", "No", "Abstain"),
     due_at=SOON,
-    page="P-1",
+    web_link_target="P-1",
 )
 ACTION = InboxItem(
     Text("{action} was due {late}.", action=Bold(VALUES["text2"]), late=DueDate(OVERDUE_AT)),
     make_buttons("action done", "a", "Mark as done", "More time"),
     due_at=OVERDUE_AT,
-    page="A-1",
+    web_link_target="A-1",
 )
 TURN = InboxItem(
     Text("{text}", text=Bold(Text("Can you facilitate from {day}?", day=ShortDay(MONDAY)))),
     make_buttons("rota confirm", "t", "Yes, I can", "No, ask the next"),
     due_at=MONDAY,
-    page="T-1",
+    web_link_target="T-1",
 )

@@ -23,4 +23,6 @@ leaves early"
 def make_civil_user_group(*names: str, left_out: Sequence[str] = (), unsure: int = 0) -> UserGroup:
     """Build the platform user group `@civil` with the given members."""
     accounts = {make_console_account(name): name for name in names}
-    return UserGroup(name="@civil", accounts=accounts, excluded_names=tuple(left_out), unknown_count=unsure)
+    return UserGroup(
+        name="@civil", accounts=accounts, excluded_names=tuple(left_out), unidentified_member_count=unsure
+    )

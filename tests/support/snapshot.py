@@ -39,7 +39,7 @@ class WorldSnapshot:
         self._messages, self._order = dict(simulation.recorder.messages), simulation.recorder._sequence
         self._private_replies = {name: tuple(views) for name, views in simulation._private_replies.items()}
         self._spellings, self._last_response = dict(simulation._display_names), simulation.last_response
-        self._user_languages = dict(world.app.engine.parser.languages._languages)
+        self._user_languages = dict(world.app.engine.parser.language_cache._languages)
 
     def restore(self, world: World) -> None:
         """Restore the snapshot into the same world, or into another one with the same features."""
@@ -47,7 +47,7 @@ class WorldSnapshot:
         ACTIVE_POOLS[world.url].replace_rows(self._rows)
         VirtualClock.__init__(simulation.clock, self._now)  # The clock has no method for moving backwards.
         input_words.set_input_languages(*self._languages)
-        world.app.engine.parser.languages._languages = dict(self._user_languages)
+        world.app.engine.parser.language_cache._languages = dict(self._user_languages)
         simulation.recorder.messages, simulation.recorder._sequence = dict(self._messages), self._order
         simulation._private_replies = {name: list(views) for name, views in self._private_replies.items()}
         simulation._display_names, simulation.last_response = dict(self._spellings), self._last_response
@@ -107,4 +107,4 @@ def is_untouched(world: World) -> bool:
 
 
 def _has_default_users(users: ConsoleUsers) -> bool:
-    return not (users.locale or users.timezone or users.deactivated or users.roles)
+    return not (users.locale or users.timezone or users.deactivated_accounts or users.accounts_by_role)

@@ -23,7 +23,7 @@ from bot.app import bootstrap
 from storage.db.database import Database
 from tests.support.inline_store import SameThreadStore
 
-_CONNECT, _VERSION = Database.connect, Database.read_version
+_CONNECT, _VERSION = Database.connect, Database.read_schema_version
 _DISABLE_SYNC = "PRAGMA synchronous=OFF"
 _SEQUENCE_TABLE = "sqlite_sequence"
 TableRows = Mapping[str, Sequence[tuple[object, ...]]]
@@ -63,7 +63,7 @@ class SqlitePool:
 
     def __init__(self, template: Path) -> None:
         self._template = template
-        self._template_version = Database(f"sqlite:///{template}").read_version()
+        self._template_version = Database(f"sqlite:///{template}").read_schema_version()
         self._create_file()
 
     def _create_file(self) -> None:
@@ -145,7 +145,7 @@ class SqlitePool:
         return f"sqlite:///{self._path}"
 
     def _version(self, database: Database) -> str | None:
-        """Replace `Database.read_version`, which would read the whole schema on a new connection."""
+        """Replace `Database.read_schema_version`, which would read the whole schema on a new connection."""
         if database.path == self._path and self._path.exists() and self._read_state() == self._initial_state:
             return self._template_version
         return _VERSION(database)

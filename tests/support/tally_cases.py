@@ -14,7 +14,7 @@ from bot.errors import CommandError
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.plain_text import render_plain_text
-from commands.polls.tally.elections import Ballot, BallotSet, RankedBallot, Tiers
+from commands.polls.tally.elections import Ballot, BallotSet, RankedBallot, RankingTiers
 from commands.polls.tally.methods import count_by_rule
 from commands.polls.tally.outcomes import Tally
 from commands.polls.tally.views import render_tally
@@ -43,12 +43,12 @@ def make_election(rows: Iterable[tuple[int, str]], options: Iterable[str] = (), 
 
 def list_option_names(ballot_set: BallotSet, options: Iterable[int]) -> list[str | int]:
     """Return the names of the options with the given indexes."""
-    return [ballot_set.options[option] for option in options]
+    return [ballot_set.option_names[option] for option in options]
 
 
 def list_winner_names(ballot_set: BallotSet, rule: str, sources: Sequence[str] = ()) -> list[str | int]:
     """Count an election and return the names of the winners, including any tied options."""
-    return list_option_names(ballot_set, count_by_rule(ballot_set, rule, sources).winners)
+    return list_option_names(ballot_set, count_by_rule(ballot_set, rule, sources).elected_and_tied_options)
 
 
 def render_tally_text(ballot_set: BallotSet, rule: str, tally: Tally) -> str:
@@ -61,43 +61,45 @@ def format_error(error: CommandError) -> str:
     return format_text(error.text, UserLocale(), PlainMarkup())
 
 
-def make_blt(ballot_set: BallotSet, rows: Iterable[tuple[int, Tiers]]) -> str:
+def make_blt(ballot_set: BallotSet, rows: Iterable[tuple[int, RankingTiers]]) -> str:
     """Build a BLT file with one ballot line for each row."""
-    lines = [f"{len(ballot_set.options)} {ballot_set.seats}"]
+    lines = [f"{len(ballot_set.option_names)} {ballot_set.seat_count}"]
     lines += [
         " ".join([str(weight), *("=".join(str(option + 1) for option in tier) for tier in tiers), "0"])
         for weight, tiers in rows
     ]
-    return "\n".join([*lines, "0", *(f'"{name}"' for name in ballot_set.options)])
+    return "\n".join([*lines, "0", *(f'"{name}"' for name in ballot_set.option_names)])
 
 
 def reorder_options(ballot_set: BallotSet, order: Sequence[int]) -> BallotSet:
     """Return the same election with its options listed in a different order."""
     new_index = {old: new for new, old in enumerate(order)}
     return BallotSet(
-        tuple(ballot_set.options[old] for old in order),
+        tuple(ballot_set.option_names[old] for old in order),
         {
             RankedBallot(
                 tuple(tuple(sorted(new_index[option] for option in tier)) for tier in ballot.tiers)
             ): weight
             for ballot, weight in get_ranked_ballots(ballot_set).items()
         },
-        ballot_set.seats,
-        withdrawn=frozenset(new_index[option] for option in ballot_set.withdrawn),
+        ballot_set.seat_count,
+        withdrawn_indexes=frozenset(new_index[option] for option in ballot_set.withdrawn_indexes),
     )
 
 
 def get_ranked_ballots(ballot_set: BallotSet) -> Mapping[RankedBallot, int]:
     """Return the ranked ballots of an election with their weights."""
     return {
-        ballot: weight for ballot, weight in ballot_set.ballots.items() if isinstance(ballot, RankedBallot)
+        ballot: weight
+        for ballot, weight in ballot_set.ballot_counts.items()
+        if isinstance(ballot, RankedBallot)
     }
 
 
 # Strategies
 
 
-def _make_tiers(order: Sequence[int], length: int, joins: Sequence[bool]) -> Tiers:
+def _make_tiers(order: Sequence[int], length: int, joins: Sequence[bool]) -> RankingTiers:
     """Rank the first options of an order. A true value in `joins` ranks an option equal to the previous one."""
     tiers: list[list[int]] = []
     for option, is_equal in zip(order[:length], (False, *joins), strict=False):
@@ -109,7 +111,7 @@ def _make_tiers(order: Sequence[int], length: int, joins: Sequence[bool]) -> Tie
 
 
 def _make_ballot_set(
-    options: int, seats: int, first_weight: int, rows: Iterable[tuple[int, Tiers]]
+    options: int, seats: int, first_weight: int, rows: Iterable[tuple[int, RankingTiers]]
 ) -> BallotSet:
     ballots: dict[Ballot, int] = {RankedBallot(((0,),)): first_weight}
     for weight, tiers in rows:
@@ -139,7 +141,7 @@ def election_strategy(
 # Reference implementations
 
 
-def ranks_above(tiers: Tiers, first: int, other: int) -> bool:
+def ranks_above(tiers: RankingTiers, first: int, other: int) -> bool:
     """Return whether a ballot ranks one option above another. Unranked options rank last."""
     ranks = {option: rank for rank, tier in enumerate(tiers) for option in tier}
     return ranks.get(first, len(tiers)) < ranks.get(other, len(tiers))
@@ -157,7 +159,7 @@ def find_condorcet_winner(ballot_set: BallotSet) -> int | None:
             weight for weight, _, worse in votes if worse
         )
 
-    options = range(len(ballot_set.options))
+    options = range(len(ballot_set.option_names))
     return next(
         (first for first in options if all(beats(first, other) for other in options if other != first)), None
     )
@@ -165,7 +167,7 @@ def find_condorcet_winner(ballot_set: BallotSet) -> int | None:
 
 def find_runoff_winner(ballot_set: BallotSet) -> int | None:
     """Return the instant run-off winner of strictly ranked ballots, or None if options tie for exclusion."""
-    continuing = set(range(len(ballot_set.options)))
+    continuing = set(range(len(ballot_set.option_names)))
     while True:
         votes = dict.fromkeys(continuing, 0)
         for ballot, weight in get_ranked_ballots(ballot_set).items():
@@ -187,7 +189,7 @@ class ReferenceMeekCount:
 
     def __init__(self, ballot_set: BallotSet) -> None:
         self.ballot_set = ballot_set
-        self.keep: dict[int, int] = dict.fromkeys(range(len(ballot_set.options)), 10**9)
+        self.keep: dict[int, int] = dict.fromkeys(range(len(ballot_set.option_names)), 10**9)
         self.hopeful = set(self.keep)
         self.elected: list[int] = []
         self.tied = False
@@ -195,12 +197,12 @@ class ReferenceMeekCount:
 
     def run(self) -> ReferenceMeekCount:
         """Count until all seats are filled, and return this object."""
-        while len(self.hopeful) > self.ballot_set.seats - len(self.elected) > 0:
+        while len(self.hopeful) > self.ballot_set.seat_count - len(self.elected) > 0:
             if (lowest := self._run_round()) is None:
                 continue
             self.hopeful.discard(lowest)
             self.keep[lowest] = 0
-        if len(self.elected) < self.ballot_set.seats:
+        if len(self.elected) < self.ballot_set.seat_count:
             self.elected += sorted(self.hopeful)
         return self
 
@@ -210,7 +212,7 @@ class ReferenceMeekCount:
         while True:
             votes = self._distribute_votes()
             self.rounds.append({option: Fraction(total, 10**9) for option, total in votes.items()})
-            quota = sum(votes.values()) // (self.ballot_set.seats + 1) + 1
+            quota = sum(votes.values()) // (self.ballot_set.seat_count + 1) + 1
             reached = [option for option in self.hopeful if votes[option] >= quota]
             self.elected += sorted(reached, key=lambda option: -votes[option])
             self.hopeful.difference_update(reached)

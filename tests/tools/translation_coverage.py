@@ -225,12 +225,12 @@ def render_email_layout(locale: UserLocale) -> str:
     """Render the fixed text that surrounds the content of every email."""
     label = Text("Open my inbox")
     email = OutgoingEmail(
-        to="",
+        recipient_address="",
         subject="",
         blocks=(),
         locale=locale,
-        label=label,
-        link="",
+        button_label=label,
+        button_url="",
         unsubscribe_url="/",
         reply_to=("ana", ""),
     )

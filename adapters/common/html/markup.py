@@ -11,7 +11,7 @@ from datetime import UTC, datetime
 from html import escape
 
 from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
-from bot.framework.email_updates import GROUP_ID_MARK
+from bot.framework.email_updates import GROUP_ID_LINK_PREFIX
 from bot.frozen import frozen
 from bot.i18n import DueDate, RelativeTime, ShortDate, ShortDay, Text
 from bot.models.interactions import UserLocale
@@ -44,9 +44,9 @@ class HtmlMarkup:
 
     group_path: str = ""
     """The group's URL path, such as `/harmattan`. Short ids link to their pages below it."""
-    current_id: str = ""
+    current_short_id: str = ""
     """The short id of the entity on the current page, which is not linked to itself."""
-    render_command: Callable[[str], str] = render_code_element
+    command_renderer: Callable[[str], str] = render_code_element
     """Renders text that a chat user would be told to type."""
 
     def render_literal(self, text: str, locale: UserLocale) -> str:
@@ -75,11 +75,11 @@ class HtmlMarkup:
         A short id is not linked on its own page, or if the group's path is unknown.
         """
         if not _SHORT_ID.fullmatch(text):
-            return self.render_command(text)
+            return self.command_renderer(text)
         isolated = f"<bdi>{text}</bdi>"
         return (
             f'<a href="{self.group_path}/{text}">{isolated}</a>'
-            if self.group_path and text != self.current_id
+            if self.group_path and text != self.current_short_id
             else isolated
         )
 
@@ -97,12 +97,12 @@ class HtmlMarkup:
         if (
             target.channel.platform != WEB_PLATFORM
             or "<a " in rendered
-            or (self.current_id and target.message == self.current_id)
+            or (self.current_short_id and target.message == self.current_short_id)
         ):
             return rendered
         group = (
             self.group_path[1:]
-            if self.group_path and target.channel.channel[:1] == GROUP_ID_MARK
+            if self.group_path and target.channel.channel[:1] == GROUP_ID_LINK_PREFIX
             else target.channel.channel
         )
         path = "/".join(filter(None, ("", group, target.message)))
@@ -148,7 +148,7 @@ class EmailMarkup(PlainMarkup):
         return f"{rendered} {target}" if isinstance(target, str) and target not in rendered else rendered
 
 
-class SubjectMarkup(PlainMarkup):
+class EmailSubjectMarkup(PlainMarkup):
     """Inline markup for the subject of an email."""
 
     def render_short_date(self, date: ShortDate, locale: UserLocale) -> str:

@@ -91,13 +91,13 @@ class HtmlRenderer:
     locale: UserLocale
     group_path: str = ""
     """The group's URL path, such as `/harmattan`."""
-    current_id: str = ""
+    current_short_id: str = ""
     """The short id of the entity that the page shows."""
     hidden_inputs: Html = EMPTY_HTML
     """Inputs to include in every form. Without them, as on public pages, no submit buttons are rendered."""
-    button_url: Callable[[Button], str] = lambda button: ""
+    get_button_url: Callable[[Button], str] = lambda button: ""
     """Returns the URL of a button that only navigates, and "" for any other button."""
-    is_navigation: Callable[[Button], bool] = lambda button: False
+    is_navigation_button: Callable[[Button], bool] = lambda button: False
     """Tells whether a button without a URL only opens something, and is therefore styled as a link."""
     resolve_command: Callable[[str], Button | LazyText | None] = _keep_as_code
     """Returns the button or label that replaces text to be typed in a chat, or None to show it as code."""
@@ -107,7 +107,7 @@ class HtmlRenderer:
     def render_text(self, text: LazyText) -> str:
         """Translate a text and render it as inline HTML."""
         return format_text(
-            text, self.locale, HtmlMarkup(self.group_path, self.current_id, self._render_command)
+            text, self.locale, HtmlMarkup(self.group_path, self.current_short_id, self._render_command)
         ).replace("\n", "<br>")
 
     def _render_command(self, line: str) -> str:
@@ -118,14 +118,14 @@ class HtmlRenderer:
         if not isinstance(resolved, Button):
             return f"<strong>{self.render_text(resolved)}</strong>"
         label = self.render_text(resolved.label)
-        if url := self.button_url(resolved):
+        if url := self.get_button_url(resolved):
             return f'<a href="{escape(url)}">{label}</a>'
         if not self.hidden_inputs:
             return label
         target = escape(f"{resolved.path}?{urlencode(resolved.values)}")
         return f'<button class="link" form="{INLINE_FORM_ID}" name="open" value="{target}">{label}</button>'
 
-    def render_attribute(self, text: LazyText) -> str:
+    def render_attribute_value(self, text: LazyText) -> str:
         """Translate a text and escape it, without tags, for use as an attribute value."""
         return escape(format_text(text, self.locale, _PLAIN))
 
@@ -141,7 +141,7 @@ class HtmlRenderer:
             if (
                 isinstance(block, ButtonRow)
                 and isinstance(previous, Select)
-                and previous.selected
+                and previous.selected_value
                 and self.hidden_inputs
             ):
                 parts[-1] = self._render_select(previous, block.buttons)
@@ -159,7 +159,7 @@ class HtmlRenderer:
         `sidebar`. The `citation` precedes that summary, or follows it while the entity is open.
         """
         rest = list(blocks)
-        top = [f'<p class="id"><bdi>{self.current_id}</bdi></p>'] if self.current_id else []
+        top = [f'<p class="id"><bdi>{self.current_short_id}</bdi></p>'] if self.current_short_id else []
         if rest and isinstance(first := rest[0], Heading | Paragraph | StatusLine):
             top.append(self._render_title(first.line if isinstance(first, StatusLine) else first.text))
             rest = rest[1:]
@@ -176,7 +176,7 @@ class HtmlRenderer:
         summary = _pop_sidebar_blocks(rest)
         main = "\n".join(map(self._render_section, _split_sections(rest)))
         if summary or sidebar:
-            label = self.render_attribute(Text("In short"))
+            label = self.render_attribute_value(Text("In short"))
             is_open = any(isinstance(block, StatusLine) and block.tone is Tone.OPEN for block in blocks[:2])
             sidebar_top = (
                 self.render_blocks(summary) + citation if is_open else citation + self.render_blocks(summary)
@@ -212,7 +212,7 @@ class HtmlRenderer:
             case Footnote():
                 prefix = (
                     f"<bdi>{escape(block.short_id)}</bdi> · "
-                    if block.short_id and block.short_id != self.current_id
+                    if block.short_id and block.short_id != self.current_short_id
                     else ""
                 )
                 return f'<p class="small">{prefix}{render(block.text)}</p>'
@@ -257,9 +257,9 @@ class HtmlRenderer:
     def _render_list_item(self, item: ListItem) -> str:
         """Render a list item. A pending item shows its buttons instead of a date."""
         title = self.render_text(item.title)
-        group_path = f"/{item.group_address}" if item.group_address else self.group_path
+        group_path = f"/{item.group_slug}" if item.group_slug else self.group_path
         url = escape(f"{group_path}/{item.short_id}") if group_path and item.short_id else ""
-        if link := url or (item.show_button and escape(self.button_url(item.show_button))):
+        if link := url or (item.show_button and escape(self.get_button_url(item.show_button))):
             title = f'<a href="{link}">{strip_links(title)}</a>'
         parts = [f'<p class="title">{title}</p>']
         if item.short_id and not item.buttons:
@@ -281,14 +281,14 @@ class HtmlRenderer:
 
     def _render_breakdown(self, block: Breakdown) -> str:
         """Render a bar chart with one row per group. Each bar is as long as the group's eligible voters."""
-        eligible_counts = block.eligible or (0,) * len(block.rows)
+        eligible_counts = block.max_row_totals or (0,) * len(block.rows)
         lengths = [
             max(sum(numbers), eligible)
             for (_, numbers), eligible in zip(block.rows, eligible_counts, strict=True)
         ]
         max_length, against_index = (
             max(lengths, default=0) or 1,
-            len(block.categories) - block.neutral_count - 1,
+            len(block.categories) - block.neutral_category_count - 1,
         )
         rows = "".join(
             f'<tr><th scope="row">{self.render_text(label)}</th>'
@@ -296,7 +296,7 @@ class HtmlRenderer:
             f"<td>{self._render_counts(block.categories, numbers)}</td></tr>"
             for (label, numbers), length in zip(block.rows, lengths, strict=True)
         )
-        legend = self._render_legend(block.categories, against_index) if block.eligible else ""
+        legend = self._render_legend(block.categories, against_index) if block.max_row_totals else ""
         return f'<table class="fold"><tbody>{rows}</tbody></table>{legend}'
 
     def _render_legend(self, parts: Sequence[LazyText], against_index: int) -> str:
@@ -322,7 +322,7 @@ class HtmlRenderer:
     def _render_table(self, block: Table) -> str:
         head = "".join(f'<th scope="col">{self.render_text(cell)}</th>' for cell in block.header)
         tags = (
-            [f'<td data-head="{self.render_attribute(cell)}">' for cell in block.header[1:]]
+            [f'<td data-head="{self.render_attribute_value(cell)}">' for cell in block.header[1:]]
             if block.is_stackable
             else repeat("<td>")
         )
@@ -334,7 +334,7 @@ class HtmlRenderer:
             rows += f'<tr><th scope="row">{self.render_text(first)}</th>{cells}</tr>'
         opening = '<table class="fold">' if block.is_stackable else "<table>"
         table = f"{opening}<thead><tr>{head}</tr></thead><tbody>{rows}</tbody></table>"
-        label = ", ".join(map(self.render_attribute, block.header))
+        label = ", ".join(map(self.render_attribute_value, block.header))
         style = "wide many" if len(block.header) > _MAX_NARROW_COLUMNS else "wide"
         return f'<div class="{style}" role="region" tabindex="0" aria-label="{label}">{table}</div>'
 
@@ -355,7 +355,7 @@ class HtmlRenderer:
         for button in buttons:
             if button.link_target is not None:
                 continue  # The button links to a chat message.
-            url = escape(self.button_url(button))
+            url = escape(self.get_button_url(button))
             missing_param = next((name for name, value in button.values if not value), "")
             if not url:
                 submits.append(self._render_button(button))
@@ -368,8 +368,8 @@ class HtmlRenderer:
         return "".join((*search_forms, row, self._render_form("".join(submits), "row") if submits else ""))
 
     def _render_search_form(self, button: Button, url: str, name: str) -> str:
-        label = self.render_attribute(button.label)
-        placeholder = self.render_attribute(button.subject or button.label)
+        label = self.render_attribute_value(button.label)
+        placeholder = self.render_attribute_value(button.screen_reader_context or button.label)
         field = (
             f'<input type="search" name="{name}" aria-label="{placeholder}" '
             f'placeholder="{placeholder}" maxlength="100">'
@@ -382,7 +382,7 @@ class HtmlRenderer:
         Options of a question look alike, a primary button is filled, and navigation is styled as a link.
         """
         style = ' class="go"' if button.style is ButtonStyle.PRIMARY else ""
-        if not style and self.is_navigation(button):
+        if not style and self.is_navigation_button(button):
             style = ' class="link"'
         payload = escape(encode_payload(button.path, button.values))
         aria_label = self._render_aria_label(button)
@@ -390,10 +390,10 @@ class HtmlRenderer:
 
     def _render_aria_label(self, button: Button) -> str:
         """Render an `aria-label` for screen reader users, who hear the button without its context."""
-        if button.subject is None:
+        if button.screen_reader_context is None:
             return ""
-        text = Text("{label}: {about}", label=button.label, about=button.subject)
-        return f' aria-label="{self.render_attribute(text)}"'
+        text = Text("{label}: {about}", label=button.label, about=button.screen_reader_context)
+        return f' aria-label="{self.render_attribute_value(text)}"'
 
     def _render_menu(self, menu: Select) -> str:
         """Render a menu of commands as a list, so that each takes a single click."""
@@ -401,7 +401,7 @@ class HtmlRenderer:
         for option in menu.options:
             path, values = decode_payload(option.value)
             button = Button(option.label, path, tuple(values.items()))
-            url = escape(self.button_url(button))
+            url = escape(self.get_button_url(button))
             items.append(
                 f'<a href="{url}">{self.render_text(button.label)}</a>'
                 if url
@@ -420,17 +420,17 @@ class HtmlRenderer:
         input_type = 'type="checkbox"' if select.max_selected > 1 else 'type="radio" required'
         options = "".join(
             f'<label class="pick"><input {input_type} name="pick" value="{escape(option.value)}"'
-            f"{' checked' if option.value == select.selected else ''}>"
+            f"{' checked' if option.value == select.selected_value else ''}>"
             f"<span>{self.render_text(option.label)}{self._render_description(option.description)}</span></label>"
             for option in select.options
         )
 
         def submit(button: Button, style: str = "") -> str:
-            values = tuple(value for value in button.values if value[0] != select.param)
-            payload = escape(encode_payload(button.path, values, select.param))
+            values = tuple(value for value in button.values if value[0] != select.param_name)
+            payload = escape(encode_payload(button.path, values, select.param_name))
             return f'<button{style} name="select" value="{payload}">{self.render_text(button.label)}</button>'
 
-        label = Text("Show summary") if select.selected else Text("Send")
+        label = Text("Show summary") if select.selected_value else Text("Send")
         buttons = " ".join(
             (submit(replace(select.form_button, label=label), ' class="go"'), *map(submit, actions))
         )

@@ -17,4 +17,4 @@ class GroupCreationPolicy(StrEnum):
 
 def make_first_group_url(links: LinkSigner) -> str:
     """Return a link with which the operator can create a group while there is none."""
-    return links.make_url(LinkClaims("", CREATE_GROUP_PATH, can_create_group=True))
+    return links.make_personal_url(LinkClaims("", CREATE_GROUP_PATH, can_create_group=True))

@@ -57,7 +57,7 @@ def get_listening_url(settings: Settings) -> str:
     return f"http://{host}:{settings.web_port}"
 
 
-def is_trial_setup(settings: Settings) -> bool:
+def is_local_trial_setup(settings: Settings) -> bool:
     """Return whether the settings describe a local trial.
 
     A trial has a local web URL, and an email catcher on this machine. Real SMTP servers are recognised by
@@ -80,16 +80,18 @@ class PublicUrlMonitor:
         self._settings, self._links = settings, links
         self._installation_id = links.make_digest("public address")
         self._visited = asyncio.Event()
-        self.is_public = settings.web_url is not None and not is_local_url(settings.web_url)
+        self.has_public_url = settings.web_url is not None and not is_local_url(settings.web_url)
         """Whether a URL is configured and is not a local one."""
         links.unreachable_reason = (
-            None if is_trial_setup(settings) or not settings.can_send_email else self._describe_problem()
+            None
+            if is_local_trial_setup(settings) or not settings.can_send_email
+            else self._describe_problem()
         )
 
     def _describe_problem(self) -> LazyText:
         if self._settings.web_url is None:
             return Text("This server has no public address yet, so nobody could open an invitation.")
-        if not self.is_public:
+        if not self.has_public_url:
             return Text(
                 "People elsewhere cannot open {url}, so nobody could open an invitation.", url=self._links.url
             )
@@ -110,7 +112,7 @@ class PublicUrlMonitor:
         async def wrapper(http_request: HttpRequest) -> HttpResponse:
             if (
                 self._links.unreachable_reason is not None
-                and self.is_public
+                and self.has_public_url
                 and self._is_from_internet(http_request)
             ):
                 self._links.unreachable_reason = None
@@ -130,12 +132,12 @@ class PublicUrlMonitor:
             and ip_address(http_request.client_address).is_global
         )
 
-    async def verify(self, vault: Vault) -> None:
+    async def probe_until_verified(self, vault: Vault) -> None:
         """Probe the public URL until it is verified, and store the result in the vault.
 
         A later outage does not delay invitations, because their links work again once it ends.
         """
-        if self._links.unreachable_reason is None or not self.is_public:
+        if self._links.unreachable_reason is None or not self.has_public_url:
             return
         with suppress(UnavailableError):
             if await vault.get(_VAULT_NAMESPACE, _VAULT_KEY) == self._links.url:
@@ -160,9 +162,9 @@ class PublicUrlMonitor:
     async def check(self) -> CheckResult:
         """Probe the public URL once, and report the result for `convenor check`."""
         url = self._settings.web_url
-        if is_trial_setup(self._settings):
+        if is_local_trial_setup(self._settings):
             return CheckResult("address", f"{url} is for a trial: e-mails stay on this machine")
-        if not self.is_public:
+        if not self.has_public_url:
             message = f"people elsewhere cannot open {url}" if url else "is not set"
             return CheckResult("address", f"{message}, so no invitation leaves", _SET_URL_HINT)
         problem = await self._probe()

@@ -13,16 +13,16 @@ from datetime import datetime, timedelta
 from hashlib import sha256
 from typing import Generic
 
-from adapters.common.links.signing import TOKEN_LIFETIMES, LinkClaims, LinkPurpose
+from adapters.common.links.signing import TOKEN_LIFETIMES, LinkClaims, TokenPurpose
 from bot.blocks import Block, Button, ListItem
-from bot.engine.dispatcher import ENGINE_PATHS
+from bot.engine.dispatcher import DRAFT_BUTTON_PATHS
 from bot.engine.platform import Services
 from bot.errors import CommandError
 from bot.framework import drafts
 from bot.framework.buttons import CANCEL_PATH, COMMAND_MENU_PATH
 from bot.framework.commands import Permission
 from bot.framework.params import EntityParam
-from bot.framework.payloads import KEY_MARK
+from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.signature import GROUP_PARAM, CommandSignature
 from bot.models.interactions import Request
 from bot.parse.parser import unpack_menu_choice
@@ -47,7 +47,7 @@ def _hash_entities(signature: CommandSignature, arguments: Mapping[str, str]) ->
         if isinstance(param.type, EntityParam) and param.name != GROUP_PARAM
     )
     keys = (
-        arguments[name].removeprefix(KEY_MARK).partition(".")[0]
+        arguments[name].removeprefix(ENTITY_KEY_PREFIX).partition(".")[0]
         for name in entity_params
         if arguments.get(name)
     )
@@ -60,12 +60,12 @@ def _hash_targets(signature: CommandSignature, arguments: Mapping[str, str]) -> 
 
 
 def _hash(arguments: Mapping[str, str], target: str) -> str:
-    return sha256(f"{arguments.get(GROUP_PARAM, '').removeprefix(KEY_MARK)} {target}".encode()).hexdigest()[
-        :8
-    ]
+    return sha256(
+        f"{arguments.get(GROUP_PARAM, '').removeprefix(ENTITY_KEY_PREFIX)} {target}".encode()
+    ).hexdigest()[:8]
 
 
-class LinkScope(Generic[T]):
+class LinkScopeGuard(Generic[T]):
     """A tracker of used links, which restricts each to its scope."""
 
     def __init__(self, services: Services[T]) -> None:
@@ -77,19 +77,21 @@ class LinkScope(Generic[T]):
         A link that confirms an email address has served its purpose after one use, so its scope includes
         only entities and never the command itself.
         """
-        signature, scope = self._engine.signatures.get(link.path), link.scope
+        signature, scope = self._engine.signatures.get(link.command_path), link.scope_hashes
         if signature is not None:
             scope = " ".join(
-                sorted((_hash_entities if link.email else _hash_targets)(signature, link.arguments))
+                sorted(
+                    (_hash_entities if link.unconfirmed_email else _hash_targets)(signature, link.arguments)
+                )
             )
         expires_at = (
             issued_at
-            + TOKEN_LIFETIMES[LinkPurpose.LINK]
-            + timedelta(days=link.extra_days)
-            + TOKEN_LIFETIMES[LinkPurpose.PAGE]
+            + TOKEN_LIFETIMES[TokenPurpose.LINK]
+            + timedelta(days=link.extra_lifetime_days)
+            + TOKEN_LIFETIMES[TokenPurpose.PAGE]
         )
         return replace(
-            link, is_from_link=True, link_ids=link_id, scope=scope, expires_on=f"{expires_at:%Y%m%d}"
+            link, is_from_link=True, link_ids=link_id, scope_hashes=scope, expires_on=f"{expires_at:%Y%m%d}"
         )
 
     async def is_restricted(self, page: LinkClaims, session: LinkClaims | None) -> bool:
@@ -98,25 +100,25 @@ class LinkScope(Generic[T]):
         The page that first used the link is not restricted, so its form can be submitted twice. Nor is a
         page in a browser that is signed in as the same user.
         """
-        if not page.is_from_link or (session is not None and session.user == page.user):
+        if not page.is_from_link or (session is not None and session.user_key == page.user_key):
             return False
-        return page.is_restricted or any(
+        return page.is_restricted_to_scope or any(
             key != page.key for key in (await self._vault.get_all(_make_namespace(page))).values()
         )
 
-    async def is_used(self, page: LinkClaims) -> bool:
+    async def is_link_used(self, page: LinkClaims) -> bool:
         """Return whether a form has been submitted through the page's link."""
         return bool(await self._vault.get_all(_make_namespace(page)))
 
-    async def mark_used(self, page: LinkClaims) -> None:
+    async def record_link_use(self, page: LinkClaims) -> None:
         """Record the first form submission through the page's link. Do nothing if no link opened the page.
 
         The record is kept until the link expires or the account is erased.
         """
-        if page.is_from_link and not await self.is_used(page):
+        if page.is_from_link and not await self.is_link_used(page):
             await self._vault.put(_make_namespace(page), str(page.account), page.key)
 
-    async def is_allowed(self, page: LinkClaims, request: Request) -> bool:
+    async def is_request_in_scope(self, page: LinkClaims, request: Request) -> bool:
         """Return whether a request stays within the scope of the page's link."""
         if request.path == CANCEL_PATH:
             return True
@@ -133,15 +135,15 @@ class LinkScope(Generic[T]):
             request = unpack_menu_choice(request) if request.path == COMMAND_MENU_PATH else request
         except CommandError:
             return None
-        if request.path not in ENGINE_PATHS and not request.draft:
+        if request.path not in DRAFT_BUTTON_PATHS and not request.draft_key:
             return request
-        key = request.draft or request.arguments.get("draft", "")
+        key = request.draft_key or request.arguments.get("draft", "")
         actor = str(request.actor)
         now = self._clock.now()
         draft = await self._engine.store.read(lambda tx: tx.find_draft(key, actor, now))
         if draft is None:
             return None
-        is_button = request.path in ENGINE_PATHS
+        is_button = request.path in DRAFT_BUTTON_PATHS
         return drafts.reopen_draft(request, draft, key) if is_button else drafts.merge_draft(request, draft)
 
     def filter_inbox(self, page: LinkClaims, blocks: Iterable[Block]) -> tuple[Block, ...]:
@@ -151,7 +153,7 @@ class LinkScope(Generic[T]):
             buttons = (
                 button for button in item.buttons if self._is_in_scope(page, button.path, dict(button.values))
             )
-            return replace(item, buttons=tuple(buttons), group_address="", show_button=None)
+            return replace(item, buttons=tuple(buttons), group_slug="", show_button=None)
 
         items = (restrict(block) for block in blocks if isinstance(block, ListItem))
         return tuple(item for item in items if item.buttons)
@@ -163,7 +165,7 @@ class LinkScope(Generic[T]):
             Permission.COORDINATOR,
         ):
             return False  # Privileged commands affect other people, so a personal link cannot run them.
-        return _hash_targets(signature, arguments) <= set(page.scope.split())
+        return _hash_targets(signature, arguments) <= set(page.scope_hashes.split())
 
 
 def _make_namespace(page: LinkClaims) -> str:

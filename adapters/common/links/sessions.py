@@ -17,8 +17,8 @@ from adapters.common.links.signing import (
     BadSignatureError,
     LinkClaims,
     LinkExpiredError,
-    LinkPurpose,
     LinkSigner,
+    TokenPurpose,
 )
 from bot.addresses import AccountRef
 from bot.engine.platform import HttpRequest
@@ -44,12 +44,12 @@ _INVALID_ENCODING: Final = re.compile(rb"%(?![0-9A-Fa-f]{2})|[\x00- ]")
 class FormSubmission:
     """An authenticated form submission from one of this site's pages."""
 
-    page: LinkClaims
+    page_claims: LinkClaims
     """The claims in the page's form token."""
-    session: LinkClaims | None
+    session_claims: LinkClaims | None
     """The browser's session, or None if it is not signed in."""
     fields: tuple[tuple[str, str], ...]
-    received_at: int = 0
+    received_timestamp: int = 0
     """The Unix time just before the credentials were checked."""
 
     def get_value(self, name: str) -> str:
@@ -118,7 +118,7 @@ def make_link_id(token: str) -> str:
     return sha256(token.encode()).hexdigest()[:16]
 
 
-class SessionManager:
+class SessionCookies:
     """A manager of session cookies, which also verifies signed tokens against revocations."""
 
     def __init__(self, links: LinkSigner, store: Store[Transaction], vault: Vault, clock: Clock) -> None:
@@ -129,36 +129,38 @@ class SessionManager:
         self._is_https = links.url.startswith("https://")
         self._cookie_name = "__Host-convenor" if self._is_https else "convenor"
 
-    async def verify_token(self, purpose: LinkPurpose, token: str) -> tuple[LinkClaims, datetime]:
+    async def verify_token(self, purpose: TokenPurpose, token: str) -> tuple[LinkClaims, datetime]:
         """Verify a token, and return its claims and the time at which it was signed.
 
         Raises:
             BadSignatureError: The token is not valid for this purpose.
             LinkExpiredError: The token has expired or has been revoked.
         """
-        signed = await expand_short_link(self._vault, token) if purpose is LinkPurpose.LINK else token
+        signed = await expand_short_link(self._vault, token) if purpose is TokenPurpose.LINK else token
         claims, signed_at = self._links.verify(purpose, signed)
         # A page that a link opened is revoked together with that link.
-        by_link = purpose is LinkPurpose.LINK or (purpose is LinkPurpose.PAGE and claims.is_from_link)
-        if purpose is LinkPurpose.LINK:
+        by_link = purpose is TokenPurpose.LINK or (purpose is TokenPurpose.PAGE and claims.is_from_link)
+        if purpose is TokenPurpose.LINK:
             ids = {make_link_id(token)}
         elif by_link:
             ids = set(claims.link_ids.split())
         else:
             ids = {claims.key}
         issued_at = (
-            datetime.fromtimestamp(claims.started_at, UTC) if purpose is LinkPurpose.SESSION else signed_at
+            datetime.fromtimestamp(claims.session_start_timestamp, UTC)
+            if purpose is TokenPurpose.SESSION
+            else signed_at
         )
         # An unknown visitor's link signs in to any account that already has its address.
         known_accounts = (
-            await self._vault.list_keys(EMAIL_ADDRESS_NAMESPACE, claims.email)
-            if claims.name and claims.email
+            await self._vault.list_keys(EMAIL_ADDRESS_NAMESPACE, claims.unconfirmed_email)
+            if claims.visitor_name and claims.unconfirmed_email
             else ()
         )
         accounts = (claims.account, *map(AccountRef.parse, known_accounts))
 
         def is_revoked(tx: Transaction) -> bool:
-            if purpose is LinkPurpose.PAGE and not by_link:  # The page's session is verified separately.
+            if purpose is TokenPurpose.PAGE and not by_link:  # The page's session is verified separately.
                 return False
             revoked_ids = (
                 self._vault.read(tx, _REVOKED_NAMESPACE, f"{_REVOKED_KEY_PREFIX} {account.user}") or ""
@@ -176,17 +178,17 @@ class SessionManager:
     async def find_session(self, headers: Mapping[str, str]) -> LinkClaims | None:
         """Return the claims of the request's session cookie, or None if it is missing or invalid."""
         try:
-            return (await self.verify_token(LinkPurpose.SESSION, _get_cookie(headers, self._cookie_name)))[0]
+            return (await self.verify_token(TokenPurpose.SESSION, _get_cookie(headers, self._cookie_name)))[0]
         except (BadSignatureError, LinkExpiredError):
             return None
 
-    def make_author_headers(self, claims: LinkClaims) -> dict[str, str]:
+    def make_author_cookie_headers(self, claims: LinkClaims) -> dict[str, str]:
         """Return headers that mark the browser in which an unknown visitor wrote a contribution.
 
         The cookie does not sign anyone in.
         """
         return self._make_cookie_headers(
-            self._links.make_digest(f"wrote {claims.user}"), _AUTHOR_COOKIE_SECONDS, _AUTHOR_COOKIE_SUFFIX
+            self._links.make_digest(f"wrote {claims.user_key}"), _AUTHOR_COOKIE_SECONDS, _AUTHOR_COOKIE_SUFFIX
         )
 
     def is_author_browser(self, claims: LinkClaims, headers: Mapping[str, str]) -> bool:
@@ -197,10 +199,10 @@ class SessionManager:
         """
         cookie = _get_cookie(headers, self._cookie_name + _AUTHOR_COOKIE_SUFFIX)
         return compare_digest(
-            cookie.encode(errors="replace"), self._links.make_digest(f"wrote {claims.user}").encode()
+            cookie.encode(errors="replace"), self._links.make_digest(f"wrote {claims.user_key}").encode()
         )
 
-    def make_submission_key(self, http_request: HttpRequest) -> str:
+    def make_submission_digest(self, http_request: HttpRequest) -> str:
         """Derive an unguessable digest from a request, which is the same if the form is submitted twice."""
         return self._links.make_digest(
             f"form {sha256(http_request.path.encode() + http_request.body).hexdigest()}"
@@ -212,10 +214,12 @@ class SessionManager:
         The cookie lasts until the browser closes, or for the session's full lifetime if it is persistent.
         """
         session = replace(
-            claims, key=claims.key or generate_key(), started_at=claims.started_at or self._get_timestamp()
+            claims,
+            key=claims.key or generate_key(),
+            session_start_timestamp=claims.session_start_timestamp or self._get_timestamp(),
         )
-        max_age = int(TOKEN_LIFETIMES[LinkPurpose.SESSION].total_seconds()) if claims.is_persistent else None
-        return self._make_cookie_headers(self._links.sign(LinkPurpose.SESSION, session), max_age)
+        max_age = int(TOKEN_LIFETIMES[TokenPurpose.SESSION].total_seconds()) if claims.is_persistent else None
+        return self._make_cookie_headers(self._links.sign(TokenPurpose.SESSION, session), max_age)
 
     def _get_timestamp(self) -> int:
         return int(self._clock.now().timestamp())
@@ -235,7 +239,7 @@ class SessionManager:
 
         Those links remain in the browser's history, where its next user could find them.
         """
-        key = f"{_REVOKED_KEY_PREFIX} {session.user}"
+        key = f"{_REVOKED_KEY_PREFIX} {session.user_key}"
         revoked = (await self._vault.get(_REVOKED_NAMESPACE, key) or "").split()
         revoked += [session.key, *session.link_ids.split()]
         await self._vault.put(_REVOKED_NAMESPACE, key, " ".join(revoked[-_MAX_REVOKED:]))
@@ -255,9 +259,9 @@ class SessionManager:
         except ValueError as error:
             raise BadSignatureError from error
         received_at = self._get_timestamp()
-        page, _ = await self.verify_token(LinkPurpose.PAGE, token)
+        page, _ = await self.verify_token(TokenPurpose.PAGE, token)
         fields = parse_form_fields(http_request)
         session = await self.find_session(http_request.headers)
-        if page.user and not page.is_from_link and (session is None or session.user != page.user):
+        if page.user_key and not page.is_from_link and (session is None or session.user_key != page.user_key):
             raise BadSignatureError
         return FormSubmission(page, session, fields, received_at)

@@ -11,7 +11,7 @@ from bot.addresses import AccountRef
 from bot.ports import EXPIRING_NAMESPACE_PREFIX, Vault
 from bot.system import generate_key
 
-DECLINE_SUFFIX: Final = "/no"
+DECLINE_INVITATION_SUFFIX: Final = "/no"
 """Appended to a short link to select its second token, which declines an invitation."""
 
 
@@ -33,9 +33,9 @@ async def expand_short_link(vault: Vault, token: str) -> str:
     """Return the signed token for a short code. Signed tokens and unknown codes are returned unchanged."""
     if "." in token:
         return token
-    code = token.removesuffix(DECLINE_SUFFIX)
+    code = token.removesuffix(DECLINE_INVITATION_SUFFIX)
     tokens = "".join((await vault.get_all(_make_namespace(code))).values()).split()
-    index = token.endswith(DECLINE_SUFFIX)
+    index = token.endswith(DECLINE_INVITATION_SUFFIX)
     return tokens[index] if index < len(tokens) else token
 
 

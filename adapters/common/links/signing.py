@@ -18,16 +18,16 @@ from adapters.common.rate_limits import JoinRequestTracker
 from bot.addresses import WEB_PLATFORM, AccountRef
 from bot.frozen import frozen
 from bot.i18n import LazyText
-from bot.models.auth import REVERT_PERIOD, AuthLevel
+from bot.models.auth import EMAIL_CHANGE_REVERT_PERIOD, AuthLevel
 from bot.models.webhooks import Networks
 from bot.ports import EMAIL_ADDRESS_NAMESPACE, EXPIRING_NAMESPACE_PREFIX, Clock, UnavailableError, Vault
 from bot.system import generate_key
 
 _SECRETS_NAMESPACE: Final = "secrets of commands"
-REVERT_PATH: Final = "/in/revert/"
+REVERT_EMAIL_URL_PREFIX: Final = "/in/revert/"
 
 
-class LinkPurpose(StrEnum):
+class TokenPurpose(StrEnum):
     """The purpose of a signed token. A token signed for one purpose is invalid for all others."""
 
     LINK = "link"
@@ -37,17 +37,17 @@ class LinkPurpose(StrEnum):
     PAGE = "page"
     FLASH = "said"
     """Identifies a stored reply. Its `command_path` holds the id of the request."""
-    REVERT = "revert"
+    REVERT_EMAIL = "revert"
     """Reverses the email address change that `key` identifies."""
 
 
 TOKEN_LIFETIMES: Final = {
-    LinkPurpose.LINK: timedelta(days=30),
-    LinkPurpose.SESSION: timedelta(days=30),
-    LinkPurpose.CALENDAR: timedelta(days=5 * 365),
-    LinkPurpose.PAGE: timedelta(days=1),
-    LinkPurpose.FLASH: timedelta(days=7),
-    LinkPurpose.REVERT: REVERT_PERIOD,
+    TokenPurpose.LINK: timedelta(days=30),
+    TokenPurpose.SESSION: timedelta(days=30),
+    TokenPurpose.CALENDAR: timedelta(days=5 * 365),
+    TokenPurpose.PAGE: timedelta(days=1),
+    TokenPurpose.FLASH: timedelta(days=7),
+    TokenPurpose.REVERT_EMAIL: EMAIL_CHANGE_REVERT_PERIOD,
 }
 
 
@@ -58,54 +58,54 @@ class LinkClaims:
     Fields are serialised by position, so new fields must be added at the end.
     """
 
-    user: str
+    user_key: str
     """The key of the user's web account. Empty for a visitor who has none yet."""
-    path: str = ""
+    command_path: str = ""
     """The command that a link opens. Empty for the inbox."""
     arguments: Mapping[str, str] = field(default_factory=dict)
-    group_address: str = ""
+    group_slug: str = ""
     """The slug of the group that a link or page belongs to. If it is set, entities are named by short id."""
-    email: str = ""
+    unconfirmed_email: str = ""
     """The email address that the link was sent to, if it is not yet confirmed as the user's."""
-    name: str = ""
+    visitor_name: str = ""
     """The name that an unknown visitor entered."""
     is_from_link: bool = False
     """For a page: whether a link opened it, in which case it needs no session."""
     key: str = ""
     """The unique id of a page, session or link."""
-    extra_days: int = 0
+    extra_lifetime_days: int = 0
     """For a link: the days by which its usual lifetime is extended."""
     link_ids: str = ""
     """For a page: the id of the link that opened it. For a session: those of all its links, space-separated."""
     is_persistent: bool = False
     """For a session: whether it survives closing the browser."""
     can_create_group: bool = False
-    scope: str = ""
+    scope_hashes: str = ""
     """For a link and its page: space-separated hashes of what it can access after its first use."""
-    is_restricted: bool = False
+    is_restricted_to_scope: bool = False
     """For a link and its page: whether it is restricted to its scope from the start."""
     expires_on: str = ""
     """For a page that a link opened: a date, such as 20270120, after which both have expired."""
-    is_verified: bool = False
+    is_verified_sign_in: bool = False
     """For a link: its email was sent only for signing in. For a session: such a link or a code started it."""
-    started_at: int = 0
+    session_start_timestamp: int = 0
     """For a session: the Unix time at which it was authenticated. Signing it again does not escape a revocation."""
-    is_unreported: bool = False
+    needs_action_notice: bool = False
     """For a session: the member has not yet been emailed about a change that was made in it."""
 
     @property
     def auth_level(self) -> AuthLevel:
         """The authentication level of a session, or of a page that a link opened without one."""
-        if self.expires_on or self.is_restricted:
+        if self.expires_on or self.is_restricted_to_scope:
             return AuthLevel.LINK
-        if self.is_verified:
+        if self.is_verified_sign_in:
             return AuthLevel.VERIFIED
-        return AuthLevel.SESSION if self.is_unreported else AuthLevel.REPORTED_SESSION
+        return AuthLevel.SESSION if self.needs_action_notice else AuthLevel.SESSION_WITH_CHANGE_NOTICE
 
     @property
     def account(self) -> AccountRef:
         """The user's web account."""
-        return AccountRef(WEB_PLATFORM, "", self.user)
+        return AccountRef(WEB_PLATFORM, "", self.user_key)
 
 
 class BadSignatureError(Exception):
@@ -116,7 +116,7 @@ class LinkExpiredError(Exception):
     """A correctly signed token has expired or has been revoked."""
 
     def __init__(self, claims: LinkClaims) -> None:
-        super().__init__(claims.path)
+        super().__init__(claims.command_path)
         self.claims = claims
 
 
@@ -150,7 +150,7 @@ class LinkSigner:
 
         self.url, self.can_send_email, self._clock = url, sends_email, clock
         self.webhook_networks = webhook_networks
-        self.join_tracker = JoinRequestTracker(clock)
+        self.join_request_tracker = JoinRequestTracker(clock)
         self.unreachable_reason: LazyText | None = None
         self.can_store_secrets, self.has_open_signup = can_store_secrets, anyone_can_create
         self._digest_key = hmac.digest(secret.encode(), b"marks of e-mails", "sha256")
@@ -163,20 +163,20 @@ class LinkSigner:
                 signer=OurTime,
                 signer_kwargs={"digest_method": sha256, "key_derivation": "hmac"},
             )
-            for purpose in LinkPurpose
+            for purpose in TokenPurpose
         }
 
-    def sign(self, purpose: LinkPurpose, claims: LinkClaims) -> str:
+    def sign(self, purpose: TokenPurpose, claims: LinkClaims) -> str:
         """Serialise and sign claims as a timestamped token for one purpose."""
         values = [getattr(claims, claim.name) for claim in fields(claims)]
         while not values[-1]:
             values.pop()
         return str(self._serializers[purpose].dumps(values))
 
-    def verify(self, purpose: LinkPurpose, token: str) -> tuple[LinkClaims, datetime]:
+    def verify(self, purpose: TokenPurpose, token: str) -> tuple[LinkClaims, datetime]:
         """Verify a token, and return its claims and the time (UTC) at which it was signed.
 
-        Revocations are checked by `SessionManager.verify_token`, not here.
+        Revocations are checked by `SessionCookies.verify_token`, not here.
 
         Raises:
             BadSignatureError: The token is not valid for this purpose.
@@ -190,7 +190,9 @@ class LinkSigner:
         except (BadData, UnicodeEncodeError) as error:
             raise BadSignatureError from error
         claims = LinkClaims(*values)
-        if self._clock.now() - signed_at > TOKEN_LIFETIMES[purpose] + timedelta(days=claims.extra_days):
+        if self._clock.now() - signed_at > TOKEN_LIFETIMES[purpose] + timedelta(
+            days=claims.extra_lifetime_days
+        ):
             raise LinkExpiredError(claims)
         return claims, signed_at.astimezone(UTC)
 
@@ -204,20 +206,27 @@ class LinkSigner:
     def make_form_token(self, claims: LinkClaims) -> str:
         """Sign a token for a new page, to be included in each of its forms."""
         return self.sign(
-            LinkPurpose.PAGE,
-            replace(claims, path="", arguments={}, key=generate_key(), extra_days=0, is_persistent=False),
+            TokenPurpose.PAGE,
+            replace(
+                claims,
+                command_path="",
+                arguments={},
+                key=generate_key(),
+                extra_lifetime_days=0,
+                is_persistent=False,
+            ),
         )
 
-    def make_url(self, claims: LinkClaims) -> str:
+    def make_personal_url(self, claims: LinkClaims) -> str:
         """Return the URL of a new personal link.
 
         Each URL is unique, even within one second, because an earlier link may already be used.
         """
-        return f"{self.url}/in/{self.sign(LinkPurpose.LINK, replace(claims, key=generate_key()[:6]))}"
+        return f"{self.url}/in/{self.sign(TokenPurpose.LINK, replace(claims, key=generate_key()[:6]))}"
 
     def make_sign_in_url(self, account: AccountRef | None = None) -> str:
         """Return a personal link to the account's inbox, or the sign-in page's URL if there is no account."""
-        return f"{self.url}/in" if account is None else self.make_url(LinkClaims(account.user))
+        return f"{self.url}/in" if account is None else self.make_personal_url(LinkClaims(account.user))
 
     def read_email_address(self, tx: Any, account: AccountRef) -> str:
         """Return the account's email address, or "" if it is unknown or cannot be decrypted."""
@@ -227,7 +236,7 @@ class LinkSigner:
 
     def count_related_join_requests(self, account: AccountRef) -> int:
         """Count the accounts that asked to join from this account's network in the last 24 hours."""
-        return self.join_tracker.count_same_network(str(account))
+        return self.join_request_tracker.count_accounts_on_same_network(str(account))
 
     def save_secret(self, tx: Any, key: str, value: str) -> None:
         """Store a command's secret in the vault."""
@@ -264,7 +273,7 @@ class LinkSigner:
 
     def make_revert_url(self, account: AccountRef, key: str) -> str:
         """Return the URL that reverses a change of email address."""
-        return f"{self.url}{REVERT_PATH}{self.sign(LinkPurpose.REVERT, LinkClaims(account.user, key=key))}"
+        return f"{self.url}{REVERT_EMAIL_URL_PREFIX}{self.sign(TokenPurpose.REVERT_EMAIL, LinkClaims(account.user, key=key))}"
 
 
 def _make_previous_namespace(key: str, until: datetime) -> str:

@@ -60,7 +60,7 @@ class MailboxWatcher:
         self._url, self._clock = url, clock
         self._connection: BaseMailBox | None = None
         self._stopping = Event()
-        self.error = ""
+        self.error_message = ""
         """The reason why the mailbox cannot be read. Empty while it can."""
         self.flagged_count = 0
         """The number of emails that were flagged as unreadable since start-up."""
@@ -84,10 +84,10 @@ class MailboxWatcher:
                         await reading
                     raise
                 except expected_errors as error:
-                    self.error = f"the mailbox cannot be read ({type(error).__name__})"
-                    log.warning("%s: %s", self.error, error, extra={"action": "mailbox_failed"})
+                    self.error_message = f"the mailbox cannot be read ({type(error).__name__})"
+                    log.warning("%s: %s", self.error_message, error, extra={"action": "mailbox_failed"})
                 except Exception:
-                    self.error = "the mailbox cannot be read: see the log"
+                    self.error_message = "the mailbox cannot be read: see the log"
                     log.exception("the mailbox cannot be read", extra={"action": "mailbox_failed"})
                 await asyncio.sleep(RECONNECT_DELAY_SECONDS)
         finally:
@@ -117,7 +117,7 @@ class MailboxWatcher:
                         mailbox.flag(str(uid), "\\Flagged", True)
                         self.flagged_count += 1
                     last_uid = uid
-                self.error = ""
+                self.error_message = ""
                 if mailbox.client.response("EXISTS")[1] != [None]:
                     continue  # An email arrived meanwhile, and the server will not announce it again.
                 if supports_idle:
@@ -152,7 +152,7 @@ def open_mailbox(url: str) -> Iterator[BaseMailBox]:
             mailbox.client.shutdown()
 
 
-def wait_for_email(url: str, message_id: str, timeout_seconds: float) -> bool:
+def wait_for_and_delete_email(url: str, message_id: str, timeout_seconds: float) -> bool:
     """Wait for an email with this Message-ID, delete it, and return whether it arrived in time."""
     from imap_tools import AND, H
 

@@ -82,31 +82,31 @@ class InboundEmail:
 
     message_id: str
     """The Message-ID. If it is missing, one is derived from the bytes, so that duplicates share it."""
-    referenced_keys: tuple[str, ...]
+    referenced_message_keys: tuple[str, ...]
     """The Message-ID local parts of the Convenor emails that it refers to, nearest first."""
-    parent_id: str
+    parent_message_id: str
     """The Message-ID of the direct parent. A "yes" further down a thread may be meant for someone else."""
-    sender: str
+    sender_address: str
     """The address in `From`. Empty unless there is exactly one valid address."""
     sender_name: str
-    is_machine_sent: bool
+    is_automatic_or_relayed: bool
     """Whether it is automatic, bulk, resent or from a list. It is then never a vote or replied to (RFC 3834)."""
     is_automatic: bool
     """Whether it is an automatic reply or report. This excludes posts that a list relays for people."""
     is_out_of_office: bool
     """Whether the subject or text reads like an out-of-office reply, whatever the other headers say."""
-    is_from_list: bool
-    is_report: bool
+    is_from_mailing_list: bool
+    is_delivery_report: bool
     """Whether it is a delivery status notification (RFC 3464), which cites the original in its body."""
-    recipients: tuple[str, ...]
+    recipient_addresses: tuple[str, ...]
     """The addresses in `List-Post`, `To` and `Cc`, which may include a mailing list."""
-    authors: tuple[tuple[str, str], ...]
+    possible_authors: tuple[tuple[str, str], ...]
     """Names and addresses of the possible authors, most likely first. Lists may put their own address in `From`."""
     is_forged: bool
     """Whether DMARC failed, or `From` does not have exactly one address. False does not prove authenticity."""
     is_hard_bounce: bool
     """Whether it reports a permanent delivery failure."""
-    text: str
+    unquoted_text: str
     """The author's own text, without quotations. Its first line may be a vote."""
     has_attachments: bool
 
@@ -155,25 +155,27 @@ def parse_email(raw: bytes, own_address: str) -> InboundEmail:
     )
     return InboundEmail(
         message_id=id_match[0] if id_match else f"<{sha256(raw).hexdigest()[:24]}@unknown.invalid>",
-        referenced_keys=list_own_message_keys(references, own_address)
+        referenced_message_keys=list_own_message_keys(references, own_address)
         or list_own_message_keys(report_text, own_address),
-        parent_id=parent[0] if (parent := _MESSAGE_ID.search(references)) else "",
-        sender=_normalize_address(sender),
+        parent_message_id=parent[0] if (parent := _MESSAGE_ID.search(references)) else "",
+        sender_address=_normalize_address(sender),
         sender_name=_clean_name(name),
-        is_machine_sent=is_automatic
+        is_automatic_or_relayed=is_automatic
         or any(name in message for name in ("List-Id", "Precedence", "Resent-From")),
         is_automatic=is_automatic,
         is_out_of_office=_is_out_of_office(_decode_header(" ".join(_list_headers(message, "Subject"))), text),
-        is_from_list="List-Id" in message,
-        is_report=is_report,
-        recipients=tuple(islice(_iter_addresses(message, "List-Post", "To", "Cc"), _MAX_HEADER_VALUES)),
-        authors=tuple((_clean_name(name), address) for name, address in authors if address),
+        is_from_mailing_list="List-Id" in message,
+        is_delivery_report=is_report,
+        recipient_addresses=tuple(
+            islice(_iter_addresses(message, "List-Post", "To", "Cc"), _MAX_HEADER_VALUES)
+        ),
+        possible_authors=tuple((_clean_name(name), address) for name, address in authors if address),
         is_forged=len(senders) != 1
         or any(map(_is_dmarc_failure, _list_headers(message, "Authentication-Results"))),
         is_hard_bounce=bool(
             re.search(r"(?im)^action:\s*failed", report_text) and re.search(r"(?im)^status:\s*5", report_text)
         ),
-        text=text,
+        unquoted_text=text,
         has_attachments=any(part.get_filename() for part in parts) or len(raw) > MAX_EMAIL_BYTES,
     )
 

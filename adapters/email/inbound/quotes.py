@@ -14,7 +14,7 @@ from typing import Final
 
 import quotequail
 
-MAX_TEXT_LENGTH: Final = 2000
+MAX_REPLY_TEXT_LENGTH: Final = 2000
 """The number of characters of a reply to keep."""
 _MAX_LINES: Final = 1000
 _MIN_WRAPPED_LENGTH: Final = 60
@@ -63,7 +63,7 @@ def extract_reply_text(text: str, own_address: str) -> str:
             break  # The line names Convenor's address, and the original follows without quote marks.
         elif not _DEVICE_SIGNATURE.fullmatch(line.strip()):
             kept.append(line)
-    return _unwrap_lines(kept)[:MAX_TEXT_LENGTH]
+    return _unwrap_lines(kept)[:MAX_REPLY_TEXT_LENGTH]
 
 
 def _iter_unquoted_lines(text: str) -> Iterator[str]:
@@ -72,7 +72,7 @@ def _iter_unquoted_lines(text: str) -> Iterator[str]:
     A lone `>` replaces each quotation whose attribution line the library did not recognise.
     """
     lines = [
-        line[:MAX_TEXT_LENGTH]
+        line[:MAX_REPLY_TEXT_LENGTH]
         for line in _INVISIBLE_CHARACTERS.sub("", text).replace("\xa0", " ").splitlines()[:_MAX_LINES]
     ]
     # quotequail would treat "On one condition" as the first half of a "wrote:" line directly below it.

@@ -55,19 +55,19 @@ class EmailReplyHandler(Generic[T]):
             lambda tx: self._load_context(tx, email)
         )
         personal = [sent for sent in sent_emails if "@" not in sent.account.user]
-        if email.is_from_list and is_on_list:
+        if email.is_from_mailing_list and is_on_list:
             await self._report_exposed(personal)
             sent_emails = [sent for sent in sent_emails if sent not in personal]
-        if is_own_email and email.is_from_list:
+        if is_own_email and email.is_from_mailing_list:
             return MailboxAction.DELETE
-        if not has_body and (sent_emails or email.is_report):
+        if not has_body and (sent_emails or email.is_delivery_report):
             return MailboxAction.FETCH_BODY
         if not sent_emails:  # Other discussion on a group's list is deleted unread.
-            return MailboxAction.DELETE if email.is_from_list and is_on_list else MailboxAction.LEAVE
+            return MailboxAction.DELETE if email.is_from_mailing_list and is_on_list else MailboxAction.LEAVE
         sent_email = sent_emails[0]
         if email.is_hard_bounce and sent_email in personal:
             await self._engine.store.write(lambda tx: tx.record_bounce(sent_email, self._clock.now()))
-        if email.is_machine_sent if sent_email in personal else email.is_automatic:
+        if email.is_automatic_or_relayed if sent_email in personal else email.is_automatic:
             return MailboxAction.DELETE
         if sent_email in personal:
             await self._submit_reply(sent_email, email)
@@ -79,23 +79,25 @@ class EmailReplyHandler(Generic[T]):
 
     def _load_context(self, tx: T, email: InboundEmail) -> tuple[list[SentEmail], bool, bool]:
         """Return the sent emails that it refers to, whether it went to a group's list, and whether it is ours."""
-        lists = (ChannelRef(WEB_PLATFORM, "", address) for address in email.recipients)
+        lists = (ChannelRef(WEB_PLATFORM, "", address) for address in email.recipient_addresses)
         return (
-            [*filter(None, map(tx.find_sent_email, email.referenced_keys))],
-            any(tx.load_context(None, channel, None).group is not None for channel in lists),
+            [*filter(None, map(tx.find_sent_email, email.referenced_message_keys))],
+            any(tx.load_caller_info(None, channel, None).group is not None for channel in lists),
             any(map(tx.find_sent_email, list_own_message_keys(email.message_id, self._own_address))),
         )
 
     async def _submit_reply(self, sent_email: SentEmail, email: InboundEmail) -> None:
         known_address = await self._vault.get(EMAIL_ADDRESS_NAMESPACE, str(sent_email.account)) or ""
-        is_from_recipient = known_address.casefold() == email.sender.casefold() and not email.is_forged
+        is_from_recipient = (
+            known_address.casefold() == email.sender_address.casefold() and not email.is_forged
+        )
         arguments = {
-            "text": email.text,
-            "sender": "" if is_from_recipient and known_address else email.sender or "?",
+            "text": email.unquoted_text,
+            "sender": "" if is_from_recipient and known_address else email.sender_address or "?",
             "message": email.message_id,
             "files": "yes" if email.has_attachments else "no",
             "indirect": "no"
-            if sent_email.message_id in list_own_message_keys(email.parent_id, self._own_address)
+            if sent_email.message_id in list_own_message_keys(email.parent_message_id, self._own_address)
             else "yes",
         }
         await self._execute(EMAIL_REPLY_PATH, sent_email, email.message_id, arguments)
@@ -107,16 +109,16 @@ class EmailReplyHandler(Generic[T]):
         """
         own_addresses = sent_email.account.user, self._own_address.casefold()
         name, address = next(
-            (author for author in email.authors if author[1].casefold() not in own_addresses),
+            (author for author in email.possible_authors if author[1].casefold() not in own_addresses),
             (email.sender_name, ""),
         )
         name = re.sub(r"(?i)\s(?:via|through)\s.*$", "", name) or address.partition("@")[0][:80]
-        if email.text and name and email.sender != self._own_address:
+        if email.unquoted_text and name and email.sender_address != self._own_address:
             await self._execute(
                 EMAIL_COMMENT_PATH,
                 sent_email,
                 email.message_id,
-                {"text": email.text, "name": name, "sender": address},
+                {"text": email.unquoted_text, "name": name, "sender": address},
             )
 
     async def _report_exposed(self, sent_emails: Sequence[SentEmail]) -> None:

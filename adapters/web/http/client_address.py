@@ -18,7 +18,7 @@ log = logging.getLogger(__name__)
 FORWARDED_FOR_HEADER: Final = "X-Forwarded-For"
 _PROXY_HEADERS: Final = (FORWARDED_FOR_HEADER, "Forwarded", "X-Real-IP")
 TRUSTED_PROXY_SETTING: Final = "CONVENOR_TRUSTED_PROXY"
-UNTRUSTED_PROXY_KEY: Final = "proxy"
+UNTRUSTED_PROXY_JSON_KEY: Final = "proxy"
 """The key under which `/healthz` reports an unconfigured proxy to `convenor check`."""
 
 
@@ -26,7 +26,7 @@ UNTRUSTED_PROXY_KEY: Final = "proxy"
 class ClientAddress:
     """The origin of a request."""
 
-    address: str
+    ip: str
     """The client's IP address. Empty if a proxy hides it."""
     queue_key: str
     """The key by which clients share a request queue, so that they delay only each other.
@@ -41,7 +41,7 @@ class ClientAddressResolver:
 
     trusted_proxy: IPv4Network | IPv6Network | None = None
     """The address or network of the configured reverse proxy, if any."""
-    untrusted_proxy: str = ""
+    untrusted_proxy_ip: str = ""
     """The address of a proxy that has been detected but is not configured."""
 
     def resolve(self, remote: str, headers: CIMultiDictProxy[str]) -> ClientAddress:
@@ -64,7 +64,7 @@ class ClientAddressResolver:
         # Anyone can send these headers, so only a peer on a private network counts as a proxy.
         if not peer.is_global and _is_forwarded(headers):
             self._record_untrusted_proxy(str(peer))
-        if str(peer) != self.untrusted_proxy:
+        if str(peer) != self.untrusted_proxy_ip:
             return _make_client_address(peer)
         return ClientAddress("", _get_queue_key(forwarded or peer))
 
@@ -74,8 +74,8 @@ class ClientAddressResolver:
         return peer is not None and not peer.is_global and not _is_forwarded(request.headers)
 
     def _record_untrusted_proxy(self, proxy: str) -> None:
-        if self.untrusted_proxy != proxy:
-            self.untrusted_proxy = proxy
+        if self.untrusted_proxy_ip != proxy:
+            self.untrusted_proxy_ip = proxy
             log.warning(
                 "A proxy at %s stands before this server. Set %s=%s.",
                 proxy,

@@ -37,9 +37,9 @@ class ConnectionLimiter:
         max_connections: int = MAX_CONNECTIONS,
     ) -> None:
         self._protocol_factory = protocol_factory
-        self.timeout_seconds = timeout_seconds
+        self.request_timeout_seconds = timeout_seconds
         self._max_connections = max_connections
-        self.connections: dict[LimitedConnection, str] = {}
+        self.queue_keys_by_connection: dict[LimitedConnection, str] = {}
         """The open connections, oldest first, each with its client's queue key."""
 
     def __call__(self) -> LimitedConnection:
@@ -52,12 +52,15 @@ class ConnectionLimiter:
         Connections without a request in progress go first, and of those, the oldest of the client that has
         the most.
         """
-        if len(self.connections) < self._max_connections:
+        if len(self.queue_keys_by_connection) < self._max_connections:
             return
-        counts = Counter(self.connections.values())
+        counts = Counter(self.queue_keys_by_connection.values())
         min(
-            self.connections,
-            key=lambda candidate: (candidate.is_handling_request, -counts[self.connections[candidate]]),
+            self.queue_keys_by_connection,
+            key=lambda candidate: (
+                candidate.is_handling_request,
+                -counts[self.queue_keys_by_connection[candidate]],
+            ),
         ).abort()
 
 
@@ -111,8 +114,8 @@ class LimitedConnection(asyncio.BufferedProtocol):
         `task` is cancelled if the client disconnects while its request is queued.
         """
         self._task = task
-        if self in self._limiter.connections:
-            self._limiter.connections[self] = queue_key
+        if self in self._limiter.queue_keys_by_connection:
+            self._limiter.queue_keys_by_connection[self] = queue_key
 
     def start_reading_body(self, *, chunked: bool) -> None:
         """Resume reading, to receive the request's body."""
@@ -125,7 +128,7 @@ class LimitedConnection(asyncio.BufferedProtocol):
         self._in_body = False
         self._resume_reading()
 
-    def mark_started(self) -> None:
+    def record_request_started(self) -> None:
         """Record that the request has left the queue, so that a disconnect no longer cancels it."""
         self._is_started = True
 
@@ -138,7 +141,7 @@ class LimitedConnection(asyncio.BufferedProtocol):
     def _receive(self, data: bytes) -> None:
         if self._timer is None:
             self._is_started = False
-            self._start_timer(self._limiter.timeout_seconds)
+            self._start_timer(self._limiter.request_timeout_seconds)
         if self._in_body:
             self._line_ends_left -= data.count(_CRLF)
             if self._line_ends_left < 0:
@@ -170,7 +173,7 @@ class LimitedConnection(asyncio.BufferedProtocol):
 
     def abort(self) -> None:
         """Close the connection immediately, and remove it from the limiter."""
-        self._limiter.connections.pop(self, None)
+        self._limiter.queue_keys_by_connection.pop(self, None)
         self._transport.abort()
 
     # asyncio callbacks
@@ -180,8 +183,8 @@ class LimitedConnection(asyncio.BufferedProtocol):
         transport = cast(asyncio.Transport, transport)
         self._limiter.evict_if_full()
         self._transport = transport
-        self._limiter.connections[self] = str((transport.get_extra_info("peername") or ("",))[0])
-        self._start_timer(self._limiter.timeout_seconds)
+        self._limiter.queue_keys_by_connection[self] = str((transport.get_extra_info("peername") or ("",))[0])
+        self._start_timer(self._limiter.request_timeout_seconds)
         self._inner.connection_made(transport)
 
     def get_buffer(self, sizehint: int) -> memoryview:
@@ -199,7 +202,7 @@ class LimitedConnection(asyncio.BufferedProtocol):
     def connection_lost(self, exc: Exception | None) -> None:
         """Unregister the connection, and cancel its request if that is still queued."""
         self._stop_timer()
-        self._limiter.connections.pop(self, None)
+        self._limiter.queue_keys_by_connection.pop(self, None)
         if self._task is not None and not self._is_started:
             self._task.cancel()
         self._inner.connection_lost(exc)

@@ -15,7 +15,7 @@ from typing import Final
 from aiohttp import web
 from aiohttp.http_exceptions import HttpProcessingError
 
-from adapters.web.http.client_address import UNTRUSTED_PROXY_KEY, ClientAddressResolver
+from adapters.web.http.client_address import UNTRUSTED_PROXY_JSON_KEY, ClientAddressResolver
 from adapters.web.http.connection_limits import (
     REQUEST_TIMEOUT_SECONDS,
     ConnectionLimiter,
@@ -43,7 +43,7 @@ HSTS_HEADERS: Final = {"Strict-Transport-Security": "max-age=31536000"}
 _RETRY_SOON: Final = {"Retry-After": "5"}
 MAX_BODY_BYTES = 1024 * 1024
 """aiohttp applies the same limit, with status 413, to a body of undeclared length."""
-LARGE_BODY_BYTES = 64 * 1024
+LARGE_BODY_THRESHOLD_BYTES = 64 * 1024
 """Above this size, a client's uploads are read one at a time, and responses are compressed in a thread."""
 ACCEPT_BATCH_SIZE = 8
 """The number of connections to accept in one iteration of the event loop."""
@@ -159,8 +159,8 @@ class HttpServer:
             body = await self._read_body(request, limited, client.queue_key)
             limited.finish_reading()
         async with self._request_queue.acquire(client.queue_key) as slot:
-            limited.mark_started()
-            response = rejection or await self._dispatch(request, body, client.address, slot.release)
+            limited.record_request_started()
+            response = rejection or await self._dispatch(request, body, client.ip, slot.release)
         if self.is_https:
             response.headers.update(HSTS_HEADERS)
         return response
@@ -168,7 +168,7 @@ class HttpServer:
     async def _read_body(self, request: web.BaseRequest, limited: LimitedConnection, queue_key: str) -> bytes:
         if not request.body_exists:
             return b""
-        if request.content_length is not None and request.content_length <= LARGE_BODY_BYTES:
+        if request.content_length is not None and request.content_length <= LARGE_BODY_THRESHOLD_BYTES:
             limited.start_reading_body(chunked=False)
             return await request.read()
         async with self._upload_queue.acquire(
@@ -210,7 +210,7 @@ class HttpServer:
                 "Content-Type": http_response.content_type,
                 **(http_response.headers or {}),
             },
-            zlib_executor_size=LARGE_BODY_BYTES,
+            zlib_executor_size=LARGE_BODY_THRESHOLD_BYTES,
         )
         # Responses to the platforms are not compressed, because their latency matters more.
         if len(http_response.body) > _MIN_COMPRESSED_BYTES and http_response.content_type.startswith("text/"):
@@ -236,8 +236,8 @@ class HttpServer:
             if self.is_starting:
                 problems = {**problems, "server": "Convenor is starting."}
         report: dict[str, object] = {"ok": not problems, **({"wrong": problems} if problems else {})}
-        if is_local and self._resolver.untrusted_proxy:
-            report[UNTRUSTED_PROXY_KEY] = self._resolver.untrusted_proxy  # For `convenor check`.
+        if is_local and self._resolver.untrusted_proxy_ip:
+            report[UNTRUSTED_PROXY_JSON_KEY] = self._resolver.untrusted_proxy_ip  # For `convenor check`.
         body = json.dumps(report)
         status = 503 if problems else 200
         return web.Response(

@@ -29,7 +29,7 @@ from adapters.web.routes.public import PublicPages
 from adapters.web.routes.sign_in import negotiate_locale
 from adapters.web.views.forms import add_form_errors, parse_submission
 from adapters.web.views.layout import HTML_CONTENT_TYPE, STATIC_DIR, PageLayout
-from adapters.web.views.link_buttons import LinkButtons
+from adapters.web.views.link_buttons import ButtonUrlResolver
 from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
 from bot.blocks import Block, ButtonRow, Footnote, Tone, find_tone
 from bot.engine.platform import HttpHandler, HttpRequest, HttpResponse
@@ -55,7 +55,7 @@ PLAYGROUND_HEADERS = {
 }
 _NEXT_DAY_STEP = "+1d"
 """The path of the tour step that asks the visitor to advance the clock."""
-_MAX_NEWS_ITEMS = 2
+_MAX_STATUS_SUMMARIES = 2
 """The number of new messages to summarise in the status line."""
 _MAX_LOOKAHEAD = timedelta(days=31)
 """How far ahead to look for the next event."""
@@ -69,22 +69,22 @@ class TourStep:
     """
 
     text: str
-    persona: str
+    persona_name: str
     """The persona that the tour suggests for this step."""
-    path: str
-    poll_id: str
+    command_path: str
+    poll_short_id: str
 
 
 @frozen
 class PlaygroundScenario:
     """The playground's initial history and its tour."""
 
-    lines: list[ScriptLine]
+    script_lines: list[ScriptLine]
     """The script that runs before the visitor arrives."""
-    tour: tuple[TourStep, ...]
-    outsider: str
+    tour_steps: tuple[TourStep, ...]
+    outsider_name: str
     """The name of the persona who is not a member."""
-    public_poll_id: str
+    public_poll_short_id: str
     """The short id of the poll whose public page the outsider sees."""
 
 
@@ -92,8 +92,8 @@ class PlaygroundScenario:
 class Playground:
     """The playground's state and request handlers."""
 
-    build: AppFactory
-    now: datetime
+    app_factory: AppFactory
+    visit_started_at: datetime
     """The time at which the visitor arrives. The scenario takes place before it."""
     url: str
     _app: SimulatedApp = field(init=False)
@@ -110,7 +110,7 @@ class Playground:
     """The card below which that response is shown."""
     _votes: dict[tuple[str, MessageRef], str] = field(default_factory=dict)
     """The payload of the button with which each persona voted on each card."""
-    _news: Sequence[LazyText] = ()
+    _status_texts: Sequence[LazyText] = ()
     _advanced_from: datetime = field(init=False)
     """The time from which the clock was last advanced."""
     _language: str = "en"
@@ -123,19 +123,19 @@ class Playground:
         """Run the scenario on a fresh database, in English if the language has no translation."""
         self._language = language if language in SCENARIO_PATHS else "en"
         self._scenario = parse_scenario(SCENARIO_PATHS[self._language].read_text("utf-8"))
-        lines = self._scenario.lines
-        clock = VirtualClock(self.now - SCENARIO_DURATION)
-        self._advanced_from = self.now
+        lines = self._scenario.script_lines
+        clock = VirtualClock(self.visit_started_at - SCENARIO_DURATION)
+        self._advanced_from = self.visit_started_at
         self._done_steps = set()
         self._posted_at = {}
         self._votes = {}
         self._last_response = None
-        self._news = ()
-        members = dict.fromkeys(line.name for line in lines if isinstance(line, CommandLine))
-        self._personas = (*members, self._scenario.outsider)
+        self._status_texts = ()
+        members = dict.fromkeys(line.user_name for line in lines if isinstance(line, CommandLine))
+        self._personas = (*members, self._scenario.outsider_name)
 
         def build(gateways: Mapping[str, Gateway], clock: Clock) -> SimulatedApp:
-            self._app = self.build(gateways, clock)
+            self._app = self.app_factory(gateways, clock)
             return self._app
 
         self._simulation = Simulation(build, clock, users=ConsoleUsers(self._language))
@@ -198,14 +198,14 @@ class Playground:
             if request.card or request.line:
                 self._clicked_card = request.card
             await self._app.scheduler.run_pending()
-            self._update_news(persona)
+            self._update_status_texts(persona)
             self._notify_browsers()
         return _redirect_to_playground(persona, "#answer")
 
     def _parse_request(self, persona: str, submitted: Sequence[tuple[str, str]]) -> Request:
         """Build the engine request for submitted fields, or raise ValueError if they are malformed."""
         fields, users = dict(submitted), self._simulation.users
-        if persona == self._scenario.outsider:
+        if persona == self._scenario.outsider_name:
             blank = self._make_outsider_request(
                 RequestSource.LINE if "line" in fields else RequestSource.CLICK
             )
@@ -235,7 +235,7 @@ class Playground:
 
     def _make_outsider_request(self, source: RequestSource) -> Request:
         """Build a request from the outsider, as if their email address were already confirmed."""
-        name = self._scenario.outsider
+        name = self._scenario.outsider_name
         info = PlatformInfo(name=name, email=f"{name.lower()}@example.org", locale=self._language)
         actor = AccountRef(WEB_PLATFORM, "", name.lower())
         return Request(
@@ -251,7 +251,7 @@ class Playground:
         if signature is not None and signature.command.read_only:
             return
         if request.card is None:
-            if not request.draft:  # For a draft, the click that opened its form was already recorded.
+            if not request.draft_key:  # For a draft, the click that opened its form was already recorded.
                 self._votes = {key: voted for key, voted in self._votes.items() if key[0] != persona}
         elif request.path == VOTE_PATH and payload:
             self._votes[persona, request.card] = payload
@@ -303,24 +303,24 @@ class Playground:
     async def _advance_clock(self, persona: str, duration: timedelta) -> None:
         self._advanced_from = self._simulation.clock.now()
         await advance_clock(self._simulation.clock, self._app.scheduler, duration)
-        self._update_news(persona)
+        self._update_status_texts(persona)
 
     async def _advance_to_next_post(self, persona: str) -> None:
         clock, scheduler = self._simulation.clock, self._app.scheduler
         self._advanced_from = clock.now()
         limit = self._advanced_from + _MAX_LOOKAHEAD
-        while (due_at := await scheduler.find_next_due()) is not None and due_at <= limit:
+        while (due_at := await scheduler.find_next_due_time()) is not None and due_at <= limit:
             await advance_clock(clock, scheduler, due_at - clock.now())
-            if self._update_news(persona):
+            if self._update_status_texts(persona):
                 return
-        self._news = (Text("Nothing will happen in the next month."),)
+        self._status_texts = (Text("Nothing will happen in the next month."),)
 
-    def _update_news(self, persona: str) -> bool:
+    def _update_status_texts(self, persona: str) -> bool:
         """Put new posts and messages to other personas in the status line, and return whether there were any.
 
         The tour step that advances the clock is completed once a day has passed.
         """
-        messages = self._simulation.recorder.pop_changes()
+        messages = self._simulation.recorder.pop_changed_messages()
         other_personas = {make_console_account(name).user: name for name in self._personas if name != persona}
         names = dict.fromkeys(
             other_personas[user]
@@ -332,13 +332,15 @@ class Playground:
             for posted in messages
             if self._is_new_post(posted)
         ]
-        news: list[LazyText] = [Text("New: {what}", what=summary) for summary in summaries[:_MAX_NEWS_ITEMS]]
+        news: list[LazyText] = [
+            Text("New: {what}", what=summary) for summary in summaries[:_MAX_STATUS_SUMMARIES]
+        ]
         if names:
             news.append(
                 Text("Convenor wrote to {names}. Become one of them to read it.", names=join_and(*names))
             )
-        self._news = news
-        if self._simulation.clock.now() >= self.now + timedelta(days=1):
+        self._status_texts = news
+        if self._simulation.clock.now() >= self.visit_started_at + timedelta(days=1):
             self._complete_tour_steps(_NEXT_DAY_STEP)
         return bool(messages)
 
@@ -360,11 +362,11 @@ class Playground:
             return ""
 
     def _complete_tour_steps(self, path: str, persona: str = "") -> None:
-        outsider = self._scenario.outsider
+        outsider = self._scenario.outsider_name
         self._done_steps |= {
             step
-            for step in self._scenario.tour
-            if step.path == path and (step.persona == outsider) == (persona == outsider)
+            for step in self._scenario.tour_steps
+            if step.command_path == path and (step.persona_name == outsider) == (persona == outsider)
         }
 
     def _get_cards(self) -> dict[str, Sequence[Block]]:
@@ -389,11 +391,13 @@ class Playground:
             if find_tone(card) in (Tone.SUCCESS, Tone.FAILURE, Tone.NEUTRAL)
         }
         steps: list[tuple[LazyText, bool]] = []
-        for step in self._scenario.tour:
-            is_done = step in self._done_steps or (bool(step.poll_id) and step.poll_id in closed_ids)
+        for step in self._scenario.tour_steps:
+            is_done = step in self._done_steps or (
+                bool(step.poll_short_id) and step.poll_short_id in closed_ids
+            )
             text = verbatim_text(step.text)
-            if step.persona not in ("", persona) and not is_done:
-                text = Text("Become {name}. {step}", name=step.persona, step=text)
+            if step.persona_name not in ("", persona) and not is_done:
+                text = Text("Become {name}. {step}", name=step.persona_name, step=text)
             steps.append((text, is_done))
         return steps
 
@@ -411,7 +415,7 @@ class Playground:
             personas = [await self._load_persona(name) for name in self._personas]
             earlier, recent = await self._render_messages(persona, now)
             signatures = self._app.engine.signatures.values()
-            locale, is_outsider = UserLocale(self._language, now=now), persona == self._scenario.outsider
+            locale, is_outsider = UserLocale(self._language, now=now), persona == self._scenario.outsider_name
             page = views.render_playground(
                 persona,
                 locale,
@@ -419,7 +423,7 @@ class Playground:
                 self._list_tour_steps(persona),
                 earlier,
                 recent,
-                self._news,
+                self._status_texts,
                 signatures,
                 is_outsider=is_outsider,
             )
@@ -430,25 +434,28 @@ class Playground:
 
         The latest response is placed below the card that was clicked.
         """
-        is_navigation = LinkButtons(self._app.engine).is_navigation
+        is_navigation = ButtonUrlResolver(self._app.engine).is_navigation
         private_channel = ChannelRef.private(make_console_account(persona))
         responses = (
             [views.render_private_response(self._last_response[1], persona, is_navigation)]
             if self._last_response and self._last_response[0] == persona
             else []
         )
-        if persona == self._scenario.outsider:
+        if persona == self._scenario.outsider_name:
             request = replace(
                 self._make_outsider_request(RequestSource.PAGE),
                 path="poll show",
-                arguments={"poll": self._scenario.public_poll_id},
+                arguments={"poll": self._scenario.public_poll_short_id},
             )
-            page, paths = await self._app.engine.handle(request), {step.path for step in self._scenario.tour}
+            page, paths = (
+                await self._app.engine.handle(request),
+                {step.command_path for step in self._scenario.tour_steps},
+            )
             assert isinstance(page, Reply), "read-only commands never return a form"
             # The page's own form requires email, so the card's button replaces it.
             buttons = tuple(
                 button
-                for button in list_buttons(self._get_cards()[self._scenario.public_poll_id])
+                for button in list_buttons(self._get_cards()[self._scenario.public_poll_short_id])
                 if button.path in paths
             )
             page = replace(page, blocks=(*page.blocks, ButtonRow(buttons)))
@@ -467,8 +474,8 @@ class Playground:
                     voted,
                     is_new=posted_at > self._advanced_from,
                 )
-                (earlier if posted_at < self.now else recent).append(html)
-                if message.ref == self._clicked_card and posted_at >= self.now:
+                (earlier if posted_at < self.visit_started_at else recent).append(html)
+                if message.ref == self._clicked_card and posted_at >= self.visit_started_at:
                     recent, responses = recent + responses, []
         return earlier, recent + responses
 

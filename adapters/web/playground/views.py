@@ -121,7 +121,7 @@ class Persona:
 
     name: str
     membership: Membership | None
-    pending_count: int
+    inbox_item_count: int
     """The number of items in their inbox."""
 
 
@@ -200,7 +200,7 @@ def _render_tour_end(format_plain: Callable[[LazyText], str]) -> Markup:
 
 
 def _render_persona(persona: Persona, is_selected: bool, format_plain: Callable[[LazyText], str]) -> Markup:
-    membership, count = persona.membership, persona.pending_count
+    membership, count = persona.membership, persona.inbox_item_count
     role = (
         ""
         if membership is None or membership.role is Role.MEMBER
@@ -235,7 +235,7 @@ def render_channel_message(
     renderer = HtmlRenderer(
         locale=replace(content.locale, now=now),
         hidden_inputs=render_hidden_inputs(who=persona_name, card=str(message.ref)),
-        is_navigation=is_navigation,
+        is_navigation_button=is_navigation,
     )
     timestamp = Html(renderer.render_text(Text("{at}", at=ShortDateTime(posted_at))))
     only_you = Html(renderer.render_text(_ONLY_YOU))
@@ -258,7 +258,7 @@ def render_private_response(
     renderer = HtmlRenderer(
         locale=response.locale,
         hidden_inputs=render_hidden_inputs(who=persona_name),
-        is_navigation=is_navigation,
+        is_navigation_button=is_navigation,
     )
     body = (
         render_html_form(response, renderer, 2)
@@ -271,7 +271,9 @@ def render_private_response(
 def render_outsider_page(reply: Reply, persona_name: str, is_navigation: Callable[[Button], bool]) -> Markup:
     """Render a group's public page as the outsider sees it."""
     renderer = HtmlRenderer(
-        locale=reply.locale, hidden_inputs=render_hidden_inputs(who=persona_name), is_navigation=is_navigation
+        locale=reply.locale,
+        hidden_inputs=render_hidden_inputs(who=persona_name),
+        is_navigation_button=is_navigation,
     )
     note = Text("On a real server, you would confirm your comment by a link in an e-mail.")
     return _PUBLIC.format(note=Html(renderer.render_text(note)), body=renderer.render_blocks(reply.blocks))

@@ -14,7 +14,7 @@ from typing import Any, Final, Generic, Self
 from pydantic import BaseModel, ConfigDict, ValidationError, model_validator
 
 from adapters.common.links.signing import LinkClaims
-from adapters.common.rate_limits import RateLimiter
+from adapters.common.rate_limits import SlidingWindowRateLimiter
 from adapters.console.simulation import StepPost, StepResult
 from adapters.web.http.client_address import get_client_network
 from adapters.web.routes.create_group import GroupCreationPages
@@ -69,7 +69,9 @@ class CommandApi(Generic[T]):
 
     def __init__(self, services: Services[T], group_creation: GroupCreationPages[T]) -> None:
         self._engine, self._clock, self._group_creation = services.engine, services.clock, group_creation
-        self._rate_limiter = RateLimiter(services.clock, MAX_REQUESTS_PER_MINUTE, timedelta(minutes=1))
+        self._rate_limiter = SlidingWindowRateLimiter(
+            services.clock, MAX_REQUESTS_PER_MINUTE, timedelta(minutes=1)
+        )
         commands = [signature.command for signature in self._engine.signatures.values()]
         self._aliases = {
             name: command.path
@@ -123,7 +125,7 @@ class CommandApi(Generic[T]):
 
     async def _execute(self, grant: TokenGrant, body: ApiRequestBody, idempotency_key: str) -> HttpResponse:
         """Execute a command, at most once for the same token, body and idempotency key."""
-        account, name = grant.account, grant.name
+        account, name = grant.account, grant.owner_name
         digest = sha256(f"{grant.key} {idempotency_key} {body.model_dump_json()}".encode()).hexdigest()
         source = (
             RequestSource.LINE if body.line else RequestSource.CLICK if body.press else RequestSource.FORM
@@ -141,8 +143,10 @@ class CommandApi(Generic[T]):
             line=body.line,
             path=self._aliases.get(path, path),
             arguments=body.values,
-            draft=body.draft,
-            platform_info=PlatformInfo(auth=grant.auth, has_forms=False, can_create_group=can_create_group),
+            draft_key=body.draft,
+            platform_info=PlatformInfo(
+                auth_level=grant.auth_level, has_forms=False, can_create_group=can_create_group
+            ),
         )
         response = await self._engine.handle(request)
         if isinstance(response, Form):
@@ -201,7 +205,7 @@ def _serialize_actions(response: Response) -> dict[str, Any]:
         for field in response.fields
     ]
     values = {field.name: field.value for field in response.fields}
-    send = {"path": response.path, "draft": response.draft, "values": values}
+    send = {"path": response.path, "draft": response.draft_key, "values": values}
     form = {"title": format_plain(response.subtitle or response.title), "fields": fields, "send": send}
     return {"buttons": [], "window": form, "file": None}
 

@@ -15,7 +15,7 @@ from markupsafe import Markup
 
 from adapters.common.html.renderer import Html, HtmlRenderer, render_hidden_inputs
 from adapters.common.links.group_creation import GroupCreationPolicy
-from adapters.common.links.sessions import FieldTooLongError, SessionManager, parse_form_fields
+from adapters.common.links.sessions import FieldTooLongError, SessionCookies, parse_form_fields
 from adapters.common.links.signing import BadSignatureError, LinkClaims, LinkExpiredError, LinkSigner
 from adapters.web.http.server import make_redirect
 from adapters.web.routes.guides import SERVER_GUIDE_PATH
@@ -39,11 +39,11 @@ from bot.models.interactions import Form, FormField, PlatformInfo, Reply, Reques
 from bot.ports import T
 from bot.system import generate_key
 
-NAME_FIELD, EMAIL_FIELD = "own_name", "own_mail"
+CREATOR_NAME_FIELD, CREATOR_EMAIL_FIELD = "own_name", "own_mail"
 _IDENTITY_FIELDS: Final = (
-    FormField(NAME_FIELD, Text("Your name"), required=True, max_length=80),
+    FormField(CREATOR_NAME_FIELD, Text("Your name"), required=True, max_length=80),
     FormField(
-        EMAIL_FIELD,
+        CREATOR_EMAIL_FIELD,
         Text("Your e-mail address"),
         required=True,
         max_length=254,
@@ -68,7 +68,7 @@ class GroupCreationPages(Generic[T]):
         self,
         services: Services[T],
         links: LinkSigner,
-        sessions: SessionManager,
+        sessions: SessionCookies,
         sign_in: SignInPages[T],
         layout: PageLayout,
         policy: GroupCreationPolicy,
@@ -107,7 +107,8 @@ class GroupCreationPages(Generic[T]):
             submission = await self._sessions.verify_submission(http_request)
             values = dict(
                 parse_submission(
-                    submission.fields, Request("", submission.page.account, _NO_CHANNEL, RequestSource.FORM)
+                    submission.fields,
+                    Request("", submission.page_claims.account, _NO_CHANNEL, RequestSource.FORM),
                 ).arguments
             )
         except FieldTooLongError:
@@ -118,17 +119,20 @@ class GroupCreationPages(Generic[T]):
             return await self._handle_expired_form(error.claims, http_request)
         except (BadSignatureError, ValueError):
             return make_redirect("/start")
-        claims = submission.page
+        claims = submission.page_claims
         if not claims.can_create_group:
             return self._render_forbidden(http_request)
         if submission.get_value("do") == "change":
             return await self._render_form(claims, http_request, values)
-        identity = {name: values.pop(name, "").strip() for name in (NAME_FIELD, EMAIL_FIELD)}
-        if not claims.user:
+        identity = {name: values.pop(name, "").strip() for name in (CREATOR_NAME_FIELD, CREATOR_EMAIL_FIELD)}
+        if not claims.user_key:
             claims = replace(
-                claims, user=generate_key(), name=identity[NAME_FIELD][:80], email=identity[EMAIL_FIELD]
+                claims,
+                user_key=generate_key(),
+                visitor_name=identity[CREATOR_NAME_FIELD][:80],
+                unconfirmed_email=identity[CREATOR_EMAIL_FIELD],
             )
-        errors = () if submission.page.user else _validate_identity(identity)
+        errors = () if submission.page_claims.user_key else _validate_identity(identity)
         response = await handle_dry_run(self._engine, self._make_request(claims, http_request, values))
         if errors or not isinstance(response, Reply) or not response.accepted:
             errors += response.field_errors
@@ -139,23 +143,32 @@ class GroupCreationPages(Generic[T]):
                 return self._make_response(
                     HtmlRenderer(locale=response.locale).render_page(response.blocks), response.locale, 409
                 )
-            return await self._render_form(submission.page, http_request, values | identity, errors)
-        if submission.get_value("do") == "mail" and not submission.page.user:
-            link_claims = replace(claims, path=CREATE_GROUP_PATH, arguments={**values, "send": "yes"}, key="")
+            return await self._render_form(submission.page_claims, http_request, values | identity, errors)
+        if submission.get_value("do") == "mail" and not submission.page_claims.user_key:
+            link_claims = replace(
+                claims, command_path=CREATE_GROUP_PATH, arguments={**values, "send": "yes"}, key=""
+            )
 
             async def show_error(message: LazyText) -> HttpResponse:
                 return await self._render_form(
-                    submission.page, http_request, values | identity, (FieldError(EMAIL_FIELD, message),)
+                    submission.page_claims,
+                    http_request,
+                    values | identity,
+                    (FieldError(CREATOR_EMAIL_FIELD, message),),
                 )
 
-            return await self._sign_in.request_link(
-                claims.email, link_claims, http_request, _make_link_texts(values, response), show_error
+            return await self._sign_in.send_link_email(
+                claims.unconfirmed_email,
+                link_claims,
+                http_request,
+                _make_link_texts(values, response),
+                show_error,
             )
         final_form = await self._engine.open_form(
             self._make_request(claims, http_request, {**values, "send": "yes"}), save_draft=False
         )
         return self._render_preview(
-            submission.page,
+            submission.page_claims,
             values | identity,
             response,
             final_form.fields if isinstance(final_form, Form) else (),
@@ -204,7 +217,7 @@ class GroupCreationPages(Generic[T]):
         is_operator = bool(client_address) and ip_address(client_address).is_loopback
 
         def is_eligible(tx: T) -> bool:
-            return bool(claims.user and tx.list_own_group_names(claims.account)) or (
+            return bool(claims.user_key and tx.list_own_group_names(claims.account)) or (
                 is_operator and not tx.has_groups()
             )
 
@@ -219,8 +232,8 @@ class GroupCreationPages(Generic[T]):
         reason = Text("Groups here are started by people who belong to one.")
         if self._policy is GroupCreationPolicy.NOBODY:
             reason = Text("Groups here are started in a chat.")
-        if self._layout.operator:
-            reason = Text("{why} Ask {operator}.", why=reason, operator=self._layout.operator)
+        if self._layout.operator_name:
+            reason = Text("{why} Ask {operator}.", why=reason, operator=self._layout.operator_name)
         return self._sign_in.render_page(http_request, _TITLE, reason, status=403)
 
     def _render_not_ready(self, problem: LazyText, http_request: HttpRequest) -> HttpResponse:
@@ -229,7 +242,7 @@ class GroupCreationPages(Generic[T]):
         guide_link = Link(
             Text("Set up a server"), MessageRef(ChannelRef(WEB_PLATFORM, "", ""), SERVER_GUIDE_PATH[1:])
         )
-        operator = self._layout.operator or Text("the person who runs it")
+        operator = self._layout.operator_name or Text("the person who runs it")
         remedy = Text(
             "Show this page to {who}. The steps are in this guide: {guide}", who=operator, guide=guide_link
         )
@@ -240,8 +253,8 @@ class GroupCreationPages(Generic[T]):
         self, claims: LinkClaims, http_request: HttpRequest, values: Mapping[str, str]
     ) -> Request:
         info = PlatformInfo(
-            name=claims.name,
-            email=claims.email,
+            name=claims.visitor_name,
+            email=claims.unconfirmed_email,
             locale=parse_accept_language(http_request.headers),
             can_create_group=True,
         )
@@ -268,7 +281,7 @@ class GroupCreationPages(Generic[T]):
         arguments = {
             name: value
             for name, value in values.items()
-            if name in self._engine.signatures[CREATE_GROUP_PATH].by_name
+            if name in self._engine.signatures[CREATE_GROUP_PATH].params_by_name
         }
         form = await self._engine.open_form(
             self._make_request(claims, http_request, arguments), save_draft=False
@@ -277,7 +290,7 @@ class GroupCreationPages(Generic[T]):
             return self._make_response(
                 HtmlRenderer(locale=form.locale).render_page(form.blocks), form.locale, 403
             )
-        if not claims.user:
+        if not claims.user_key:
             identity_fields = (replace(field, value=values.get(field.name, "")) for field in _IDENTITY_FIELDS)
             form = replace(form, fields=(*form.fields, *identity_fields))
         form = add_form_errors(form, errors)
@@ -302,7 +315,7 @@ class GroupCreationPages(Generic[T]):
         if invitee_count:
             blocks = tuple(block for block in reply.blocks if not isinstance(block, ButtonRow))
         hidden_values = {f"f-{name}": value for name, value in values.items() if value}
-        if claims.user:
+        if claims.user_key:
             label = Text("Start and invite") if invitee_count else Text("Start group")
             button = _CREATE_BUTTON.format(label=Html(renderer.render_text(label)))
             note = Text("Nothing has been sent yet.")
@@ -310,7 +323,7 @@ class GroupCreationPages(Generic[T]):
             button = _SEND_LINK_BUTTON.format(label=Html(renderer.render_text(Text("Send me the link"))))
             note = Text(
                 "We send a link to {address}. When you open it and press its button, the group starts.",
-                address=values.get(EMAIL_FIELD, ""),
+                address=values.get(CREATOR_EMAIL_FIELD, ""),
             )
         main = _PREVIEW.format(
             shown=renderer.render_page(blocks),
@@ -333,11 +346,15 @@ _NO_CHANNEL: Final = ChannelRef("", "", "")
 
 def _validate_identity(identity: Mapping[str, str]) -> tuple[FieldError, ...]:
     """Return the errors in a visitor's name and email address."""
-    errors = () if identity[NAME_FIELD] else (FieldError(NAME_FIELD, Text("Please fill this in.")),)
+    errors = (
+        ()
+        if identity[CREATOR_NAME_FIELD]
+        else (FieldError(CREATOR_NAME_FIELD, Text("Please fill this in.")),)
+    )
     try:
-        parse_email_address(identity[EMAIL_FIELD])
+        parse_email_address(identity[CREATOR_EMAIL_FIELD])
     except ValueError:
-        return (*errors, FieldError(EMAIL_FIELD, Text("This is no e-mail address. Please check it.")))
+        return (*errors, FieldError(CREATOR_EMAIL_FIELD, Text("This is no e-mail address. Please check it.")))
     return errors
 
 

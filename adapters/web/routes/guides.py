@@ -43,7 +43,7 @@ _ASSET_HEADERS: Final = {
     "Content-Security-Policy": "default-src 'none'; style-src 'unsafe-inline'; sandbox",
 }
 _HEAD: Final = Html(f'<link rel="stylesheet" href="{HELP_PATH}/guides.css">\n')
-_NAVIGATION: Final = Navigation(menu=((f"{HELP_PATH}/", Text("Guides")),))
+_NAVIGATION: Final = Navigation(menu_links=((f"{HELP_PATH}/", Text("Guides")),))
 
 
 @cache

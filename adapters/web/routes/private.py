@@ -19,44 +19,44 @@ from markupsafe import Markup
 
 from adapters.common.html.renderer import EMPTY_HTML, Html, HtmlRenderer, get_title, render_hidden_inputs
 from adapters.common.links.group_creation import GroupCreationPolicy
-from adapters.common.links.scope import LinkScope
+from adapters.common.links.scope import LinkScopeGuard
 from adapters.common.links.sessions import (
     FieldTooLongError,
     FormSubmission,
-    SessionManager,
+    SessionCookies,
     make_link_id,
     parse_form_fields,
 )
 from adapters.common.links.signing import (
-    REVERT_PATH,
+    REVERT_EMAIL_URL_PREFIX,
     BadSignatureError,
     LinkClaims,
     LinkExpiredError,
-    LinkPurpose,
     LinkSigner,
+    TokenPurpose,
 )
-from adapters.common.rate_limits import RateLimiter
+from adapters.common.rate_limits import SlidingWindowRateLimiter
 from adapters.email.gateway import EmailGateway
 from adapters.email.page_links import EntityPage, find_entity_page
 from adapters.web.http.client_address import get_client_network
 from adapters.web.http.server import make_redirect
 from adapters.web.routes.create_group import GroupCreationPages
 from adapters.web.routes.post_redirect import FlashStore
-from adapters.web.routes.public import CALENDAR_QUERY_PARAM, PageViewer
-from adapters.web.routes.responses import NAVIGATE_FIELD, ResponseRenderer
+from adapters.web.routes.public import CALENDAR_TOKEN_PARAM, PageViewer
+from adapters.web.routes.responses import SIGN_IN_TARGET_FIELD, ResponseRenderer
 from adapters.web.routes.revert_email import RevertEmailPage
 from adapters.web.routes.sign_in import SignInPages, negotiate_locale, parse_accept_language
 from adapters.web.views.command_labels import is_join_command, is_open_to_visitors
 from adapters.web.views.forms import (
     add_form_errors,
-    make_submitted_fields,
+    convert_arguments_to_fields,
     parse_submission,
     prefill_form,
     render_entered_text,
 )
-from adapters.web.views.group_header import NEW_PAGE
+from adapters.web.views.group_header import NEW_MENU_PAGE_NAME
 from adapters.web.views.layout import PageLayout
-from adapters.web.views.link_buttons import LinkButtons
+from adapters.web.views.link_buttons import ButtonUrlResolver
 from bot.addresses import WEB_PLATFORM, ChannelRef, canonical_mailbox
 from bot.blocks import Button, ButtonRow, Heading, Paragraph, StatusLine
 from bot.engine.platform import HttpRequest, HttpResponse, Services
@@ -101,7 +101,7 @@ _IDENTITY_FIELDS: Final = (
     FormField("own_mail", Text("Your e-mail address"), required=True, max_length=254),
 )
 """The fields in which an unknown visitor identifies themselves."""
-MAX_NEWCOMERS_PER_DAY: Final = 300
+MAX_DAILY_NEWCOMERS_PER_NETWORK: Final = 300
 """Unknown visitors per network and command, such as commenting. This admits a conference, but not a bot."""
 _MAX_SESSION_LINKS: Final = 100
 """The number of opened links that a session tracks, and revokes on signing out."""
@@ -125,17 +125,19 @@ class PrivatePages(Generic[T]):
         creation_policy: GroupCreationPolicy,
     ) -> None:
         self._engine, self._vault, self._links, self._layout = services.engine, services.vault, links, layout
-        self._sessions = SessionManager(links, services.engine.store, services.vault, services.clock)
+        self._sessions = SessionCookies(links, services.engine.store, services.vault, services.clock)
         self._sign_in = SignInPages(services, links, self._sessions, email, layout)
         self._newcomer_queue = PerUserQueue()
         """A queue per mailbox, so that two links that are followed at once create only one account."""
-        self._newcomer_limiter = RateLimiter(services.clock, MAX_NEWCOMERS_PER_DAY, timedelta(days=1))
+        self._newcomer_limiter = SlidingWindowRateLimiter(
+            services.clock, MAX_DAILY_NEWCOMERS_PER_NETWORK, timedelta(days=1)
+        )
         self._last_submissions: OrderedDict[str, tuple[str, int]] = OrderedDict()
         self._flash_store = FlashStore()
-        self._scope = LinkScope(services)
-        self._link_buttons = LinkButtons(services.engine)
+        self._scope = LinkScopeGuard(services)
+        self._link_buttons = ButtonUrlResolver(services.engine)
         self._responses = ResponseRenderer(services.engine, links, layout)
-        self.group_creation = GroupCreationPages(
+        self.group_creation_pages = GroupCreationPages(
             services, links, self._sessions, self._sign_in, layout, creation_policy
         )
         services.add_route("GET", "/in", self._sign_in.show_form)
@@ -143,12 +145,12 @@ class PrivatePages(Generic[T]):
         services.add_route("GET", "/in/*", self.open_link)
         services.add_route("POST", "/in/*", self.handle_unsubscribe)
         revert = RevertEmailPage(services.engine, links, layout)
-        services.add_route("GET", f"{REVERT_PATH}*", revert.show_confirmation)
-        services.add_route("POST", f"{REVERT_PATH}*", revert.handle_submission)
+        services.add_route("GET", f"{REVERT_EMAIL_URL_PREFIX}*", revert.show_confirmation)
+        services.add_route("POST", f"{REVERT_EMAIL_URL_PREFIX}*", revert.handle_submission)
         services.add_route("GET", "/inbox", self.show_inbox)
         services.add_route("POST", "/do", self.handle_submission)
         services.add_route("GET", "/do", self.show_inbox)  # A browser may restore its last page by GET.
-        services.add_route("GET", "/said/*", self.show_result)
+        services.add_route("GET", "/said/*", self.show_submission_result)
         services.add_route("GET", "/ask/*", self.show_command)
 
     async def flush_emails(self) -> None:
@@ -157,23 +159,23 @@ class PrivatePages(Generic[T]):
 
     # GET handlers
 
-    async def find_viewer(self, http_request: HttpRequest, group_address: str) -> PageViewer | None:
+    async def find_viewer(self, http_request: HttpRequest, group_slug: str) -> PageViewer | None:
         """Return the signed-in viewer of a group's page or calendar, or None for an anonymous request."""
-        if http_request.path == f"/{group_address}.ics" and CALENDAR_QUERY_PARAM in http_request.query:
-            return await self._find_calendar_viewer(http_request.query[CALENDAR_QUERY_PARAM], group_address)
+        if http_request.path == f"/{group_slug}.ics" and CALENDAR_TOKEN_PARAM in http_request.query:
+            return await self._find_calendar_viewer(http_request.query[CALENDAR_TOKEN_PARAM], group_slug)
         claims = await self._sessions.find_session(http_request.headers)
         if claims is None:
             return None
-        claims = replace(claims, group_address=group_address)
+        claims = replace(claims, group_slug=group_slug)
         return await self._responses.load_viewer(claims, self._make_request(claims, http_request))
 
-    async def _find_calendar_viewer(self, token: str, group_address: str) -> PageViewer | None:
+    async def _find_calendar_viewer(self, token: str, group_slug: str) -> PageViewer | None:
         """Authenticate a calendar client by the token in its URL, because it cannot sign in."""
         with suppress(BadSignatureError, LinkExpiredError):
-            claims, _ = await self._sessions.verify_token(LinkPurpose.CALENDAR, token)
+            claims, _ = await self._sessions.verify_token(TokenPurpose.CALENDAR, token)
             return (
                 PageViewer(claims.account, render_hidden_inputs())
-                if claims.group_address == group_address
+                if claims.group_slug == group_slug
                 else None
             )
         return None
@@ -196,7 +198,7 @@ class PrivatePages(Generic[T]):
         """
         try:
             claims, issued_at = await self._sessions.verify_token(
-                LinkPurpose.LINK, http_request.path.removeprefix("/in/")
+                TokenPurpose.LINK, http_request.path.removeprefix("/in/")
             )
         except LinkExpiredError as error:
             subject = await self._describe_expired_link(error.claims)
@@ -209,9 +211,12 @@ class PrivatePages(Generic[T]):
             return self._sign_in.render_page(
                 http_request, Text("This link is not complete"), advice, status=404
             )
-        if claims.path == CREATE_GROUP_PATH and not claims.user:
-            return await self.group_creation.show_first_group_form(http_request)
-        link_id, path = make_link_id(http_request.path.removeprefix("/in/")), claims.path or INBOX_PATH
+        if claims.command_path == CREATE_GROUP_PATH and not claims.user_key:
+            return await self.group_creation_pages.show_first_group_form(http_request)
+        link_id, path = (
+            make_link_id(http_request.path.removeprefix("/in/")),
+            claims.command_path or INBOX_PATH,
+        )
         claims = self._scope.make_page_claims(claims, link_id, issued_at)
         session = await self._sessions.find_session(http_request.headers)
         request = self._make_request(
@@ -219,19 +224,21 @@ class PrivatePages(Generic[T]):
             http_request,
             path,
             claims.arguments,
-            RequestSource.CLICK if not claims.group_address else RequestSource.FORM,
+            RequestSource.CLICK if not claims.group_slug else RequestSource.FORM,
         )
         if (
-            claims.name
+            claims.visitor_name
             and self._sessions.is_author_browser(claims, http_request.headers)
-            and not await self._scope.is_used(claims)
+            and not await self._scope.is_link_used(claims)
         ):
             return await self._post_contribution(claims, session, http_request)
-        if (claims.path, claims.arguments) == OPT_OUT_COMMAND:
+        if (claims.command_path, claims.arguments) == OPT_OUT_COMMAND:
             ctx = await self._responses.load_context(self._make_request(claims, http_request))
             response: Response = Reply(render_unsubscribe_prompt(), locale=ctx.locale)
         elif self._is_read_only(path):
-            auth = session.auth_level if session and session.user == claims.user else claims.auth_level
+            auth = (
+                session.auth_level if session and session.user_key == claims.user_key else claims.auth_level
+            )
             page_request = self._make_request(
                 claims, http_request, path, claims.arguments, RequestSource.PAGE
             )
@@ -249,20 +256,20 @@ class PrivatePages(Generic[T]):
                 save_draft=False,
             )
             # The visitor filled in the form before requesting the link.
-            if claims.name and isinstance(response, Form):
+            if claims.visitor_name and isinstance(response, Form):
                 response = prefill_form(
                     response,
                     claims.arguments,
-                    only_missing=is_join_command(self._engine.signatures[claims.path]),
+                    only_missing=is_join_command(self._engine.signatures[claims.command_path]),
                 )
         if is_restricted := await self._scope.is_restricted(claims, session):
             if path == INBOX_PATH and isinstance(response, Reply):
                 items = self._scope.filter_inbox(claims, response.blocks)
                 response = replace(response, blocks=(Heading(Text("Inbox")), *items) if items else ())
-            if not claims.scope or (isinstance(response, Reply) and not response.blocks):
-                return self._sign_in.render_link_used(http_request)
+            if not claims.scope_hashes or (isinstance(response, Reply) and not response.blocks):
+                return self._sign_in.render_link_used_page(http_request)
         is_new_in_session = (
-            session is not None and session.user == claims.user and link_id not in session.link_ids
+            session is not None and session.user_key == claims.user_key and link_id not in session.link_ids
         )
         headers = (
             self._sessions.make_sign_in_headers(_add_link_ids(session, link_id))
@@ -288,20 +295,20 @@ class PrivatePages(Generic[T]):
         request = self._make_request(
             claims,
             http_request,
-            claims.path,
+            claims.command_path,
             claims.arguments,
             RequestSource.FORM,
             id=f"web link {claims.link_ids}",
         )
-        async with self._newcomer_queue.acquire(canonical_mailbox(claims.email)):
+        async with self._newcomer_queue.acquire(canonical_mailbox(claims.unconfirmed_email)):
             return await self._execute_as_newcomer(
                 request,
-                FormSubmission(claims, session, make_submitted_fields(claims.arguments)),
+                FormSubmission(claims, session, convert_arguments_to_fields(claims.arguments)),
                 claims,
                 http_request,
             )
 
-    async def show_result(self, http_request: HttpRequest) -> HttpResponse:
+    async def show_submission_result(self, http_request: HttpRequest) -> HttpResponse:
         """Show the result of a form submission, or redirect to the inbox if it is not available."""
         session = await self._sessions.find_session(http_request.headers)
         page = self._flash_store.find_response(http_request.path, session.key if session else "")
@@ -312,10 +319,10 @@ class PrivatePages(Generic[T]):
     async def _load_stored_reply(self, session: LinkClaims, http_request: HttpRequest) -> HttpResponse | None:
         """Render the reply that was stored under the request's idempotency key, if it is this session's."""
         try:
-            claims, _ = self._links.verify(LinkPurpose.FLASH, http_request.path.removeprefix("/said/"))
+            claims, _ = self._links.verify(TokenPurpose.FLASH, http_request.path.removeprefix("/said/"))
         except (BadSignatureError, LinkExpiredError):
             return None
-        stored = await self._engine.store.read(lambda tx: tx.find_stored_reply(claims.path))
+        stored = await self._engine.store.read(lambda tx: tx.find_stored_reply(claims.command_path))
         if stored is None or claims.key != session.key:
             return None
         reply = deserialize_reply(stored) if stored else Reply.from_text(Text("This was done already."))
@@ -334,8 +341,8 @@ class PrivatePages(Generic[T]):
         if signature is None:
             current_path = f"{http_request.path}?{urlencode(http_request.query)}"
             page = (
-                await self._responses.render_new_page(claims, request, current_path)
-                if path == NEW_PAGE
+                await self._responses.render_new_menu_page(claims, request, current_path)
+                if path == NEW_MENU_PAGE_NAME
                 else None
             )
             return page or make_redirect("/inbox")
@@ -374,10 +381,12 @@ class PrivatePages(Generic[T]):
             return find_entity_page(ctx, short_id) if ctx.membership_or_none else None
 
         page = await self._engine.store.read(load)
-        return page and make_redirect(f"/ask/{page.path.replace(' ', '.')}?{urlencode(page.arguments)}")
+        return page and make_redirect(
+            f"/ask/{page.command_path.replace(' ', '.')}?{urlencode(page.arguments)}"
+        )
 
     async def show_group_form(
-        self, http_request: HttpRequest, group_address: str, subpath: str
+        self, http_request: HttpRequest, group_slug: str, subpath: str
     ) -> HttpResponse | None:
         """Show a group's "New" page, or a command's form prefilled from the query string.
 
@@ -389,9 +398,9 @@ class PrivatePages(Generic[T]):
         path = subpath.removeprefix("ask/").replace(".", " ")
         signature = self._engine.signatures.get(path)
         claims = await self._sessions.find_session(http_request.headers)
-        claims = replace(claims or LinkClaims(""), group_address=group_address)
-        if subpath == NEW_PAGE:
-            return await self._responses.render_new_page(
+        claims = replace(claims or LinkClaims(""), group_slug=group_slug)
+        if subpath == NEW_MENU_PAGE_NAME:
+            return await self._responses.render_new_menu_page(
                 claims, self._make_request(claims, http_request), http_request.path
             )
         if signature is None or signature.command.read_only:
@@ -401,11 +410,11 @@ class PrivatePages(Generic[T]):
         public_from = ctx.group_or_none.public_from if ctx.group_or_none else None
         if ctx.membership_or_none is None and (public_from is None or public_from > ctx.now):
             return None
-        if not claims.user and not is_open_to_visitors(signature):
+        if not claims.user_key and not is_open_to_visitors(signature):
             return self._sign_in.render_page(
                 http_request, Text("This page is for members of {group}", group=ctx.group.name), status=403
             )
-        if not claims.user and not self._sign_in.can_send_links:
+        if not claims.user_key and not self._sign_in.can_send_links:
             names = await self._engine.store.read(
                 lambda tx: tx.list_officer_names(ctx.group.id, Role.COORDINATOR)
             )
@@ -415,13 +424,11 @@ class PrivatePages(Generic[T]):
             claims, await self._load_form(claims, request), request, arguments=http_request.query
         )
 
-    async def render_embedded_form(
-        self, http_request: HttpRequest, group_address: str, button: Button
-    ) -> Html:
+    async def render_embedded_form(self, http_request: HttpRequest, group_slug: str, button: Button) -> Html:
         """Render a button's form without its title, or empty HTML if the visitor may not use it."""
         claims = replace(
             await self._sessions.find_session(http_request.headers) or LinkClaims(""),
-            group_address=group_address,
+            group_slug=group_slug,
         )
         request = self._make_request(
             claims, http_request, button.path, dict(button.values), RequestSource.FORM
@@ -435,7 +442,7 @@ class PrivatePages(Generic[T]):
 
     async def _load_form(self, claims: LinkClaims, request: Request) -> Response:
         response = await self._engine.open_form(request, save_draft=False)
-        if not claims.user and isinstance(response, Form):
+        if not claims.user_key and isinstance(response, Form):
             return _add_identity_fields(response, self._engine.signatures[request.path])
         return response
 
@@ -445,8 +452,8 @@ class PrivatePages(Generic[T]):
         """Authenticate and execute a button click or form submission from any page."""
         try:
             submission = await self._sessions.verify_submission(http_request)
-            claims = submission.page
-            if submission.get_value(NAVIGATE_FIELD):
+            claims = submission.page_claims
+            if submission.get_value(SIGN_IN_TARGET_FIELD):
                 return await self._sign_in_and_redirect(submission, http_request)
             request = parse_submission(
                 submission.fields,
@@ -460,11 +467,11 @@ class PrivatePages(Generic[T]):
             return self._sign_in.render_page(
                 http_request, Text("Get your link"), status=403, footer=_render_submitted_text(http_request)
             )
-        if not claims.user:
+        if not claims.user_key:
             return await self._send_confirmation_link(request, claims, http_request)
-        if not claims.name:
+        if not claims.visitor_name:
             return await self._execute(request, submission, claims, http_request)
-        async with self._newcomer_queue.acquire(canonical_mailbox(claims.email)):
+        async with self._newcomer_queue.acquire(canonical_mailbox(claims.unconfirmed_email)):
             return await self._execute_as_newcomer(request, submission, claims, http_request)
 
     async def _sign_in_and_redirect(
@@ -475,29 +482,33 @@ class PrivatePages(Generic[T]):
         Raises:
             BadSignatureError: The target is not a local path, or the user is unknown.
         """
-        claims, target = submission.page, submission.get_value(NAVIGATE_FIELD)
-        if not claims.user or claims.name or not _LOCAL_PATH.fullmatch(target):
+        claims, target = submission.page_claims, submission.get_value(SIGN_IN_TARGET_FIELD)
+        if not claims.user_key or claims.visitor_name or not _LOCAL_PATH.fullmatch(target):
             raise BadSignatureError
-        if await self._scope.is_restricted(claims, submission.session):
-            return self._sign_in.render_link_used(http_request)
+        if await self._scope.is_restricted(claims, submission.session_claims):
+            return self._sign_in.render_link_used_page(http_request)
         session = await self._get_session(submission, claims, is_restricted=False)
-        await self._scope.mark_used(claims)
+        await self._scope.record_link_use(claims)
         return make_redirect(target, headers=self._sessions.make_sign_in_headers(session))
 
     async def _handle_expired_page(self, page: LinkClaims, http_request: HttpRequest) -> HttpResponse:
         """Respond to a submission from an expired page, executing nothing and keeping the entered text."""
         title, session = Text("This page is too old"), await self._sessions.find_session(http_request.headers)
-        claims = replace(session or LinkClaims(""), group_address=page.group_address)
+        claims = replace(session or LinkClaims(""), group_slug=page.group_slug)
         with suppress(BadSignatureError, ValueError):
             request = parse_submission(
                 parse_form_fields(http_request), self._make_request(claims, http_request)
             )
-            if request.source is RequestSource.FORM and not request.draft and claims.user == page.user:
+            if (
+                request.source is RequestSource.FORM
+                and not request.draft_key
+                and claims.user_key == page.user_key
+            ):
                 expiry_error = FieldError(
                     "", Text("This page was open for a long time. Please send it again.")
                 )
                 return await self._render_form_error(request, claims, expiry_error)
-        if session is None or session.user != page.user:
+        if session is None or session.user_key != page.user_key:
             return self._sign_in.render_page(
                 http_request, title, status=403, footer=_render_submitted_text(http_request)
             )
@@ -521,7 +532,7 @@ class PrivatePages(Generic[T]):
         someone else, so only the exact known address opens an existing account. For a variant, a new link
         is sent to the known address.
         """
-        accounts = await self._sign_in.get_mailbox_accounts(claims.email)
+        accounts = await self._sign_in.get_mailbox_accounts(claims.unconfirmed_email)
         client_network = get_client_network(http_request.client_address)
         signature = self._engine.signatures.get(request.path)
         if client_network and signature is not None and not is_join_command(signature):
@@ -533,58 +544,70 @@ class PrivatePages(Generic[T]):
             (
                 account
                 for account, address in accounts.items()
-                if address.casefold() == claims.email.casefold()
+                if address.casefold() == claims.unconfirmed_email.casefold()
             ),
             None,
         )
         if accounts and same_account is None:
             link_claims = LinkClaims(
-                generate_key(), request.path, request.arguments, claims.group_address, name=claims.name
+                generate_key(),
+                request.path,
+                request.arguments,
+                claims.group_slug,
+                visitor_name=claims.visitor_name,
             )
-            return await self._sign_in.request_link(next(iter(accounts.values())), link_claims, http_request)
+            return await self._sign_in.send_link_email(
+                next(iter(accounts.values())), link_claims, http_request
+            )
         if same_account is not None:
-            claims = replace(claims, user=same_account.user)
+            claims = replace(claims, user_key=same_account.user)
         return await self._execute(replace(request, actor=claims.account), submission, claims, http_request)
 
     async def _execute(
         self, request: Request, submission: FormSubmission, claims: LinkClaims, http_request: HttpRequest
     ) -> HttpResponse:
         """Execute a submission within its link's scope, update the session, and redirect to the result."""
-        is_restricted = await self._scope.is_restricted(claims, submission.session)
-        if is_restricted and not await self._scope.is_allowed(claims, request):
-            return self._sign_in.render_link_used(http_request)
+        is_restricted = await self._scope.is_restricted(claims, submission.session_claims)
+        if is_restricted and not await self._scope.is_request_in_scope(claims, request):
+            return self._sign_in.render_link_used_page(http_request)
         session = await self._get_session(submission, claims, is_restricted=is_restricted)
         request = _with_auth(request, AuthLevel.LINK if is_restricted else session.auth_level)
-        if not claims.name:
-            await self._scope.mark_used(claims)
+        if not claims.visitor_name:
+            await self._scope.record_link_use(claims)
         resolved = await self._scope.resolve_request(request) or request
         response = await self._call_engine(request, claims)
         has_changed = (
             isinstance(response, Reply) and response.accepted and not self._is_read_only(request.path)
         )
-        if claims.name and not has_changed:  # A newcomer gets no session until their email address is stored.
+        if (
+            claims.visitor_name and not has_changed
+        ):  # A newcomer gets no session until their email address is stored.
             return await self._responses.render_page(
                 claims, response, resolved, footer=_render_rejected_text(response, submission)
             )
-        if claims.name:
-            await self._scope.mark_used(claims)
+        if claims.visitor_name:
+            await self._scope.record_link_use(claims)
         subject_link: Html | Markup = EMPTY_HTML
         footer: Html | Markup = _render_rejected_text(response, submission)
         if isinstance(response, Reply) and has_changed:
-            subject_link = await self._responses.render_subject_link(claims, resolved, response)
-            if claims.name and claims.email and not is_restricted:
+            subject_link = await self._responses.render_entity_link(claims, resolved, response)
+            if claims.visitor_name and claims.unconfirmed_email and not is_restricted:
                 if not await self._sign_in.get_email_address(claims):
-                    await self._vault.put(EMAIL_ADDRESS_NAMESPACE, str(claims.account), claims.email)
-                self._links.join_tracker.record_request(
+                    await self._vault.put(
+                        EMAIL_ADDRESS_NAMESPACE, str(claims.account), claims.unconfirmed_email
+                    )
+                self._links.join_request_tracker.record_request(
                     str(claims.account), get_client_network(http_request.client_address)
                 )
-            if session.is_unreported and not response.is_user_erased:
-                summary = response.summary_line or get_title(response.stored_blocks or response.blocks)
+            if session.needs_action_notice and not response.is_user_erased:
+                summary = response.summary_line or get_title(
+                    response.blocks_to_store_instead or response.blocks
+                )
                 if request.path != CHANGE_EMAIL_PATH:  # That command notifies the previous address.
                     self._sign_in.run_in_background(
                         self._sign_in.send_action_notice(claims, summary, response.locale, request)
                     )
-                session = replace(session, is_unreported=False)
+                session = replace(session, needs_action_notice=False)
             footer = (
                 EMPTY_HTML
                 if is_restricted
@@ -592,10 +615,10 @@ class PrivatePages(Generic[T]):
             )
         headers = (
             {}
-            if is_restricted or session == submission.session
+            if is_restricted or session == submission.session_claims
             else self._sessions.make_sign_in_headers(session)
         )
-        claims = claims if is_restricted else LinkClaims(claims.user, group_address=claims.group_address)
+        claims = claims if is_restricted else LinkClaims(claims.user_key, group_slug=claims.group_slug)
         page = await self._responses.render_page(
             claims,
             response,
@@ -605,7 +628,7 @@ class PrivatePages(Generic[T]):
             headers=headers,
             is_restricted=is_restricted,
         )
-        flash_key = self._links.sign(LinkPurpose.FLASH, LinkClaims("", request.id, key=session.key))
+        flash_key = self._links.sign(TokenPurpose.FLASH, LinkClaims("", request.id, key=session.key))
         canonical_path = (
             ""
             if is_restricted or has_changed
@@ -617,28 +640,34 @@ class PrivatePages(Generic[T]):
         self, submission: FormSubmission, claims: LinkClaims, *, is_restricted: bool
     ) -> LinkClaims:
         """Return the browser's session, or a new one. A sign-in link verifies it, unless another page has used it."""
-        session = submission.session
-        if session is None or session.user != claims.user:
+        session = submission.session_claims
+        if session is None or session.user_key != claims.user_key:
             session = LinkClaims(
-                claims.user, is_unreported=is_restricted or not claims.name, started_at=submission.received_at
+                claims.user_key,
+                needs_action_notice=is_restricted or not claims.visitor_name,
+                session_start_timestamp=submission.received_timestamp,
             )
-        if claims.is_from_link and claims.is_verified and not await self._scope.is_restricted(claims, None):
-            session = replace(session, is_verified=True)
+        if (
+            claims.is_from_link
+            and claims.is_verified_sign_in
+            and not await self._scope.is_restricted(claims, None)
+        ):
+            session = replace(session, is_verified_sign_in=True)
         return replace(_add_link_ids(session, claims.link_ids), key=session.key or generate_key())
 
     async def handle_unsubscribe(self, http_request: HttpRequest) -> HttpResponse:
         """Execute a restricted link's command without showing a page, for one-click unsubscribe (RFC 8058)."""
         try:
             claims, _ = await self._sessions.verify_token(
-                LinkPurpose.LINK, http_request.path.removeprefix("/in/")
+                TokenPurpose.LINK, http_request.path.removeprefix("/in/")
             )
         except (BadSignatureError, LinkExpiredError):
             return HttpResponse(404)
-        if claims.is_restricted:
+        if claims.is_restricted_to_scope:
             source = RequestSource.CLICK if GROUP_PARAM in claims.arguments else RequestSource.FORM
             await self._engine.handle(
                 self._make_request(
-                    claims, http_request, claims.path, claims.arguments, source, id=generate_key()
+                    claims, http_request, claims.command_path, claims.arguments, source, id=generate_key()
                 )
             )
         return HttpResponse(200)
@@ -648,9 +677,15 @@ class PrivatePages(Generic[T]):
     async def _make_confirmation(self, claims: LinkClaims, http_request: HttpRequest) -> Reply:
         """Build a reply with the button that runs a link's command."""
         ctx = await self._responses.load_context(self._make_request(claims, http_request))
-        command = self._engine.signatures[claims.path].command
-        address = (Paragraph(verbatim_text(claims.email)),) if claims.path == CHANGE_EMAIL_PATH else ()
-        button = Button(command.title or command.description, claims.path, tuple(claims.arguments.items()))
+        command = self._engine.signatures[claims.command_path].command
+        address = (
+            (Paragraph(verbatim_text(claims.unconfirmed_email)),)
+            if claims.command_path == CHANGE_EMAIL_PATH
+            else ()
+        )
+        button = Button(
+            command.title or command.description, claims.command_path, tuple(claims.arguments.items())
+        )
         return Reply((Heading(command.description), *address, ButtonRow((button,))), locale=ctx.locale)
 
     async def _find_invitation(self, claims: LinkClaims, http_request: HttpRequest) -> Reply | None:
@@ -667,10 +702,17 @@ class PrivatePages(Generic[T]):
         """Return the title and status of an expired link's entity, if they are public."""
         channel = ChannelRef.private(claims.account)
         request = Request(
-            "", SystemActor.PUBLIC, channel, RequestSource.PAGE, path=claims.path, arguments=claims.arguments
+            "",
+            SystemActor.PUBLIC,
+            channel,
+            RequestSource.PAGE,
+            path=claims.command_path,
+            arguments=claims.arguments,
         )
         response = (
-            await self._engine.handle(request) if claims.path and self._is_read_only(claims.path) else None
+            await self._engine.handle(request)
+            if claims.command_path and self._is_read_only(claims.command_path)
+            else None
         )
         if not isinstance(response, Reply) or not response.accepted:
             return None
@@ -691,16 +733,16 @@ class PrivatePages(Generic[T]):
         id: str = "",
     ) -> Request:
         channel = (
-            ChannelRef(WEB_PLATFORM, "", claims.group_address)
-            if claims.group_address
+            ChannelRef(WEB_PLATFORM, "", claims.group_slug)
+            if claims.group_slug
             else ChannelRef.private(claims.account)
         )
         info = PlatformInfo(
-            name=claims.name,
-            email=claims.email,
+            name=claims.visitor_name,
+            email=claims.unconfirmed_email,
             locale=parse_accept_language(http_request.headers),
             can_create_group=claims.can_create_group,
-            auth=claims.auth_level,
+            auth_level=claims.auth_level,
         )
         return Request(
             id, claims.account, channel, source, path=path, arguments=arguments or {}, platform_info=info
@@ -712,12 +754,12 @@ class PrivatePages(Generic[T]):
         Submitting Yes, No and Yes again from one page gives three different ids.
         """
         digest = sha256(repr(submission.fields).encode()).hexdigest()[:16]
-        last_digest, number = self._last_submissions.get(submission.page.key, ("", 0))
+        last_digest, number = self._last_submissions.get(submission.page_claims.key, ("", 0))
         number += digest != last_digest
-        self._last_submissions[submission.page.key] = digest, number
+        self._last_submissions[submission.page_claims.key] = digest, number
         if len(self._last_submissions) > _MAX_TRACKED_PAGES:
             self._last_submissions.popitem(last=False)
-        return f"web {submission.page.key} {number} {digest}"
+        return f"web {submission.page_claims.key} {number} {digest}"
 
     def _is_read_only(self, path: str) -> bool:
         signature = self._engine.signatures.get(path)
@@ -725,7 +767,9 @@ class PrivatePages(Generic[T]):
 
     def _has_entity_page(self, path: str) -> bool:
         signature = self._engine.signatures.get(path)
-        return signature is not None and any(page.endswith("-") for page in signature.command.list_pages())
+        return signature is not None and any(
+            page.endswith("-") for page in signature.command.list_page_paths()
+        )
 
     async def _send_confirmation_link(
         self, request: Request, claims: LinkClaims, http_request: HttpRequest
@@ -734,7 +778,7 @@ class PrivatePages(Generic[T]):
         arguments = dict(request.arguments)
         name, address = (arguments.pop(field.name, "").strip() for field in _IDENTITY_FIELDS)
         signature = self._engine.signatures.get(request.path)
-        if signature is None or not is_open_to_visitors(signature) or not name or not claims.group_address:
+        if signature is None or not is_open_to_visitors(signature) or not name or not claims.group_slug:
             return self._sign_in.render_page(http_request, Text("Get your link"), status=403)
 
         async def show_error(message: LazyText, field: str = "own_mail") -> HttpResponse:
@@ -745,16 +789,16 @@ class PrivatePages(Generic[T]):
                 await show_error(Text("Your text is too long: 4,000 characters fit."), ""), status=413
             )
         link_claims = LinkClaims(
-            self._sessions.make_submission_key(http_request),
+            self._sessions.make_submission_digest(http_request),
             request.path,
             arguments,
-            claims.group_address,
-            name=name[:80],
+            claims.group_slug,
+            visitor_name=name[:80],
         )
-        page = await self._sign_in.request_link(address, link_claims, http_request, show_error=show_error)
+        page = await self._sign_in.send_link_email(address, link_claims, http_request, show_error=show_error)
         if is_join_command(signature) or page.status != 200:
             return page
-        return replace(page, headers=self._sessions.make_author_headers(link_claims))
+        return replace(page, headers=self._sessions.make_author_cookie_headers(link_claims))
 
     async def _render_form_error(
         self, request: Request, claims: LinkClaims, error: FieldError
@@ -811,7 +855,7 @@ class PrivatePages(Generic[T]):
             source=RequestSource.CLICK,
             path=EDIT_PATH,
             arguments=dict(edit.values),
-            draft="",
+            draft_key="",
         )
         form = await self._engine.handle(edit_request)
         if not isinstance(form, Form):
@@ -820,7 +864,7 @@ class PrivatePages(Generic[T]):
 
 
 def _with_auth(request: Request, auth: AuthLevel) -> Request:
-    return replace(request, platform_info=replace(request.platform_info, auth=auth))
+    return replace(request, platform_info=replace(request.platform_info, auth_level=auth))
 
 
 def _render_submitted_text(http_request: HttpRequest) -> Html:
@@ -835,7 +879,7 @@ def _render_submitted_text(http_request: HttpRequest) -> Html:
 
 def _render_link_text(link: LinkClaims, http_request: HttpRequest) -> Html:
     """Render the text that an unknown visitor's link carries, so that they can copy it."""
-    fields = make_submitted_fields(link.arguments) if link.name else ()
+    fields = convert_arguments_to_fields(link.arguments) if link.visitor_name else ()
     return render_entered_text(fields, HtmlRenderer(locale=negotiate_locale(http_request.headers)))
 
 

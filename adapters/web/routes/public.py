@@ -22,22 +22,22 @@ from adapters.web.views.command_labels import CommandLabelResolver, is_join_comm
 from adapters.web.views.group_header import make_public_navigation, make_user_navigation
 from adapters.web.views.layout import (
     HTML_CONTENT_TYPE,
-    ICON,
+    ICON_SVG,
     STYLESHEET,
     Navigation,
     PageLayout,
     render_link_section,
 )
-from adapters.web.views.link_buttons import LinkButtons
+from adapters.web.views.link_buttons import ButtonUrlResolver
 from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef
 from bot.blocks import Block, Button, Heading, ListItem, Paragraph, StatusLine
 from bot.engine.dispatcher import Engine
 from bot.engine.platform import HttpRequest, HttpResponse
 from bot.errors import ErrorCode
 from bot.framework.buttons import format_sign_in_label, make_page_link
-from bot.framework.commands import ANY_PERIOD, Scope
+from bot.framework.commands import ANY_PERIOD_PAGE_PATH, Scope
 from bot.framework.permissions import can_read_pages, find_readable_calendar
-from bot.framework.signature import GROUP_PARAM, OPEN_FORM_FLAG, SURE_PARAM, CommandSignature
+from bot.framework.signature import GROUP_PARAM, OPEN_FORM_FLAG, SKIP_CONFIRMATION_PARAM, CommandSignature
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.i18n.translated import get_language_code
@@ -54,11 +54,11 @@ from bot.models.interactions import (
 from bot.ports import T
 from bot.rendering.formatter import PlainMarkup, format_text
 
-CACHE_SECONDS: Final = 10.0
+PAGE_CACHE_SECONDS: Final = 10.0
 """How long a public page is cached."""
 MAX_CACHED_PAGES: Final = 2000
 MAX_QUERY_VALUE_LENGTH: Final = 300
-MAX_EXPORT_PAGES: Final = 20
+MAX_EXPORT_PAGES_PER_LIST: Final = 20
 """The number of pages of each list that a group's export includes."""
 _GROUP_URL: Final = re.compile(
     r"/([a-z0-9-]{2,40})(?:/([A-Z]-[1-9][0-9]{0,8}(?:\.[0-9]{1,4}){0,4}|[a-z]+|2[0-9]{3}(?:-q[1-4]|-[01][0-9])?))?(?:\.(atom|ics|json|csv|html))?"
@@ -67,7 +67,7 @@ _IMMUTABLE_HEADERS: Final = {"Cache-Control": "public, max-age=31536000, immutab
 _ROBOTS: Final = b"User-agent: *\nDisallow: /in\nDisallow: /inbox\nDisallow: /do\n"
 _STATIC_RESPONSES: Final = {
     "/convenor.css": HttpResponse(200, STYLESHEET, "text/css; charset=utf-8", _IMMUTABLE_HEADERS),
-    "/icon.svg": HttpResponse(200, ICON, "image/svg+xml", _IMMUTABLE_HEADERS),
+    "/icon.svg": HttpResponse(200, ICON_SVG, "image/svg+xml", _IMMUTABLE_HEADERS),
     "/convenor.json": HttpResponse(200, feeds.PAGE_JSON_SCHEMA, feeds.JSON_CONTENT_TYPE),
     "/robots.txt": HttpResponse(200, _ROBOTS),
 }
@@ -76,7 +76,7 @@ _FILE_PARAM: Final = "file"
 _SERVER_ERROR_STATUS: Final = {ErrorCode.BUSY: 503, ErrorCode.INTERNAL_ERROR: 500}
 _PLAIN: Final = PlainMarkup()
 _NOT_FOUND_TITLE: Final = Text("There is no such page.")
-CALENDAR_QUERY_PARAM: Final = "for"
+CALENDAR_TOKEN_PARAM: Final = "for"
 """The query parameter that authenticates a member's calendar client."""
 _HOME_TEMPLATE: Final = Markup("""{top}
 <form class="row" action="/start"><button class="go">{start}</button> <button formaction="/in">{member}</button></form>
@@ -127,7 +127,7 @@ class PublicPages(Generic[T]):
         engine: Engine[T],
         url: str,
         find_viewer: Callable[[HttpRequest, str], Awaitable[PageViewer | None]] = _find_no_viewer,
-        cache_seconds: float = CACHE_SECONDS,
+        cache_seconds: float = PAGE_CACHE_SECONDS,
         *,
         sends_email: bool = False,
         layout: PageLayout | None = None,
@@ -140,11 +140,11 @@ class PublicPages(Generic[T]):
         self._sends_email = sends_email
         self._layout = layout or PageLayout()
         self._render_form = render_form
-        self._link_buttons = LinkButtons(engine)
+        self._link_buttons = ButtonUrlResolver(engine)
         routes = [
             (page, signature)
             for signature in engine.signatures.values()
-            for page in signature.command.list_pages()
+            for page in signature.command.list_page_paths()
         ]
         self._page_commands = {
             page: signature for page, signature in routes if signature.command.scope is Scope.GROUP
@@ -183,7 +183,7 @@ class PublicPages(Generic[T]):
                 return response
             etag = f'"{sha256(response.body).hexdigest()[:20]}"'
             cache_headers = {
-                "Cache-Control": f"public, max-age={CACHE_SECONDS:.0f}",
+                "Cache-Control": f"public, max-age={PAGE_CACHE_SECONDS:.0f}",
                 "Vary": "Accept-Language, Cookie",
                 "ETag": etag,
             }
@@ -202,7 +202,11 @@ class PublicPages(Generic[T]):
         """Return the command that produces the page at a matched URL, or None."""
         page_name = (match[2] if match else None) or "/"
         return self._page_commands.get(
-            ANY_PERIOD if page_name[0] == "2" else page_name[:2] if page_name[1:2] == "-" else page_name
+            ANY_PERIOD_PAGE_PATH
+            if page_name[0] == "2"
+            else page_name[:2]
+            if page_name[1:2] == "-"
+            else page_name
         )
 
     def _parse_query(self, http_request: HttpRequest, match: re.Match[str] | None) -> dict[str, str]:
@@ -240,7 +244,7 @@ class PublicPages(Generic[T]):
             return await self._render_group_not_found(http_request, viewer)
         if page_name[1:2] == "-" or page_name[0] == "2":
             arguments[signature.params[0].name] = page_name
-        if extension == "json" and _FILE_PARAM in signature.by_name:
+        if extension == "json" and _FILE_PARAM in signature.params_by_name:
             arguments[_FILE_PARAM] = "yes"
         reply = await self._engine.handle(replace(request, path=signature.path, arguments=arguments))
         if isinstance(reply, Reply) and reply.error_code in _SERVER_ERROR_STATUS:
@@ -253,7 +257,7 @@ class PublicPages(Generic[T]):
             return HttpResponse(200, reply.attachment.text.encode(), feeds.JSON_CONTENT_TYPE)
         group_url = f"{self._url}/{address}"
         if extension == "html":
-            return self._layout.make_download(
+            return self._layout.make_download_response(
                 self._render_group_page(reply, page_name, None), self._url, f"{page_name}.html"
             )
         if extension:
@@ -274,7 +278,7 @@ class PublicPages(Generic[T]):
         self, http_request: HttpRequest, viewer: PageViewer | None, channel: ChannelRef
     ) -> Request:
         actor, auth = (viewer.account, viewer.auth_level) if viewer else (SystemActor.PUBLIC, AuthLevel.LINK)
-        info = PlatformInfo(locale=parse_accept_language(http_request.headers), auth=auth)
+        info = PlatformInfo(locale=parse_accept_language(http_request.headers), auth_level=auth)
         return Request("", actor, channel, RequestSource.PAGE, platform_info=info)
 
     # HTML
@@ -289,16 +293,16 @@ class PublicPages(Generic[T]):
         locale = reply.locale if viewer and viewer.is_member else replace(reply.locale, now=None)
 
         def get_button_url(button: Button) -> str:
-            return link_buttons.get_list_url(button, group_path) or (
+            return link_buttons.get_list_page_url(button, group_path) or (
                 link_buttons.get_command_url(button) if viewer else ""
             )
 
         renderer = HtmlRenderer(
             locale=locale,
             group_path=group_path,
-            current_id=current_id,
+            current_short_id=current_id,
             hidden_inputs=viewer.hidden_inputs if viewer else EMPTY_HTML,
-            button_url=get_button_url,
+            get_button_url=get_button_url,
             resolve_command=CommandLabelResolver(self._engine).resolve,
             embedded_form=form,
         )
@@ -314,7 +318,7 @@ class PublicPages(Generic[T]):
             sidebar = self._render_group_sidebar(group_path, locale.language, viewer)
         navigation = viewer.navigation if viewer else None
         navigation = navigation or make_public_navigation(
-            self._engine.signatures, reply.group_name, reply.group_slug, reply.group_terms
+            self._engine.signatures, reply.group_name, reply.group_slug, reply.group_participation_policy
         )
         title_blocks = (*reply.blocks, *([Heading(reply.list_item.title)] if reply.list_item else []))
         title = reply.group_name if page_name == "/" else _format_title(title_blocks, current_id, locale)
@@ -341,7 +345,7 @@ class PublicPages(Generic[T]):
             else render_link_section(Text("Take part"), language, *join_links)
         )
         calendar = (
-            f"?{CALENDAR_QUERY_PARAM}={viewer.calendar_token}" if viewer and viewer.calendar_token else ""
+            f"?{CALENDAR_TOKEN_PARAM}={viewer.calendar_token}" if viewer and viewer.calendar_token else ""
         )
         feed_links = (
             (f"{group_path}.atom", Text("News of decisions (Atom)")),
@@ -366,11 +370,11 @@ class PublicPages(Generic[T]):
         response, locale = await self._run_home_command(http_request), negotiate_locale(http_request.headers)
         entries = response.blocks if isinstance(response, Reply) and response.accepted else ()
         renderer = HtmlRenderer(
-            locale=locale, button_url=lambda button: self._link_buttons.get_list_url(button, "/")
+            locale=locale, get_button_url=lambda button: self._link_buttons.get_list_page_url(button, "/")
         )
         title = Text("Decide together, by e-mail or chat")
-        start = renderer.render_attribute(Text("Start a group"))
-        member = renderer.render_attribute(Text("I am a member"))
+        start = renderer.render_attribute_value(Text("Start a group"))
+        member = renderer.render_attribute_value(Text("I am a member"))
         listed: tuple[Block, ...] = (Heading(Text("Public groups")), *entries) if entries else ()
         introduction = Text(
             "Members vote where they already are: in Slack, on Discord or by e-mail."
@@ -424,7 +428,7 @@ class PublicPages(Generic[T]):
             links.append(make_page_link(format_sign_in_label(can_send_email=self._sends_email), "in"))
         if viewer is None:
             navigation = make_public_navigation(
-                self._engine.signatures, navigation.name, group.slug, group.terms
+                self._engine.signatures, navigation.header_title, group.slug, group.terms
             )
         main = HtmlRenderer(locale=ctx.locale).render_page(
             (Heading(_NOT_FOUND_TITLE), *map(Paragraph, links))
@@ -466,7 +470,7 @@ class PublicPages(Generic[T]):
         return [
             signature
             for page, signature in self._page_commands.items()
-            if page.isalpha() and "page" in signature.by_name
+            if page.isalpha() and "page" in signature.params_by_name
         ]
 
     async def _serve_export(
@@ -476,7 +480,7 @@ class PublicPages(Generic[T]):
         items: list[Block] = []
         last_reply: Reply | None = None
         for signature in self._list_commands:
-            for page in range(1, MAX_EXPORT_PAGES + 1):
+            for page in range(1, MAX_EXPORT_PAGES_PER_LIST + 1):
                 reply = await self._engine.handle(
                     replace(request, path=signature.path, arguments={"page": str(page)})
                 )
@@ -505,7 +509,12 @@ def _add_headers(response: HttpResponse, headers: Mapping[str, str]) -> HttpResp
 
 
 def _is_query_param(signature: CommandSignature, name: str) -> bool:
-    return name in signature.by_name and name not in (GROUP_PARAM, SURE_PARAM, OPEN_FORM_FLAG, _FILE_PARAM)
+    return name in signature.params_by_name and name not in (
+        GROUP_PARAM,
+        SKIP_CONFIRMATION_PARAM,
+        OPEN_FORM_FLAG,
+        _FILE_PARAM,
+    )
 
 
 def _normalize_path(path: str) -> str:

@@ -18,13 +18,13 @@ from adapters.common.html.renderer import (
     render_hidden_inputs,
     strip_links,
 )
-from adapters.common.links.signing import LinkClaims, LinkPurpose, LinkSigner
+from adapters.common.links.signing import LinkClaims, LinkSigner, TokenPurpose
 from adapters.web.routes.public import PageViewer
 from adapters.web.views.command_labels import CommandLabelResolver
 from adapters.web.views.forms import render_html_form
 from adapters.web.views.group_header import make_user_navigation, render_new_menu
 from adapters.web.views.layout import Navigation, PageLayout
-from adapters.web.views.link_buttons import LinkButtons
+from adapters.web.views.link_buttons import ButtonUrlResolver
 from bot.addresses import ChannelRef
 from bot.blocks import Button, Heading
 from bot.engine.dispatcher import Engine
@@ -32,7 +32,7 @@ from bot.engine.platform import HttpResponse
 from bot.errors import ErrorCode
 from bot.framework.context import CommandContext
 from bot.framework.params import EntityParam
-from bot.framework.payloads import KEY_MARK, encode_payload
+from bot.framework.payloads import ENTITY_KEY_PREFIX, encode_payload
 from bot.framework.permissions import list_new_menu_items
 from bot.framework.signature import GROUP_PARAM
 from bot.frozen import frozen
@@ -51,7 +51,7 @@ from bot.models.interactions import (
 from bot.parse.values import uses_entity_keys
 from bot.ports import T
 
-NAVIGATE_FIELD: Final = "go"
+SIGN_IN_TARGET_FIELD: Final = "go"
 """The name of the button that signs in a user who arrived by link, and then opens another page."""
 _HTTP_STATUS: Final = {
     None: 200,
@@ -102,9 +102,9 @@ class ResponseRenderer(Generic[T]):
 
         ctx, navigation = await self.engine.store.read(load)
         token_input = render_hidden_inputs(once=self.links.make_form_token(claims))
-        name = ctx.person_id.name or claims.name
+        name = ctx.person.name or claims.visitor_name
         calendar_token = self.links.sign(
-            LinkPurpose.CALENDAR, LinkClaims(claims.user, group_address=claims.group_address)
+            TokenPurpose.CALENDAR, LinkClaims(claims.user_key, group_slug=claims.group_slug)
         )
         banner = _INLINE_FORM.format(opens=INLINE_FORM_ID, hidden=token_input)
         if claims.is_from_link and name:  # The link may have been forwarded.
@@ -115,7 +115,7 @@ class ResponseRenderer(Generic[T]):
                 not_you=render(Text("Not you?")),
                 close=render(Text("Close this page, and delete the e-mail if it came to you by mistake.")),
             )
-        if not claims.user or claims.name:
+        if not claims.user_key or claims.visitor_name:
             navigation = replace(navigation, account_link=("/in", Text("Sign in")))
         return PageViewer(
             claims.account,
@@ -127,7 +127,7 @@ class ResponseRenderer(Generic[T]):
             auth_level=claims.auth_level,
         )
 
-    async def render_new_page(
+    async def render_new_menu_page(
         self, claims: LinkClaims, request: Request, current_path: str
     ) -> HttpResponse | None:
         """Render the group's "New" page, or return None if the user cannot create anything there."""
@@ -190,18 +190,18 @@ class ResponseRenderer(Generic[T]):
             invitation: A reply that says who invited the user. It replaces `subject_link`.
             is_restricted: Whether the link is restricted to its scope, which hides the group's navigation.
         """
-        viewer, link_buttons = await self.load_viewer(claims, request), LinkButtons(self.engine)
+        viewer, link_buttons = await self.load_viewer(claims, request), ButtonUrlResolver(self.engine)
         address = response.group_slug if isinstance(response, Reply) and not is_restricted else ""
         renderer = HtmlRenderer(
             locale=response.locale,
             group_path=f"/{address}" if address else "",
             hidden_inputs=viewer.hidden_inputs,
-            current_id=response.list_item.short_id
+            current_short_id=response.list_item.short_id
             if isinstance(response, Reply) and response.list_item and address
             else "",
             resolve_command=CommandLabelResolver(self.engine).resolve,
-            is_navigation=link_buttons.is_navigation,
-            button_url=_get_no_url
+            is_navigation_button=link_buttons.is_navigation,
+            get_button_url=_get_no_url
             if claims.is_from_link and (is_restricted or not viewer.is_member)
             else link_buttons.get_command_url,
         )
@@ -213,7 +213,7 @@ class ResponseRenderer(Generic[T]):
             status = _HTTP_STATUS.get(response.error_code, 409)
         if invitation is not None:
             # Style the invitation's buttons as links, so that the first visible button is a poll option.
-            subject_link = replace(renderer, is_navigation=lambda button: True).render_blocks(
+            subject_link = replace(renderer, is_navigation_button=lambda button: True).render_blocks(
                 invitation.blocks
             )
             viewer = replace(
@@ -232,7 +232,7 @@ class ResponseRenderer(Generic[T]):
             return replace(page, body=_SESSION_LINK.sub(_convert_link_to_button, page.body))
         return page
 
-    async def render_subject_link(self, claims: LinkClaims, request: Request, reply: Reply) -> Markup | Html:
+    async def render_entity_link(self, claims: LinkClaims, request: Request, reply: Reply) -> Markup | Html:
         """Render a link to the entity that a request created or acted on, or empty HTML if there is none."""
         group = (await self.load_context(request)).group_or_none
 
@@ -275,16 +275,21 @@ class ResponseRenderer(Generic[T]):
             if show_path not in self.engine.signatures or not value or param.name == GROUP_PARAM:
                 continue
             arguments = {self.engine.signatures[show_path].params[0].name: value}
-            if not uses_entity_keys(request) and not value.startswith(KEY_MARK):
+            if not uses_entity_keys(request) and not value.startswith(ENTITY_KEY_PREFIX):
                 page_request = replace(
-                    request, source=RequestSource.PAGE, path=show_path, arguments=arguments, draft=""
+                    request, source=RequestSource.PAGE, path=show_path, arguments=arguments, draft_key=""
                 )
                 return None if request.channel.is_private else page_request
             arguments = {GROUP_PARAM: request.arguments.get(GROUP_PARAM, ""), **arguments}
-            keys = {name: argument.removeprefix(KEY_MARK) for name, argument in arguments.items()}
+            keys = {name: argument.removeprefix(ENTITY_KEY_PREFIX) for name, argument in arguments.items()}
             channel = ChannelRef.private(claims.account)
             return replace(
-                request, channel=channel, source=RequestSource.PAGE, path=show_path, arguments=keys, draft=""
+                request,
+                channel=channel,
+                source=RequestSource.PAGE,
+                path=show_path,
+                arguments=keys,
+                draft_key="",
             )
         return None
 
@@ -317,7 +322,7 @@ def _convert_link_to_button(match: re.Match[bytes]) -> bytes:
     return b'<button class="%s" form="%s" name="%s" value="%s">%s</button>' % (
         style.strip(),
         INLINE_FORM_ID.encode(),
-        NAVIGATE_FIELD.encode(),
+        SIGN_IN_TARGET_FIELD.encode(),
         match[2],
         match[3],
     )

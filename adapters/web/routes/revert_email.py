@@ -11,11 +11,11 @@ from markupsafe import Markup
 
 from adapters.common.html.renderer import EMPTY_HTML, Html, HtmlRenderer, get_title
 from adapters.common.links.signing import (
-    REVERT_PATH,
+    REVERT_EMAIL_URL_PREFIX,
     BadSignatureError,
     LinkExpiredError,
-    LinkPurpose,
     LinkSigner,
+    TokenPurpose,
 )
 from adapters.web.routes.sign_in import negotiate_locale, parse_accept_language
 from adapters.web.views.layout import PageLayout
@@ -78,7 +78,9 @@ class RevertEmailPage(Generic[T]):
 
     def _find_change_key(self, request: HttpRequest) -> str | None:
         try:
-            return self.links.verify(LinkPurpose.REVERT, request.path.removeprefix(REVERT_PATH))[0].key
+            return self.links.verify(
+                TokenPurpose.REVERT_EMAIL, request.path.removeprefix(REVERT_EMAIL_URL_PREFIX)
+            )[0].key
         except (BadSignatureError, LinkExpiredError):
             return None
 

@@ -14,17 +14,17 @@ from urllib.parse import urlsplit
 from markupsafe import Markup
 
 from adapters.common.html.renderer import EMPTY_HTML, Html, get_title, render_hidden_inputs
-from adapters.common.links.sessions import FormSubmission, SessionManager
+from adapters.common.links.sessions import FormSubmission, SessionCookies
 from adapters.common.links.short import add_short_link
 from adapters.common.links.signing import (
     TOKEN_LIFETIMES,
     BadSignatureError,
     LinkClaims,
     LinkExpiredError,
-    LinkPurpose,
     LinkSigner,
+    TokenPurpose,
 )
-from adapters.common.rate_limits import EmailThrottle, RateLimiter
+from adapters.common.rate_limits import EmailThrottle, SlidingWindowRateLimiter
 from adapters.email.gateway import EmailGateway, OutgoingEmail
 from adapters.web.http.client_address import get_client_network
 from adapters.web.http.server import make_redirect
@@ -87,8 +87,8 @@ class LinkEmailTexts:
 
     subject: LazyText
     body: LazyText
-    label: LazyText
-    make_notice: Callable[[str], LazyText]
+    button_label: LazyText
+    make_sent_notice: Callable[[str], LazyText]
     """Returns the page's notice for a given email address."""
 
 
@@ -112,7 +112,7 @@ JOIN_TEXTS: Final = replace(
     SIGN_IN_TEXTS,
     subject=Text("Confirm that you want to join a group"),
     body=Text("With this link you ask to join. It is good for 30 days."),
-    label=Text("Join"),
+    button_label=Text("Join"),
 )
 CHANGE_EMAIL_TEXTS: Final = LinkEmailTexts(
     Text("Confirm your new email address"),
@@ -145,14 +145,14 @@ class SignInPages(Generic[T]):
         self,
         services: Services[T],
         links: LinkSigner,
-        sessions: SessionManager,
+        sessions: SessionCookies,
         email: EmailGateway[T],
         layout: PageLayout,
     ) -> None:
         self._engine, self._vault, self._clock = services.engine, services.vault, services.clock
         self._links, self._sessions, self._email, self._layout = links, sessions, email, layout
-        self._mailbox_limiter = RateLimiter(services.clock, 3, timedelta(hours=1))
-        self._duplicate_limiter = RateLimiter(services.clock, 1, _DUPLICATE_PERIOD)
+        self._mailbox_limiter = SlidingWindowRateLimiter(services.clock, 3, timedelta(hours=1))
+        self._duplicate_limiter = SlidingWindowRateLimiter(services.clock, 1, _DUPLICATE_PERIOD)
         self._code_queue = PerUserQueue()
         self._throttle = EmailThrottle(services.clock)
         self._tasks: set[asyncio.Task[None]] = set()
@@ -233,7 +233,7 @@ class SignInPages(Generic[T]):
             end=format_plain(Text("Sign out everywhere")),
         )
 
-    def render_link_used(self, http_request: HttpRequest) -> HttpResponse:
+    def render_link_used_page(self, http_request: HttpRequest) -> HttpResponse:
         """Render the 403 page for a request outside the scope of a link that was already used."""
         lead = Text("Now it opens only what its e-mail was about. For anything else, get a new link.")
         return self.render_page(http_request, Text("This link was used already"), lead, status=403)
@@ -246,15 +246,15 @@ class SignInPages(Generic[T]):
             submission = await self._sessions.verify_submission(http_request)
         except (BadSignatureError, LinkExpiredError):
             return self.render_page(http_request, Text("Get your link"), status=403)
-        if submission.page.is_from_link:  # Pages that a link opens never contain these forms.
+        if submission.page_claims.is_from_link:  # Pages that a link opens never contain these forms.
             return self.render_page(http_request, Text("Get your link"), status=403)
-        if submission.page.user:
+        if submission.page_claims.user_key:
             return await self._handle_account_form(submission, http_request)
         if submission.get_value("code"):
             return await self._sign_in_with_code(submission.get_value("code"), http_request)
-        return await self.request_link(submission.get_value("mail"), LinkClaims(""), http_request)
+        return await self.send_link_email(submission.get_value("mail"), LinkClaims(""), http_request)
 
-    async def request_link(
+    async def send_link_email(
         self,
         address: str,
         claims: LinkClaims,
@@ -288,37 +288,41 @@ class SignInPages(Generic[T]):
         except ValueError:
             return await reject(Text("This is no e-mail address. Please check it."), 409)
         if not to.isascii():
-            http_request.release_queue()  # Free the client's queue slot, because the SMTP server may be slow.
+            http_request.release_queue_slot()  # Free the client's queue slot, because the SMTP server may be slow.
         if not await self._email.can_send_to(to):
             unsupported = Text(
                 "Our mail server cannot write to addresses with such letters. Please use another one."
             )
             return await reject(unsupported, 409)
-        delay, submission_key = timedelta(0), self._sessions.make_submission_key(http_request)
+        delay, submission_key = timedelta(0), self._sessions.make_submission_digest(http_request)
         if not self._duplicate_limiter.is_exhausted(submission_key):
             if self._mailbox_limiter.is_exhausted(canonical_mailbox(to)):
                 return await reject(Text("That was very often. Try again in an hour."), 429)
             self._mailbox_limiter.record_hit(canonical_mailbox(to))
-            if claims.user and self._links.has_open_signup and not await self._consume_address_quota(claims):
+            if (
+                claims.user_key
+                and self._links.has_open_signup
+                and not await self._consume_address_quota(claims)
+            ):
                 quota_message = Text("This server writes to no more new addresses today. Try again tomorrow.")
                 return await reject(quota_message, 429)
         if self._claim_once(submission_key):
             # Members' sign-in links are never throttled. Other links are, because they can be sent to any
             # address.
             client_network = get_client_network(http_request.client_address)
-            delay = self._throttle.reserve_slot(client_network) if claims.user else delay
-            claims = replace(claims, email=to) if claims.user else claims
+            delay = self._throttle.reserve_slot(client_network) if claims.user_key else delay
+            claims = replace(claims, unconfirmed_email=to) if claims.user_key else claims
             send_email = partial(self._send_links, to, claims, negotiate_locale(http_request.headers), texts)
             self.run_in_background(
-                self._throttle.send(client_network, delay, send_email) if delay else send_email()
+                self._throttle.send_after_delay(client_network, delay, send_email) if delay else send_email()
             )
-        notice: LazyText = Text("{told}", told=texts.make_notice(address))
+        notice: LazyText = Text("{told}", told=texts.make_sent_notice(address))
         if delay > timedelta(hours=1):
             notice = Text("{told} It can take some hours.", told=notice)
         elif delay:
             notice = Text("{told} It can take some minutes.", told=notice)
         title, locale = Text("Look into your e-mail"), negotiate_locale(http_request.headers)
-        if not claims.user:
+        if not claims.user_key:
             return self.render_page(http_request, title, notice, address=address)
         hint = Text("Is the address wrong? Go back, correct it, and send it again.")
         page_texts = {"title": title, "told": notice, "hint": hint}
@@ -342,30 +346,34 @@ class SignInPages(Generic[T]):
         now = self._clock.now()
 
         def spend(tx: T) -> int:
-            person = tx.load_context(claims.account, ChannelRef.private(claims.account), None).person
-            return tx.spend_email_quota(EmailQuota.LINKS, now, 1, person.id if person else None)
+            person = tx.load_caller_info(claims.account, ChannelRef.private(claims.account), None).person
+            return tx.spend_email_quota(EmailQuota.REQUESTED_LINKS, now, 1, person.id if person else None)
 
         return bool(await self._engine.store.write(spend))
 
     def _choose_texts(self, claims: LinkClaims) -> LinkEmailTexts:
-        if claims.name:
-            return JOIN_TEXTS if is_join_command(self._engine.signatures[claims.path]) else CONTRIBUTION_TEXTS
-        return SIGN_IN_TEXTS if claims.user else SIGN_IN_REQUEST_TEXTS
+        if claims.visitor_name:
+            return (
+                JOIN_TEXTS
+                if is_join_command(self._engine.signatures[claims.command_path])
+                else CONTRIBUTION_TEXTS
+            )
+        return SIGN_IN_TEXTS if claims.user_key else SIGN_IN_REQUEST_TEXTS
 
     async def _send_links(
         self, address: str, claims: LinkClaims, locale: UserLocale, texts: LinkEmailTexts
     ) -> None:
         all_claims = (
             [claims]
-            if claims.user
-            else [LinkClaims(account.user) for account in await self.list_accounts(address)]
+            if claims.user_key
+            else [LinkClaims(account.user) for account in await self.list_accounts_by_email(address)]
         )
         host = urlsplit(self._links.url).hostname or ""
         explanation = Text("You asked for it on {here}. You did not ask? Delete this e-mail.", here=host)
         # Anyone can enter any address, so the group's name appears only in the body, in quotes.
-        if claims.name and claims.group_address:
+        if claims.visitor_name and claims.group_slug:
             request = Request(
-                "", claims.account, ChannelRef(WEB_PLATFORM, "", claims.group_address), RequestSource.PAGE
+                "", claims.account, ChannelRef(WEB_PLATFORM, "", claims.group_slug), RequestSource.PAGE
             )
             ctx = await self._engine.store.read(lambda tx: self._engine.make_context(tx, request, {}))
             if group := ctx.group_or_none:
@@ -373,25 +381,25 @@ class SignInPages(Generic[T]):
                 explanation = Text("{said} {sentence}", said=group_note, sentence=explanation)
         # A link to a new address proves nothing about the member: anyone with their session can ask for it.
         for link_claims in (
-            replace(item, is_verified=claims.path != CHANGE_EMAIL_PATH) for item in all_claims
+            replace(item, is_verified_sign_in=claims.command_path != CHANGE_EMAIL_PATH) for item in all_claims
         ):
-            link = self._links.make_url(link_claims)
+            link = self._links.make_personal_url(link_claims)
             if len(link) > _MAX_LINK_LENGTH:  # The link carries the visitor's contribution.
-                until = self._clock.now() + TOKEN_LIFETIMES[LinkPurpose.LINK]
+                until = self._clock.now() + TOKEN_LIFETIMES[TokenPurpose.LINK]
                 code = await add_short_link(
                     self._vault,
                     link_claims.account,
-                    self._links.sign(LinkPurpose.LINK, link_claims),
+                    self._links.sign(TokenPurpose.LINK, link_claims),
                     until=until,
                 )
                 link = f"{self._links.url}/in/{code}"
             email = OutgoingEmail(
-                to=address,
+                recipient_address=address,
                 subject=format_text(texts.subject, locale, _PLAIN),
                 locale=locale,
-                label=texts.label,
+                button_label=texts.button_label,
                 blocks=(Paragraph(texts.body), Paragraph(explanation)),
-                link=link,
+                button_url=link,
             )
             await self.send_email(email, generate_key())
 
@@ -419,12 +427,12 @@ class SignInPages(Generic[T]):
             group = ctx.group_or_none if ctx.membership_or_none else None
             advice = Text("If that was not you, open your inbox, change it, and sign out everywhere.")
             email = OutgoingEmail(
-                to=address,
+                recipient_address=address,
                 subject=format_text(summary, locale, _PLAIN),
                 blocks=(Paragraph(summary), Paragraph(advice)),
                 locale=locale,
-                label=Text("Open my inbox"),
-                link=self._links.make_url(LinkClaims(claims.user)),
+                button_label=Text("Open my inbox"),
+                button_url=self._links.make_personal_url(LinkClaims(claims.user_key)),
                 group_ids=() if group is None else (group.id,),
             )
             await self.send_email(email, self._links.make_digest(request.id))
@@ -437,7 +445,7 @@ class SignInPages(Generic[T]):
             else None
         ) or ""
 
-    async def list_accounts(self, address: str) -> list[AccountRef]:
+    async def list_accounts_by_email(self, address: str) -> list[AccountRef]:
         """List the accounts that have this email address, ignoring letter case."""
         return [
             account
@@ -457,14 +465,14 @@ class SignInPages(Generic[T]):
 
         Wrong codes are not rate-limited, because 60 bits cannot be guessed in ten minutes.
         """
-        claims = LinkClaims(self._sessions.make_submission_key(http_request), is_verified=True)
-        async with self._code_queue.acquire(claims.user):
+        claims = LinkClaims(self._sessions.make_submission_digest(http_request), is_verified_sign_in=True)
+        async with self._code_queue.acquire(claims.user_key):
             if (
                 await self._execute(claims, LINK_ACCOUNT_PATH, {"code": code, "confirm": "yes"}, http_request)
             ).accepted:
-                self._duplicate_limiter.record_hit(claims.user)
+                self._duplicate_limiter.record_hit(claims.user_key)
         # After a double click, the browser reads only the second response.
-        if self._duplicate_limiter.is_exhausted(claims.user):
+        if self._duplicate_limiter.is_exhausted(claims.user_key):
             return make_redirect("/inbox", headers=self._sessions.make_sign_in_headers(claims))
         message = Text("That code is not right, or older than 10 minutes. Ask for a new one.")
         return self.render_page(http_request, message, status=403)
@@ -473,7 +481,10 @@ class SignInPages(Generic[T]):
         self, submission: FormSubmission, http_request: HttpRequest
     ) -> HttpResponse:
         """Change the email address, make the session persistent, or sign out."""
-        claims, action = submission.session or LinkClaims(submission.page.user), submission.get_value("do")
+        claims, action = (
+            submission.session_claims or LinkClaims(submission.page_claims.user_key),
+            submission.get_value("do"),
+        )
         if action == "keep":
             return make_redirect(
                 "/inbox", headers=self._sessions.make_sign_in_headers(replace(claims, is_persistent=True))
@@ -502,7 +513,7 @@ class SignInPages(Generic[T]):
             claims.account,
             ChannelRef.private(claims.account),
             RequestSource.FORM,
-            platform_info=PlatformInfo(auth=claims.auth_level),
+            platform_info=PlatformInfo(auth_level=claims.auth_level),
         )
         signature = self._engine.signatures[CHANGE_EMAIL_PATH]
         try:
@@ -511,14 +522,14 @@ class SignInPages(Generic[T]):
             )
         except CommandError as error:
             return self.render_page(http_request, Text("Nothing was changed."), error.text, status=403)
-        return await self.request_link(
-            address, LinkClaims(claims.user, CHANGE_EMAIL_PATH), http_request, CHANGE_EMAIL_TEXTS
+        return await self.send_link_email(
+            address, LinkClaims(claims.user_key, CHANGE_EMAIL_PATH), http_request, CHANGE_EMAIL_TEXTS
         )
 
     async def _execute(
         self, claims: LinkClaims, path: str, arguments: Mapping[str, str], http_request: HttpRequest
     ) -> Reply:
-        info = PlatformInfo(locale=parse_accept_language(http_request.headers), auth=claims.auth_level)
+        info = PlatformInfo(locale=parse_accept_language(http_request.headers), auth_level=claims.auth_level)
         channel = ChannelRef.private(claims.account)
         response = await self._engine.handle(
             Request(
@@ -549,6 +560,6 @@ class SignInPages(Generic[T]):
 
     async def flush_emails(self) -> None:
         """Send all throttled emails now, and wait for the background tasks."""
-        self._throttle.flushing.set()
+        self._throttle.flush_event.set()
         await asyncio.gather(*self._tasks, return_exceptions=True)
-        self._throttle.flushing.clear()
+        self._throttle.flush_event.clear()

@@ -12,7 +12,7 @@ from bot.i18n import LazyText, Text
 from bot.i18n.catalog import format_long_date
 from bot.models.interactions import Reply
 from bot.rendering.formatter import PlainMarkup, format_text
-from bot.rendering.phrases import end_sentence
+from bot.rendering.phrases import ensure_full_stop
 
 _PLAIN = PlainMarkup()
 
@@ -39,7 +39,7 @@ def render_citation_sidebar(reply: Reply, site_url: str, short_id: str) -> tuple
         name = (
             Text("{kind} {id}", kind=item.type_label, id=item.short_id) if item.type_label else item.short_id
         )
-        title = escape(end_sentence(_format_line(item.title, reply)))
+        title = escape(ensure_full_stop(_format_line(item.title, reply)))
         dated = escape(_format_line(Text("{thing} of {day}.", thing=name, day=day), reply))
         citation = f"{escape(reply.group_name)} ({numeric_date[:4]}). <cite>{title}</cite> {dated}"
     files = [(f"{group_path}/{short_id}.html", Text("Keep this page as a file"))]

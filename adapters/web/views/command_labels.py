@@ -28,7 +28,9 @@ def is_open_to_visitors(signature: CommandSignature) -> bool:
 
 def is_join_command(signature: CommandSignature) -> bool:
     """Return whether this is the command for joining a group, which public pages link to."""
-    return signature.command.find_menu_item(Menu.PAGES) is not None and not signature.command.list_pages()
+    return (
+        signature.command.find_menu_item(Menu.PAGES) is not None and not signature.command.list_page_paths()
+    )
 
 
 @frozen
@@ -36,7 +38,7 @@ class CommandLabelResolver(Generic[T]):
     """A resolver of typed commands and parameters to buttons and labels."""
 
     engine: Engine[T]
-    path: str = ""
+    current_command_path: str = ""
     """The command that the page is about, whose parameters are searched first."""
 
     def resolve(self, line: str) -> Button | LazyText | None:
@@ -69,7 +71,7 @@ class CommandLabelResolver(Generic[T]):
 
     def _find_param(self, name: str) -> Param | None:
         signatures = self.engine.signatures
-        first = (signatures[self.path],) if self.path in signatures else ()
+        first = (signatures[self.current_command_path],) if self.current_command_path in signatures else ()
         return next(
             (param for signature in (*first, *signatures.values()) if (param := signature.find_param(name))),
             None,

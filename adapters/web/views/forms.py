@@ -90,12 +90,12 @@ def render_html_form(form: Form, renderer: HtmlRenderer, level: int = 1, action:
     return Html(
         f"{title}{general_errors}"
         f'<form method="post" action="{action}">{renderer.hidden_inputs}'
-        f"{render_hidden_inputs(path=form.path, draft=form.draft)}\n"
+        f"{render_hidden_inputs(path=form.path, draft=form.draft_key)}\n"
         f'{fields}\n<p{row}><button class="go">{render(form.submit_label)}</button>{extra_buttons}</p></form>'
     )
 
 
-def make_submitted_fields(arguments: Mapping[str, str]) -> tuple[tuple[str, str], ...]:
+def convert_arguments_to_fields(arguments: Mapping[str, str]) -> tuple[tuple[str, str], ...]:
     """Convert arguments to the name and value pairs that a browser would submit."""
     return tuple((_FIELD_PREFIX + name, value) for name, value in arguments.items())
 
@@ -280,7 +280,7 @@ def parse_submission(submitted: Iterable[tuple[str, str]], request: Request) -> 
         source=RequestSource.FORM,
         path=get_first("path"),
         arguments=arguments,
-        draft=get_first("draft"),
+        draft_key=get_first("draft"),
     )
 
 

@@ -17,7 +17,7 @@ from bot.i18n import LazyText, Text, verbatim_text
 from bot.ports import T
 from bot.rendering.formatter import sanitize_text
 
-NEW_PAGE = "new"
+NEW_MENU_PAGE_NAME = "new"
 _FIRST_PAGES = ("decisions", "meetings")
 """The lists that come first in the menu."""
 _NEW_PAGE_TEMPLATE = Markup('<h1>{title}</h1>\n<ul class="menu">{items}</ul>')
@@ -29,30 +29,36 @@ def make_public_navigation(
 ) -> Navigation:
     """Build a group's navigation for a visitor who is not signed in."""
     menu = tuple((f"/{address}/{page}", title) for page, _, title in _list_menu_pages(signatures))
-    return Navigation(name, f"/{address}", menu, account_link=("/in", Text("Sign in")), policy=policy)
+    return Navigation(
+        name, f"/{address}", menu, account_link=("/in", Text("Sign in")), participation_policy=policy
+    )
 
 
 def make_user_navigation(signatures: Mapping[str, CommandSignature], ctx: CommandContext[T]) -> Navigation:
     """Build the navigation for the context's user. It omits a group that they may not read."""
-    group, name = ctx.group_or_none, ctx.person_id.name
+    group, name = ctx.group_or_none, ctx.person.name
     account_link: tuple[str, LazyText] = "/inbox", verbatim_text(name) if name else Text("Inbox")
     if group is None or not can_read_pages(ctx):
-        return Navigation(home_path="/inbox", menu=(), account_link=account_link)
+        return Navigation(home_path="/inbox", menu_links=(), account_link=account_link)
     lists = [
         *_list_menu_pages(signatures),
-        *([(NEW_PAGE, NEW_PAGE, Text("New"))] if list_new_menu_items(ctx) else []),
+        *([(NEW_MENU_PAGE_NAME, NEW_MENU_PAGE_NAME, Text("New"))] if list_new_menu_items(ctx) else []),
     ]
     if group.slug:
         menu = tuple((f"/{group.slug}/{page}", title) for page, _, title in lists)
         return Navigation(
-            sanitize_text(group.name), f"/{group.slug}", menu, account_link=account_link, policy=group.terms
+            sanitize_text(group.name),
+            f"/{group.slug}",
+            menu,
+            account_link=account_link,
+            participation_policy=group.terms,
         )
     menu = tuple(
         (f"/ask/{path.replace(' ', '.')}?{GROUP_PARAM}={group.id}", title) for _, path, title in lists
     )
     # A group without a slug has no home page.
     return Navigation(
-        sanitize_text(group.name), "/inbox", menu, account_link=account_link, policy=group.terms
+        sanitize_text(group.name), "/inbox", menu, account_link=account_link, participation_policy=group.terms
     )
 
 
@@ -62,7 +68,7 @@ def _list_menu_pages(signatures: Mapping[str, CommandSignature]) -> list[tuple[s
     lists: list[tuple[str, str, LazyText]] = [
         (pages[0], command.path, command.title or command.description)
         for command in commands
-        if (pages := command.list_pages()) and command.find_menu_item(Menu.PAGES)
+        if (pages := command.list_page_paths()) and command.find_menu_item(Menu.PAGES)
     ]
     return sorted(
         lists,
@@ -75,7 +81,7 @@ def render_new_menu(ctx: CommandContext[T]) -> tuple[LazyText, Markup]:
     group, render = ctx.group, HtmlRenderer(locale=ctx.locale).render_text
     title, items = Text("New in {group}", group=group.name), []
     for path, entry in list_new_menu_items(ctx):
-        values = entry.values if group.slug else (*group.button_payload, *entry.values)
+        values = entry.values if group.slug else (*group.button_values, *entry.values)
         url = f"/{group.slug}/ask/" if group.slug else "/ask/"
         url += path.replace(" ", ".") + (f"?{urlencode(values)}" if values else "")
         items.append(

@@ -22,7 +22,7 @@ from bot.rendering import phrases
 from bot.rendering.formatter import PlainMarkup, format_text
 
 STATIC_DIR = Path(__file__).parents[1] / "static"
-STYLESHEET, ICON = (STATIC_DIR / "convenor.css").read_bytes(), (STATIC_DIR / "icon.svg").read_bytes()
+STYLESHEET, ICON_SVG = (STATIC_DIR / "convenor.css").read_bytes(), (STATIC_DIR / "icon.svg").read_bytes()
 STYLESHEET_URL = f"/convenor.css?v={sha256(STYLESHEET).hexdigest()[:12]}"
 HTML_CONTENT_TYPE: Final = "text/html; charset=utf-8"
 _PAGE_TEMPLATE: Final = """<!doctype html>
@@ -51,16 +51,16 @@ _PLAIN: Final = PlainMarkup()
 class Navigation:
     """The links in a page's header, and the participation policy in its footer."""
 
-    name: str = "Convenor"
+    header_title: str = "Convenor"
     home_path: str = "/"
     """The target of the name at the start of the header."""
-    menu: tuple[tuple[str, LazyText], ...] = (("/inbox", Text("Inbox")),)
+    menu_links: tuple[tuple[str, LazyText], ...] = (("/inbox", Text("Inbox")),)
     """The path and label of each menu entry."""
     current_path: str = ""
     """The path of the menu entry to mark as current."""
     account_link: tuple[str, LazyText] | None = None
     """The path and label of the link to the user's inbox, or to the sign-in page."""
-    policy: str = ""
+    participation_policy: str = ""
     """The group's participation policy."""
 
 
@@ -68,7 +68,7 @@ class Navigation:
 class PageLayout:
     """The layout that wraps content in a complete HTML document."""
 
-    operator: str = ""
+    operator_name: str = ""
     """The name of the server's operator, for the footer. Empty if it is not configured."""
 
     def render_document(
@@ -85,7 +85,7 @@ class PageLayout:
 
         `title` is plain text. `head` is added to the document's head, and `banner` precedes the header.
         """
-        skip_link, header, footer = _render_header_and_footer(navigation, locale.language, self.operator)
+        skip_link, header, footer = _render_header_and_footer(navigation, locale.language, self.operator_name)
         return _PAGE_TEMPLATE.format(
             language=locale.language,
             direction=get_text_direction(locale.language),
@@ -99,7 +99,7 @@ class PageLayout:
             foot=footer,
         ).encode()
 
-    def make_download(self, page: HttpResponse, url: str, filename: str) -> HttpResponse:
+    def make_download_response(self, page: HttpResponse, url: str, filename: str) -> HttpResponse:
         """Turn a page into a self-contained attachment, with inline styles and absolute links to `url`."""
         stylesheet_link = f'<link rel="stylesheet" href="{STYLESHEET_URL}">'.encode()
         body = page.body.replace(stylesheet_link, b"<style>%s</style>" % STYLESHEET).replace(
@@ -132,7 +132,7 @@ def _render_header_and_footer(navigation: Navigation, language: str, operator: s
     skip_link = f'<a class="skip" href="#main">{_escape_text(Text("Skip to the content"), language)}</a>'
     links = "\n".join(
         render_link(url, label, language, is_current=url == navigation.current_path)
-        for url, label in navigation.menu
+        for url, label in navigation.menu_links
     )
     menu = f'<nav aria-label="{_escape_text(Text("Pages"), language)}">\n{links}\n</nav>\n' if links else ""
     account_link = (
@@ -140,7 +140,7 @@ def _render_header_and_footer(navigation: Navigation, language: str, operator: s
         if navigation.account_link
         else ""
     )
-    home_link = f'<a href="{navigation.home_path}">{escape(navigation.name)}</a>'
+    home_link = f'<a href="{navigation.home_path}">{escape(navigation.header_title)}</a>'
     header = f'<header class="top">\n{home_link}\n{menu}{account_link}</header>'
     operator_note = (
         f"{_escape_text(Text('Run by {operator}.', operator=operator), language)} " if operator else ""
@@ -149,8 +149,8 @@ def _render_header_and_footer(navigation: Navigation, language: str, operator: s
     footer = f"{render_link('/convenor', credit, language)} {operator_note}{render_link('/convenor', public, language)}"
     footer += f" · {render_link('/help/', Text('Guides'), language)}"
     policy = ""
-    if navigation.policy:
-        text = phrases.format_participation_policy(navigation.policy)
+    if navigation.participation_policy:
+        text = phrases.format_participation_policy(navigation.participation_policy)
         policy = f"<p>{HtmlRenderer(locale=UserLocale(language)).render_text(text)}</p>\n"
     return skip_link, header, f'<footer class="foot">\n{policy}<p>{footer}</p>\n</footer>'
 

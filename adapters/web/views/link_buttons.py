@@ -16,7 +16,7 @@ from bot.ports import T
 
 
 @frozen
-class LinkButtons(Generic[T]):
+class ButtonUrlResolver(Generic[T]):
     """A resolver of navigation buttons to URLs."""
 
     engine: Engine[T]
@@ -45,17 +45,20 @@ class LinkButtons(Generic[T]):
         query = f"?{urlencode(values)}" if values else ""
         return f"/ask/{button.path.replace(' ', '.')}{query}"
 
-    def get_list_url(self, button: Button, group_path: str) -> str:
+    def get_list_page_url(self, button: Button, group_path: str) -> str:
         """Return the URL of the group's list that a button shows, or "" for any other button.
 
         Buttons with entity keys have no such URL, because group pages identify entities by short id.
         """
         signature = self.engine.signatures.get(button.path)
         values = {name: value for name, value in button.values if name != GROUP_PARAM}
-        pages = signature.command.list_pages() if signature else []
+        pages = signature.command.list_page_paths() if signature else []
         if signature is None or not pages or pages[0].endswith("-"):
             return ""
-        if any(name not in signature.by_name or signature.by_name[name].is_key for name in values):
+        if any(
+            name not in signature.params_by_name or signature.params_by_name[name].is_passed_by_key
+            for name in values
+        ):
             return ""
         query = "&".join(f"{name}={quote(value)}" for name, value in values.items() if value)
         page = pages[0]
@@ -75,9 +78,11 @@ class LinkButtons(Generic[T]):
         if response.list_item is not None:
             return f"{group_path}/{response.list_item.short_id}"
         if command.scope is Scope.GROUP and (
-            command.find_menu_item(Menu.PAGES) or command.list_pages() == ["/"]
+            command.find_menu_item(Menu.PAGES) or command.list_page_paths() == ["/"]
         ):
-            return self.get_list_url(Button(command.description, path, tuple(arguments.items())), group_path)
+            return self.get_list_page_url(
+                Button(command.description, path, tuple(arguments.items())), group_path
+            )
         return ""
 
 

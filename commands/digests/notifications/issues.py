@@ -14,8 +14,8 @@ from bot.models.members import GroupStatus
 from bot.models.notifications import DAY
 from commands.digests import views
 from commands.digests.models import DigestContent
-from commands.digests.rules import DEFAULT_RULE, WEEK, is_weekly
-from commands.digests.summaries import collect_digest, format_audit_reference
+from commands.digests.rules import DEFAULT_RECURRENCE_RULE, WEEK, is_weekly
+from commands.digests.summaries import collect_digest, format_audit_checkpoint_or_url
 from storage.digests import schedules
 from storage.digests.schedules import DigestSchedule
 from storage.members import people
@@ -27,7 +27,7 @@ WEEKLY_DIGEST_MESSAGE = "this week"
 """The kind of the message to a mailing list. Its subject is the key of an issue."""
 
 
-def render_issue(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_digest_issue(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render an issue with the poll results of its period, and everything else as it is now.
 
     Returns:
@@ -54,22 +54,22 @@ def render_issue(context: MessageContext[UnitOfWork]) -> MessageContent | None:
         person_id=people.find_person_id_by_address(tx, context.address) if channel.is_private else None,
         channel=channel,
         is_email=channel.is_private and channel.account.is_email,
-        results=issue.results,
+        results=issue.result_poll_keys,
     )
     content = replace(content, period=(issue.period_start, issue.period_end))
     if channel.is_private:
-        blocks = render_for_coordinator(context.registry, tx, content, schedule)
+        blocks = render_coordinator_issue(context.registry, tx, content, schedule)
         return MessageContent(blocks, locale, group_ids=(group.id,))
-    if not content.has_news:  # The message was delayed, and its content is out of date.
+    if not content.has_reportable_content:  # The message was delayed, and its content is out of date.
         return None
     return MessageContent(
-        views.render_weekly_digest(content, format_audit_reference(context.registry, tx, group)),
+        views.render_weekly_digest(content, format_audit_checkpoint_or_url(context.registry, tx, group)),
         locale,
         notification_text=views.format_push_text(content),
     )
 
 
-def render_for_coordinator(
+def render_coordinator_issue(
     registry: Registry[UnitOfWork], tx: UnitOfWork, content: DigestContent, schedule: DigestSchedule
 ) -> tuple[Block, ...]:
     """Render a coordinator's digest. Each issue suggests one more feature, until none is left."""
@@ -79,8 +79,8 @@ def render_for_coordinator(
     return views.render_coordinator_digest(
         content,
         tips,
-        Recurrence(schedule.rule) if schedule.rule else None,
-        format_audit_reference(registry, tx, content.group),
-        is_default=schedule.rule == DEFAULT_RULE,
+        Recurrence(schedule.recurrence) if schedule.recurrence else None,
+        format_audit_checkpoint_or_url(registry, tx, content.group),
+        is_default=schedule.recurrence == DEFAULT_RECURRENCE_RULE,
         covers_one_week=is_weekly(schedule) and is_recent,
     )

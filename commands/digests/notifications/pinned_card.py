@@ -19,7 +19,7 @@ from bot.models.members import Group, GroupStatus, JoinPolicy
 from bot.rendering.phrases import join_lines
 from commands.digests.rules import WEEK
 from commands.digests.summaries import (
-    list_nearby_channels,
+    list_same_platform_channels,
     list_section_items,
     make_audit_log_url,
     make_chat_line,
@@ -29,8 +29,8 @@ from storage.groups import groups
 from storage.members import people, role_mappings
 from storage.session import UnitOfWork
 
-MAX_POLLS = 3
-MAX_ACTION_ITEMS = 3
+MAX_POLLS_SHOWN = 3
+MAX_ACTION_ITEMS_SHOWN = 3
 
 
 def render_pinned_card(context: MessageContext[UnitOfWork]) -> MessageContent | None:
@@ -42,7 +42,7 @@ def render_pinned_card(context: MessageContext[UnitOfWork]) -> MessageContent | 
     if group.status is GroupStatus.CLOSED:
         return None
     channel = ChannelRef.parse(context.address)
-    channels = list_nearby_channels(groups.list_channel_addresses(tx, group.id), channel)
+    channels = list_same_platform_channels(groups.list_channel_addresses(tx, group.id), channel)
     summary_context = SummaryContext(
         registry=context.registry,
         tx=tx,
@@ -50,7 +50,7 @@ def render_pinned_card(context: MessageContext[UnitOfWork]) -> MessageContent | 
         group=group,
         since=context.now - WEEK,
         until=context.now + WEEK,
-        is_coordinator=False,
+        is_for_coordinator=False,
         platform=channel.platform,
     )
 
@@ -68,13 +68,13 @@ def render_pinned_card(context: MessageContext[UnitOfWork]) -> MessageContent | 
         [item for item in action_items if item.is_urgent],
         [item for item in action_items if not item.is_urgent],
     )
-    overdue_shown = min(len(overdue), MAX_ACTION_ITEMS - bool(to_do))
+    overdue_shown = min(len(overdue), MAX_ACTION_ITEMS_SHOWN - bool(to_do))
     serving = [item.text for item in list_items(SummarySection.CURRENT_TURNS)]
     blocks: list[Block] = [
         *([Paragraph(join_lines(*serving))] if serving else []),
-        *render_section(Text("Vote now"), polls, MAX_POLLS),
+        *render_section(Text("Vote now"), polls, MAX_POLLS_SHOWN),
         *render_section(Text("Late"), overdue, overdue_shown),
-        *render_section(Text("To do"), to_do, MAX_ACTION_ITEMS - overdue_shown),
+        *render_section(Text("To do"), to_do, MAX_ACTION_ITEMS_SHOWN - overdue_shown),
         *(Paragraph(item.text) for item in list_items(SummarySection.UNREACHABLE)),
     ]
     push_text = Text(

@@ -21,7 +21,7 @@ from storage.account import notifications
 from storage.members import memberships
 from storage.session import UnitOfWork
 
-MAX_DELAY: Final = timedelta(days=2)
+MAX_SEND_DELAY: Final = timedelta(days=2)
 """How long after its scheduled time a weekly digest is still sent."""
 MAX_SECTION_LINES: Final = 10
 """The number of lines under one heading. The rest are only counted."""
@@ -32,24 +32,24 @@ def _find_period(recipient: SummaryContext[UnitOfWork]) -> tuple[datetime, datet
     settings = notifications.find_settings(recipient.tx, recipient.person_id or 0)
     if settings is None:
         return None
-    schedule = settings.weekly_schedule
-    end = schedule.get_last_by(schedule.get_local_date(recipient.now))
-    if not max(recipient.since, recipient.now - MAX_DELAY) < end <= recipient.now:
+    schedule = settings.weekly_digest_schedule
+    end = schedule.get_last_send_time_by(schedule.get_local_date(recipient.now))
+    if not max(recipient.since, recipient.now - MAX_SEND_DELAY) < end <= recipient.now:
         return None
     prefix = _make_key(recipient.group.id, None)
     sent = [
         item.entity_key
-        for item in notifications.list_notified(recipient.tx, settings.person_id)
+        for item in notifications.list_notified_items(recipient.tx, settings.person_id)
         if item.is_delivered
     ]
     ends = {datetime.fromisoformat(key.removeprefix(prefix)) for key in sent if key.startswith(prefix)}
     if start := max(ends - {end}, default=None):
         # After a change of settings, the new hour may closely follow a digest sent at the old one.
-        return (start, end) if end - start > MAX_DELAY else None
+        return (start, end) if end - start > MAX_SEND_DELAY else None
     # A member's first digest also covers those missed since joining, such as during an absence.
     membership = memberships.find_latest(recipient.tx, recipient.group.id, settings.person_id)
-    joined_at = max(membership.joined_at, end - notifications.ITEM_RETENTION) if membership else end
-    return min(joined_at, schedule.get_last_by(schedule.get_local_date(end) - DAY)), end
+    joined_at = max(membership.joined_at, end - notifications.NOTIFIED_ITEM_RETENTION) if membership else end
+    return min(joined_at, schedule.get_last_send_time_by(schedule.get_local_date(end) - DAY)), end
 
 
 def _make_key(group_id: int, end: datetime | None) -> str:
@@ -61,7 +61,7 @@ def list_weekly_updates(recipient: SummaryContext[UnitOfWork]) -> Iterator[Email
 
     Coordinators get none, because they have their own digest.
     """
-    group, period = recipient.group, None if recipient.is_coordinator else _find_period(recipient)
+    group, period = recipient.group, None if recipient.is_for_coordinator else _find_period(recipient)
     if period is None:
         return
     start, end = period
@@ -109,19 +109,19 @@ def list_weekly_updates(recipient: SummaryContext[UnitOfWork]) -> Iterator[Email
     ]
     counts += (Text("minutes of {day}", day=ShortDay(update.occurred_at)) for update in minutes[-1:])
     yield EmailUpdate(
-        key=_make_key(group.id, end),
+        deduplication_key=_make_key(group.id, end),
         occurred_at=end,
         title=Text("This week"),
         subject=Text("This week: {what}", what=join_and(*counts))
         if counts
         else Text("This week in {group}", group=group.name),
-        gist=Text("This week"),
+        essential_content=Text("This week"),
         blocks=blocks,
         button=make_button(Text("Open {group}", group=group.name), "group show", group.id),
         group_id=group.id,
-        invites_reply=True,
-        covered_keys=frozenset(
-            update.key
+        is_answerable_by_reply=True,
+        summarized_update_keys=frozenset(
+            update.deduplication_key
             for update in (
                 *decided[:MAX_SECTION_LINES],
                 *undecided[:MAX_SECTION_LINES],

@@ -12,15 +12,15 @@ To find out why a reminder or another notification was sent, held or dropped, re
 from __future__ import annotations
 
 from bot.framework import hooks
-from bot.framework.events import ButtonClicked, GroupTimezoneChanged, MembersChanged
-from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType
+from bot.framework.events import GroupTimezoneChanged, MembersChanged, PrivateButtonClicked
+from bot.framework.feature import EntityLookup, Feature, Handler, Job, OutboxMessageType
 from bot.framework.member_events import MemberDeactivated, ProfileReported
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
 from commands.general.account import commands, jobs, lookup, notifications, summaries
 from commands.general.account.handlers import help_pages, inbox, settings, undo
 from storage.account import change_notices, delivery_log
-from storage.account.notifications import DAILY_MESSAGE_KIND, REFUSED_INBOX_QUERY, REFUSED_JOB
+from storage.account.notifications import DAILY_MESSAGE_KIND, MESSAGE_REFUSED_JOB_KIND, REFUSED_INBOX_QUERY
 from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
@@ -37,29 +37,33 @@ feature = Feature[UnitOfWork](
         ),
     ),
     jobs=(
-        Job(delivery_log.PLAN_JOB, commands.RECIPIENT_ENTITY, jobs.run_planner),
-        Job(delivery_log.URGENT_PLAN_JOB, commands.RECIPIENT_ENTITY, jobs.run_planner_urgently),
-        Job(delivery_log.WAKE_BATCH_JOB, None, jobs.wake_planner_batch),
-        Job(REFUSED_JOB, commands.RECIPIENT_ENTITY, jobs.mark_unreachable),
-        Job(commands.PRUNE_MENTIONS_JOB, commands.JOB_GROUP_ENTITY, jobs.prune_mentions),
+        Job(delivery_log.PLANNER_JOB_KIND, commands.NOTIFICATION_SETTINGS_ENTITY, jobs.run_planner),
+        Job(
+            delivery_log.URGENT_PLANNER_JOB_KIND,
+            commands.NOTIFICATION_SETTINGS_ENTITY,
+            jobs.run_planner_urgently,
+        ),
+        Job(delivery_log.WAKE_BATCH_JOB_KIND, None, jobs.wake_planner_batch),
+        Job(MESSAGE_REFUSED_JOB_KIND, commands.NOTIFICATION_SETTINGS_ENTITY, jobs.mark_unreachable),
+        Job(commands.PRUNE_MENTIONS_JOB, commands.JOB_GROUP_ENTITY, jobs.prune_pinned_card_mentions),
     ),
     entities=(
-        Lookup(
-            commands.RECIPIENT_ENTITY,
-            lookup.get_recipient_settings,
+        EntityLookup(
+            commands.NOTIFICATION_SETTINGS_ENTITY,
+            lookup.get_locked_notification_settings,
             lookup.suggest_nothing,
             lambda owner: str(owner.person_id),
         ),
-        Lookup(
+        EntityLookup(
             commands.JOB_GROUP_ENTITY,
             lookup.get_job_group,
             lookup.suggest_nothing,
             lambda group: str(group.id),
         ),
     ),
-    messages=(MessageType(DAILY_MESSAGE_KIND, notifications.render_daily_message),),
+    messages=(OutboxMessageType(DAILY_MESSAGE_KIND, notifications.render_daily_message),),
     listeners={
-        ButtonClicked: notifications.on_button_clicked,
+        PrivateButtonClicked: notifications.on_button_clicked,
         GroupTimezoneChanged: notifications.on_group_timezone_changed,
         MembersChanged: notifications.on_members_changed,
         MemberDeactivated: notifications.on_member_deactivated,
@@ -68,7 +72,7 @@ feature = Feature[UnitOfWork](
     hooks=(
         hooks.inbox(
             notifications.list_unreachable_warnings,
-            notifications.list_change_items,
+            notifications.list_change_notice_items,
             precheck=(REFUSED_INBOX_QUERY, change_notices.INBOX_QUERY),
         ),
         hooks.summary_items({SummarySection.UNREACHABLE: summaries.list_mention_lines}),

@@ -14,7 +14,7 @@ from bot.parse import preferences
 PRUNE_MENTIONS_JOB: Final = "me called"
 
 
-RECIPIENT_ENTITY = "mailbox"
+NOTIFICATION_SETTINGS_ENTITY = "mailbox"
 """The entity kind of a job whose subject is a person's notification settings."""
 JOB_GROUP_ENTITY = "channels"
 """The entity kind of a job whose subject is a group."""
@@ -48,7 +48,7 @@ class UndoLastAction(Command):
     description = Text("Take back what you did last in this group")
     title = Text("Undo")
     permission = Permission.ANYONE
-    scope = Scope.OWN
+    scope = Scope.GROUP_OR_ALL_OWN_GROUPS
     example = "/undo"
 
     step: Annotated[str, TextParam(description=Text("what is taken back"), hidden=True)] = ""
@@ -120,12 +120,12 @@ class UpdatePersonalSettings(Command):
             labels=(
                 (NotificationFrequency.DAILY, Text("Once a day")),
                 (NotificationFrequency.WEEKLY, Text("Once a week")),
-                (NotificationFrequency.CHANNEL, Text("Only in the channel")),
+                (NotificationFrequency.CHANNEL_ONLY, Text("Only in the channel")),
             ),
             aliases=(
                 (NotificationFrequency.DAILY, "on, every day, yes"),
                 (NotificationFrequency.WEEKLY, "every week"),
-                (NotificationFrequency.CHANNEL, "off, never, none, no, mute"),
+                (NotificationFrequency.CHANNEL_ONLY, "off, never, none, no, mute"),
             ),
         ),
     ] = None

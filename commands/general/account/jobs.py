@@ -13,9 +13,9 @@ from bot.models.notifications import DAY
 from commands.general.account.commands import PRUNE_MENTIONS_JOB
 from commands.general.account.handlers import email_updates, planner
 from commands.general.account.notifications import collect_pending_items, refresh_daily_messages
-from commands.general.account.summaries import is_mention_due, needs_mention
+from commands.general.account.summaries import is_mention_due, needs_pinned_card_mention
 from storage.account import delivery_log, notifications
-from storage.account.delivery_log import WakeBatch
+from storage.account.delivery_log import PlannerWakeBatch
 from storage.account.notifications import NotificationSettings, NotifiedItem
 from storage.digests import mentions, pinned_card
 from storage.engine import outbox
@@ -41,13 +41,15 @@ def run_planner(
         tx, settings.person_id, now
     ):
         # The weekly digest is due at the recipient's own hour, which no group's job knows.
-        delivery_log.wake_planner(tx, settings.person_id, settings.weekly_schedule.get_next_after(now))
+        delivery_log.wake_planner(
+            tx, settings.person_id, settings.weekly_digest_schedule.get_next_send_time(now)
+        )
     elif settings.was_notified_today(now):
         refresh_daily_messages(
             tx,
             (
                 item
-                for item in notifications.list_displayed(tx, settings.person_id)
+                for item in notifications.list_displayed_items(tx, settings.person_id)
                 if _is_stale(item, pending)
             ),
         )
@@ -60,7 +62,7 @@ def run_planner_urgently(ctx: CommandContext[UnitOfWork], settings: Notification
 
 def wake_planner_batch(ctx: CommandContext[UnitOfWork], subject: str) -> None:
     """Schedule the planner for one batch of a large audience."""
-    delivery_log.wake_batch(ctx.tx, WakeBatch.parse(subject), ctx.now)
+    delivery_log.wake_batch_planners(ctx.tx, PlannerWakeBatch.parse(subject), ctx.now)
 
 
 def mark_unreachable(ctx: CommandContext[UnitOfWork], settings: NotificationSettings) -> None:
@@ -73,11 +75,11 @@ def mark_unreachable(ctx: CommandContext[UnitOfWork], settings: NotificationSett
     )
 
 
-def prune_mentions(ctx: CommandContext[UnitOfWork], group: Group) -> None:
+def prune_pinned_card_mentions(ctx: CommandContext[UnitOfWork], group: Group) -> None:
     """Stop mentioning people who have nothing pending. The job repeats daily while anybody is mentioned."""
     tx = ctx.tx
     for person_id in mentions.list_mentioned_person_ids(tx, group.id):
-        if not needs_mention(ctx.registry, tx, ctx.now, person_id, group.id):
+        if not needs_pinned_card_mention(ctx.registry, tx, ctx.now, person_id, group.id):
             mentions.delete_mention(tx, group.id, person_id)
             pinned_card.refresh_pinned_card(tx, group.id)
     if mentions.list_mentioned_person_ids(tx, group.id):
@@ -85,7 +87,7 @@ def prune_mentions(ctx: CommandContext[UnitOfWork], group: Group) -> None:
 
 
 def _is_stale(item: NotifiedItem, pending: dict[str, InboxItem]) -> bool:
-    return item.entity_key not in pending and not item.replacement
+    return item.entity_key not in pending and not item.replacement_text
 
 
 def _mention_on_pinned_cards(

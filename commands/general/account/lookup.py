@@ -12,7 +12,7 @@ from storage.members import people
 from storage.session import UnitOfWork
 
 
-def get_recipient_settings(
+def get_locked_notification_settings(
     ctx: CommandContext[UnitOfWork], subject: str, is_key: bool
 ) -> NotificationSettings:
     """Return a person's notification settings by id or private address, locked against other instances' jobs.

@@ -14,13 +14,13 @@ from datetime import datetime
 from bot.addresses import AccountRef
 from bot.blocks import Paragraph, StatusLine, make_button
 from bot.framework.context import CommandContext, MessageContext
-from bot.framework.events import ButtonClicked, GroupTimezoneChanged, MembersChanged
+from bot.framework.events import GroupTimezoneChanged, MembersChanged, PrivateButtonClicked
 from bot.framework.inbox import InboxItem
 from bot.framework.member_events import MemberDeactivated
-from bot.framework.payloads import KEY_MARK
+from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.registry import Registry
 from bot.i18n import LazyText, Text
-from bot.models.delivery_log import MAX_PLANNED_ITEMS, NEW_ITEM_WINDOW, NotificationKind
+from bot.models.delivery_log import MAX_PLANNED_ITEMS, NEW_ITEM_PLANNING_PERIOD, NotificationKind
 from bot.models.interactions import MessageContent, Reply
 from bot.models.members import Group, Person
 from bot.rendering.reply_json import deserialize_reply, serialize_reply
@@ -33,7 +33,7 @@ from storage.groups import groups
 from storage.members import memberships, people
 from storage.session import UnitOfWork
 
-_NO_ACCOUNT = AccountRef.for_email("")
+_NO_ACCOUNT = AccountRef.from_email_account_key("")
 """A placeholder for a person who has no account yet, so that the delivery log can say what they missed."""
 
 MAX_CHANGE_NOTICES = 10
@@ -45,12 +45,12 @@ MAX_CHANGE_NOTICES = 10
 
 def on_members_changed(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> None:
     """Run the planner again for people who joined, or whose role or absence changed."""
-    delivery_log.wake_participants(ctx.tx, ctx.group.id, event.participants, ctx.now)
+    delivery_log.wake_participant_planners(ctx.tx, ctx.group.id, event.participants, ctx.now)
 
 
 def on_group_timezone_changed(ctx: CommandContext[UnitOfWork], event: GroupTimezoneChanged) -> None:
     """Run the planner again for all members, because those without their own time zone follow the group's."""
-    delivery_log.wake_members(ctx.tx, ctx.group.id, ctx.now)
+    delivery_log.wake_member_planners(ctx.tx, ctx.group.id, ctx.now)
 
 
 def collect_pending_items(
@@ -60,14 +60,16 @@ def collect_pending_items(
     person = Person(settings.person_id, settings.name, settings.locale.language, settings.locale.timezone)
     locale, group = replace(settings.locale, now=now), _find_only_group(tx, settings)
     return planner.index_pending_items(
-        registry.list_inbox_items_for(tx, now, person, settings.account or _NO_ACCOUNT, locale, group)
+        registry.list_inbox_items_for_notification(
+            tx, now, person, settings.account or _NO_ACCOUNT, locale, group
+        )
     )
 
 
 def _find_only_group(tx: UnitOfWork, settings: NotificationSettings) -> Group | None:
     """Return the person's group if they have only one. Items then need not name it."""
     own_groups = groups.list_for_person(tx, settings.person_id)
-    return people.get_group(tx, own_groups[0].id) if len(own_groups) == 1 else None
+    return people.get_group(tx, own_groups[0].group_id) if len(own_groups) == 1 else None
 
 
 # The message
@@ -85,7 +87,7 @@ def render_daily_message(context: MessageContext[UnitOfWork]) -> MessageContent 
         return None
     items = [
         item
-        for item in notifications.list_displayed(tx, settings.person_id)
+        for item in notifications.list_displayed_items(tx, settings.person_id)
         if item.message_subject == context.subject
     ]
     pending_by_key = collect_pending_items(context.registry, tx, context.now, settings)
@@ -93,13 +95,15 @@ def render_daily_message(context: MessageContext[UnitOfWork]) -> MessageContent 
     for item in items:
         if (pending_item := pending_by_key.get(item.entity_key)) is not None:
             shown.append(
-                pending_item.as_reminder
-                if pending_item.as_reminder and item.kind == NotificationKind.REMINDER
+                pending_item.reminder_variant
+                if pending_item.reminder_variant and item.kind == NotificationKind.REMINDER
                 else pending_item
             )
-        elif item.replacement:
+        elif item.replacement_text:
             shown.extend(
-                block for block in deserialize_reply(item.replacement).blocks if isinstance(block, Paragraph)
+                block
+                for block in deserialize_reply(item.replacement_text).blocks
+                if isinstance(block, Paragraph)
             )
     keys = {item.entity_key for item in items}
     recent = (
@@ -107,7 +111,7 @@ def render_daily_message(context: MessageContext[UnitOfWork]) -> MessageContent 
         if keys - pending_by_key.keys()
         else []
     )
-    updates = [update for update in recent if update.key in keys]
+    updates = [update for update in recent if update.deduplication_key in keys]
     if not (
         shown
         or updates
@@ -115,7 +119,7 @@ def render_daily_message(context: MessageContext[UnitOfWork]) -> MessageContent 
     ):
         return None
     group = _find_only_group(tx, settings)
-    blocks = inbox.render_daily_blocks(
+    blocks = inbox.render_daily_message_blocks(
         shown, group.name if group else "", has_footer=settings.is_first_message or settings.is_email_only
     )
     pending = [pending_item for pending_item in shown if isinstance(pending_item, InboxItem)]
@@ -128,7 +132,9 @@ def render_daily_message(context: MessageContext[UnitOfWork]) -> MessageContent 
         ),
         has_multiple_questions=len(pending) > 1,
         is_silent=not any(pending_item.buttons for pending_item in pending),
-        mentioned=frozenset((keys & pending_by_key.keys()) | {update.key for update in updates}),
+        mentioned_notification_keys=frozenset(
+            (keys & pending_by_key.keys()) | {update.deduplication_key for update in updates}
+        ),
     )
     return (
         email_updates.add_email_updates(tx, content, settings, shown, updates)
@@ -137,18 +143,18 @@ def render_daily_message(context: MessageContext[UnitOfWork]) -> MessageContent 
     )
 
 
-def on_button_clicked(ctx: CommandContext[UnitOfWork], event: ButtonClicked) -> None:
+def on_button_clicked(ctx: CommandContext[UnitOfWork], event: PrivateButtonClicked) -> None:
     """Shrink an item of the daily message to one line once the person has dealt with it."""
-    tx, person_id = ctx.tx, ctx.person_id.id
+    tx, person_id = ctx.tx, ctx.person.id
     if person_id is None:
         return
-    arguments = {name: value.removeprefix(KEY_MARK) for name, value in ctx.request.arguments.items()}
+    arguments = {name: value.removeprefix(ENTITY_KEY_PREFIX) for name, value in ctx.request.arguments.items()}
     keys = {*arguments.values(), f"{ctx.request.path} {arguments.get('group')}"}
     line = event.reply.summary_line or _find_first_line(event.reply)
-    items = notifications.list_displayed(tx, person_id)
+    items = notifications.list_displayed_items(tx, person_id)
     for item in items:
         if line is not None and not keys.isdisjoint((item.entity_key, item.entity_key.partition(" ")[0])):
-            notifications.set_replacement(
+            notifications.set_replacement_text(
                 tx, person_id, item.entity_key, serialize_reply(Reply((Paragraph(line),)))
             )
     refresh_daily_messages(tx, items)
@@ -159,10 +165,10 @@ def on_member_deactivated(ctx: CommandContext[UnitOfWork], event: MemberDeactiva
     tx, member = ctx.tx, memberships.find_by_number(ctx.tx, ctx.group.id, event.participant)
     if member is None:
         return
-    items = notifications.list_displayed(tx, member.person_id)
+    items = notifications.list_displayed_items(tx, member.person_id)
     for item in items:
-        if item.replacement:  # A line does not say which group it is from.
-            notifications.set_replacement(tx, member.person_id, item.entity_key, "")
+        if item.replacement_text:  # A line does not say which group it is from.
+            notifications.set_replacement_text(tx, member.person_id, item.entity_key, "")
     refresh_daily_messages(tx, items)
 
 
@@ -173,7 +179,7 @@ def refresh_daily_messages(tx: UnitOfWork, items: Iterable[NotifiedItem]) -> Non
 
 
 def _find_first_line(reply: Reply) -> LazyText | None:
-    for block in reply.stored_blocks or reply.blocks:
+    for block in reply.blocks_to_store_instead or reply.blocks:
         if isinstance(block, Paragraph):
             return block.text
         if isinstance(block, StatusLine):
@@ -186,19 +192,21 @@ def _find_first_line(reply: Reply) -> LazyText | None:
 
 def list_unreachable_warnings(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield a warning if the caller wants direct messages but they cannot be delivered."""
-    if ctx.person_id.id is not None and notifications.is_refused(ctx.tx, ctx.person_id.id):
-        yield inbox.make_unreachable_item()
+    if ctx.person.id is not None and notifications.has_refused_message(ctx.tx, ctx.person.id):
+        yield inbox.make_unreachable_warning_item()
 
 
-def list_change_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_change_notice_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each recent change by somebody else to something that concerns the caller."""
     period, limit = (
-        (NEW_ITEM_WINDOW, MAX_PLANNED_ITEMS)
-        if ctx.is_planning
-        else (change_notices.DISPLAY_PERIOD, MAX_CHANGE_NOTICES)
+        (NEW_ITEM_PLANNING_PERIOD, MAX_PLANNED_ITEMS)
+        if ctx.is_for_notification_planner
+        else (change_notices.INBOX_DISPLAY_PERIOD, MAX_CHANGE_NOTICES)
     )
-    for notice in change_notices.list_change_notices(ctx.tx, ctx.person_id.id or 0, ctx.now - period, limit):
-        group_name = groups.get_other_group_name(ctx.tx, ctx.group_or_none, notice.group_id)
+    for notice in change_notices.list_change_notices(ctx.tx, ctx.person.id or 0, ctx.now - period, limit):
+        group_name = groups.get_name_unless_current(ctx.tx, ctx.group_or_none, notice.group_id)
         group_button = make_button(Text("Show group"), "group show", notice.group_id)
-        page = notice.subject if ctx.registry.find_page_command(notice.subject) else group_button
-        yield inbox.make_change_item(notice, ctx.registry.audit_texts[notice.kind], group_name, page)
+        page = notice.audit_subject if ctx.registry.find_page_command(notice.audit_subject) else group_button
+        yield inbox.make_change_notice_item(
+            notice, ctx.registry.audit_texts[notice.audit_kind], group_name, page
+        )

@@ -10,24 +10,24 @@ from bot.framework.inbox import InboxItem
 from bot.framework.registry import Registry
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import Text, join_and
-from bot.models.delivery_log import REMINDER_WINDOW
+from bot.models.delivery_log import MAX_REMINDER_LEAD_TIME
 from commands.general.account.notifications import collect_pending_items
 from storage.account import linking, notifications
 from storage.digests import mentions
 from storage.session import UnitOfWork
 
-MAX_MENTIONS = 10
+MAX_PINNED_CARD_MENTIONS = 10
 """People that the pinned card mentions."""
 
 
 def is_mention_due(item: InboxItem, now: datetime) -> bool:
     """Return whether a pending item justifies a mention now. The planner also sees items that are far off."""
     return item.mention_if_unreachable and (
-        item.notify_immediately or (item.due_at is not None and item.due_at <= now + REMINDER_WINDOW)
+        item.notify_immediately or (item.due_at is not None and item.due_at <= now + MAX_REMINDER_LEAD_TIME)
     )
 
 
-def needs_mention(
+def needs_pinned_card_mention(
     registry: Registry[UnitOfWork], tx: UnitOfWork, now: datetime, person_id: int, group_id: int
 ) -> bool:
     """Return whether a person cannot be messaged directly and has an item in the group that justifies a mention."""
@@ -46,9 +46,9 @@ def list_mention_lines(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryI
         for person_id in mentions.list_mentioned_person_ids(tx, group_id)
         for account in linking.list_accounts(tx, person_id)
         if account.platform == context.platform
-        and needs_mention(context.registry, tx, context.now, person_id, group_id)
+        and needs_pinned_card_mention(context.registry, tx, context.now, person_id, group_id)
     )
-    if mentioned := [*islice(accounts, MAX_MENTIONS)]:
+    if mentioned := [*islice(accounts, MAX_PINNED_CARD_MENTIONS)]:
         yield SummaryItem(
             context.now, Text("{people}, something waits for you.", people=join_and(*mentioned))
         )

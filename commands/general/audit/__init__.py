@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.framework.events import EntityMissing
-from bot.framework.feature import Feature, Handler, MessageType, PublicAuditText
+from bot.framework.feature import Feature, Handler, OutboxMessageType, PublicAuditText
 from bot.i18n import Text
 from commands.general.audit import notifications
 from commands.general.audit.commands import ShowAuditLog, VerifyAuditLog
@@ -16,10 +16,12 @@ feature = Feature[UnitOfWork](
     name="record",
     description=Text("the record: what happened, in order, and that nobody rewrote it"),
     commands=(Handler(ShowAuditLog, show_audit_log), Handler(VerifyAuditLog, verify_audit_log)),
-    messages=(MessageType(audit.RESTORED_KIND, notifications.render_restore_notice),),
-    audit={
+    messages=(OutboxMessageType(audit.BACKUP_RESTORED_AUDIT_KIND, notifications.render_restore_notice),),
+    audit_descriptions={
         "audit.rehashed": PublicAuditText(Text("All fingerprints computed anew")),
-        audit.RESTORED_KIND: PublicAuditText(Text("Restored from a copy: later changes are lost")),
+        audit.BACKUP_RESTORED_AUDIT_KIND: PublicAuditText(
+            Text("Restored from a copy: later changes are lost")
+        ),
     },
     listeners={EntityMissing: after_restore.explain_missing_entity},
 )

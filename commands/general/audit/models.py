@@ -9,6 +9,6 @@ from bot.frozen import frozen
 class AuditLogDamage:
     """The first audit entry that was changed or is missing."""
 
-    seq: int
-    is_personal_value: bool = False
+    entry_number: int
+    is_only_personal_value_changed: bool = False
     """Whether the entry itself is intact, and only a personal value that is stored with it was changed."""

@@ -76,13 +76,15 @@ def render_verification(
     is the outcome of looking for a hash that the caller gave.
     """
     if isinstance(result, AuditLogDamage):
-        if result.is_personal_value:
+        if result.is_only_personal_value_changed:
             text = Text(
-                "The text of entry {seq} was changed. Tell the people who run Convenor.", seq=result.seq
+                "The text of entry {seq} was changed. Tell the people who run Convenor.",
+                seq=result.entry_number,
             )
         else:
             text = Text(
-                "Entry {seq} was changed, or is missing. Tell the people who run Convenor.", seq=result.seq
+                "Entry {seq} was changed, or is missing. Tell the people who run Convenor.",
+                seq=result.entry_number,
             )
         return (StatusLine(Text("Somebody changed the record."), text),)
     summary = Paragraph(Text("{fit}", fit=Bold(_format_entry_count(result))))
@@ -92,17 +94,17 @@ def render_verification(
 
 
 def _format_entry_count(result: ValidChain) -> Plural:
-    return Plural("It has {n} entry.", "All {n} entries fit together.", n=result.count)
+    return Plural("It has {n} entry.", "All {n} entries fit together.", n=result.entry_count)
 
 
 def _format_head(result: ValidChain) -> str:
-    return str(AuditCheckpoint(result.head, result.count))
+    return str(AuditCheckpoint(result.head_hash, result.entry_count))
 
 
-INCOMPLETE_HASH = Text("Copy all 64 signs of it: fewer could be forged.")
+INCOMPLETE_HASH_TEXT = Text("Copy all 64 signs of it: fewer could be forged.")
 
 
-def render_hash_search(matching_entry: AuditEntry | None, *, is_complete: bool = True) -> StatusLine:
+def render_hash_search_result(matching_entry: AuditEntry | None, *, is_complete: bool = True) -> StatusLine:
     """Render whether a hash that somebody kept belongs to an entry. `is_complete` is false for a partial hash."""
     if matching_entry is not None:
         headline = Text(
@@ -112,7 +114,7 @@ def render_hash_search(matching_entry: AuditEntry | None, *, is_complete: bool =
     headline = Text("This fingerprint is not in the record.")
     return StatusLine(
         headline,
-        Text("If you copied all of it, something was rewritten.") if is_complete else INCOMPLETE_HASH,
+        Text("If you copied all of it, something was rewritten.") if is_complete else INCOMPLETE_HASH_TEXT,
     )
 
 
@@ -203,7 +205,7 @@ def render_verification_page(
                     Text("Find it in the record"),
                     "record verify",
                     (("fingerprint", ""),),
-                    subject=Text("Paste a fingerprint that you kept"),
+                    screen_reader_context=Text("Paste a fingerprint that you kept"),
                 ),
             )
         )
@@ -225,7 +227,7 @@ def render_verification_page(
 
 def _render_verdict(result: ValidChain | AuditLogDamage) -> StatusLine:
     if isinstance(result, AuditLogDamage):
-        entry = Bold(Text("Entry {n} does not fit.", n=result.seq))
+        entry = Bold(Text("Entry {n} does not fit.", n=result.entry_number))
         text = Text(
             "{entry} Everything before it is as it was. Tell the people who run Convenor.", entry=entry
         )

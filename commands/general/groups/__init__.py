@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.framework import hooks
-from bot.framework.feature import AnonymousAuditText, Feature, Handler, Lookup, MessageType
+from bot.framework.feature import AnonymousAuditText, EntityLookup, Feature, Handler, OutboxMessageType
 from bot.i18n import Text
 from commands.general.groups import commands, lookup, notifications, permissions
 from commands.general.groups.handlers import (
@@ -40,7 +40,7 @@ feature = Feature[UnitOfWork](
         ),
     ),
     entities=(
-        Lookup(
+        EntityLookup(
             commands.CHANNEL_ENTITY,
             lookup.get_channel,
             lookup.suggest_channels,
@@ -48,14 +48,16 @@ feature = Feature[UnitOfWork](
         ),
     ),
     messages=(
-        MessageType(notifications.CHANNEL_FREED_MESSAGE, notifications.render_channel_freed),
-        MessageType(
-            notifications.LIST_CONSENT_MESSAGE,
-            notifications.render_list_consent_request,
-            to_mailing_lists=True,
+        OutboxMessageType(
+            notifications.CHANNEL_RELEASED_MESSAGE, notifications.render_channel_released_notice
         ),
-        MessageType(notifications.VISIBILITY_MESSAGE, notifications.render_visibility_notice),
-        MessageType(notifications.GROUP_CLOSED_MESSAGE, notifications.render_group_closed),
+        OutboxMessageType(
+            notifications.MAILING_LIST_CONSENT_MESSAGE,
+            notifications.render_list_consent_request,
+            is_sent_to_mailing_lists=True,
+        ),
+        OutboxMessageType(notifications.VISIBILITY_CHANGED_MESSAGE, notifications.render_visibility_notice),
+        OutboxMessageType(notifications.GROUP_CLOSED_MESSAGE, notifications.render_group_closed),
     ),
     hooks=(
         hooks.inbox(
@@ -63,9 +65,9 @@ feature = Feature[UnitOfWork](
             notifications.list_delivery_failures,
             precheck=(dead_letters.INBOX_QUERY, outages.INBOX_QUERY),
         ),
-        hooks.permission_grant(permissions.can_free_channel),
+        hooks.permission_grant(permissions.can_release_channel_as_admin),
     ),
-    audit={
+    audit_descriptions={
         "group.created": Text("Group started"),
         "group.setting_changed": Text("Setting changed"),
         "group.stakeholder_renamed": Text("Stakeholder group renamed"),

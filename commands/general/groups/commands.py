@@ -35,20 +35,20 @@ from bot.parse import preferences, quorum
 from bot.parse.member_lists import remove_passwords
 
 # Text lengths are in characters.
-MAX_NAME_LENGTH = 80
+MAX_GROUP_NAME_LENGTH = 80
 MAX_DESCRIPTION_LENGTH = 500
-MAX_STAKEHOLDER_LENGTH = 60
-MAX_ADDRESS_LENGTH = 40
-MAX_QUESTION_LENGTH = 300
-MAX_INVITEES_LENGTH = 64_000
+MAX_STAKEHOLDER_NAME_LENGTH = 60
+MAX_SLUG_LENGTH = 40
+MAX_FIRST_QUESTION_LENGTH = 300
+MAX_INVITEE_LIST_LENGTH = 64_000
 """The length of a pasted list of people to invite."""
-MAX_STAKEHOLDERS = 20
+MAX_STAKEHOLDER_GROUPS = 20
 
 CHANNEL_ENTITY = "home"
 """The entity kind of a group's channel."""
 
 DESCRIPTION_LABEL = Text("What is the group for?")
-CITY_HINT = Text("For example Nairobi. Deadlines follow its clock.")
+TIMEZONE_CITY_HINT = Text("For example Nairobi. Deadlines follow its clock.")
 _TIMEZONE_DESCRIPTION = Text("time zone, such as Nairobi")
 _PUBLIC_PARAM = BoolParam(description=Text("can everybody on the web read what it decides?"))
 _LANGUAGE_PARAM = preferences.make_language_param(Text("language of the group's messages"))
@@ -64,7 +64,7 @@ class ManageGroup(Command):
     entry_points = (Slash("manage"),)
 
 
-class RulesPreset(StrEnum):
+class CharterPresetChoice(StrEnum):
     """The built-in charters that a new group can start with."""
 
     MAJORITY = "majority"
@@ -85,26 +85,26 @@ class CreateGroup(Command):
         TextParam(
             description=Text("name of the group"),
             label=Text("Name of the group"),
-            max_length=MAX_NAME_LENGTH,
+            max_length=MAX_GROUP_NAME_LENGTH,
             bare=True,
         ),
     ]
     rules: Annotated[
-        RulesPreset | None,
+        CharterPresetChoice | None,
         ChoiceParam(
             description=Text("how it decides"),
             label=Text("How do you decide?"),
             hint=Text("You can change this later."),
-            choices=RulesPreset,
+            choices=CharterPresetChoice,
             labels=(
-                (RulesPreset.MAJORITY, Text("Simple majority")),
-                (RulesPreset.CONSENT, Text("Consent")),
-                (RulesPreset.BALANCED, Text("Balanced between stakeholder groups")),
+                (CharterPresetChoice.MAJORITY, Text("Simple majority")),
+                (CharterPresetChoice.CONSENT, Text("Consent")),
+                (CharterPresetChoice.BALANCED, Text("Balanced between stakeholder groups")),
             ),
             notes=(
-                (RulesPreset.MAJORITY, Text("More yes than no. Good for most questions.")),
-                (RulesPreset.CONSENT, Text("It passes unless somebody objects and says why.")),
-                (RulesPreset.BALANCED, Text("Each stakeholder group that votes needs a majority.")),
+                (CharterPresetChoice.MAJORITY, Text("More yes than no. Good for most questions.")),
+                (CharterPresetChoice.CONSENT, Text("It passes unless somebody objects and says why.")),
+                (CharterPresetChoice.BALANCED, Text("Each stakeholder group that votes needs a majority.")),
             ),
         ),
     ] = None
@@ -112,8 +112,8 @@ class CreateGroup(Command):
         tuple[str, ...],
         ListParam(
             description=Text("stakeholder groups, separated by |, or roles: @delegates"),
-            max_items=MAX_STAKEHOLDERS,
-            max_length=2 * MAX_STAKEHOLDER_LENGTH + 3,
+            max_items=MAX_STAKEHOLDER_GROUPS,
+            max_length=2 * MAX_STAKEHOLDER_NAME_LENGTH + 3,
             allow_user_groups=True,
         ),
     ] = ()
@@ -131,13 +131,14 @@ class CreateGroup(Command):
         ),
     ] = ""
     ask: Annotated[
-        str, TextParam(description=Text("the first question"), max_length=MAX_QUESTION_LENGTH, hidden=True)
+        str,
+        TextParam(description=Text("the first question"), max_length=MAX_FIRST_QUESTION_LENGTH, hidden=True),
     ] = ""
     people: Annotated[
         str,
         LongTextParam(
             description=Text("who is invited, one per line"),
-            max_length=MAX_INVITEES_LENGTH,
+            max_length=MAX_INVITEE_LIST_LENGTH,
             hidden=True,
             redact=remove_passwords,
         ),
@@ -179,7 +180,7 @@ class UpdateGroupSettings(Command):
     form = FormSpec(Text("Save"), ("name", "language", "zone", "stakeholders", "places"))
     entry_points = (MenuItem(Menu.MANAGE),)
     name: Annotated[
-        str, TextParam(description=Text("new name"), label=Text("Name"), max_length=MAX_NAME_LENGTH)
+        str, TextParam(description=Text("new name"), label=Text("Name"), max_length=MAX_GROUP_NAME_LENGTH)
     ] = ""
     language: Annotated[str, _LANGUAGE_PARAM] = ""
     zone: Annotated[str, preferences.make_timezone_param(_TIMEZONE_DESCRIPTION)] = ""
@@ -189,8 +190,8 @@ class UpdateGroupSettings(Command):
             description=Text("all stakeholder groups, separated by |, and “old > new” to rename one"),
             label=Text("Stakeholder groups"),
             hint=Text("One per line."),
-            max_items=MAX_STAKEHOLDERS,
-            max_length=2 * MAX_STAKEHOLDER_LENGTH + 3,
+            max_items=MAX_STAKEHOLDER_GROUPS,
+            max_length=2 * MAX_STAKEHOLDER_NAME_LENGTH + 3,
         ),
     ] = ()
     places: Annotated[
@@ -245,13 +246,13 @@ class UpdateGroupSettings(Command):
         TextParam(
             description=Text("address of its public page"),
             label=Text("Address"),
-            max_length=MAX_ADDRESS_LENGTH,
+            max_length=MAX_SLUG_LENGTH,
         ),
     ] = ""
     part_of: Annotated[str, TextParam(description=Text("the larger group, or none"), max_length=200)] = ""
     until: Annotated[
         datetime | None,
-        DateTimeParam(description=Text("when the mandate ends"), date_only=True, needs_name=True),
+        DateTimeParam(description=Text("when the mandate ends"), date_only=True, is_keyword_only=True),
     ] = None
 
 

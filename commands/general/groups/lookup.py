@@ -40,7 +40,7 @@ def get_channel(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Cha
     """
     channels = list_group_channels(ctx)
     if is_key:
-        matches = [channel.ref for channel in channels if channel.key == text]
+        matches = [channel.ref for channel in channels if channel.button_key == text]
         if not matches:
             raise not_found(Text("{group} no longer meets there.", group=ctx.group.name))
         return matches[0]
@@ -54,7 +54,7 @@ def get_channel(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Cha
     if len(matches) == 1:
         return matches[0]
     with suppress(ValueError):
-        return ChannelRef.for_email(parse_email_address(text).casefold())
+        return ChannelRef.for_email_recipient(parse_email_address(text).casefold())
     if not channels or "@" in text or ctx.request.arguments.get("change", "").endswith(ChannelChange.ADD):
         raise not_found(Text("This is no e-mail address. Please check it."))
     names = join_and(*(channel.label for channel in channels))

@@ -22,20 +22,20 @@ from storage.groups import groups, mailing_lists
 from storage.members import memberships, people
 from storage.session import UnitOfWork
 
-CHANNEL_FREED_MESSAGE = "group freed"
+CHANNEL_RELEASED_MESSAGE = "group freed"
 """The notice that an administrator freed a channel. Its subject is "group id/audit entry number"."""
 
-LIST_CONSENT_MESSAGE: Final = "mailing list asked"
+MAILING_LIST_CONSENT_MESSAGE: Final = "mailing list asked"
 """The email that asks a mailing list for consent. Its subject is the list's address."""
 
-VISIBILITY_MESSAGE = "group public"
+VISIBILITY_CHANGED_MESSAGE = "group public"
 """The notice that a group becomes public or private. Its subject is the group's key."""
 
 GROUP_CLOSED_MESSAGE = "group closed"
 """The notice that a group was closed. Its subject is "group id/audit entry number"."""
 
 
-def render_channel_freed(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_channel_released_notice(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the notice that an administrator removed this channel from its group."""
     group_id, _, entry_number = context.subject.partition("/")
     group = people.get_group(context.tx, int(group_id))
@@ -59,7 +59,7 @@ def render_list_consent_request(context: MessageContext[UnitOfWork]) -> MessageC
         return None
     group, requester = (
         people.get_group(context.tx, request.group_id),
-        memberships.find_by_number(context.tx, request.group_id, request.requested_by),
+        memberships.find_by_number(context.tx, request.group_id, request.requester_number),
     )
     # The subject is fixed. Untrusted text appears only in the body, in quotes.
     subject = Text("May a group post here?")
@@ -68,10 +68,12 @@ def render_list_consent_request(context: MessageContext[UnitOfWork]) -> MessageC
     )
     requested_by = Text("{who} asks for it.", who=requester.name if requester else "")
     web_instruction = Text(
-        "Its coordinators agree here: {link}", link=f"{web.url}/ask/group.allow?code={request.code}"
+        "Its coordinators agree here: {link}",
+        link=f"{web.url}/ask/group.allow?code={request.confirmation_code}",
     )
     chat_instruction = Text(
-        "Or they type this in the group's chat: {line}", line=Code(f"/group allow {request.code}")
+        "Or they type this in the group's chat: {line}",
+        line=Code(f"/group allow {request.confirmation_code}"),
     )
     expiry = Text("If nobody agrees within 7 days, nothing more comes.")
     return MessageContent(
@@ -92,7 +94,11 @@ def render_visibility_notice(context: MessageContext[UnitOfWork]) -> MessageCont
     if group is None:
         return None
     since = group.public_from
-    text = Text("This group has no public page now.") if since is None else views.format_public_notice(since)
+    text = (
+        Text("This group has no public page now.")
+        if since is None
+        else views.format_public_page_notice(since)
+    )
     return MessageContent((Paragraph(text),), group.locale)
 
 
@@ -109,38 +115,41 @@ def render_group_closed(context: MessageContext[UnitOfWork]) -> MessageContent:
 
 def list_delivery_failures(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each channel with undelivered messages, in the groups that the caller coordinates."""
-    if ctx.person_id.id is None:
+    if ctx.person.id is None:
         return
-    for group in groups.list_for_person(ctx.tx, ctx.person_id.id):
+    for group in groups.list_for_person(ctx.tx, ctx.person.id):
         if not group.is_coordinator:
             continue
-        resend_button = make_button(Text("Post again"), "group resend", group.id)
-        for address, is_dead_letter, failure in dead_letters.list_channel_failures(ctx.tx, group.id):
+        resend_button = make_button(Text("Post again"), "group resend", group.group_id)
+        for address, is_dead_letter, failure in dead_letters.list_channel_failures(ctx.tx, group.group_id):
             channel = ChannelRef.parse(address)
             is_removable = (
                 failure in dead_letters.CHANNEL_LOST_FAILURES
-                and len(groups.list_channel_addresses(ctx.tx, group.id)) > 1
+                and len(groups.list_channel_addresses(ctx.tx, group.group_id)) > 1
             )
             buttons = (
-                *((_make_remove_button(group.id, channel),) if is_removable else ()),
+                *((_make_remove_button(group.group_id, channel),) if is_removable else ()),
                 *((resend_button,) if can_be_posted_again(failure, is_dead_letter=is_dead_letter) else ()),
             )
             text = explain_delivery_failure(
                 failure, channel, ctx.tx.capabilities, is_dead_letter=is_dead_letter
             )
             yield InboxItem(
-                text, buttons, is_problem=True, page=make_button(Text("Manage group"), "manage", group.id)
+                text,
+                buttons,
+                is_problem=True,
+                web_link_target=make_button(Text("Manage group"), "manage", group.group_id),
             )
 
 
 def list_platform_outages(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each platform that is down and is used by a group that the caller coordinates."""
-    if ctx.person_id.id is None:
+    if ctx.person.id is None:
         return
-    for outage in outages.list_for_coordinator(ctx.tx, ctx.person_id.id):
+    for outage in outages.list_for_coordinator(ctx.tx, ctx.person.id):
         problem = Bold(Text("{platform} does not answer.", platform=outage.platform))
         text = Text("{problem} What I post there comes later.", problem=problem)
-        yield InboxItem(text, is_problem=True, notify_immediately=False, page=None)
+        yield InboxItem(text, is_problem=True, notify_immediately=False, web_link_target=None)
 
 
 def _make_remove_button(group_id: int, channel: ChannelRef) -> Button:

@@ -13,7 +13,7 @@ from storage.polls import polls
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
-MAX_NAMED_POLLS = 5
+MAX_UNFINISHED_POLLS_LISTED = 5
 """Open polls, and scheduled polls, that the error about unfinished polls names."""
 
 
@@ -42,7 +42,7 @@ def require_can_close_group(ctx: CommandContext[UnitOfWork]) -> None:
     unfinished = [
         poll
         for status in (PollStatus.OPEN, PollStatus.SCHEDULED)
-        for poll in polls.list_polls(ctx.tx, group.id, status, None, MAX_NAMED_POLLS)
+        for poll in polls.list_polls(ctx.tx, group.id, status, None, MAX_UNFINISHED_POLLS_LISTED)
     ]
     if unfinished:
         names = join_and(*(Code(poll.short_id) for poll in unfinished))
@@ -60,7 +60,7 @@ def require_can_close_group(ctx: CommandContext[UnitOfWork]) -> None:
         )
 
 
-def can_free_channel(ctx: CommandContext[UnitOfWork], path: str) -> bool:
+def can_release_channel_as_admin(ctx: CommandContext[UnitOfWork], path: str) -> bool:
     """Return whether the caller may run the channel command because they administer the workspace.
 
     This lets an administrator remove a channel from a group that they do not coordinate.

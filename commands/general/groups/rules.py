@@ -20,7 +20,7 @@ _NONE_KEYWORDS: Final = keyword_set("none no")
 class PlannedStakeholder:
     """A stakeholder group as it will be after a change."""
 
-    existing: StakeholderGroup | None
+    existing_stakeholder: StakeholderGroup | None
     """The stored stakeholder group, or None if it is new."""
     name: str
 
@@ -31,7 +31,7 @@ class StakeholderPlan:
 
     stakeholders: tuple[PlannedStakeholder, ...]
     """The stakeholder groups after the change, in order."""
-    removed: tuple[StakeholderGroup, ...]
+    removed_stakeholders: tuple[StakeholderGroup, ...]
     errors: tuple[LazyText, ...]
 
 
@@ -67,9 +67,13 @@ def plan_stakeholder_changes(
             errors.append(Text("“{name}” is in the list twice.", name=name))
         else:
             planned[normalize(name)] = PlannedStakeholder(existing, name)
-    kept_ids = {stakeholder.existing.id for stakeholder in planned.values() if stakeholder.existing}
+    kept_ids = {
+        stakeholder.existing_stakeholder.id
+        for stakeholder in planned.values()
+        if stakeholder.existing_stakeholder
+    }
     removed = tuple(
-        stakeholder for stakeholder in current if not stakeholder.closed and stakeholder.id not in kept_ids
+        stakeholder for stakeholder in current if not stakeholder.is_closed and stakeholder.id not in kept_ids
     )
     return StakeholderPlan(
         tuple(planned.values()),
@@ -114,7 +118,7 @@ def _format_has_members_error(stakeholder: StakeholderGroup) -> LazyText:
     )
 
 
-_RESERVED_ADDRESSES = frozenset(
+_RESERVED_SLUGS = frozenset(
     (
         "api",
         "in",
@@ -136,10 +140,10 @@ _RESERVED_ADDRESSES = frozenset(
         "convenor",
     )
 )
-_ADDRESS_PATTERN = r"[a-z0-9](?:[a-z0-9-]{0,38}[a-z0-9])"
+_SLUG_PATTERN = r"[a-z0-9](?:[a-z0-9-]{0,38}[a-z0-9])"
 
 
-def make_page_address(name: str) -> str:
+def make_page_slug(name: str) -> str:
     """Derive a URL slug from a group's name, such as "harmattan-wg" from "Harmattan WG"."""
     decomposed = unicodedata.normalize("NFKD", name.casefold())
     letters = "".join(
@@ -150,6 +154,6 @@ def make_page_address(name: str) -> str:
     return "-".join(letters.split())[:40].strip("-")
 
 
-def is_valid_page_address(text: str) -> bool:
+def is_valid_page_slug(text: str) -> bool:
     """Return whether a text is a well-formed slug for a group's page and is not a reserved URL path."""
-    return re.fullmatch(_ADDRESS_PATTERN, text) is not None and text not in _RESERVED_ADDRESSES
+    return re.fullmatch(_SLUG_PATTERN, text) is not None and text not in _RESERVED_SLUGS

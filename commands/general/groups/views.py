@@ -19,7 +19,7 @@ from bot.blocks import (
     StatusLine,
     make_button,
 )
-from bot.framework.buttons import make_inverse_buttons
+from bot.framework.buttons import make_inverse_command_buttons
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Plural, ShortDay, Text, TimezoneCity, join_and, verbatim_text
 from bot.i18n.catalog import get_native_name
@@ -39,12 +39,12 @@ def render_group_created(group: Group, platform_info: PlatformInfo, voter_count:
 
     `voter_count` is the number of eligible voters if membership follows platform roles, and otherwise None.
     """
-    ready, group_payload = Bold(Text("{group} is ready.", group=group.name)), group.button_payload
+    ready, group_payload = Bold(Text("{group} is ready.", group=group.name)), group.button_values
     timezone, language = TimezoneCity(group.timezone), get_native_name(group.language)
     buttons = (
         Button(Text("Ask a first question"), "poll open", group_payload, ButtonStyle.PRIMARY),
         Button(Text("Add people"), "member add", group_payload),
-        *make_inverse_buttons("group close", *group_payload),
+        *make_inverse_command_buttons("group close", *group_payload),
     )
     summary: LazyText = Text("{ready} Everybody here can join now.", ready=ready)
     if voter_count is not None:
@@ -108,7 +108,7 @@ def render_group(
     return Reply((*blocks, ButtonRow(work_buttons), ButtonRow(other_buttons)))
 
 
-def format_unverified(text: str) -> LazyText:
+def with_unverified_badge(text: str) -> LazyText:
     """Mark a group's name or description as unverified, since any group can call itself "Board of ICANN"."""
     return with_badge(text, Text("name chosen by the group"))
 
@@ -147,7 +147,8 @@ def render_group_list(own_groups: Sequence[JoinedGroup], public_groups: Sequence
     blocks: list[Block] = []
     if own_groups:
         rows = tuple(
-            (verbatim_text(group.name), _format_own_status(group)) for group in own_groups[:MAX_LISTED_GROUPS]
+            (verbatim_text(group.group_name), _format_own_status(group))
+            for group in own_groups[:MAX_LISTED_GROUPS]
         )
         blocks += [Heading(Text("Your groups")), FieldList(rows)]
     else:
@@ -156,7 +157,7 @@ def render_group_list(own_groups: Sequence[JoinedGroup], public_groups: Sequence
         label, names = Bold(Text("Public groups here:")), join_and(*(group.name for group in public_groups))
         blocks.append(Paragraph(Text("{label} {groups}", label=label, groups=names)))
     options = [
-        SelectOption(verbatim_text(group.name), str(group.id))
+        SelectOption(verbatim_text(group.group_name), str(group.group_id))
         for section in (own_groups, public_groups)
         for group in section
     ]
@@ -168,9 +169,9 @@ def render_group_list(own_groups: Sequence[JoinedGroup], public_groups: Sequence
 
 
 def _format_own_status(group: JoinedGroup) -> LazyText:
-    if group.status is GroupStatus.CLOSED:
+    if group.group_status is GroupStatus.CLOSED:
         return Text("closed", context="group")
-    return format_membership(group.stakeholder, group.role, pending=group.pending)
+    return format_membership(group.stakeholder, group.role, pending=group.is_pending_approval)
 
 
 # Settings
@@ -219,7 +220,7 @@ class GroupChannel:
     ref: ChannelRef
     name: str
     """The channel's name on its platform when it was added. It may be empty."""
-    key: str
+    button_key: str
     """The identifier used in buttons, because an address may be too long for a payload."""
 
     @property
@@ -258,8 +259,8 @@ def render_channel_list(
         )
     if buttons:
         blocks.append(ButtonRow(tuple(buttons)))
-    if options := tuple(SelectOption(channel.label, channel.key) for channel in channels):
-        remove_payload = (*group.button_payload, ("change", "remove"))
+    if options := tuple(SelectOption(channel.label, channel.button_key) for channel in channels):
+        remove_payload = (*group.button_values, ("change", "remove"))
         blocks.append(Select(Text("Remove a channel"), "group home", remove_payload, "home", options))
     return Reply(tuple(blocks))
 
@@ -273,7 +274,7 @@ def format_closed_notice(group: Group) -> Text:
     return Text("{closed} Its record can still be read.", closed=closed)
 
 
-def format_public_notice(public_from: datetime) -> Text:
+def format_public_page_notice(public_from: datetime) -> Text:
     """Return the sentence which says from when a group's work is public."""
     return Text(
         "From {day}, everybody on the web can read your decisions, polls and actions.",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.events import FirstCommandUsed
-from bot.framework.feature import AnonymousAuditText, Feature, Handler, Job, Lookup, MessageType
+from bot.framework.feature import AnonymousAuditText, EntityLookup, Feature, Handler, Job, OutboxMessageType
 from bot.framework.summaries import PrivilegedAct
 from bot.i18n import Plural, Text
 from commands.general.members import commands, jobs, lookup, notifications, permissions
@@ -93,25 +93,25 @@ feature = Feature[UnitOfWork](
         Job(commands.FINALIZE_REMOVAL_JOB, commands.REMOVED_MEMBER_ENTITY, jobs.finalize_removal),
     ),
     entities=(
-        Lookup(
+        EntityLookup(
             commands.REMOVED_MEMBER_ENTITY,
             lookup.get_removed_member,
             lookup.suggest_removed_members,
             lambda member: f"#{member.number}",
         ),
-        Lookup(
+        EntityLookup(
             commands.STAKEHOLDER_ENTITY,
             lookup.get_stakeholder,
             lookup.suggest_stakeholders,
             lambda stakeholder: str(stakeholder.name),
         ),
-        Lookup(
+        EntityLookup(
             commands.INVITING_GROUP_ENTITY,
-            lookup.get_inviting_group,
+            lookup.get_invitation_job_group,
             lambda ctx, text, is_eligible: (),
             lambda group: str(group.id),
         ),
-        Lookup(
+        EntityLookup(
             commands.LINKED_ACCOUNT_ENTITY,
             lookup.get_linked_account,
             lookup.suggest_linked_accounts,
@@ -119,18 +119,22 @@ feature = Feature[UnitOfWork](
         ),
     ),
     messages=(
-        MessageType(notifications.INVITATION_EMAIL, notifications.render_invitation),
-        MessageType(notifications.CLAIM_EMAIL, notifications.render_claim_email),
-        MessageType(notifications.APPOINTED_MESSAGE, notifications.render_appointment),
-        MessageType(offices.ANNOUNCEMENT, notifications.render_office_changes),
-        MessageType(notifications.VOTES_VOIDED_MESSAGE, notifications.render_votes_voided),
-        MessageType(notifications.ACCOUNT_LINKED_MESSAGE, notifications.render_account_linked),
+        OutboxMessageType(notifications.INVITATION_MESSAGE, notifications.render_invitation),
+        OutboxMessageType(
+            notifications.INVITATION_CLAIM_MESSAGE, notifications.render_invitation_claim_email
+        ),
+        OutboxMessageType(
+            notifications.COORDINATOR_APPOINTED_MESSAGE, notifications.render_coordinator_appointment
+        ),
+        OutboxMessageType(offices.ANNOUNCEMENT_MESSAGE_KIND, notifications.render_office_changes),
+        OutboxMessageType(notifications.VOTES_VOIDED_MESSAGE, notifications.render_votes_voided),
+        OutboxMessageType(notifications.ACCOUNT_LINKED_MESSAGE, notifications.render_account_linked),
     ),
     hooks=(
         hooks.inbox(
             notifications.list_inbox_items,
             notifications.list_alternate_requests,
-            notifications.list_conflict_items,
+            notifications.list_conflict_of_interest_items,
             precheck=(
                 notification_storage.UNREACHABLE_INBOX_QUERY,
                 memberships.REVIEW_INBOX_QUERY,
@@ -139,22 +143,26 @@ feature = Feature[UnitOfWork](
                 interest_storage.INBOX_QUERY,
             ),
         ),
-        hooks.permission_grant(permissions.is_granted_to_administrator),
-        hooks.permission_grant(permissions.is_granted_to_officer),
-        hooks.permission_grant(permissions.is_granted_to_voter),
+        hooks.permission_grant(permissions.is_command_granted_to_admin),
+        hooks.permission_grant(permissions.is_command_granted_to_officer),
+        hooks.permission_grant(permissions.is_command_granted_to_recall_voter),
     ),
     listeners={FirstCommandUsed: join.greet_added_member, BindingPollEnded: recall.apply_recall},
     privileged_acts={
-        offices.APPOINTED: PrivilegedAct(lambda n: Plural("{n} appointment", "{n} appointments", n=n)),
-        offices.EXTENDED: PrivilegedAct(lambda n: Plural("{n} term extended", "{n} terms extended", n=n)),
-        offices.REMOVED: PrivilegedAct(
+        offices.APPOINTED_AUDIT_KIND: PrivilegedAct(
+            lambda n: Plural("{n} appointment", "{n} appointments", n=n)
+        ),
+        offices.EXTENDED_AUDIT_KIND: PrivilegedAct(
+            lambda n: Plural("{n} term extended", "{n} terms extended", n=n)
+        ),
+        offices.REMOVED_AUDIT_KIND: PrivilegedAct(
             lambda n: Plural("{n} removal from office", "{n} removals from office", n=n)
         ),
         "member.removed": PrivilegedAct(
             lambda n: Plural("{n} person removed", "{n} people removed", n=n), "member.reinstated"
         ),
     },
-    audit={
+    audit_descriptions={
         "member.joined": Text("New member"),
         "member.added": Text("Member added"),
         "member.invitation_accepted": Text("Arrival after an invitation"),
@@ -168,11 +176,11 @@ feature = Feature[UnitOfWork](
         "member.role_changed": Text("Role changed"),
         "member.appointed": AnonymousAuditText(Text("Coordinator appointed by an administrator")),
         "office.changed_by_vote": Text("Office changed by a vote"),
-        offices.APPOINTED: Text("Appointment to an office"),
-        offices.EXTENDED: Text("Term extended"),
-        offices.CHANGED: Text("Term or vote of an office holder changed"),
-        offices.REMOVED: Text("Removal from office"),
-        offices.RESIGNED: Text("Resignation"),
+        offices.APPOINTED_AUDIT_KIND: Text("Appointment to an office"),
+        offices.EXTENDED_AUDIT_KIND: Text("Term extended"),
+        offices.CHANGED_AUDIT_KIND: Text("Term or vote of an office holder changed"),
+        offices.REMOVED_AUDIT_KIND: Text("Removal from office"),
+        offices.RESIGNED_AUDIT_KIND: Text("Resignation"),
         "member.absence_changed": Text("Absence"),
         "member.removed": Text("Member removed"),
         "member.reinstated": Text("Removal taken back"),

@@ -44,8 +44,8 @@ SEND_INVITATIONS_JOB: Final = "member invited"
 FINALIZE_REMOVAL_JOB: Final = "member gone"
 
 
-MAX_REASON_LENGTH = 1000
-MAX_LIST_LENGTH = 64_000
+MAX_REMOVAL_REASON_LENGTH = 1000
+MAX_IMPORT_LIST_LENGTH = 64_000
 """The maximum length of a pasted list, enough for 1,000 lines of about 60 characters."""
 STAKEHOLDER_ENTITY = "stakeholder"
 """The entity kind of a stakeholder group."""
@@ -78,7 +78,7 @@ _TERM_END_PARAM = DateTimeParam(
     label=Text("Until"),
     hint=Text("Leave it empty if their term has no end."),
     date_only=True,
-    needs_name=True,
+    is_keyword_only=True,
 )
 
 
@@ -150,7 +150,7 @@ class ImportMembers(Command):
             description=Text("a line each: name, stakeholder group, role, region, organisation, until"),
             label=Text("People"),
             hint=Text("One per line: name, e-mail address, stakeholder group."),
-            max_length=MAX_LIST_LENGTH,
+            max_length=MAX_IMPORT_LIST_LENGTH,
             redact=remove_passwords,
             bare=True,
         ),
@@ -287,7 +287,7 @@ class ProposeRecall(Command):
             description=Text("who follows, if not you"),
             label=Text("Who shall take the office?"),
             hint=Text("Leave it empty to propose yourself as the successor."),
-            needs_name=True,
+            is_keyword_only=True,
         ),
     ] = None
 
@@ -322,7 +322,9 @@ class RemoveMembers(Command):
     reason: Annotated[
         str,
         LongTextParam(
-            description=Text("why, for them to read"), label=Text("Why?"), max_length=MAX_REASON_LENGTH
+            description=Text("why, for them to read"),
+            label=Text("Why?"),
+            max_length=MAX_REMOVAL_REASON_LENGTH,
         ),
     ] = ""
     cancel: Annotated[
@@ -392,14 +394,16 @@ class SetAbsence(Command):
     title = Text("Away")
     description = Text("Say when you are away")
     permission = Permission.OBSERVER
-    scope = Scope.OWN
+    scope = Scope.GROUP_OR_ALL_OWN_GROUPS
     example = Text("/away friday")
     form = FormSpec(Text("Save"))
     entry_points = (Slash("away"),)
     since: Annotated[
         datetime | None,
         DateTimeParam(
-            description=Text("first day away, if not today"), boundary=DayBoundary.FIRST_DAY, needs_name=True
+            description=Text("first day away, if not today"),
+            boundary=DayBoundary.FIRST_DAY,
+            is_keyword_only=True,
         ),
     ] = None
     until: Annotated[
@@ -408,7 +412,7 @@ class SetAbsence(Command):
             description=Text("last day away"),
             label=Text("Last day away"),
             hint=Text("Nothing waits for you until then. You can still vote."),
-            start_param="since",
+            range_start_param="since",
             date_only=True,
         ),
     ]
@@ -423,7 +427,7 @@ class EndAbsence(Command):
     aliases = ("back", "away back")
     description = title = Text("I am back")
     permission = Permission.OBSERVER
-    scope = Scope.OWN
+    scope = Scope.GROUP_OR_ALL_OWN_GROUPS
     example = "/back"
 
 
@@ -443,7 +447,7 @@ class LeaveGroup(Command):
     )
 
 
-MAX_STATEMENT_LENGTH = 2000
+MAX_INTEREST_STATEMENT_LENGTH = 2000
 
 
 class DeclareInterest(Command):
@@ -458,7 +462,7 @@ class DeclareInterest(Command):
         LongTextParam(
             description=Text("for whom you work, what you stand to gain or lose"),
             label=Text("What interest do you have?"),
-            max_length=MAX_STATEMENT_LENGTH,
+            max_length=MAX_INTEREST_STATEMENT_LENGTH,
         ),
     ]
     poll: Annotated[Poll | None, EntityParam("poll", description=Text("for one poll, or in general"))] = None
@@ -539,7 +543,8 @@ class LinkAccount(Command):
     who: Annotated[
         PersonRef | None,
         PersonParam(
-            description=Text("a member without an app, who gets a link (coordinators only)"), needs_name=True
+            description=Text("a member without an app, who gets a link (coordinators only)"),
+            is_keyword_only=True,
         ),
     ] = None
 

@@ -13,11 +13,11 @@ from bot.framework.undo import UNDO_PERIOD
 from bot.i18n import Code, StakeholderName, Text, join_and, verbatim_text
 from bot.i18n.input_words import extend_input_languages, get_folded_translations, to_english_keywords
 from bot.models.interactions import Suggestion, SystemActor
-from bot.models.members import OFFERED_STAKEHOLDERS, Group
+from bot.models.members import SELECTABLE_STAKEHOLDER_NAMES, Group
 from bot.ports import WebLinks
 from bot.rendering.role_labels import capitalize_first, format_stakeholder
 from commands.general.members.commands import STAKEHOLDER_ENTITY, LinkAccount
-from commands.general.members.rules import match_names
+from commands.general.members.rules import list_matching_name_indexes
 from commands.general.members.views import accounts as account_views
 from storage.account import linking
 from storage.account.linking import LinkedAccount
@@ -52,8 +52,8 @@ def match_stakeholder(stakeholders: Sequence[StakeholderGroup], raw: str) -> Sta
     # Accept the spelling of channel names too, such as `civil-society`.
     spaced = normalize_name(raw.replace("-", " ").replace("_", " "))
     indexes = (
-        match_names(normalize_name(raw), names)
-        or match_names(spaced, names)
+        list_matching_name_indexes(normalize_name(raw), names)
+        or list_matching_name_indexes(spaced, names)
         or _match_synonyms(spaced, names)
     )
     # Accept a phrase that contains the name, such as `as government` or `the government group`.
@@ -79,7 +79,7 @@ def match_stakeholder(stakeholders: Sequence[StakeholderGroup], raw: str) -> Sta
         for stakeholder in stakeholders[:_MAX_CHOICES]
     )
     raise CommandError(
-        text, ErrorCode.NOT_FOUND, (FieldError(STAKEHOLDER_ENTITY, text, choices, offers_edit=True),)
+        text, ErrorCode.NOT_FOUND, (FieldError(STAKEHOLDER_ENTITY, text, choices, has_edit_button=True),)
     )
 
 
@@ -89,10 +89,12 @@ def _match_synonyms(text: str, names: Sequence[str]) -> list[int]:
     For example, `government` is understood in a group that calls it *pouvoirs publics*.
     """
     extend_input_languages(text)
-    for standard_name in OFFERED_STAKEHOLDERS:
+    for standard_name in SELECTABLE_STAKEHOLDER_NAMES:
         translations = get_folded_translations(standard_name.source)
         synonyms = {normalize_name(standard_name.source), *_SYNONYMS.get(standard_name.source, "").split()}
-        if match_names(text, [*translations]) or not synonyms.isdisjoint((text, *to_english_keywords(text))):
+        if list_matching_name_indexes(text, [*translations]) or not synonyms.isdisjoint(
+            (text, *to_english_keywords(text))
+        ):
             indexes = [index for index, name in enumerate(names) if name in translations]
             if indexes:
                 return indexes
@@ -161,22 +163,20 @@ def find_latest_membership(ctx: CommandContext[UnitOfWork], person: PersonRef) -
 
 def find_own_membership(ctx: CommandContext[UnitOfWork]) -> Member | None:
     """Return the caller's current or most recent membership in the group, or None if they never had one."""
-    return (
-        None if ctx.person_id.id is None else memberships.find_latest(ctx.tx, ctx.group.id, ctx.person_id.id)
-    )
+    return None if ctx.person.id is None else memberships.find_latest(ctx.tx, ctx.group.id, ctx.person.id)
 
 
-def find_listed_namesake(ctx: CommandContext[UnitOfWork], member: Member) -> Member | None:
+def find_unclaimed_namesake(ctx: CommandContext[UnitOfWork], member: Member) -> Member | None:
     """Return the unclaimed membership that was listed or invited under this member's name, if any."""
     listed = (
         memberships.find_by_number(ctx.tx, member.group_id, member.namesake_number)
         if member.namesake_number
         else None
     )
-    return listed if listed is not None and listed.is_expected else None
+    return listed if listed is not None and listed.is_yet_to_join else None
 
 
-def get_inviting_group(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Group:
+def get_invitation_job_group(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Group:
     """Return the group whose id is the subject of an invitation job."""
     return people.get_group(ctx.tx, int(text))
 
@@ -244,7 +244,7 @@ def get_linked_account(ctx: CommandContext[UnitOfWork], text: str, is_key: bool)
 
 
 def _list_linked_accounts(ctx: CommandContext[UnitOfWork]) -> list[LinkedAccount]:
-    return [] if ctx.person_id.id is None else linking.list_linked_accounts(ctx.tx, ctx.person_id.id)
+    return [] if ctx.person.id is None else linking.list_linked_accounts(ctx.tx, ctx.person.id)
 
 
 def unknown_account_error(ctx: CommandContext[UnitOfWork], text: str) -> CommandError:

@@ -12,7 +12,7 @@ from storage.members.memberships import Member
 
 
 @frozen
-class MembershipSpec:
+class PlannedMembership:
     """The stakeholder group, role and other details that a new or updated membership should have."""
 
     stakeholder: StakeholderGroup | None
@@ -32,14 +32,14 @@ class ImportEntry:
 
     person: PersonRef
     """A stranger has neither an account nor a person id."""
-    spec: MembershipSpec
+    planned: PlannedMembership
     """The membership that the list gives them."""
-    member: Member | None
+    existing_member: Member | None
     """Their current or most recent membership, or None if they never had one."""
-    address: str = ""
+    email_address: str = ""
     language: str = ""
 
     @property
     def is_name_only(self) -> bool:
         """Whether the entry has neither an email address nor a chat account."""
-        return not self.address and self.person.account is None
+        return not self.email_address and self.person.account is None

@@ -13,7 +13,7 @@ from bot.framework.context import CommandContext, MessageContext
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Plural, Text, join_and
 from bot.i18n.catalog import fold_text, list_languages, translate_text
-from bot.models.delivery_log import NEW_ITEM_WINDOW
+from bot.models.delivery_log import NEW_ITEM_PLANNING_PERIOD
 from bot.models.interactions import MessageContent
 from bot.models.members import GroupStatus, InvitationStatus, Role, resolve_locale
 from bot.rendering.phrases import (
@@ -23,10 +23,10 @@ from bot.rendering.phrases import (
     name_or_erased,
     with_group_name,
 )
-from bot.rendering.role_labels import format_role, with_term
+from bot.rendering.role_labels import format_role, with_term_end
 from commands.general.members.commands import ManageAlternate
-from commands.general.members.lookup import find_listed_namesake, get_email_address
-from commands.general.members.permissions import count_join_surge
+from commands.general.members.lookup import find_unclaimed_namesake, get_email_address
+from commands.general.members.permissions import count_joins_at_daily_limit
 from commands.general.members.views import accounts as account_views
 from commands.general.members.views import admission as admission_views
 from commands.general.members.views import invitations as invitation_views
@@ -45,7 +45,7 @@ from storage.rotation import turns
 from storage.rotation.turns import AssigneeStatus, TurnStatus
 from storage.session import UnitOfWork
 
-APPOINTED_MESSAGE = "coordinator appointed"
+COORDINATOR_APPOINTED_MESSAGE = "coordinator appointed"
 """The message kind that announces an administrator's appointment of a coordinator.
 
 Its subject is the group's id, the audit entry's number and the participant.
@@ -55,19 +55,19 @@ VOTES_VOIDED_MESSAGE = "members voided"
 
 Its subject is the group's id, the actor and the removed participants.
 """
-NOTICE_PERIOD = NEW_ITEM_WINDOW
+MEMBERSHIP_CHANGE_INBOX_PERIOD = NEW_ITEM_PLANNING_PERIOD
 """How long the inbox shows that others have changed or ended a person's membership."""
 
 
-MAX_REVIEW_ITEMS = 3
+MAX_JOIN_REQUESTS_SHOWN = 3
 """The number of requests to join that are shown one by one. More are shown as a count."""
 
 
-INVITATION_EMAIL = "invitation"
+INVITATION_MESSAGE = "invitation"
 """The message kind of an invitation. Its subject is the group's id and the participant."""
 
 
-CLAIM_EMAIL = "same person"
+INVITATION_CLAIM_MESSAGE = "same person"
 """The message kind that asks an invited address to confirm a chat account.
 
 Its subject is the group's id and the participant who joined in the chat.
@@ -110,7 +110,7 @@ def render_votes_voided(context: MessageContext[UnitOfWork]) -> MessageContent |
     return MessageContent((StatusLine(text, consequence),), group.locale)
 
 
-def render_appointment(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_coordinator_appointment(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the announcement that an administrator appointed a coordinator, unless the names were erased."""
     group_id, seq, number = map(int, context.subject.split("/"))
     member = memberships.find_latest_by_number(context.tx, group_id, number)
@@ -133,7 +133,7 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     These are requests and unreachable members in the groups that they coordinate, and recent changes that
     others made to their own memberships.
     """
-    tx, person_id = ctx.tx, ctx.person_id.id
+    tx, person_id = ctx.tx, ctx.person.id
     if person_id is None:
         return
     own_groups = groups.list_for_person(tx, person_id)
@@ -141,69 +141,75 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
         if joined.is_coordinator:
             yield from _list_join_items(ctx, joined)
             yield from _list_unreachable_items(ctx, joined)
-    for member in memberships.list_changed_by_others(tx, person_id, ctx.now - NOTICE_PERIOD):
+    for member in memberships.list_changed_by_others(tx, person_id, ctx.now - MEMBERSHIP_CHANGE_INBOX_PERIOD):
         group = people.get_group(tx, member.group_id)
         if member.ended_at is not None and any(
-            other.id == group.id and other.is_active for other in own_groups
+            other.group_id == group.id and other.is_active for other in own_groups
         ):
             continue  # They have joined again.
         if member.ended_at is not None:
             entry = audit.find_latest_of_kind(tx, group.id, f"#{member.number}", "member.removed")
             reason = audit.find_personal_value(tx, group.id, entry.seq, "reason") if entry else None
-            if member.pending:
-                yield InboxItem(Text("{group} did not let you in.", group=Bold(group.name)), page=None)
+            if member.is_pending_approval:
+                yield InboxItem(
+                    Text("{group} did not let you in.", group=Bold(group.name)), web_link_target=None
+                )
                 continue
             text = Text(
                 "You are no longer a member of {group}: {reason}", group=Bold(group.name), reason=reason or ""
             )
-            yield InboxItem(text, page=None)
+            yield InboxItem(text, web_link_target=None)
         elif member.reviewed_at is not None:
-            item = member_views.render_reviewed_item(group, member)
-            yield _append_guide(tx, member, item) if member.joined_at > ctx.now - NOTICE_PERIOD else item
+            item = member_views.make_membership_reviewed_item(group, member)
+            yield (
+                _append_guide(tx, member, item)
+                if member.joined_at > ctx.now - MEMBERSHIP_CHANGE_INBOX_PERIOD
+                else item
+            )
         else:
             inviter = memberships.find_by_number(tx, member.group_id, member.added_by)
             yield _append_guide(
-                tx, member, member_views.render_added_item(group, inviter.name if inviter else "")
+                tx, member, member_views.make_added_to_group_item(group, inviter.name if inviter else "")
             )
 
 
 def _append_guide(tx: UnitOfWork, member: Member, item: InboxItem) -> InboxItem:
-    guide = format_guide_hint(tx, member.group_id, member.number)
+    guide = format_newcomer_guide_hint(tx, member.group_id, member.number)
     return replace(item, text=Text("{said} {sentence}", said=item.text, sentence=guide)) if guide else item
 
 
 def _list_join_items(ctx: CommandContext[UnitOfWork], group: JoinedGroup) -> Iterator[InboxItem]:
     """Yield a coordinator's items for requests in a group. Many requests to join are combined into one."""
-    awaiting = memberships.list_awaiting_review(ctx.tx, group.id)
-    pending_count = sum(member.pending for member in awaiting)
+    awaiting = memberships.list_awaiting_review(ctx.tx, group.group_id)
+    pending_count = sum(member.is_pending_approval for member in awaiting)
     surge_count = (
-        count_join_surge(ctx.tx, group.id, group.status, ctx.now)
-        if pending_count and groups.has_chat_channel(ctx.tx, group.id)
+        count_joins_at_daily_limit(ctx.tx, group.group_id, group.group_status, ctx.now)
+        if pending_count and groups.has_chat_channel(ctx.tx, group.group_id)
         else 0
     )
-    if surge_count or pending_count > MAX_REVIEW_ITEMS:
+    if surge_count or pending_count > MAX_JOIN_REQUESTS_SHOWN:
         yield (
-            admission_views.render_join_surge(group, surge_count)
+            admission_views.make_join_limit_reached_item(group, surge_count)
             if surge_count
-            else admission_views.render_request_count(group, pending_count)
+            else admission_views.make_join_request_count_item(group, pending_count)
         )
-        awaiting = [member for member in awaiting if not member.pending]
-    yield from list_review_items(ctx, awaiting, group.name)
+        awaiting = [member for member in awaiting if not member.is_pending_approval]
+    yield from list_pending_approval_items(ctx, awaiting, group.group_name)
 
 
-def list_review_items(
+def list_pending_approval_items(
     ctx: CommandContext[UnitOfWork], members: Iterable[Member], group_name: str = ""
 ) -> Iterator[InboxItem]:
     """Yield an item for each member who awaits approval, has asked for a change, or has a listed namesake."""
     for member in members:
-        listed = find_listed_namesake(ctx, member)
+        listed = find_unclaimed_namesake(ctx, member)
         if member.requested_role:
-            yield member_views.render_change_request(group_name, member)
-        elif member.pending or listed is not None:
-            yield admission_views.render_join_request(
+            yield member_views.make_change_request_item(group_name, member)
+        elif member.is_pending_approval or listed is not None:
+            yield admission_views.make_join_request_item(
                 group_name,
                 member,
-                get_email_address(ctx.tx, ctx.web, member),
+                get_email_address(ctx.tx, ctx.web_links, member),
                 listed,
                 _count_related_requests(ctx, member),
             )
@@ -212,35 +218,40 @@ def list_review_items(
 def _count_related_requests(ctx: CommandContext[UnitOfWork], member: Member) -> int:
     """Count today's requests to join from the same network as this member's request on the web."""
     accounts = (
-        linking.list_accounts(ctx.tx, member.person_id) if ctx.web is not None and member.pending else ()
+        linking.list_accounts(ctx.tx, member.person_id)
+        if ctx.web_links is not None and member.is_pending_approval
+        else ()
     )
-    return max((ctx.web.count_related_join_requests(account) for account in accounts if ctx.web), default=0)
+    return max(
+        (ctx.web_links.count_related_join_requests(account) for account in accounts if ctx.web_links),
+        default=0,
+    )
 
 
 def _list_unreachable_items(ctx: CommandContext[UnitOfWork], group: JoinedGroup) -> Iterator[InboxItem]:
     """Yield at most one item for a coordinator about the members whom email does not reach."""
-    unreachable = notifications.list_bouncing_members(ctx.tx, group.id)
+    unreachable = notifications.list_bouncing_members(ctx.tx, group.group_id)
     if not unreachable:
         return
-    invited = memberships.list_invited(ctx.tx, group.id)
-    has_unsent = any(member.invitation == InvitationStatus.WAITING for member in invited)
+    invited = memberships.list_invited(ctx.tx, group.group_id)
+    has_unsent = any(member.invitation_status == InvitationStatus.WAITING for member in invited)
     invited_numbers = {member.number for member in invited}
     if len(unreachable) == 1:
         ((number, name),) = unreachable
-        yield pending_views.render_unreachable_member(
-            group.id, number, name, is_invited=number in invited_numbers
+        yield pending_views.make_unreachable_member_item(
+            group.group_id, number, name, is_invited=number in invited_numbers
         )
     else:
-        yield pending_views.render_unreachable_count(
-            group.id, len(unreachable), is_sending_stopped=has_unsent
+        yield pending_views.make_unreachable_count_item(
+            group.group_id, len(unreachable), is_sending_stopped=has_unsent
         )
 
 
 def list_alternate_requests(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each unanswered request that the caller be somebody's alternate."""
-    if ctx.person_id.id is None:
+    if ctx.person.id is None:
         return
-    for request in alternates.list_unanswered_requests(ctx.tx, ctx.person_id.id):
+    for request in alternates.list_unanswered_requests(ctx.tx, ctx.person.id):
         group = people.get_group(ctx.tx, request.group_id)
         requester = f"#{request.participant}"
         accept = make_button(Text("Accept"), ManageAlternate.path, group.id, who=requester, change="accept")
@@ -249,20 +260,22 @@ def list_alternate_requests(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxIt
         )
         text = Text(
             "{name} asks you to vote for them in {group} when they cannot.",
-            name=Bold(request.name),
+            name=Bold(request.member_name),
             group=group.name,
         )
         yield InboxItem(
-            text, (accept, decline), page=make_button(Text("Details"), "member show", group.id, who=requester)
+            text,
+            (accept, decline),
+            web_link_target=make_button(Text("Details"), "member show", group.id, who=requester),
         )
 
 
-def list_conflict_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_conflict_of_interest_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each poll that the caller should reassign because they declared an interest."""
-    if ctx.person_id.id is None:
+    if ctx.person.id is None:
         return
     current_group_id = ctx.group_or_none.id if ctx.group_or_none else None
-    for poll in interests.list_polls_to_reassign(ctx.tx, ctx.person_id.id):
+    for poll in interests.list_polls_to_reassign(ctx.tx, ctx.person.id):
         text = Text(
             "{problem} Hand it over: {question}",
             problem=Bold(Text("You declared an interest in {poll}.", poll=Code(poll.short_id))),
@@ -273,8 +286,8 @@ def list_conflict_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
         yield InboxItem(
             with_group_name(other_group_name, text),
             (replace(reassign, style=ButtonStyle.PRIMARY),),
-            key=f"{poll.key} interest",
-            page=poll.short_id,
+            entity_key_override=f"{poll.key} interest",
+            web_link_target=poll.short_id,
         )
 
 
@@ -293,7 +306,7 @@ def render_invitation(context: MessageContext[UnitOfWork]) -> MessageContent | N
     if (
         member is None
         or inviter is None
-        or not member.invitation
+        or not member.invitation_status
         or group.status is GroupStatus.CLOSED
         or web is None
     ):
@@ -321,7 +334,7 @@ def render_invitation(context: MessageContext[UnitOfWork]) -> MessageContent | N
     )
 
 
-def render_claim_email(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_invitation_claim_email(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the email that asks an invited person to confirm that a chat account is theirs."""
     group_id, number = map(int, context.subject.split("/"))
     group = people.get_group(context.tx, group_id)
@@ -335,7 +348,7 @@ def render_claim_email(context: MessageContext[UnitOfWork]) -> MessageContent | 
     platform = chat_account.platform.capitalize() if chat_account else ""
     name = member.name.removesuffix(f" {number}")
     return MessageContent(
-        invitation_views.render_claim_confirmation(group, name, platform, number),
+        invitation_views.render_invitation_claim_prompt(group, name, platform, number),
         group.locale,
         is_sign_in=True,
     )
@@ -344,20 +357,24 @@ def render_claim_email(context: MessageContext[UnitOfWork]) -> MessageContent | 
 def render_account_linked(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the notice that a link code was used, or return None if the account is no longer linked."""
     account = AccountRef.parse(context.subject)
-    linked = linking.find_link(context.tx, account)
+    linked = linking.find_linked_account(context.tx, account)
     person_id = people.find_person_id_by_address(context.tx, context.address)
     if linked is None or person_id is None or people.find_person_id(context.tx, account) != person_id:
         return None
     person = people.find_person(context.tx, person_id)
     assert person is not None
-    return MessageContent(account_views.render_code_used(account, linked.name), resolve_locale(person))
+    return MessageContent(
+        account_views.render_link_code_used_notice(account, linked.former_person_name), resolve_locale(person)
+    )
 
 
 def render_office_changes(context: MessageContext[UnitOfWork]) -> MessageContent:
     """Render the announcement of changes of office, with a line for each audit entry in the subject."""
     group_id, total, *numbers = map(int, context.subject.split("/"))
     entries = (
-        entry for seq in numbers for entry in audit.list_between(context.tx, group_id, seq - 1, seq + 1, 1)
+        entry
+        for seq in numbers
+        for entry in audit.list_non_ballot_entries_between(context.tx, group_id, seq - 1, seq + 1, 1)
     )
     texts = [_describe_office_change(context.tx, group_id, entry) for entry in entries]
     if more := total - len(numbers):
@@ -376,33 +393,35 @@ def _describe_office_change(tx: UnitOfWork, group_id: int, entry: audit.AuditEnt
     facts = json.loads(entry.body)["facts"]
     name = Bold(name_or_erased(audit.find_participant_name(tx, group_id, facts["participant"]) or ""))
     actor = (
-        name_or_erased(audit.find_participant_name(tx, group_id, entry.actor) or "") if entry.actor else None
+        name_or_erased(audit.find_participant_name(tx, group_id, entry.actor_number) or "")
+        if entry.actor_number
+        else None
     )
     if "role" not in facts:
         return _describe_membership(entry.kind, name, actor)
     term_ends_at = datetime.fromisoformat(facts["until"]).replace(tzinfo=UTC) if "until" in facts else None
-    role = with_term(format_role(Role(facts["role"])), term_ends_at)
+    role = with_term_end(format_role(Role(facts["role"])), term_ends_at)
     if facts.get("votes") == "no":
         role = Text("{role}, without a vote", role=role)
     match entry.kind:
-        case offices.APPOINTED | offices.REMOVED if actor is None:
+        case offices.APPOINTED_AUDIT_KIND | offices.REMOVED_AUDIT_KIND if actor is None:
             return Text(
                 "{name} is now {role}, because their roles in the chat have changed.", name=name, role=role
             )
-        case offices.APPOINTED:
+        case offices.APPOINTED_AUDIT_KIND:
             return Text("{actor} appointed {name} as {role}.", actor=actor or "", name=name, role=role)
-        case offices.EXTENDED:
+        case offices.EXTENDED_AUDIT_KIND:
             return Text(
                 "{actor} extended the term of {name}: {role}.", actor=actor or "", name=name, role=role
             )
-        case offices.REMOVED:
+        case offices.REMOVED_AUDIT_KIND:
             return Text(
                 "{actor} removed {name} from office. New role: {role}.",
                 actor=actor or "",
                 name=name,
                 role=role,
             )
-        case offices.RESIGNED:
+        case offices.RESIGNED_AUDIT_KIND:
             return Text("{name} has resigned. New role: {role}.", name=name, role=role)
         case "member.term_expired":
             return Text("The term of {name} has ended. New role: {role}.", name=name, role=role)
@@ -434,7 +453,7 @@ def _is_guide(role: str) -> bool:
     )
 
 
-def format_guide_hint(tx: UnitOfWork, group_id: int, newcomer: int) -> LazyText | None:
+def format_newcomer_guide_hint(tx: UnitOfWork, group_id: int, newcomer: int) -> LazyText | None:
     """Return a sentence that names whoever has the current turn as guide for newcomers.
 
     Returns:

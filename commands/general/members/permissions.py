@@ -34,13 +34,13 @@ from storage.session import UnitOfWork
 DAY = timedelta(days=1)
 MIN_DAILY_JOIN_LIMIT = 5
 """People who can join without approval within a day, however small the group is."""
-DAILY_GROWTH_DIVISOR = 4
+MEMBERS_PER_UNAPPROVED_DAILY_JOIN = 4
 """A larger group can grow by one in this many members a day without approval."""
 REAPPLY_DELAY = timedelta(days=7)
 """How long somebody whose request to join was declined must wait before asking again."""
 
 
-def is_granted_to_administrator(ctx: CommandContext[UnitOfWork], path: str) -> bool:
+def is_command_granted_to_admin(ctx: CommandContext[UnitOfWork], path: str) -> bool:
     """Return whether a command is open to the caller as a workspace administrator.
 
     An administrator can appoint a coordinator, and can see the members in order to choose one.
@@ -50,7 +50,7 @@ def is_granted_to_administrator(ctx: CommandContext[UnitOfWork], path: str) -> b
     )
 
 
-def is_granted_to_officer(ctx: CommandContext[UnitOfWork], path: str) -> bool:
+def is_command_granted_to_officer(ctx: CommandContext[UnitOfWork], path: str) -> bool:
     """Return whether a command is open to the caller as an office holder.
 
     They can use `/member role`, which then accepts only a lower role for themselves.
@@ -60,7 +60,7 @@ def is_granted_to_officer(ctx: CommandContext[UnitOfWork], path: str) -> bool:
     return offices.holds_office(get_member(ctx, None))
 
 
-def is_granted_to_voter(ctx: CommandContext[UnitOfWork], path: str) -> bool:
+def is_command_granted_to_recall_voter(ctx: CommandContext[UnitOfWork], path: str) -> bool:
     """Return whether the command proposes a recall and the caller is entitled to do that."""
     return path == ProposeRecall.path and can_propose_recall(ctx)
 
@@ -73,7 +73,7 @@ def can_propose_recall(ctx: CommandContext[UnitOfWork]) -> bool:
     member = find_own_membership(ctx)
     return member is not None and office_votes.make_office_roll(
         ctx.tx, ctx.group.id, ctx.now, ctx.now
-    ).includes(member.number)
+    ).has_participant(member.number)
 
 
 def require_can_resign(ctx: CommandContext[UnitOfWork]) -> Member:
@@ -115,7 +115,7 @@ def require_other_coordinator(ctx: CommandContext[UnitOfWork], member: Member) -
     """
     if not memberships.is_last_coordinator(ctx.tx, member):
         return
-    if member.person_id == ctx.person_id.id:
+    if member.person_id == ctx.person.id:
         text = Text("You are the only coordinator. Make somebody else coordinator first.")
         if member.mandate_poll_id or office_votes.list_pending(ctx.tx, member.group_id):
             text = Text("You are the only coordinator. Propose a successor first, and members will vote.")
@@ -125,15 +125,18 @@ def require_other_coordinator(ctx: CommandContext[UnitOfWork], member: Member) -
     )
 
 
-def needs_approval(ctx: CommandContext[UnitOfWork], previous: Member | None) -> bool:
+def needs_approval_to_join(ctx: CommandContext[UnitOfWork], previous: Member | None) -> bool:
     """Return whether a coordinator must approve the caller's joining. `previous` is their earlier membership."""
     if ctx.group.join_policy is JoinPolicy.APPROVED or _was_removed(ctx, previous):
         return True
     if ctx.group.join_policy is JoinPolicy.EVERYBODY or (
-        previous is not None and not previous.pending and previous.join_method != JoinMethod.GUEST
+        previous is not None and not previous.is_pending_approval and previous.join_method != JoinMethod.GUEST
     ):
         return False
-    return not _is_in_channel(ctx) or count_join_surge(ctx.tx, ctx.group.id, ctx.group.status, ctx.now) > 0
+    return (
+        not _is_in_channel(ctx)
+        or count_joins_at_daily_limit(ctx.tx, ctx.group.id, ctx.group.status, ctx.now) > 0
+    )
 
 
 def require_not_recently_declined(ctx: CommandContext[UnitOfWork], previous: Member | None) -> None:
@@ -142,7 +145,11 @@ def require_not_recently_declined(ctx: CommandContext[UnitOfWork], previous: Mem
     Raises:
         CommandError: It was. The message names the coordinators.
     """
-    if previous is None or not (previous.pending and previous.removed) or previous.ended_at is None:
+    if (
+        previous is None
+        or not (previous.is_pending_approval and previous.is_removed)
+        or previous.ended_at is None
+    ):
         return
     if ctx.now - previous.ended_at < REAPPLY_DELAY:
         names = [coordinator.name for coordinator in memberships.list_coordinators(ctx.tx, ctx.group.id)]
@@ -160,10 +167,10 @@ def _was_removed(ctx: CommandContext[UnitOfWork], previous: Member | None) -> bo
 
     Removal markers outlive an erasure and have no date, so with several accounts one marker is enough.
     """
-    accounts = [] if ctx.person_id.id is None else linking.list_accounts(ctx.tx, ctx.person_id.id)
-    if previous is not None and (previous.removed or len(accounts) == 1):
-        return previous.removed
-    return erased_accounts.was_removed(ctx.tx, accounts or [ctx.account], ctx.group.id)
+    accounts = [] if ctx.person.id is None else linking.list_accounts(ctx.tx, ctx.person.id)
+    if previous is not None and (previous.is_removed or len(accounts) == 1):
+        return previous.is_removed
+    return erased_accounts.was_removed_from_group(ctx.tx, accounts or [ctx.account], ctx.group.id)
 
 
 def _is_in_channel(ctx: CommandContext[UnitOfWork]) -> bool:
@@ -171,12 +178,12 @@ def _is_in_channel(ctx: CommandContext[UnitOfWork]) -> bool:
     tx, channel = ctx.tx, ctx.request.channel
     channel_group = groups.find_by_channel(tx, str(channel.without_thread))
     group_id = (
-        channel_group.id if channel_group is not None else people.find_shared_channel_group(tx, channel)
+        channel_group.id if channel_group is not None else people.find_shared_channel_group_id(tx, channel)
     )
     return ctx.tx.capabilities.get(ctx.account).has_channels and group_id == ctx.group.id
 
 
-def count_join_surge(tx: UnitOfWork, group_id: int, status: GroupStatus, now: datetime) -> int:
+def count_joins_at_daily_limit(tx: UnitOfWork, group_id: int, status: GroupStatus, now: datetime) -> int:
     """Return how many people joined without approval in the last day, if that has reached the limit.
 
     Returns:
@@ -187,7 +194,8 @@ def count_join_surge(tx: UnitOfWork, group_id: int, status: GroupStatus, now: da
         return 0
     joined = memberships.count_joined_since(tx, group_id, now - DAY)
     if joined < max(
-        MIN_DAILY_JOIN_LIMIT, (memberships.count_members(tx, group_id) - joined) // DAILY_GROWTH_DIVISOR
+        MIN_DAILY_JOIN_LIMIT,
+        (memberships.count_members(tx, group_id) - joined) // MEMBERS_PER_UNAPPROVED_DAILY_JOIN,
     ):
         return 0
     open_until = groups.get_group_row(tx, group_id).join_limit_lifted_until
@@ -218,8 +226,8 @@ def require_email_delivery(ctx: CommandContext[UnitOfWork]) -> WebLinks:
     Raises:
         CommandError: The server cannot send email, or its public URL is unreachable.
     """
-    if ctx.web is None or not ctx.web.can_send_email:
+    if ctx.web_links is None or not ctx.web_links.can_send_email:
         raise CommandError(Text("This server cannot send e-mail yet. Ask the person who runs it."))
-    if ctx.web.unreachable_reason is not None:
-        raise CommandError(Text("{why} Ask the person who runs it.", why=ctx.web.unreachable_reason))
-    return ctx.web
+    if ctx.web_links.unreachable_reason is not None:
+        raise CommandError(Text("{why} Ask the person who runs it.", why=ctx.web_links.unreachable_reason))
+    return ctx.web_links

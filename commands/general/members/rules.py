@@ -12,7 +12,7 @@ STAKEHOLDER_CHANGE_INTERVAL = timedelta(days=90)
 """The minimum time between changes, so that nobody votes for one stakeholder group today and another tomorrow."""
 
 
-def find_next_change_time(changed_at: datetime | None, now: datetime) -> datetime | None:
+def find_next_stakeholder_change_time(changed_at: datetime | None, now: datetime) -> datetime | None:
     """Return when a member may next change their stakeholder group, or None if they may do so now."""
     return (
         None
@@ -21,7 +21,7 @@ def find_next_change_time(changed_at: datetime | None, now: datetime) -> datetim
     )
 
 
-def match_names(text: str, names: Sequence[str]) -> list[int]:
+def list_matching_name_indexes(text: str, names: Sequence[str]) -> list[int]:
     """Return the indexes of the names that equal the text, or else of those that begin with it.
 
     The text and the names must already be normalised.
@@ -71,9 +71,9 @@ def subtract_span(spans: Iterable[TimeSpan], span: TimeSpan) -> list[TimeSpan]:
 # Link codes: 60 bits, written as twelve letters and digits that cannot be confused
 
 LINK_CODE_LIFETIME = timedelta(minutes=10)
-MAX_FAILED_ATTEMPTS = 5
+MAX_FAILED_LINK_ATTEMPTS = 5
 """The number of consecutive wrong codes after which an account is locked out."""
-LOCKOUT_PERIOD = timedelta(minutes=10)
+LINK_LOCKOUT_PERIOD = timedelta(minutes=10)
 
 _ALPHABET = "23456789ABCDEFGHJKLMNPQRSTUVWXYZ"
 
@@ -89,11 +89,11 @@ def hash_link_code(text: str) -> str:
     return sha256("".join(filter(str.isalnum, text.upper())).encode()).hexdigest()
 
 
-def count_failed_attempts(attempts: tuple[int, datetime] | None, now: datetime) -> int:
+def count_failed_link_attempts(attempts: tuple[int, datetime] | None, now: datetime) -> int:
     """Return the number of consecutive wrong codes, which is reset after `LINK_LOCKOUT_PERIOD`.
 
     `attempts` is the stored count with the time of the last attempt, or None if there was none.
     """
-    if attempts is None or now >= attempts[1] + LOCKOUT_PERIOD:
+    if attempts is None or now >= attempts[1] + LINK_LOCKOUT_PERIOD:
         return 0
     return attempts[0]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.framework import hooks
-from bot.framework.feature import Feature, Handler, Lookup, MessageType, PublicAuditText
+from bot.framework.feature import EntityLookup, Feature, Handler, OutboxMessageType, PublicAuditText
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
 from commands.governance.charters import commands, lookup, notifications, permissions, summaries
@@ -25,7 +25,7 @@ feature = Feature[UnitOfWork](
         ),
     ),
     entities=(
-        Lookup(
+        EntityLookup(
             "preset",
             lookup.get_preset,
             lookup.suggest_presets,
@@ -33,13 +33,15 @@ feature = Feature[UnitOfWork](
             related_details={"poll": show.get_charter_poll_details},
         ),
     ),
-    messages=(MessageType(notifications.CHARTER_ADOPTED_MESSAGE, notifications.render_adoption_message),),
-    listeners={BindingPollEnded: adoption.apply_charter_vote},
+    messages=(
+        OutboxMessageType(notifications.CHARTER_ADOPTED_MESSAGE_KIND, notifications.render_adoption_message),
+    ),
+    listeners={BindingPollEnded: adoption.handle_charter_poll_ended},
     hooks=(
         hooks.summary_items({SummarySection.DECIDED: summaries.list_charter_changes}),
         hooks.permission_grant(permissions.can_member_open_poll),
     ),
-    audit={
+    audit_descriptions={
         "charter.adopted": PublicAuditText(Text("Rules changed")),
         "charter.proposed": PublicAuditText(Text("Other rules proposed")),
         "charter.rejected": PublicAuditText(Text("Rules kept after a poll")),

@@ -14,7 +14,7 @@ from bot.errors import invalid_argument, not_found
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
 from bot.i18n import Code, Text, join_and
-from bot.i18n.input_words import matches_text
+from bot.i18n.input_words import matches_any_translation
 from bot.models.charters import Charter, InvalidCharterError, parse_charter
 from bot.models.interactions import Suggestion
 from bot.rendering.phrases import format_charter_title
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
 PRESETS_DIR = Path(__file__).parent / "presets"
-GENERIC_PRESETS = ("majority", "consent", "balanced")
+GENERIC_PRESET_NAMES = ("majority", "consent", "balanced")
 """Presets that are not based on an organisation's published rules. They are listed first."""
 
 
@@ -46,13 +46,13 @@ def load_preset(file: Path) -> Charter:
 @lru_cache(maxsize=1)
 def load_presets() -> Mapping[str, Charter]:
     """Return all presets by name, generic ones first. The files are read only once."""
-    others = sorted({file.stem for file in PRESETS_DIR.glob("*.toml")} - {*GENERIC_PRESETS})
+    others = sorted({file.stem for file in PRESETS_DIR.glob("*.toml")} - {*GENERIC_PRESET_NAMES})
     return MappingProxyType(
-        {name: load_preset(PRESETS_DIR / f"{name}.toml") for name in (*GENERIC_PRESETS, *others)}
+        {name: load_preset(PRESETS_DIR / f"{name}.toml") for name in (*GENERIC_PRESET_NAMES, *others)}
     )
 
 
-def list_similar_names(raw: str) -> list[str]:
+def list_similar_preset_names(raw: str) -> list[str]:
     """List the preset names that contain the input or, if there are none, that resemble it."""
     return [name for name in load_presets() if len(raw) > 1 and raw in name] or get_close_matches(
         raw, load_presets()
@@ -66,10 +66,10 @@ def get_preset(ctx: CommandContext[UnitOfWork], raw: str, is_key: bool) -> Chart
         CommandError: There is no unique match. The message suggests presets.
     """
     query = raw.strip().casefold().replace(" ", "-").replace("_", "-")
-    titled = (preset for preset in load_presets().values() if matches_text(raw, preset.title))
+    titled = (preset for preset in load_presets().values() if matches_any_translation(raw, preset.title))
     if match := load_presets().get(query) or next(titled, None):
         return match
-    similar = [load_presets()[name] for name in list_similar_names(query)]
+    similar = [load_presets()[name] for name in list_similar_preset_names(query)]
     prefixed = [preset for preset in similar if preset.preset.startswith(query)]
     if len(prefixed) == 1:
         return prefixed[0]

@@ -11,7 +11,7 @@ from storage.charters import charters
 from storage.members import people
 from storage.session import UnitOfWork
 
-CHARTER_ADOPTED_MESSAGE = "charter adopted"
+CHARTER_ADOPTED_MESSAGE_KIND = "charter adopted"
 """The message kind of the announcement. Its subject is the charter's key."""
 
 

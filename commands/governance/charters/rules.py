@@ -11,29 +11,29 @@ import re
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Final
 
-from bot.dates.durations import list_term_phrases
+from bot.dates.durations import list_grammar_translations
 from bot.errors import CommandError, ErrorCode, FieldError
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Text, TextArg, join_and
 from bot.models.charter_values import (
-    MIN_VOTERS,
+    MIN_VOTERS_FOR_DECISION,
     AbstentionPolicy,
     AppealStage,
     NonResponsePolicy,
     serialize_charter_value,
 )
-from bot.models.charters import OVERRIDE_SOURCE, SETTING_PARSERS, Charter, PollPolicy, RuleValues
+from bot.models.charters import OVERRIDE_CITATION, SETTING_PARSERS, Charter, PollPolicy, PollRuleValues
 
 
 @frozen
 class CharterOverride:
     """A setting and its unparsed value, for all polls ("minimum") or for one kind ("policy.minimum")."""
 
-    key: str
+    setting_path: str
     raw_value: str
 
     def __str__(self) -> str:
-        return f"{self.key}={self.raw_value}"
+        return f"{self.setting_path}={self.raw_value}"
 
 
 _SEPARATOR_PATTERN: Final = r"(?i)\|(?=\s*[a-z][a-z0-9_.-]*\s*=)"
@@ -70,8 +70,8 @@ _COMPARABLE: Final = (
 def apply_overrides(
     charter: Charter,
     overrides: Sequence[CharterOverride],
-    canonicalize: Callable[[RuleValues], RuleValues],
-    list_loosened: Callable[[RuleValues, RuleValues], tuple[str, ...]],
+    canonicalize: Callable[[PollRuleValues], PollRuleValues],
+    list_loosened: Callable[[PollRuleValues, PollRuleValues], tuple[str, ...]],
 ) -> Charter:
     """Return a copy of a charter with overrides applied.
 
@@ -85,12 +85,12 @@ def apply_overrides(
         CommandError: Overrides are repeated, unknown, malformed or weaker than the preset. All problems are
             reported together.
     """
-    changed, by_key = charter, {override.key: override for override in overrides}
+    changed, by_key = charter, {override.setting_path: override for override in overrides}
     errors: list[LazyText] = []
     for override in overrides:
-        kind, name = _split_key(charter, override.key)
+        kind, name = _split_key(charter, override.setting_path)
         args: dict[str, TextArg] = {"override": Code(str(override))}
-        if by_key[override.key] is not override:
+        if by_key[override.setting_path] is not override:
             errors.append(Text("{override} is said twice. Leave one of them out.", **args))
             continue
         if name not in SETTING_PARSERS:
@@ -110,14 +110,14 @@ def apply_overrides(
             continue
         args |= {"asked": format_setting_value(before), "source": charter.get_source(name, kind)}
         if not _is_weaker(name, value, before, list_loosened):
-            changed = changed.with_setting(kind, name, value, OVERRIDE_SOURCE)
+            changed = changed.with_setting(kind, name, value, OVERRIDE_CITATION)
         elif name in _COMPARABLE:
             errors.append(
                 Text("{override} asks for less than these rules: {asked} ({source}). Ask for more.", **args)
             )
         else:
             errors.append(Text("These rules fix {asked} ({source}). Leave out {override}.", **args))
-    for kind in ("", *changed.kinds):
+    for kind in ("", *changed.policies_by_poll_kind):
         policy, key = changed.get_policy(kind), f"{kind}.usual" if kind else "usual"
         if errors or not policy.minimum or not policy.usual or policy.usual >= policy.minimum:
             continue
@@ -130,7 +130,7 @@ def apply_overrides(
                     source=changed.get_source("minimum", kind),
                 )
             )
-        changed = changed.with_setting(kind, "usual", policy.minimum, OVERRIDE_SOURCE)
+        changed = changed.with_setting(kind, "usual", policy.minimum, OVERRIDE_CITATION)
     if errors:
         raise CommandError(
             errors[0], ErrorCode.MALFORMED, tuple(FieldError("overrides", error) for error in errors)
@@ -139,9 +139,9 @@ def apply_overrides(
 
 
 def _list_setting_keys(charter: Charter) -> Iterator[str]:
-    yield from charter.policy.get_specified()
-    for kind, policy in charter.kinds.items():
-        yield from (f"{kind}.{name}" for name in policy.get_specified())
+    yield from charter.policy.get_specified_settings()
+    for kind, policy in charter.policies_by_poll_kind.items():
+        yield from (f"{kind}.{name}" for name in policy.get_specified_settings())
 
 
 def format_setting_value(value: Any) -> LazyText:
@@ -159,10 +159,12 @@ def _get_current_value(policy: PollPolicy, name: str) -> Any:
 def _split_key(charter: Charter, key: str) -> tuple[str, str]:
     """Split a key into poll kind and setting name. With an unknown kind, the entire key is the name."""
     kind, dot, name = key.rpartition(".")
-    return (kind, name) if not dot or kind in charter.kinds else ("", key)
+    return (kind, name) if not dot or kind in charter.policies_by_poll_kind else ("", key)
 
 
-def _parse_value(name: str, raw: str, before: Any, canonicalize: Callable[[RuleValues], RuleValues]) -> Any:
+def _parse_value(
+    name: str, raw: str, before: Any, canonicalize: Callable[[PollRuleValues], PollRuleValues]
+) -> Any:
     """Parse a setting's value. A threshold keeps its base, such as "of voting", unless one is given.
 
     Raises:
@@ -171,7 +173,7 @@ def _parse_value(name: str, raw: str, before: Any, canonicalize: Callable[[RuleV
     try:
         value = SETTING_PARSERS[name](raw)
     except ValueError:
-        value = SETTING_PARSERS[name](next(iter(list_term_phrases(raw)), raw))  # `7 días`
+        value = SETTING_PARSERS[name](next(iter(list_grammar_translations(raw)), raw))  # `7 días`
     if name not in _THRESHOLDS:
         return value
     if before and " of " not in value:
@@ -180,7 +182,10 @@ def _parse_value(name: str, raw: str, before: Any, canonicalize: Callable[[RuleV
 
 
 def _is_weaker(
-    name: str, value: Any, before: Any, list_loosened: Callable[[RuleValues, RuleValues], tuple[str, ...]]
+    name: str,
+    value: Any,
+    before: Any,
+    list_loosened: Callable[[PollRuleValues, PollRuleValues], tuple[str, ...]],
 ) -> bool:
     """Return whether a value is less strict than the preset's, or changes a setting that is fixed."""
     if before in (None, "", ()) or value == before or name == "usual":
@@ -194,7 +199,9 @@ def _is_weaker(
         is_sooner = value.reduced_after is not None and (
             before.reduced_after is None or value.reduced_after < before.reduced_after
         )
-        return bool(value.share < before.share or 0 < value.reduced_quorum < MIN_VOTERS or is_sooner)
+        return bool(
+            value.share < before.share or 0 < value.reduced_quorum < MIN_VOTERS_FOR_DECISION or is_sooner
+        )
     if name in _THRESHOLDS:
         loosened_names = list_loosened(
             {"method": "vote", "threshold": value}, {"method": "vote", "threshold": before}
@@ -216,7 +223,7 @@ def _is_compatible_stage(stage: AppealStage, before: AppealStage) -> bool:
         stage.time_limit is not None and stage.time_limit <= before.time_limit
     )
     return (
-        stage.body == before.body
+        stage.deciding_body == before.deciding_body
         and in_time
         and (before.min_supporters == 1 or stage.min_supporters <= before.min_supporters)
     )
@@ -227,10 +234,10 @@ def _derive_silence_policy(charter: Charter) -> Charter:
     if charter.policy.methods[0] != "vote":
         return charter
     base = charter.policy.threshold.partition(" of ")[2]
-    silence = NonResponsePolicy.AGAINST if base == "roll" else NonResponsePolicy.NOTHING
-    abstention = AbstentionPolicy.AGAINST if base in ("roll", "cast") else AbstentionPolicy.NOTHING
+    silence = NonResponsePolicy.AGAINST if base == "roll" else NonResponsePolicy.NO_EFFECT
+    abstention = AbstentionPolicy.AGAINST if base in ("roll", "cast") else AbstentionPolicy.PARTICIPATION_ONLY
     if (silence, abstention) == (charter.policy.silence, charter.policy.abstention):
         return charter
-    return charter.with_setting("", "silence", silence, OVERRIDE_SOURCE).with_setting(
-        "", "abstention", abstention, OVERRIDE_SOURCE
+    return charter.with_setting("", "silence", silence, OVERRIDE_CITATION).with_setting(
+        "", "abstention", abstention, OVERRIDE_CITATION
     )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.events import ActionItemChanged, PollEnded
-from bot.framework.feature import Feature, Handler, Job, Lookup, PublicAuditText
+from bot.framework.feature import EntityLookup, Feature, Handler, Job, PublicAuditText
 from bot.framework.summaries import PrivilegedAct, SummarySection
 from bot.i18n import Plural, Text
 from commands.governance.decisions import commands, jobs, lookup, notifications, permissions, summaries
@@ -89,21 +89,21 @@ feature = Feature[UnitOfWork](
         Handler(commands.ListDecisions, show.list_decisions),
     ),
     jobs=(
-        Job(commands.REQUEST_PROGRESS_JOB, "decision", jobs.request_progress_report),
-        Job("decision lapse", "decision", jobs.lapse_appeals),
+        Job(commands.STATUS_REQUEST_JOB_KIND, "decision", jobs.request_quarterly_status_update),
+        Job("decision lapse", "decision", jobs.lapse_unsupported_appeals),
     ),
     entities=(
-        Lookup(
+        EntityLookup(
             "decision",
             lookup.get_decision,
             lookup.suggest_decisions,
-            id_prefix="D",
+            short_id_prefix="D",
             related_details={"poll": show.get_decision_details},
             get_start_time=lambda decision: decision.poll_opened_at,
         ),
         # These values stay raw text, because the valid outcomes and meanings depend on the poll.
-        Lookup("designation", lambda ctx, raw, is_key: raw, lookup.suggest_outcomes, str),
-        Lookup("meaning", lambda ctx, raw, is_key: raw, lookup.suggest_meanings, str),
+        EntityLookup("designation", lambda ctx, raw, is_key: raw, lookup.suggest_outcomes, str),
+        EntityLookup("meaning", lambda ctx, raw, is_key: raw, lookup.suggest_outcome_meanings, str),
     ),
     listeners={
         PollEnded: determination.handle_poll_ended,
@@ -111,10 +111,10 @@ feature = Feature[UnitOfWork](
     },
     hooks=(
         hooks.inbox(
-            notifications.list_pending_determinations,
-            notifications.list_disputes_and_reviews,
-            notifications.list_status_requests,
-            notifications.list_suspension_reviews,
+            notifications.list_determination_inbox_items,
+            notifications.list_dispute_and_review_inbox_items,
+            notifications.list_status_request_inbox_items,
+            notifications.list_suspension_inbox_items,
             precheck=(
                 pending_outcomes.INBOX_QUERY,
                 *decisions.INBOX_QUERIES,
@@ -142,7 +142,7 @@ feature = Feature[UnitOfWork](
             lambda n: Plural("{n} appeal decided", "{n} appeals decided", n=n)
         ),
     },
-    audit={
+    audit_descriptions={
         "decision.adopted": PublicAuditText(Text("Decision recorded")),
         "decision.determined": PublicAuditText(Text("Outcome declared")),
         "decision.unopposed": PublicAuditText(Text("Outcome declared by itself")),

@@ -23,15 +23,15 @@ from storage.decisions.decisions import Decision, DecisionStatus
 from storage.polls.polls import Poll
 
 # Job kinds are stored in the database, so changing one needs a migration.
-REQUEST_PROGRESS_JOB: Final = "decision ask"
+STATUS_REQUEST_JOB_KIND: Final = "decision ask"
 
 
-MAX_TEXT_LENGTH = 4000
+MAX_REASONING_LENGTH = 4000
 """Maximum length of a rationale, challenge, appeal or minority view, in characters."""
 
 
 def _make_text_param(description: Text, label: Text, hint: Text | None = None) -> LongTextParam:
-    return LongTextParam(description=description, label=label, hint=hint, max_length=MAX_TEXT_LENGTH)
+    return LongTextParam(description=description, label=label, hint=hint, max_length=MAX_REASONING_LENGTH)
 
 
 _REASONS_PARAM = _make_text_param(Text("your reasons"), Text("Why?"))

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from bot.framework.context import CommandContext
 from bot.models.members import GroupStatus
-from commands.governance.decisions.commands import REQUEST_PROGRESS_JOB
+from commands.governance.decisions.commands import STATUS_REQUEST_JOB_KIND
 from commands.governance.decisions.handlers.appeals import update_decision_status
-from commands.governance.decisions.handlers.implementation import needs_follow_up, request_status_update
+from commands.governance.decisions.handlers.implementation import needs_status_update, request_status_update
 from commands.governance.decisions.lookup import list_current_appeals, load_implementation_history
 from commands.governance.decisions.rules import STATUS_UPDATE_INTERVAL
 from storage import audit
@@ -18,25 +18,25 @@ from storage.members import people
 from storage.session import UnitOfWork
 
 
-def request_progress_report(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
+def request_quarterly_status_update(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """Ask the facilitators for an implementation update after a quarter without one.
 
     The job repeats until the decision needs no more follow-up or the group is closed.
     """
     is_closed = people.get_group(ctx.tx, decision.group_id).status is GroupStatus.CLOSED
     history = load_implementation_history(ctx.tx, decision)
-    if is_closed or not needs_follow_up(decision, history, history.compute_progress(ctx.now)):
+    if is_closed or not needs_status_update(decision, history, history.compute_progress(ctx.now)):
         implementation.request_status_update(ctx.tx, decision.id, None)
     else:
         request_status_update(ctx, decision, repeat=True)
-        outbox.schedule_job(ctx.tx, REQUEST_PROGRESS_JOB, decision.key, ctx.now + STATUS_UPDATE_INTERVAL)
+        outbox.schedule_job(ctx.tx, STATUS_REQUEST_JOB_KIND, decision.key, ctx.now + STATUS_UPDATE_INTERVAL)
 
 
-def lapse_appeals(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
+def lapse_unsupported_appeals(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """Close the appeals against a decision that did not gather enough support in time."""
     tx = ctx.tx
     for case in list_current_appeals(tx, decision):
-        if case.state == AppealStatus.GATHERING:
+        if case.state == AppealStatus.GATHERING_SUPPORT:
             seq = audit.log_event(ctx, "decision.appeal_lapsed", decision, actor=None)
             appeals.set_case_status(tx, case.id, AppealStatus.LAPSED, None)
             update_decision_status(ctx, decision, seq)

@@ -7,16 +7,16 @@ from collections.abc import Iterable, Sequence
 from bot.errors import CommandError, not_found
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
-from bot.framework.payloads import KEY_MARK
+from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.i18n import Text
 from bot.models.charter_values import AppealStage
 from bot.models.interactions import Suggestion, SystemActor
 from bot.parse.tokenizer import parse_item_id
 from bot.parse.values import uses_entity_keys
-from commands.governance.decisions.models import NO_ITEM, ImplementationHistory
+from commands.governance.decisions.models import WHOLE_DECISION_ITEM_NUMBER, ImplementationHistory
 from commands.governance.decisions.rules import (
     DEFAULT_DESIGNATIONS,
-    find_exclusion_reason,
+    find_designation_exclusion_reason,
     list_appeal_stages,
 )
 from commands.governance.decisions.views import cards
@@ -36,7 +36,7 @@ from storage.session import UnitOfWork
 MAX_SUGGESTIONS = 25
 
 
-ADOPTED, NOT_ADOPTED = "adopted", "not adopted"
+ADOPTED_MEANING, NOT_ADOPTED_MEANING = "adopted", "not adopted"
 """The meanings that can be chosen when a designation does not imply one."""
 
 
@@ -93,7 +93,7 @@ def suggest_outcomes(
     """Suggest the designations that the poll's votes and objections do not contradict."""
     poll = _find_named_poll(ctx)
     outcomes = (
-        list_supported_designations(ctx.tx, poll)
+        list_permissible_designations(ctx.tx, poll)
         if poll is not None and poll.result
         else DEFAULT_DESIGNATIONS
     )
@@ -105,12 +105,16 @@ def suggest_outcomes(
     ]
 
 
-def suggest_meanings(
+def suggest_outcome_meanings(
     ctx: CommandContext[UnitOfWork], raw: str, accepts: SuggestionFilter
 ) -> Sequence[Suggestion]:
     """Suggest meanings, such as "adopted", for designations that do not imply one."""
     poll, query = _find_named_poll(ctx), normalize_name(raw)
-    meanings = _list_meanings(ctx, poll) if poll is not None and poll.result else (ADOPTED, NOT_ADOPTED)
+    meanings = (
+        _list_meanings(ctx, poll)
+        if poll is not None and poll.result
+        else (ADOPTED_MEANING, NOT_ADOPTED_MEANING)
+    )
     return [
         Suggestion(meaning, results.format_consensus_level(meaning))
         for meaning in meanings
@@ -120,8 +124,8 @@ def suggest_meanings(
 
 def _list_meanings(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[str, ...]:
     per_outcome = (
-        determination.list_possible_meanings(poll, outcome)
-        for outcome in list_supported_designations(ctx.tx, poll)
+        determination.list_designation_meanings(poll, outcome)
+        for outcome in list_permissible_designations(ctx.tx, poll)
     )
     return tuple(dict.fromkeys(meaning for choices in per_outcome for meaning in choices))
 
@@ -131,9 +135,9 @@ def _find_named_poll(ctx: CommandContext[UnitOfWork]) -> Poll | None:
     arguments = ctx.request.arguments
     for name in ("poll", "decision"):
         if ctx.group_or_none is not None and (raw := arguments.get(name)):
-            is_key = uses_entity_keys(ctx.request) or raw.startswith(KEY_MARK)
+            is_key = uses_entity_keys(ctx.request) or raw.startswith(ENTITY_KEY_PREFIX)
             try:
-                entity = ctx.registry.entities[name].get(ctx, raw.removeprefix(KEY_MARK), is_key)
+                entity = ctx.registry.entities[name].get(ctx, raw.removeprefix(ENTITY_KEY_PREFIX), is_key)
             except CommandError:
                 return None
             return get_decision_poll(ctx.tx, entity) if isinstance(entity, Decision) else entity
@@ -156,13 +160,13 @@ def list_designations(tx: UnitOfWork, poll: Poll) -> tuple[str, ...]:
     )
 
 
-def list_supported_designations(tx: UnitOfWork, poll: Poll) -> Sequence[str]:
+def list_permissible_designations(tx: UnitOfWork, poll: Poll) -> Sequence[str]:
     """List the poll's designations that its votes and objections do not contradict."""
     designations, evidence = list_designations(tx, poll), determination.collect_evidence(tx, poll)
     return [
         designation
         for designation in designations
-        if find_exclusion_reason(designation, designations, evidence) is None
+        if find_designation_exclusion_reason(designation, designations, evidence) is None
     ]
 
 
@@ -174,18 +178,20 @@ def list_current_appeals(tx: UnitOfWork, decision: Decision) -> list[AppealCase]
 def list_own_appeals(ctx: CommandContext[UnitOfWork], decision: Decision) -> list[AppealCase]:
     """List the caller's challenges and appeals against a decision's current outcome."""
     return [
-        case for case in list_current_appeals(ctx.tx, decision) if case.raised_by == ctx.membership.number
+        case
+        for case in list_current_appeals(ctx.tx, decision)
+        if case.appellant_number == ctx.membership.number
     ]
 
 
 def is_awaiting_acceptance(case: AppealCase) -> bool:
     """Return whether a challenge has a response that its author has neither accepted nor appealed."""
-    return case.state in (AppealStatus.MAINTAINED, AppealStatus.CHANGED) and not case.settled
+    return case.state in (AppealStatus.MAINTAINED, AppealStatus.OUTCOME_CHANGED) and not case.is_settled
 
 
 def filter_open_appeals(cases: Iterable[AppealCase]) -> list[AppealCase]:
     """Return the challenges and appeals that are awaiting a response or a ruling."""
-    return [case for case in cases if case.state == AppealStatus.OPEN and not case.settled]
+    return [case for case in cases if case.state == AppealStatus.OPEN and not case.is_settled]
 
 
 def find_next_appeal_stage(tx: UnitOfWork, decision: Decision) -> tuple[int, AppealStage] | None:
@@ -223,7 +229,7 @@ def load_implementation_history(tx: UnitOfWork, decision: Decision) -> Implement
     """Load the status updates and action item events of a top-level decision."""
     action_items = {
         action_item.number: action_item
-        for action_item in implementation.list_follow_up_items(tx, decision.group_id, decision.poll_id)
+        for action_item in implementation.list_follow_up_action_items(tx, decision.group_id, decision.poll_id)
     }
     events: list[implementation.StatusUpdate | ActionItemEvent] = [
         *implementation.list_status_updates(tx, decision.group_id, decision.number),
@@ -238,13 +244,13 @@ def load_implementation_history(tx: UnitOfWork, decision: Decision) -> Implement
     adopted = {
         item_decision.item_number
         for item_decision in item_decisions or (decision,)
-        if item_decision.adopted and item_decision.state != DecisionStatus.SET_ASIDE
+        if item_decision.is_adopted and item_decision.state != DecisionStatus.SET_ASIDE
     }
-    in_order = [number for number in titles or (NO_ITEM,) if number in adopted]
+    in_order = [number for number in titles or (WHOLE_DECISION_ITEM_NUMBER,) if number in adopted]
     superseded_at = {  # A decision that is superseded in full keeps its history.
         item_decision.item_number: item_decision.changed_at
         for item_decision in item_decisions
-        if item_decision.replaced_by
+        if item_decision.replaced_by_number
         and (decision.is_in_force or item_decision.changed_seq != decision.changed_seq)
     }
     return ImplementationHistory(

@@ -18,9 +18,9 @@ from bot.errors import ParseError
 from bot.framework.params import ChoiceParam
 from bot.frozen import frozen
 from bot.i18n import Text
-from bot.i18n.input_words import compile_localized, keyword_set, matches_text
+from bot.i18n.input_words import compile_localized, keyword_set, matches_any_translation
 from commands.polls.api.results import item_lists
-from storage.action_items import ActionItemEvent, ActionItemView, get_past_state
+from storage.action_items import ActionItemEvent, ActionItemView, get_view_as_of
 from storage.decisions.implementation import StatusUpdate
 
 
@@ -71,7 +71,7 @@ _STATUS_PARAM: Final = ChoiceParam(
 # Parsing status updates
 
 NO_CHANGE_KEYWORD: Final = "nothing new"
-REMAINING_ITEMS: Final = "others"
+REMAINING_ITEMS_MARKER: Final = "others"
 _ITEM_NUMBERS_ERROR: Final = Text("Which parts? Write numbers, such as 2, 5, 12 to 15.")
 StatusAssignments = tuple[tuple[ImplementationStatus, str], ...]
 """Pairs of a status and the items that it applies to. An empty tuple means that nothing has changed.
@@ -95,7 +95,7 @@ def parse_status_assignments(raw: str) -> StatusAssignments:
         ParseError: A status is unknown, or it is unclear which items it applies to.
     """
     raw = re.sub(r"(?i)\b[pd]-[0-9]+\.(?=[0-9])", "", raw).translate(_TO_ASCII_PUNCTUATION).strip()
-    if raw.casefold() in _NO_CHANGE_KEYWORDS or matches_text(raw, "Nothing new"):
+    if raw.casefold() in _NO_CHANGE_KEYWORDS or matches_any_translation(raw, "Nothing new"):
         return ()
     assignments = tuple(
         _parse_assignment(clause.strip())
@@ -104,7 +104,7 @@ def parse_status_assignments(raw: str) -> StatusAssignments:
     )
     if not assignments or (len(assignments) > 1 and not all(items for _, items in assignments)):
         raise ParseError(_ITEM_NUMBERS_ERROR)
-    if sum(items == REMAINING_ITEMS for _, items in assignments) > 1:
+    if sum(items == REMAINING_ITEMS_MARKER for _, items in assignments) > 1:
         raise ParseError(Text("Only one state can be for the others."))
     return assignments
 
@@ -134,11 +134,11 @@ def _parse_assignment(clause: str) -> tuple[ImplementationStatus, str]:
 def _parse_item_numbers(raw: str) -> str:
     """Return a normalised list of item numbers, `REMAINING_ITEMS_MARKER`, or "" if the text is neither."""
     if raw and (
-        item_lists.is_remaining_items(raw)
-        or matches_text(raw, REMAINING_ITEMS)
+        item_lists.refers_to_remaining_items(raw)
+        or matches_any_translation(raw, REMAINING_ITEMS_MARKER)
         or raw.casefold() in _ALL_ITEMS_KEYWORDS
     ):
-        return REMAINING_ITEMS
+        return REMAINING_ITEMS_MARKER
     numbers = compile_localized(_ITEM_NUMBERS_PATTERN).fullmatch(raw)
     return (
         compile_localized(r"\s{and}\s").sub(", ", compile_localized(r"\s{to}\s").sub("-", numbers[1]))
@@ -149,7 +149,7 @@ def _parse_item_numbers(raw: str) -> str:
 
 # Deriving progress from the audit log
 
-NO_ITEM: Final = ""
+WHOLE_DECISION_ITEM_NUMBER: Final = ""
 """The item number that stands for an entire decision."""
 
 
@@ -161,9 +161,9 @@ class ItemProgress:
     updated_at: datetime | None = None
     """The time of the latest status update or action item that affected the item."""
     note: str = ""
-    action_items: tuple[ActionItemView, ...] = ()
+    open_action_items: tuple[ActionItemView, ...] = ()
     """The item's open action items, earliest due date first."""
-    needs_confirmation: bool = False
+    needs_completion_confirmation: bool = False
     """Whether its last action item is complete and no facilitator has updated the status since."""
 
 
@@ -172,33 +172,35 @@ class ImplementationProgress:
     """A snapshot of a decision's implementation at one point in time."""
 
     as_of: datetime
-    items: Mapping[str, ItemProgress]
+    progress_by_item: Mapping[str, ItemProgress]
     """The adopted items by number, in order. Empty if there is nothing to implement."""
-    overdue: tuple[tuple[str, ActionItemView], ...] = ()
+    overdue_action_items: tuple[tuple[str, ActionItemView], ...] = ()
     """Overdue action items, each with its item number, which is empty if it concerns all items."""
     updated_at: datetime | None = None
     """The time of the latest status update, including one that reported no change."""
-    note: str = ""
+    latest_note: str = ""
     """The note of the latest status update."""
 
     def list_item_numbers(self, status: ImplementationStatus) -> list[str]:
         """List the numbers of the items that have a given status."""
-        return [number for number, item in self.items.items() if item.status is status]
+        return [number for number, item in self.progress_by_item.items() if item.status is status]
 
     @property
     def is_open(self) -> bool:
         """Whether any item has not started or is in progress."""
-        return any(item.status.is_open for item in self.items.values())
+        return any(item.status.is_open for item in self.progress_by_item.values())
 
     @property
     def is_tracked(self) -> bool:
         """Whether a status update or an action item has affected it. Many decisions need no work."""
-        return bool(self.items and self.overdue) or any(item.updated_at for item in self.items.values())
+        return bool(self.progress_by_item and self.overdue_action_items) or any(
+            item.updated_at for item in self.progress_by_item.values()
+        )
 
     @property
     def status(self) -> ImplementationStatus:
         """The overall status: open while any item is open, and implemented only if every item is."""
-        statuses = {item.status for item in self.items.values()}
+        statuses = {item.status for item in self.progress_by_item.values()}
         if self.is_open:
             return (
                 ImplementationStatus.NOT_STARTED
@@ -224,12 +226,12 @@ class ImplementationHistory:
 
     item_titles: Mapping[str, str]
     """Titles of all items by number, including those not adopted. Empty for a decision without items."""
-    adopted_items: Sequence[str]
-    superseded_at: Mapping[str, datetime]
+    adopted_item_numbers: Sequence[str]
+    superseded_at_by_item: Mapping[str, datetime]
     """The time at which each individually superseded item stopped counting, by item number."""
     events: Sequence[StatusUpdate | ActionItemEvent]
     """Status updates and action item events, oldest first."""
-    action_items: Mapping[int, ActionItemView]
+    action_items_by_number: Mapping[int, ActionItemView]
     """The decision's action items by number."""
 
     def compute_progress(self, as_of: datetime) -> ImplementationProgress:
@@ -238,8 +240,10 @@ class ImplementationHistory:
         An action item can only move its item from "not started" to "in progress". Facilitators set every
         other status.
         """
-        superseded = {number for number, when in self.superseded_at.items() if when <= as_of}
-        reported = {number: ItemProgress() for number in self.adopted_items if number not in superseded}
+        superseded = {number for number, when in self.superseded_at_by_item.items() if when <= as_of}
+        reported = {
+            number: ItemProgress() for number in self.adopted_item_numbers if number not in superseded
+        }
         reported_seq = dict.fromkeys(reported, 0)
         started: dict[int, ActionItemEvent] = {}
         ended: dict[int, ActionItemEvent] = {}
@@ -256,16 +260,16 @@ class ImplementationHistory:
                     for number, done in ended.items()
                 }
             elif event.kind == "action.completed":
-                ended.setdefault(event.number, event)
+                ended.setdefault(event.action_item_number, event)
             elif not event.is_reschedule:
-                ended.pop(event.number, None)
-                started.pop(event.number, None)
+                ended.pop(event.action_item_number, None)
+                started.pop(event.action_item_number, None)
                 if event.kind != "action.cancelled":
-                    started[event.number] = event
+                    started[event.action_item_number] = event
         moves = [event for event in self.events if isinstance(event, ActionItemEvent) and event.is_reschedule]
         still_open = sorted(
             (
-                get_past_state(self.action_items[number], moves, as_of)
+                get_view_as_of(self.action_items_by_number[number], moves, as_of)
                 for number in started.keys() - ended.keys()
             ),
             key=lambda action_item: (
@@ -284,7 +288,8 @@ class ImplementationHistory:
             start_times = [
                 event.created_at
                 for event in started.values()
-                if self._get_item_number(event.number) == number and event.seq > reported_seq[number]
+                if self._get_item_number(event.action_item_number) == number
+                and event.seq > reported_seq[number]
             ]
             if item.status.is_open and (
                 start_times or (open_for_item and item.status is ImplementationStatus.NOT_STARTED)
@@ -295,19 +300,22 @@ class ImplementationHistory:
                     updated_at=max(start_times, default=item.updated_at),
                 )
             is_unanswered = any(
-                event.kind and self._get_item_number(event.number) == number for event in ended.values()
+                event.kind and self._get_item_number(event.action_item_number) == number
+                for event in ended.values()
             )
             needs_confirmation = (
                 is_unanswered and not open_for_item and item.status is ImplementationStatus.IN_PROGRESS
             )
-            items[number] = replace(item, action_items=open_for_item, needs_confirmation=needs_confirmation)
+            items[number] = replace(
+                item, open_action_items=open_for_item, needs_completion_confirmation=needs_confirmation
+            )
         open_numbers = {number for number, item in items.items() if item.status.is_open}
         overdue = tuple(
             (number, action_item)
             for action_item in still_open
             if action_item.due_at is not None and action_item.due_at <= as_of
             if (number := self._get_item_number(action_item.number)) in open_numbers
-            or (number == NO_ITEM and open_numbers)
+            or (number == WHOLE_DECISION_ITEM_NUMBER and open_numbers)
         )
         return ImplementationProgress(
             as_of,
@@ -319,7 +327,9 @@ class ImplementationHistory:
 
     def _get_item_number(self, action_number: int) -> str:
         return (
-            self.action_items[action_number].poll_short_id.partition(".")[2] if self.item_titles else NO_ITEM
+            self.action_items_by_number[action_number].poll_short_id.partition(".")[2]
+            if self.item_titles
+            else WHOLE_DECISION_ITEM_NUMBER
         )
 
     def _parse_statuses(self, update: StatusUpdate) -> dict[str, ImplementationStatus]:
@@ -329,7 +339,7 @@ class ImplementationHistory:
         """
         facts, item = json.loads(update.body).get("facts", {}), update.subject.partition(".")[2]
         named = (
-            {facts["state"]: [item] if item else self.adopted_items}
+            {facts["state"]: [item] if item else self.adopted_item_numbers}
             if "state" in facts
             else facts.get("parts", {})
         )

@@ -10,7 +10,7 @@ from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Plural, Text
 from bot.rendering.phrases import join_lines, list_with_overflow, with_group_name
 from commands.governance.decisions.commands import ReviewSuspendedItems, SuspendedItemChoice
-from commands.governance.decisions.handlers.implementation import needs_follow_up
+from commands.governance.decisions.handlers.implementation import needs_status_update
 from commands.governance.decisions.lookup import can_appeal_further, load_implementation_history
 from commands.governance.decisions.permissions import list_challenge_responders, list_neutral_facilitators
 from commands.governance.decisions.views import cards
@@ -27,27 +27,27 @@ from storage.members.memberships import Member
 from storage.polls import pending_outcomes, polls
 from storage.session import UnitOfWork
 
-MAX_ITEMS_PER_KIND = 10
+MAX_INBOX_ITEMS_PER_TYPE = 10
 """Maximum number of pending outcomes, of disputes and of reviews in an inbox."""
 
 
-MAX_QUESTIONS: Final = 5
+MAX_FOLLOW_UP_INBOX_ITEMS: Final = 5
 """Maximum number of requests for a status update, and of suspension reviews, in an inbox."""
 
 
 MAX_NAMED_ACTION_ITEMS = 3
 
 
-def list_pending_determinations(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_determination_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each poll whose outcome the caller should determine.
 
     After the deadline, everyone who is allowed to determine it is asked. Coordinators are notified if
     nobody is eligible.
     """
-    tx, person_id = ctx.tx, ctx.person_id.id
+    tx, person_id = ctx.tx, ctx.person.id
     if person_id is None:
         return
-    for pending in pending_outcomes.list_for_facilitator(tx, person_id, MAX_ITEMS_PER_KIND):
+    for pending in pending_outcomes.list_for_facilitator(tx, person_id, MAX_INBOX_ITEMS_PER_TYPE):
         poll, membership = (
             polls.find_in_any_group(tx, pending.poll_key),
             memberships.find_latest(tx, pending.group_id, person_id),
@@ -63,20 +63,20 @@ def list_pending_determinations(ctx: CommandContext[UnitOfWork]) -> Iterable[Inb
                 poll, determination.collect_evidence(tx, poll), pending.due_at
             )
         elif membership.is_coordinator and not eligible:
-            yield cards.render_no_declarer_notice(poll)
+            yield cards.render_no_determiner_notice(poll)
 
 
-def list_disputes_and_reviews(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_dispute_and_review_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield inbox items for the challenges, responses, appeals and reviews that need the caller."""
-    if ctx.person_id.id is None:
+    if ctx.person.id is None:
         return
-    for decision in decisions.list_disputed(ctx.tx, ctx.person_id.id, MAX_ITEMS_PER_KIND):
-        membership = memberships.find_latest(ctx.tx, decision.group_id, ctx.person_id.id)
+    for decision in decisions.list_disputed(ctx.tx, ctx.person.id, MAX_INBOX_ITEMS_PER_TYPE):
+        membership = memberships.find_latest(ctx.tx, decision.group_id, ctx.person.id)
         if membership is not None:
             yield from _list_dispute_items(ctx, decision, membership)
     yield from map(
         cards.render_review_request,
-        decisions.list_due_for_review(ctx.tx, ctx.person_id.id, ctx.now, MAX_ITEMS_PER_KIND),
+        decisions.list_due_for_review(ctx.tx, ctx.person.id, ctx.now, MAX_INBOX_ITEMS_PER_TYPE),
     )
 
 
@@ -88,49 +88,49 @@ def _list_dispute_items(
         list_neutral_facilitators(ctx.tx, decision) if decision.state == DecisionStatus.APPEALED else [],
     )
     for case in appeals.filter_current_cases(appeals.list_for_decision(ctx.tx, decision.id)):
-        if case.settled:
+        if case.is_settled:
             continue
         is_overdue = case.due_at is not None and ctx.now >= case.due_at
         match AppealStatus(case.state):
             case AppealStatus.OPEN if case.level and number in neutral:
                 yield cards.render_ruling_request(decision, case)
-            case AppealStatus.OPEN if case.level and is_overdue and number == case.raised_by:
+            case AppealStatus.OPEN if case.level and is_overdue and number == case.appellant_number:
                 yield cards.render_overdue_appeal(decision, can_appeal=can_appeal_further(ctx.tx, decision))
             case AppealStatus.OPEN if case.level and membership.is_coordinator and not neutral:
                 yield cards.render_no_adjudicator_notice(decision, case)
             case AppealStatus.OPEN if not case.level and number in list_challenge_responders(
                 ctx.tx, decision
             ):
-                yield cards.render_challenge_request(decision, case)
-            case AppealStatus.OPEN if not case.level and is_overdue and number == case.raised_by:
-                yield cards.render_challenge_response(decision, case)
-            case AppealStatus.MAINTAINED | AppealStatus.CHANGED if (
-                number == case.raised_by and decision.state == DecisionStatus.ANSWERED
+                yield cards.render_challenge_response_request(decision, case)
+            case AppealStatus.OPEN if not case.level and is_overdue and number == case.appellant_number:
+                yield cards.render_challenge_response_notice(decision, case)
+            case AppealStatus.MAINTAINED | AppealStatus.OUTCOME_CHANGED if (
+                number == case.appellant_number and decision.state == DecisionStatus.ANSWERED
             ):
-                yield cards.render_challenge_response(decision, case)
+                yield cards.render_challenge_response_notice(decision, case)
             case _:
                 pass
 
 
-def list_status_requests(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_status_request_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each decision on which the caller is asked for a status update."""
-    if ctx.person_id.id is None:
+    if ctx.person.id is None:
         return
-    for decision in implementation.list_needing_update(ctx.tx, ctx.person_id.id, MAX_QUESTIONS):
+    for decision in implementation.list_needing_update(ctx.tx, ctx.person.id, MAX_FOLLOW_UP_INBOX_ITEMS):
         history = load_implementation_history(ctx.tx, decision)
         progress = history.compute_progress(ctx.now)
-        if needs_follow_up(decision, history, progress):
+        if needs_status_update(decision, history, progress):
             yield views.render_status_request(
                 decision,
                 history,
                 progress,
-                groups.get_other_group_name(ctx.tx, ctx.group_or_none, decision.group_id),
+                groups.get_name_unless_current(ctx.tx, ctx.group_or_none, decision.group_id),
             )
 
 
-def list_suspension_reviews(ctx: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
+def list_suspension_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
     """Yield inbox items that ask a facilitator to keep or cancel suspended action items."""
-    for key in action_items.list_decisions_to_review(ctx.tx, ctx.person_id.id or 0, MAX_QUESTIONS):
+    for key in action_items.list_decisions_to_review(ctx.tx, ctx.person.id or 0, MAX_FOLLOW_UP_INBOX_ITEMS):
         decision = decisions.find_by_key(ctx.tx, key)
         assert decision is not None, "a decision is never deleted"
         suspended = action_items.list_suspended(ctx.tx, decision.group_id, key)
@@ -153,11 +153,11 @@ def list_suspension_reviews(ctx: CommandContext[UnitOfWork]) -> Iterator[InboxIt
                 decision, Text("Keep them"), ReviewSuspendedItems.path, choice=SuspendedItemChoice.KEEP.value
             ),
         )
-        group_name = groups.get_other_group_name(ctx.tx, ctx.group_or_none, decision.group_id)
+        group_name = groups.get_name_unless_current(ctx.tx, ctx.group_or_none, decision.group_id)
         title = Text("{title}", title=Bold(decision.question))
         yield InboxItem(
             with_group_name(group_name, join_lines(title, text)),
             buttons,
-            key=f"{key} actions",
-            page=decision.short_id,
+            entity_key_override=f"{key} actions",
+            web_link_target=decision.short_id,
         )

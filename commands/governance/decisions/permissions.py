@@ -36,7 +36,7 @@ from storage.session import UnitOfWork
 def require_in_force(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """Check that a decision has been neither superseded nor set aside."""
     if decision.state == DecisionStatus.SUPERSEDED:
-        raise CommandError(Text("D-{later} has replaced this decision.", later=decision.replaced_by))
+        raise CommandError(Text("D-{later} has replaced this decision.", later=decision.replaced_by_number))
     if not decision.is_in_force:
         raise CommandError(Text("This outcome was set aside."))
 
@@ -62,9 +62,9 @@ def require_can_determine(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
         text = Text(
             "{name} has declared the outcome already.", name=phrases.name_or_erased(decision.declarer_name)
         )
-        if decision.declared_by == ctx.membership.number:
+        if decision.declarer_number == ctx.membership.number:
             text = Text("You have declared the outcome already.")
-        elif not decision.declared_by:
+        elif not decision.declarer_number:
             text = Text("Nobody objected, so the outcome was declared by itself.")
         raise CommandError(text, buttons=(show,))
     if (
@@ -85,7 +85,7 @@ def _require_determined_by_another(ctx: CommandContext[UnitOfWork], decision: De
     require_in_force(ctx, decision)
     if not decision.is_declared:
         raise CommandError(Text("The votes decided this. You can add a minority view."))
-    if ctx.membership.number == decision.declared_by:
+    if ctx.membership.number == decision.declarer_number:
         raise permission_denied(Text("You declared this outcome yourself."))
 
 
@@ -131,7 +131,7 @@ def require_can_respond_to_challenge(ctx: CommandContext[UnitOfWork], decision: 
     if ctx.membership.number in list_challenge_responders(ctx.tx, decision):
         return
     is_overdue = any(case.due_at is not None and ctx.now >= case.due_at for case in challenges)
-    has_left = memberships.find_by_number(ctx.tx, decision.group_id, decision.declared_by) is None
+    has_left = memberships.find_by_number(ctx.tx, decision.group_id, decision.declarer_number) is None
     if not (is_overdue or has_left) or ctx.membership.number not in list_neutral_facilitators(
         ctx.tx, decision, for_appeal=False
     ):
@@ -146,9 +146,9 @@ def list_challenge_responders(tx: UnitOfWork, decision: Decision) -> list[int]:
     This is the person who determined the outcome. For an automatic determination, it is everyone who could
     have made it except the challengers, or else the neutral facilitators.
     """
-    if decision.declared_by:
-        return [decision.declared_by]
-    challengers = {case.raised_by for case in list_current_appeals(tx, decision)}
+    if decision.declarer_number:
+        return [decision.declarer_number]
+    challengers = {case.appellant_number for case in list_current_appeals(tx, decision)}
     eligible = (
         membership.number
         for membership in determination.list_determiners(tx, get_decision_poll(tx, decision))
@@ -172,17 +172,19 @@ def require_can_appeal(ctx: CommandContext[UnitOfWork], decision: Decision) -> N
     deadline passed without either.
     """
     _require_determined_by_another(ctx, decision)
-    own_cases = [case for case in list_own_appeals(ctx, decision) if not case.settled]
+    own_cases = [case for case in list_own_appeals(ctx, decision) if not case.is_settled]
     if not own_cases and decision.state != DecisionStatus.APPEALED:
         raise CommandError(
             Text("An appeal goes against the answer to a challenge. Challenge the outcome first.")
         )
-    if not own_cases or own_cases[-1].state == AppealStatus.GATHERING:
+    if not own_cases or own_cases[-1].state == AppealStatus.GATHERING_SUPPORT:
         raise CommandError(Text("There is an appeal against this outcome already."))
     last = own_cases[-1]
     if last.state == AppealStatus.OPEN and last.due_at is not None and ctx.now < last.due_at:
         name = (
-            phrases.format_appeal_body(last.body) if last.level else results.format_determiner_name(decision)
+            phrases.format_appeal_body(last.appeal_body)
+            if last.level
+            else results.format_determiner_name(decision)
         )
         raise CommandError(
             Text("{name} has until {due} to answer.", name=name, due=ShortDateTime(last.due_at))
@@ -196,15 +198,17 @@ def require_can_appeal(ctx: CommandContext[UnitOfWork], decision: Decision) -> N
 def require_can_support_appeal(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """Check that an appeal is gathering support and that the caller may add theirs."""
     gathering = [
-        case for case in list_current_appeals(ctx.tx, decision) if case.state == AppealStatus.GATHERING
+        case
+        for case in list_current_appeals(ctx.tx, decision)
+        if case.state == AppealStatus.GATHERING_SUPPORT
     ]
     if not gathering:
         raise CommandError(Text("No appeal needs support here."))
     appeal, number = gathering[-1], ctx.membership.number
-    if number == decision.declared_by:
+    if number == decision.declarer_number:
         raise permission_denied(Text("You declared this outcome yourself."))
     if number in (
-        appeal.raised_by,
+        appeal.appellant_number,
         *(supporter.participant for supporter in appeals.list_supporters(ctx.tx, appeal.id)),
     ):
         raise CommandError(Text("You support this appeal already."))
@@ -229,14 +233,14 @@ def list_neutral_facilitators(tx: UnitOfWork, decision: Decision, *, for_appeal:
     Anyone who determined or disputed the outcome, proposed the poll, objected or declared an interest is
     involved. With `for_appeal`, so is anyone who responded to a challenge.
     """
-    involved = {decision.declared_by}
+    involved = {decision.declarer_number}
     for case in appeals.list_for_decision(tx, decision.id):
         involved |= {
-            case.raised_by,
+            case.appellant_number,
             *(supporter.participant for supporter in appeals.list_supporters(tx, case.id)),
         }
         if for_appeal and not case.level:
-            involved.add(case.responded_by)
+            involved.add(case.responder_number)
     poll = get_decision_poll(tx, decision)
     numbers = (membership.number for membership in memberships.list_facilitators(tx, decision.group_id))
     return [
@@ -279,7 +283,10 @@ def get_implementable_decision(ctx: CommandContext[UnitOfWork], decision: Decisi
     parent = find_parent_decision(ctx.tx, decision)
     if parent is None:
         raise CommandError(Text("Declare the outcome of all parts first."))
-    if not decision.adopted or not results.get_outcome(ctx.tx, get_decision_poll(ctx.tx, decision)).adopted:
+    if (
+        not decision.is_adopted
+        or not results.get_outcome(ctx.tx, get_decision_poll(ctx.tx, decision)).is_adopted
+    ):
         raise CommandError(Text("This was not adopted, so there is nothing to carry out."))
     return parent
 

@@ -42,7 +42,7 @@ DEFAULT_DESIGNATIONS: Final = ("consensus", "rough consensus", "strong support",
 """The designations that apply if the charter names none."""
 
 
-class ExclusionReason:
+class DesignationExclusionText:
     """Messages that explain why the votes and objections rule out a designation."""
 
     OPPOSED = Text("Somebody is against it.")
@@ -58,7 +58,7 @@ class ExclusionReason:
     NO_QUORUM = Text("Too few voted.")
 
 
-def find_exclusion_reason(
+def find_designation_exclusion_reason(
     outcome: str, designations: Sequence[str], evidence: determination.ConsensusEvidence
 ) -> Text | None:
     """Return why the votes and objections contradict a designation, or None if they do not.
@@ -70,55 +70,74 @@ def find_exclusion_reason(
         designations: All designations of the charter. They decide how "consensus" is understood.
         evidence: The poll's votes, objections and comments.
     """
-    against, supporters = evidence.against, evidence.in_favor
+    against, supporters = evidence.against_count, evidence.in_favor_count
     if supporters is not None and evidence.silence_is_consent:
-        supporters += evidence.silent
-    sustained = evidence.open_objections + evidence.overruled_objections > 0
+        supporters += evidence.silent_count
+    sustained = evidence.open_objection_count + evidence.overruled_objection_count > 0
     opposed = sustained or bool(against)
     unopposed = not opposed and against is not None
     lacks_majority = supporters is not None and against is not None and supporters <= against
     checks: tuple[tuple[bool, Text], ...] = ()
     match outcome:
         case "full consensus":
-            checks = (opposed, ExclusionReason.OPPOSED), (supporters == 0, ExclusionReason.UNSUPPORTED)
+            checks = (
+                (opposed, DesignationExclusionText.OPPOSED),
+                (supporters == 0, DesignationExclusionText.UNSUPPORTED),
+            )
         case "unanimity":
-            missing = evidence.in_favor is not None and evidence.in_favor < evidence.eligible
-            checks = (opposed, ExclusionReason.OPPOSED), (missing, ExclusionReason.NOT_UNANIMOUS)
+            missing = (
+                evidence.in_favor_count is not None and evidence.in_favor_count < evidence.eligible_count
+            )
+            checks = (
+                (opposed, DesignationExclusionText.OPPOSED),
+                (missing, DesignationExclusionText.NOT_UNANIMOUS),
+            )
         case "consensus" if "dissent" in designations:
             checks = (
-                (sustained, ExclusionReason.OBJECTION_SUSTAINED),
-                (evidence.in_favor == 0, ExclusionReason.UNSUPPORTED),
+                (sustained, DesignationExclusionText.OBJECTION_SUSTAINED),
+                (evidence.in_favor_count == 0, DesignationExclusionText.UNSUPPORTED),
             )
         case "dissent":
-            checks = ((not sustained, ExclusionReason.NO_OBJECTION),)
+            checks = ((not sustained, DesignationExclusionText.NO_OBJECTION),)
         case "consensus":
             checks = (
-                (supporters == 0, ExclusionReason.UNSUPPORTED),
-                (lacks_majority, ExclusionReason.NO_MAJORITY),
+                (supporters == 0, DesignationExclusionText.UNSUPPORTED),
+                (lacks_majority, DesignationExclusionText.NO_MAJORITY),
             )
         case "strong support but significant opposition":
-            checks = (unopposed, ExclusionReason.UNOPPOSED), (lacks_majority, ExclusionReason.NO_MAJORITY)
+            checks = (
+                (unopposed, DesignationExclusionText.UNOPPOSED),
+                (lacks_majority, DesignationExclusionText.NO_MAJORITY),
+            )
         case "divergence":
             checks = (
                 (
                     unopposed and bool(supporters) and not evidence.has_too_few_votes,
-                    ExclusionReason.UNOPPOSED,
+                    DesignationExclusionText.UNOPPOSED,
                 ),
             )
         case "minority view":
             has_majority = supporters is not None and not lacks_majority and not evidence.has_too_few_votes
-            checks = (supporters == 0, ExclusionReason.UNSUPPORTED), (has_majority, ExclusionReason.MAJORITY)
+            checks = (
+                (supporters == 0, DesignationExclusionText.UNSUPPORTED),
+                (has_majority, DesignationExclusionText.MAJORITY),
+            )
         case "rough consensus":
             # RFC 7282: all issues are addressed, but not necessarily accommodated. No votes are required,
             # because support may come from elsewhere, such as a mailing list, as the chair's rationale
             # explains.
-            checks = ((evidence.unanswered_objections > 0, ExclusionReason.UNANSWERED_OBJECTION),)
+            checks = (
+                (evidence.unanswered_objection_count > 0, DesignationExclusionText.UNANSWERED_OBJECTION),
+            )
         case _:
             pass
     if outcome in _REQUIRING_QUORUM:
-        checks = ((evidence.has_too_few_votes, ExclusionReason.NO_QUORUM), *checks)
+        checks = ((evidence.has_too_few_votes, DesignationExclusionText.NO_QUORUM), *checks)
     if is_adopting_designation(outcome):
-        checks = (*checks, (evidence.unanswered_comments > 0, ExclusionReason.UNANSWERED_COMMENT))
+        checks = (
+            *checks,
+            (evidence.unanswered_comment_count > 0, DesignationExclusionText.UNANSWERED_COMMENT),
+        )
     return next((reason for applies, reason in checks if applies), None)
 
 

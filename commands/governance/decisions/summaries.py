@@ -15,7 +15,7 @@ from bot.rendering.phrases import with_label
 from commands.governance.decisions.handlers import web_pages
 from commands.governance.decisions.lookup import get_decision_poll, load_implementation_history
 from commands.governance.decisions.models import (
-    NO_ITEM,
+    WHOLE_DECISION_ITEM_NUMBER,
     ImplementationHistory,
     ImplementationProgress,
     ImplementationStatus,
@@ -35,12 +35,14 @@ def list_upcoming_deadlines(context: SummaryContext[UnitOfWork]) -> Iterable[Sum
         due_at, card = pending.due_at, ("poll card", pending.poll_key)
         if due_at < context.until:
             text, urgent = Text("The outcome is due {due}.", due=RelativeTime(due_at)), due_at <= context.now
-            yield SummaryItem(due_at, text, is_urgent=urgent, title=pending.question, card=card)
+            yield SummaryItem(due_at, text, is_urgent=urgent, title=pending.question, card_kind_and_key=card)
     for decision in decisions.list_with_upcoming_dates(context.tx, context.group.id, context.now):
         review_at = decision.review_at
         if review_at is not None and context.now < review_at < context.until and decision.is_in_force:
             text = Text("Review {due}.", due=RelativeTime(review_at))
-            yield SummaryItem(review_at, text, title=decision.question, card=("poll card", decision.poll_key))
+            yield SummaryItem(
+                review_at, text, title=decision.question, card_kind_and_key=("poll card", decision.poll_key)
+            )
 
 
 def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
@@ -49,7 +51,9 @@ def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
         poll = polls.find_in_any_group(context.tx, pending.poll_key)
         if poll is not None:
             text = Text("The outcome is due {due}.", due=RelativeTime(pending.due_at))
-            yield SummaryItem(pending.since, text, title=pending.question, agenda_ids=poll.short_id)
+            yield SummaryItem(
+                pending.pending_since, text, title=pending.question, agenda_short_ids=poll.short_id
+            )
     for decision in decisions.list_with_upcoming_dates(context.tx, context.group.id, context.since):
         review_at = decision.review_at
         if review_at is not None and review_at < context.until and decision.is_in_force:
@@ -57,7 +61,7 @@ def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
                 review_at,
                 Text("Review {due}.", due=RelativeTime(review_at)),
                 title=decision.question,
-                agenda_ids=decision.poll_short_id,
+                agenda_short_ids=decision.poll_short_id,
             )
 
 
@@ -79,7 +83,7 @@ def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iter
                 sequence=0,
                 title=Text("Outcome is due: {question}", question=pending.question),
                 starts_at=pending.due_at,
-                updated_at=pending.since,
+                updated_at=pending.pending_since,
                 created_at=poll.opens_at,
             )
     for decision in decisions.list_with_upcoming_dates(tx, group_id, since):
@@ -99,7 +103,7 @@ def _list_decisions_in_period(
     context: SummaryContext[UnitOfWork],
 ) -> Iterable[tuple[Decision, PollOutcome, ImplementationHistory, ImplementationProgress]]:
     """Yield the period's decisions and earlier ones still worked on, with their progress at its end."""
-    tx, public = context.tx, context.is_outsider
+    tx, public = context.tx, context.is_for_outsider
     for row in closed.list_decided_between(
         tx, context.group.id, context.since, context.until, context.visible_since
     ):
@@ -120,7 +124,9 @@ def list_implementation_lines(context: SummaryContext[UnitOfWork]) -> Iterable[S
     for decision, outcome, _, progress in _list_decisions_in_period(context):
         status = views.format_brief_progress(progress)
         text = Text("{word} {text}", word=outcome.short_text, text=status) if status else outcome.short_text
-        yield SummaryItem(decision.decided_at, text, title=decision.question, agenda_ids=decision.short_id)
+        yield SummaryItem(
+            decision.decided_at, text, title=decision.question, agenda_short_ids=decision.short_id
+        )
 
 
 def list_decision_totals(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
@@ -130,13 +136,13 @@ def list_decision_totals(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
     still worked on and one for the items of multipart decisions. Outcomes that were set aside on appeal are
     not counted.
     """
-    rows = [row for row in _list_decisions_in_period(context) if row[1].adopted is not None]
+    rows = [row for row in _list_decisions_in_period(context) if row[1].is_adopted is not None]
     new = [
         (history, progress) for decision, _, history, progress in rows if decision.decided_at > context.since
     ]
     in_force, not_adopted = (
-        [progress for _, progress in new if progress.items],
-        sum(not history.adopted_items for history, _ in new),
+        [progress for _, progress in new if progress.progress_by_item],
+        sum(not history.adopted_item_numbers for history, _ in new),
     )
     yield SummaryItem(
         context.since,
@@ -149,8 +155,10 @@ def list_decision_totals(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
     if multipart := [
         progress for _, _, history, progress in rows if history.item_titles and progress.is_tracked
     ]:
-        statuses = Counter(item.status for progress in multipart for item in progress.items.values())
-        overdue = sum(len({number for number, _ in progress.overdue}) for progress in multipart)
+        statuses = Counter(
+            item.status for progress in multipart for item in progress.progress_by_item.values()
+        )
+        overdue = sum(len({number for number, _ in progress.overdue_action_items}) for progress in multipart)
         yield SummaryItem(
             context.since, with_label(Text("Their parts:"), views.format_status_counts(statuses, overdue))
         )
@@ -171,12 +179,14 @@ def find_decision_summary(ctx: CommandContext[UnitOfWork], short_id: str) -> Dec
     progress = load_implementation_history(tx, decision).compute_progress(ctx.now)
     return DecisionSummary(
         list_item=web_pages.make_decision_list_item(ctx, row, outcome),
-        poll=decision.poll_short_id,
+        poll_short_id=decision.poll_short_id,
         proposed_at=decision.poll_opened_at,
-        adopted=outcome.adopted,
-        implementation_status=progress.status.value if progress.items else "",
+        is_adopted=outcome.is_adopted,
+        implementation_status=progress.status.value if progress.progress_by_item else "",
         is_done=progress.status is ImplementationStatus.IMPLEMENTED,
         item_statuses={
-            number: item.status.value for number, item in progress.items.items() if number != NO_ITEM
+            number: item.status.value
+            for number, item in progress.progress_by_item.items()
+            if number != WHOLE_DECISION_ITEM_NUMBER
         },
     )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.events import MemberLeft, MembersChanged, MembersRemoved
-from bot.framework.feature import AnonymousAuditText, Feature, Handler, Job, Lookup, PublicAuditText
+from bot.framework.feature import AnonymousAuditText, EntityLookup, Feature, Handler, Job, PublicAuditText
 from bot.framework.summaries import PrivilegedAct, SummarySection
 from bot.i18n import Plural, Text
 from commands.governance.elections import commands, jobs, lookup, notifications, permissions, summaries
@@ -42,19 +42,19 @@ feature = Feature[UnitOfWork](
             commands.WithdrawCandidacy,
             nominations.withdraw_candidacy,
             {"poll": permissions.require_can_withdraw},
-            suggestion_filters={"poll": lookup.is_current_poll},
+            suggestion_filters={"poll": lookup.is_open_or_offers_seat},
             undo=candidacy.undo_withdrawal,
         ),
         Handler(commands.RepeatElection, candidacy.repeat_election, {"poll": permissions.require_can_repeat}),
         Handler(commands.ExpireTerms, expired_terms.expire_terms, undo=expired_terms.undo_expire_terms),
     ),
     jobs=(
-        Job(commands.EXPIRE_OFFERS_JOB, commands.GROUP_ENTITY, jobs.expire_offers),
-        Job(terms_of_office.TERM_END_JOB, commands.GROUP_ENTITY, jobs.announce_expired_terms),
+        Job(commands.EXPIRE_SEAT_OFFERS_JOB_KIND, commands.GROUP_ENTITY_TYPE, jobs.expire_seat_offers),
+        Job(terms_of_office.TERM_END_JOB_KIND, commands.GROUP_ENTITY_TYPE, jobs.announce_expired_terms),
     ),
     entities=(
-        Lookup(
-            commands.GROUP_ENTITY,
+        EntityLookup(
+            commands.GROUP_ENTITY_TYPE,
             lookup.get_group_by_id,
             lambda ctx, typed, suits: (),
             lambda group: str(group.id),
@@ -81,7 +81,7 @@ feature = Feature[UnitOfWork](
             lambda n: Plural("{n} term ended", "{n} terms ended", n=n), "member.term_restored"
         ),
     },
-    audit={
+    audit_descriptions={
         "election.nominations_opened": PublicAuditText(Text("Election begun")),
         "election.candidate_added": PublicAuditText(Text("Somebody stands for election")),
         "election.candidate_withdrawn": PublicAuditText(Text("Name taken out of an election")),

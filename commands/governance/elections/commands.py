@@ -30,13 +30,13 @@ from bot.models.members import ROLE_ALIASES
 from storage.polls.polls import Poll
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-EXPIRE_OFFERS_JOB: Final = "election offers"
+EXPIRE_SEAT_OFFERS_JOB_KIND: Final = "election offers"
 
 
 MAX_SEATS = 25
 MAX_STATEMENT_LENGTH = 600
 """Maximum length of a candidate's statement, in characters."""
-GROUP_ENTITY = "group with terms"
+GROUP_ENTITY_TYPE = "group with terms"
 """The entity type that the election jobs take as their subject."""
 
 _POLL_PARAM = EntityParam("poll", description=Text("which election"))
@@ -98,7 +98,7 @@ class OpenElection(Command):
         DateTimeParam(
             description=Text("until when people can stand, usually two weeks"),
             label=Text("People can stand until"),
-            needs_name=True,
+            is_keyword_only=True,
         ),
     ] = None
     per_organisation: Annotated[

@@ -7,8 +7,8 @@ from dataclasses import replace
 from bot.framework.context import CommandContext
 from bot.models.members import Group, GroupStatus
 from commands.governance.elections import lookup
-from commands.governance.elections.handlers.vacancies import update_offers
-from commands.governance.elections.rules import OFFER_PERIOD
+from commands.governance.elections.handlers.vacancies import update_seat_offers
+from commands.governance.elections.rules import SEAT_OFFER_ACCEPTANCE_PERIOD
 from storage import audit, elections
 from storage.account import delivery_log
 from storage.digests import pinned_card
@@ -17,28 +17,30 @@ from storage.members import people, terms_of_office
 from storage.session import UnitOfWork
 
 
-def expire_offers(ctx: CommandContext[UnitOfWork], group: Group) -> None:
+def expire_seat_offers(ctx: CommandContext[UnitOfWork], group: Group) -> None:
     """Treat unanswered offers of a vacant seat as declined, and offer each seat to the next runner-up."""
     tx = ctx.tx
     people.lock_group(tx, group.id)
     ctx = replace(
-        ctx, group_or_none=group, now=max(ctx.now, tx.get_last_entry_time(people.get_group(tx, group.id)))
+        ctx,
+        group_or_none=group,
+        now=max(ctx.now, tx.get_last_audit_entry_time(people.get_group(tx, group.id))),
     )
     for election in (
         () if group.status is GroupStatus.CLOSED else elections.list_current(tx, group.id, ctx.now)
     ):
         for candidate in elections.list_candidates(tx, election.id):
             if (
-                candidate.status == CandidateStatus.OFFERED
+                candidate.status == CandidateStatus.OFFERED_VACANCY
                 and candidate.offered_at
-                and candidate.offered_at + OFFER_PERIOD <= ctx.now
+                and candidate.offered_at + SEAT_OFFER_ACCEPTANCE_PERIOD <= ctx.now
             ):
-                elections.edit_candidate(tx, candidate).status = CandidateStatus.DECLINED
-                poll = lookup.get_latest_poll(tx, election.key)
+                elections.get_candidate_row(tx, candidate).status = CandidateStatus.DECLINED
+                poll = lookup.get_latest_election_poll(tx, election.key)
                 audit.log_event(
                     ctx, "election.offer_expired", poll, {"participant": candidate.participant}, actor=None
                 )
-        update_offers(ctx, election)
+        update_seat_offers(ctx, election)
 
 
 def announce_expired_terms(ctx: CommandContext[UnitOfWork], group: Group) -> None:
@@ -46,4 +48,4 @@ def announce_expired_terms(ctx: CommandContext[UnitOfWork], group: Group) -> Non
     tx = ctx.tx
     if group.status is not GroupStatus.CLOSED and terms_of_office.list_expired(tx, group.id, ctx.now):
         pinned_card.refresh_pinned_card(tx, group.id)
-        delivery_log.wake_coordinators(tx, group.id, ctx.now)
+        delivery_log.wake_coordinator_planners(tx, group.id, ctx.now)

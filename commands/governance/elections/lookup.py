@@ -9,7 +9,7 @@ from bot.framework.context import CommandContext
 from bot.models.members import Group
 from commands.polls.api import opening
 from storage import elections
-from storage.db.normalize import confusable_skeleton
+from storage.db.normalize import make_confusable_skeleton
 from storage.elections import Candidate, CandidateStatus, Election
 from storage.members import memberships, people
 from storage.polls import binding_polls
@@ -17,7 +17,7 @@ from storage.polls.polls import Poll, PollBase
 from storage.session import UnitOfWork
 
 
-def get_latest_poll(tx: UnitOfWork, election_key: str) -> PollBase:
+def get_latest_election_poll(tx: UnitOfWork, election_key: str) -> PollBase:
     """Return an election's vote, or its call for nominations if the vote has not opened."""
     poll = binding_polls.find_latest_by_subject(
         tx, elections.ELECTION_PURPOSE, election_key
@@ -26,7 +26,7 @@ def get_latest_poll(tx: UnitOfWork, election_key: str) -> PollBase:
     return poll
 
 
-def find_own_candidate(ctx: CommandContext[UnitOfWork], candidates: Iterable[Candidate]) -> Candidate | None:
+def find_own_candidacy(ctx: CommandContext[UnitOfWork], candidates: Iterable[Candidate]) -> Candidate | None:
     """Return the caller's entry among the candidates, or None."""
     number = ctx.membership_or_none.number if ctx.membership_or_none else 0
     return next((candidate for candidate in candidates if candidate.participant == number), None)
@@ -37,13 +37,13 @@ def list_outgoing_holders(tx: UnitOfWork, election: Election) -> list[membership
     numbers = (
         candidate.participant
         for candidate in elections.list_candidates(tx, election.id)
-        if candidate.at_stake
+        if candidate.is_term_at_stake
     )
     members = (memberships.find_by_number(tx, election.group_id, number) for number in numbers)
     return [member for member in members if member is not None and member.role is election.awarded_role]
 
 
-def list_counted_holders(
+def list_affiliation_limited_holders(
     tx: UnitOfWork, election: Election, excluding: Iterable[memberships.Member] = ()
 ) -> list[memberships.Member]:
     """List the holders of the elected role who count towards the affiliation limit, if there is one."""
@@ -56,32 +56,34 @@ def list_counted_holders(
     return [member for member in members if member.number not in excluded]
 
 
-def make_affiliation_allowance(
+def make_affiliation_seat_counter(
     election: Election, continuing: Iterable[memberships.Member]
 ) -> Callable[[str], int]:
     """Return a function that tells how many more seats an organisation can win.
 
     Seats of the `continuing` office holders count towards the limit.
     """
-    held = Counter(confusable_skeleton(member.affiliation) for member in continuing)
+    held = Counter(make_confusable_skeleton(member.affiliation) for member in continuing)
 
     def count_available(organization: str) -> int:
-        name = confusable_skeleton(organization)
+        name = make_confusable_skeleton(organization)
         is_limited = election.affiliation_limit and name
         return max(0, election.affiliation_limit - held[name]) if is_limited else opening.MAX_RANKED_OPTIONS
 
     return count_available
 
 
-def find_offer(ctx: CommandContext[UnitOfWork], poll: Poll) -> Candidate | None:
+def find_own_seat_offer(ctx: CommandContext[UnitOfWork], poll: Poll) -> Candidate | None:
     """Return the caller's candidacy if they have been offered a vacant seat of this election."""
     if (
         poll.purpose != elections.ELECTION_PURPOSE
         or elections.get_by_key(ctx.tx, poll.subject).term_ends_at <= ctx.now
     ):
         return None
-    candidate = find_own_candidate(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
-    return candidate if candidate is not None and candidate.status == CandidateStatus.OFFERED else None
+    candidate = find_own_candidacy(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
+    return (
+        candidate if candidate is not None and candidate.status == CandidateStatus.OFFERED_VACANCY else None
+    )
 
 
 def list_vacating_winners(
@@ -99,9 +101,9 @@ def list_vacating_winners(
     return [candidate for candidate, member in held if member is None or member.mandate_poll_id is None]
 
 
-def is_current_poll(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
+def is_open_or_offers_seat(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Return whether a poll is worth suggesting: it is open, or has a vacant seat on offer to the caller."""
-    return poll.ended_at is None or find_offer(ctx, poll) is not None
+    return poll.ended_at is None or find_own_seat_offer(ctx, poll) is not None
 
 
 def get_group_by_id(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Group:

@@ -6,17 +6,17 @@ from collections.abc import Iterable
 
 from bot.errors import CommandError
 from bot.framework.context import CommandContext
-from bot.framework.quotas import DailyQuota, get_quota_start, require_quota
+from bot.framework.quotas import DailyQuota, get_quota_day_start, require_quota
 from bot.i18n import Text
 from commands.governance.elections import lookup, views
 from commands.governance.elections.lookup import (
-    find_own_candidate,
-    get_latest_poll,
-    list_counted_holders,
+    find_own_candidacy,
+    get_latest_election_poll,
+    list_affiliation_limited_holders,
     list_outgoing_holders,
-    make_affiliation_allowance,
+    make_affiliation_seat_counter,
 )
-from commands.governance.elections.rules import is_short_period
+from commands.governance.elections.rules import is_short_nomination_period
 from commands.polls.api import opening
 from storage import elections
 from storage.elections import Candidate, CandidateStatus, Election
@@ -26,10 +26,10 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 NOMINATION_QUOTA = DailyQuota(
-    member=20,
-    new_member=10,
-    facilitator=20,
-    format_error=lambda n: Text("You did this {n} times today. Try again tomorrow.", n=n),
+    member_limit=20,
+    new_member_limit=10,
+    facilitator_limit=20,
+    format_limit_reached=lambda n: Text("You did this {n} times today. Try again tomorrow.", n=n),
 )
 """The daily limit on standing and nominating, since each adds a permanent audit entry."""
 
@@ -38,7 +38,7 @@ def require_can_repeat(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the poll belongs to an election that has ended without filling a seat."""
     if poll.purpose not in (elections.NOMINATION_PURPOSE, elections.ELECTION_PURPOSE):
         raise CommandError(Text("This poll is no election."))
-    latest = get_latest_poll(ctx.tx, poll.subject)
+    latest = get_latest_election_poll(ctx.tx, poll.subject)
     if latest.ended_at is None or binding_polls.has_unbroken_tie(ctx.tx, latest):
         raise CommandError(
             Text("This election is not over yet."), buttons=(views.make_details_button(latest),)
@@ -58,7 +58,7 @@ def require_nominations_open(ctx: CommandContext[UnitOfWork], poll: Poll) -> Non
         raise CommandError(Text("The time for names is over."), buttons=(views.make_details_button(poll),))
     if poll.purpose != elections.NOMINATION_PURPOSE:
         raise CommandError(Text("This poll is no election."))
-    opening.require_open(poll, ctx.now)
+    opening.require_poll_open(poll, ctx.now)
 
 
 def require_eligible(
@@ -75,7 +75,7 @@ def require_eligible(
         if is_own:
             raise CommandError(Text("You have a higher role already, so you cannot stand for this one."))
         raise CommandError(Text("{name} has a higher role already. Name somebody else.", name=member.name))
-    if is_short_period(poll.opens_at, poll.closes_at) and offices.is_disqualified(
+    if is_short_nomination_period(poll.opens_at, poll.closes_at) and offices.is_disqualified(
         ctx, member.person_id, election.awarded_role
     ):
         text = Text(
@@ -83,10 +83,10 @@ def require_eligible(
             name=member.name,
         )
         raise CommandError(text, buttons=(views.make_details_button(poll),))
-    continuing = list_counted_holders(
+    continuing = list_affiliation_limited_holders(
         ctx.tx, election, excluding=(*list_outgoing_holders(ctx.tx, election), member)
     )
-    if not make_affiliation_allowance(election, continuing)(member.affiliation):
+    if not make_affiliation_seat_counter(election, continuing)(member.affiliation):
         text = Text(
             "{organisation} has all its places already, so you cannot stand.", organisation=member.affiliation
         )
@@ -102,7 +102,9 @@ def require_eligible(
 def require_nomination_quota(ctx: CommandContext[UnitOfWork]) -> None:
     """Check that the caller has not stood or nominated too often today."""
     kinds = ("election.candidate_added", "election.nominated")
-    spent, _ = ctx.tx.count_recent_entries(ctx.group.id, ctx.membership, kinds, get_quota_start(ctx), ctx.now)
+    spent, _ = ctx.tx.count_recent_audit_entries(
+        ctx.group.id, ctx.membership, kinds, get_quota_day_start(ctx), ctx.now
+    )
     require_quota(ctx, NOMINATION_QUOTA, used=spent)
 
 
@@ -121,13 +123,13 @@ def get_withdrawable_candidate(ctx: CommandContext[UnitOfWork], poll: Poll) -> C
     Raises:
         CommandError: The caller is neither a candidate nor a pending nominee, or the election is over.
     """
-    own_candidate = find_own_candidate(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
+    own_candidate = find_own_candidacy(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
     if own_candidate is None or (
         own_candidate.status in (CandidateStatus.NONE, CandidateStatus.WITHDREW, CandidateStatus.DECLINED)
         and not own_candidate.is_nominated
     ):
         raise CommandError(Text("You do not stand in this election."))
-    latest = get_latest_poll(ctx.tx, poll.subject)
+    latest = get_latest_election_poll(ctx.tx, poll.subject)
     if own_candidate.is_nominated and latest.purpose == elections.ELECTION_PURPOSE:
         raise CommandError(Text("You do not stand in this election."))
     if latest.ended_at is not None or latest.closes_at <= ctx.now:
@@ -137,11 +139,11 @@ def get_withdrawable_candidate(ctx: CommandContext[UnitOfWork], poll: Poll) -> C
 
 def require_can_nominate(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that nominations are open, or that the caller has been offered a vacant seat."""
-    if lookup.find_offer(ctx, poll) is None:
+    if lookup.find_own_seat_offer(ctx, poll) is None:
         require_nominations_open(ctx, poll)
 
 
 def require_can_withdraw(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller has a candidacy, a nomination or an offer to give up."""
-    if lookup.find_offer(ctx, poll) is None:
+    if lookup.find_own_seat_offer(ctx, poll) is None:
         get_withdrawable_candidate(ctx, poll)

@@ -12,15 +12,15 @@ from storage.members import terms_of_office
 
 WEEK = timedelta(days=7)
 """The shortest nomination period if a coordinator's term can end (as at CNCF), and that of a repeated election."""
-LEEWAY = timedelta(days=1)
+NOMINATION_PERIOD_TOLERANCE = timedelta(days=1)
 """Tolerance that lets the same day of next week count as a week, at any hour."""
-OFFER_PERIOD = timedelta(days=14)
+SEAT_OFFER_ACCEPTANCE_PERIOD = timedelta(days=14)
 """The time that a runner-up has to accept a vacant seat."""
 
 
-def is_short_period(opens_at: datetime, closes_at: datetime) -> bool:
+def is_short_nomination_period(opens_at: datetime, closes_at: datetime) -> bool:
     """Return whether nominations, and therefore the vote, are so short that most members could miss them."""
-    return closes_at < opens_at + WEEK - LEEWAY
+    return closes_at < opens_at + WEEK - NOMINATION_PERIOD_TOLERANCE
 
 
 def compute_vote_deadline(
@@ -57,7 +57,7 @@ def compute_vote_deadline(
     return max(end_of_day(opens_at, group.timezone, days), end_of_day(earliest, group.timezone))
 
 
-def get_seat_count_time(election: Election, result_at: datetime) -> datetime:
+def get_free_seat_reference_time(election: Election, result_at: datetime) -> datetime:
     """Return the time as of which free seats are counted.
 
     An election of members ends the terms that expire soon, so those seats count as free.

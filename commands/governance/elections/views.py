@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from datetime import datetime
 
 from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, StatusLine, make_button
-from bot.framework.buttons import make_inverse_buttons
+from bot.framework.buttons import make_inverse_command_buttons
 from bot.framework.inbox import InboxItem
 from bot.i18n import (
     Bold,
@@ -22,7 +22,7 @@ from bot.i18n import (
 from bot.models.interactions import Reply
 from bot.models.members import Role
 from bot.rendering.phrases import (
-    end_sentence,
+    ensure_full_stop,
     join_commas,
     join_lines,
     list_with_overflow,
@@ -30,13 +30,13 @@ from bot.rendering.phrases import (
     text_or_erased,
     with_group_name,
 )
-from bot.rendering.role_labels import format_role, format_term_end, format_term_number, with_term
+from bot.rendering.role_labels import format_role, format_term_end, format_term_number, with_term_end
 from storage.elections import Candidate, CandidateStatus, Election
 from storage.members.memberships import Member
 from storage.members.terms_of_office import Office
 from storage.polls.polls import PollBase
 
-MAX_NAMES = 20
+MAX_NAMES_PER_SENTENCE = 20
 """Names that are listed in one sentence. Any others are only counted."""
 _REPEAT_LABEL = Text("Ask again")
 NOMINATE_LABEL = Text("Nominate somebody")
@@ -51,7 +51,7 @@ def make_details_button(poll: PollBase) -> Button:
     return _make_poll_button(poll, Text("Details"), "poll show")
 
 
-def make_vote_button(poll: PollBase) -> Button:
+def make_show_vote_button(poll: PollBase) -> Button:
     """Make the button that leads from the call for nominations to the vote."""
     return _make_poll_button(poll, Text("Show the vote"), "poll show")
 
@@ -78,7 +78,7 @@ def make_decline_button(poll: PollBase) -> Button:
     return _make_poll_button(poll, Text("Decline"), "election withdraw")
 
 
-def make_response_buttons(poll: PollBase) -> tuple[Button, ...]:
+def make_accept_and_decline_buttons(poll: PollBase) -> tuple[Button, ...]:
     """Return the buttons that answer a nomination or the offer of a vacant seat."""
     return _make_poll_button(poll, Text("Accept"), "election stand"), make_decline_button(poll)
 
@@ -95,12 +95,14 @@ def make_new_election_button(group_id: int) -> Button:
 
 def format_member_names(members: Sequence[Member]) -> LazyText:
     """Format members' names as a sentence, abbreviating a long list."""
-    return Text("{answers}.", answers=list_with_overflow([member.name for member in members], MAX_NAMES))
+    return Text(
+        "{answers}.", answers=list_with_overflow([member.name for member in members], MAX_NAMES_PER_SENTENCE)
+    )
 
 
 def format_office(election: Election) -> LazyText:
     """Format the role that an election awards, with the end of its term."""
-    return with_term(format_role(election.awarded_role), election.term_ends_at)
+    return with_term_end(format_role(election.awarded_role), election.term_ends_at)
 
 
 def format_office_holder(member: Member) -> LazyText:
@@ -113,7 +115,12 @@ def format_office_holder(member: Member) -> LazyText:
 def render_election_summary(election: Election, outgoing: Sequence[Member]) -> Paragraph:
     """Render the number of seats, the outgoing holders and the affiliation limit."""
     texts: list[LazyText] = [
-        Plural("{n} place: {place}.", "{n} places: {place}.", n=election.seats, place=format_office(election))
+        Plural(
+            "{n} place: {place}.",
+            "{n} places: {place}.",
+            n=election.seat_count,
+            place=format_office(election),
+        )
     ]
     if outgoing:
         texts.append(Text("These terms end with the result: {names}", names=format_member_names(outgoing)))
@@ -133,14 +140,16 @@ def render_election_opened(poll: PollBase, election: Election, outgoing: Sequenc
     deadline = Text(
         "People can stand until {closes}. Then members vote.", closes=ShortDateTime(poll.closes_at)
     )
-    undo_buttons = make_inverse_buttons("poll withdraw", ("group", str(poll.group_id)), ("poll", poll.key))
+    undo_buttons = make_inverse_command_buttons(
+        "poll withdraw", ("group", str(poll.group_id)), ("poll", poll.key)
+    )
     summary = Paragraph(join_lines(render_election_summary(election, outgoing).text, deadline))
     return Reply(
         (StatusLine(Text("Posted:"), verbatim_text(poll.question)), summary, ButtonRow(undo_buttons))
     )
 
 
-def format_confirmation_question(candidate_names: Sequence[str], election: Election) -> LazyText:
+def format_single_candidate_question(candidate_names: Sequence[str], election: Election) -> LazyText:
     """Format the yes/no question of an election with a single candidate."""
     return Text(
         "Do you elect {names} as {role} until {day}?",
@@ -155,15 +164,17 @@ def render_candidates(
 ) -> Iterator[Block]:
     """Render a paragraph for each candidate who is standing or was on the ballot, in order of any result."""
     listed = (
-        candidate for candidate in entries if candidate.option or (candidate.is_standing and not is_over)
+        candidate
+        for candidate in entries
+        if candidate.option_number or (candidate.is_standing and not is_over)
     )
     for candidate in sorted(listed, key=lambda candidate: (not candidate.rank, candidate.rank)):
         notes: list[TextArg] = [candidate.organization] if candidate.organization else []
-        if candidate.term > 1:
-            notes.append(format_term_number(candidate.term))
+        if candidate.term_number > 1:
+            notes.append(format_term_number(candidate.term_number))
         if candidate.status == CandidateStatus.WITHDREW or not (candidate.role or candidate.rank):
             notes.append(Text("no longer standing"))
-        if candidate.status == CandidateStatus.SUCCEEDED:
+        if candidate.status == CandidateStatus.FILLED_VACANCY:
             notes.append(Text("followed later"))
         name = Bold(name_or_erased(candidate.name))
         title = (
@@ -196,7 +207,9 @@ def render_candidacy_withdrawn(poll: PollBase, undo_buttons: Sequence[Button]) -
 def render_call_to_stand(poll: PollBase, other_group: str) -> InboxItem:
     """Render the inbox item that invites a member to stand for election."""
     closes = RelativeTime(poll.closes_at)
-    text = Text("{question} Stand by {closes}.", question=Bold(end_sentence(poll.question)), closes=closes)
+    text = Text(
+        "{question} Stand by {closes}.", question=Bold(ensure_full_stop(poll.question)), closes=closes
+    )
     deadline = with_group_name(other_group, Text("Stand by {closes}.", closes=ShortDateTime(poll.closes_at)))
     list_item = ListItem(
         poll.short_id,
@@ -212,29 +225,29 @@ def render_call_to_stand(poll: PollBase, other_group: str) -> InboxItem:
         due_at=poll.closes_at,
         notify_immediately=False,
         has_card=True,
-        page=list_item,
+        web_link_target=list_item,
     )
 
 
-def render_nomination(poll: PollBase, nominator: str, reason: str, other_group: str) -> InboxItem:
+def render_nomination_inbox_item(poll: PollBase, nominator: str, reason: str, other_group: str) -> InboxItem:
     """Render the inbox item that asks a nominee to accept."""
     text: LazyText = Text(
         "{name} has nominated you: {question} Answer by {closes}.",
         name=name_or_erased(nominator),
-        question=Bold(end_sentence(poll.question)),
+        question=Bold(ensure_full_stop(poll.question)),
         closes=RelativeTime(poll.closes_at),
     )
     return InboxItem(
         with_group_name(other_group, join_lines(text, text_or_erased(reason)) if reason else text),
-        make_response_buttons(poll),
+        make_accept_and_decline_buttons(poll),
         due_at=poll.closes_at,
         has_reminder=True,
-        key=f"{poll.key} nomination",
-        page=poll.short_id,
+        entity_key_override=f"{poll.key} nomination",
+        web_link_target=poll.short_id,
     )
 
 
-def render_vacancy(
+def render_vacancy_notice(
     poll: PollBase, leaver: Candidate, successor: Candidate, tied: Sequence[str], other_group: str
 ) -> InboxItem:
     """Render the inbox item that informs coordinators of a vacancy. `tied` names others of the successor's rank."""
@@ -250,11 +263,14 @@ def render_vacancy(
         text = join_lines(text, tie)
     key = f"{poll.key} {successor.participant}"
     return InboxItem(
-        with_group_name(other_group, text), (make_details_button(poll),), key=key, page=poll.short_id
+        with_group_name(other_group, text),
+        (make_details_button(poll),),
+        entity_key_override=key,
+        web_link_target=poll.short_id,
     )
 
 
-def render_offer(poll: PollBase, election: Election, deadline: datetime, other_group: str) -> InboxItem:
+def render_seat_offer(poll: PollBase, election: Election, deadline: datetime, other_group: str) -> InboxItem:
     """Render the inbox item that offers a vacant seat."""
     text = Text(
         "A seat is vacant, and you were next in the vote: {place}. Answer by {deadline}.",
@@ -263,16 +279,16 @@ def render_offer(poll: PollBase, election: Election, deadline: datetime, other_g
     )
     return InboxItem(
         with_group_name(other_group, text),
-        make_response_buttons(poll),
+        make_accept_and_decline_buttons(poll),
         due_at=deadline,
         has_reminder=True,
         mention_if_unreachable=True,
-        key=f"{poll.key} offer",
-        page=poll.short_id,
+        entity_key_override=f"{poll.key} offer",
+        web_link_target=poll.short_id,
     )
 
 
-def format_coordinators_remain(coordinators: Sequence[str]) -> LazyText:
+def format_coordinators_remain_notice(coordinators: Sequence[str]) -> LazyText:
     """Format the notice that coordinators remain in office until members have voted."""
     return Text("Coordinators stay until members have voted: {names}.", names=join_and(*coordinators))
 
@@ -290,7 +306,7 @@ def render_terms_expired(
             texts.append(Text("{label} {names}", label=Bold(label), names=format_member_names(affected)))
     if coordinators:
         return Reply.from_text(
-            join_lines(*texts, format_coordinators_remain(coordinators)),
+            join_lines(*texts, format_coordinators_remain_notice(coordinators)),
             *undo_buttons,
             make_new_election_button(group_id),
         )

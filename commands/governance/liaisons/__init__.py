@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.events import GroupClosing
-from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType
+from bot.framework.feature import EntityLookup, Feature, Handler, Job, OutboxMessageType
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
 from commands.governance.liaisons import commands, jobs, lookup, notifications, permissions, summaries
 from commands.governance.liaisons.handlers import requests, show, transitions
 from commands.governance.liaisons.handlers.requests import undo_last_event
-from commands.polls.api.opening import BindingPollEnded, PollReopened
+from commands.polls.api.opening import BindingPollEnded, PollReopening
 from storage import liaisons
 from storage.session import UnitOfWork
 
@@ -22,7 +22,7 @@ feature = Feature[UnitOfWork](
             commands.SendLiaison,
             requests.send_request,
             customize_form=requests.customize_send_form,
-            overview=show.show_overview,
+            overview=show.show_request_overview,
         ),
         Handler(commands.ListLiaisons, show.list_requests),
         Handler(commands.ShowLiaison, show.show_request),
@@ -80,25 +80,25 @@ feature = Feature[UnitOfWork](
     ),
     jobs=(Job("request follow", "request", jobs.follow_up_request),),
     entities=(
-        Lookup(
+        EntityLookup(
             "request",
             lookup.get_request,
             lookup.suggest_requests,
-            id_prefix="Q",
+            short_id_prefix="Q",
             choice_prompt=Text("Which request do you mean?"),
-            get_start_time=lookup.get_visibility_time,
+            get_start_time=lookup.get_public_visibility_time,
         ),
-        Lookup(
+        EntityLookup(
             "receiver", lookup.get_recipient, lookup.suggest_recipients, lambda receiver: receiver.unique_name
         ),
     ),
     messages=(
-        MessageType(transitions.OFFER_CARD_KIND, notifications.render_offer_message),
-        MessageType(transitions.RESPONSE_CARD_KIND, notifications.render_response_message),
+        OutboxMessageType(transitions.OFFER_CARD_KIND, notifications.render_offer_message),
+        OutboxMessageType(transitions.RESPONSE_CARD_KIND, notifications.render_response_message),
     ),
     listeners={
         BindingPollEnded: requests.respond_with_outcome,
-        PollReopened: requests.resume_consultation,
+        PollReopening: requests.resume_consultation,
         GroupClosing: requests.settle_requests_on_close,
     },
     hooks=(
@@ -108,7 +108,7 @@ feature = Feature[UnitOfWork](
         hooks.email_updates(notifications.list_response_updates),
     ),
     # None of these is public, because they quote other groups.
-    audit={
+    audit_descriptions={
         "liaison.sent": Text("Request sent"),
         "liaison.offered": Text("Request for anybody"),
         "liaison.claimed": Text("Request taken"),

@@ -112,7 +112,10 @@ class RescheduleLiaison(LiaisonCommand):
     when: Annotated[
         datetime,
         DateTimeParam(
-            description=Text("by when"), label=Text("Answer by"), date_only=True, reschedules="due_at"
+            description=Text("by when"),
+            label=Text("Answer by"),
+            date_only=True,
+            rescheduled_attribute="due_at",
         ),
     ]
     reason: Annotated[str, _REASON_PARAM] = ""

@@ -12,6 +12,6 @@ from storage.session import UnitOfWork
 def follow_up_request(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """Let an unclaimed offer lapse, or send a reminder of a request that still needs a response."""
     if request.state == LiaisonStatus.OFFERED and request.due_at <= ctx.now:
-        transitions.apply_event(ctx, request, LiaisonEventKind.LAPSED, state=LiaisonStatus.LAPSED)
+        transitions.apply_request_event(ctx, request, LiaisonEventKind.LAPSED, state=LiaisonStatus.LAPSED)
     elif request.needs_response:
         transitions.send_request_reminder(ctx, request)

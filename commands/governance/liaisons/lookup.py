@@ -25,9 +25,9 @@ from storage.polls import polls
 from storage.session import UnitOfWork
 
 MAX_SUGGESTIONS = 25
-ANYBODY = "anybody"
+ANY_RELATED_GROUP_KEYWORD = "anybody"
 _ANYBODY_KEYWORDS = keyword_set("anybody anyone")
-MAX_COUNTED = 1000
+MAX_REQUESTS_IN_TOTALS = 1000
 """The maximum number of open requests that the totals above a list take into account."""
 
 
@@ -42,7 +42,7 @@ def get_request(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Lia
     tx = ctx.tx
     if ctx.request.actor is SystemActor.SCHEDULER:
         if request := liaisons.find_as_sender(tx, text):
-            people.lock_group(tx, request.sender_id)
+            people.lock_group(tx, request.sender_group_id)
             request = liaisons.find_as_sender(tx, text)
     elif is_key:
         request = liaisons.find_by_key(tx, ctx.group.id, text)
@@ -73,7 +73,7 @@ def suggest_requests(
     ]
 
 
-def get_visibility_time(request: LiaisonRequest) -> datetime:
+def get_public_visibility_time(request: LiaisonRequest) -> datetime:
     """Return the time that decides whether the public may see a request.
 
     Requests from private groups and unsolicited requests get the earliest possible time, which keeps them
@@ -98,13 +98,17 @@ def suggest_recipients(
 ) -> Sequence[Suggestion]:
     """Suggest other groups, and "anybody" for an open offer."""
     others = ctx.registry.entities["other group"].suggest(ctx, text, accept_all)[: MAX_SUGGESTIONS - 1]
-    return [*others, Suggestion(ANYBODY, Text("anybody"))] if normalize_name(text) in ANYBODY else others
+    return (
+        [*others, Suggestion(ANY_RELATED_GROUP_KEYWORD, Text("anybody"))]
+        if normalize_name(text) in ANY_RELATED_GROUP_KEYWORD
+        else others
+    )
 
 
 # Visibility
 
 
-def make_caller_view(
+def make_liaison_view_for_caller(
     ctx: CommandContext[UnitOfWork], request: LiaisonRequest, *, with_events: bool = False
 ) -> LiaisonView:
     """Return what the caller may see of a request."""
@@ -129,19 +133,21 @@ def make_liaison_view(
         if sides.keys() - known:
             known |= {group.id for group in subgroups.list_related_groups(tx, request.group_id)}
     names = {
-        side.group_id: verbatim_text(side.name)
+        side.group_id: verbatim_text(side.group_name)
         for side in sides.values()
         if side.group_id in known or side.was_public(now)
     }
     text = request.text
     if request.is_unsolicited:  # Any group can call itself "Board of ICANN".
-        names[request.sender_id] = with_badge(sides[request.sender_id].name, Text("name chosen by the group"))
+        names[request.sender_group_id] = with_badge(
+            sides[request.sender_group_id].group_name, Text("name chosen by the group")
+        )
         text = disable_links(text)
     events = liaisons.list_events(tx, request.id) if with_events else ()
     event_views = (
         _make_event_view(tx, event, sides.get(event.group_id), request, public=public)
         for event in events
-        if not request.last_visible_event or event.id <= request.last_visible_event
+        if not request.last_visible_event_id or event.id <= request.last_visible_event_id
     )
     assignee = sides.get(request.assigned_group_id)
     return LiaisonView(
@@ -150,7 +156,7 @@ def make_liaison_view(
         names,
         tuple(event_views),
         now,
-        is_assignee_closed=assignee is not None and assignee.is_closed,
+        is_assignee_closed=assignee is not None and assignee.is_group_closed,
     )
 
 

@@ -13,13 +13,13 @@ from bot.framework.email_updates import EmailUpdate
 from bot.framework.inbox import InboxItem
 from bot.framework.summaries import SummaryContext, SummarySection
 from bot.i18n import verbatim_text
-from bot.models.delivery_log import MAX_PLANNED_ITEMS, NEW_ITEM_WINDOW
+from bot.models.delivery_log import MAX_PLANNED_ITEMS, NEW_ITEM_PLANNING_PERIOD
 from bot.models.interactions import MessageContent, UserLocale
 from bot.rendering.phrases import join_lines, with_group_name
 from commands.governance.liaisons import views
 from commands.governance.liaisons.lookup import make_liaison_view
 from commands.governance.liaisons.permissions import list_allowed_buttons
-from commands.governance.liaisons.rules import INBOX_WINDOW, LiaisonEventKind
+from commands.governance.liaisons.rules import INBOX_VISIBILITY_PERIOD, LiaisonEventKind
 from storage import liaisons
 from storage.groups import groups
 from storage.liaisons import LiaisonStatus, OwnLiaisonRequest
@@ -31,29 +31,33 @@ MAX_INBOX_ITEMS = 10
 
 def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield the requests that need the caller's action or have changed lately, from all their groups."""
-    tx, person_id = ctx.tx, ctx.person_id.id or 0
+    tx, person_id = ctx.tx, ctx.person.id or 0
     requests = (
         *liaisons.list_for_person(tx, person_id, True),
         *liaisons.list_for_person(tx, person_id, False, ctx.now - _get_new_window(ctx)),
     )
     return islice(
         filter(None, (_make_inbox_item(ctx, request) for request in requests)),
-        MAX_PLANNED_ITEMS if ctx.is_planning else MAX_INBOX_ITEMS,
+        MAX_PLANNED_ITEMS if ctx.is_for_notification_planner else MAX_INBOX_ITEMS,
     )
 
 
 def _get_new_window(ctx: CommandContext[UnitOfWork]) -> timedelta:
-    return NEW_ITEM_WINDOW if ctx.is_planning else INBOX_WINDOW
+    return NEW_ITEM_PLANNING_PERIOD if ctx.is_for_notification_planner else INBOX_VISIBILITY_PERIOD
 
 
 def _make_inbox_item(ctx: CommandContext[UnitOfWork], request: OwnLiaisonRequest) -> InboxItem | None:
     tx, now, state, group_id = ctx.tx, ctx.now, request.state, request.group_id
-    is_recent, is_sender = request.changed_at > now - _get_new_window(ctx), request.sender_id == group_id
+    is_recent, is_sender = (
+        request.changed_at > now - _get_new_window(ctx),
+        request.sender_group_id == group_id,
+    )
     # Members without a chat do not see the offer's card.
-    is_offered = state == LiaisonStatus.OFFERED and request.changed_at > now - NEW_ITEM_WINDOW
-    is_offered = is_offered and people.is_email_only(tx, ctx.person_id.id or 0)
+    is_offered = state == LiaisonStatus.OFFERED and request.changed_at > now - NEW_ITEM_PLANNING_PERIOD
+    is_offered = is_offered and people.is_email_only(tx, ctx.person.id or 0)
     is_urgent = (
-        state in (LiaisonStatus.WAITING, LiaisonStatus.DISPUTED) or request.due_at <= now + INBOX_WINDOW
+        state in (LiaisonStatus.WAITING, LiaisonStatus.DISPUTED)
+        or request.due_at <= now + INBOX_VISIBILITY_PERIOD
     )
     must_respond = (
         request.needs_response
@@ -65,7 +69,7 @@ def _make_inbox_item(ctx: CommandContext[UnitOfWork], request: OwnLiaisonRequest
         is_sender and state == LiaisonStatus.ANSWERED,
         is_sender and request.is_overdue(now),
     )
-    if request.last_visible_event or not (
+    if request.last_visible_event_id or not (
         is_offered or (request.is_responsible and (must_respond or must_review or is_overdue or is_recent))
     ):
         return None
@@ -81,10 +85,14 @@ def _make_inbox_item(ctx: CommandContext[UnitOfWork], request: OwnLiaisonRequest
         request.is_offer and not is_sender and request.assigned_group_id == 0
     )
     if is_offered and not (is_sender and request.is_responsible):
-        text, buttons = views.format_response_needed(view), (views.make_claim_button(request),)
+        text, buttons = views.format_response_needed_notice(view), (views.make_claim_button(request),)
     elif must_respond or must_review:
-        group_ctx = ctx.for_group(tx.load_context(ctx.account, ctx.request.channel, group_id))
-        text = views.format_response_needed(view) if must_respond else views.format_event_notice(view, last)
+        group_ctx = ctx.for_group(tx.load_caller_info(ctx.account, ctx.request.channel, group_id))
+        text = (
+            views.format_response_needed_notice(view)
+            if must_respond
+            else views.format_event_notice(view, last)
+        )
         buttons, due = (
             tuple(list_allowed_buttons(group_ctx, request)[: 4 if must_respond else 2]),
             request.due_at if must_respond else None,
@@ -95,7 +103,7 @@ def _make_inbox_item(ctx: CommandContext[UnitOfWork], request: OwnLiaisonRequest
         text, due = views.format_overdue_notice(view), request.due_at
     else:
         return None
-    other_group = groups.get_other_group_name(tx, ctx.group_or_none, group_id)
+    other_group = groups.get_name_unless_current(tx, ctx.group_or_none, group_id)
     # The same person may facilitate in two of the request's groups.
     key = request.key if must_respond or must_review else f"{request.key} {group_id}"
     is_personal = must_respond and not request.is_unsolicited
@@ -106,7 +114,7 @@ def _make_inbox_item(ctx: CommandContext[UnitOfWork], request: OwnLiaisonRequest
         else join_lines(views.format_event(view, last), views.format_status(view))
     )
     list_item = replace(views.render_list_item(view), text=with_group_name(other_group, page_text))
-    if request.is_unsolicited and ctx.is_planning:
+    if request.is_unsolicited and ctx.is_for_notification_planner:
         due = None  # The deadline of an unsolicited request must not make anything urgent.
     return InboxItem(
         with_group_name(other_group, text),
@@ -114,8 +122,8 @@ def _make_inbox_item(ctx: CommandContext[UnitOfWork], request: OwnLiaisonRequest
         due_at=due,
         mention_if_unreachable=is_personal,
         has_card=is_offered,
-        key=key,
-        page=list_item,
+        entity_key_override=key,
+        web_link_target=list_item,
     )
 
 
@@ -140,11 +148,11 @@ def list_response_updates(context: SummaryContext[UnitOfWork]) -> Iterable[Email
             ):
                 title, line = verbatim_text(view.excerpt), views.format_event(view, event_view)
                 yield EmailUpdate(
-                    key=f"{request.key}/{event_view.event.id}",
+                    deduplication_key=f"{request.key}/{event_view.event.id}",
                     occurred_at=event_view.event.created_at,
                     title=title,
                     subject=title,
-                    gist=line,
+                    essential_content=line,
                     blocks=(Paragraph(line),),
                     button=views.make_details_button(request),
                     group_id=group_id,

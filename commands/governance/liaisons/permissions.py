@@ -7,16 +7,16 @@ from bot.errors import CommandError, permission_denied
 from bot.framework.context import CommandContext
 from bot.framework.error_replies import explain_required_role
 from bot.framework.permissions import can_use_command
-from bot.framework.quotas import get_quota_start
+from bot.framework.quotas import get_quota_day_start
 from bot.framework.signature import get_signature
 from bot.i18n import ShortDay, Text
 from bot.models.members import Role
 from commands.governance.liaisons import views
-from commands.governance.liaisons.lookup import make_caller_view
+from commands.governance.liaisons.lookup import make_liaison_view_for_caller
 from commands.governance.liaisons.rules import (
     MAX_CONSECUTIVE_WITHDRAWALS,
     MAX_DAILY_REQUESTS,
-    MAX_EVENTS,
+    MAX_EVENTS_PER_REQUEST,
     MAX_PENDING_REQUESTS,
     WEEK,
 )
@@ -32,14 +32,16 @@ _MAX_OFFERS_SCANNED = 1000
 
 def _make_status_error(ctx: CommandContext[UnitOfWork], request: LiaisonRequest, text: Text) -> CommandError:
     """Make an error that includes the request's status, which tells who has to act next."""
-    status = views.format_status(make_caller_view(ctx, request))
+    status = views.format_status(make_liaison_view_for_caller(ctx, request))
     return CommandError(
         Text("{said} {sentence}", said=text, sentence=status), buttons=(views.make_details_button(request),)
     )
 
 
 def _require_representative(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
-    has_claimed = request.assigned_group_id == ctx.group.id and request.claimed_by == ctx.membership.number
+    has_claimed = (
+        request.assigned_group_id == ctx.group.id and request.claimant_number == ctx.membership.number
+    )
     if not has_claimed and ctx.membership.effective_role.rank < Role.FACILITATOR.rank:
         raise permission_denied(explain_required_role(ctx, Role.FACILITATOR))
 
@@ -49,8 +51,8 @@ def require_can_respond(ctx: CommandContext[UnitOfWork], request: LiaisonRequest
 
     A group that refers a request remains responsible for it.
     """
-    is_recipient = request.assigned_group_id == ctx.group.id or request.sender_id != ctx.group.id
-    if request.last_visible_event or not request.needs_response or not is_recipient:
+    is_recipient = request.assigned_group_id == ctx.group.id or request.sender_group_id != ctx.group.id
+    if request.last_visible_event_id or not request.needs_response or not is_recipient:
         raise _make_status_error(ctx, request, Text("This request does not wait for your group."))
     _require_representative(ctx, request)
 
@@ -65,14 +67,16 @@ def require_assigned(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -
 
 def require_below_event_limit(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """Check that the request's history has not reached `MAX_EVENTS_PER_REQUEST`."""
-    if len(liaisons.list_events(ctx.tx, request.id)) >= MAX_EVENTS:
+    if len(liaisons.list_events(ctx.tx, request.id)) >= MAX_EVENTS_PER_REQUEST:
         raise CommandError(Text("This request has changed very often. End it, and begin a new one."))
 
 
 def require_can_refer(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """Check that the caller may refer the request to another group, or put it to the members."""
     require_assigned(ctx, request)
-    if binding_polls.find_conflicting_poll(ctx.tx, ctx.group.id, binding_polls.REQUEST_PURPOSE, request.key):
+    if binding_polls.find_conflicting_poll(
+        ctx.tx, ctx.group.id, binding_polls.LIAISON_REQUEST_PURPOSE, request.key
+    ):
         raise _make_status_error(ctx, request, Text("Wait for the result, or cancel the call."))
 
 
@@ -86,7 +90,7 @@ def require_can_decline(ctx: CommandContext[UnitOfWork], request: LiaisonRequest
 
 def require_can_reschedule(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """Check that the caller may change the due date, for the sender or the assigned group."""
-    if request.sender_id == ctx.group.id and (
+    if request.sender_group_id == ctx.group.id and (
         request.needs_response or request.state == LiaisonStatus.OFFERED
     ):
         _require_representative(ctx, request)
@@ -97,7 +101,7 @@ def require_can_reschedule(ctx: CommandContext[UnitOfWork], request: LiaisonRequ
 
 def require_can_claim(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """Check that the request is an open offer that the caller's group can claim."""
-    if request.last_visible_event or request.state != LiaisonStatus.OFFERED:
+    if request.last_visible_event_id or request.state != LiaisonStatus.OFFERED:
         raise _make_status_error(ctx, request, Text("Nobody is looked for now."))
     require_active_mandate(ctx, ctx.group.id)
     require_below_event_limit(ctx, request)
@@ -105,7 +109,7 @@ def require_can_claim(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) 
 
 def require_can_withdraw(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """Check that the caller's group sent the request, and that it is not finished."""
-    if request.sender_id != ctx.group.id:
+    if request.sender_group_id != ctx.group.id:
         raise _make_status_error(ctx, request, Text("Only the group that asks can do this."))
     if request.is_finished:
         raise _make_status_error(ctx, request, Text("This request is over."))
@@ -122,7 +126,7 @@ def require_can_dispute(ctx: CommandContext[UnitOfWork], request: LiaisonRequest
     """Check that there is a new response to dispute, from a group that is not closed."""
     require_can_accept(ctx, request)
     require_below_event_limit(ctx, request)
-    if make_caller_view(ctx, request).is_assignee_closed:
+    if make_liaison_view_for_caller(ctx, request).is_assignee_closed:
         raise CommandError(Text("That group is closed."), buttons=(views.make_details_button(request),))
     if request.state == LiaisonStatus.DISPUTED:
         raise _make_status_error(ctx, request, Text("There is no new answer yet."))
@@ -143,13 +147,13 @@ def require_active_mandate(ctx: CommandContext[UnitOfWork], group_id: int) -> No
         raise CommandError(text)
 
 
-def is_unsolicited_sender(ctx: CommandContext[UnitOfWork], other: AddressableGroup) -> bool:
+def would_be_unsolicited(ctx: CommandContext[UnitOfWork], other: AddressableGroup) -> bool:
     """Return whether a request from the caller's group to the other would be unsolicited.
 
     That is so for an unrelated group that did not take up the last request or, if there was none, has never
     sent one itself. Withdrawing a request in time does not get around having it declined.
     """
-    if other.is_close:
+    if other.is_related_or_joined:
         return False
     recent = liaisons.list_between_groups(ctx.tx, ctx.group.id, other.group.id, MAX_DAILY_REQUESTS)
     if not recent:
@@ -185,12 +189,12 @@ def require_can_send(ctx: CommandContext[UnitOfWork], other: AddressableGroup) -
         raise CommandError(text, buttons=buttons)
     recent = liaisons.list_between_groups(tx, sender_id, group.id, MAX_DAILY_REQUESTS)
     if (
-        ctx.registry.has_quotas
+        ctx.registry.enforces_quotas
         and len(recent) == MAX_DAILY_REQUESTS
-        and recent[-1].received_at >= get_quota_start(ctx)
+        and recent[-1].received_at >= get_quota_day_start(ctx)
     ):
         raise CommandError(Text("Your group has sent many requests today. You can send more tomorrow."))
-    if not is_unsolicited_sender(ctx, other):
+    if not would_be_unsolicited(ctx, other):
         return
     if recent and recent[0].is_open and recent[0].state == LiaisonStatus.WAITING:
         text = Text("{group} has not taken up your last request. Wait for that.", group=group.name)
@@ -220,7 +224,7 @@ def require_can_offer(ctx: CommandContext[UnitOfWork]) -> None:
         for request in liaisons.list_requests(
             tx, sender_id, is_open, _MAX_OFFERS_SCANNED if is_open else MAX_DAILY_REQUESTS
         )
-        if request.is_offer and request.sender_id == sender_id
+        if request.is_offer and request.sender_group_id == sender_id
     ]
     if sum(request.state == LiaisonStatus.OFFERED for request in offers) >= MAX_PENDING_REQUESTS:
         text = Text(
@@ -228,8 +232,8 @@ def require_can_offer(ctx: CommandContext[UnitOfWork]) -> None:
         )
         raise CommandError(text, buttons=(make_button(Text("Show requests"), "request list", sender_id),))
     if (
-        ctx.registry.has_quotas
-        and sum(request.sent_at >= get_quota_start(ctx) for request in offers) >= MAX_PENDING_REQUESTS
+        ctx.registry.enforces_quotas
+        and sum(request.sent_at >= get_quota_day_start(ctx) for request in offers) >= MAX_PENDING_REQUESTS
     ):
         raise CommandError(Text("Your group has sent many requests today. You can send more tomorrow."))
 

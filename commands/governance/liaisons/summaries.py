@@ -9,25 +9,28 @@ from bot.framework.context import CommandContext
 from bot.framework.summaries import SummaryContext, SummaryItem
 from commands.governance.liaisons import views
 from commands.governance.liaisons.lookup import (
-    MAX_COUNTED,
+    MAX_REQUESTS_IN_TOTALS,
     list_visible_requests,
-    make_caller_view,
     make_liaison_view,
+    make_liaison_view_for_caller,
 )
 from storage import liaisons
 from storage.session import UnitOfWork
 
-MAX_ON_PINNED_CARD = 50
+MAX_REQUESTS_ON_PINNED_CARD = 50
 """Open requests that are considered for the pinned card."""
 
 
 def render_group_section(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """Render the first open requests for the group's page, if the group has any requests."""
-    open_requests = list_visible_requests(ctx, is_open=True, limit=MAX_COUNTED)
+    open_requests = list_visible_requests(ctx, is_open=True, limit=MAX_REQUESTS_IN_TOTALS)
     if not open_requests and not list_visible_requests(ctx, is_open=False, limit=1):
         return ()
     return views.render_request_preview(
-        [make_caller_view(ctx, request) for request in open_requests[: views.PREVIEW_COUNT]],
+        [
+            make_liaison_view_for_caller(ctx, request)
+            for request in open_requests[: views.MAX_PREVIEW_ENTRIES]
+        ],
         open_requests,
         ctx.now,
     )
@@ -38,9 +41,12 @@ def summarize_pending_requests(context: SummaryContext[UnitOfWork]) -> Iterable[
 
     Unsolicited requests are left out, and an open offer has a card of its own.
     """
-    for request in liaisons.list_requests(context.tx, context.group.id, True, MAX_ON_PINNED_CARD):
+    for request in liaisons.list_requests(context.tx, context.group.id, True, MAX_REQUESTS_ON_PINNED_CARD):
         if request.needs_response and not request.is_unsolicited:
             text = views.format_pinned_line(make_liaison_view(context.tx, request, context.now))
             yield SummaryItem(
-                request.due_at, text, is_urgent=request.is_overdue(context.now), agenda_ids=request.short_id
+                request.due_at,
+                text,
+                is_urgent=request.is_overdue(context.now),
+                agenda_short_ids=request.short_id,
             )

@@ -15,13 +15,13 @@ from bot import blocks
 from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, ListItem, Paragraph, StatusLine, Tone
 from bot.frozen import frozen
 from bot.i18n import Bold, DueDate, LazyText, Plural, ShortDay, Text, verbatim_text
-from bot.rendering.phrases import end_sentence, join_lines, with_label
+from bot.rendering.phrases import ensure_full_stop, join_lines, with_label
 from commands.governance.liaisons.rules import LiaisonEventKind
 from storage.liaisons import LiaisonEvent, LiaisonRequest, LiaisonStatus
 
 _EXCERPT_LENGTH: Final = 100
 """Characters of a request's text that are shown in lists."""
-PREVIEW_COUNT: Final = 5
+MAX_PREVIEW_ENTRIES: Final = 5
 """The number of requests on the group's page, and of events in a chat reply."""
 _ANONYMOUS_GROUP: Final = Text("Another group")
 
@@ -40,8 +40,8 @@ class LiaisonView:
     """A request as one viewer may see it at a given time."""
 
     request: LiaisonRequest
-    text: str
-    group_names: Mapping[int, LazyText]
+    request_text: str
+    group_names_by_id: Mapping[int, LazyText]
     """The names of the parties that the viewer may see, by group id."""
     events: tuple[LiaisonEventView, ...]
     now: datetime
@@ -50,12 +50,12 @@ class LiaisonView:
 
     def get_group_name(self, group_id: int) -> LazyText:
         """Return a party's name, or "Another group" if the viewer may not see it."""
-        return self.group_names.get(group_id, _ANONYMOUS_GROUP)
+        return self.group_names_by_id.get(group_id, _ANONYMOUS_GROUP)
 
     @property
     def excerpt(self) -> str:
         """The request's text, shortened for lists."""
-        return _truncate(self.text)
+        return _truncate(self.request_text)
 
 
 def _truncate(text: str) -> str:
@@ -86,8 +86,8 @@ _STATUS_LABELS: Final[Mapping[LiaisonStatus, tuple[Text, Tone]]] = {
 
 def _render_status_line(view: LiaisonView) -> StatusLine:
     request = view.request
-    sender, due = view.get_group_name(request.sender_id), ShortDay(request.due_at, request.timezone)
-    if request.last_visible_event:
+    sender, due = view.get_group_name(request.sender_group_id), ShortDay(request.due_at, request.timezone)
+    if request.last_visible_event_id:
         return StatusLine(
             Text("It is not with this group any more."), Text("From: {group}.", group=sender), Tone.NEUTRAL
         )
@@ -126,7 +126,7 @@ def format_event(view: LiaisonView, event_view: LiaisonEventView) -> LazyText:
             action = Text("{group} does it.", group=group)
         case LiaisonEventKind.RESCHEDULED:
             action = Text("{group} moved the date to {day}.", group=group, day=due)
-        case LiaisonEventKind.CONSULTED:
+        case LiaisonEventKind.CONSULTATION_OPENED:
             action = Text("{group} asked its members.", group=group)
         case LiaisonEventKind.CONSULTATION_CANCELED:
             action = Text("{group} cancelled its call.", group=group)
@@ -203,14 +203,14 @@ def make_action_buttons(request: LiaisonRequest) -> tuple[Button, ...]:
 
 def render_request(view: LiaisonView, buttons: Sequence[Button], *, is_page: bool) -> tuple[Block, ...]:
     """Render a request with its status and history. A chat reply has only the latest events."""
-    events = view.events if is_page else view.events[-PREVIEW_COUNT:]
+    events = view.events if is_page else view.events[-MAX_PREVIEW_ENTRIES:]
     timezone = view.request.timezone
     history = (
         Text("{day}: {text}", day=ShortDay(event.event.created_at, timezone), text=format_event(view, event))
         for event in events
     )
     return (
-        Heading(verbatim_text(view.text)),
+        Heading(verbatim_text(view.request_text)),
         _render_status_line(view),
         *map(Paragraph, history),
         *((ButtonRow(tuple(buttons)),) if buttons else ()),
@@ -223,7 +223,7 @@ def render_list_item(view: LiaisonView) -> ListItem:
     ended_at = None if request.is_open else request.changed_at
     return ListItem(
         request.short_id,
-        verbatim_text(end_sentence(view.excerpt)),
+        verbatim_text(ensure_full_stop(view.excerpt)),
         format_status(view),
         request.received_at,
         ended_at,
@@ -237,7 +237,7 @@ def render_confirmation(
     """Render the confirmation of a change: the saved text and the new status."""
     quoted = (Paragraph(Text("Saved: “{reason}”", reason=text)),) if text else ()
     return (
-        StatusLine(label, verbatim_text(end_sentence(view.excerpt))),
+        StatusLine(label, verbatim_text(ensure_full_stop(view.excerpt))),
         *quoted,
         *((ButtonRow(buttons),) if buttons else ()),
         Footnote(format_status(view), view.request.short_id),
@@ -246,10 +246,12 @@ def render_confirmation(
 
 def format_request_text(view: LiaisonView) -> LazyText:
     """Format the sender's name and the full text of the request."""
-    return with_label(Text("{group} asks:", group=view.get_group_name(view.request.sender_id)), view.text)
+    return with_label(
+        Text("{group} asks:", group=view.get_group_name(view.request.sender_group_id)), view.request_text
+    )
 
 
-def format_response_needed(view: LiaisonView) -> LazyText:
+def format_response_needed_notice(view: LiaisonView) -> LazyText:
     """Format the inbox text that asks for a response, with the latest event if it adds anything."""
     request, last = view.request, view.events[-1]
     due = DueDate(request.due_at, request.timezone)
@@ -275,10 +277,13 @@ def format_overdue_notice(view: LiaisonView) -> LazyText:
 def format_pinned_line(view: LiaisonView) -> LazyText:
     """Format a request for the pinned card, whose heading tells whether it is overdue."""
     request = view.request
-    text, due = end_sentence(view.excerpt), DueDate(request.due_at, request.timezone)
+    text, due = ensure_full_stop(view.excerpt), DueDate(request.due_at, request.timezone)
     if request.assigned_group_id == request.group_id:
         return Text(
-            "{text} For {group}, {due}", text=text, group=view.get_group_name(request.sender_id), due=due
+            "{text} For {group}, {due}",
+            text=text,
+            group=view.get_group_name(request.sender_group_id),
+            due=due,
         )
     assignee = (
         view.get_group_name(request.assigned_group_id) if request.assigned_group_id else Text("Anybody")
@@ -289,7 +294,7 @@ def format_pinned_line(view: LiaisonView) -> LazyText:
 def render_offer_card(view: LiaisonView) -> tuple[Block, ...]:
     """Render an offer with its claim button, or with the event that closed it."""
     request = view.request
-    if request.state == LiaisonStatus.OFFERED and not request.last_visible_event:
+    if request.state == LiaisonStatus.OFFERED and not request.last_visible_event_id:
         due = Text("Answer by {due}.", due=DueDate(request.due_at, request.timezone))
         return (
             Paragraph(format_request_text(view)),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.events import ChannelAdded, PollEnded
-from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType, PublicAuditText
+from bot.framework.feature import EntityLookup, Feature, Handler, Job, OutboxMessageType, PublicAuditText
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
 from commands.governance.meetings import commands, jobs, lookup, notifications, permissions, summaries
@@ -23,7 +23,7 @@ from commands.governance.meetings.handlers import (
 from storage.meetings import meetings
 from storage.session import UnitOfWork
 
-_CHANGE_GUARDS = {"meeting": permissions.require_can_change}
+_CHANGE_GUARDS = {"meeting": permissions.require_can_change_planned_meeting}
 
 feature = Feature[UnitOfWork](
     name="meeting",
@@ -87,7 +87,9 @@ feature = Feature[UnitOfWork](
             {"meeting": permissions.require_in_session},
         ),
         Handler(commands.GiveFloor, speaker_queue.give_floor, {"meeting": permissions.require_in_session}),
-        Handler(commands.TakeUpItem, proceedings.take_up_item, {"meeting": permissions.require_in_session}),
+        Handler(
+            commands.TakeUpItem, proceedings.take_up_agenda_item, {"meeting": permissions.require_in_session}
+        ),
         Handler(
             commands.ProposeDecision, chair.propose_decision, {"meeting": permissions.require_in_session}
         ),
@@ -101,29 +103,29 @@ feature = Feature[UnitOfWork](
         Handler(commands.ConfirmMeeting, chair.confirm_meeting, _CHANGE_GUARDS),
     ),
     jobs=(
-        Job(commands.ADVANCE_JOB, "meeting", jobs.advance_meeting),
-        Job(commands.REMIND_JOB, "meeting", jobs.send_meeting_reminders),
+        Job(commands.ADVANCE_MEETING_JOB_KIND, "meeting", jobs.advance_meeting),
+        Job(commands.MEETING_REMINDER_JOB_KIND, "meeting", jobs.send_meeting_reminders),
     ),
     entities=(
-        Lookup(
+        EntityLookup(
             "meeting",
             lookup.get_meeting,
             lookup.suggest_meetings,
-            id_prefix="M",
+            short_id_prefix="M",
             choice_prompt=Text("Which meeting do you mean?"),
             get_start_time=lambda meeting: meeting.planned_at,
         ),
     ),
     messages=(
-        MessageType(meetings.MEETING_CARD_KIND, notifications.render_meeting_card),
-        MessageType(meetings.MEETING_EVENT_KIND, notifications.render_scheduled_event),
-        MessageType(notifications.TIME_PROMPT_KIND, notifications.render_time_prompt),
+        OutboxMessageType(meetings.MEETING_CARD_KIND, notifications.render_meeting_card),
+        OutboxMessageType(meetings.MEETING_EVENT_KIND, notifications.render_scheduled_event),
+        OutboxMessageType(notifications.TIME_PROMPT_MESSAGE_KIND, notifications.render_time_prompt),
     ),
     listeners={ChannelAdded: scheduling.post_cards_to_new_channel, PollEnded: scheduling.schedule_from_poll},
     hooks=(
         hooks.inbox(
-            notifications.list_reminder_items,
-            notifications.list_chair_items,
+            notifications.list_reminder_inbox_items,
+            notifications.list_chair_inbox_items,
             precheck=(meetings.UPCOMING_INBOX_QUERY, meetings.RUNNING_INBOX_QUERY),
         ),
         hooks.summary_items(
@@ -133,12 +135,12 @@ feature = Feature[UnitOfWork](
             }
         ),
         hooks.calendar_events(summaries.list_calendar_events),
-        hooks.email_updates(notifications.list_minutes_updates),
+        hooks.email_updates(notifications.list_minutes_email_updates),
         hooks.group_page(summaries.render_group_section),
         hooks.stakeholder_shares(summaries.list_speaking_shares),
-        hooks.permission_grant(permissions.can_backup_chair),
+        hooks.permission_grant(permissions.can_chair_as_backup),
     ),
-    audit={
+    audit_descriptions={
         "meeting.scheduled": PublicAuditText(Text("Meeting planned")),
         "meeting.edited": PublicAuditText(Text("Meeting changed")),
         "meeting.cancelled": PublicAuditText(Text("Meeting cancelled")),

@@ -36,15 +36,15 @@ from bot.parse.schedule import ParsedSchedule
 from storage.meetings.meetings import Meeting
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-ADVANCE_JOB: Final = "meeting proceed"
-REMIND_JOB: Final = "meeting remind"
+ADVANCE_MEETING_JOB_KIND: Final = "meeting proceed"
+MEETING_REMINDER_JOB_KIND: Final = "meeting remind"
 
 
 MIN_DURATION_MINUTES = 5
 DEFAULT_DURATION_MINUTES = 60
 MAX_DURATION_MINUTES = 24 * 60
 MAX_GUEST_NAME_LENGTH = 80
-MAX_ITEM_LENGTH = 200
+MAX_AGENDA_ITEM_LENGTH = 200
 MAX_NOTE_LENGTH = 16_000
 ADJOURN_KEYWORD: Final = "end"
 """The word that, in place of an agenda item, adjourns the meeting."""
@@ -74,7 +74,7 @@ _LINK_PARAM = TextParam(
 )
 _REASON_PARAM = TextParam(description=Text("why"), label=Text("Why?"))
 _ITEM_PARAM = TextParam(
-    bare=True, description=Text("its number or name"), label=Text("Topic"), max_length=MAX_ITEM_LENGTH
+    bare=True, description=Text("its number or name"), label=Text("Topic"), max_length=MAX_AGENDA_ITEM_LENGTH
 )
 _ITEM_DURATION_PARAM = DurationParam(
     description=Text("how many minutes it may take"), label=Text("Minutes", context="time"), max_value=600
@@ -97,7 +97,7 @@ _START_OPTIONS_PARAM = replace(
     hint=Text("Such as thursday 14:00. Several times, one per line: members choose."),
     multiple=True,
 )
-NEW_START_PARAM = replace(_START_PARAM, reschedules="starts_at")
+NEW_START_PARAM = replace(_START_PARAM, rescheduled_attribute="starts_at")
 
 
 class ScheduleMeeting(Command):
@@ -211,9 +211,9 @@ class CancelMeeting(MeetingCommand):
             checkbox_label=Text("Also all later ones"),
         ),
     ] = False
-    sure: Annotated[bool, BoolParam(description=Text("yes: do it without asking first"), needs_name=True)] = (
-        False
-    )
+    sure: Annotated[
+        bool, BoolParam(description=Text("yes: do it without asking first"), is_keyword_only=True)
+    ] = False
 
 
 class AddAgendaItem(MeetingCommand):
@@ -225,7 +225,9 @@ class AddAgendaItem(MeetingCommand):
 
     text: Annotated[
         str,
-        TextParam(description=Text("what to talk about"), label=Text("Topic"), max_length=MAX_ITEM_LENGTH),
+        TextParam(
+            description=Text("what to talk about"), label=Text("Topic"), max_length=MAX_AGENDA_ITEM_LENGTH
+        ),
     ]
     minutes: Annotated[int, _ITEM_DURATION_PARAM] = 0
 
@@ -241,7 +243,9 @@ class EditAgendaItem(MeetingCommand):
     topic: Annotated[str, _ITEM_PARAM]
     text: Annotated[
         str,
-        TextParam(description=Text("what to talk about"), label=Text("New name"), max_length=MAX_ITEM_LENGTH),
+        TextParam(
+            description=Text("what to talk about"), label=Text("New name"), max_length=MAX_AGENDA_ITEM_LENGTH
+        ),
     ] = ""
     minutes: Annotated[int, _ITEM_DURATION_PARAM] = 0
     place: Annotated[
@@ -270,7 +274,9 @@ class ShowAgenda(Command):
     example = "/agenda"
 
     meeting: Annotated[Meeting | None, _MEETING_PARAM] = None
-    text: Annotated[str, TextParam(description=Text("what to talk about"), max_length=MAX_ITEM_LENGTH)] = ""
+    text: Annotated[
+        str, TextParam(description=Text("what to talk about"), max_length=MAX_AGENDA_ITEM_LENGTH)
+    ] = ""
 
 
 class SendRsvp(MeetingCommand):
@@ -313,7 +319,9 @@ class SendRsvp(MeetingCommand):
     ]
     who: Annotated[
         tuple[PersonRef, ...],
-        PersonParam(description=Text("who was there, if it is not you"), allow_guests=True, multiple=True),
+        PersonParam(
+            description=Text("who was there, if it is not you"), allow_unknown_names=True, multiple=True
+        ),
     ] = ()
 
 
@@ -344,7 +352,7 @@ class TakeUpItem(InSessionCommand):
         TextParam(
             description=Text("its number or name, or end"),
             label=Text("Topic"),
-            max_length=MAX_ITEM_LENGTH,
+            max_length=MAX_AGENDA_ITEM_LENGTH,
             bare=True,
         ),
     ] = ""
@@ -363,7 +371,8 @@ class RequestToSpeak(InSessionCommand):
     form = FormSpec(fields=("who",))
 
     who: Annotated[
-        PersonRef | None, PersonParam(description=Text("who wants to, if it is not you"), allow_guests=True)
+        PersonRef | None,
+        PersonParam(description=Text("who wants to, if it is not you"), allow_unknown_names=True),
     ] = None
 
 
@@ -378,7 +387,7 @@ class RaisePointOfOrder(InSessionCommand):
     text: Annotated[
         str,
         TextParam(
-            description=Text("what it is about"), label=Text("What about?"), max_length=MAX_ITEM_LENGTH
+            description=Text("what it is about"), label=Text("What about?"), max_length=MAX_AGENDA_ITEM_LENGTH
         ),
     ] = ""
 
@@ -393,7 +402,7 @@ class GiveFloor(InSessionCommand):
 
     who: Annotated[
         PersonRef | None,
-        PersonParam(description=Text("who speaks, if it is not the next one"), allow_guests=True),
+        PersonParam(description=Text("who speaks, if it is not the next one"), allow_unknown_names=True),
     ] = None
     after: Annotated[int, IntParam(description=Text("how many had spoken"), hidden=True)] = -1
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from bot.framework.context import CommandContext
 from bot.models.members import GroupStatus
 from commands.governance.meetings.handlers.proceedings import adjourn_meeting, approve_minutes, begin_meeting
-from commands.governance.meetings.handlers.scheduling import announce_when_due
+from commands.governance.meetings.handlers.scheduling import announce_meeting_if_due
 from commands.governance.meetings.notifications import repost_meeting_card
-from commands.governance.meetings.rules.timing import FINAL_REMINDER_LEAD, find_next_transition
+from commands.governance.meetings.rules.timing import FINAL_REMINDER_LEAD_TIME, find_next_transition_time
 from storage.account import delivery_log
 from storage.meetings.meetings import Meeting, MeetingStatus
 from storage.members import people
@@ -22,12 +22,12 @@ def advance_meeting(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     tx = ctx.tx
     people.lock_group(tx, meeting.group_id)
     tx.refresh(meeting)  # The meeting may have changed while this job waited for the lock.
-    group, due = people.get_group(tx, meeting.group_id), find_next_transition(meeting)
+    group, due = people.get_group(tx, meeting.group_id), find_next_transition_time(meeting)
     if due is None or due > ctx.now or group.status is GroupStatus.CLOSED:
         return
     match meeting.state:
-        case MeetingStatus.PLANNED if not meeting.is_posted:
-            announce_when_due(ctx, meeting)
+        case MeetingStatus.PLANNED if not meeting.is_agenda_posted:
+            announce_meeting_if_due(ctx, meeting)
         case MeetingStatus.PLANNED:
             begin_meeting(ctx, group, meeting)
         case MeetingStatus.RUNNING:
@@ -46,7 +46,7 @@ def send_meeting_reminders(ctx: CommandContext[UnitOfWork], meeting: Meeting) ->
         or group.status is GroupStatus.CLOSED
     ):
         return
-    if meeting.starts_at - ctx.now <= FINAL_REMINDER_LEAD:
+    if meeting.starts_at - ctx.now <= FINAL_REMINDER_LEAD_TIME:
         repost_meeting_card(ctx, meeting)
     else:
-        delivery_log.wake_members(tx, meeting.group_id, ctx.now)
+        delivery_log.wake_member_planners(tx, meeting.group_id, ctx.now)

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-NOTE_ADDED_KIND = "meeting.note_added"
-NOTE_STRUCK_KIND = "meeting.note_removed"
-NOTE_RESTORED_KIND = "meeting.note_restored"
-ITEM_TAKEN_UP_KIND = "meeting.agenda_item_started"
-FLOOR_GIVEN_KIND = "meeting.speaker_called"
-ADJOURNED_KIND = "meeting.adjourned"
+NOTE_ADDED_AUDIT_KIND = "meeting.note_added"
+NOTE_STRUCK_AUDIT_KIND = "meeting.note_removed"
+NOTE_RESTORED_AUDIT_KIND = "meeting.note_restored"
+ITEM_TAKEN_UP_AUDIT_KIND = "meeting.agenda_item_started"
+FLOOR_GIVEN_AUDIT_KIND = "meeting.speaker_called"
+ADJOURNED_AUDIT_KIND = "meeting.adjourned"

@@ -15,24 +15,24 @@ from bot.framework.inbox import InboxItem
 from bot.framework.joining import render_participation_policy
 from bot.framework.summaries import SummaryContext, SummarySection
 from bot.i18n import Text
-from bot.models.delivery_log import REMINDER_WINDOW
+from bot.models.delivery_log import MAX_REMINDER_LEAD_TIME
 from bot.models.interactions import MessageContent
 from bot.models.members import Role
 from bot.models.notifications import DAY
 from bot.rendering.phrases import with_group_name
-from commands.governance.meetings.commands import REMIND_JOB, RsvpResponse
+from commands.governance.meetings.commands import MEETING_REMINDER_JOB_KIND, RsvpResponse
 from commands.governance.meetings.handlers import agenda
 from commands.governance.meetings.handlers.agenda import (
     is_agenda_empty,
     list_agenda_entries,
     make_agenda_view,
 )
-from commands.governance.meetings.handlers.in_session import load_session
+from commands.governance.meetings.handlers.in_session import load_session_view
 from commands.governance.meetings.handlers.minutes import compile_minutes
 from commands.governance.meetings.handlers.time_poll import derive_meeting_title
 from commands.governance.meetings.lookup import find_facilitator_turn
 from commands.governance.meetings.permissions import is_acting_backup
-from commands.governance.meetings.rules.timing import FINAL_REMINDER_LEAD
+from commands.governance.meetings.rules.timing import FINAL_REMINDER_LEAD_TIME
 from commands.governance.meetings.summaries import make_calendar_event
 from commands.governance.meetings.views import cards, in_session, minutes_text
 from commands.polls.api import opening
@@ -46,15 +46,15 @@ from storage.session import UnitOfWork
 
 MAX_EMAILED_MEETINGS: Final = 7
 """Recent meetings that are considered for email updates: one for each day of a week."""
-TIME_PROMPT_KIND: Final = "meeting hour"
+TIME_PROMPT_MESSAGE_KIND: Final = "meeting hour"
 """The message that asks for a meeting's time of day. Its subject is `<group id>/<poll key>`."""
-INBOX_WINDOW: Final = timedelta(days=4)
+INBOX_LEAD_TIME: Final = timedelta(days=4)
 """How long before its start a meeting appears in the inbox. It spans a weekend."""
-CONFIRMATION_WINDOW: Final = timedelta(days=2)
+EMPTY_AGENDA_PROMPT_LEAD_TIME: Final = timedelta(days=2)
 """How long before its start the chair is asked whether a meeting with an empty agenda goes ahead."""
 
 
-def list_minutes_updates(context: SummaryContext[UnitOfWork]) -> Iterator[EmailUpdate]:
+def list_minutes_email_updates(context: SummaryContext[UnitOfWork]) -> Iterator[EmailUpdate]:
     """Yield an email update for each meeting with non-empty minutes that has ended since the last update.
 
     The email has the decisions and action items. The attendance list is only on the linked page.
@@ -66,21 +66,21 @@ def list_minutes_updates(context: SummaryContext[UnitOfWork]) -> Iterator[EmailU
         meeting_minutes = compile_minutes(context.registry, tx, meeting)
         if not meeting_minutes.is_empty:
             yield EmailUpdate(
-                key=f"minutes {meeting.key}",
+                deduplication_key=f"minutes {meeting.key}",
                 occurred_at=meeting.ended_at,
                 title=Text("Minutes: {meeting}", meeting=meeting_minutes.format_title()),
                 subject=Text("Minutes: {meeting}", meeting=meeting_minutes.format_title()),
-                gist=Text("Minutes"),
+                essential_content=Text("Minutes"),
                 blocks=(
                     Paragraph(meeting_minutes.format_summary()),
                     *map(Paragraph, meeting_minutes.format_results()),
                 ),
-                button=minutes_text.make_read_button(meeting),
+                button=minutes_text.make_read_minutes_button(meeting),
                 group_id=group.id,
                 short_id=meeting.short_id,
                 summary_line=meeting_minutes.format_summary(),
                 section=SummarySection.MINUTES,
-                invites_reply=True,
+                is_answerable_by_reply=True,
             )
 
 
@@ -89,10 +89,12 @@ def schedule_reminders(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Non
 
     None is scheduled in the last minutes. The card has the link by then, and is not reposted after each edit.
     """
-    outbox.cancel_jobs(ctx.tx, REMIND_JOB, meeting.key)
-    if meeting.state == MeetingStatus.PLANNED and ctx.now < meeting.starts_at - FINAL_REMINDER_LEAD:
-        for lead_time in (REMINDER_WINDOW, FINAL_REMINDER_LEAD):
-            outbox.schedule_job(ctx.tx, REMIND_JOB, meeting.key, max(ctx.now, meeting.starts_at - lead_time))
+    outbox.cancel_jobs(ctx.tx, MEETING_REMINDER_JOB_KIND, meeting.key)
+    if meeting.state == MeetingStatus.PLANNED and ctx.now < meeting.starts_at - FINAL_REMINDER_LEAD_TIME:
+        for lead_time in (MAX_REMINDER_LEAD_TIME, FINAL_REMINDER_LEAD_TIME):
+            outbox.schedule_job(
+                ctx.tx, MEETING_REMINDER_JOB_KIND, meeting.key, max(ctx.now, meeting.starts_at - lead_time)
+            )
 
 
 def notify_schedule_change(
@@ -107,7 +109,7 @@ def notify_schedule_change(
     """
     tx, group_id = ctx.tx, meeting.group_id
     meetings.clear_rsvps(tx, meeting.id, "" if starts_at else RsvpResponse.APOLOGIES.value)
-    if meeting.starts_at - ctx.now <= REMINDER_WINDOW:
+    if meeting.starts_at - ctx.now <= MAX_REMINDER_LEAD_TIME:
         meetings.add_missing_rsvps(tx, group_id, meeting.id)
     repost_meeting_card(ctx, meeting, starts_at)
     person_ids = meetings.list_person_ids_to_notify(tx, group_id, meeting.id)
@@ -119,34 +121,39 @@ def repost_meeting_card(
     ctx: CommandContext[UnitOfWork], meeting: Meeting, starts_at: datetime | None = None
 ) -> None:
     """Repost the card if the meeting's current or new start is near. Otherwise editing it is enough."""
-    if meeting.is_posted and min(meeting.starts_at, starts_at or meeting.starts_at) - ctx.now <= INBOX_WINDOW:
+    if (
+        meeting.is_agenda_posted
+        and min(meeting.starts_at, starts_at or meeting.starts_at) - ctx.now <= INBOX_LEAD_TIME
+    ):
         for channel in groups.list_channel_addresses(ctx.tx, meeting.group_id):
             outbox.repost_card(ctx.tx, meetings.MEETING_CARD_KIND, meeting.key, channel, ctx.now)
 
 
-def list_reminder_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_reminder_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each upcoming meeting that needs the caller's RSVP or confirmation.
 
     Members who are attending are still sent a reminder with the link, but see nothing in their inbox.
     """
-    if ctx.person_id.id is None:
+    if ctx.person.id is None:
         return
     settled_responses = (
-        [RsvpResponse.APOLOGIES] if ctx.is_planning else [RsvpResponse.ATTENDING, RsvpResponse.APOLOGIES]
+        [RsvpResponse.APOLOGIES]
+        if ctx.is_for_notification_planner
+        else [RsvpResponse.ATTENDING, RsvpResponse.APOLOGIES]
     )
-    until = ctx.now + (REMINDER_WINDOW if ctx.is_planning else INBOX_WINDOW)
-    for own_meeting in meetings.list_upcoming_for_person(ctx.tx, ctx.person_id.id, ctx.now, until):
+    until = ctx.now + (MAX_REMINDER_LEAD_TIME if ctx.is_for_notification_planner else INBOX_LEAD_TIME)
+    for own_meeting in meetings.list_upcoming_for_person(ctx.tx, ctx.person.id, ctx.now, until):
         meeting = own_meeting.meeting
         needs_confirmation = _needs_confirmation(ctx, meeting)
         if own_meeting.rsvp not in settled_responses or needs_confirmation:
             group_name = people.get_group(ctx.tx, meeting.group_id).name
-            other_group = groups.get_other_group_name(ctx.tx, ctx.group_or_none, meeting.group_id)
+            other_group = groups.get_name_unless_current(ctx.tx, ctx.group_or_none, meeting.group_id)
             has_changed = own_meeting.rsvp == "" or meeting.state == MeetingStatus.CANCELLED
             reason = agenda_items.get_change_reason(ctx.tx, meeting) if has_changed else ""
             item = cards.render_reminder_item(
                 own_meeting, group_name, other_group, make_calendar_event(meeting, group_name), reason
             )
-            yield cards.render_empty_agenda_item(meeting, item) if needs_confirmation else item
+            yield cards.render_empty_agenda_prompt(meeting, item) if needs_confirmation else item
 
 
 def _needs_confirmation(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> bool:
@@ -156,7 +163,7 @@ def _needs_confirmation(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> bo
     daily message asks it on the day before.
     """
     tx, remaining = ctx.tx, meeting.starts_at - ctx.now
-    is_near = remaining <= CONFIRMATION_WINDOW or ctx.is_planning
+    is_near = remaining <= EMPTY_AGENDA_PROMPT_LEAD_TIME or ctx.is_for_notification_planner
     if (
         not is_near
         or meeting.state != MeetingStatus.PLANNED
@@ -165,18 +172,18 @@ def _needs_confirmation(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> bo
     ):
         return False
     member, turn = (
-        memberships.find_latest(tx, meeting.group_id, ctx.person_id.id or 0),
+        memberships.find_latest(tx, meeting.group_id, ctx.person.id or 0),
         find_facilitator_turn(tx, meeting),
     )
-    chairs = [assignee.participant for assignee in turn.holders] if turn else [meeting.created_by]
+    chairs = [assignee.participant for assignee in turn.holders] if turn else [meeting.creator_number]
     if member is None or member.number not in chairs:
         return False
     return is_agenda_empty(ctx.registry, tx, people.get_group(tx, meeting.group_id), meeting, ctx.now)
 
 
-def list_chair_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_chair_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each meeting in progress that the caller chairs."""
-    tx, person_id = ctx.tx, ctx.person_id.id
+    tx, person_id = ctx.tx, ctx.person.id
     for meeting in meetings.list_running_for_person(tx, person_id) if person_id is not None else ():
         member = memberships.find_latest(tx, meeting.group_id, person_id or 0)
         if member is None or member.ended_at is not None:
@@ -188,8 +195,8 @@ def list_chair_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
             else member.effective_role.rank >= Role.FACILITATOR.rank
         )
         if is_assigned or is_acting_backup(tx, meeting, member.number, ctx.now):
-            other_group = groups.get_other_group_name(tx, ctx.group_or_none, meeting.group_id)
-            item = in_session.render_chair_item(meeting)
+            other_group = groups.get_name_unless_current(tx, ctx.group_or_none, meeting.group_id)
+            item = in_session.render_chair_inbox_item(meeting)
             yield replace(item, text=with_group_name(other_group, item.text))
 
 
@@ -207,7 +214,7 @@ def render_meeting_card(context: MessageContext[UnitOfWork]) -> MessageContent |
         push = cards.format_change_notice(meeting, group.name, is_cancelled=True)
         return (
             MessageContent(blocks, group.locale, notification_text=push, is_silent=True)
-            if meeting.is_posted
+            if meeting.is_agenda_posted
             else None
         )
     push = cards.format_title_and_time(meeting, group.name)
@@ -220,23 +227,23 @@ def render_meeting_card(context: MessageContext[UnitOfWork]) -> MessageContent |
         )
     if meeting.state == MeetingStatus.RUNNING:
         return MessageContent(
-            (*load_session(tx, group, meeting).render_card(), *render_participation_policy(group)),
+            (*load_session_view(tx, group, meeting).render_card(), *render_participation_policy(group)),
             group.locale,
             notification_text=push,
         )
     entries = agenda.list_agenda_entries(context.registry, tx, group, meeting, context.now)
     agenda_view, is_soon = (
         make_agenda_view(tx, group, meeting, entries),
-        meeting.starts_at - context.now <= FINAL_REMINDER_LEAD,
+        meeting.starts_at - context.now <= FINAL_REMINDER_LEAD_TIME,
     )
-    if agenda_view.has_moved:
+    if agenda_view.is_awaiting_new_rsvps:
         push = cards.format_change_notice(meeting, group.name, is_cancelled=False)
-    blocks = agenda_view.render_card([entry.name for entry in entries], is_soon=is_soon)
+    blocks = agenda_view.render_card([entry.display_title for entry in entries], is_soon=is_soon)
     return MessageContent(
         (*blocks, *render_participation_policy(group)),
         group.locale,
         notification_text=push,
-        is_silent=not (is_soon or agenda_view.has_moved),
+        is_silent=not (is_soon or agenda_view.is_awaiting_new_rsvps),
     )
 
 
@@ -244,7 +251,7 @@ def post_scheduled_event(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> N
     """Queue a scheduled event on each of the group's servers that supports them."""
     channels = map(ChannelRef.parse, groups.list_channel_addresses(ctx.tx, meeting.group_id))
     servers = {
-        channel.workspace: channel.events
+        channel.workspace: channel.scheduled_events_channel
         for channel in channels
         if ctx.tx.capabilities.get(channel).has_scheduled_events
     }
@@ -275,7 +282,7 @@ def render_time_prompt(context: MessageContext[UnitOfWork]) -> MessageContent | 
     )
     if result is None:
         return None
-    title = scheduling_poll.title if scheduling_poll else derive_meeting_title(result.question)
+    title = scheduling_poll.title if scheduling_poll else derive_meeting_title(result.poll_question)
     blocks = cards.render_time_question(
         int(group_id), result.starts_at, title, scheduling_poll.link if scheduling_poll else ""
     )

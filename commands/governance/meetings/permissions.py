@@ -12,7 +12,7 @@ from bot.models.members import Role
 from bot.rendering.phrases import name_or_erased
 from commands.governance.meetings.commands import GiveFloor, ProposeDecision, TakeUpItem
 from commands.governance.meetings.lookup import find_facilitator_turn
-from commands.governance.meetings.models import ADJOURNED_KIND
+from commands.governance.meetings.models import ADJOURNED_AUDIT_KIND
 from commands.governance.meetings.views import minutes_text
 from storage import audit
 from storage.meetings import meetings
@@ -21,7 +21,7 @@ from storage.members import memberships
 from storage.rotation.turns import AssigneeStatus, TurnAssignee
 from storage.session import UnitOfWork
 
-CHAIR_GRACE_PERIOD: Final = timedelta(minutes=5)
+BACKUP_CHAIR_TAKEOVER_DELAY: Final = timedelta(minutes=5)
 """The time after which the backup can chair a meeting if the facilitator has not arrived."""
 CHAIR_COMMAND_PATHS: Final = (GiveFloor.path, TakeUpItem.path, ProposeDecision.path)
 NOT_ORGANIZER_TEXT: Final = Text("Only who planned this meeting or a facilitator can change it.")
@@ -36,11 +36,11 @@ def can_manage_meeting(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> boo
     """Return whether the caller scheduled the meeting, or is at least a facilitator."""
     membership = ctx.membership_or_none
     return membership is not None and (
-        membership.number == meeting.created_by or membership.effective_role.rank >= Role.FACILITATOR.rank
+        membership.number == meeting.creator_number or membership.effective_role.rank >= Role.FACILITATOR.rank
     )
 
 
-def require_can_change(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
+def require_can_change_planned_meeting(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     """Check that the caller manages the meeting, and that it has neither begun nor been cancelled."""
     if not can_manage_meeting(ctx, meeting):
         raise permission_denied(NOT_ORGANIZER_TEXT)
@@ -54,7 +54,7 @@ def require_can_edit(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     The link, title and duration can still be changed while it is in progress.
     """
     if meeting.state != MeetingStatus.RUNNING or not can_manage_meeting(ctx, meeting):
-        require_can_change(ctx, meeting)
+        require_can_change_planned_meeting(ctx, meeting)
 
 
 def require_can_add_item(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
@@ -102,16 +102,16 @@ def make_meeting_over_error(ctx: CommandContext[UnitOfWork], meeting: Meeting) -
     """Make the error for a meeting that is cancelled or over, naming anyone else who adjourned it."""
     if meeting.state == MeetingStatus.CANCELLED:
         return CommandError(Text("This meeting was cancelled."))
-    entry = audit.find_latest_of_kind(ctx.tx, meeting.group_id, meeting.short_id, ADJOURNED_KIND)
+    entry = audit.find_latest_of_kind(ctx.tx, meeting.group_id, meeting.short_id, ADJOURNED_AUDIT_KIND)
     membership = (
-        memberships.find_latest_by_number(ctx.tx, meeting.group_id, entry.actor)
-        if entry and entry.actor
+        memberships.find_latest_by_number(ctx.tx, meeting.group_id, entry.actor_number)
+        if entry and entry.actor_number
         else None
     )
     text = Text("This meeting is over.")
-    if membership is not None and membership.person_id != ctx.person_id.id:
+    if membership is not None and membership.person_id != ctx.person.id:
         text = Text("This meeting is over. {name} ended it.", name=name_or_erased(membership.name))
-    return CommandError(text, buttons=(minutes_text.make_read_button(meeting),))
+    return CommandError(text, buttons=(minutes_text.make_read_minutes_button(meeting),))
 
 
 def is_chair(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> bool:
@@ -145,10 +145,10 @@ def _is_away(tx: UnitOfWork, meeting: Meeting, assignee: TurnAssignee, now: date
         attendee.participant for attendee in meetings.list_attendance(tx, meeting.id) if attendee.arrived_at
     }
     began_at = meeting.began_at or now
-    return assignee.participant not in present and now - began_at >= CHAIR_GRACE_PERIOD
+    return assignee.participant not in present and now - began_at >= BACKUP_CHAIR_TAKEOVER_DELAY
 
 
-def can_backup_chair(ctx: CommandContext[UnitOfWork], path: str) -> bool:
+def can_chair_as_backup(ctx: CommandContext[UnitOfWork], path: str) -> bool:
     """Return whether the caller may use a chair's command because they are a meeting's acting backup."""
     if path not in CHAIR_COMMAND_PATHS or ctx.membership_or_none is None:
         return False

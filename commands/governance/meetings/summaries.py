@@ -12,14 +12,14 @@ from bot.framework.summaries import StakeholderShare, SummaryContext, SummaryIte
 from bot.i18n import ShortDateTime, Text
 from bot.models.calendar_event import CalendarEvent
 from commands.governance.meetings.handlers import agenda
-from commands.governance.meetings.handlers.web_pages import render_page_item
+from commands.governance.meetings.handlers.web_pages import render_meeting_web_list_item
 from commands.governance.meetings.views import cards
 from storage.meetings import meetings, speakers
 from storage.meetings.meetings import Meeting, MeetingStatus
 from storage.members import people
 from storage.session import UnitOfWork
 
-MAX_UPCOMING_ON_PAGE = 3
+MAX_UPCOMING_MEETINGS_ON_GROUP_PAGE = 3
 """Upcoming meetings that are shown on the group's page."""
 
 
@@ -27,7 +27,7 @@ def make_calendar_event(meeting: Meeting, group_name: str) -> CalendarEvent:
     """Make the calendar event of a meeting."""
     return CalendarEvent(
         uid=meeting.key,
-        sequence=meeting.sequence,
+        sequence=meeting.calendar_sequence,
         title=cards.format_meeting_title(meeting, group_name),
         starts_at=meeting.starts_at,
         ends_at=meeting.ends_at,
@@ -80,7 +80,7 @@ def render_group_section(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     tx, group = ctx.tx, ctx.group
     upcoming = [
         meeting
-        for meeting in meetings.list_upcoming(tx, group.id, MAX_UPCOMING_ON_PAGE)
+        for meeting in meetings.list_upcoming(tx, group.id, MAX_UPCOMING_MEETINGS_ON_GROUP_PAGE)
         if meeting.planned_at >= ctx.visible_since
     ]
     for first in upcoming[:1]:
@@ -94,4 +94,4 @@ def render_group_section(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
         )
     if shown := (*upcoming, *meetings.list_past(tx, group.id, 1, since=ctx.visible_since)):
         yield Heading(Text("Meetings"))
-        yield from (render_page_item(ctx, meeting, with_results=True) for meeting in shown)
+        yield from (render_meeting_web_list_item(ctx, meeting, with_results=True) for meeting in shown)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.events import MembersRemoved
-from bot.framework.feature import Feature, Handler, Lookup, MessageType, PublicAuditText
+from bot.framework.feature import EntityLookup, Feature, Handler, OutboxMessageType, PublicAuditText
 from bot.framework.summaries import PrivilegedAct, SummarySection
 from bot.i18n import Plural, Text
 from commands.governance.objections import commands, lookup, notifications, permissions, summaries
@@ -19,7 +19,7 @@ from commands.governance.objections.handlers import (
 )
 from commands.governance.objections.views import cards
 from commands.polls.api.opening import BindingPollEnded
-from commands.polls.api.voting import ListCommentReceived, VoteChanged
+from commands.polls.api.voting import MailingListCommentReceived, VoteChanged
 from storage.objections import objections
 from storage.session import UnitOfWork
 
@@ -110,25 +110,27 @@ feature = Feature[UnitOfWork](
         Handler(commands.ShowObjection, show.show_objection),
     ),
     entities=(
-        Lookup(
+        EntityLookup(
             "objection",
             lookup.get_objection,
             lookup.suggest_objections,
-            id_prefix="O",
+            short_id_prefix="O",
             related_details={"poll": show.get_objection_details},
             get_start_time=lambda objection: objection.poll_opened_at,
         ),
     ),
     messages=(
-        MessageType(
-            notifications.LIST_RESPONSE_MESSAGE, notifications.render_list_response, to_mailing_lists=True
+        OutboxMessageType(
+            notifications.MAILING_LIST_RESPONSE_MESSAGE_KIND,
+            notifications.render_mailing_list_response,
+            is_sent_to_mailing_lists=True,
         ),
     ),
     listeners={
-        ListCommentReceived: mailing_lists.add_emailed_comment,
+        MailingListCommentReceived: mailing_lists.add_emailed_comment,
         BindingPollEnded: amendments.apply_amendment_vote,
         VoteChanged: lifecycle.sync_objection_with_vote,
-        MembersRemoved: lifecycle.void_outsider_objections,
+        MembersRemoved: lifecycle.void_ineligible_members_objections,
     },
     hooks=(
         hooks.inbox(notifications.list_inbox_items, precheck=objections.INBOX_QUERIES),
@@ -140,11 +142,13 @@ feature = Feature[UnitOfWork](
         ),
         hooks.minutes_lines(
             {
-                "objection.raised": summaries.make_minutes_hook(cards.format_raised_line),
-                mailing_lists.EMAILED_KIND: summaries.make_minutes_hook(cards.format_raised_line),
-                "objection.responded": summaries.make_minutes_hook(cards.format_response_line),
-                "objection.resolved": summaries.make_minutes_hook(cards.format_resolved_line),
-                "objection.overruled": summaries.make_minutes_hook(cards.format_overruled_line),
+                "objection.raised": summaries.make_minutes_hook(cards.format_objection_minutes_line),
+                mailing_lists.EMAILED_COMMENT_AUDIT_KIND: summaries.make_minutes_hook(
+                    cards.format_objection_minutes_line
+                ),
+                "objection.responded": summaries.make_minutes_hook(cards.format_response_minutes_line),
+                "objection.resolved": summaries.make_minutes_hook(cards.format_resolution_minutes_line),
+                "objection.overruled": summaries.make_minutes_hook(cards.format_overruling_minutes_line),
             }
         ),
         hooks.stakeholder_shares(summaries.list_stakeholder_shares),
@@ -158,10 +162,10 @@ feature = Feature[UnitOfWork](
             "objection.restored",
         ),
     },
-    audit={
+    audit_descriptions={
         "objection.raised": PublicAuditText(Text("Objection raised")),
         "objection.edited": PublicAuditText(Text("Objection reworded")),
-        mailing_lists.EMAILED_KIND: PublicAuditText(Text("Comment by e-mail, not confirmed")),
+        mailing_lists.EMAILED_COMMENT_AUDIT_KIND: PublicAuditText(Text("Comment by e-mail, not confirmed")),
         "objection.confirmed": PublicAuditText(Text("Comment confirmed")),
         "objection.supported": PublicAuditText(Text("Objection supported")),
         "objection.support_withdrawn": PublicAuditText(Text("Support of an objection taken back")),

@@ -39,12 +39,16 @@ class Attribution(StrEnum):
 class CommentOpinion(StrEnum):
     """A commenter's overall opinion of the text."""
 
-    GOOD = comments.GOOD
-    CHANGES = comments.CHANGES
-    NOT_GOOD = comments.NOT_GOOD
+    GOOD = comments.OPINION_GOOD
+    CHANGES = comments.OPINION_NEEDS_CHANGES
+    NOT_GOOD = comments.OPINION_NOT_GOOD
 
 
-UNRESOLVED_STATUSES: Final = (ObjectionStatus.OPEN, ObjectionStatus.HELD, ObjectionStatus.ANSWERED)
+UNRESOLVED_STATUSES: Final = (
+    ObjectionStatus.OPEN,
+    ObjectionStatus.RESPONSE_WITHHELD,
+    ObjectionStatus.ANSWERED,
+)
 """A response alone does not resolve an objection."""
 
 

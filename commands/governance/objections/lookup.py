@@ -59,7 +59,7 @@ def _find_by_poll(ctx: CommandContext[UnitOfWork], raw: str) -> Objection | None
     )
     raised = list_objections_and_comments(ctx.tx, poll) if poll else []
     matches = [objection for objection in raised if objection.state in UNRESOLVED_STATUSES]
-    matches = [objection for objection in matches if objection.raised_by == caller] or matches
+    matches = [objection for objection in matches if objection.author_number == caller] or matches
     matches = [objection for objection in matches if objection.kind == ObjectionKind.OBJECTION] or matches
     if len(matches) > 1:
         choices = ((cards.format_objection_label(objection), objection.short_id) for objection in matches)
@@ -88,15 +88,15 @@ def suggest_objections(
     ]
 
 
-def find_author_number(ctx: CommandContext[UnitOfWork], objection: Objection) -> int:
+def find_author_participant_number(ctx: CommandContext[UnitOfWork], objection: Objection) -> int:
     """Return the participant number of an objection's real author, even if it is anonymous.
 
     Returns:
         0 if the vault cannot be read, or if the author's invitation was reassigned to someone else.
     """
     if not objection.is_anonymous:
-        return objection.raised_by
-    stored = ctx.web.read_secret(ctx.tx, objection.key) if ctx.web else ""
+        return objection.author_number
+    stored = ctx.web_links.read_secret(ctx.tx, objection.key) if ctx.web_links else ""
     participant, _, account = stored.partition(" ")
     if account:
         membership = memberships.find_latest_by_number(ctx.tx, objection.group_id, int(participant))
@@ -117,8 +117,8 @@ def list_amendments(tx: UnitOfWork, item: Poll) -> list[Objection]:
     ]
 
 
-def get_objection_item(ctx: CommandContext[UnitOfWork], objection: Objection) -> Poll:
+def get_objected_poll_item(ctx: CommandContext[UnitOfWork], objection: Objection) -> Poll:
     """Return the item that an objection is about, as the caller sees it."""
-    item = polls.find_in_any_group(ctx.tx, objection.poll_key, ctx.person_id.id)
+    item = polls.find_in_any_group(ctx.tx, objection.poll_key, ctx.person.id)
     assert item is not None, "a poll is never deleted"
     return item

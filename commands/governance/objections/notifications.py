@@ -21,11 +21,11 @@ from storage.objections.objections import Objection, ObjectionStatus
 from storage.polls import polls
 from storage.session import UnitOfWork
 
-MAX_ITEMS_PER_KIND, MAX_OBJECTIONS_READ = 10, 200
+MAX_INBOX_ITEMS_PER_TYPE, MAX_OBJECTIONS_READ = 10, 200
 """Limits on inbox items of one kind, and on the objections that are read in order to group them by poll."""
 
 
-LIST_RESPONSE_MESSAGE = "answer on a mailing list"
+MAILING_LIST_RESPONSE_MESSAGE_KIND = "answer on a mailing list"
 """The message kind of a response on a mailing list. Its subject is "group id/objection key"."""
 
 
@@ -35,10 +35,10 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     These are objections to respond to, responses and rulings on their own objections, edits that they
     promised, and the end of objections that they supported.
     """
-    if ctx.person_id.id is None:
+    if ctx.person.id is None:
         return
-    tx, person_id = ctx.tx, ctx.person_id.id
-    for unanswered_poll in comments.list_polls_to_answer(tx, person_id, MAX_ITEMS_PER_KIND):
+    tx, person_id = ctx.tx, ctx.person.id
+    for unanswered_poll in comments.list_polls_to_answer(tx, person_id, MAX_INBOX_ITEMS_PER_TYPE):
         yield public_comments.render_response_request(
             unanswered_poll, comments.list_unanswered(tx, unanswered_poll.poll_id, 1)[0]
         )
@@ -46,7 +46,7 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
         objections.list_to_answer(tx, person_id, MAX_OBJECTIONS_READ),
         lambda objection: objection.poll_key.partition(".")[0],
     )
-    for key, poll_objections in islice(by_poll, MAX_ITEMS_PER_KIND):
+    for key, poll_objections in islice(by_poll, MAX_INBOX_ITEMS_PER_TYPE):
         first, *others = poll_objections
         if others and first.poll_item_number:
             parent = polls.find_in_any_group(tx, key)
@@ -56,20 +56,23 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
         for objection in (first, *others):
             yield (
                 cards.render_emailed_comment_request(objection, can_escalate=_can_escalate(ctx, objection))
-                if objection.list_post
+                if objection.mailing_list_post
                 else cards.render_response_request(objection)
             )
     for objection in objections.list_by_author(
-        tx, person_id, ObjectionStatus.ANSWERED.value, MAX_ITEMS_PER_KIND
+        tx, person_id, ObjectionStatus.ANSWERED.value, MAX_INBOX_ITEMS_PER_TYPE
     ):
         yield (
             public_comments.render_resolution_request(objection)
             if objection.is_public_comment
             else cards.render_resolution_request(objection)
         )
-    for objection in objections.list_anonymous_answered(tx, person_id, MAX_ITEMS_PER_KIND):
+    for objection in objections.list_anonymous_answered(tx, person_id, MAX_INBOX_ITEMS_PER_TYPE):
         membership = memberships.find_latest(tx, objection.group_id, person_id)
-        if membership is not None and lookup.find_author_number(ctx, objection) == membership.number:
+        if (
+            membership is not None
+            and lookup.find_author_participant_number(ctx, objection) == membership.number
+        ):
             yield (
                 cards.render_resolution_request(objection)
                 if objection.state == ObjectionStatus.ANSWERED
@@ -77,23 +80,23 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
             )
     yield from map(
         cards.render_overruled_notice,
-        objections.list_by_author(tx, person_id, ObjectionStatus.OVERRULED.value, MAX_ITEMS_PER_KIND),
+        objections.list_by_author(tx, person_id, ObjectionStatus.OVERRULED.value, MAX_INBOX_ITEMS_PER_TYPE),
     )
     for objection in objections.list_resolved_by(
-        tx, person_id, ResponseDisposition.CHANGES.value, MAX_ITEMS_PER_KIND
+        tx, person_id, ResponseDisposition.CHANGES.value, MAX_INBOX_ITEMS_PER_TYPE
     ):
         edited = audit.find_latest_of_kind(tx, objection.group_id, objection.poll_short_id, "poll.edited")
         if edited is None or edited.seq < objection.response_seq:
-            yield cards.render_edit_request(objection)
+            yield cards.render_promised_edit_reminder(objection)
     yield from map(
         cards.render_supporter_notice,
-        objections.list_settled_for_supporter(tx, person_id, MAX_ITEMS_PER_KIND),
+        objections.list_settled_for_supporter(tx, person_id, MAX_INBOX_ITEMS_PER_TYPE),
     )
 
 
 def _can_escalate(ctx: CommandContext[UnitOfWork], comment: Objection) -> bool:
     """Return whether the caller can escalate a comment, judged by their role in the comment's group."""
-    group_ctx = ctx.for_group(ctx.tx.load_context(ctx.account, ctx.request.channel, comment.group_id))
+    group_ctx = ctx.for_group(ctx.tx.load_caller_info(ctx.account, ctx.request.channel, comment.group_id))
     membership = group_ctx.membership_or_none
     return (
         membership is not None
@@ -102,7 +105,7 @@ def _can_escalate(ctx: CommandContext[UnitOfWork], comment: Objection) -> bool:
     )
 
 
-def render_list_response(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_mailing_list_response(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the response to an emailed comment as a reply in its thread, or None if there is none."""
     group_id, _, key = context.subject.partition("/")
     objection = objections.find_by_key(context.tx, int(group_id), key)
@@ -110,5 +113,7 @@ def render_list_response(context: MessageContext[UnitOfWork]) -> MessageContent 
         return None
     locale = people.get_group(context.tx, objection.group_id).locale
     return MessageContent(
-        cards.render_quoted_response(objection), locale, reply_to=MessageRef.parse(objection.list_post)
+        cards.render_quoted_response(objection),
+        locale,
+        reply_to=MessageRef.parse(objection.mailing_list_post),
     )

@@ -14,7 +14,7 @@ from bot.models.members import Role
 from bot.rendering import phrases
 from commands.governance.objections import lookup
 from commands.governance.objections.commands import UNRESOLVED_STATUSES, ObjectionKind
-from commands.governance.objections.lookup import get_objection_item, list_amendments
+from commands.governance.objections.lookup import get_objected_poll_item, list_amendments
 from commands.governance.objections.rules import is_new_wording
 from commands.governance.objections.views import cards
 from commands.polls.api import opening
@@ -32,7 +32,7 @@ from storage.session import UnitOfWork
 def is_author(ctx: CommandContext[UnitOfWork], objection: Objection) -> bool:
     """Return whether the caller raised an objection, by name or anonymously."""
     number = guests.find_caller_participant(ctx)
-    return number is not None and number == lookup.find_author_number(ctx, objection)
+    return number is not None and number == lookup.find_author_participant_number(ctx, objection)
 
 
 def require_can_raise(ctx: CommandContext[UnitOfWork], poll: Poll, kind: ObjectionKind) -> None:
@@ -79,7 +79,7 @@ def require_unresolved(ctx: CommandContext[UnitOfWork], objection: Objection) ->
         raise CommandError(Text("This poll was cancelled."))
     is_open = objection.poll_state == "open" and ctx.now < objection.closes_at
     if (
-        not (is_open or objection.outlives_poll)
+        not (is_open or objection.needs_response_after_close)
         and pending_outcomes.find_for_poll(ctx.tx, objection.poll_id) is None
     ):
         raise CommandError(
@@ -110,10 +110,10 @@ def require_can_respond(ctx: CommandContext[UnitOfWork], objection: Objection) -
     if is_author(ctx, objection):
         raise permission_denied(Text("This is your own objection. Somebody else answers it."))
     if (
-        ctx.membership.number != objection.proposer
+        ctx.membership.number != objection.proposer_number
         and ctx.membership.effective_role.rank < Role.FACILITATOR.rank
     ):
-        proposer = memberships.find_by_number(ctx.tx, ctx.group.id, objection.proposer)
+        proposer = memberships.find_by_number(ctx.tx, ctx.group.id, objection.proposer_number)
         if proposer is None:
             raise permission_denied(Text("Only a facilitator can answer this objection."))
         raise permission_denied(
@@ -125,7 +125,7 @@ def require_can_resolve(ctx: CommandContext[UnitOfWork], objection: Objection) -
     """Check that an objection is unresolved and that the caller is its author."""
     require_unresolved(ctx, objection)
     if not is_author(ctx, objection):
-        text = Text("Only {name} can say this.", name=phrases.name_or_erased(objection.name))
+        text = Text("Only {name} can say this.", name=phrases.name_or_erased(objection.author_name))
         details = cards.make_objection_button(objection, Text("Details"), "objection show")
         if ctx.membership_or_none is None or not passes_guard(require_can_respond, ctx, objection):
             raise permission_denied(text, details)
@@ -138,9 +138,12 @@ def require_can_resolve(ctx: CommandContext[UnitOfWork], objection: Objection) -
 def require_can_confirm(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
     """Check that the caller may confirm a comment that arrived by email in their name."""
     require_can_resolve(ctx, objection)
-    if not objection.unconfirmed:
+    if not objection.is_unconfirmed:
         raise CommandError(Text("This needs no confirmation."))
-    if objections.find_by_author(ctx.tx, objection.poll_id, objection.raised_by, objection.kind) is not None:
+    if (
+        objections.find_by_author(ctx.tx, objection.poll_id, objection.author_number, objection.kind)
+        is not None
+    ):
         raise CommandError(Text("You have a comment on this already. Please add your text there."))
 
 
@@ -156,7 +159,7 @@ def require_can_withdraw(ctx: CommandContext[UnitOfWork], objection: Objection) 
     require_unresolved(ctx, objection)
     if not is_author(ctx, objection) and not is_supporter(ctx, objection):
         raise permission_denied(
-            Text("Only {name} can withdraw this.", name=phrases.name_or_erased(objection.name))
+            Text("Only {name} can withdraw this.", name=phrases.name_or_erased(objection.author_name))
         )
 
 
@@ -195,16 +198,21 @@ def require_can_escalate(ctx: CommandContext[UnitOfWork], objection: Objection) 
         raise CommandError(Text("This is an objection already."))
     if objection.is_public_comment:
         raise CommandError(Text("Nobody votes on this, so nothing can be blocked."))
-    if polls.find_voter(ctx.tx, objection.poll_id, objection.raised_by) is not None:
+    if polls.find_voter(ctx.tx, objection.poll_id, objection.author_number) is not None:
         raise CommandError(
-            Text("{name} can vote, so only they can object.", name=phrases.name_or_erased(objection.name))
+            Text(
+                "{name} can vote, so only they can object.",
+                name=phrases.name_or_erased(objection.author_name),
+            )
         )
     if (
-        objections.find_by_author(ctx.tx, objection.poll_id, objection.raised_by, ObjectionKind.OBJECTION)
+        objections.find_by_author(ctx.tx, objection.poll_id, objection.author_number, ObjectionKind.OBJECTION)
         is not None
     ):
         raise CommandError(
-            Text("There is an objection of {name} already.", name=phrases.name_or_erased(objection.name))
+            Text(
+                "There is an objection of {name} already.", name=phrases.name_or_erased(objection.author_name)
+            )
         )
 
 
@@ -237,7 +245,7 @@ def require_can_accept_amendment(ctx: CommandContext[UnitOfWork], objection: Obj
             Text("This is no wording for a part. You can answer it, and edit the text yourself.")
         )
     require_can_respond(ctx, objection)
-    item = get_objection_item(ctx, objection)
+    item = get_objected_poll_item(ctx, objection)
     _require_amendable(ctx, item)
     if not is_new_wording(item, objection.remedy):
         raise CommandError(Text("This wording changes nothing."))

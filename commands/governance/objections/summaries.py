@@ -17,7 +17,7 @@ from storage.session import UnitOfWork
 
 def list_unanswered_objections(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield, for coordinators only, a digest line for each poll with unanswered objections."""
-    if not context.is_coordinator:
+    if not context.is_for_coordinator:
         return
     unanswered = objections.list_unanswered(context.tx, context.group.id)
     for _, poll_objections in groupby(unanswered, key=lambda objection: objection.poll_id):
@@ -40,11 +40,24 @@ def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
         text = cards.format_unanswered_count(1 + len(others))
         card = ("poll card", first.poll_key)
         yield SummaryItem(
-            first.closes_at, text, title=first.question, card=card, agenda_ids=first.poll_short_id
+            first.closes_at,
+            text,
+            title=first.question,
+            card_kind_and_key=card,
+            agenda_short_ids=first.poll_short_id,
         )
     for poll in comments.list_unanswered_polls(context.tx, context.group.id):
-        text, card = public_comments.format_unanswered_count(poll.unanswered), ("poll card", poll.poll_key)
-        yield SummaryItem(poll.closes_at, text, title=poll.question, card=card, agenda_ids=f"P-{poll.number}")
+        text, card = (
+            public_comments.format_unanswered_count(poll.unanswered_count),
+            ("poll card", poll.poll_key),
+        )
+        yield SummaryItem(
+            poll.closes_at,
+            text,
+            title=poll.question,
+            card_kind_and_key=card,
+            agenda_short_ids=f"P-{poll.poll_number}",
+        )
 
 
 def make_minutes_hook(

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.framework import hooks
-from bot.framework.feature import Feature, Handler, Job, MessageType, PublicAuditText
+from bot.framework.feature import Feature, Handler, Job, OutboxMessageType, PublicAuditText
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
 from commands.governance.reports import commands, jobs, notifications, summaries
@@ -29,15 +29,17 @@ feature = Feature[UnitOfWork](
             customize_form=submission.customize_submission_form,
         ),
     ),
-    jobs=(Job(commands.REPORT_DUE_JOB, "digest", jobs.request_report),),
+    jobs=(Job(commands.REPORT_DUE_JOB_KIND, "digest", jobs.request_report),),
     messages=(
-        MessageType(
-            notifications.GROUP_REPORT_MESSAGE, notifications.render_group_report, to_mailing_lists=True
+        OutboxMessageType(
+            notifications.GROUP_REPORT_MESSAGE_KIND,
+            notifications.render_group_report,
+            is_sent_to_mailing_lists=True,
         ),
-        MessageType(
-            notifications.RECIPIENT_REPORT_MESSAGE,
+        OutboxMessageType(
+            notifications.RECIPIENT_REPORT_MESSAGE_KIND,
             notifications.render_recipient_report,
-            to_mailing_lists=True,
+            is_sent_to_mailing_lists=True,
         ),
     ),
     hooks=(
@@ -50,8 +52,8 @@ feature = Feature[UnitOfWork](
         ),
         hooks.group_page(show.render_report_link),
     ),
-    audit={
+    audit_descriptions={
         "report.scheduled": Text("Report set up"),
-        reports.REPORT_SENT_KIND: PublicAuditText(Text("Report sent")),
+        reports.REPORT_SENT_AUDIT_KIND: PublicAuditText(Text("Report sent")),
     },
 )

@@ -3,12 +3,21 @@
 from enum import StrEnum
 from typing import Annotated, Final
 
-from bot.framework.commands import ANY_PERIOD, Command, FormSpec, Menu, MenuItem, Modal, Page, Permission
+from bot.framework.commands import (
+    ANY_PERIOD_PAGE_PATH,
+    Command,
+    FormSpec,
+    Menu,
+    MenuItem,
+    Modal,
+    Page,
+    Permission,
+)
 from bot.framework.params import BoolParam, ChoiceParam, LongTextParam, TextParam
 from bot.i18n import Text
 
 # Job kinds are stored in the database, so changing one needs a migration.
-REPORT_DUE_JOB: Final = "report due"
+REPORT_DUE_JOB_KIND: Final = "report due"
 
 
 _PERIOD_PARAM = TextParam(
@@ -19,7 +28,7 @@ _PERIOD_PARAM = TextParam(
 _ANSWER_PARAM = LongTextParam(
     description=Text("your answer to a question of the receiver"), label=Text("Your answer"), max_length=1500
 )
-ANSWER_FIELDS = ("first", "second", "third", "fourth", "fifth")
+ANSWER_PARAMETER_NAMES = ("first", "second", "third", "fourth", "fifth")
 """Names of the answer parameters. A Discord form has at most five fields."""
 
 
@@ -32,7 +41,7 @@ class ShowReport(Command):
     read_only = True
     long_running = True
     example = '/report show "this quarter"'
-    entry_points = (MenuItem(Menu.MORE), Page("report"), Page(ANY_PERIOD), Modal())
+    entry_points = (MenuItem(Menu.MORE), Page("report"), Page(ANY_PERIOD_PAGE_PATH), Modal())
 
     period: Annotated[str, _PERIOD_PARAM] = ""
     plain: Annotated[bool, BoolParam(description=Text("yes: as text to copy"), hidden=True)] = False

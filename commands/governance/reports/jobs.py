@@ -18,7 +18,7 @@ def request_report(ctx: CommandContext[UnitOfWork], schedule: DigestSchedule) ->
     group = people.get_group(tx, schedule.group_id)
     if schedule.due_at is None or group.status is GroupStatus.CLOSED:
         return
-    current_period = get_current_period(schedule.rule, ctx.now, group.timezone)
+    current_period = get_current_period(schedule.recurrence, ctx.now, group.timezone)
     until = current_period.get_start(group.timezone) if schedule.due_at <= ctx.now else schedule.period_end
     schedule.period_end, schedule.due_at = until, current_period.get_end(group.timezone)
     is_overdue = schedule.period_start < until

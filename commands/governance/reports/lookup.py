@@ -21,9 +21,9 @@ from storage.groups import groups
 from storage.members import memberships
 from storage.session import UnitOfWork
 
-REPORT_AUDIENCE: Final = "report"
+REPORT_SCHEDULE_AUDIENCE: Final = "report"
 """The `audience` that marks the report schedule among a group's digest schedules."""
-RECURRENCE_RULES: Final = {
+RECURRENCE_RULE_BY_FREQUENCY: Final = {
     ReportFrequency.NEVER: "",
     ReportFrequency.QUARTER: "FREQ=MONTHLY;INTERVAL=3",
     ReportFrequency.YEAR: "FREQ=YEARLY",
@@ -58,8 +58,8 @@ def get_reporting_period(ctx: CommandContext[UnitOfWork], raw: str) -> Reporting
 
 def load_report_submission(tx: UnitOfWork, group_id: int, row: reports.SubmittedReport) -> ReportSubmission:
     """Build a submitted report from its audit entry, with its period, author and answers."""
-    period = parse_reporting_period(json.loads(row.body)["facts"]["period"], row.submitted_at.date())
-    membership = memberships.find_latest_by_number(tx, group_id, row.submitted_by)
+    period = parse_reporting_period(json.loads(row.audit_body)["facts"]["period"], row.submitted_at.date())
+    membership = memberships.find_latest_by_number(tx, group_id, row.submitter_number)
     return ReportSubmission(
         period, row.submitted_at, membership.name if membership else "", json.loads(row.answers or "[]")
     )
@@ -71,7 +71,7 @@ def find_report_schedule(tx: UnitOfWork, group_id: int) -> DigestSchedule | None
         (
             schedule
             for schedule in schedules.list_schedules(tx, group_id)
-            if schedule.audience == REPORT_AUDIENCE
+            if schedule.audience == REPORT_SCHEDULE_AUDIENCE
         ),
         None,
     )
@@ -80,7 +80,7 @@ def find_report_schedule(tx: UnitOfWork, group_id: int) -> DigestSchedule | None
 def get_current_period(rule: str, now: datetime, timezone: str) -> ReportingPeriod:
     """Return the calendar year containing `now` if the recurrence rule is yearly, or else the quarter."""
     return ReportingPeriod.containing(
-        to_local_date(now, timezone), 12 if rule == RECURRENCE_RULES[ReportFrequency.YEAR] else 3
+        to_local_date(now, timezone), 12 if rule == RECURRENCE_RULE_BY_FREQUENCY[ReportFrequency.YEAR] else 3
     )
 
 

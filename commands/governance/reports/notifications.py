@@ -31,19 +31,19 @@ from storage.groups import groups
 from storage.members import people
 from storage.session import UnitOfWork
 
-GROUP_REPORT_MESSAGE, RECIPIENT_REPORT_MESSAGE = "report", "report received"
+GROUP_REPORT_MESSAGE_KIND, RECIPIENT_REPORT_MESSAGE_KIND = "report", "report received"
 """Message kinds for the group's and the recipient's copy. The subject is "group id/audit entry number"."""
 
 
 def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each group in which the caller is a facilitator and a report is due."""
     for schedule in (
-        schedules.list_outstanding_reports(ctx.tx, ctx.person_id.id) if ctx.person_id.id is not None else ()
+        schedules.list_outstanding_reports(ctx.tx, ctx.person.id) if ctx.person.id is not None else ()
     ):
         group = people.get_group(ctx.tx, schedule.group_id)
         period, recipient = (
             find_unreported_period(schedule, group.timezone),
-            get_recipient_name(ctx.tx, schedule.recipient),
+            get_recipient_name(ctx.tx, schedule.report_recipient),
         )
         assert period is not None, "an outstanding report has an unreported period"
         when = period.format_label(group.timezone)
@@ -53,14 +53,14 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
         submit = make_button(Text("Write report"), SubmitReport.path, group.id, period=str(period))
         numbers = views.make_report_button(group, period, Text("See the numbers"))
         yield InboxItem(
-            with_group_name(groups.get_other_group_name(ctx.tx, ctx.group_or_none, group.id), text),
+            with_group_name(groups.get_name_unless_current(ctx.tx, ctx.group_or_none, group.id), text),
             (submit, numbers),
-            due_at=get_current_period(schedule.rule, schedule.period_start, group.timezone).get_end(
+            due_at=get_current_period(schedule.recurrence, schedule.period_start, group.timezone).get_end(
                 group.timezone
             ),
             mention_if_unreachable=True,
-            key=schedule.key,
-            page=numbers,
+            entity_key_override=schedule.key,
+            web_link_target=numbers,
         )
 
 
@@ -69,11 +69,15 @@ def enqueue_report(ctx: CommandContext[UnitOfWork], kind: str, destination: Grou
     email_settings = (
         notifications.find_settings(ctx.tx, person_id)
         for person_id in people.list_email_only_person_ids(ctx.tx, destination.id)
-        if person_id != ctx.person_id.id
+        if person_id != ctx.person.id
     )
     for address in (
         *groups.list_channel_addresses(ctx.tx, destination.id),
-        *(settings.address for settings in email_settings if settings and settings.is_reachable(ctx.now)),
+        *(
+            settings.outbox_address
+            for settings in email_settings
+            if settings and settings.is_reachable(ctx.now)
+        ),
     ):
         outbox.enqueue_message(ctx.tx, kind, f"{ctx.group.id}/{seq}", address, ctx.now)
 
@@ -106,7 +110,7 @@ def _render_report_message(context: MessageContext[UnitOfWork], *, is_own: bool)
         for action_items in statistics.group_action_items_by_label(statistics_context)
         if action_items[-1].created_at >= (group.public_from or BEGINNING_OF_TIME)
     ]
-    blocks += views.render_label_progress(labels, statistics_context.until)
+    blocks += views.render_action_item_progress_by_label(labels, statistics_context.until)
     address, web = ChannelRef.parse(context.address), context.registry.web
     if is_own:
         blocks.append(ButtonRow((views.make_report_button(group, report.period, Text("Read report")),)))

@@ -16,7 +16,7 @@ from bot.dates.tokenizer import MONTH_PATTERN, MONTHS, normalize_phrase, to_gram
 from bot.errors import ParseError
 from bot.frozen import frozen
 from bot.i18n import LazyText, ShortDay, Text
-from bot.i18n.input_words import compile_localized, keyword_set, list_typing_languages, load_vocabulary
+from bot.i18n.input_words import compile_localized, keyword_set, list_all_input_languages, load_vocabulary
 
 _DAY: Final = timedelta(days=1)
 _MONTHS_PER_UNIT: Final = {"month": 1, "quarter": 3, "semester": 6, "year": 12}
@@ -51,8 +51,8 @@ _REWRITES: Final = (
 class ReportingPeriod:
     """A range of calendar days that includes both its first and its last day."""
 
-    first: date
-    last: date
+    first_day: date
+    last_day: date
 
     @classmethod
     def containing(cls, day: date, months: int, periods_ago: int = 0) -> ReportingPeriod:
@@ -65,24 +65,24 @@ class ReportingPeriod:
 
     def get_start(self, timezone: str) -> datetime:
         """Return the first instant of the period in a time zone, as UTC."""
-        return local_to_utc(datetime.combine(self.first, time()), timezone)
+        return local_to_utc(datetime.combine(self.first_day, time()), timezone)
 
     def get_end(self, timezone: str) -> datetime:
         """Return the first instant after the period in a time zone, as UTC."""
-        return local_to_utc(datetime.combine(self.last + _DAY, time()), timezone)
+        return local_to_utc(datetime.combine(self.last_day + _DAY, time()), timezone)
 
     def __str__(self) -> str:
         """Return the form used in payloads, URLs and the audit log, such as 2027-q3 or 2027-07-01..2027-08-15."""
-        first = self.first
+        first = self.first_day
         names = {12: f"{first.year}", 3: f"{first.year}-q{(first.month + 2) // 3}", 1: f"{first:%Y-%m}"}
         matches = (
             name for months, name in names.items() if self == ReportingPeriod.containing(first, months)
         )
-        return next(matches, f"{first}..{self.last}")
+        return next(matches, f"{first}..{self.last_day}")
 
     def format_label(self, timezone: str) -> LazyText:
         """Format the period for display, such as "2027" or "July to September 2027"."""
-        first, last = self.first, self.last
+        first, last = self.first_day, self.last_day
         if self == ReportingPeriod.containing(first, 12):
             return Text("{year}", year=str(first.year))
         if first.day > 1 or (last + _DAY).day > 1:
@@ -121,26 +121,28 @@ def parse_reporting_period(raw: str, today: date) -> ReportingPeriod:
         if len(bounds) != 2:
             period = _parse_single_period(plain, today, today)
             return (
-                ReportingPeriod(period.first, today)
-                if compile_localized(r"{since}\s").match(raw) and period.first <= today
+                ReportingPeriod(period.first_day, today)
+                if compile_localized(r"{since}\s").match(raw) and period.first_day <= today
                 else period
             )
         if re.search(r"\d{4}", bounds[1]):  # `july to september 2026`
             last = _parse_single_period(bounds[1], today, today)
-            first = _parse_single_period(bounds[0], today, last.last)
+            first = _parse_single_period(bounds[0], today, last.last_day)
         else:
             first = _parse_single_period(bounds[0], today, today)
             last = _parse_single_period(
-                bounds[1], today, _get_month_start(first.first.year * 12 + first.first.month + 11) - _DAY
+                bounds[1],
+                today,
+                _get_month_start(first.first_day.year * 12 + first.first_day.month + 11) - _DAY,
             )
     except ValueError:
         example = Text(
             "I do not understand “{typed}”. Try 2027, last quarter, or july to september.", typed=raw
         )
         raise ParseError(example) from None
-    if last.last < first.first:
+    if last.last_day < first.first_day:
         raise ParseError(Text("This time ends before it begins."))
-    return ReportingPeriod(first.first, last.last)
+    return ReportingPeriod(first.first_day, last.last_day)
 
 
 def _parse_single_period(raw: str, today: date, latest: date) -> ReportingPeriod:
@@ -153,8 +155,8 @@ def _parse_single_period(raw: str, today: date, latest: date) -> ReportingPeriod
     raw = re.sub(r"\d", lambda digit: str(int(digit[0])), raw.casefold())
     translations = (
         english
-        for language in list_typing_languages()
-        for english in load_vocabulary(language).english.get(raw, ())
+        for language in list_all_input_languages()
+        for english in load_vocabulary(language).english_by_word.get(raw, ())
     )
     raw = next((candidate for candidate in translations if candidate in _RELATIVE_PERIODS), raw)
     for pattern, replacement in _REWRITES:
@@ -168,7 +170,7 @@ def _parse_single_period(raw: str, today: date, latest: date) -> ReportingPeriod
         return _make_period_in_year(
             int(iso["year"]), iso["quarter"], "", int(iso["month"]) if iso["month"] else None, iso["day"]
         )
-    for language in list_typing_languages():
+    for language in list_all_input_languages():
         if phrase := to_grammar_terms(normalize_phrase(raw), language):
             phrase = re.sub(r"\b(?:the|of) ", "", phrase)
             if relative := re.fullmatch(r"(this|last|next) (\d\d? )?(month|quarter|semester|year)", phrase):
@@ -178,7 +180,9 @@ def _parse_single_period(raw: str, today: date, latest: date) -> ReportingPeriod
                 )
                 first = ReportingPeriod.containing(today, length, periods_ago * max(int(relative[2] or 1), 1))
                 last = ReportingPeriod.containing(today, length, periods_ago)
-                return ReportingPeriod(min(first.first, last.first), max(first.last, last.last))
+                return ReportingPeriod(
+                    min(first.first_day, last.first_day), max(first.last_day, last.last_day)
+                )
             if relative := re.fullmatch(r"last (\d{1,3}) (day|week)", phrase):
                 return ReportingPeriod(
                     today - int(relative[1]) * (7 if relative[2] == "week" else 1) * _DAY, today
@@ -197,7 +201,7 @@ def _parse_single_period(raw: str, today: date, latest: date) -> ReportingPeriod
                 period = _make_period_in_year(int(named["year"] or latest.year), *components)
                 return (
                     period
-                    if named["year"] or period.first <= latest
+                    if named["year"] or period.first_day <= latest
                     else _make_period_in_year(latest.year - 1, *components)
                 )
     raise ValueError(raw)

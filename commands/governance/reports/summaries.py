@@ -16,7 +16,7 @@ from storage import reports
 from storage.groups import groups
 from storage.session import UnitOfWork
 
-RECENT_REPORT_PERIOD: Final = timedelta(days=31)
+PINNED_REPORT_LINK_DURATION: Final = timedelta(days=31)
 """How long the pinned card links to a report."""
 
 
@@ -25,7 +25,7 @@ def list_recent_reports(context: SummaryContext[UnitOfWork]) -> Iterable[Summary
     tx, group = context.tx, context.group
     year = ReportingPeriod.containing(to_local_date(context.now, group.timezone), 12, periods_ago=1)
     ended = year.get_end(group.timezone)
-    if sent := reports.list_submitted_reports(tx, group.id, context.now - RECENT_REPORT_PERIOD, 1):
+    if sent := reports.list_submitted_reports(tx, group.id, context.now - PINNED_REPORT_LINK_DURATION, 1):
         report = load_report_submission(tx, group.id, sent[0])
         yield SummaryItem(
             report.submitted_at,
@@ -34,7 +34,7 @@ def list_recent_reports(context: SummaryContext[UnitOfWork]) -> Iterable[Summary
         )
         if report.period == year:
             return
-    if context.now < ended + RECENT_REPORT_PERIOD and _existed_before(context, ended):
+    if context.now < ended + PINNED_REPORT_LINK_DURATION and _existed_before(context, ended):
         label = Text("Read {year}", year=str(year))
         yield SummaryItem(ended, label, (views.make_report_button(group, year, label),))
 

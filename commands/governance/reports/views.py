@@ -29,16 +29,16 @@ from commands.governance.reports.rules import ReportingPeriod
 from storage.action_items import ActionItemView
 from storage.objections.comments import CommentCounts
 
-MAX_LABELS_IN_MESSAGE: Final = 12
+MAX_ACTION_ITEM_LABELS_IN_MESSAGE: Final = 12
 """Maximum number of action item labels in a chat message. It leaves room for the 11 WSIS action lines."""
 
 
 class StakeholderTurnout(NamedTuple):
     """Votes cast and votes possible for a stakeholder group. An empty name stands for all remaining groups."""
 
-    stakeholder: str
-    voted: int
-    eligible: int
+    stakeholder_group_name: str
+    voted_count: int
+    eligible_count: int
 
 
 class ConsultationSummary(NamedTuple):
@@ -46,8 +46,8 @@ class ConsultationSummary(NamedTuple):
 
     short_id: str
     question: str
-    comments: CommentCounts
-    accepted: int
+    comment_counts: CommentCounts
+    accepted_count: int
 
 
 @frozen
@@ -90,10 +90,10 @@ def format_turnout(turnout: Sequence[StakeholderTurnout]) -> LazyText | None:
     """Format the turnout of each stakeholder group, or return None if there are no figures."""
 
     def format_group(row: StakeholderTurnout) -> LazyText:
-        percent = _format_percent(row.voted, row.eligible)
-        if not row.stakeholder:
+        percent = _format_percent(row.voted_count, row.eligible_count)
+        if not row.stakeholder_group_name:
             return Text("others {percent}", percent=percent) if turnout[1:] else percent
-        return Text("{word} {text}", word=StakeholderName(row.stakeholder), text=percent)
+        return Text("{word} {text}", word=StakeholderName(row.stakeholder_group_name), text=percent)
 
     return with_label(Text("Voted:"), _format_list(map(format_group, turnout))) if turnout else None
 
@@ -124,10 +124,12 @@ def format_consultation_totals(consultations: Sequence[ConsultationSummary]) -> 
     if not consultations:
         return None
     totals = CommentCounts(
-        *map(sum, zip(*(consultation.comments for consultation in consultations), strict=True))
+        *map(sum, zip(*(consultation.comment_counts for consultation in consultations), strict=True))
     )
     text = format_consultation_result(
-        ConsultationSummary("", "", totals, sum(consultation.accepted for consultation in consultations))
+        ConsultationSummary(
+            "", "", totals, sum(consultation.accepted_count for consultation in consultations)
+        )
     )
     return with_label(Plural("{n} consultation:", "{n} consultations:", n=len(consultations)), text)
 
@@ -135,9 +137,11 @@ def format_consultation_totals(consultations: Sequence[ConsultationSummary]) -> 
 def format_consultation_result(consultation: ConsultationSummary) -> LazyText:
     """Format how many comments a consultation received and how they were answered."""
     count, responses = (
-        consultation.comments.comments,
+        consultation.comment_counts.comment_count,
         format_response_counts(
-            consultation.comments.answered, consultation.accepted, consultation.comments.unanswered
+            consultation.comment_counts.answered_count,
+            consultation.accepted_count,
+            consultation.comment_counts.unanswered_count,
         ),
     )
     return (
@@ -187,8 +191,10 @@ def _format_label_progress(action_items: Sequence[ActionItemView], until: dateti
     )
 
 
-def render_label_progress(
-    by_label: Sequence[Sequence[ActionItemView]], until: datetime, limit: int = MAX_LABELS_IN_MESSAGE
+def render_action_item_progress_by_label(
+    by_label: Sequence[Sequence[ActionItemView]],
+    until: datetime,
+    limit: int = MAX_ACTION_ITEM_LABELS_IN_MESSAGE,
 ) -> tuple[Block, ...]:
     """Render how many action items of each label were done, open and overdue at the time `until`."""
     texts = [_format_label_progress(action_items, until) for action_items in by_label[:limit]]
@@ -225,7 +231,7 @@ def format_interim_note(as_of: datetime, timezone: str) -> LazyText:
 # Scheduling and submitting
 
 
-def format_audience_note(recipient: str, *, is_public: bool) -> LazyText:
+def format_readership_note(recipient: str, *, is_public: bool) -> LazyText:
     """Format the note in the submission form that says who will read the report."""
     text = Text("The numbers are added. Members read it.")
     if recipient:
@@ -265,7 +271,7 @@ def render_decision_sections(summary_items: Sequence[SummaryItem], since: dateti
         if section := [item for item in summary_items if (item.timestamp > since) is is_new]:
             yield Heading(heading)
             yield from (
-                ListItem(item.agenda_ids, verbatim_text(item.title), item.text, item.timestamp)
+                ListItem(item.agenda_short_ids, verbatim_text(item.title), item.text, item.timestamp)
                 for item in section
             )
 
@@ -278,17 +284,19 @@ def render_consultation_table(
     def make_row(consultation: ConsultationSummary) -> tuple[LazyText, ...]:
         target, counts = (
             MessageRef(ChannelRef.for_page(group.slug), f"answers?poll={consultation.short_id}"),
-            consultation.comments,
+            consultation.comment_counts,
         )
         asked = Text(
             "{link}", link=Link(consultation.question, target) if group.slug else consultation.question
         )
         done = (
-            format_response_counts(counts.answered, consultation.accepted, counts.unanswered)
-            if counts.comments
+            format_response_counts(
+                counts.answered_count, consultation.accepted_count, counts.unanswered_count
+            )
+            if counts.comment_count
             else verbatim_text("–")
         )
-        return asked, format_comment_count(counts.comments), done
+        return asked, format_comment_count(counts.comment_count), done
 
     table = Table(
         (Text("We asked"), Text("You said"), Text("We did")),
@@ -321,12 +329,20 @@ def render_balance_table(stakeholders: Sequence[str], shares: Sequence[Stakehold
         no_groups = Text("This compares stakeholder groups. Your group has none.")
         return Paragraph(Text("Nobody has taken part in anything yet.") if stakeholders else no_groups)
     names = dict.fromkeys(
-        (*stakeholders, *(name for share in shares for name, count in share.counts.items() if count))
+        (
+            *stakeholders,
+            *(name for share in shares for name, count in share.counts_by_stakeholder.items() if count),
+        )
     )
     rows = tuple(
         (
             format_stakeholder(name),
-            *(_format_percent(share.counts.get(name, 0), sum(share.counts.values())) for share in shares),
+            *(
+                _format_percent(
+                    share.counts_by_stakeholder.get(name, 0), sum(share.counts_by_stakeholder.values())
+                )
+                for share in shares
+            ),
         )
         for name in names
     )

@@ -23,11 +23,11 @@ from commands.polls.handlers.details import count_eligible
 from commands.polls.handlers.opening import consensus_calls, group_rules
 from commands.polls.handlers.opening.charter_limits import get_charter_limits
 from commands.polls.handlers.opening.create import get_consensus_rules, open_draft, require_not_duplicate
-from commands.polls.handlers.opening.editing import extend_for_edit, require_time_to_read, reword_item
+from commands.polls.handlers.opening.editing import extend_for_edit, require_time_to_read_edit, reword_item
 from commands.polls.handlers.opening.quotas import require_daily_quota, require_poll_quota
 from commands.polls.handlers.opening.validation import PollDraft, make_poll_draft
-from commands.polls.models import CARD_MESSAGE, BindingPollEnded, PollReopened
-from commands.polls.permissions import require_can_reword, require_open
+from commands.polls.models import POLL_CARD_KIND, BindingPollEnded, PollReopening
+from commands.polls.permissions import require_can_reword, require_poll_open
 from commands.polls.rules.methods import BallotType, VotingMethod
 from commands.polls.rules.options import InvalidOptionsError, validate_options
 from commands.polls.rules.poll_rules import PollRules, TallyMethod, load_rules
@@ -46,25 +46,25 @@ from storage.session import UnitOfWork
 __all__ = [
     "MAX_RANKED_OPTIONS",
     "BindingPollEnded",
-    "PollReopened",
+    "PollReopening",
     "extend_for_edit",
     "find_agreed_time",
     "get_min_poll_duration",
     "group_rules",
     "open_availability_poll",
+    "open_binding_consensus_call",
     "open_binding_poll",
-    "open_call_with_purpose",
+    "open_election_or_recall",
     "open_meeting_agreement",
     "open_nominations",
-    "open_office_vote",
     "refresh_poll_card",
     "require_can_reword",
     "require_daily_quota",
-    "require_open",
+    "require_poll_open",
     "require_poll_quota",
-    "require_time_to_read",
+    "require_time_to_read_edit",
     "reword_item",
-    "was_undone",
+    "was_posting_undone",
 ]
 
 
@@ -117,13 +117,13 @@ def open_binding_poll(
     )
     rules = load_rules(prepared.poll.rules)
     if needs_half_turnout:
-        rules = replace(rules, quorum=max(rules.quorum, Fraction(1, 2)))
+        rules = replace(rules, quorum_share=max(rules.quorum_share, Fraction(1, 2)))
     return _open_with_purpose(
         ctx, prepared, rules, purpose=purpose, subject=subject, needs_half_turnout=needs_half_turnout
     )
 
 
-def open_office_vote(
+def open_election_or_recall(
     ctx: CommandContext[UnitOfWork],
     question: str,
     *,
@@ -165,7 +165,7 @@ def open_office_vote(
     charter = (
         charters.get_for_poll(ctx.tx, nominations.id)
         if nominations
-        else charters.find_in_force_at(ctx.tx, ctx.group.id, ctx.now - voter_history.RECORD_PERIOD)
+        else charters.find_in_force_at(ctx.tx, ctx.group.id, ctx.now - voter_history.RECORD_DATE_LEAD_TIME)
     )
     policy = get_charter_limits(ctx.tx, ctx.group.id, "", [], charter).policy
     is_ranked, audit_question = len(names) > seats, "" if names else question
@@ -183,12 +183,14 @@ def open_office_vote(
     limit_texts = (
         f"{'+'.join(str(index + 1) for index in indexes)}:{max_seats}" for indexes, max_seats in seat_limits
     )
-    rules = replace(load_rules(prepared.poll.rules), limits=" ".join(limit_texts), unanswered=False)
+    rules = replace(
+        load_rules(prepared.poll.rules), seat_limits=" ".join(limit_texts), passes_if_nobody_votes=False
+    )
     poll = prepared.poll.model_copy(
         update={"participant_numbers": " ".join(map(str, participants)), "audit_question": audit_question}
     )
     if names and not is_ranked:
-        rules = replace(rules, method=VotingMethod.APPROVAL, confirms=True)
+        rules = replace(rules, method=VotingMethod.APPROVAL, is_uncontested_election=True)
         poll = poll.model_copy(
             update={"method": rules.method.value, "options": tuple(_make_candidate_options(names))}
         )
@@ -295,10 +297,10 @@ def refresh_poll_card(tx: UnitOfWork, poll: PollBase) -> None:
         tx: The unit of work.
         poll: The poll whose card is out of date.
     """
-    outbox.refresh_cards(tx, CARD_MESSAGE, poll.key)
+    outbox.refresh_cards(tx, POLL_CARD_KIND, poll.key)
 
 
-def was_undone(tx: UnitOfWork, poll: PollBase) -> bool:
+def was_posting_undone(tx: UnitOfWork, poll: PollBase) -> bool:
     """Return whether a poll was cancelled with Undo, which is possible only before anyone has voted.
 
     Args:
@@ -309,7 +311,7 @@ def was_undone(tx: UnitOfWork, poll: PollBase) -> bool:
     return poll.state == PollStatus.WITHDRAWN and bool(changes) and changes[-1].kind == PollChangeKind.UNDONE
 
 
-def open_call_with_purpose(
+def open_binding_consensus_call(
     ctx: CommandContext[UnitOfWork], proposal: str, duration: timedelta, *, purpose: str, subject: str
 ) -> Reply:
     """Open a call for consensus whose result a feature carries out, as with `open_binding_poll`.
@@ -334,7 +336,7 @@ def open_call_with_purpose(
     prepared = make_poll_draft(
         ctx, OpenPoll(question=proposal, method=get_consensus_rules(ctx).method, closes=closes_at)
     )
-    rules = json.dumps(replace(load_rules(prepared.poll.rules), declared=False).to_json())
+    rules = json.dumps(replace(load_rules(prepared.poll.rules), is_determined_by_facilitator=False).to_json())
     poll = prepared.poll.model_copy(update={"purpose": purpose, "subject": subject, "rules": rules})
     poll = open_draft(ctx, replace(prepared, poll=poll))
     return Reply(card.render_poll_posted(poll, count_eligible(poll)))
@@ -345,10 +347,10 @@ class AgreedMeetingTime:
     """The time that an availability poll selected."""
 
     starts_at: datetime
-    participants: tuple[int, ...]
+    available_participants: tuple[int, ...]
     """The participants who said that they are available then."""
-    question: str
-    proposer: int
+    poll_question: str
+    proposer_participant: int
     """The participant who opened the poll."""
     is_all_day: bool
     """Whether the options were whole days, in which case `starts_at` is noon UTC."""
@@ -394,9 +396,13 @@ def find_agreed_time(tx: UnitOfWork, poll_key: str) -> AgreedMeetingTime | None:
     if poll is None or poll.method != VotingMethod.AVAILABILITY or not poll.result:
         return None
     result = get_outcome(tx, poll).result
-    if result is None or result.verdict.case is not ResultReason.MEETING_TIME or not result.verdict.answers:
+    if (
+        result is None
+        or result.verdict.reason is not ResultReason.MEETING_TIME_SUGGESTED
+        or not result.verdict.option_totals
+    ):
         return None
-    ((pick, _),) = result.verdict.answers
+    ((pick, _),) = result.verdict.option_totals
     votes = ballots.list_named_votes(tx, poll.id, 0, _MAX_VOTES_READ)
     available = (
         vote.number
@@ -405,7 +411,7 @@ def find_agreed_time(tx: UnitOfWork, poll_key: str) -> AgreedMeetingTime | None:
     )
     slot = poll.options[int(pick[1:]) - 1]
     return AgreedMeetingTime(
-        parse_slot(slot), tuple(available), poll.question, poll.proposer, is_all_day_slot(slot)
+        parse_slot(slot), tuple(available), poll.question, poll.proposer_number, is_all_day_slot(slot)
     )
 
 
@@ -426,6 +432,6 @@ def open_meeting_agreement(
     Raises:
         CommandError: The call cannot be opened, for example because it is a duplicate or the quota is used up.
     """
-    return consensus_calls.open_call(
+    return consensus_calls.open_consensus_or_public_call(
         ctx, OpenCall(question=proposal, again=allow_duplicate), meeting_short_id=meeting_short_id
     )

@@ -13,7 +13,7 @@ from commands.polls.rules import item_lists
 from commands.polls.rules.consensus_levels import is_adopting_designation
 from commands.polls.rules.secrecy import count_groups_to_merge
 from commands.polls.summaries.minutes import make_outcome_minutes_line
-from commands.polls.views.consensus_levels import format_consensus_level, get_level_translations
+from commands.polls.views.consensus_levels import format_consensus_level, get_lowercase_level_translations
 from commands.polls.views.status import format_determiner_name
 
 __all__ = [
@@ -24,7 +24,7 @@ __all__ = [
     "find_unopposed_evidence",
     "format_consensus_level",
     "format_determiner_name",
-    "get_level_translations",
+    "get_lowercase_level_translations",
     "get_outcome",
     "is_adopting_designation",
     "item_lists",

@@ -10,7 +10,7 @@ from commands.polls.handlers.opening.editing import postpone_for_objection
 from commands.polls.handlers.voting.eligibility import reclaim_own_vote
 from commands.polls.handlers.voting.text_version import is_current_text, list_reading_languages
 from commands.polls.handlers.voting.vote import remove_vote, store_vote
-from commands.polls.models import ListCommentReceived, VoteChanged
+from commands.polls.models import MailingListCommentReceived, VoteChanged
 from commands.polls.public_comment import guests
 from commands.polls.rules.ballots import list_choices
 from commands.polls.rules.email_votes import list_email_choices, parse_email_vote
@@ -19,14 +19,14 @@ from commands.polls.rules.options import list_custom_options
 from commands.polls.rules.poll_rules import load_rules
 from commands.polls.views import labels
 from commands.polls.views.items import format_item_label
-from commands.polls.views.labels import format_objection_author, make_ask_members_button, make_poll_button
+from commands.polls.views.labels import format_objection_author, make_consensus_call_button, make_poll_button
 from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus, VoteVisibility
 from storage.session import UnitOfWork
 
 __all__ = [
-    "ListCommentReceived",
+    "MailingListCommentReceived",
     "VoteChanged",
     "cast_objection",
     "does_objection_count_as_no",
@@ -39,7 +39,7 @@ __all__ = [
     "is_objection_a_vote",
     "list_custom_options",
     "list_email_vote_choices",
-    "make_ask_members_button",
+    "make_consensus_call_button",
     "make_poll_button",
     "parse_email_reply",
     "postpone_for_objection",
@@ -104,7 +104,7 @@ def is_objection_a_vote(poll: Poll) -> bool:
     Args:
         poll: The poll.
     """
-    return OBJECT in VotingMethod(poll.method).traits.choices
+    return OBJECT in VotingMethod(poll.method).traits.fixed_choices
 
 
 def has_objected(poll: Poll) -> bool:
@@ -117,7 +117,7 @@ def has_objected(poll: Poll) -> bool:
         poll.has_voted
         and poll.voter is not None
         and poll.voter.choice == OBJECT
-        and not poll.voter.entered_by
+        and not poll.voter.entered_by_number
     )
 
 
@@ -129,7 +129,7 @@ def does_objection_count_as_no(poll: Poll) -> bool:
     Args:
         poll: The poll, loaded with the caller's roll entry.
     """
-    choices = VotingMethod(poll.method).traits.choices
+    choices = VotingMethod(poll.method).traits.fixed_choices
     return NO in choices and not poll.has_voted and poll.visibility != VoteVisibility.SECRET
 
 
@@ -155,7 +155,7 @@ def withdraw_objection_vote(ctx: CommandContext[UnitOfWork], poll_key: str) -> t
     Returns:
         Buttons for voting again. Empty if the poll is not open, or the caller cannot vote or has cast another vote.
     """
-    poll = polls.find_in_any_group(ctx.tx, poll_key, ctx.person_id.id)
+    poll = polls.find_in_any_group(ctx.tx, poll_key, ctx.person.id)
     assert poll is not None, "a poll is never deleted"
     voter = poll.voter
     if voter is None or poll.state != PollStatus.OPEN or ctx.now >= poll.closes_at:
@@ -164,7 +164,7 @@ def withdraw_objection_vote(ctx: CommandContext[UnitOfWork], poll_key: str) -> t
         remove_vote(ctx, poll, voter, "ballot.withdrawn")
     elif poll.has_voted:
         return ()
-    opposing_choices = {OBJECT, NO}.intersection(VotingMethod(poll.method).traits.choices)
+    opposing_choices = {OBJECT, NO}.intersection(VotingMethod(poll.method).traits.fixed_choices)
     choices = list_choices(load_rules(poll.rules)) if opposing_choices else ()
     return tuple(
         labels.make_vote_button(poll, labels.format_button_label(poll.options, choice), choice=choice)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, Handler, MessageType
+from bot.framework.feature import Feature, Handler, OutboxMessageType
 from bot.i18n import Text
 from commands.polls.email_replies import commands, handlers, notifications
 from storage.session import UnitOfWork
@@ -13,9 +13,9 @@ feature = Feature[UnitOfWork](
     commands=(
         Handler(commands.ShowEmailText, handlers.show_email_text),
         Handler(commands.ReceiveReply, handlers.receive_reply),
-        Handler(commands.ReceiveListComment, handlers.receive_list_comment),
+        Handler(commands.ReceiveMailingListComment, handlers.receive_mailing_list_comment),
         Handler(commands.RevokeExposedEmail, handlers.revoke_exposed_email),
         Handler(commands.SubmitReply, handlers.submit_reply, customize_form=handlers.customize_reply_form),
     ),
-    messages=(MessageType(notifications.RESPONSE_MESSAGE, notifications.render_queued_response),),
+    messages=(OutboxMessageType(notifications.RESPONSE_MESSAGE_KIND, notifications.render_queued_response),),
 )

@@ -61,7 +61,7 @@ class ReceiveReply(InboundEmailCommand):
     ] = False
 
 
-class ReceiveListComment(InboundEmailCommand):
+class ReceiveMailingListComment(InboundEmailCommand):
     path = EMAIL_COMMENT_PATH
     description = Text("Take an answer on a mailing list as a comment")
 

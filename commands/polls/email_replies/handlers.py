@@ -16,9 +16,9 @@ from bot.framework.events import FirstCommandUsed
 from bot.framework.joining import is_first_action
 from bot.framework.payloads import decode_payload
 from bot.i18n import Text, verbatim_text
-from bot.i18n.input_words import keyword_set, list_typing_languages, use_input_languages
-from bot.models.arguments import ITEM_SUFFIX
-from bot.models.auth import NEW_LINK_DELAY, AuthLevel
+from bot.i18n.input_words import keyword_set, list_all_input_languages, use_input_languages
+from bot.models.arguments import SHORT_ID_ITEM_SUFFIX_PATTERN
+from bot.models.auth import LINK_DELAY_AFTER_REVOCATION, AuthLevel
 from bot.models.interactions import (
     FieldType,
     Form,
@@ -36,7 +36,7 @@ from commands.polls.email_replies import views
 from commands.polls.email_replies.commands import (
     MAX_REPLY_LENGTH,
     InboundEmailCommand,
-    ReceiveListComment,
+    ReceiveMailingListComment,
     ReceiveReply,
     RevokeExposedEmail,
     ShowEmailText,
@@ -52,7 +52,9 @@ from storage.session import UnitOfWork
 
 MAX_RESPONSES_PER_DAY: Final = 10
 """The limit for one person, whose auto-responder may reply to each. A counted vote is always confirmed."""
-_SHORT_ID_PREFIX: Final = re.compile(rf"\s*[Pp]\s?[-–]?\s?([0-9]{{1,9}})((?:{ITEM_SUFFIX})?)\b[\s:.,)–-]*")
+_SHORT_ID_PREFIX: Final = re.compile(
+    rf"\s*[Pp]\s?[-–]?\s?([0-9]{{1,9}})((?:{SHORT_ID_ITEM_SUFFIX_PATTERN})?)\b[\s:.,)–-]*"
+)
 """The short id with which a reply begins if the email contained several polls."""
 _UNSUBSCRIBE_KEYWORDS: Final = keyword_set("stop unsubscribe")
 """Words that unsubscribe the sender if one is alone in the first line, in any language."""
@@ -64,7 +66,7 @@ def show_email_text(ctx: CommandContext[UnitOfWork], command: ShowEmailText) -> 
     If it is complete and a reply can be a vote, a footnote explains how to vote.
     """
     poll = command.poll
-    if command.read not in ("", poll.digest):
+    if command.read not in ("", poll.current_text_digest):
         raise CommandError(Text("The question has changed"))
     is_invited = ctx.membership_or_none is not None and ctx.membership.added_by != 0
     return Reply(
@@ -74,7 +76,7 @@ def show_email_text(ctx: CommandContext[UnitOfWork], command: ShowEmailText) -> 
 
 def _list_items(ctx: CommandContext[UnitOfWork], poll: Poll) -> Sequence[Poll]:
     """List a poll's items with the caller's votes."""
-    return polls.list_items(ctx.tx, poll.id, ctx.person_id.id) if poll.item_count else ()
+    return polls.list_items(ctx.tx, poll.id, ctx.person.id) if poll.item_count else ()
 
 
 # Replies to a personal email
@@ -107,14 +109,14 @@ def _process_reply(
     """Act on a reply. Return the response, and whether a vote was counted."""
     revoked_at = ctx.tx.find_revoked_at(email.account, is_link=False)
     if revoked_at is not None and email.sent_at <= revoked_at:
-        return views.render_revoked(), False
-    with use_input_languages(*list_typing_languages()):
+        return views.render_email_revoked(), False
+    with use_input_languages(*list_all_input_languages()):
         if (
             not command.sender
             and command.text.partition("\n")[0].strip(" .!").casefold() in _UNSUBSCRIBE_KEYWORDS
         ):
             return _unsubscribe(ctx, email), False
-    candidates = (polls.find_in_any_group(ctx.tx, key, ctx.person_id.id) for key in email.poll_keys)
+    candidates = (polls.find_in_any_group(ctx.tx, key, ctx.person.id) for key in email.poll_keys)
     poll, text = _select_poll([poll for poll in candidates if poll is not None], command.text)
     if poll is None:
         return views.render_ambiguous_reply(), False
@@ -124,7 +126,9 @@ def _process_reply(
         if (obstacle := _find_obstacle(ctx, email, poll)) is not None:
             return obstacle, False
         if command.sender:
-            return views.render_sender_check(poll, text, parsed[0] if parsed else "", command.sender), False
+            return views.render_other_sender_prompt(
+                poll, text, parsed[0] if parsed else "", command.sender
+            ), False
         if parsed is None or command.indirect:
             return views.render_unclear_reply(poll, text), False
     choice, reason = parsed
@@ -132,9 +136,9 @@ def _process_reply(
         if choice == poll.voter.choice and reason in ("", poll.voter.reason):
             return views.render_vote_counted(poll, choice, poll.voter.reason, ""), False
         return views.render_vote_change_prompt(poll, choice, reason), False
-    if not email.digest:
-        return views.render_page_required(poll, views.INCOMPLETE_TEXT_NOTICE), False
-    reply = _cast_email_vote(ctx, poll, choice, reason, email.digest)
+    if not email.quoted_poll_hash:
+        return views.render_web_vote_required(poll, views.INCOMPLETE_TEXT_NOTICE), False
+    reply = _cast_email_vote(ctx, poll, choice, reason, email.quoted_poll_hash)
     return reply, reply.accepted
 
 
@@ -144,10 +148,10 @@ def _find_obstacle(ctx: CommandContext[UnitOfWork], email: SentEmail, poll: Poll
         return views.render_too_late(
             poll, results.get_outcome(ctx.tx, poll).full_text if poll.state == "closed" else None
         )
-    if not voting.is_current_text(ctx, poll, email.digest):
+    if not voting.is_current_text(ctx, poll, email.quoted_poll_hash):
         return views.render_question_changed(poll)
     if not voting.list_email_vote_choices(poll):
-        return views.render_page_required(
+        return views.render_web_vote_required(
             poll, views.SECRET_BALLOT_NOTICE if poll.visibility == "secret" else views.COMPLEX_BALLOT_NOTICE
         )
     return None
@@ -179,11 +183,9 @@ def _cast_email_vote(
             poll, error.field_errors[0].text if error.field_errors else error.text
         )
     if not vote_reply.accepted:
-        return views.render_page_required(poll, views.COMPLEX_BALLOT_NOTICE)
+        return views.render_web_vote_required(poll, views.COMPLEX_BALLOT_NOTICE)
     names = [
-        name
-        for name in ctx.tx.list_officer_names(poll.group_id, Role.COORDINATOR)
-        if name != ctx.person_id.name
+        name for name in ctx.tx.list_officer_names(poll.group_id, Role.COORDINATOR) if name != ctx.person.name
     ]
     return views.render_vote_counted(poll, choice, reason, names[0] if names else "")
 
@@ -210,7 +212,7 @@ def revoke_exposed_email(ctx: CommandContext[UnitOfWork], command: RevokeExposed
     sent_emails.delete_sent_email(ctx.tx, email.message_id)
     revocations.revoke_account(ctx.tx, email.account, ctx.now, includes_sessions=False)
     queue_response(
-        replace(ctx, now=ctx.now + NEW_LINK_DELAY),
+        replace(ctx, now=ctx.now + LINK_DELAY_AFTER_REVOCATION),
         ctx.request.id,
         email.account,
         views.render_email_exposed(),
@@ -229,14 +231,14 @@ def _make_account_context(
     ctx: CommandContext[UnitOfWork], account: AccountRef, group_id: int | None = None, name: str = ""
 ) -> CommandContext[UnitOfWork]:
     """Return the context of the person with an account. `name` is used if the account is unknown."""
-    account_context = ctx.tx.load_context(account, ctx.request.channel, group_id)
+    account_context = ctx.tx.load_caller_info(account, ctx.request.channel, group_id)
     person = account_context.person or Person(None, name, "", "")
     ctx = replace(
         ctx,
         request=replace(
-            ctx.request, actor=account, platform_info=PlatformInfo(name=name, auth=AuthLevel.LINK)
+            ctx.request, actor=account, platform_info=PlatformInfo(name=name, auth_level=AuthLevel.LINK)
         ),
-        person_id=person,
+        person=person,
     )
     if account_context.group is None:
         return ctx
@@ -248,17 +250,19 @@ def _make_account_context(
 # Replies on a mailing list
 
 
-def receive_list_comment(ctx: CommandContext[UnitOfWork], command: ReceiveListComment) -> Reply:
+def receive_mailing_list_comment(
+    ctx: CommandContext[UnitOfWork], command: ReceiveMailingListComment
+) -> Reply:
     """Record a reply on a mailing list as a comment, never as a vote.
 
     If it reads like a vote in a voter's name, it is not recorded, and a voter who has not voted is asked
     once to vote on the page. An unknown sender's email address is stored, within a quota.
     """
-    tx, email, web = ctx.tx, _get_sent_email(ctx, command), ctx.web
+    tx, email, web = ctx.tx, _get_sent_email(ctx, command), ctx.web_links
     assert web is not None, "inbound email requires web links"
     accounts = web.list_accounts_by_email(tx, command.sender) if command.sender else ()
-    account = accounts[0] if accounts else AccountRef.for_email(ctx.generate_key())
-    list_context = tx.load_context(account, ctx.request.channel, None)
+    account = accounts[0] if accounts else AccountRef.from_email_account_key(ctx.generate_key())
+    list_context = tx.load_caller_info(account, ctx.request.channel, None)
     person_id = list_context.person.id if list_context.person else None
     poll = polls.find_in_any_group(tx, email.poll_keys[0], person_id) if email.poll_keys else None
     if poll is None or list_context.group is None or poll.group_id != list_context.group.id:
@@ -266,20 +270,26 @@ def receive_list_comment(ctx: CommandContext[UnitOfWork], command: ReceiveListCo
     ctx = _make_account_context(ctx, account, name=command.name)
     # The name may be forged, so it is shown beside comments here and in no other group.
     if person_id is None:
-        ctx = replace(ctx, person_id=replace(ctx.person_id, name=command.sender.partition("@")[0]))
+        ctx = replace(ctx, person=replace(ctx.person, name=command.sender.partition("@")[0]))
     with use_input_languages(ctx.locale.language, ctx.group.language):
         parsed = voting.parse_email_reply(poll, command.text)
     if parsed is not None and poll.voter is not None:
         # This is not a comment even if they have voted. Otherwise a forged post would reveal who has voted.
         if not poll.has_voted and sent_emails.find_response(tx, key := f"{poll.key} {person_id}") is None:
-            queue_response(ctx, key, account, views.render_list_vote_prompt(poll, parsed[0]))
+            queue_response(ctx, key, account, views.render_mailing_list_vote_prompt(poll, parsed[0]))
         return Reply(())
     ctx.emit(
-        voting.ListCommentReceived(poll, command.text, str(MessageRef(ctx.request.channel, email.message_id)))
+        voting.MailingListCommentReceived(
+            poll, command.text, str(MessageRef(ctx.request.channel, email.message_id))
+        )
     )
     # The response to a comment goes to this address. The quota stops a forger from having the bot write to
     # arbitrary addresses.
-    if command.sender and not accounts and tx.spend_email_quota(EmailQuota.LIST_WRITERS, ctx.now, 1):
+    if (
+        command.sender
+        and not accounts
+        and tx.spend_email_quota(EmailQuota.MAILING_LIST_COMMENTERS, ctx.now, 1)
+    ):
         web.save_email_address(tx, account, command.sender)
     return Reply(())
 
@@ -342,7 +352,7 @@ def customize_reply_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str
     submit_options = tuple(
         Suggestion(submission_type.value, label) for submission_type, label in alternatives
     )
-    carries = (("read", poll.digest),)
+    carries = (("read", poll.current_text_digest),)
     return replace(
         form,
         subtitle=verbatim_text(poll.question),

@@ -18,7 +18,7 @@ from storage.engine.sent_emails import EmailResponse
 from storage.members import people
 from storage.session import UnitOfWork
 
-RESPONSE_MESSAGE: Final = sent_emails.RESPONSE_KIND
+RESPONSE_MESSAGE_KIND: Final = sent_emails.RESPONSE_MESSAGE_KIND
 
 
 def queue_response(

@@ -132,7 +132,7 @@ def render_unclear_reply(poll: Poll, text: str) -> Reply:
     )
 
 
-def render_sender_check(poll: Poll, text: str, choice: str, sender: str) -> Reply:
+def render_other_sender_prompt(poll: Poll, text: str, choice: str, sender: str) -> Reply:
     """Render the question whether a reply from another address was the member's. It never goes to the sender."""
     message = join_lines(
         Text("Somebody answered for you from {address}.", address=sender),
@@ -145,7 +145,7 @@ def render_sender_check(poll: Poll, text: str, choice: str, sender: str) -> Repl
     )
 
 
-def render_list_vote_prompt(poll: Poll, choice: str) -> Reply:
+def render_mailing_list_vote_prompt(poll: Poll, choice: str) -> Reply:
     """Render the request to vote on the page, for a member in whose name a vote was posted on a list."""
     vote = voting.format_email_choice(poll, choice)
     message = join_lines(
@@ -175,7 +175,7 @@ def render_vote_change_prompt(poll: Poll, choice: str, reason: str) -> Reply:
     )
 
 
-def render_page_required(poll: Poll, reason: LazyText) -> Reply:
+def render_web_vote_required(poll: Poll, reason: LazyText) -> Reply:
     """Render the response that this vote can be cast only on the web page, with the reason."""
     message = join_lines(reason, Text("Nothing is counted yet."))
     return _render_response(Text("Please vote on the page"), message, Text("Vote"), poll, "poll show")
@@ -213,7 +213,7 @@ def render_ambiguous_reply() -> Reply:
     return Reply((Heading(Text("Please answer on the page")), Paragraph(message), _INBOX_BUTTON))
 
 
-def render_revoked() -> Reply:
+def render_email_revoked() -> Reply:
     """Render the response to a reply whose email is older than a sign-out or a restore."""
     message = join_lines(Text("You replied to an email whose links have ended."), Text("Nothing is counted."))
     return Reply((Heading(Text("Please answer on the page")), Paragraph(message), _INBOX_BUTTON))

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from bot.framework.context import CommandContext
 from bot.models.audit_chain import AuditValue
 from commands.polls.handlers.opening import multipart
-from commands.polls.models import CARD_MESSAGE
+from commands.polls.models import POLL_CARD_KIND
 from storage import audit
 from storage.engine import outbox
 from storage.polls import poll_items, polls
@@ -65,9 +65,12 @@ def log_poll_event(
     seq = audit.log_event(ctx, kind, poll, facts, actor=actor, member_facts=member_facts, reason=reason)
     if change is not None:
         polls.add_change(ctx.tx, poll.id, seq, change, actor or 0)
-    outbox.refresh_cards(ctx.tx, CARD_MESSAGE, poll.key)
+    outbox.refresh_cards(ctx.tx, POLL_CARD_KIND, poll.key)
     if (poll.item_count or poll.parent_id) and kind in _KINDS_AFFECTING_ITEMS:
         tx, parent_id = ctx.tx, poll.parent_id or poll.id
         poll_items.clear_interim_results(tx, parent_id)
-        tx.defer_call((multipart.sync_items, parent_id), lambda: multipart.sync_items(tx, parent_id))
+        tx.defer_call(
+            (multipart.sync_items_with_parent, parent_id),
+            lambda: multipart.sync_items_with_parent(tx, parent_id),
+        )
     return seq

@@ -25,11 +25,11 @@ from commands.polls.rules.poll_rules import (
     TallyMethod,
     count_quorum_votes,
     load_rules,
-    sum_roll,
+    sum_roll_sizes,
 )
 from commands.polls.rules.quorum import NO_EXCLUSIONS, calculate_effective_quorum
 from commands.polls.rules.results import BallotCount, ObjectionCounts, PollResult
-from commands.polls.rules.secrecy import can_show_count
+from commands.polls.rules.secrecy import can_show_election_count
 from commands.polls.rules.totals import count_rankings
 from storage import elections
 from storage.charters import charters
@@ -54,7 +54,7 @@ MAX_OPEN_POLLS = 100
 """The maximum number of polls that a group can have open at once."""
 
 
-def list_open_polls(tx: UnitOfWork, group_id: int) -> list[Poll]:
+def list_open_member_polls(tx: UnitOfWork, group_id: int) -> list[Poll]:
     """List a group's open polls in which members vote, leaving out calls to the public.
 
     At most `MAX_OPEN_POLLS` polls are read.
@@ -68,7 +68,7 @@ def get_rules(poll: PollBase) -> PollRules:
     return load_rules(poll.rules)
 
 
-def get_roll(poll: PollBase) -> tuple[RollSize, ...]:
+def get_roll_sizes(poll: PollBase) -> tuple[RollSize, ...]:
     """Return the size of each stakeholder group on a poll's roll, in the group's order.
 
     It is empty before the poll opens. A fourth number in older rows is ignored.
@@ -78,12 +78,15 @@ def get_roll(poll: PollBase) -> tuple[RollSize, ...]:
 
 def count_eligible(poll: PollBase) -> int:
     """Count the people who can vote in a poll."""
-    return sum_roll(get_roll(poll)).seats
+    return sum_roll_sizes(get_roll_sizes(poll)).eligible_count
 
 
-def dump_roll(roll: tuple[RollSize, ...]) -> str:
-    """Serialise roll sizes in the form that `get_roll` reads."""
-    return json.dumps([(size.stakeholder, size.seats, size.available) for size in roll], ensure_ascii=False)
+def dump_roll_sizes(roll: tuple[RollSize, ...]) -> str:
+    """Serialise roll sizes in the form that `get_roll_sizes` reads."""
+    return json.dumps(
+        [(size.stakeholder_name, size.eligible_count, size.available_count) for size in roll],
+        ensure_ascii=False,
+    )
 
 
 def compute_result(tx: UnitOfWork, poll: PollBase, objection_summary: PollObjections) -> PollResult:
@@ -92,19 +95,25 @@ def compute_result(tx: UnitOfWork, poll: PollBase, objection_summary: PollObject
     if poll.item_count:
         return _compute_multipart_result(tx, poll, rules, objection_summary)
     counts = tuple(iter_ballot_counts(tx, poll, rules))
-    if objection_summary.objectors and poll.visibility != VoteVisibility.SECRET:
-        rows = ballots.list_participant_votes(tx, poll.id, objection_summary.objectors)
+    if objection_summary.objector_numbers and poll.visibility != VoteVisibility.SECRET:
+        rows = ballots.list_participant_votes(tx, poll.id, objection_summary.objector_numbers)
         counts = adjust_for_objectors(rules, counts, (BallotCount(*row) for row in rows))
     objection_counts = ObjectionCounts(
-        len(objection_summary.open_ids),
+        len(objection_summary.open_short_ids),
         objection_summary.resolved_count,
-        len(objection_summary.overruled_ids),
+        len(objection_summary.overruled_short_ids),
     )
-    exclusions = count_quorum_exclusions(tx, poll, objection_summary) if rules.turnout else NO_EXCLUSIONS
-    result = count_poll(rules, poll.options, get_roll(poll), counts, objection_counts, exclusions)
-    if poll.participant_numbers and rules.counting is TallyMethod.SCHULZE and can_show_count(rules, result):
+    exclusions = (
+        count_quorum_exclusions(tx, poll, objection_summary) if rules.decision_quorum else NO_EXCLUSIONS
+    )
+    result = count_poll(rules, poll.options, get_roll_sizes(poll), counts, objection_counts, exclusions)
+    if (
+        poll.participant_numbers
+        and rules.tally_method is TallyMethod.SCHULZE
+        and can_show_election_count(rules, result)
+    ):
         result = replace(
-            result, pairwise=list_pairwise_results(rules, poll.options, count_rankings(rules, counts))
+            result, pairwise_results=list_pairwise_results(rules, poll.options, count_rankings(rules, counts))
         )
     return add_suggested_time(tx, poll, rules, result)
 
@@ -122,10 +131,10 @@ def _compute_multipart_result(
     }
     voted = count_votes_by_stakeholder(tx, parent, objection_summary)
     # The parent's turnout is never lower than that of an item.
-    for row in (row for result in results.values() for row in result.lines):
-        voted[row.stakeholder or ""] = max(voted.get(row.stakeholder or "", 0), row.voted)
+    for row in (row for result in results.values() for row in result.stakeholder_rows):
+        voted[row.stakeholder_name or ""] = max(voted.get(row.stakeholder_name or "", 0), row.voted_count)
     return summarize_item_results(
-        rules.method, get_roll(parent), voted, results, [item.question for item in items]
+        rules.method, get_roll_sizes(parent), voted, results, [item.question for item in items]
     )
 
 
@@ -139,15 +148,15 @@ def count_votes_by_stakeholder(
         if poll.item_count
         else ballots.count_turnout(tx, poll.id, secret=secret)
     )
-    if objection_summary.objectors and not secret:
+    if objection_summary.objector_numbers and not secret:
         for stakeholder, choice, *_ in ballots.list_participant_votes(
-            tx, poll.id, objection_summary.objectors
+            tx, poll.id, objection_summary.objector_numbers
         ):
             counts[stakeholder] = counts.get(stakeholder, 0) + (not choice)
     return counts
 
 
-def is_settled(tx: UnitOfWork, poll: Poll) -> bool:
+def is_poll_result_certain(tx: UnitOfWork, poll: Poll) -> bool:
     """Return whether the missing votes cannot change the result. Always false for a secret poll."""
     rules = get_rules(poll)
     # Saying that the result is certain would reveal how people voted.
@@ -155,29 +164,31 @@ def is_settled(tx: UnitOfWork, poll: Poll) -> bool:
         return False
     if poll.item_count:
         return all(
-            is_settled(tx, item) for item in polls.list_items(tx, poll.id) if item.state == PollStatus.OPEN
+            is_poll_result_certain(tx, item)
+            for item in polls.list_items(tx, poll.id)
+            if item.state == PollStatus.OPEN
         )
     counts, exclusions = (
         tuple(iter_ballot_counts(tx, poll, rules)),
         count_quorum_exclusions(tx, poll, PollObjections()),
     )
-    return is_result_certain(rules, poll.options, get_roll(poll), counts, exclusions)
+    return is_result_certain(rules, poll.options, get_roll_sizes(poll), counts, exclusions)
 
 
 def count_votes_needed(tx: UnitOfWork, poll: Poll, objection_summary: PollObjections) -> int:
     """Count the votes that a poll currently needs, both for a decision and for its own quorum."""
-    rules, roll = get_rules(poll), sum_roll(get_roll(poll))
+    rules, roll = get_rules(poll), sum_roll_sizes(get_roll_sizes(poll))
     decision_quorum = (
         calculate_effective_quorum(
-            rules.turnout, roll.seats, count_quorum_exclusions(tx, poll, objection_summary)
+            rules.decision_quorum, roll.eligible_count, count_quorum_exclusions(tx, poll, objection_summary)
         )
-        if rules.turnout
+        if rules.decision_quorum
         else 0
     )
-    return max(decision_quorum, count_quorum_votes(rules.quorum, roll.available))
+    return max(decision_quorum, count_quorum_votes(rules.quorum_share, roll.available_count))
 
 
-def count_voters(tx: UnitOfWork, poll: Poll) -> int:
+def count_people_who_voted(tx: UnitOfWork, poll: Poll) -> int:
     """Count the people who have voted in a poll or object to it."""
     return sum(count_votes_by_stakeholder(tx, poll, objections.summarize_objections(tx, poll.id)).values())
 
@@ -190,7 +201,9 @@ def iter_ballot_counts(tx: UnitOfWork, poll: PollBase, rules: PollRules) -> Iter
     if poll.visibility == VoteVisibility.SECRET:
         counts = Counter(secret_ballots.iter_choices(tx, poll.id))
         return (BallotCount(*choice, number) for choice, number in counts.items())
-    count_ballots = ballots.count_votes_by_affiliation if rules.cap else ballots.count_votes
+    count_ballots = (
+        ballots.count_votes_by_affiliation if rules.max_votes_per_affiliation else ballots.count_votes
+    )
     return (BallotCount(*row) for row in count_ballots(tx, poll.id))
 
 
@@ -209,28 +222,28 @@ def build_details(
         result = get_visible_result(poll, compute_result(tx, poll, objection_summary), public=public)
     turnout: dict[str, int] = {}
     if result is not None:
-        turnout = {line.stakeholder or "": line.voted for line in result.lines}
+        turnout = {line.stakeholder_name or "": line.voted_count for line in result.stakeholder_rows}
     elif poll.state != PollStatus.SCHEDULED:
         turnout = count_votes_by_stakeholder(tx, poll, objection_summary)
     return PollDetails(
         poll=poll,
         rules=get_rules(poll),
         proposer_name=polls.get_proposer_name(tx, poll),
-        roll=get_roll(poll),
+        roll_sizes=get_roll_sizes(poll),
         votes_by_stakeholder=turnout,
         votes_needed=count_votes_needed(tx, poll, objection_summary) if poll.state == PollStatus.OPEN else 0,
         result=result,
-        objections=objection_summary,
-        is_forming=group.status is GroupStatus.FORMING and not poll.participant_numbers,
-        is_translated=group.language in poll.translated,
-        is_binding_by_default=load_charter(poll_charter.rules).get_policy(poll_charter.kind).binding
+        objection_summary=objection_summary,
+        admits_new_members=group.status is GroupStatus.FORMING and not poll.participant_numbers,
+        shows_translation=group.language in poll.parsed_translations,
+        is_binding_by_default=load_charter(poll_charter.rules_json).get_policy(poll_charter.poll_kind).binding
         is not False,
         outcome=outcome,
-        previous_outcome=_find_previous_outcome(tx, poll, public=public),
+        previous_round_outcome=_find_previous_outcome(tx, poll, public=public),
         changes=tuple(polls.list_changes(tx, poll.id)),
-        charter_version=poll_charter.version if poll_charter.applies else 0,
+        charter_version=poll_charter.version if poll_charter.is_binding_on_poll else 0,
         tie=ties.find_tie(tx, poll.id) if poll.state == PollStatus.CLOSED else None,
-        interest_count=len(interests.list_conflicted_participants(tx, poll.id)),
+        declared_interest_count=len(interests.list_conflicted_participants(tx, poll.id)),
         recusal_count=len(alternates.list_recusals(tx, poll.id)),
         departure_count=alternates.count_departures(tx, poll.id),
         comment_counts=comments.count_comments(tx, poll.id) if poll.method == VotingMethod.COMMENTS else None,
@@ -238,7 +251,7 @@ def build_details(
         if poll.method == VotingMethod.SIGNATURES
         else None,
         candidates=tuple(elections.list_candidates_for_poll(tx, poll)),
-        reassignments=tuple(
+        reassignment_names=tuple(
             (giver, taker) for _, giver, _, taker in interests.list_reassignments(tx, poll.id)
         ),
     )
@@ -248,13 +261,16 @@ def _find_previous_outcome(tx: UnitOfWork, poll: Poll, *, public: bool) -> PollO
     for previous in (
         poll_series.list_earlier_polls(tx, poll.id, 1) if poll.is_check_in and not has_ended(poll) else ()
     ):
-        if previous.state == PollStatus.CLOSED and result_json.load_result(previous.result).overall.voted:
+        if (
+            previous.state == PollStatus.CLOSED
+            and result_json.load_result(previous.result).overall_row.voted_count
+        ):
             return get_outcome(tx, previous, public=public)
     return None
 
 
-def can_show_names(poll: Poll) -> bool:
+def can_show_named_votes(poll: Poll) -> bool:
     """Return whether members may currently see who voted for what."""
     if poll.visibility == VoteVisibility.OPEN:
         return poll.state != PollStatus.SCHEDULED
-    return poll.visibility == VoteVisibility.AFTER and poll.state == PollStatus.CLOSED
+    return poll.visibility == VoteVisibility.AFTER_CLOSE and poll.state == PollStatus.CLOSED

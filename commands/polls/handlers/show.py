@@ -11,7 +11,7 @@ from bot.errors import CommandError, not_found, permission_denied
 from bot.framework import visibility
 from bot.framework.buttons import make_next_page_button, render_search_page
 from bot.framework.context import CommandContext
-from bot.framework.payloads import KEY_MARK
+from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.permissions import can_use_command
 from bot.framework.signature import get_signature
 from bot.i18n import RelativeTime, Text, verbatim_text
@@ -22,15 +22,21 @@ from commands.polls import permissions
 from commands.polls.commands import ListPolls, OpenPoll, PollSection, ShowPoll
 from commands.polls.handlers.closing import item_report
 from commands.polls.handlers.closing.outcome import get_outcome, get_outcomes
-from commands.polls.handlers.details import build_details, can_show_names, count_voters, get_roll, get_rules
+from commands.polls.handlers.details import (
+    build_details,
+    can_show_named_votes,
+    count_people_who_voted,
+    get_roll_sizes,
+    get_rules,
+)
 from commands.polls.handlers.opening.recurring import make_stop_series_button
 from commands.polls.handlers.voting import item_votes, reminders, text_version
 from commands.polls.lookup import list_polls_awaiting_vote
-from commands.polls.models import CARD_MESSAGE, CallerVote
-from commands.polls.public_comment.handlers import show_open_call
+from commands.polls.models import POLL_CARD_KIND, CallerVote
+from commands.polls.public_comment.handlers import show_public_call
 from commands.polls.rules.ballot_export import export_ballots
 from commands.polls.rules.methods import OBJECT
-from commands.polls.rules.poll_rules import sum_roll
+from commands.polls.rules.poll_rules import sum_roll_sizes
 from commands.polls.views import conflicts, lists, minutes, page
 from commands.polls.views import details as views
 from commands.polls.views.card import render_vote_controls
@@ -55,8 +61,8 @@ POLLS_PER_WEB_PAGE = 50
 def show_poll(ctx: CommandContext[UnitOfWork], command: ShowPoll) -> Reply:
     """Show a poll's details or one of its sections, or its page if the request comes from the web."""
     if command.poll.is_open_call:
-        return show_open_call(ctx, command.poll)
-    if ctx.is_page:
+        return show_public_call(ctx, command.poll)
+    if ctx.is_web_page_request:
         return render_poll_page(ctx, command.poll)
     blocks = (
         _SECTION_RENDERERS[command.part](ctx, command) if command.part else _render_details(ctx, command.poll)
@@ -65,12 +71,17 @@ def show_poll(ctx: CommandContext[UnitOfWork], command: ShowPoll) -> Reply:
     return Reply(blocks, locale=locale, modal_title=verbatim_text(command.poll.question))
 
 
-def can_open_ballot(ctx: CommandContext[UnitOfWork], path: str) -> bool:
+def can_former_member_open_ballot(ctx: CommandContext[UnitOfWork], path: str) -> bool:
     """Return whether a former member asks for the page of an open vote about an office that they can vote in."""
-    if path != ShowPoll.path or not ctx.is_page or ctx.group_or_none is None or ctx.person_id.id is None:
+    if (
+        path != ShowPoll.path
+        or not ctx.is_web_page_request
+        or ctx.group_or_none is None
+        or ctx.person.id is None
+    ):
         return False
-    key = ctx.request.arguments.get("poll", "").removeprefix(KEY_MARK)
-    poll = polls.find_by_key(ctx.tx, ctx.group.id, key, ctx.person_id.id)
+    key = ctx.request.arguments.get("poll", "").removeprefix(ENTITY_KEY_PREFIX)
+    poll = polls.find_by_key(ctx.tx, ctx.group.id, key, ctx.person.id)
     return poll is not None and bool(poll.participant_numbers) and permissions.can_vote(ctx, poll)
 
 
@@ -78,13 +89,15 @@ def _render_details(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block,
     tx = ctx.tx
     details = build_details(tx, poll, ctx.group, public=ctx.is_outsider)
     is_member = ctx.membership_or_none is not None
-    shows_voters = can_show_names(poll) and is_member
+    shows_voters = can_show_named_votes(poll) and is_member
     reasons = (
         _with_overall_choices(tx, poll, ballots.list_votes_with_reason(tx, poll.id, MAX_REASONS_SHOWN))
         if shows_voters
         else []
     )
-    has_interests = bool(details.interest_count or interests.has_general_statements(tx, poll.group_id))
+    has_interests = bool(
+        details.declared_interest_count or interests.has_general_statements(tx, poll.group_id)
+    )
     next_poll = poll_series.find_scheduled_poll(tx, poll.id)
     manage_buttons = permissions.list_manage_buttons(ctx, poll)
     if next_poll is not None and permissions.is_poll_manager(ctx, poll):
@@ -132,7 +145,7 @@ def _find_card(ctx: CommandContext[UnitOfWork], poll: Poll) -> MessageRef | None
         (
             card
             for channel in same_platform
-            if (card := outbox.find_posted_card(tx, CARD_MESSAGE, poll.key, channel))
+            if (card := outbox.find_posted_card(tx, POLL_CARD_KIND, poll.key, channel))
         ),
         None,
     )
@@ -141,7 +154,7 @@ def _find_card(ctx: CommandContext[UnitOfWork], poll: Poll) -> MessageRef | None
 def render_poll_page(
     ctx: CommandContext[UnitOfWork],
     poll: Poll,
-    facts: Sequence[page.FieldRow] = (),
+    facts: Sequence[page.LabeledValue] = (),
     decision_entry: ListItem | None = None,
 ) -> Reply:
     """Render the web page of a poll, or of the decision that resulted from it.
@@ -166,16 +179,18 @@ def render_poll_page(
     poll_page = page.PollPage(
         details=details,
         caller_vote=get_caller_vote(ctx, poll),
-        related=related,
-        is_member=ctx.membership_or_none is not None,
-        has_email=ctx.web is not None and ctx.web.can_send_email,
+        related_details=related,
+        is_viewer_member=ctx.membership_or_none is not None,
+        can_send_sign_in_email=ctx.web_links is not None and ctx.web_links.can_send_email,
         decision_fields=facts,
-        end_date=format_long_date(ended_at.astimezone(get_timezone(ctx.group.timezone)), ctx.locale.language)
+        formatted_end_date=format_long_date(
+            ended_at.astimezone(get_timezone(ctx.group.timezone)), ctx.locale.language
+        )
         if ended_at
         else "",
         item_blocks=item_report.render_item_report(ctx, details) if poll.item_count else (),
-        comment_period=comment_period,
-        reminders=reminders.render_reminder_counts(ctx, poll),
+        comment_period_list_item=comment_period,
+        reminder_status_blocks=reminders.render_reminder_counts(ctx, poll),
         manage_buttons=(*permissions.list_manage_buttons(ctx, poll), *related.manage_buttons),
     )
     return Reply(
@@ -187,9 +202,7 @@ def get_caller_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> CallerVote:
     """Return the caller's vote in a poll, with any recusal, alternate and edits since they voted."""
     voter, tx = poll.voter, ctx.tx
     if voter is None:
-        non_voter = (
-            None if ctx.person_id.id is None else alternates.find_non_voter(tx, poll.id, ctx.person_id.id)
-        )
+        non_voter = None if ctx.person.id is None else alternates.find_non_voter(tx, poll.id, ctx.person.id)
         if non_voter is None:
             return CallerVote(None)
         return CallerVote(
@@ -198,16 +211,18 @@ def get_caller_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> CallerVote:
             alternate_name=non_voter.alternate_name,
         )
     choice = voter.choice
-    if voter.voted_secretly:
-        choice = secret_ballots.read_own_choice(tx, poll.id, voter.membership_id, ctx.auth)
+    if voter.has_voted_secretly:
+        choice = secret_ballots.read_own_choice(tx, poll.id, voter.membership_id, ctx.auth_level)
     if choice and poll.item_count:
         choice = item_votes.get_overall_choice(tx, poll, voter.number, choice)
-    roll_alternates = alternates.list_roll_alternates(tx, poll.id) if voter.alternate_for else ()
+    roll_alternates = alternates.list_roll_alternates(tx, poll.id) if voter.represented_participant else ()
     alternate_for = next(
-        (alternate.name for alternate in roll_alternates if alternate.number == voter.number), ""
+        (alternate.represented_name for alternate in roll_alternates if alternate.number == voter.number), ""
     )
     return CallerVote(
-        choice, alternate_for=alternate_for, edit_notices=text_version.describe_edits_since_vote(ctx, poll)
+        choice,
+        represented_member_name=alternate_for,
+        edit_notices=text_version.describe_edits_since_vote(ctx, poll),
     )
 
 
@@ -224,7 +239,8 @@ def _render_voters(ctx: CommandContext[UnitOfWork], command: ShowPoll) -> tuple[
         )
     rows = ballots.list_roll_members(tx, poll.id, (command.page - 1) * VOTERS_PER_PAGE, VOTERS_PER_PAGE + 1)
     replaced_names = {
-        alternate.number: alternate.name for alternate in alternates.list_roll_alternates(tx, poll.id)
+        alternate.number: alternate.represented_name
+        for alternate in alternates.list_roll_alternates(tx, poll.id)
     }
     interested, recused = (
         interests.list_conflicted_participants(tx, poll.id),
@@ -247,9 +263,9 @@ def _render_votes(ctx: CommandContext[UnitOfWork], command: ShowPoll) -> tuple[B
     _require_member(ctx)
     if poll.visibility == VoteVisibility.SECRET:
         raise permission_denied(Text("This ballot is secret: nobody in the group can see a vote."))
-    if not can_show_names(poll) and poll.state == PollStatus.WITHDRAWN:
+    if not can_show_named_votes(poll) and poll.state == PollStatus.WITHDRAWN:
         raise CommandError(Text("This poll was cancelled."))
-    if not can_show_names(poll):
+    if not can_show_named_votes(poll):
         raise CommandError(
             Text("Names are shown after it closes, {closes}.", closes=RelativeTime(poll.closes_at))
         )
@@ -287,13 +303,13 @@ def _render_ballot_file(ctx: CommandContext[UnitOfWork], command: ShowPoll) -> t
         raise CommandError(Text("There is no file of these votes."))
     if poll.visibility == VoteVisibility.SECRET:
         result = get_outcome(tx, poll).result
-        votes = [("", choice, number) for choice, number in (result.published if result else ())]
+        votes = [("", choice, number) for choice, number in (result.published_ballots if result else ())]
     else:
         named_votes = ballots.list_named_votes(tx, poll.id, 0, MAX_EXPORTED_VOTES)
         votes = [(vote.name, vote.choice, 1) for vote in named_votes]
     tie = ties.find_tie(tx, poll.id)
-    sources = tie.numbers if tie is not None else ()
-    voters = sum_roll(get_roll(poll)).seats
+    sources = tie.draw_values if tie is not None else ()
+    voters = sum_roll_sizes(get_roll_sizes(poll)).eligible_count
     export = export_ballots(
         poll.short_id, poll.question, poll.options, get_rules(poll), voters, votes, sources
     )
@@ -319,7 +335,7 @@ _SECTION_RENDERERS = {
     PollSection.VOTES: _render_votes,
     PollSection.MINUTES: _render_minutes,
     PollSection.OBJECTIONS: _render_objections,
-    PollSection.FILE: _render_ballot_file,
+    PollSection.BALLOT_FILE: _render_ballot_file,
     PollSection.ITEMS: _render_items,
 }
 
@@ -342,13 +358,13 @@ def _require_member(ctx: CommandContext[UnitOfWork]) -> None:
 def list_polls(ctx: CommandContext[UnitOfWork], command: ListPolls) -> Reply:
     """List a page of the group's polls, optionally filtered by status or by words of the question."""
     state = command.state.value if command.state else ""
-    group, limit = ctx.group, POLLS_PER_WEB_PAGE if ctx.is_page else POLLS_PER_MESSAGE
+    group, limit = ctx.group, POLLS_PER_WEB_PAGE if ctx.is_web_page_request else POLLS_PER_MESSAGE
     offset = (command.page - 1) * limit
     matches = polls.list_polls(
         ctx.tx,
         group.id,
         command.state,
-        ctx.person_id.id,
+        ctx.person.id,
         limit + 1,
         offset,
         command.search,
@@ -365,7 +381,7 @@ def list_polls(ctx: CommandContext[UnitOfWork], command: ListPolls) -> Reply:
     more_button = next_button if len(matches) > limit else None
     listed_polls = matches[:limit]
     outcomes = get_outcomes(ctx.tx, listed_polls, public=ctx.is_outsider)
-    if ctx.is_page:
+    if ctx.is_web_page_request:
         title = Text("Polls of {group}", group=group.name)
         entries = tuple(page.make_poll_list_item(poll, outcomes.get(poll.id)) for poll in listed_polls)
         return Reply(render_search_page(title, "poll list", command.search, entries, more_button))
@@ -380,23 +396,26 @@ def render_group_page_polls(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     if ctx.group.status is GroupStatus.CLOSED:
         return
     rows = polls.list_polls(
-        ctx.tx, ctx.group.id, PollStatus.OPEN, ctx.person_id.id, POLLS_PER_WEB_PAGE, since=ctx.visible_since
+        ctx.tx, ctx.group.id, PollStatus.OPEN, ctx.person.id, POLLS_PER_WEB_PAGE, since=ctx.visible_since
     )
     rows.sort(key=lambda poll: poll.closes_at)
-    public_calls = [poll for poll in rows if poll.is_open_call and not poll.purpose and ctx.is_public]
+    public_calls = [poll for poll in rows if poll.is_open_call and not poll.purpose and ctx.is_public_visitor]
     if public_calls:
         yield Heading(Text("What do you think?"))
         yield from (page.make_invitation_list_item(poll) for poll in public_calls)
     if others := [poll for poll in rows if poll not in public_calls]:
-        yield Heading(Text("Being decided") if ctx.is_public else Text("Also open"))
+        yield Heading(Text("Being decided") if ctx.is_public_visitor else Text("Also open"))
     for poll in others:
         if poll.is_open_call:
             yield page.make_poll_list_item(poll)
         else:
             yield page.make_poll_list_item(
-                poll, None, count_voters(ctx.tx, poll), sum_roll(get_roll(poll)).seats
+                poll,
+                None,
+                count_people_who_voted(ctx.tx, poll),
+                sum_roll_sizes(get_roll_sizes(poll)).eligible_count,
             )
-    if ctx.is_public and not rows:
+    if ctx.is_public_visitor and not rows:
         yield Heading(Text("Being decided"))
         yield Paragraph(Text("Nothing is open now. The next poll appears here and in the feed."))
 

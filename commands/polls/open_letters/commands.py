@@ -14,7 +14,7 @@ class SigningCapacity(StrEnum):
 
     ORGANIZATION = "organisation"
     MYSELF = "myself"
-    NOBODY = "nobody"
+    WITHDRAW = "nobody"
     """Withdraws the signature."""
 
 
@@ -45,7 +45,7 @@ class SignLetter(PollCommand):
                         " individual, individually"
                     ),
                 ),
-                (SigningCapacity.NOBODY, "none, take back, personne"),
+                (SigningCapacity.WITHDRAW, "none, take back, personne"),
             ),
         ),
     ] = None

@@ -8,13 +8,13 @@ from typing import Any
 
 from bot.errors import FormRequired, invalid_argument, require_change
 from bot.framework.context import CommandContext
-from bot.framework.quotas import DailyQuota, get_quota_start, require_quota
-from bot.framework.undo import make_undo_buttons, render_ended
+from bot.framework.quotas import DailyQuota, get_quota_day_start, require_quota
+from bot.framework.undo import make_undo_buttons, render_undoable_change
 from bot.i18n import Text, verbatim_text
 from bot.models.interactions import Form, Reply
 from bot.rendering.phrases import with_badge
 from commands.polls.handlers.voting import text_version
-from commands.polls.models import CARD_MESSAGE
+from commands.polls.models import POLL_CARD_KIND
 from commands.polls.open_letters.commands import RemoveSignature, SigningCapacity, SignLetter, VerifySignature
 from commands.polls.open_letters.permissions import require_can_sign, require_open_letter
 from commands.polls.open_letters.rules import match_organization_domain
@@ -31,11 +31,11 @@ from storage.polls.polls import Poll
 from storage.polls.signatures import Signature
 from storage.session import UnitOfWork
 
-SIGNATURE_QUOTA = DailyQuota(
-    member=20,
-    new_member=10,
-    facilitator=100,
-    format_error=lambda n: Text("You signed {n} times today. You can sign more tomorrow.", n=n),
+DAILY_SIGNATURE_QUOTA = DailyQuota(
+    member_limit=20,
+    new_member_limit=10,
+    facilitator_limit=100,
+    format_limit_reached=lambda n: Text("You signed {n} times today. You can sign more tomorrow.", n=n),
 )
 """Changing a signature counts too, because every change stays in the audit log."""
 
@@ -73,12 +73,12 @@ def sign_letter(ctx: CommandContext[UnitOfWork], command: SignLetter) -> Reply:
     command = _resolve_capacity(command)
     earlier = signatures.find_signature(tx, poll.id, number or 0)
     before = earlier.model_dump() if earlier else None  # Signing again changes the row.
-    if command.whom is SigningCapacity.NOBODY:
+    if command.whom is SigningCapacity.WITHDRAW:
         if number is None or before is None:
             return Reply.from_text(Text("You have not signed this letter, so you need not take it back."))
         signatures.delete_signature(tx, poll.id, number)
         audit.log_event(ctx, "poll.signature_withdrawn", poll, actor=number)
-        outbox.refresh_cards(tx, CARD_MESSAGE, poll.key)
+        outbox.refresh_cards(tx, POLL_CARD_KIND, poll.key)
         return Reply(
             views.render_signature_withdrawn(
                 before["organization"], make_undo_buttons(ctx, SignLetter, poll=poll.key, signatures=[before])
@@ -87,11 +87,13 @@ def sign_letter(ctx: CommandContext[UnitOfWork], command: SignLetter) -> Reply:
     _require_current_text(ctx, poll, command.read)
     membership = memberships.find_latest_by_number(tx, poll.group_id, number) if number else None
     signed_today, *_ = (
-        tx.count_recent_entries(poll.group_id, membership, ("poll.signed",), get_quota_start(ctx), ctx.now)
+        tx.count_recent_audit_entries(
+            poll.group_id, membership, ("poll.signed",), get_quota_day_start(ctx), ctx.now
+        )
         if membership
         else (0,)
     )
-    require_quota(ctx, SIGNATURE_QUOTA, used=signed_today)
+    require_quota(ctx, DAILY_SIGNATURE_QUOTA, used=signed_today)
     entered_name = guests.disable_guest_links(ctx, command.organisation)
     organization = " ".join(entered_name.split()) if command.whom is SigningCapacity.ORGANIZATION else ""
     if command.whom is SigningCapacity.ORGANIZATION and not organization and earlier:
@@ -101,10 +103,10 @@ def sign_letter(ctx: CommandContext[UnitOfWork], command: SignLetter) -> Reply:
         raise invalid_argument("organisation", Text("Please write the name of your organisation."))
     number = guests.ensure_participant(ctx)
     address = ctx.request.platform_info.email or (
-        ctx.web.read_email_address(tx, ctx.account) if ctx.web else ""
+        ctx.web_links.read_email_address(tx, ctx.account) if ctx.web_links else ""
     )
     domain = match_organization_domain(normalize_name(organization), address)
-    digest = poll.digests.get_voter_digest(text_version.list_reading_languages(ctx))
+    digest = poll.parsed_text_versions.get_voter_digest(text_version.list_reading_languages(ctx))
     if before is not None:  # Signing again from the organisation's address may verify the signature.
         previous = before["organization"], before["text_digest"], before["verifying_email_domain"]
         require_change(previous, (organization, digest, domain or before["verifying_email_domain"]))
@@ -119,13 +121,18 @@ def sign_letter(ctx: CommandContext[UnitOfWork], command: SignLetter) -> Reply:
         domain,
     )
     audit.log_event(
-        ctx, "poll.signed", poll, {"digest": poll.digest}, actor=number, organisation=organization
+        ctx,
+        "poll.signed",
+        poll,
+        {"digest": poll.current_text_digest},
+        actor=number,
+        organisation=organization,
     )
-    outbox.refresh_cards(tx, CARD_MESSAGE, poll.key)
+    outbox.refresh_cards(tx, POLL_CARD_KIND, poll.key)
     blocks = views.render_letter_signed(
         poll, organization, is_confirmed=signatures.is_confirmed(tx, poll.id, normalize_name(organization))
     )
-    blocks = blocks if command.read == poll.digest else append_question_footnote(poll, blocks)
+    blocks = blocks if command.read == poll.current_text_digest else append_question_footnote(poll, blocks)
     if before is None or before["normalized_organization"] == normalize_name(organization):
         return Reply(blocks)
     undo = make_undo_buttons(ctx, SignLetter, poll=poll.key, signatures=[before])
@@ -164,7 +171,7 @@ def restore_signatures(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, 
         "struck": undo_data.get("seq", 0),
     }
     audit.log_event(ctx, "poll.signature_restored", poll, facts)
-    outbox.refresh_cards(tx, CARD_MESSAGE, poll.key)
+    outbox.refresh_cards(tx, POLL_CARD_KIND, poll.key)
     return Reply.from_text(Text("The signature is on the letter again."))
 
 
@@ -181,12 +188,14 @@ def remove_signature(ctx: CommandContext[UnitOfWork], command: RemoveSignature) 
     seq = audit.log_event(
         ctx, "poll.signature_removed", poll, {"participants": [*signers]}, reason=command.reason
     )
-    outbox.refresh_cards(tx, CARD_MESSAGE, poll.key)
+    outbox.refresh_cards(tx, POLL_CARD_KIND, poll.key)
     change_notices.add_change_notice(
         ctx, seq, poll.question, notifications.list_person_ids(tx, poll.group_id, signers)
     )
     undo = make_undo_buttons(ctx, RemoveSignature, poll=poll.key, seq=seq, signatures=before)
-    return Reply(render_ended(Text("Signature removed:"), verbatim_text(command.name), command.reason, undo))
+    return Reply(
+        render_undoable_change(Text("Signature removed:"), verbatim_text(command.name), command.reason, undo)
+    )
 
 
 def verify_signature(ctx: CommandContext[UnitOfWork], command: VerifySignature) -> Reply:
@@ -196,16 +205,16 @@ def verify_signature(ctx: CommandContext[UnitOfWork], command: VerifySignature) 
     matches = signatures.list_for_organization(tx, poll.id, normalize_name(name))
     if not matches:
         raise invalid_argument("organisation", Text("“{name}” has not signed this letter.", name=name))
-    require_change({bool(signature.confirmed_by) for signature in matches}, {not ctx.is_undo})
+    require_change({bool(signature.confirmer_number) for signature in matches}, {not ctx.is_undo})
     for signature in matches:
-        signature.confirmed_by = 0 if ctx.is_undo else ctx.membership.number
+        signature.confirmer_number = 0 if ctx.is_undo else ctx.membership.number
     audit.log_event(
         ctx,
         "poll.signature_unverified" if ctx.is_undo else "poll.signature_verified",
         poll,
         organisation=name,
     )
-    outbox.refresh_cards(tx, CARD_MESSAGE, poll.key)
+    outbox.refresh_cards(tx, POLL_CARD_KIND, poll.key)
     return (
         Reply.from_text(with_badge(name, Text("not confirmed")))
         if ctx.is_undo

@@ -24,18 +24,18 @@ def find_caller_participant(ctx: CommandContext[UnitOfWork]) -> int | None:
     """
     if ctx.membership_or_none is not None:
         return ctx.membership_or_none.number
-    if ctx.person_id.id is None:
+    if ctx.person.id is None:
         return None
-    membership = memberships.find_latest(ctx.tx, ctx.group.id, ctx.person_id.id)
-    return None if membership is None or membership.removed else membership.number
+    membership = memberships.find_latest(ctx.tx, ctx.group.id, ctx.person.id)
+    return None if membership is None or membership.is_removed else membership.number
 
 
 def require_not_removed(ctx: CommandContext[UnitOfWork]) -> None:
     """Check that the caller was not removed from the group. Anyone else who can read a call may take part."""
-    person_id, tx, group = ctx.person_id.id, ctx.tx, ctx.group
+    person_id, tx, group = ctx.person.id, ctx.tx, ctx.group
     membership = None if person_id is None else memberships.find_latest(tx, group.id, person_id)
     accounts = [] if person_id is None else linking.list_accounts(tx, person_id)
-    if (membership is not None and membership.removed) or erased_accounts.was_removed(
+    if (membership is not None and membership.is_removed) or erased_accounts.was_removed_from_group(
         tx, accounts or [ctx.account], group.id
     ):
         raise permission_denied(
@@ -52,10 +52,10 @@ def ensure_participant(ctx: CommandContext[UnitOfWork]) -> int:
     tx, platform_info = ctx.tx, ctx.request.platform_info
     if ctx.membership_or_none is not None:
         return ctx.membership.number
-    name = disable_links(platform_info.name or ctx.person_id.name or ctx.account.user)
-    person_id = tx.get_or_create_person(ctx.account, disable_links(ctx.person_id.name) or name, ctx.now)
+    name = disable_links(platform_info.name or ctx.person.name or ctx.account.user)
+    person_id = tx.get_or_create_person(ctx.account, disable_links(ctx.person.name) or name, ctx.now)
     membership = memberships.find_latest(tx, ctx.group.id, person_id)
-    if membership is None or membership.removed:
+    if membership is None or membership.is_removed:
         return memberships.add_guest(tx, ctx.group.id, person_id, name, ctx.now)
     if platform_info.email and platform_info.name and membership.join_method == JoinMethod.GUEST:
         memberships.set_name(tx, membership.id, membership.group_id, person_id, membership.number, name)

@@ -25,12 +25,12 @@ SIGNATORIES_PER_MESSAGE = 25
 SIGNATORIES_PER_WEB_PAGE = 1000
 
 
-def show_open_call(ctx: CommandContext[UnitOfWork], poll: Poll) -> Reply:
+def show_public_call(ctx: CommandContext[UnitOfWork], poll: Poll) -> Reply:
     """Show a call to the public in full, in a chat or as a web page."""
     details = build_details(ctx.tx, poll, ctx.group, public=ctx.is_outsider)
     related = ctx.registry.collect_related_details(ctx, "poll", poll)
     items = polls.list_items(ctx.tx, poll.id) if poll.item_count else ()
-    accepts_email = ctx.is_page and ctx.web is not None and ctx.web.can_send_email
+    accepts_email = ctx.is_web_page_request and ctx.web_links is not None and ctx.web_links.can_send_email
     can_comment = accepts_email and poll.state == PollStatus.OPEN and details.comment_counts is not None
     manage_buttons = (*permissions.list_manage_buttons(ctx, poll), *related.manage_buttons)
     blocks = views.render_consultation_details(
@@ -38,10 +38,10 @@ def show_open_call(ctx: CommandContext[UnitOfWork], poll: Poll) -> Reply:
         items,
         _render_signatories(ctx, details),
         related,
-        () if ctx.is_page else manage_buttons,
+        () if ctx.is_web_page_request else manage_buttons,
         ctx.group if can_comment else None,
     )
-    if ctx.is_page:
+    if ctx.is_web_page_request:
         manage_blocks = poll_page.render_manage_section(Text("Manage this call"), manage_buttons)
         return Reply(
             (*blocks, *manage_blocks), list_item=poll_page.make_poll_list_item(poll, details.outcome)
@@ -54,12 +54,12 @@ def _render_signatories(ctx: CommandContext[UnitOfWork], details: PollDetails) -
     tx, poll, counts = ctx.tx, details.poll, details.signature_counts
     if counts is None:
         return ()
-    limit = SIGNATORIES_PER_WEB_PAGE if ctx.is_page else SIGNATORIES_PER_MESSAGE
+    limit = SIGNATORIES_PER_WEB_PAGE if ctx.is_web_page_request else SIGNATORIES_PER_MESSAGE
     organizations = signatures.list_organizations(tx, poll.id, limit)
     individuals = signatures.list_individual_signatories(tx, poll.id, limit - len(organizations))
-    unlisted = counts.organizations + counts.people - len(organizations) - len(individuals)
+    unlisted = counts.organization_count + counts.individual_count - len(organizations) - len(individuals)
     signing: tuple[Block, ...] = ()
-    if poll.state == PollStatus.OPEN and ctx.is_page:
+    if poll.state == PollStatus.OPEN and ctx.is_web_page_request:
         signing = (
             Paragraph(
                 Text(
@@ -69,7 +69,7 @@ def _render_signatories(ctx: CommandContext[UnitOfWork], details: PollDetails) -
                         ctx.group.slug,
                         "poll sign",
                         poll=poll.short_id,
-                        read=poll.digest,
+                        read=poll.current_text_digest,
                     ),
                 )
             ),

@@ -7,19 +7,19 @@ from bot.i18n import Text
 from bot.models.members import Group
 from bot.ports import WebLinks
 from storage.objections import comments
-from storage.objections.comments import UnansweredPoll
+from storage.objections.comments import PollWithUnansweredComments
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 
-def list_unanswered_periods(tx: UnitOfWork, group_id: int) -> list[UnansweredPoll]:
+def list_unanswered_periods(tx: UnitOfWork, group_id: int) -> list[PollWithUnansweredComments]:
     """List the comment periods whose unanswered comments hold up the next stage.
 
     Comments that anyone could have forged are not counted.
     """
     periods = comments.list_unanswered_polls(tx, group_id)
     return [
-        period._replace(unanswered=count)
+        period._replace(unanswered_count=count)
         for period in periods
         if (count := comments.count_unanswered(tx, period.poll_id))
     ]

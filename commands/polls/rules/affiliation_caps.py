@@ -28,7 +28,7 @@ def apply_affiliation_cap(rows: Iterable[BallotCount], cap: int) -> tuple[Ballot
     by_affiliation: dict[str, Counter[str]] = defaultdict(Counter)
     for row in counts:
         if row.affiliation:
-            by_affiliation[row.affiliation][row.choice] += row.ballots
+            by_affiliation[row.affiliation][row.choice] += row.ballot_count
     return (
         *(row for row in counts if not row.affiliation),
         *(

@@ -25,10 +25,10 @@ class BallotExport:
     """A ballot file for download, with the command that recounts it and the expected tally."""
 
     filename: str
-    content: str
+    file_content: str
     recount_command: str
     ballot_set: BallotSet
-    tally: Tally
+    expected_tally: Tally
 
 
 def export_ballots(
@@ -55,7 +55,7 @@ def export_ballots(
         The export, or None if the poll uses another method, has an affiliation cap, or has only abstentions.
     """
     cast = [(name, choice, number) for name, choice, number in votes if choice not in ("", ABSTAIN)]
-    if rules.cap or not cast:
+    if rules.max_votes_per_affiliation or not cast:
         return None
     if rules.method is VotingMethod.SCORE:
         scores = [
@@ -73,13 +73,13 @@ def export_ballots(
         return _make_export(f"{short_id}.csv", format_score_csv(options, scores), scored, ["score"], sources)
     if rules.method is VotingMethod.RANKED:
         ranked = [(name, number, parse_tiers(choice)) for name, choice, number in cast]
-        arguments = [str(rules.counting)]
-        if rules.counting is TallyMethod.DEBIAN:
+        arguments = [str(rules.tally_method)]
+        if rules.tally_method is TallyMethod.DEBIAN:
             arguments += ["--voters", str(eligible_voters)]
-        if rules.counting is TallyMethod.SCHULZE and rules.places > 1:
+        if rules.tally_method is TallyMethod.SCHULZE and rules.seat_count > 1:
             arguments += ["--seats", "1"]  # The output includes the full ranking.
-        if rules.ratio > 1:
-            ratio = f"{rules.ratio.numerator}:{rules.ratio.denominator}"
+        if rules.supermajority_ratio > 1:
+            ratio = f"{rules.supermajority_ratio.numerator}:{rules.supermajority_ratio.denominator}"
             arguments += [
                 part for option in range(1, len(options)) for part in ("--majority", f"{option}={ratio}")
             ]
@@ -89,7 +89,7 @@ def export_ballots(
         ballot_set = make_ballot_set(rules, options, eligible_voters, ranking_counts.items(), question)
         return _make_export(
             f"{short_id}.blt",
-            format_blt(options, rules.places, question, ranked, ballot_set.withdrawn),
+            format_blt(options, rules.seat_count, question, ranked, ballot_set.withdrawn_indexes),
             ballot_set,
             arguments,
             sources,

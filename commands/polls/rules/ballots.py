@@ -34,8 +34,8 @@ from commands.polls.rules.options import (
     ChoiceErrorCode,
     InvalidChoiceError,
     get_option_number,
+    list_matching_option_keys,
     list_option_choices,
-    match_labels,
     matches_fixed_choice,
     normalize_loosely,
     parse_option,
@@ -55,10 +55,10 @@ def list_choices(rules: PollRules, options: Sequence[str] = ()) -> tuple[str, ..
     method = rules.method
     if method in (VotingMethod.HUM, VotingMethod.AVAILABILITY):
         return tuple(f"#{number}" for number in range(1, len(options) + 1))
-    choices = list_option_choices(options) if method.has_options else method.traits.choices
-    if rules.confirms:
+    choices = list_option_choices(options) if method.has_custom_options else method.traits.fixed_choices
+    if rules.is_uncontested_election:
         choices = (*choices[: len(options)], NO, *choices[len(options) :])
-    return tuple(choice for choice in choices if choice != ABSTAIN) if rules.no_abstaining else choices
+    return tuple(choice for choice in choices if choice != ABSTAIN) if rules.forbids_abstention else choices
 
 
 def split_choice(choice: str) -> tuple[str, ...]:
@@ -78,13 +78,13 @@ def parse_choice(rules: PollRules, options: Sequence[str], text: str) -> str:
     try:
         choice = (
             _parse_uncontested(options, text)
-            if rules.confirms
+            if rules.is_uncontested_election
             else _parse_by_ballot_type(rules.method, options, text)
         )
     except InvalidChoiceError as error:
-        if ABSTAIN in valid_choices or ABSTAIN not in error.candidates:
+        if ABSTAIN in valid_choices or ABSTAIN not in error.possible_choices:
             raise
-        others = tuple(candidate for candidate in error.candidates if candidate != ABSTAIN)
+        others = tuple(candidate for candidate in error.possible_choices if candidate != ABSTAIN)
         raise InvalidChoiceError(error.text, error.code, others) from None
     if choice == ABSTAIN and ABSTAIN not in valid_choices:
         raise InvalidChoiceError(text, ChoiceErrorCode.UNKNOWN, valid_choices)
@@ -109,7 +109,7 @@ def _parse_by_ballot_type(method: VotingMethod, options: Sequence[str], text: st
 
 def _parse_uncontested(options: Sequence[str], text: str) -> str:
     """Parse an uncontested election's ballot: yes for all candidates, no for none, or a list of those approved."""
-    if text == NO or not match_labels(options, text):
+    if text == NO or not list_matching_option_keys(options, text):
         if matches_fixed_choice(text, YES):
             return "|".join(list_option_choices(options)[: len(options)])
         if matches_fixed_choice(text, NO):
@@ -121,10 +121,10 @@ def _parse_uncontested(options: Sequence[str], text: str) -> str:
 
 def _parse_fixed_choice(method: VotingMethod, text: str, labels: Sequence[str]) -> str:
     """Parse one of the method's fixed choices. `labels` are the poll's custom names for them, if any."""
-    choices = method.traits.choices
+    choices = method.traits.fixed_choices
     if text in choices:
         return text
-    if matches := match_labels(labels, text):
+    if matches := list_matching_option_keys(labels, text):
         return choices[get_option_number(matches[0]) - 1]
     for choice in choices:
         if normalize_loosely(text) == _DISPLAY_NAMES.get(choice) or matches_fixed_choice(text, choice):
@@ -166,14 +166,14 @@ def parse_vote(
     except InvalidChoiceError as error:
         if error.code is not ChoiceErrorCode.DUPLICATE or (is_ranked and {">", "="} & {*text}):
             raise
-        duplicate = error.candidates[0]
+        duplicate = error.possible_choices[0]
         choice = parse_choice(rules, options, _remove_duplicates(options, text))
     if is_ranked and start_rank > 1:
         choice = ">".join((*previous_choice.split(">")[: start_rank - 1], choice))
     return choice, duplicate if is_ranked else ""
 
 
-def split_vote(rules: PollRules, options: Sequence[str], text: str) -> tuple[str, str]:
+def split_vote_and_reason(rules: PollRules, options: Sequence[str], text: str) -> tuple[str, str]:
     """Split a text such as `no, too early` into the longest leading vote and the remaining words.
 
     The result only fills in a ballot for the voter to review. The vote is "" if the text does not begin with one.

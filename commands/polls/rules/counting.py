@@ -50,21 +50,24 @@ def count_poll(
     overall = totals.make_overall_row(rules, options, roll, ballot_counts, exclusions)
     group_rows = totals.make_group_rows(rules, options, roll, ballot_counts)
     merged_row: ResultRow | None = None
-    if rules.secret and rules.method is not VotingMethod.HUM:
+    if rules.is_secret and rules.method is not VotingMethod.HUM:
         group_rows, merged_row = merge_small_groups(group_rows)
-        if overall.withheld:
+        if overall.is_withheld:
             merged_row = None
     if objections is None:
         objections = ObjectionCounts(overall.count(OBJECT))
     election_result = None
     if rules.method is VotingMethod.RANKED:
         election_result = count_election(
-            rules, options, overall.voters, totals.count_rankings(rules, ballot_counts)
+            rules, options, overall.eligible_count, totals.count_rankings(rules, ballot_counts)
         )
     result = determine_result(
         rules, overall, group_rows, merged_row, objections, election_result=election_result
     )
-    return replace(result, published=list_anonymous_ballots(ballot_counts) if rules.publish else ())
+    return replace(
+        result,
+        published_ballots=list_anonymous_ballots(ballot_counts) if rules.publishes_anonymous_ballots else (),
+    )
 
 
 def adjust_for_objectors(
@@ -79,19 +82,19 @@ def adjust_for_objectors(
     traits = rules.method.traits
     votes: Counter[tuple[str, str, str]] = Counter()
     for row in counts:
-        votes[row.stakeholder, row.choice, row.affiliation] += row.ballots
+        votes[row.stakeholder_name, row.choice, row.affiliation] += row.ballot_count
     for row in objectors:
-        if OBJECT in traits.choices:
+        if OBJECT in traits.fixed_choices:
             replacement = OBJECT
         elif not row.choice:
-            replacement = NO if NO in traits.choices else ABSTAIN
-        elif row.choice in traits.in_favor:
+            replacement = NO if NO in traits.fixed_choices else ABSTAIN
+        elif row.choice in traits.choices_in_favor:
             replacement = ABSTAIN
         else:
             continue
         if row.choice:
-            votes[row.stakeholder, row.choice, row.affiliation] -= row.ballots
-        votes[row.stakeholder, replacement, row.affiliation] += row.ballots
+            votes[row.stakeholder_name, row.choice, row.affiliation] -= row.ballot_count
+        votes[row.stakeholder_name, replacement, row.affiliation] += row.ballot_count
     return tuple(
         BallotCount(stakeholder, choice, number, affiliation)
         for (stakeholder, choice, affiliation), number in votes.items()
@@ -122,56 +125,59 @@ def determine_result(
         election_result: The result of counting the rankings, in a ranked poll.
         drawn_winner: The tied option that a draw selected, if any.
     """
-    if rules.confirms:
+    if rules.is_uncontested_election:
         return _determine_uncontested_result(rules, overall, group_rows, merged_row)
     method = rules.method
     leaders = (drawn_winner,) if drawn_winner else _list_leaders(method, overall)
-    in_favor = leaders if len(leaders) == 1 or not method.has_options else ()
+    in_favor = leaders if len(leaders) == 1 or not method.has_custom_options else ()
     overall = _apply_threshold(rules.threshold, overall, in_favor)
     group_rows = tuple(
-        _apply_threshold(rules.group_threshold, row, in_favor) if row.stakeholder else row
+        _apply_threshold(rules.stakeholder_threshold, row, in_favor) if row.stakeholder_name else row
         for row in group_rows
     )
-    merged_row = merged_row and _apply_threshold(rules.group_threshold, merged_row, in_favor)
+    merged_row = merged_row and _apply_threshold(rules.stakeholder_threshold, merged_row, in_favor)
     base_verdict = Verdict(
-        case=ResultReason.PASSED,
-        voted=overall.voted,
-        seats=overall.voters,
-        yes=overall.sum_votes(method.traits.in_favor),
-        no=overall.count_base(ThresholdBase.VOTING) - overall.sum_votes(method.traits.in_favor)
-        if method.traits.in_favor and not overall.withheld
+        reason=ResultReason.PASSED,
+        voted_count=overall.voted_count,
+        eligible_count=overall.eligible_count,
+        in_favor_count=overall.sum_votes(method.traits.choices_in_favor),
+        against_count=overall.count_threshold_base(ThresholdBase.FOR_AND_AGAINST)
+        - overall.sum_votes(method.traits.choices_in_favor)
+        if method.traits.choices_in_favor and not overall.is_withheld
         else 0,
-        abstained=overall.sum_votes(tuple(NEUTRAL_CHOICES)),
-        settled=objections.resolved,
-        overruled=objections.overruled,
+        abstention_count=overall.sum_votes(tuple(NEUTRAL_CHOICES)),
+        resolved_objection_count=objections.resolved,
+        overruled_objection_count=objections.overruled,
     )
     verdict = _check_participation(rules, base_verdict, overall, group_rows)
     verdict = verdict or _check_blocks_and_ties(rules, base_verdict, overall, leaders, objections.open)
     if verdict is None and election_result is not None:
-        base_verdict = replace(base_verdict, preferred=election_result.against_default)
-        verdict = _make_election_verdict(
-            base_verdict, election_result, blank=overall.voted == overall.count(ABSTAIN)
+        base_verdict = replace(
+            base_verdict, comparisons_with_default=election_result.comparisons_with_default
         )
-    if verdict is None and method.traits.is_decisive:
+        verdict = _make_election_verdict(
+            base_verdict, election_result, blank=overall.voted_count == overall.count(ABSTAIN)
+        )
+    if verdict is None and method.traits.is_decided_by_count:
         visible_rows = (
-            *(row for row in group_rows if not row.withheld),
+            *(row for row in group_rows if not row.is_withheld),
             *((merged_row,) if merged_row else ()),
         )
         verdict = _check_thresholds(rules, base_verdict, overall, visible_rows, leaders)
     verdict = verdict or _make_final_verdict(method, base_verdict, overall, leaders)
-    winners = tuple(choice for choice, _ in verdict.answers[: verdict.winners])
-    if election_result is not None and verdict.case is ResultReason.TIE:
-        winners = election_result.winners
-    passed = verdict.case in _PASSING_REASONS and overall.voted >= overall.turnout
+    winners = tuple(choice for choice, _ in verdict.option_totals[: verdict.winner_count])
+    if election_result is not None and verdict.reason is ResultReason.TIE:
+        winners = election_result.winner_keys
+    passed = verdict.reason in _PASSING_REASONS and overall.voted_count >= overall.decision_quorum
     return PollResult(method, passed, winners, verdict, overall, group_rows, merged_row)
 
 
 _PASSING_REASONS = (
     ResultReason.PASSED,
-    ResultReason.AGREED,
+    ResultReason.NO_OPEN_OBJECTION,
     ResultReason.MOST_VOTES,
     ResultReason.MOST_POINTS,
-    ResultReason.RANKED,
+    ResultReason.WON_BY_RANKING,
 )
 
 
@@ -183,13 +189,17 @@ def _determine_uncontested_result(
     A ballot is a yes for each candidate whom it approves and a no for the others. Abstentions count towards
     the quorum but not the majority (Robert's Rules, 12th edition, 44:1).
     """
-    as_vote = replace(rules, method=VotingMethod.VOTE, confirms=False)
+    as_vote = replace(rules, method=VotingMethod.VOTE, is_uncontested_election=False)
 
     def determine_candidate(choice: str) -> PollResult:
         def as_yes_no(row: ResultRow) -> ResultRow:
             yes, abstained = row.count(choice), row.count(ABSTAIN)
-            no = row.voted - row.uncounted - yes - abstained
-            return row if row.withheld else replace(row, counts=((YES, yes), (NO, no), (ABSTAIN, abstained)))
+            no = row.voted_count - row.votes_over_affiliation_cap - yes - abstained
+            return (
+                row
+                if row.is_withheld
+                else replace(row, totals_by_choice=((YES, yes), (NO, no), (ABSTAIN, abstained)))
+            )
 
         return determine_result(
             as_vote,
@@ -199,21 +209,27 @@ def _determine_uncontested_result(
             ObjectionCounts(),
         )
 
-    ignored = {NO, ABSTAIN, *(f"#{number}" for number in rules.withdrawn.split())}
+    ignored = {NO, ABSTAIN, *(f"#{number}" for number in rules.withdrawn_option_numbers.split())}
     counts = sorted(
-        (count for count in overall.counts if count[0] not in ignored), key=lambda count: -count[1]
+        (count for count in overall.totals_by_choice if count[0] not in ignored), key=lambda count: -count[1]
     )
-    verdict, approved = replace(determine_candidate("").verdict, yes=0, no=0), []
+    verdict, approved = replace(determine_candidate("").verdict, in_favor_count=0, against_count=0), []
     if not verdict.has_no_result:
         approved = [
-            count for count in counts if determine_candidate(count[0]).verdict.case is ResultReason.PASSED
+            count for count in counts if determine_candidate(count[0]).verdict.reason is ResultReason.PASSED
         ]
         answers = (*approved, *(count for count in counts if count not in approved))
         case = ResultReason.MOST_VOTES if approved else ResultReason.NONE_APPROVED
         verdict = replace(
-            verdict, case=case, answers=answers, winners=len(approved), groups=(), missed=0, needed=0
+            verdict,
+            reason=case,
+            option_totals=answers,
+            winner_count=len(approved),
+            failing_group_names=(),
+            failing_group_count=0,
+            required_count=0,
         )
-    passed = bool(approved) and overall.voted >= overall.turnout
+    passed = bool(approved) and overall.voted_count >= overall.decision_quorum
     return PollResult(
         rules.method,
         passed,
@@ -227,9 +243,9 @@ def _determine_uncontested_result(
 
 def _list_leaders(method: VotingMethod, overall: ResultRow) -> tuple[str, ...]:
     """List the choices that must meet the threshold: those in favour, or the options with the most votes."""
-    if not method.has_options:
-        return method.traits.in_favor
-    option_counts = [(choice, votes) for choice, votes in overall.counts if choice != ABSTAIN]
+    if not method.has_custom_options:
+        return method.traits.choices_in_favor
+    option_counts = [(choice, votes) for choice, votes in overall.totals_by_choice if choice != ABSTAIN]
     max_votes = max((votes for _, votes in option_counts), default=0)
     return tuple(choice for choice, votes in option_counts if votes == max_votes)
 
@@ -239,12 +255,12 @@ def _apply_threshold(threshold: Threshold | None, row: ResultRow, in_favor: tupl
 
     Withheld rows and stakeholder groups that took no side stay unmarked.
     """
-    if not threshold or not in_favor or row.withheld:
+    if not threshold or not in_favor or row.is_withheld:
         return row
-    base = row.count_base(threshold.base)
-    if row.stakeholder is not None and not base:
-        return replace(row, enough=None)
-    return replace(row, enough=threshold.is_met(row.sum_votes(in_favor), base))
+    base = row.count_threshold_base(threshold.base)
+    if row.stakeholder_name is not None and not base:
+        return replace(row, meets_threshold=None)
+    return replace(row, meets_threshold=threshold.is_met(row.sum_votes(in_favor), base))
 
 
 def _check_participation(
@@ -254,31 +270,39 @@ def _check_participation(
 
     Silence does not count as assent if everyone is absent.
     """
-    if not overall.voted and rules.unanswered:
-        return replace(base_verdict, case=ResultReason.AGREED)
-    if not overall.voted and not (rules.silence_is_assent and overall.available and not overall.turnout):
-        return replace(base_verdict, case=ResultReason.NOBODY_VOTED)
+    if not overall.voted_count and rules.passes_if_nobody_votes:
+        return replace(base_verdict, reason=ResultReason.NO_OPEN_OBJECTION)
+    if not overall.voted_count and not (
+        rules.silence_is_assent and overall.available_count and not overall.decision_quorum
+    ):
+        return replace(base_verdict, reason=ResultReason.NOBODY_VOTED)
     # Even a non-binding result would reveal how individuals voted.
-    if overall.withheld and overall.turnout >= overall.quorum:
-        return replace(base_verdict, case=ResultReason.WITHHELD, needed=overall.turnout)
+    if overall.is_withheld and overall.decision_quorum >= overall.result_quorum:
+        return replace(
+            base_verdict, reason=ResultReason.TOO_FEW_SECRET_VOTES, required_count=overall.decision_quorum
+        )
     # A facilitator cannot determine the outcome without the decision quorum.
-    if not rules.method.traits.is_decisive and overall.voted < overall.turnout:
-        return replace(base_verdict, case=ResultReason.NO_QUORUM, needed=overall.turnout)
-    if overall.voted < overall.quorum:
-        return replace(base_verdict, case=ResultReason.NO_QUORUM, needed=overall.quorum)
-    if base_verdict.abstained > rules.most_abstaining * overall.voted:
-        return replace(base_verdict, case=ResultReason.POSTPONED)
-    if inquorate_groups := tuple(row.stakeholder or "" for row in group_rows if row.voted < row.quorum):
+    if not rules.method.traits.is_decided_by_count and overall.voted_count < overall.decision_quorum:
+        return replace(base_verdict, reason=ResultReason.NO_QUORUM, required_count=overall.decision_quorum)
+    if overall.voted_count < overall.result_quorum:
+        return replace(base_verdict, reason=ResultReason.NO_QUORUM, required_count=overall.result_quorum)
+    if base_verdict.abstention_count > rules.max_share_abstaining * overall.voted_count:
+        return replace(base_verdict, reason=ResultReason.TOO_MANY_ABSTENTIONS)
+    if inquorate_groups := tuple(
+        row.stakeholder_name or "" for row in group_rows if row.voted_count < row.result_quorum
+    ):
         return replace(
             base_verdict,
-            case=ResultReason.NO_GROUP_QUORUM,
-            groups=inquorate_groups,
-            missed=len(inquorate_groups),
+            reason=ResultReason.NO_GROUP_QUORUM,
+            failing_group_names=inquorate_groups,
+            failing_group_count=len(inquorate_groups),
         )
-    groups = [row for row in group_rows if row.stakeholder and (row.available or row.voted)]
-    voted, needed = sum(row.voted > 0 for row in groups), min(rules.groups, len(groups))
+    groups = [row for row in group_rows if row.stakeholder_name and (row.available_count or row.voted_count)]
+    voted, needed = sum(row.voted_count > 0 for row in groups), min(rules.min_stakeholder_groups, len(groups))
     if voted < needed:
-        return replace(base_verdict, case=ResultReason.TOO_FEW_GROUPS, voted_groups=voted, needed=needed)
+        return replace(
+            base_verdict, reason=ResultReason.TOO_FEW_GROUPS, voting_group_count=voted, required_count=needed
+        )
     return None
 
 
@@ -286,37 +310,45 @@ def _check_blocks_and_ties(
     rules: PollRules, base_verdict: Verdict, overall: ResultRow, leaders: tuple[str, ...], objections: int
 ) -> Verdict | None:
     """Return a verdict if an objection or veto blocks the poll, or several options tie for the lead."""
-    blocking_choices = rules.method.traits.blocking
+    blocking_choices = rules.method.traits.blocking_choices
     if OBJECT in blocking_choices:
         return (
-            replace(base_verdict, case=ResultReason.OBJECTED, objections=objections) if objections else None
+            replace(base_verdict, reason=ResultReason.OBJECTED, blocking_count=objections)
+            if objections
+            else None
         )
     if blocking_votes := overall.sum_votes(blocking_choices):
-        return replace(base_verdict, case=ResultReason.BLOCKED, objections=blocking_votes)
+        return replace(base_verdict, reason=ResultReason.BLOCKED, blocking_count=blocking_votes)
     can_tie = rules.method in (VotingMethod.CHOICE, VotingMethod.APPROVAL, VotingMethod.SCORE)
     if can_tie and len(leaders) > 1:
         answers = tuple((choice, overall.count(choice)) for choice in leaders)
-        return replace(base_verdict, case=ResultReason.TIE, answers=answers)
+        return replace(base_verdict, reason=ResultReason.TIE, option_totals=answers)
     return None
 
 
 def _make_election_verdict(base_verdict: Verdict, election_result: ElectionResult, *, blank: bool) -> Verdict:
-    if election_result.tied:
+    if election_result.tied_keys:
         votes = 0 if blank else None
         return replace(
             base_verdict,
-            case=ResultReason.TIE,
-            answers=tuple((option, votes) for option in election_result.tied),
+            reason=ResultReason.TIE,
+            option_totals=tuple((option, votes) for option in election_result.tied_keys),
         )
-    answers = tuple((option, None) for option in (*election_result.winners, *election_result.runners_up))
-    case = ResultReason.DEFAULT_OPTION_WON if election_result.default_won else ResultReason.RANKED
+    answers = tuple(
+        (option, None) for option in (*election_result.winner_keys, *election_result.runner_up_keys)
+    )
+    case = (
+        ResultReason.DEFAULT_OPTION_WON
+        if election_result.has_default_option_won
+        else ResultReason.WON_BY_RANKING
+    )
     return replace(
         base_verdict,
-        case=case,
-        answers=answers,
-        winners=len(election_result.winners),
-        equal=election_result.tied_with_previous,
-        passed_over=election_result.passed_over,
+        reason=case,
+        option_totals=answers,
+        winner_count=len(election_result.winner_keys),
+        keys_tied_with_previous=election_result.keys_tied_with_previous,
+        passed_over_keys=election_result.passed_over_keys,
     )
 
 
@@ -329,67 +361,77 @@ def _check_thresholds(
 ) -> Verdict | None:
     """Return a verdict if support is insufficient, overall or in a stakeholder group, otherwise None."""
     if rules.method is VotingMethod.HOUSES:
-        houses = [row for row in group_rows if row.stakeholder and row.voters]
-        failing_houses = list_failing_houses(rules.houses, houses) if houses else ()
+        houses = [row for row in group_rows if row.stakeholder_name and row.eligible_count]
+        failing_houses = list_failing_houses(rules.house_thresholds, houses) if houses else ()
         if houses and not failing_houses:
             return None
         return _make_groups_verdict(base_verdict, failing_houses, len(houses))
-    if against := [row for row in group_rows if row.enough is False]:
-        tested_groups = sum(row.enough is not None for row in group_rows)
+    if against := [row for row in group_rows if row.meets_threshold is False]:
+        tested_groups = sum(row.meets_threshold is not None for row in group_rows)
         return _make_groups_verdict(
-            base_verdict, against, tested_groups, by_majority=rules.group_threshold == MAJORITY
+            base_verdict, against, tested_groups, by_majority=rules.stakeholder_threshold == MAJORITY
         )
     votes, threshold = overall.sum_votes(leaders), rules.threshold
-    silent = overall.available - overall.voted if rules.silence_is_assent else 0
-    needed = rules.least if votes + silent < rules.least else 0
-    if threshold and overall.enough is False and (threshold != MAJORITY or rules.method.has_options):
-        needed = max(needed, threshold.count_required_votes(overall.count_base(threshold.base)))
-    if needed and rules.method.has_options:
+    silent = overall.available_count - overall.voted_count if rules.silence_is_assent else 0
+    needed = rules.min_votes_in_favor if votes + silent < rules.min_votes_in_favor else 0
+    if (
+        threshold
+        and overall.meets_threshold is False
+        and (threshold != MAJORITY or rules.method.has_custom_options)
+    ):
+        needed = max(needed, threshold.count_required_votes(overall.count_threshold_base(threshold.base)))
+    if needed and rules.method.has_custom_options:
         return replace(
             base_verdict,
-            case=ResultReason.LEADER_BELOW_THRESHOLD,
-            needed=needed,
-            answers=_sort_by_votes(overall, leaders),
+            reason=ResultReason.LEADER_BELOW_THRESHOLD,
+            required_count=needed,
+            option_totals=_sort_by_votes(overall, leaders),
         )
     if needed:
-        return replace(base_verdict, case=ResultReason.BELOW_THRESHOLD, needed=needed)
-    opposed = overall.sum_votes(rules.method.traits.against)
-    exceeds_share = opposed > rules.most_against * overall.count_base(ThresholdBase.VOTING)
-    exceeds_number = 0 < rules.most_opposed < opposed
+        return replace(base_verdict, reason=ResultReason.BELOW_THRESHOLD, required_count=needed)
+    opposed = overall.sum_votes(rules.method.traits.choices_against)
+    exceeds_share = opposed > rules.max_share_against * overall.count_threshold_base(
+        ThresholdBase.FOR_AND_AGAINST
+    )
+    exceeds_number = 0 < rules.max_votes_against < opposed
     has_no_support = rules.method is VotingMethod.FIST_TO_FIVE and not votes
-    if overall.enough is False or exceeds_share or exceeds_number or has_no_support:
-        return replace(base_verdict, case=ResultReason.REJECTED)
+    if overall.meets_threshold is False or exceeds_share or exceeds_number or has_no_support:
+        return replace(base_verdict, reason=ResultReason.REJECTED)
     return None
 
 
 def _make_groups_verdict(
     base_verdict: Verdict, against: Sequence[ResultRow], tested_groups: int, *, by_majority: bool = False
 ) -> Verdict:
-    names = tuple(row.stakeholder for row in against if row.stakeholder)
+    names = tuple(row.stakeholder_name for row in against if row.stakeholder_name)
     return replace(
         base_verdict,
-        case=ResultReason.GROUPS_AGAINST,
-        groups=names,
-        missed=len(against),
-        asked=tested_groups,
-        by_majority=by_majority,
+        reason=ResultReason.GROUPS_AGAINST,
+        failing_group_names=names,
+        failing_group_count=len(against),
+        group_or_item_count=tested_groups,
+        is_group_threshold_majority=by_majority,
     )
 
 
 def _make_final_verdict(
     method: VotingMethod, base_verdict: Verdict, overall: ResultRow, leaders: tuple[str, ...]
 ) -> Verdict:
-    if not method.traits.is_decisive:
-        return replace(base_verdict, case=ResultReason.NEEDS_DETERMINATION)
-    if method.has_options:
+    if not method.traits.is_decided_by_count:
+        return replace(base_verdict, reason=ResultReason.NEEDS_DETERMINATION)
+    if method.has_custom_options:
         case = ResultReason.MOST_POINTS if method is VotingMethod.SCORE else ResultReason.MOST_VOTES
-        return replace(base_verdict, case=case, answers=_sort_by_votes(overall, leaders), winners=1)
+        return replace(
+            base_verdict, reason=case, option_totals=_sort_by_votes(overall, leaders), winner_count=1
+        )
     return (
-        replace(base_verdict, case=ResultReason.AGREED) if OBJECT in method.traits.blocking else base_verdict
+        replace(base_verdict, reason=ResultReason.NO_OPEN_OBJECTION)
+        if OBJECT in method.traits.blocking_choices
+        else base_verdict
     )
 
 
 def _sort_by_votes(overall: ResultRow, leaders: tuple[str, ...]) -> tuple[tuple[str, int | None], ...]:
     """Sort the options by votes or points, descending. Ties list the leader first, then the lower number."""
-    counts = [(choice, number) for choice, number in overall.counts if choice != ABSTAIN]
+    counts = [(choice, number) for choice, number in overall.totals_by_choice if choice != ABSTAIN]
     return tuple(sorted(counts, key=lambda count: (-count[1], count[0] not in leaders)))

@@ -27,23 +27,23 @@ def needs_determination(rules: PollRules, result: PollResult) -> bool:
     This applies where the votes only inform a facilitator, and to a tie that is broken by a casting vote
     (Debian Constitution, section A.5.8).
     """
-    reason = result.verdict.case
+    reason = result.verdict.reason
     return reason is ResultReason.NEEDS_DETERMINATION or (
-        reason is ResultReason.TIE and rules.counting is TallyMethod.DEBIAN
+        reason is ResultReason.TIE and rules.tally_method is TallyMethod.DEBIAN
     )
 
 
-def list_draw_pool(rules: PollRules, options: Sequence[str], result: PollResult) -> tuple[str, ...]:
+def list_draw_option_keys(rules: PollRules, options: Sequence[str], result: PollResult) -> tuple[str, ...]:
     """List the option keys that take part in a tie-breaking draw, in ballot order.
 
     The list is empty if there is no tie, a casting vote applies, or no draw could make the poll pass.
     """
-    tied = [option_key for option_key, votes in result.verdict.answers if votes != 0]
-    if result.verdict.case is not ResultReason.TIE or not tied or needs_determination(rules, result):
+    tied = [option_key for option_key, votes in result.verdict.option_totals if votes != 0]
+    if result.verdict.reason is not ResultReason.TIE or not tied or needs_determination(rules, result):
         return ()
     if rules.method is VotingMethod.RANKED:
         return tuple(option_key for option_key in list_option_choices(options) if option_key != ABSTAIN)
-    if any(apply_draw(rules, options, result, (), (option_key,)).passed for option_key in tied):
+    if any(apply_draw(rules, options, result, (), (option_key,)).has_passed for option_key in tied):
         return tuple(sorted(tied, key=get_option_number))
     return ()
 
@@ -59,22 +59,22 @@ def apply_draw(
     election_result, winner = None, ""
     if rules.method is VotingMethod.RANKED:
         drawn = [get_option_number(option_key) - 1 for option_key in draw_order]
-        election_result = count_election(rules, options, result.overall.voters, ballots, drawn)
+        election_result = count_election(rules, options, result.overall_row.eligible_count, ballots, drawn)
     else:
-        tied = {option_key for option_key, _ in result.verdict.answers}
+        tied = {option_key for option_key, _ in result.verdict.option_totals}
         winner = next(option_key for option_key in draw_order if option_key in tied)
     recounted = determine_result(
         rules,
-        result.overall,
-        result.lines,
-        result.merged,
+        result.overall_row,
+        result.stakeholder_rows,
+        result.merged_small_groups_row,
         ObjectionCounts(),
         election_result=election_result,
         drawn_winner=winner,
     )
     return replace(
         recounted,
-        published=result.published,
-        pairwise=result.pairwise,
-        verdict=replace(recounted.verdict, drawn=True),
+        published_ballots=result.published_ballots,
+        pairwise_results=result.pairwise_results,
+        verdict=replace(recounted.verdict, was_tie_broken_by_draw=True),
     )

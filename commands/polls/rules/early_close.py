@@ -29,12 +29,13 @@ def is_result_certain(
 
     Always false for secret polls, polls with an affiliation cap, and methods other than vote and choice.
     """
-    if rules.method not in _SUPPORTED_METHODS or rules.secret or rules.cap:
+    if rules.method not in _SUPPORTED_METHODS or rules.is_secret or rules.max_votes_per_affiliation:
         return False
     missing = [
         (
-            size.stakeholder,
-            size.seats - sum(row.ballots for row in counts if row.stakeholder == size.stakeholder),
+            size.stakeholder_name,
+            size.eligible_count
+            - sum(row.ballot_count for row in counts if row.stakeholder_name == size.stakeholder_name),
         )
         for size in roll
     ]
@@ -47,4 +48,8 @@ def is_result_certain(
 
 
 def _summarize_result(result: PollResult) -> tuple[bool, tuple[str, ...], bool]:
-    return result.passed, result.winners, result.verdict.has_no_result or result.is_below_decision_quorum
+    return (
+        result.has_passed,
+        result.winner_keys,
+        result.verdict.has_no_result or result.is_below_decision_quorum,
+    )

@@ -25,19 +25,19 @@ from commands.polls.tally.pairwise import make_pairwise_matrix
 class ElectionResult:
     """The result of counting ranked ballots, with options given as keys such as `#2`."""
 
-    winners: tuple[str, ...]
+    winner_keys: tuple[str, ...]
     """The elected options, in order of election."""
-    tied: tuple[str, ...] = ()
+    tied_keys: tuple[str, ...] = ()
     """The options that tie for the remaining seats."""
-    runners_up: tuple[str, ...] = ()
+    runner_up_keys: tuple[str, ...] = ()
     """The options that were not elected, best first, if the method ranks them."""
-    against_default: tuple[tuple[str, int, int], ...] = ()
+    comparisons_with_default: tuple[tuple[str, int, int], ...] = ()
     """Debian method: each option with the ballots that rank it above and below the default option, best first."""
-    default_won: bool = False
+    has_default_option_won: bool = False
     """Whether the Debian method's default option won, so that nothing is adopted."""
-    tied_with_previous: tuple[str, ...] = ()
+    keys_tied_with_previous: tuple[str, ...] = ()
     """The runners-up that rank equally with the option listed before them."""
-    passed_over: tuple[str, ...] = ()
+    passed_over_keys: tuple[str, ...] = ()
     """The runners-up that would have been elected but for a seat limit."""
 
 
@@ -58,35 +58,47 @@ def count_election(
         draw_order: Zero-based option indexes in the order of a tie-breaking draw (RFC 3797), if there was one.
     """
     ballot_set = make_ballot_set(rules, options, eligible_voters, ranking_counts)
-    candidates = tuple(map(_format_option_key, ballot_set.active_options))
+    candidates = tuple(map(_format_option_key, ballot_set.active_option_indexes))
     try:
-        tally = COUNTING_RULES[rules.counting or TallyMethod.IRV].count(ballot_set, tuple(draw_order))
+        tally = COUNTING_RULES[rules.tally_method or TallyMethod.IRV].count_ballots(
+            ballot_set, tuple(draw_order)
+        )
     except CommandError:
         # No ballot is valid: each is blank or has several first preferences, which Scottish STV rejects.
         selected = tuple(
-            _format_option_key(option) for option in draw_order if option in ballot_set.active_options
-        )[: rules.places]
-        selected = selected if ballot_set.ballots else ()
+            _format_option_key(option) for option in draw_order if option in ballot_set.active_option_indexes
+        )[: rules.seat_count]
+        selected = selected if ballot_set.ballot_counts else ()
         return ElectionResult(selected, () if selected else candidates)
-    if rules.counting is TallyMethod.SCHULZE and (rules.places > 1 or rules.limits):
+    if rules.tally_method is TallyMethod.SCHULZE and (rules.seat_count > 1 or rules.seat_limits):
         return _fill_seats(tally.ranking, rules, draw_order)
-    if rules.limits and not tally.tied:
-        order = dict.fromkeys((*tally.winners, *_rank_options(tally), *ballot_set.active_options))
+    if rules.seat_limits and not tally.tied_options:
+        order = dict.fromkeys(
+            (*tally.elected_and_tied_options, *_rank_options(tally), *ballot_set.active_option_indexes)
+        )
         return _fill_seats([(option,) for option in order], rules, ())
-    winners = tuple(_format_option_key(option) for option in tally.winners if option not in tally.tied)
+    winners = tuple(
+        _format_option_key(option)
+        for option in tally.elected_and_tied_options
+        if option not in tally.tied_options
+    )
     runners_up = tuple(
         option for option in map(_format_option_key, _rank_options(tally)) if option not in winners
     )
-    tied = tuple(map(_format_option_key, tally.tied))
-    if rules.counting is not TallyMethod.DEBIAN:
+    tied = tuple(map(_format_option_key, tally.tied_options))
+    if rules.tally_method is not TallyMethod.DEBIAN:
         return ElectionResult(
             winners,
             tied,
             runners_up,
-            tied_with_previous=_list_tied_with_previous(tally.ranking, tally.winners),
+            keys_tied_with_previous=_list_tied_with_previous(tally.ranking, tally.elected_and_tied_options),
         )
     return ElectionResult(
-        winners, tied, runners_up, _compare_with_default(tally), default_won=winners == candidates[-1:]
+        winners,
+        tied,
+        runners_up,
+        _compare_with_default(tally),
+        has_default_option_won=winners == candidates[-1:],
     )
 
 
@@ -101,7 +113,7 @@ def _fill_seats(
     if draw_order:
         order = [(option,) for tier in order for option in sorted(tier, key=draw_order.index)]
     limits_by_option, remaining = defaultdict[int, list[str]](list), dict[str, int]()
-    for limit in dict.fromkeys(rules.limits.split()):
+    for limit in dict.fromkeys(rules.seat_limits.split()):
         options, _, max_seats = limit.partition(":")
         for option in options.split("+"):
             limits_by_option[int(option) - 1].append(limit)
@@ -124,10 +136,10 @@ def _fill_seats(
     tied: Sequence[int] = ()
     passed_over: list[int] = []
     for tier, excluded in zip(eligible_tiers, excluded_tiers, strict=True):
-        if len(winners) < rules.places:
+        if len(winners) < rules.seat_count:
             passed_over += excluded
-        if len(winners) + len(tier) > rules.places or tier in oversubscribed_tiers:
-            tied = tier if len(winners) < rules.places else ()
+        if len(winners) + len(tier) > rules.seat_count or tier in oversubscribed_tiers:
+            tied = tier if len(winners) < rules.seat_count else ()
             break
         winners += tier
     runners_up = (option for tier in order for option in tier if option not in winners)
@@ -136,8 +148,8 @@ def _fill_seats(
         tuple(map(_format_option_key, winners)),
         tuple(map(_format_option_key, tied)),
         tuple(map(_format_option_key, runners_up)),
-        tied_with_previous=tied_with_previous,
-        passed_over=tuple(map(_format_option_key, passed_over)),
+        keys_tied_with_previous=tied_with_previous,
+        passed_over_keys=tuple(map(_format_option_key, passed_over)),
     )
 
 
@@ -153,7 +165,7 @@ def list_pairwise_results(
     except CommandError:  # Nobody ranked anything.
         return ()
     return tuple(
-        (pair.winner, pair.loser, pair.votes, pair.against)
+        (pair.winner_index, pair.loser_index, pair.winner_votes, pair.loser_votes)
         for pair in make_pairwise_matrix(profile).list_results()
     )
 
@@ -165,7 +177,7 @@ def _list_tied_with_previous(order: Iterable[Sequence[int]], winners: Sequence[i
 
 def _compare_with_default(tally: Tally) -> tuple[tuple[str, int, int], ...]:
     """Compare each option with the default option, which is the last one."""
-    (pairs,) = (round_.pairs for round_ in tally.rounds if isinstance(round_, PairwiseMatrix))
+    (pairs,) = (round_.preference_counts for round_ in tally.rounds if isinstance(round_, PairwiseMatrix))
     *options, default = pairs
     comparisons = [
         (_format_option_key(option), pairs[option][default], pairs[default][option]) for option in options
@@ -187,12 +199,22 @@ def make_ballot_set(
         if (tiers := parse_tiers(choice))
     }
     count_options = CountOptions()
-    if rules.counting is TallyMethod.DEBIAN:
+    if rules.tally_method is TallyMethod.DEBIAN:
         default = len(options) - 1
-        ratios = tuple((option, rules.ratio) for option in range(default)) if rules.ratio > 1 else ()
-        count_options = CountOptions(default=default, voters=eligible_voters, majorities=ratios)
-    withdrawn = frozenset(int(number) - 1 for number in rules.withdrawn.split())
-    seats = 1 if rules.counting is TallyMethod.SCHULZE else min(rules.places, len(options) - len(withdrawn))
+        ratios = (
+            tuple((option, rules.supermajority_ratio) for option in range(default))
+            if rules.supermajority_ratio > 1
+            else ()
+        )
+        count_options = CountOptions(
+            default_option_index=default, eligible_voter_count=eligible_voters, majority_ratios=ratios
+        )
+    withdrawn = frozenset(int(number) - 1 for number in rules.withdrawn_option_numbers.split())
+    seats = (
+        1
+        if rules.tally_method is TallyMethod.SCHULZE
+        else min(rules.seat_count, len(options) - len(withdrawn))
+    )
     return BallotSet(tuple(options), ballots, seats, withdrawn, title=title, count_options=count_options)
 
 
@@ -206,8 +228,8 @@ def _rank_options(tally: Tally) -> tuple[int, ...]:
     rounds = [round_ for round_ in tally.rounds if isinstance(round_, TransferRound)]
     if not rounds:
         return ()
-    excluded = [option for round_ in reversed(rounds) for option in round_.excluded]
-    votes = rounds[-1].votes
+    excluded = [option for round_ in reversed(rounds) for option in round_.excluded_options]
+    votes = rounds[-1].votes_by_option
     return (
         *sorted((option for option in votes if option not in excluded), key=lambda option: -votes[option]),
         *excluded,

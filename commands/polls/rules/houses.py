@@ -23,7 +23,7 @@ class HouseVotes(Protocol):
     """The size of one house and the votes cast in it."""
 
     @property
-    def voters(self) -> int:
+    def eligible_count(self) -> int:
         """The number of voting seats."""
 
     def count(self, choice: str) -> int:
@@ -45,7 +45,7 @@ class HouseThreshold:
         """Whether every house must meet the same threshold."""
         return self.one_house == self.other_houses
 
-    def iter_assignments(self, house_count: int) -> Iterator[tuple[Threshold | None, ...]]:
+    def iter_thresholds_by_house(self, house_count: int) -> Iterator[tuple[Threshold | None, ...]]:
         """Yield the threshold of each house, once for each house that could be the one to meet `one_house`."""
         for leading in range(1 if self.is_uniform else house_count):
             yield tuple(
@@ -62,7 +62,7 @@ class HouseThreshold:
 HouseThresholds = tuple[HouseThreshold, ...]
 """Alternative thresholds, any of which carries a motion."""
 MAJORITY_OF_EACH_HOUSE: Final[HouseThresholds] = (
-    HouseThreshold(*[Threshold.parse(">1/2", ThresholdBase.ROLL)] * 2),
+    HouseThreshold(*[Threshold.parse(">1/2", ThresholdBase.ELIGIBLE_VOTERS)] * 2),
 )
 """More than half of the seats of each house, the GNSO Council's default (ICANN Bylaws, section 11.3(i))."""
 
@@ -77,7 +77,7 @@ def list_failing_houses(
     failures = (
         _list_below_threshold(thresholds, houses)
         for alternative in alternatives
-        for thresholds in alternative.iter_assignments(len(houses))
+        for thresholds in alternative.iter_thresholds_by_house(len(houses))
     )
     return min(failures, key=len)
 
@@ -94,9 +94,13 @@ def _list_below_threshold(
 
 
 def _count_base(house: HouseVotes, base: ThresholdBase) -> int:
-    if base is ThresholdBase.ROLL:
-        return house.voters
-    return house.count(YES) + house.count(NO) + (house.count(ABSTAIN) if base is ThresholdBase.CAST else 0)
+    if base is ThresholdBase.ELIGIBLE_VOTERS:
+        return house.eligible_count
+    return (
+        house.count(YES)
+        + house.count(NO)
+        + (house.count(ABSTAIN) if base is ThresholdBase.ALL_BALLOTS else 0)
+    )
 
 
 def parse_house_thresholds(text: str) -> HouseThresholds:
@@ -115,10 +119,12 @@ def parse_house_thresholds(text: str) -> HouseThresholds:
 
 def _parse_alternative(text: str) -> HouseThreshold:
     if text.endswith(" one"):
-        return HouseThreshold(Threshold.parse(text.removesuffix(" one"), ThresholdBase.ROLL), None)
+        return HouseThreshold(Threshold.parse(text.removesuffix(" one"), ThresholdBase.ELIGIBLE_VOTERS), None)
     first, separator, second = text.removesuffix(" each").partition(" and ")
-    threshold = Threshold.parse(first, ThresholdBase.ROLL)
-    return HouseThreshold(threshold, Threshold.parse(second, ThresholdBase.ROLL) if separator else threshold)
+    threshold = Threshold.parse(first, ThresholdBase.ELIGIBLE_VOTERS)
+    return HouseThreshold(
+        threshold, Threshold.parse(second, ThresholdBase.ELIGIBLE_VOTERS) if separator else threshold
+    )
 
 
 def format_house_thresholds(alternatives: HouseThresholds) -> str:

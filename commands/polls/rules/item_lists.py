@@ -60,7 +60,7 @@ class InvalidItemListError(ValueError):
 
     def __init__(self, code: ItemListErrorCode, detail: str) -> None:
         super().__init__(code, detail)
-        self.code, self.detail = code, detail
+        self.code, self.item_number_or_count = code, detail
 
 
 def parse_poll_items(text: str) -> tuple[ItemText, ...]:
@@ -153,7 +153,7 @@ _REMAINING_ITEMS_KEYWORDS: Final = frozenset(
 )
 
 
-def is_remaining_items(text: str) -> bool:
+def refers_to_remaining_items(text: str) -> bool:
     """Return whether the text is blank or, like "all others", refers to every item not named elsewhere."""
     return not text.strip() or text.strip().casefold() in _REMAINING_ITEMS_KEYWORDS
 

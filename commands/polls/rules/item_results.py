@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from commands.polls.rules.item_scores import ScoreTotal, list_top_items
 from commands.polls.rules.methods import ABSTAIN, VotingMethod
-from commands.polls.rules.poll_rules import RollSize, sum_roll
+from commands.polls.rules.poll_rules import RollSize, sum_roll_sizes
 from commands.polls.rules.results import PollResult, ResultRow
 from commands.polls.rules.verdict import ResultReason, Verdict
 
@@ -28,36 +28,47 @@ def summarize_item_results(
         item_results: The result of each item, by item number.
         titles: The titles of the items, in the same order.
     """
-    results, total = [*item_results.values()], sum_roll(roll)
+    results, total = [*item_results.values()], sum_roll_sizes(roll)
     group_rows = tuple(
-        ResultRow(size.stakeholder, size.seats, size.available, voted.get(size.stakeholder, 0))
+        ResultRow(
+            size.stakeholder_name,
+            size.eligible_count,
+            size.available_count,
+            voted.get(size.stakeholder_name, 0),
+        )
         for size in roll
     )
     # If no item reached the decision quorum, neither does the poll.
     all_inquorate = results and all(result.is_below_decision_quorum for result in results)
-    decision_quorum = max(result.overall.turnout for result in results) if all_inquorate else 0
-    overall = ResultRow(None, total.seats, total.available, sum(voted.values()), turnout=decision_quorum)
-    passed = sum(result.passed for result in results)
+    decision_quorum = max(result.overall_row.decision_quorum for result in results) if all_inquorate else 0
+    overall = ResultRow(
+        None,
+        total.eligible_count,
+        total.available_count,
+        sum(voted.values()),
+        decision_quorum=decision_quorum,
+    )
+    passed = sum(result.has_passed for result in results)
     verdict = Verdict(
-        case=ResultReason.MULTIPART,
-        voted=overall.voted,
-        seats=overall.voters,
-        yes=passed,
-        no=len(results) - passed,
-        abstained=0,
-        asked=len(results),
+        reason=ResultReason.ITEMS_COUNTED_SEPARATELY,
+        voted_count=overall.voted_count,
+        eligible_count=overall.eligible_count,
+        in_favor_count=passed,
+        against_count=len(results) - passed,
+        abstention_count=0,
+        group_or_item_count=len(results),
     )
     if method is VotingMethod.SCORE:
-        totals = {number: get_score_total(result.overall) for number, result in item_results.items()}
+        totals = {number: get_score_total(result.overall_row) for number, result in item_results.items()}
         titles_by_number = dict(zip(item_results, titles, strict=True))
         # With only two or three items, naming them all as the best would say nothing.
         top_items = list_top_items(totals)[: max(1, len(totals) - 1)]
         averages = tuple(
             (titles_by_number[number], int(100 * totals[number].average)) for number in top_items
         )
-        verdict = replace(verdict, case=ResultReason.ITEMS_SCORED, answers=averages)
+        verdict = replace(verdict, reason=ResultReason.ITEMS_SCORED, option_totals=averages)
     if results and all(
-        result.verdict.has_no_result or result.verdict.case is ResultReason.NEEDS_DETERMINATION
+        result.verdict.has_no_result or result.verdict.reason is ResultReason.NEEDS_DETERMINATION
         for result in results
     ):
         verdict = results[0].verdict
@@ -66,4 +77,4 @@ def summarize_item_results(
 
 def get_score_total(row: ResultRow) -> ScoreTotal:
     """Return the points and the number of scorers in a result row of a scored item."""
-    return ScoreTotal(row.count("#1"), row.voted - row.count(ABSTAIN))
+    return ScoreTotal(row.count("#1"), row.voted_count - row.count(ABSTAIN))

@@ -9,9 +9,9 @@ from bot.frozen import frozen
 from commands.polls.rules.methods import ABSTAIN, VotingMethod
 from commands.polls.rules.scores import parse_scores
 
-SINGLE_OPTION = ("it",)
+SCORED_ITEM_OPTIONS = ("it",)
 """The option list of a scored item. It has one placeholder, because the score applies to the item itself."""
-CONFLICT_OF_INTEREST = "interest"
+CONFLICT_OF_INTEREST_CHOICE = "interest"
 """The input with which a voter declares an interest in an item instead of scoring it."""
 MAX_TOP_ITEMS = 3
 """The number of top-scoring items that a result names."""
@@ -24,18 +24,18 @@ class ScoreTotal:
     """The sum of the points given to an item and the number of voters who scored it, excluding abstentions."""
 
     points: int = 0
-    voters: int = 0
+    scorer_count: int = 0
 
     def __add__(self, other: ScoreTotal) -> ScoreTotal:
-        return ScoreTotal(self.points + other.points, self.voters + other.voters)
+        return ScoreTotal(self.points + other.points, self.scorer_count + other.scorer_count)
 
     @property
     def average(self) -> Fraction:
         """The mean score, or 0 if nobody scored the item."""
-        return Fraction(self.points, self.voters) if self.voters else Fraction(0)
+        return Fraction(self.points, self.scorer_count) if self.scorer_count else Fraction(0)
 
     def __str__(self) -> str:
-        return f"{float(self.average):.1f}" if self.voters else "–"
+        return f"{float(self.average):.1f}" if self.scorer_count else "–"
 
 
 def make_score_total(choice: str, voters: int = 1) -> ScoreTotal:
@@ -47,5 +47,5 @@ def make_score_total(choice: str, voters: int = 1) -> ScoreTotal:
 
 def list_top_items(totals: Mapping[str, ScoreTotal]) -> list[str]:
     """List the keys of the items with the highest average scores, best first, up to `MAX_TOP_ITEMS`."""
-    scored: Iterable[str] = (name for name in totals if totals[name].voters)
+    scored: Iterable[str] = (name for name in totals if totals[name].scorer_count)
     return sorted(scored, key=lambda name: -totals[name].average)[:MAX_TOP_ITEMS]

@@ -75,7 +75,7 @@ class VotingMethod(StrEnum):
         return _TRAITS[self]
 
     @cached_property
-    def has_options(self) -> bool:
+    def has_custom_options(self) -> bool:
         """Whether the proposer supplies the options, as opposed to the method having fixed choices."""
         return self.traits.ballot_type is not BallotType.FIXED_CHOICE
 
@@ -88,8 +88,8 @@ class VotingMethod(StrEnum):
     def default_threshold_base(self) -> ThresholdBase:
         """The base of a threshold that was entered without one."""
         if self is VotingMethod.HOUSES:
-            return ThresholdBase.ROLL
-        return ThresholdBase.CAST if self.has_options else ThresholdBase.VOTING
+            return ThresholdBase.ELIGIBLE_VOTERS
+        return ThresholdBase.ALL_BALLOTS if self.has_custom_options else ThresholdBase.FOR_AND_AGAINST
 
 
 class BallotType(StrEnum):
@@ -117,19 +117,19 @@ class MethodTraits:
     """The fixed properties of a voting method."""
 
     ballot_type: BallotType = BallotType.FIXED_CHOICE
-    choices: tuple[str, ...] = ()
+    fixed_choices: tuple[str, ...] = ()
     """The method's fixed choices, in display order."""
-    in_favor: tuple[str, ...] = ()
+    choices_in_favor: tuple[str, ...] = ()
     """The choices that count towards a threshold."""
-    against: tuple[str, ...] = ()
-    blocking: tuple[str, ...] = ()
+    choices_against: tuple[str, ...] = ()
+    blocking_choices: tuple[str, ...] = ()
     """The choices of which a single vote blocks the proposal."""
-    announced_choice: str = ""
+    immediately_public_choice: str = ""
     """The choice whose voters are named to the group immediately, or "" if there is none."""
     secrecy: SecrecyPolicy = SecrecyPolicy.OPTIONAL
     silence_is_assent: bool = False
     """Whether not voting counts as agreement."""
-    is_decisive: bool = True
+    is_decided_by_count: bool = True
     """Whether the count settles the outcome. Otherwise it only informs a decision that people make."""
 
 
@@ -147,52 +147,56 @@ _METHODS_WITH_THRESHOLD: Final = frozenset(
 )
 
 _CONSENT_TRAITS: Final = MethodTraits(
-    choices=(AGREE, STAND_ASIDE, OBJECT),
-    in_favor=(AGREE,),
-    against=(OBJECT,),
-    blocking=(OBJECT,),
-    announced_choice=OBJECT,
+    fixed_choices=(AGREE, STAND_ASIDE, OBJECT),
+    choices_in_favor=(AGREE,),
+    choices_against=(OBJECT,),
+    blocking_choices=(OBJECT,),
+    immediately_public_choice=OBJECT,
     secrecy=SecrecyPolicy.NEVER,
 )
-_CALL_TRAITS: Final = replace(_CONSENT_TRAITS, choices=(AGREE, ABSTAIN, OBJECT), silence_is_assent=True)
+_CALL_TRAITS: Final = replace(_CONSENT_TRAITS, fixed_choices=(AGREE, ABSTAIN, OBJECT), silence_is_assent=True)
 
 _TRAITS: Final[dict[VotingMethod, MethodTraits]] = {
-    VotingMethod.VOTE: MethodTraits(choices=(YES, NO, ABSTAIN), in_favor=(YES,), against=(NO,)),
+    VotingMethod.VOTE: MethodTraits(
+        fixed_choices=(YES, NO, ABSTAIN), choices_in_favor=(YES,), choices_against=(NO,)
+    ),
     VotingMethod.CHOICE: MethodTraits(BallotType.SINGLE_OPTION),
     VotingMethod.APPROVAL: MethodTraits(BallotType.MULTIPLE_OPTIONS),
     VotingMethod.CONSENT: _CONSENT_TRAITS,
     VotingMethod.GRADIENTS: MethodTraits(
-        choices=GRADIENT_STEPS,
-        in_favor=(*GRADIENT_STEPS[:3], GRADIENT_STEPS[5]),
-        blocking=(GRADIENT_VETO,),
-        announced_choice=GRADIENT_VETO,
+        fixed_choices=GRADIENT_STEPS,
+        choices_in_favor=(*GRADIENT_STEPS[:3], GRADIENT_STEPS[5]),
+        blocking_choices=(GRADIENT_VETO,),
+        immediately_public_choice=GRADIENT_VETO,
         secrecy=SecrecyPolicy.NEVER,
     ),
     VotingMethod.FIST_TO_FIVE: MethodTraits(
-        choices=(*FIST_STEPS, ABSTAIN),
-        in_favor=FIST_STEPS[3:],
-        blocking=BLOCKING_FIST_STEPS,
+        fixed_choices=(*FIST_STEPS, ABSTAIN),
+        choices_in_favor=FIST_STEPS[3:],
+        blocking_choices=BLOCKING_FIST_STEPS,
         secrecy=SecrecyPolicy.NEVER,
     ),
     VotingMethod.LAZY_CONSENSUS: _CALL_TRAITS,
     VotingMethod.CONSENSUS_CALL: _CALL_TRAITS,
     VotingMethod.ROUGH_CONSENSUS: MethodTraits(
-        choices=(CAN_LIVE_WITH, ABSTAIN, OBJECT),
-        in_favor=(CAN_LIVE_WITH,),
-        announced_choice=OBJECT,
+        fixed_choices=(CAN_LIVE_WITH, ABSTAIN, OBJECT),
+        choices_in_favor=(CAN_LIVE_WITH,),
+        immediately_public_choice=OBJECT,
         secrecy=SecrecyPolicy.NEVER,
-        is_decisive=False,
+        is_decided_by_count=False,
     ),
-    VotingMethod.HUM: MethodTraits(BallotType.RATINGS, secrecy=SecrecyPolicy.ALWAYS, is_decisive=False),
+    VotingMethod.HUM: MethodTraits(
+        BallotType.RATINGS, secrecy=SecrecyPolicy.ALWAYS, is_decided_by_count=False
+    ),
     VotingMethod.RANKED: MethodTraits(BallotType.RANKING),
     VotingMethod.SCORE: MethodTraits(BallotType.RATINGS),
     VotingMethod.HOUSES: MethodTraits(
-        choices=(YES, NO, ABSTAIN), in_favor=(YES,), secrecy=SecrecyPolicy.NEVER
+        fixed_choices=(YES, NO, ABSTAIN), choices_in_favor=(YES,), secrecy=SecrecyPolicy.NEVER
     ),
     VotingMethod.AVAILABILITY: MethodTraits(
-        BallotType.RATINGS, secrecy=SecrecyPolicy.NEVER, is_decisive=False
+        BallotType.RATINGS, secrecy=SecrecyPolicy.NEVER, is_decided_by_count=False
     ),
-    VotingMethod.COMMENTS: MethodTraits(secrecy=SecrecyPolicy.NEVER, is_decisive=False),
-    VotingMethod.NOMINATIONS: MethodTraits(secrecy=SecrecyPolicy.NEVER, is_decisive=False),
-    VotingMethod.SIGNATURES: MethodTraits(secrecy=SecrecyPolicy.NEVER, is_decisive=False),
+    VotingMethod.COMMENTS: MethodTraits(secrecy=SecrecyPolicy.NEVER, is_decided_by_count=False),
+    VotingMethod.NOMINATIONS: MethodTraits(secrecy=SecrecyPolicy.NEVER, is_decided_by_count=False),
+    VotingMethod.SIGNATURES: MethodTraits(secrecy=SecrecyPolicy.NEVER, is_decided_by_count=False),
 }

@@ -49,7 +49,7 @@ class InvalidChoiceError(ValueError):
         super().__init__(f"{code}: {text[:64]!r}")
         self.text = text
         self.code = code
-        self.candidates = candidates
+        self.possible_choices = candidates
 
 
 class OptionsErrorCode(StrEnum):
@@ -134,7 +134,7 @@ def _match_options(options: Sequence[str], text: str) -> set[str]:
     normalized, valid_choices = _strip_punctuation(normalize_label(text)), list_option_choices(options)
     if _OPTION_KEY.fullmatch(normalized):
         return {f"#{int(normalized[1:])}"} & set(valid_choices)
-    matches = set(match_labels(options, text))
+    matches = set(list_matching_option_keys(options, text))
     if not matches and matches_fixed_choice(text, ABSTAIN):
         return {ABSTAIN} & set(valid_choices) or _filter_options(options, _is_abstention)
     if re.fullmatch(_DIGITS, normalized) and (not matches or normalize_label(text).isdecimal()):
@@ -162,7 +162,7 @@ def _filter_options(options: Sequence[str], predicate: Callable[[str], bool]) ->
     }
 
 
-def match_labels(options: Sequence[str], text: str) -> tuple[str, ...]:
+def list_matching_option_keys(options: Sequence[str], text: str) -> tuple[str, ...]:
     """Return the keys of the options whose label, in any language, matches the text.
 
     Only the closest matches are returned. The comparison ignores case at first, then also accents, then
@@ -185,7 +185,7 @@ def parse_option_list(options: Sequence[str], text: str) -> list[str]:
     Raises:
         InvalidChoiceError: An entry matches no option, or several.
     """
-    if "|" not in text and len(matches := match_labels(options, text)) == 1:
+    if "|" not in text and len(matches := list_matching_option_keys(options, text)) == 1:
         return [*matches]
     try:
         return [parse_option(options, part) for part in split_list(text)]

@@ -36,7 +36,7 @@ class TallyMethod(StrEnum):
     SCOTTISH_STV = "scottish-stv"
 
 
-MIN_SECRET_VOTES: Final = 2
+MIN_VOTES_FOR_SECRET_RESULT: Final = 2
 """The fewest votes for a result in a secret poll. A result would reveal a lone vote."""
 
 
@@ -52,41 +52,51 @@ class RollSize:
             vote.
     """
 
-    stakeholder: str
-    seats: int
-    available: int
+    stakeholder_name: str
+    eligible_count: int
+    available_count: int
 
 
-def sum_roll(roll: Iterable[RollSize]) -> RollSize:
+def sum_roll_sizes(roll: Iterable[RollSize]) -> RollSize:
     """Add up all stakeholder groups of a voter roll into one unnamed entry."""
     sizes = tuple(roll)
-    return RollSize("", sum(size.seats for size in sizes), sum(size.available for size in sizes))
+    return RollSize(
+        "", sum(size.eligible_count for size in sizes), sum(size.available_count for size in sizes)
+    )
 
 
-def shrink_roll(roll: Iterable[RollSize], stakeholder: str, *, available: bool) -> tuple[RollSize, ...]:
+def remove_voter_from_sizes(
+    roll: Iterable[RollSize], stakeholder: str, *, available: bool
+) -> tuple[RollSize, ...]:
     """Return the roll sizes after a voter recuses themselves without an alternate.
 
     `available` says whether that voter counted as available.
     """
     return tuple(
-        replace(size, seats=size.seats - 1, available=size.available - available)
-        if size.stakeholder == stakeholder
+        replace(
+            size, eligible_count=size.eligible_count - 1, available_count=size.available_count - available
+        )
+        if size.stakeholder_name == stakeholder
         else size
         for size in roll
     )
 
 
-def grow_roll(roll: Iterable[RollSize], stakeholder: str, *, available: bool) -> tuple[RollSize, ...]:
+def add_voter_to_sizes(
+    roll: Iterable[RollSize], stakeholder: str, *, available: bool
+) -> tuple[RollSize, ...]:
     """Return the roll sizes after a voter in this stakeholder group returns to the roll."""
     return tuple(
-        replace(size, seats=size.seats + 1, available=size.available + available)
-        if size.stakeholder == stakeholder
+        replace(
+            size, eligible_count=size.eligible_count + 1, available_count=size.available_count + available
+        )
+        if size.stakeholder_name == stakeholder
         else size
         for size in roll
     )
 
 
-def substitute_on_roll(
+def substitute_alternate_in_sizes(
     roll: Iterable[RollSize], stakeholder: str, *, available: bool
 ) -> tuple[RollSize, ...]:
     """Return the roll sizes after an available alternate replaces a voter.
@@ -94,7 +104,9 @@ def substitute_on_roll(
     `available` says whether the replaced voter counted as available.
     """
     return tuple(
-        replace(size, available=size.available + (not available)) if size.stakeholder == stakeholder else size
+        replace(size, available_count=size.available_count + (not available))
+        if size.stakeholder_name == stakeholder
+        else size
         for size in roll
     )
 
@@ -121,80 +133,93 @@ class PollRules:
     method: VotingMethod
     threshold: Threshold | None = None
     """The share of votes in favour that is required. If None, a plurality or the absence of objections suffices."""
-    quorum: Fraction = Fraction(0)
+    quorum_share: Fraction = Fraction(0)
     """The share of available voters who must take part, abstentions included. Below it there is no result."""
-    turnout: int = 0
+    decision_quorum: int = 0
     """The decision quorum, in votes. Below it there is a result, but it is non-binding."""
-    few: int = 0
+    reduced_decision_quorum: int = 0
     """The reduced decision quorum that applies once the poll has been open long enough, or 0 for no reduction."""
-    group_threshold: Threshold | None = None
+    stakeholder_threshold: Threshold | None = None
     """The threshold within each stakeholder group in which someone took a side."""
-    group_quorum: Fraction = Fraction(0)
+    stakeholder_quorum_share: Fraction = Fraction(0)
     """The share of each stakeholder group's available voters who must take part."""
-    groups: int = 0
+    min_stakeholder_groups: int = 0
     """The minimum number of stakeholder groups that must vote. If there are fewer groups, all must vote."""
-    no_abstaining: bool = False
+    forbids_abstention: bool = False
     """Whether the ballot omits the abstention."""
-    declared: bool = False
+    is_determined_by_facilitator: bool = False
     """Whether a facilitator weighs the votes and objections and determines the outcome."""
-    counting: TallyMethod | None = None
+    tally_method: TallyMethod | None = None
     """The tally method of a ranked poll."""
-    places: int = 1
+    seat_count: int = 1
     """The number of seats that a ranked poll fills."""
-    houses: HouseThresholds = ()
+    house_thresholds: HouseThresholds = ()
     """The alternative thresholds that carry a motion in a vote by houses."""
-    least: int = 0
+    min_votes_in_favor: int = 0
     """The minimum number of votes in favour, such as three +1 votes in the Apache voting process."""
-    most_against: Fraction = Fraction(1)
+    max_share_against: Fraction = Fraction(1)
     """The maximum share of votes against, excluding abstentions, such as a quarter (ISO/IEC Directives, Part 1)."""
-    most_opposed: int = 0
+    max_votes_against: int = 0
     """The maximum number of votes against, or 0 for no limit (Recommendation ITU-T A.8, clause 5.4)."""
-    most_abstaining: Fraction = Fraction(1)
+    max_share_abstaining: Fraction = Fraction(1)
     """The maximum share of abstentions. Above it the question is postponed (ITU Convention, 1992, No. 416)."""
-    roll_quorum: Threshold | None = None
+    whole_roll_quorum: Threshold | None = None
     """A quorum of the whole voter roll, absent members included (for example, ITU Convention, 1992, No. 385)."""
-    unanswered: bool = False
+    passes_if_nobody_votes: bool = False
     """Whether the poll passes if nobody votes (WTSA Resolution 1, 2016, clause 9.4.5)."""
-    cap: int = 0
+    max_votes_per_affiliation: int = 0
     """The maximum number of votes counted per affiliation, or 0 for no limit (see `affiliation_caps`)."""
-    ratio: Fraction = Fraction(1)
+    supermajority_ratio: Fraction = Fraction(1)
     """The supermajority ratio by which an option must defeat the default option (Debian Constitution, A.5.3)."""
-    confirms: bool = False
+    is_uncontested_election: bool = False
     """Whether this is an uncontested election, in which each candidate faces a yes/no vote under these rules."""
-    withdrawn: str = ""
+    withdrawn_option_numbers: str = ""
     """The option numbers of withdrawn candidates, separated by spaces."""
-    limits: str = ""
+    seat_limits: str = ""
     """Seat limits, separated by spaces. "1+3+4:2" elects at most two of the options 1, 3 and 4."""
-    secret: bool = False
+    is_secret: bool = False
     """Whether the ballot is secret, so that small stakeholder groups are counted together (see `secrecy`)."""
-    publish: bool = False
+    publishes_anonymous_ballots: bool = False
     """Whether the ballots of a secret ranked poll are published anonymously."""
 
     def __post_init__(self) -> None:
         method = self.method
         if method in (VotingMethod.VOTE, VotingMethod.GRADIENTS) and self.threshold is None:
             object.__setattr__(self, "threshold", MAJORITY)
-        if method is VotingMethod.CONSENT and not (self.threshold or self.least):
+        if method is VotingMethod.CONSENT and not (self.threshold or self.min_votes_in_favor):
             object.__setattr__(self, "min_votes_in_favor", 1)  # Consent needs at least one vote in favour.
-        if method is VotingMethod.RANKED and self.counting is None:
+        if method is VotingMethod.RANKED and self.tally_method is None:
             object.__setattr__(self, "tally_method", TallyMethod.IRV)
-        if method is VotingMethod.HOUSES and not self.houses:
+        if method is VotingMethod.HOUSES and not self.house_thresholds:
             object.__setattr__(self, "house_thresholds", MAJORITY_OF_EACH_HOUSE)
-        if self.places < 1 or (self.places > 1 and self.counting not in MULTI_SEAT_METHODS):
+        if self.seat_count < 1 or (self.seat_count > 1 and self.tally_method not in MULTI_SEAT_METHODS):
             raise ValueError("the seat count must be 1, or more with a multi-seat tally method")
-        if not all(map(is_valid_share, (self.quorum, self.group_quorum, self.most_against))):
+        if not all(
+            map(is_valid_share, (self.quorum_share, self.stakeholder_quorum_share, self.max_share_against))
+        ):
             raise ValueError("quorum shares and the maximum share against must be from 0 to 1")
-        if self.ratio < 1 or (self.ratio > 1 and self.counting is not TallyMethod.DEBIAN):
+        if self.supermajority_ratio < 1 or (
+            self.supermajority_ratio > 1 and self.tally_method is not TallyMethod.DEBIAN
+        ):
             raise ValueError("the ratio must be at least 1:1, and a higher one needs a default option")
-        if not self.most_against:
+        if not self.max_share_against:
             raise ValueError("the maximum share against cannot be 0; use a unanimous threshold")
-        if min(self.groups, self.least, self.cap, self.turnout, self.few) < 0:
+        if (
+            min(
+                self.min_stakeholder_groups,
+                self.min_votes_in_favor,
+                self.max_votes_per_affiliation,
+                self.decision_quorum,
+                self.reduced_decision_quorum,
+            )
+            < 0
+        ):
             raise ValueError("vote and group limits cannot be negative")
 
     @property
     def silence_is_assent(self) -> bool:
         """Whether not voting counts as agreement. It does not if the threshold is a share of the whole roll."""
-        is_of_roll = self.threshold is not None and self.threshold.base is ThresholdBase.ROLL
+        is_of_roll = self.threshold is not None and self.threshold.base is ThresholdBase.ELIGIBLE_VOTERS
         return self.method.traits.silence_is_assent and not is_of_roll
 
     def to_json(self) -> dict[str, str | int]:
@@ -299,9 +324,9 @@ _FORMATTERS: Final[Mapping[str, Callable[[Any], str]]] = {
 class ReservedVotes:
     """Votes reserved for holders of a platform role who have not interacted with the bot since a poll opened."""
 
-    unclaimed: Counter[str]
+    unclaimed_by_stakeholder: Counter[str]
     """The number of reserved votes that nobody has claimed, by stakeholder group."""
-    lapsed: Counter[str] = field(default_factory=Counter)
+    lapsed_by_stakeholder: Counter[str] = field(default_factory=Counter)
     """The unclaimed votes that are no longer expected because fewer people hold the role. They may regain it."""
 
     @classmethod
@@ -312,13 +337,13 @@ class ReservedVotes:
 
     def __str__(self) -> str:
         data = {
-            name: (unclaimed, self.lapsed[name])
-            for name, unclaimed in self.unclaimed.items()
+            name: (unclaimed, self.lapsed_by_stakeholder[name])
+            for name, unclaimed in self.unclaimed_by_stakeholder.items()
             if unclaimed > 0
         }
         return json.dumps(data, ensure_ascii=False) if data else ""
 
     @property
-    def outstanding(self) -> int:
+    def outstanding_count(self) -> int:
         """The number of reserved votes that are still expected."""
-        return (self.unclaimed - self.lapsed).total()
+        return (self.unclaimed_by_stakeholder - self.lapsed_by_stakeholder).total()

@@ -14,43 +14,43 @@ from typing import Final
 
 from bot.dates.timezones import get_timezone, get_weekend_days
 from bot.frozen import frozen
-from bot.models.charter_values import MIN_VOTERS, QuorumRule
+from bot.models.charter_values import MIN_VOTERS_FOR_DECISION, QuorumRule
 from commands.polls.rules.methods import OBJECT, VotingMethod
 from commands.polls.rules.poll_rules import count_quorum_votes
 
-_SMALL_GROUP_SIZE: Final = 4 * MIN_VOTERS
-"""The largest group in which a quarter of the members is no more than `MIN_VOTERS`."""
+_SMALL_GROUP_SIZE: Final = 4 * MIN_VOTERS_FOR_DECISION
+"""The largest group in which a quarter of the members is no more than `MIN_VOTERS_FOR_DECISION`."""
 
 
 @frozen
 class DecisionQuorum:
     """The number of votes that a binding decision needs, initially and after the waiting period."""
 
-    initial: int
-    reduced: int
+    initial_votes: int
+    reduced_votes: int
 
 
 @frozen
 class QuorumExclusions:
     """Votes that are counted but cannot make up the decision quorum."""
 
-    excluded_votes: int = 0
+    excluded_vote_count: int = 0
     """The number of votes cast by new members or entered by a facilitator on someone's behalf."""
-    proposer_voted: bool = False
+    has_proposer_voted: bool = False
     """Whether the proposer or their alternate has voted, in which case at least one other vote is needed."""
 
 
 NO_EXCLUSIONS: Final = QuorumExclusions()
 
 
-def calculate_default_quorum(eligible_voters: int) -> int:
+def calculate_default_reduced_quorum(eligible_voters: int) -> int:
     """Return the default reduced quorum: a quarter of the voters, but at least three.
 
     From 37 voters, Debian's quorum of 1.5 times the square root is lower and applies instead, rounded to
     the nearest vote (3Q in the Debian Constitution, section 4.2).
     """
     debian = (isqrt(9 * eligible_voters) + 1) // 2
-    return max(MIN_VOTERS, min(count_quorum_votes(Fraction(1, 4), eligible_voters), debian))
+    return max(MIN_VOTERS_FOR_DECISION, min(count_quorum_votes(Fraction(1, 4), eligible_voters), debian))
 
 
 def calculate_decision_quorum(rule: QuorumRule, eligible_voters: int, method: VotingMethod) -> DecisionQuorum:
@@ -63,10 +63,10 @@ def calculate_decision_quorum(rule: QuorumRule, eligible_voters: int, method: Vo
         reduced = initial
     elif rule.reduced_quorum:
         reduced = min(rule.reduced_quorum, eligible_voters)
-    elif OBJECT in method.traits.choices and eligible_voters <= _SMALL_GROUP_SIZE:
+    elif OBJECT in method.traits.fixed_choices and eligible_voters <= _SMALL_GROUP_SIZE:
         reduced = 1  # In a small group everyone sees the call, and one objection blocks it.
     else:
-        reduced = min(calculate_default_quorum(eligible_voters), initial)
+        reduced = min(calculate_default_reduced_quorum(eligible_voters), initial)
     return DecisionQuorum(max(1, initial, reduced), max(1, reduced))
 
 
@@ -77,13 +77,13 @@ def calculate_effective_quorum(quorum: int, eligible_voters: int, exclusions: Qu
     Return 0 if the poll has no decision quorum.
     """
     return (
-        min(eligible_voters, exclusions.excluded_votes + max(quorum, 1 + exclusions.proposer_voted))
+        min(eligible_voters, exclusions.excluded_vote_count + max(quorum, 1 + exclusions.has_proposer_voted))
         if quorum
         else 0
     )
 
 
-def add_working_time(start: datetime, duration: timedelta, timezone: str) -> datetime:
+def add_duration_skipping_weekends(start: datetime, duration: timedelta, timezone: str) -> datetime:
     """Return the time at which a duration ends if weekends are not counted.
 
     This stops a weekend from using up the waiting period. The weekend days are those of the time zone's country.

@@ -20,9 +20,9 @@ class BallotCount:
     The affiliation is set only if the poll has an affiliation cap.
     """
 
-    stakeholder: str
+    stakeholder_name: str
     choice: str
-    ballots: int
+    ballot_count: int
     affiliation: str = ""
 
 
@@ -39,59 +39,59 @@ class ObjectionCounts:
 class ResultRow:
     """The vote totals of one stakeholder group, or of all voters if `stakeholder_name` is None."""
 
-    stakeholder: str | None
-    voters: int
+    stakeholder_name: str | None
+    eligible_count: int
     """The number of eligible voters."""
-    available: int
+    available_count: int
     """The number of eligible voters who are not absent."""
-    voted: int
-    quorum: int = 0
+    voted_count: int
+    result_quorum: int = 0
     """The number of votes needed for any result."""
-    turnout: int = 0
+    decision_quorum: int = 0
     """The decision quorum: the number of votes needed for a binding result."""
-    counts: tuple[tuple[str, int], ...] = ()
+    totals_by_choice: tuple[tuple[str, int], ...] = ()
     """Every choice with its total, in ballot order and including zeros.
 
     The total is the number of votes, approvals or first preferences, the sum of the points, or a hum's
     volume from 1 to 3.
     """
-    enough: bool | None = None
+    meets_threshold: bool | None = None
     """Whether the threshold was met, or None if there is no threshold or nobody took a side."""
-    uncounted: int = 0
+    votes_over_affiliation_cap: int = 0
     """The number of votes above the affiliation cap. They still count towards the quorum."""
-    withheld: bool = False
+    is_withheld: bool = False
     """Whether the counts are withheld for secrecy. The number who voted is always shown."""
 
     def count(self, choice: str) -> int:
         """Return the total for one choice, or 0 if the choice is unknown."""
-        return dict(self.counts).get(choice, 0)
+        return dict(self.totals_by_choice).get(choice, 0)
 
     def sum_votes(self, choices: Sequence[str]) -> int:
         """Return the combined total of several choices."""
-        counts = dict(self.counts)
+        counts = dict(self.totals_by_choice)
         return sum(counts.get(choice, 0) for choice in choices)
 
-    def count_base(self, base: ThresholdBase) -> int:
+    def count_threshold_base(self, base: ThresholdBase) -> int:
         """Return the denominator against which a threshold with this base is measured.
 
         If a whole stakeholder group is absent, only its ballots count, not its roll. Otherwise a member who
         returned to vote yes could defeat a proposal that would have passed without them.
         """
-        counted = self.voted - self.uncounted
-        if base is ThresholdBase.VOTING:
+        counted = self.voted_count - self.votes_over_affiliation_cap
+        if base is ThresholdBase.FOR_AND_AGAINST:
             return counted - self.sum_votes(tuple(NEUTRAL_CHOICES))
-        all_absent = self.stakeholder is not None and not self.available
-        return self.voters if base is ThresholdBase.ROLL and not all_absent else counted
+        all_absent = self.stakeholder_name is not None and not self.available_count
+        return self.eligible_count if base is ThresholdBase.ELIGIBLE_VOTERS and not all_absent else counted
 
 
 @frozen
 class SlotAvailability:
     """The numbers of voters who can attend a time slot, who may attend, and for whom it falls at night."""
 
-    option: str
-    yes: int
-    maybe: int
-    unsocial: int
+    option_key: str
+    yes_count: int
+    maybe_count: int
+    night_time_count: int
 
 
 @frozen
@@ -99,24 +99,24 @@ class PollResult:
     """The result of a poll: whether it passed, the winning option keys, the reason and the vote totals."""
 
     method: VotingMethod
-    passed: bool
-    winners: tuple[str, ...]
+    has_passed: bool
+    winner_keys: tuple[str, ...]
     verdict: Verdict
-    overall: ResultRow
-    lines: tuple[ResultRow, ...]
+    overall_row: ResultRow
+    stakeholder_rows: tuple[ResultRow, ...]
     """The totals of each stakeholder group."""
-    merged: ResultRow | None = None
+    merged_small_groups_row: ResultRow | None = None
     """The combined totals of the stakeholder groups whose own counts are withheld."""
-    slots: tuple[SlotAvailability, ...] = ()
+    slot_availabilities: tuple[SlotAvailability, ...] = ()
     """The availability for each time slot, in a scheduling poll."""
-    published: tuple[tuple[str, int], ...] = ()
+    published_ballots: tuple[tuple[str, int], ...] = ()
     """Each ranking with its number of ballots, if the secret poll announced that it would publish them."""
-    pairwise: tuple[tuple[int, int, int, int], ...] = ()
+    pairwise_results: tuple[tuple[int, int, int, int], ...] = ()
     """Schulze method: the winner and loser of each pair, by index, and the ballots for each."""
-    renewed: bool = False
+    was_vote_restarted: bool = False
     """Whether the vote was repeated because ballots were lost while the poll was open."""
 
     @property
     def is_below_decision_quorum(self) -> bool:
         """Whether too few voted for the result to be binding."""
-        return self.overall.voted < self.overall.turnout
+        return self.overall_row.voted_count < self.overall_row.decision_quorum

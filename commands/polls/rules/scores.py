@@ -22,7 +22,7 @@ from commands.polls.rules.options import (
     parse_option,
 )
 
-ALL_LOWEST: Final = "none"
+ALL_LOWEST_RATINGS_CHOICE: Final = "none"
 """The stored choice that gives every option the lowest rating."""
 
 RATING_SCALES: Final[Mapping[VotingMethod, tuple[str, ...]]] = {
@@ -41,7 +41,7 @@ _RATING_ALIASES: Final[Mapping[VotingMethod, Mapping[str, str]]] = {
 
 _PAIR: Final = re.compile(r"(.+?)[\s:]+(\S+)")
 """Matches `Prices 5`, `prices: 5` and `2 maybe`."""
-_NONE_KEYWORDS: Final = keyword_set(ALL_LOWEST)
+_NONE_KEYWORDS: Final = keyword_set(ALL_LOWEST_RATINGS_CHOICE)
 _ALL_KEYWORDS: Final = keyword_set("all")
 
 
@@ -56,7 +56,7 @@ def parse_ratings(method: VotingMethod, options: Sequence[str], text: str) -> st
     if method is VotingMethod.SCORE and matches_fixed_choice(text, ABSTAIN):
         return parse_option(options, text)
     if normalize_label(text) in _NONE_KEYWORDS:
-        return ALL_LOWEST
+        return ALL_LOWEST_RATINGS_CHOICE
     if method is VotingMethod.AVAILABILITY and normalize_label(text) in _ALL_KEYWORDS:
         return format_ratings(method, {f"#{number}": "yes" for number, _ in enumerate(options, 1)})
     if "=" not in text:
@@ -126,12 +126,15 @@ def format_ratings(method: VotingMethod, ratings: Mapping[str, str]) -> str:
     option_keys = sorted(
         (option_key for option_key in ratings if ratings[option_key] != lowest), key=get_option_number
     )
-    return "|".join(f"{option_key}={ratings[option_key]}" for option_key in option_keys) or ALL_LOWEST
+    return (
+        "|".join(f"{option_key}={ratings[option_key]}" for option_key in option_keys)
+        or ALL_LOWEST_RATINGS_CHOICE
+    )
 
 
 def parse_scores(method: VotingMethod, choice: str) -> dict[str, int]:
     """Convert a stored choice to numeric ratings by option key, omitting options with the lowest rating."""
-    if choice in (ALL_LOWEST, ABSTAIN) or not choice.startswith("#") or "=" not in choice:
+    if choice in (ALL_LOWEST_RATINGS_CHOICE, ABSTAIN) or not choice.startswith("#") or "=" not in choice:
         return {}
     scale = RATING_SCALES[method]
     return {

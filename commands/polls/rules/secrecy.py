@@ -39,21 +39,26 @@ def merge_small_groups(rows: Sequence[ResultRow]) -> tuple[tuple[ResultRow, ...]
     Returns:
         All rows, and the combined row or None if nothing was withheld.
     """
-    voted = sorted((row for row in rows if row.voted), key=lambda row: (row.voted, row.stakeholder or ""))
-    small = voted[: count_groups_to_merge([row.voted for row in voted])]
+    voted = sorted(
+        (row for row in rows if row.voted_count),
+        key=lambda row: (row.voted_count, row.stakeholder_name or ""),
+    )
+    small = voted[: count_groups_to_merge([row.voted_count for row in voted])]
     if not small:
         return tuple(rows), None
-    shown = tuple(replace(row, counts=(), withheld=True) if row in small else row for row in rows)
+    shown = tuple(
+        replace(row, totals_by_choice=(), is_withheld=True) if row in small else row for row in rows
+    )
     counts: Counter[str] = Counter()
     for row in small:
-        for choice, number in row.counts:
+        for choice, number in row.totals_by_choice:
             counts[choice] += number
     merged_row = ResultRow(
         "",
-        voters=sum(row.voters for row in small),
-        available=sum(row.available for row in small),
-        voted=sum(row.voted for row in small),
-        counts=tuple(counts.items()),
+        eligible_count=sum(row.eligible_count for row in small),
+        available_count=sum(row.available_count for row in small),
+        voted_count=sum(row.voted_count for row in small),
+        totals_by_choice=tuple(counts.items()),
     )
     return shown, merged_row
 
@@ -64,24 +69,32 @@ def suppress_small_counts(result: PollResult) -> PollResult:
     If one of the small stakeholder groups missed its threshold, all counts and the failing groups' names
     are withheld.
     """
-    rows, merged_row = merge_small_groups(result.lines)
+    rows, merged_row = merge_small_groups(result.stakeholder_rows)
     if merged_row is None:
         return result
-    hidden = {row.stakeholder for row in rows if row.withheld}
+    hidden = {row.stakeholder_name for row in rows if row.is_withheld}
     verdict = result.verdict
-    if verdict.case is ResultReason.GROUPS_AGAINST and not hidden.isdisjoint(verdict.groups):
+    if verdict.reason is ResultReason.GROUPS_AGAINST and not hidden.isdisjoint(verdict.failing_group_names):
         # Totals of 3 yes and 1 no, beside turnouts of three and one, would reveal which group lacked a
         # majority.
-        verdict = replace(verdict, groups=(), yes=0, no=0, abstained=0)
-        overall = replace(result.overall, counts=(), withheld=True)
-        rows = tuple(replace(row, counts=(), withheld=True) if row.voted else row for row in rows)
-        return replace(result, lines=rows, merged=None, overall=overall, verdict=verdict)
-    return replace(result, lines=rows, merged=merged_row, verdict=verdict)
+        verdict = replace(
+            verdict, failing_group_names=(), in_favor_count=0, against_count=0, abstention_count=0
+        )
+        overall = replace(result.overall_row, totals_by_choice=(), is_withheld=True)
+        rows = tuple(
+            replace(row, totals_by_choice=(), is_withheld=True) if row.voted_count else row for row in rows
+        )
+        return replace(
+            result, stakeholder_rows=rows, merged_small_groups_row=None, overall_row=overall, verdict=verdict
+        )
+    return replace(result, stakeholder_rows=rows, merged_small_groups_row=merged_row, verdict=verdict)
 
 
-def can_show_count(rules: PollRules, result: PollResult) -> bool:
+def can_show_election_count(rules: PollRules, result: PollResult) -> bool:
     """Return whether the full count of an election can be shown without revealing a secret ballot."""
-    return not result.overall.withheld and (not rules.secret or result.overall.voted >= MIN_ANONYMOUS_VOTES)
+    return not result.overall_row.is_withheld and (
+        not rules.is_secret or result.overall_row.voted_count >= MIN_ANONYMOUS_VOTES
+    )
 
 
 def list_anonymous_ballots(rows: Iterable[BallotCount]) -> tuple[tuple[str, int], ...]:
@@ -91,5 +104,5 @@ def list_anonymous_ballots(rows: Iterable[BallotCount]) -> tuple[tuple[str, int]
     """
     votes: Counter[str] = Counter()
     for row in rows:
-        votes[row.choice] += row.ballots
+        votes[row.choice] += row.ballot_count
     return tuple(sorted(votes.items())) if votes.total() >= MIN_ANONYMOUS_VOTES else ()

@@ -25,7 +25,7 @@ def list_weaker_rules(rules: PollRules, charter: PollRules) -> tuple[str, ...]:
 
 
 def _is_weaker_threshold(proposed: Threshold | None, required: Threshold | None) -> bool:
-    return required is not None and (proposed is None or not proposed.implies(required))
+    return required is not None and (proposed is None or not proposed.is_at_least_as_strict_as(required))
 
 
 _WEAKNESS_TESTS: Final[Mapping[str, Callable[[Any, Any], Any]]] = {

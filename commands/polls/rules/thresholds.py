@@ -23,11 +23,11 @@ _HALF: Final = Fraction(1, 2)
 class ThresholdBase(StrEnum):
     """The denominator of a threshold."""
 
-    CAST = "cast"
+    ALL_BALLOTS = "cast"
     """All ballots, abstentions included."""
-    VOTING = "voting"
+    FOR_AND_AGAINST = "voting"
     """Ballots that take a side or name an option. Abstentions are excluded, as in Robert's Rules."""
-    ROLL = "roll"
+    ELIGIBLE_VOTERS = "roll"
     """All eligible voters, so that abstention and absence count as not in favour, as in the GNSO Council."""
 
 
@@ -58,33 +58,33 @@ class Threshold:
     """
 
     fraction: Fraction
-    strict: bool
-    base: ThresholdBase = ThresholdBase.VOTING
+    must_exceed: bool
+    base: ThresholdBase = ThresholdBase.FOR_AND_AGAINST
 
     def __post_init__(self) -> None:
-        if not is_valid_share(self.fraction) or self.fraction == (1 if self.strict else 0):
+        if not is_valid_share(self.fraction) or self.fraction == (1 if self.must_exceed else 0):
             raise ValueError(f"threshold out of range: {self}")
 
     def count_required_votes(self, base: int) -> int:
         """Return the fewest votes in favour, at least 1, that meet the threshold out of `base` ballots or seats."""
         quotient, remainder = divmod(self.fraction.numerator * base, self.fraction.denominator)
-        return max(1, quotient + (1 if self.strict or remainder else 0))
+        return max(1, quotient + (1 if self.must_exceed or remainder else 0))
 
     def is_met(self, votes: int, base: int) -> bool:
         """Return whether `votes` in favour out of `base` meet the threshold. A base of 0 never does."""
         return base > 0 and votes >= self.count_required_votes(base)
 
-    def implies(self, other: Threshold) -> bool:
+    def is_at_least_as_strict_as(self, other: Threshold) -> bool:
         """Return whether every count that meets this threshold also meets `other`. A wider base is stricter."""
-        is_as_high = (self.fraction, self.strict) >= (other.fraction, other.strict)
+        is_as_high = (self.fraction, self.must_exceed) >= (other.fraction, other.must_exceed)
         return is_as_high and _BASE_WIDTH[self.base] >= _BASE_WIDTH[other.base]
 
     def __str__(self) -> str:
         """Return the canonical form, such as `>=2/3 of roll`, which `parse` accepts."""
-        return f"{'>' if self.strict else '>='}{self.fraction} of {self.base}"
+        return f"{'>' if self.must_exceed else '>='}{self.fraction} of {self.base}"
 
     @classmethod
-    def parse(cls, text: str, default_base: ThresholdBase = ThresholdBase.VOTING) -> Threshold:
+    def parse(cls, text: str, default_base: ThresholdBase = ThresholdBase.FOR_AND_AGAINST) -> Threshold:
         """Parse a threshold such as `2/3`, `60%`, `>1/2`, `>=2/3 of roll`, `majority` or `unanimity`.
 
         A bare fraction means "at least", as in the two-thirds vote of Robert's Rules. A bare half means
@@ -127,7 +127,11 @@ def is_valid_share(value: Fraction) -> bool:
 
 
 _MORE_THAN_KEYWORDS: Final = keyword_set(">, more than, over")
-_BASE_WIDTH: Final = {ThresholdBase.VOTING: 0, ThresholdBase.CAST: 1, ThresholdBase.ROLL: 2}
+_BASE_WIDTH: Final = {
+    ThresholdBase.FOR_AND_AGAINST: 0,
+    ThresholdBase.ALL_BALLOTS: 1,
+    ThresholdBase.ELIGIBLE_VOTERS: 2,
+}
 _MAJORITY_KEYWORDS: Final = keyword_set("majority, simple, 50%+1, half plus one")
 _NAMED_SHARES: Final = {
     "half": _HALF,
@@ -145,7 +149,7 @@ _THRESHOLD: Final = r"(>=|>|≥|{more than}|over|{at least}|) ?(.+?)(?: majority
 _RATIO: Final = r"([0-9]{1,12}) ?[/⁄] ?([0-9]{1,12})"
 _DECIMAL: Final = r"([0-9]{1,6}(?:[.,][0-9]{1,6})?) ?(%?)"
 
-MAJORITY: Final = Threshold(_HALF, strict=True)
+MAJORITY: Final = Threshold(_HALF, must_exceed=True)
 """A simple majority: more than half of the votes for and against (Robert's Rules). This is the default."""
 
 

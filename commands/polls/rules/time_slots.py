@@ -80,14 +80,16 @@ def suggest_meeting_time(
         _evaluate_slot(f"#{number}", slot_key, respondents, to_local_time)
         for number, slot_key in enumerate(options, 1)
     ]
-    possible = [candidate for candidate in candidates if candidate[0].yes + candidate[0].maybe]
+    possible = [candidate for candidate in candidates if candidate[0].yes_count + candidate[0].maybe_count]
     well_attended = [
-        candidate for candidate in possible if 2 * (candidate[0].yes + candidate[0].maybe) >= len(respondents)
+        candidate
+        for candidate in possible
+        if 2 * (candidate[0].yes_count + candidate[0].maybe_count) >= len(respondents)
     ]
     best = min(well_attended or possible, key=_sort_key, default=None)
-    suggestion = ((best[0].option, best[0].yes + best[0].maybe),) if best else ()
-    verdict = replace(result.verdict, case=ResultReason.MEETING_TIME, answers=suggestion)
-    return replace(result, verdict=verdict, slots=tuple(slot for slot, _ in candidates))
+    suggestion = ((best[0].option_key, best[0].yes_count + best[0].maybe_count),) if best else ()
+    verdict = replace(result.verdict, reason=ResultReason.MEETING_TIME_SUGGESTED, option_totals=suggestion)
+    return replace(result, verdict=verdict, slot_availabilities=tuple(slot for slot, _ in candidates))
 
 
 def _evaluate_slot(
@@ -116,4 +118,4 @@ def _evaluate_slot(
 
 def _sort_key(candidate: tuple[SlotAvailability, Fraction]) -> tuple[Fraction, int, int, int]:
     slot, worst_share = candidate
-    return worst_share, slot.unsocial, -slot.yes, -slot.maybe
+    return worst_share, slot.night_time_count, -slot.yes_count, -slot.maybe_count

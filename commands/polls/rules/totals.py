@@ -10,16 +10,16 @@ from commands.polls.rules.affiliation_caps import apply_affiliation_cap
 from commands.polls.rules.ballots import list_choices, split_choice
 from commands.polls.rules.methods import ABSTAIN, BallotType, VotingMethod
 from commands.polls.rules.poll_rules import (
-    MIN_SECRET_VOTES,
+    MIN_VOTES_FOR_SECRET_RESULT,
     PollRules,
     RollSize,
     count_quorum_votes,
-    sum_roll,
+    sum_roll_sizes,
 )
 from commands.polls.rules.quorum import QuorumExclusions, calculate_effective_quorum
 from commands.polls.rules.rankings import parse_tiers
 from commands.polls.rules.results import BallotCount, ResultRow
-from commands.polls.rules.scores import ALL_LOWEST, RATING_SCALES, parse_scores
+from commands.polls.rules.scores import ALL_LOWEST_RATINGS_CHOICE, RATING_SCALES, parse_scores
 from commands.polls.rules.secrecy import MIN_ANONYMOUS_VOTES
 
 
@@ -35,14 +35,22 @@ def make_overall_row(
     A secret poll's counts are withheld if it has a single vote, or so few that the result is neither
     binding nor anonymous.
     """
-    total = sum_roll(roll)
-    quorum = max(count_quorum_votes(rules.quorum, total.available), MIN_SECRET_VOTES if rules.secret else 0)
-    quorum = max(quorum, rules.roll_quorum.count_required_votes(total.seats) if rules.roll_quorum else 0)
+    total = sum_roll_sizes(roll)
+    quorum = max(
+        count_quorum_votes(rules.quorum_share, total.available_count),
+        MIN_VOTES_FOR_SECRET_RESULT if rules.is_secret else 0,
+    )
+    quorum = max(
+        quorum,
+        rules.whole_roll_quorum.count_required_votes(total.eligible_count) if rules.whole_roll_quorum else 0,
+    )
     row = _make_row(rules, options, None, total, quorum, counts)
-    decision_quorum = calculate_effective_quorum(rules.turnout, total.seats, exclusions)
-    if rules.secret and 0 < row.voted < max(MIN_SECRET_VOTES, min(decision_quorum, MIN_ANONYMOUS_VOTES)):
-        row = replace(row, counts=(), withheld=True)
-    return replace(row, turnout=decision_quorum)
+    decision_quorum = calculate_effective_quorum(rules.decision_quorum, total.eligible_count, exclusions)
+    if rules.is_secret and 0 < row.voted_count < max(
+        MIN_VOTES_FOR_SECRET_RESULT, min(decision_quorum, MIN_ANONYMOUS_VOTES)
+    ):
+        row = replace(row, totals_by_choice=(), is_withheld=True)
+    return replace(row, decision_quorum=decision_quorum)
 
 
 def make_group_rows(
@@ -53,18 +61,22 @@ def make_group_rows(
     Raises:
         ValueError: A ballot's group is not on the roll, or a group has more ballots than voters.
     """
-    by_stakeholder: dict[str, list[BallotCount]] = {size.stakeholder: [] for size in roll}
+    by_stakeholder: dict[str, list[BallotCount]] = {size.stakeholder_name: [] for size in roll}
     for count in counts:
-        if count.stakeholder not in by_stakeholder:
+        if count.stakeholder_name not in by_stakeholder:
             raise ValueError(f"not on the roll: {count}")
-        by_stakeholder[count.stakeholder].append(count)
+        by_stakeholder[count.stakeholder_name].append(count)
     group_rows = []
     for size in roll:
-        quorum = count_quorum_votes(rules.group_quorum, size.available) if size.stakeholder else 0
-        group_row = _make_row(
-            rules, options, size.stakeholder, size, quorum, by_stakeholder[size.stakeholder]
+        quorum = (
+            count_quorum_votes(rules.stakeholder_quorum_share, size.available_count)
+            if size.stakeholder_name
+            else 0
         )
-        if group_row.voted > group_row.voters:
+        group_row = _make_row(
+            rules, options, size.stakeholder_name, size, quorum, by_stakeholder[size.stakeholder_name]
+        )
+        if group_row.voted_count > group_row.eligible_count:
             raise ValueError(f"more votes than seats: {group_row}")
         group_rows.append(group_row)
     return tuple(group_rows)
@@ -78,22 +90,22 @@ def _make_row(
     quorum: int,
     rows: Sequence[BallotCount],
 ) -> ResultRow:
-    voted = sum(row.ballots for row in rows)
-    counted = apply_affiliation_cap(rows, rules.cap)
+    voted = sum(row.ballot_count for row in rows)
+    counted = apply_affiliation_cap(rows, rules.max_votes_per_affiliation)
     counts = dict.fromkeys(list_result_columns(rules, options), 0)
     for row in counted:
-        for column, number in count_ballot_columns(rules.method, row.choice).items():
-            counts[column] = counts.get(column, 0) + row.ballots * number
+        for column, number in get_ballot_contributions(rules.method, row.choice).items():
+            counts[column] = counts.get(column, 0) + row.ballot_count * number
     if rules.method is VotingMethod.HUM:
         counts = _calculate_hum_volumes(counts, voted) if stakeholder is None else {}
     return ResultRow(
         stakeholder,
-        size.seats,
-        size.available,
+        size.eligible_count,
+        size.available_count,
         voted,
         quorum,
-        counts=tuple(counts.items()),
-        uncounted=voted - sum(row.ballots for row in counted),
+        totals_by_choice=tuple(counts.items()),
+        votes_over_affiliation_cap=voted - sum(row.ballot_count for row in counted),
     )
 
 
@@ -105,14 +117,14 @@ def list_result_columns(rules: PollRules, options: Sequence[str]) -> tuple[str, 
     return choices
 
 
-def count_ballot_columns(method: VotingMethod, choice: str) -> dict[str, int]:
+def get_ballot_contributions(method: VotingMethod, choice: str) -> dict[str, int]:
     """Return the amount that one ballot with this stored choice adds to each result column."""
     match method.traits.ballot_type:
         case BallotType.RANKING:
             first = parse_tiers(choice)[:1]
             return {f"#{option + 1}": 1 for tier in first for option in tier} or {ABSTAIN: 1}
         case BallotType.RATINGS if method is VotingMethod.AVAILABILITY:
-            return {} if choice == ALL_LOWEST else dict.fromkeys(split_choice(choice), 1)
+            return {} if choice == ALL_LOWEST_RATINGS_CHOICE else dict.fromkeys(split_choice(choice), 1)
         case BallotType.RATINGS:
             return {ABSTAIN: 1} if choice == ABSTAIN else parse_scores(method, choice)
         case _:
@@ -133,6 +145,6 @@ def _calculate_hum_volumes(counts: dict[str, int], voted: int) -> dict[str, int]
 def count_rankings(rules: PollRules, counts: Iterable[BallotCount]) -> tuple[tuple[str, int], ...]:
     """Return each distinct ranking with its number of ballots, after applying the affiliation cap."""
     counted: Counter[str] = Counter()
-    for row in apply_affiliation_cap(counts, rules.cap):
-        counted[row.choice] += row.ballots
+    for row in apply_affiliation_cap(counts, rules.max_votes_per_affiliation):
+        counted[row.choice] += row.ballot_count
     return tuple(sorted(counted.items()))

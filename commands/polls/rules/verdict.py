@@ -13,9 +13,9 @@ class ResultReason(StrEnum):
     NOBODY_VOTED = "nobody voted"
     NO_QUORUM = "quorum"
     """`voted_count` of `eligible_count` voted, and the quorum is `required_count`."""
-    POSTPONED = "postponed"
+    TOO_MANY_ABSTENTIONS = "postponed"
     """`abstention_count` of `voted_count` abstained, which exceeds the limit."""
-    WITHHELD = "withheld"
+    TOO_FEW_SECRET_VOTES = "withheld"
     """Too few voted in secret to show the counts. The decision quorum is `required_count`."""
     NO_GROUP_QUORUM = "quorum of stakeholder groups"
     """The stakeholder groups in `failing_group_names` did not reach their quorum."""
@@ -37,19 +37,19 @@ class ResultReason(StrEnum):
     """The options in `option_totals` tie for the lead."""
     PASSED = "passed"
     """The motion is carried with `in_favor_count` votes in favour and `against_count` against."""
-    AGREED = "agreed"
+    NO_OPEN_OBJECTION = "agreed"
     """No objection is open, and `in_favor_count` agreed. Any objections were resolved or overruled."""
     MOST_VOTES = "most votes"
     """`option_totals` lists the options with their votes, winner first."""
     MOST_POINTS = "most points"
     """`option_totals` lists the options with their points, winner first."""
-    RANKED = "ranked"
+    WON_BY_RANKING = "ranked"
     """`option_totals` lists the options in order, of which the first `winner_count` are elected."""
     DEFAULT_OPTION_WON = "default answer"
     """Debian method: the default option won. `comparisons_with_default` compares each option with it."""
-    MEETING_TIME = "time"
+    MEETING_TIME_SUGGESTED = "time"
     """`option_totals` holds the suggested slot and how many can attend. It is empty if nobody can."""
-    MULTIPART = "parts"
+    ITEMS_COUNTED_SEPARATELY = "parts"
     """`in_favor_count` of `group_or_item_count` items passed. Each item has its own verdict."""
     ITEMS_SCORED = "graded"
     """`option_totals` lists the titles of the top items with their average scores, in hundredths."""
@@ -62,8 +62,8 @@ class ResultReason(StrEnum):
 NO_RESULT_REASONS = (
     ResultReason.NOBODY_VOTED,
     ResultReason.NO_QUORUM,
-    ResultReason.POSTPONED,
-    ResultReason.WITHHELD,
+    ResultReason.TOO_MANY_ABSTENTIONS,
+    ResultReason.TOO_FEW_SECRET_VOTES,
     ResultReason.NO_GROUP_QUORUM,
     ResultReason.TOO_FEW_GROUPS,
 )
@@ -77,46 +77,46 @@ class Verdict:
     Fields that are irrelevant to the reason may still be set. The field names are the keys of the stored JSON.
     """
 
-    case: ResultReason
-    voted: int
-    seats: int
+    reason: ResultReason
+    voted_count: int
+    eligible_count: int
     """The number of eligible voters."""
-    yes: int
+    in_favor_count: int
     """The votes in favour: yes, agree, or a supporting step of a scale."""
-    no: int
+    against_count: int
     """The votes that take a side and are not in favour."""
-    abstained: int
-    needed: int = 0
-    objections: int = 0
-    settled: int = 0
+    abstention_count: int
+    required_count: int = 0
+    blocking_count: int = 0
+    resolved_objection_count: int = 0
     """The number of resolved objections."""
-    overruled: int = 0
-    voted_groups: int = 0
-    groups: tuple[str, ...] = ()
+    overruled_objection_count: int = 0
+    voting_group_count: int = 0
+    failing_group_names: tuple[str, ...] = ()
     """The stakeholder groups that missed a quorum or threshold, if they may be named."""
-    missed: int = 0
+    failing_group_count: int = 0
     """The number of stakeholder groups that missed a quorum or threshold."""
-    asked: int = 0
+    group_or_item_count: int = 0
     """The number of stakeholder groups that had to meet the threshold, or the number of items."""
-    by_majority: bool = True
+    is_group_threshold_majority: bool = True
     """Whether the group threshold is a simple majority."""
-    answers: tuple[tuple[str, int | None], ...] = ()
+    option_totals: tuple[tuple[str, int | None], ...] = ()
     """Option keys such as `#2`, each with its votes or points, or None in a ranked poll."""
-    preferred: tuple[tuple[str, int, int], ...] = ()
+    comparisons_with_default: tuple[tuple[str, int, int], ...] = ()
     """Debian method: each option with the ballots that rank it above and below the default option."""
-    winners: int = 0
+    winner_count: int = 0
     """The number of leading entries in `option_totals` that won."""
-    equal: tuple[str, ...] = ()
+    keys_tied_with_previous: tuple[str, ...] = ()
     """The unelected options that rank equally with the option listed before them."""
-    passed_over: tuple[str, ...] = ()
+    passed_over_keys: tuple[str, ...] = ()
     """The options that would have been elected but for a seat limit."""
-    drawn: bool = False
+    was_tie_broken_by_draw: bool = False
     """Whether a public draw broke a tie."""
 
     @property
     def has_no_result(self) -> bool:
         """Whether participation was insufficient for any result."""
-        return self.case in NO_RESULT_REASONS
+        return self.reason in NO_RESULT_REASONS
 
     @property
     def is_conclusive(self) -> bool:
@@ -126,6 +126,6 @@ class Verdict:
         """
         return not (
             self.has_no_result
-            or self.case is ResultReason.TIE
-            or (self.case is ResultReason.MEETING_TIME and not self.answers)
+            or self.reason is ResultReason.TIE
+            or (self.reason is ResultReason.MEETING_TIME_SUGGESTED and not self.option_totals)
         )

@@ -8,10 +8,10 @@ from typing import Final
 from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
 from bot.i18n import RelativeTime, Text
 from commands.polls.handlers.closing.outcome import get_outcome
-from commands.polls.models import CARD_MESSAGE, PollOutcome
+from commands.polls.models import POLL_CARD_KIND, PollOutcome
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.verdict import ResultReason
-from commands.polls.summaries.participation import list_silent_stakeholders
+from commands.polls.summaries.participation import list_silent_stakeholder_warnings
 from storage.objections import comments
 from storage.polls import closed, polls
 from storage.polls.states import PollStatus
@@ -40,16 +40,18 @@ def _list_ended_polls(context: SummaryContext[UnitOfWork], section: SummarySecti
         if poll.is_open_call and poll.state == PollStatus.CLOSED:
             continue
         outcome = get_outcome(context.tx, row)
-        urgent = context.is_coordinator and poll.state == PollStatus.CLOSED and _had_too_few_votes(outcome)
-        is_answered = outcome.adopted is not None
+        urgent = (
+            context.is_for_coordinator and poll.state == PollStatus.CLOSED and _had_too_few_votes(outcome)
+        )
+        is_answered = outcome.is_adopted is not None
         if section is (SummarySection.DECIDED if is_answered else SummarySection.UNDECIDED):
-            text = outcome.full_text if context.is_coordinator else outcome.short_text
+            text = outcome.full_text if context.is_for_coordinator else outcome.short_text
             ended_at = row.decision.decided_at if row.decision else poll.ended_at or poll.closes_at
             yield SummaryItem(
                 ended_at,
                 text,
                 title=poll.question,
-                card=(CARD_MESSAGE, poll.key),
+                card_kind_and_key=(POLL_CARD_KIND, poll.key),
                 is_urgent=urgent,
                 short_id=outcome.decision_short_id or poll.short_id,
             )
@@ -61,13 +63,13 @@ def _had_too_few_votes(outcome: PollOutcome) -> bool:
     )
 
 
-def list_polls_to_vote_on(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_open_poll_summary_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a digest line with the deadline of each open poll or call for nominations.
 
     Comment periods and open letters are left out. Members other than coordinators see only the polls that
     still need their vote.
     """
-    person_id = None if context.is_coordinator else context.person_id
+    person_id = None if context.is_for_coordinator else context.person_id
     for poll in reversed(
         polls.list_polls(context.tx, context.group.id, PollStatus.OPEN, person_id, MAX_DIGEST_POLLS)
     ):
@@ -83,8 +85,8 @@ def list_polls_to_vote_on(context: SummaryContext[UnitOfWork]) -> Iterable[Summa
                 poll.closes_at,
                 text,
                 title=poll.question,
-                card=(CARD_MESSAGE, poll.key),
-                agenda_ids=subject,
+                card_kind_and_key=(POLL_CARD_KIND, poll.key),
+                agenda_short_ids=subject,
                 short_id=poll.short_id,
                 opened_at=poll.opens_at,
             )
@@ -93,8 +95,8 @@ def list_polls_to_vote_on(context: SummaryContext[UnitOfWork]) -> Iterable[Summa
 def summarize_public_comments(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a digest line that counts public comments and responses, or nothing if there are no comments to count."""
     counts = comments.count_group_comments(context.tx, context.group.id)
-    if counts.comments:
-        numbers = Text("{n}, {answered} answered.", n=counts.comments, answered=counts.answered)
+    if counts.comment_count:
+        numbers = Text("{n}, {answered} answered.", n=counts.comment_count, answered=counts.answered_count)
         yield SummaryItem(context.now, numbers, label=Text("Comments"))
 
 
@@ -105,13 +107,13 @@ def list_agenda_suggestions(context: SummaryContext[UnitOfWork]) -> Iterable[Sum
         if poll.state == PollStatus.CLOSED and row.decision is None:
             outcome = get_outcome(context.tx, row, public=context.group.public_from is not None)
             if _had_too_few_votes(outcome) or (
-                outcome.result and outcome.result.verdict.case is ResultReason.TIE
+                outcome.result and outcome.result.verdict.reason is ResultReason.TIE
             ):
                 yield SummaryItem(
                     poll.ended_at or poll.closes_at,
                     outcome.full_text,
                     title=poll.question,
-                    agenda_ids=poll.short_id,
+                    agenda_short_ids=poll.short_id,
                 )
 
 
@@ -126,5 +128,5 @@ def list_upcoming_polls(context: SummaryContext[UnitOfWork]) -> Iterable[Summary
         if poll.opens_at <= context.until and not poll.is_check_in:
             text = Text("Opens {opens}.", opens=RelativeTime(poll.opens_at))
             yield SummaryItem(poll.opens_at, text, title=poll.question)
-    if context.is_coordinator:
-        yield from list_silent_stakeholders(context)
+    if context.is_for_coordinator:
+        yield from list_silent_stakeholder_warnings(context)

@@ -10,7 +10,7 @@ from bot.framework import visibility
 from bot.framework.email_updates import EmailUpdate
 from bot.framework.summaries import SummaryContext, SummarySection
 from bot.i18n import LazyText, ShortDay, Text, verbatim_text
-from bot.rendering.phrases import end_sentence, join_lines, with_label
+from bot.rendering.phrases import ensure_full_stop, join_lines, with_label
 from commands.polls.handlers.closing.outcome import get_outcome
 from storage import action_items
 from storage.action_items import ActionItemView
@@ -18,7 +18,7 @@ from storage.polls import closed
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
-MAX_FOLLOW_UP_ITEMS: Final = 3
+MAX_FOLLOW_UP_ACTION_ITEMS: Final = 3
 """The number of action items that are listed below a result."""
 
 
@@ -30,13 +30,13 @@ def list_result_updates(context: SummaryContext[UnitOfWork]) -> Iterator[EmailUp
     tx, group = context.tx, context.group
     for row in closed.list_recent_outcomes(tx, group.id, context.since):
         poll = row.poll
-        if poll.state != PollStatus.CLOSED or not poll.result_subject:
+        if poll.state != PollStatus.CLOSED or not poll.result_message_subject:
             continue
         is_public = visibility.has_public_page(context.registry, group, "poll", poll, context.now)
         outcome = get_outcome(tx, row, public=is_public)
         blocks: tuple[Block, ...] = outcome.blocks
-        if outcome.adopted and (
-            follow_ups := action_items.list_for_poll(tx, group.id, poll.short_id, MAX_FOLLOW_UP_ITEMS)
+        if outcome.is_adopted and (
+            follow_ups := action_items.list_for_poll(tx, group.id, poll.short_id, MAX_FOLLOW_UP_ACTION_ITEMS)
         ):
             blocks += (
                 Paragraph(
@@ -49,11 +49,11 @@ def list_result_updates(context: SummaryContext[UnitOfWork]) -> Iterator[EmailUp
                 Text("See the decision"), "decision show", group.id, decision=row.decision.key
             )
         yield EmailUpdate(
-            key=f"result {poll.key}",
+            deduplication_key=f"result {poll.key}",
             occurred_at=row.decision.decided_at if row.decision else poll.ended_at or poll.closes_at,
             title=verbatim_text(poll.question),
             subject=outcome.format_headline(poll.question),
-            gist=outcome.short_text,
+            essential_content=outcome.short_text,
             blocks=blocks,
             button=button,
             group_id=group.id,
@@ -61,19 +61,19 @@ def list_result_updates(context: SummaryContext[UnitOfWork]) -> Iterator[EmailUp
             poll_short_id=poll.short_id,
             is_public=is_public,
             summary_line=outcome.full_text,
-            section=SummarySection.UNDECIDED if outcome.adopted is None else SummarySection.DECIDED,
+            section=SummarySection.UNDECIDED if outcome.is_adopted is None else SummarySection.DECIDED,
         )
 
 
 def _format_action_item(action_item: ActionItemView) -> LazyText:
     if action_item.due_at is None:
         return Text(
-            "{text} {owners}.", text=end_sentence(action_item.text), owners=action_item.assignee_names
+            "{text} {owners}.", text=ensure_full_stop(action_item.text), owners=action_item.assignee_names
         )
     day = ShortDay(action_item.due_at, action_item.timezone)
     return Text(
         "{text} {owners}, by {day}.",
-        text=end_sentence(action_item.text),
+        text=ensure_full_stop(action_item.text),
         owners=action_item.assignee_names,
         day=day,
     )

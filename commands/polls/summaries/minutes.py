@@ -6,7 +6,7 @@ from bot.framework.email_updates import link_title
 from bot.framework.summaries import MeetingOutput, MinutesLine
 from bot.i18n import ShortDay, Text
 from bot.parse.tokenizer import parse_item_id
-from bot.rendering.phrases import end_sentence, name_or_erased, with_label
+from bot.rendering.phrases import ensure_full_stop, name_or_erased, with_label
 from commands.polls.handlers.closing.determination import is_determined_by_person
 from commands.polls.handlers.closing.outcome import get_outcome
 from commands.polls.models import PollOutcome
@@ -35,7 +35,7 @@ def make_opened_minutes_line(tx: UnitOfWork, group_id: int, short_id: str, name:
         return None
     deadline = ShortDay(poll.closes_at)
     if poll.meeting_short_id:
-        agreed = with_label(Text("Agreed:"), link_title(end_sentence(poll.question), group_id, short_id))
+        agreed = with_label(Text("Agreed:"), link_title(ensure_full_stop(poll.question), group_id, short_id))
         text = Text("{agreed} Objections until {day}.", agreed=agreed, day=deadline)
         if poll.state != PollStatus.CLOSED or pending_outcomes.find_for_poll(tx, poll.id):
             return MinutesLine(text, short_id, MeetingOutput.PROPOSAL)
@@ -86,4 +86,4 @@ def _get_minutes_outcome(tx: UnitOfWork, poll: Poll) -> PollOutcome:
 
 def _classify_outcome(outcome: PollOutcome) -> MeetingOutput | None:
     """Classify an outcome as a decision if it has a decision number and was not set aside."""
-    return MeetingOutput.DECISION if outcome.decision_short_id and outcome.adopted is not None else None
+    return MeetingOutput.DECISION if outcome.decision_short_id and outcome.is_adopted is not None else None

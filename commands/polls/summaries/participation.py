@@ -15,28 +15,32 @@ from storage.polls import reporting
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
-QUARTER: Final = timedelta(days=91)
-SILENT_POLL_COUNT: Final = 3
+SILENCE_LOOKBACK_PERIOD: Final = timedelta(days=91)
+SILENT_POLLS_BEFORE_WARNING: Final = 3
 """Consecutive polls without a vote from a stakeholder group, after which coordinators are told."""
 
 
-def list_silent_stakeholders(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_silent_stakeholder_warnings(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a warning for each stakeholder group that could have voted in the latest polls but did not."""
-    ended = reporting.list_ended_polls(context.tx, context.group.id, context.now - QUARTER)
-    last = [poll for poll in ended if poll.state == PollStatus.CLOSED and poll.result][-SILENT_POLL_COUNT:]
+    ended = reporting.list_ended_polls(context.tx, context.group.id, context.now - SILENCE_LOOKBACK_PERIOD)
+    last = [poll for poll in ended if poll.state == PollStatus.CLOSED and poll.result][
+        -SILENT_POLLS_BEFORE_WARNING:
+    ]
     silent = [
         {
-            row.stakeholder
-            for row in result_json.load_result(poll.result).lines
-            if row.available and not row.voted
+            row.stakeholder_name
+            for row in result_json.load_result(poll.result).stakeholder_rows
+            if row.available_count and not row.voted_count
         }
         for poll in last
     ]
-    for name in sorted(filter(None, set.intersection(*silent))) if len(last) == SILENT_POLL_COUNT else ():
+    for name in (
+        sorted(filter(None, set.intersection(*silent))) if len(last) == SILENT_POLLS_BEFORE_WARNING else ()
+    ):
         text = Text(
             "{stakeholder} has not voted in the last {n} polls.",
             stakeholder=StakeholderName(capitalize_first(name)),
-            n=SILENT_POLL_COUNT,
+            n=SILENT_POLLS_BEFORE_WARNING,
         )
         yield SummaryItem(last[0].ended_at or context.now, text, is_urgent=True)
 
@@ -44,8 +48,10 @@ def list_silent_stakeholders(context: SummaryContext[UnitOfWork]) -> Iterable[Su
 def summarize_turnout(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a line that says how many members voted in the period."""
     turnout = reporting.get_combined_turnout(context.tx, context.group.id, context.since)
-    if turnout.members:
-        text = Text("{n} of {m} members voted in this period.", n=turnout.voted, m=turnout.members)
+    if turnout.eligible_count:
+        text = Text(
+            "{n} of {m} members voted in this period.", n=turnout.voter_count, m=turnout.eligible_count
+        )
         yield SummaryItem(context.now, text)
 
 
@@ -63,7 +69,7 @@ def count_stakeholder_votes(context: SummaryContext[UnitOfWork]) -> Iterable[Sta
             and ended.result
             and (ended.ended_at or context.now) <= context.until
         ):
-            for row in result_json.load_result(ended.result).lines:
-                counts[row.stakeholder or ""] += row.voted
+            for row in result_json.load_result(ended.result).stakeholder_rows:
+                counts[row.stakeholder_name or ""] += row.voted_count
     counts.pop("", None)  # Members without a stakeholder group do not affect the balance.
     yield StakeholderShare(Text("Voted"), counts)

@@ -23,7 +23,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Final
 
 from bot.i18n import Code, Text
-from commands.polls.tally.elections import Ballot, BallotSet, RankedBallot, Tiers
+from commands.polls.tally.elections import Ballot, BallotSet, RankedBallot, RankingTiers
 from commands.polls.tally.validation import (
     MAX_BALLOT_WEIGHT,
     make_line_error,
@@ -86,7 +86,7 @@ def format_blt(
     options: Sequence[str],
     seats: int,
     title: str,
-    votes: Iterable[tuple[str, int, Tiers]],
+    votes: Iterable[tuple[str, int, RankingTiers]],
     withdrawn: frozenset[int] = frozenset(),
 ) -> str:
     """Format ranked ballots as a BLT file.
@@ -113,7 +113,7 @@ def _iter_content_lines(text: str) -> _Lines:
             yield number, line
 
 
-def _parse_ballot(content: str, line: int, option_count: int) -> tuple[int, Tiers]:
+def _parse_ballot(content: str, line: int, option_count: int) -> tuple[int, RankingTiers]:
     """Parse a ballot line into its weight and ranking."""
     words = (re.sub(_IDENTIFIER, "", content, count=1) if content.startswith("(") else content).split()
     if len(words) < 2 or words[-1] != _END:

@@ -39,9 +39,13 @@ def count_debian(rankings: PreferenceProfile, _: DrawOrder) -> Tally:
     Raises:
         CommandError: The default option has withdrawn, or the casting vote is not for a tied option.
     """
-    election, count_options = rankings.election, rankings.election.count_options
-    default = len(election.options) - 1 if count_options.default is None else count_options.default
-    if default in election.withdrawn:
+    election, count_options = rankings.ballot_set, rankings.ballot_set.count_options
+    default = (
+        len(election.option_names) - 1
+        if count_options.default_option_index is None
+        else count_options.default_option_index
+    )
+    if default in election.withdrawn_indexes:
         raise CommandError(
             Text(
                 "The default option {option} has withdrawn. Name another with {parameter}.",
@@ -50,36 +54,37 @@ def count_debian(rankings: PreferenceProfile, _: DrawOrder) -> Tally:
             ),
             ErrorCode.MALFORMED,
         )
-    quorum = count_options.quorum
-    if quorum is None and count_options.voters is not None:
-        quorum = calculate_debian_quorum(count_options.voters)
+    quorum = count_options.quorum_votes
+    if quorum is None and count_options.eligible_voter_count is not None:
+        quorum = calculate_debian_quorum(count_options.eligible_voter_count)
     pairs = make_pairwise_matrix(rankings)
     dropped = sorted(
-        _iter_dropped_options(pairs, default, quorum or 0, election), key=lambda drop: drop.test != "quorum"
+        _iter_dropped_options(pairs, default, quorum or 0, election),
+        key=lambda drop: drop.failed_requirement != "quorum",
     )
-    dropped_options = {drop.dropped for drop in dropped}
+    dropped_options = {drop.option_index for drop in dropped}
     schwartz_set, rounds = _reduce_schwartz_set(
-        pairs, [option for option in pairs.pairs if option not in dropped_options]
+        pairs, [option for option in pairs.preference_counts if option not in dropped_options]
     )
     rounds, notes = (pairs, *dropped, *rounds), tuple(_iter_notes(election, quorum))
     if len(schwartz_set) == 1:
         return Tally(schwartz_set, rounds, notes=notes)
-    if count_options.casting_vote is None:
+    if count_options.casting_vote_option_index is None:
         tie = Tie(0, TieSubject.SEAT, schwartz_set, None, TieBreakMethod.UNBROKEN)
-        return Tally(schwartz_set, rounds, tied=schwartz_set, ties=(tie,), notes=notes)
-    if count_options.casting_vote not in schwartz_set:
+        return Tally(schwartz_set, rounds, tied_options=schwartz_set, ties=(tie,), notes=notes)
+    if count_options.casting_vote_option_index not in schwartz_set:
         options = election.format_options(*schwartz_set)
         raise invalid_argument(
             "casting-vote", Text("The casting vote chooses between {options}.", options=options)
         )
-    winner = schwartz_set[schwartz_set.index(count_options.casting_vote)]
+    winner = schwartz_set[schwartz_set.index(count_options.casting_vote_option_index)]
     tie = Tie(0, TieSubject.SEAT, schwartz_set, winner, TieBreakMethod.CASTING_VOTE)
     return Tally((winner,), rounds, ties=(tie,), notes=notes)
 
 
 def _iter_notes(election: BallotSet, quorum: int | None) -> Iterator[LazyText]:
-    if election.count_options.default is None:
-        last = election.format_options(len(election.options) - 1)
+    if election.count_options.default_option_index is None:
+        last = election.format_options(len(election.option_names) - 1)
         yield Text("The last option, {option}, is taken for the default option.", option=last)
     if quorum is None:
         yield Text("No quorum was asked: how many could have voted was not said.")
@@ -103,9 +108,9 @@ def _iter_dropped_options(
     pairs: PairwiseMatrix, default: int, quorum: int, election: BallotSet
 ) -> Iterator[DroppedOption]:
     """Yield the options that miss the quorum or the required majority over the default option."""
-    ratios = dict(election.count_options.majorities)
-    for option, against in pairs.pairs[default].items():
-        votes, ratio = pairs.pairs[option][default], ratios.get(option, Fraction(1))
+    ratios = dict(election.count_options.majority_ratios)
+    for option, against in pairs.preference_counts[default].items():
+        votes, ratio = pairs.preference_counts[option][default], ratios.get(option, Fraction(1))
         if votes < quorum:
             yield DroppedOption(option, "quorum", votes, against, quorum)
         elif votes < ratio * against or votes <= against:
@@ -119,7 +124,9 @@ def _reduce_schwartz_set(
     defeats = [
         pair
         for pair in pairs.list_results()
-        if pair.votes > pair.against and pair.winner in remaining and pair.loser in remaining
+        if pair.winner_votes > pair.loser_votes
+        and pair.winner_index in remaining
+        and pair.loser_index in remaining
     ]
     rounds: list[TallyRound] = []
     while True:
@@ -130,7 +137,9 @@ def _reduce_schwartz_set(
             for candidate in remaining
             if all(other in beaten[candidate] or candidate not in beaten[other] for other in remaining)
         )
-        internal_defeats = [pair for pair in defeats if pair.winner in members and pair.loser in members]
+        internal_defeats = [
+            pair for pair in defeats if pair.winner_index in members and pair.loser_index in members
+        ]
         lowest = min(map(_get_defeat_strength, internal_defeats), default=None)
         weakest = tuple(pair for pair in internal_defeats if _get_defeat_strength(pair) == lowest)
         rounds.append(SchwartzRound(members, weakest))
@@ -140,4 +149,4 @@ def _reduce_schwartz_set(
 
 
 def _get_defeat_strength(pair: PairwiseResult) -> tuple[int, int]:
-    return pair.votes, -pair.against
+    return pair.winner_votes, -pair.loser_votes

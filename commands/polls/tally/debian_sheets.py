@@ -12,7 +12,7 @@ from collections import Counter
 from typing import Final
 
 from bot.i18n import Text
-from commands.polls.tally.elections import Ballot, BallotSet, CountOptions, RankedBallot, Tiers
+from commands.polls.tally.elections import Ballot, BallotSet, CountOptions, RankedBallot, RankingTiers
 from commands.polls.tally.validation import (
     make_line_error,
     truncate_excerpt,
@@ -68,11 +68,11 @@ def parse_tally_sheet(text: str) -> BallotSet:
     return BallotSet(
         labels or tuple(range(1, option_count + 1)),
         ballots,
-        count_options=CountOptions(default=option_count - 1),
+        count_options=CountOptions(default_option_index=option_count - 1),
     )
 
 
-def _parse_ranks(ranks: str, line: int, option_count: int) -> Tiers:
+def _parse_ranks(ranks: str, line: int, option_count: int) -> RankingTiers:
     if len(ranks) != option_count:
         raise make_line_error(
             line,

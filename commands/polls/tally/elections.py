@@ -15,7 +15,7 @@ class OptionIndex(int):
     """The zero-based index of an option. Output replaces values of this type with the option's name."""
 
 
-Tiers = tuple[tuple[int, ...], ...]
+RankingTiers = tuple[tuple[int, ...], ...]
 """A ranking of option indexes, best first. Options in one tier rank equally, and omitted options rank last."""
 
 DrawOrder = tuple[int, ...]
@@ -26,14 +26,14 @@ DrawOrder = tuple[int, ...]
 class RankedBallot:
     """A ballot that ranks options in order of preference."""
 
-    tiers: Tiers
+    tiers: RankingTiers
 
 
 @frozen
 class ApprovalBallot:
     """A ballot that approves any number of options."""
 
-    options: tuple[int, ...]
+    approved_indexes: tuple[int, ...]
 
 
 @frozen
@@ -60,7 +60,7 @@ class MotionBallot:
     """The voter's house (`gnso-council`)."""
     is_p_member: bool = True
     """Whether the voter is a participating member rather than an observing one (`iso-dis`)."""
-    has_reasons: bool = True
+    has_technical_reasons: bool = True
     """Whether a negative vote was accompanied by technical reasons (`iso-dis`)."""
 
 
@@ -71,23 +71,23 @@ Ballot = RankedBallot | ApprovalBallot | ScoreBallot | MotionBallot
 class CountOptions:
     """The parameters that some counting rules need in addition to the ballots. None or empty means unspecified."""
 
-    default: int | None = None
+    default_option_index: int | None = None
     """The index of the default option, "none of the above" (`debian`)."""
-    voters: int | None = None
+    eligible_voter_count: int | None = None
     """The number of eligible voters, from which the quorum is calculated (`debian`)."""
-    quorum: int | None = None
+    quorum_votes: int | None = None
     """The number of ballots that must rank an option above the default option (`debian`)."""
-    majorities: tuple[tuple[int, Fraction], ...] = ()
+    majority_ratios: tuple[tuple[int, Fraction], ...] = ()
     """Pairs of an option index and the ratio by which it must defeat the default option: 3 for 3:1 (`debian`)."""
-    casting_vote: int | None = None
+    casting_vote_option_index: int | None = None
     """The index of the option that received the casting vote (`debian`)."""
-    scale: tuple[int, int] = (0, 5)
+    score_range: tuple[int, int] = (0, 5)
     """The lowest and the highest score (`score`)."""
-    houses: Mapping[str, int] | None = None
+    seats_by_house: Mapping[str, int] | None = None
     """The voting seats of each house, if they differ from those of the current Council (`gnso-council`)."""
-    unranked_last: bool = True
+    ranks_omitted_options_last: bool = True
     """Whether unranked options rank last. Otherwise a ballot expresses no preference about them (pairwise rules)."""
-    motion: str = "default"
+    motion_type: str = "default"
     """The type of motion, which selects the thresholds (`gnso-council`)."""
 
 
@@ -95,24 +95,29 @@ class CountOptions:
 class BallotSet:
     """The contents of a ballot file. An unnamed option is represented by its one-based number."""
 
-    options: tuple[str | int, ...]
-    ballots: Mapping[Ballot, int]
+    option_names: tuple[str | int, ...]
+    ballot_counts: Mapping[Ballot, int]
     """Each distinct ballot with the number of times it was cast."""
-    seats: int = 1
-    withdrawn: frozenset[int] = frozenset()
+    seat_count: int = 1
+    withdrawn_indexes: frozenset[int] = frozenset()
     title: str = ""
     count_options: CountOptions = CountOptions()
 
     def format_options(self, *options: int) -> LazyText:
         """Format the names of the given options as a list for use in a sentence."""
         return Text(
-            "{options}", options=join_and(*(_format_option_name(self.options[option]) for option in options))
+            "{options}",
+            options=join_and(*(_format_option_name(self.option_names[option]) for option in options)),
         )
 
     @property
-    def active_options(self) -> tuple[int, ...]:
+    def active_option_indexes(self) -> tuple[int, ...]:
         """The indexes of the options that have not withdrawn."""
-        return tuple(OptionIndex(index) for index in range(len(self.options)) if index not in self.withdrawn)
+        return tuple(
+            OptionIndex(index)
+            for index in range(len(self.option_names))
+            if index not in self.withdrawn_indexes
+        )
 
 
 def _format_option_name(name: str | int) -> LazyText:
@@ -123,15 +128,15 @@ def _format_option_name(name: str | int) -> LazyText:
 class PreferenceProfile:
     """The valid ranked ballots of an election, with withdrawn options removed."""
 
-    election: BallotSet
-    options: tuple[int, ...]
-    weights: Mapping[Tiers, int]
+    ballot_set: BallotSet
+    active_option_indexes: tuple[int, ...]
+    counts_by_ranking: Mapping[RankingTiers, int]
     """The number of ballots for each distinct ranking. No ranking is empty."""
 
     @property
     def ballot_count(self) -> int:
         """The number of valid ballots."""
-        return sum(self.weights.values())
+        return sum(self.counts_by_ranking.values())
 
 
 def make_preference_profile(election: BallotSet) -> PreferenceProfile:
@@ -140,20 +145,20 @@ def make_preference_profile(election: BallotSet) -> PreferenceProfile:
     Raises:
         CommandError: A ballot is not a ranking, or no ballot ranks an active option.
     """
-    weights: dict[Tiers, int] = {}
-    for ballot, weight in election.ballots.items():
+    weights: dict[RankingTiers, int] = {}
+    for ballot, weight in election.ballot_counts.items():
         if not isinstance(ballot, RankedBallot):
             raise CommandError(
                 Text("This rule counts rankings, and the ballots are none."), ErrorCode.MALFORMED
             )
-        if tiers := _remove_options(ballot.tiers, election.withdrawn):
+        if tiers := _remove_options(ballot.tiers, election.withdrawn_indexes):
             weights[tiers] = weights.get(tiers, 0) + weight
     if not weights:
         raise make_no_ballots_error()
-    return PreferenceProfile(election, election.active_options, weights)
+    return PreferenceProfile(election, election.active_option_indexes, weights)
 
 
-def _remove_options(tiers: Tiers, removed: frozenset[int]) -> Tiers:
+def _remove_options(tiers: RankingTiers, removed: frozenset[int]) -> RankingTiers:
     if not removed:
         return tiers
     kept = (tuple(option for option in tier if option not in removed) for tier in tiers)

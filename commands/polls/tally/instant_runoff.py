@@ -10,10 +10,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 from fractions import Fraction
 
-from commands.polls.tally.elections import DrawOrder, PreferenceProfile, Tiers
+from commands.polls.tally.elections import DrawOrder, PreferenceProfile, RankingTiers
 from commands.polls.tally.outcomes import RoundAction, Tally, TieSubject, VoteCount
 from commands.polls.tally.ties import TieBreaker, count_with_tie_breaks
-from commands.polls.tally.transfers import TransferCount, list_next_preferences
+from commands.polls.tally.transfers import TransferCountState, list_next_preferences
 
 
 def count_instant_runoff(profile: PreferenceProfile, draw_order: DrawOrder) -> Tally:
@@ -22,38 +22,40 @@ def count_instant_runoff(profile: PreferenceProfile, draw_order: DrawOrder) -> T
 
 
 def _run_count(profile: PreferenceProfile, tie_breaker: TieBreaker) -> Tally:
-    state = TransferCount(1, profile.ballot_count, tie_breaker, set(profile.options))
-    votes: dict[int, VoteCount] = dict.fromkeys(profile.options, 0)
-    piles: dict[int, list[tuple[Tiers, VoteCount]]] = {option: [] for option in profile.options}
-    ballots: Iterable[tuple[Tiers, VoteCount]] = profile.weights.items()
+    state = TransferCountState(1, profile.ballot_count, tie_breaker, set(profile.active_option_indexes))
+    votes: dict[int, VoteCount] = dict.fromkeys(profile.active_option_indexes, 0)
+    piles: dict[int, list[tuple[RankingTiers, VoteCount]]] = {
+        option: [] for option in profile.active_option_indexes
+    }
+    ballots: Iterable[tuple[RankingTiers, VoteCount]] = profile.counts_by_ranking.items()
     excluded: tuple[int, ...] = ()
     while True:
         for tiers, weight in ballots:
-            tier = list_next_preferences(tiers, state.continuing)
+            tier = list_next_preferences(tiers, state.continuing_options)
             share = weight if len(tier) < 2 else Fraction(weight, len(tier))
             for option in tier:
                 piles[option].append((tiers, share))
                 votes[option] += share
         half = Fraction(sum(votes.values()), 2)
-        reached = [option for option in state.continuing if votes[option] > half]
+        reached = [option for option in state.continuing_options if votes[option] > half]
         if state.end_round(
             RoundAction.EXCLUSION if excluded else RoundAction.FIRST_PREFERENCES, excluded, votes, reached
         ):
             return state.make_tally()
         excluded = _select_for_exclusion(state)
-        state.continuing.difference_update(excluded)
+        state.continuing_options.difference_update(excluded)
         ballots = [ballot for option in excluded for ballot in piles.pop(option)]
         for option in excluded:
             del votes[option]
 
 
-def _select_for_exclusion(state: TransferCount) -> tuple[int, ...]:
+def _select_for_exclusion(state: TransferCountState) -> tuple[int, ...]:
     """Select the options to exclude next.
 
     Options that tie for last place are excluded together if their combined votes are fewer than those of
     the next option, because none of them could overtake it.
     """
-    votes = state.rounds[-1].votes
+    votes = state.rounds[-1].votes_by_option
     fewest = min(votes.values())
     tied = tuple(option for option in votes if votes[option] == fewest)
     others = [votes[option] for option in votes if option not in tied]

@@ -139,16 +139,18 @@ class _BallotSetBuilder:
         for number, ballot in enumerate(file.ballots):
             ballots[self._convert_ballot(ballot, f"ballots.{number}")] += ballot.weight
         count_options = CountOptions(
-            default=None if file.default is None else self._resolve_options([file.default], "default")[0],
-            voters=file.voters,
-            quorum=file.quorum,
-            majorities=tuple(
+            default_option_index=None
+            if file.default is None
+            else self._resolve_options([file.default], "default")[0],
+            eligible_voter_count=file.voters,
+            quorum_votes=file.quorum,
+            majority_ratios=tuple(
                 (self._resolve_options([name], "majorities")[0], Fraction(ratio))
                 for name, ratio in file.majorities.items()
             ),
-            scale=(lowest, highest),
-            houses=file.houses,
-            motion=file.motion,
+            score_range=(lowest, highest),
+            seats_by_house=file.houses,
+            motion_type=file.motion,
         )
         withdrawn = frozenset(self._resolve_options(file.withdrawn, "withdrawn"))
         return BallotSet(tuple(file.options), ballots, file.seats, withdrawn, file.title, count_options)

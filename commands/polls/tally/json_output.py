@@ -42,7 +42,7 @@ _JSON_KEYS: Final[Mapping[type, Mapping[str, str]]] = {
     },
     outcomes.PairwiseMatrix: {"preference_counts": "pairs"},
     outcomes.StrongestPaths: {"path_strengths": "paths"},
-    outcomes.LockingRound: {"locked_defeats": "locked", "skipped_defeats": "skipped"},
+    outcomes.RankedPairsRound: {"locked_defeats": "locked", "skipped_defeats": "skipped"},
     outcomes.DroppedOption: {
         "option_index": "dropped",
         "failed_requirement": "test",
@@ -77,7 +77,7 @@ _JSON_KEYS: Final[Mapping[type, Mapping[str, str]]] = {
         "share_limit": "limit",
         "is_met": "met",
     },
-    outcomes.EnquiryRound: {
+    outcomes.IsoEnquiryRound: {
         "p_member_approval_check": "participants",
         "negative_vote_check": "negatives",
         "abstention_count": "abstained",
@@ -99,20 +99,22 @@ def serialize_tally(election: BallotSet, rule: str, tally: Tally) -> dict[str, A
     data = {
         "rule": rule,
         "title": election.title,
-        "winners": tuple(option for option in tally.winners if option not in tally.tied),
-        "tied": tally.tied,
-        "carried": tally.carried,
-        "seats": election.seats,
-        "ballots": sum(election.ballots.values()),
+        "winners": tuple(
+            option for option in tally.elected_and_tied_options if option not in tally.tied_options
+        ),
+        "tied": tally.tied_options,
+        "carried": tally.is_motion_carried,
+        "seats": election.seat_count,
+        "ballots": sum(election.ballot_counts.values()),
         "rounds": tally.rounds,
         "ties": tally.ties,
         "ranking": tally.ranking,
         "notes": tally.notes,
     }
-    return {name: _serialize(value, election.options) for name, value in data.items()}
+    return {name: _serialize(value, election.option_names) for name, value in data.items()}
 
 
-def serialize_votes(value: VoteCount) -> int | str:
+def serialize_vote_count(value: VoteCount) -> int | str:
     """Return a vote count as an integer, an exact decimal string of up to nine places, or a fraction string."""
     scaled = value * 10**_DECIMAL_PLACES
     if value.denominator == 1:
@@ -128,7 +130,7 @@ def _serialize(value: Any, names: Sequence[str | int]) -> Any:
         case OptionIndex():
             return names[value]
         case Fraction():
-            return serialize_votes(value)
+            return serialize_vote_count(value)
         case Text() | Plural():
             return format_text(value, UserLocale(), PlainMarkup())
         case tuple():

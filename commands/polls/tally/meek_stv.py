@@ -16,10 +16,10 @@ from collections.abc import Iterable, Mapping
 from fractions import Fraction
 from typing import Final
 
-from commands.polls.tally.elections import DrawOrder, PreferenceProfile, Tiers
+from commands.polls.tally.elections import DrawOrder, PreferenceProfile, RankingTiers
 from commands.polls.tally.outcomes import RoundAction, Tally, VotesByOption
 from commands.polls.tally.ties import TieBreaker, count_with_tie_breaks
-from commands.polls.tally.transfers import TransferCount, make_uncontested_tally
+from commands.polls.tally.transfers import TransferCountState, make_uncontested_tally
 
 _ONE_VOTE: Final = 10**9
 _NEGLIGIBLE_SURPLUS: Final = 10**3
@@ -28,25 +28,27 @@ _ZERO: Final = Fraction(0)
 
 def count_meek_stv(profile: PreferenceProfile, draw_order: DrawOrder) -> Tally:
     """Count ranked ballots by Meek's method of the single transferable vote."""
-    if len(profile.options) <= profile.election.seats:
+    if len(profile.active_option_indexes) <= profile.ballot_set.seat_count:
         return make_uncontested_tally(profile)
     return count_with_tie_breaks(lambda tie_breaker: _run_count(profile, tie_breaker), draw_order)
 
 
 def _run_count(profile: PreferenceProfile, tie_breaker: TieBreaker) -> Tally:
-    state = TransferCount(profile.election.seats, profile.ballot_count, tie_breaker, set(profile.options))
+    state = TransferCountState(
+        profile.ballot_set.seat_count, profile.ballot_count, tie_breaker, set(profile.active_option_indexes)
+    )
     keep: dict[int, int] = {}
     action, transferred = RoundAction.FIRST_PREFERENCES, tuple[int, ...]()
     while True:
-        paths = _truncate_rankings(profile.weights, state.continuing, keep)
+        paths = _truncate_rankings(profile.counts_by_ranking, state.continuing_options, keep)
         previous_surplus: float = math.inf
         while True:
-            votes = _distribute_votes(paths, (*state.continuing, *state.elected), keep)
-            quota = sum(votes.values()) // (state.seats + 1) + 1
-            reached = [option for option in state.continuing if votes[option] >= quota]
-            surplus = max(0, sum(votes[option] - quota for option in (*state.elected, *reached)))
+            votes = _distribute_votes(paths, (*state.continuing_options, *state.elected_options), keep)
+            quota = sum(votes.values()) // (state.seat_count + 1) + 1
+            reached = [option for option in state.continuing_options if votes[option] >= quota]
+            surplus = max(0, sum(votes[option] - quota for option in (*state.elected_options, *reached)))
             has_converged = surplus < _NEGLIGIBLE_SURPLUS or surplus >= previous_surplus
-            if len(reached) > state.vacant_seats:
+            if len(reached) > state.vacant_seat_count:
                 # Rounding can bring more options to the quota than there are seats. They tie, and one is
                 # excluded.
                 reached, has_converged = [], True
@@ -63,11 +65,11 @@ def _run_count(profile: PreferenceProfile, tie_breaker: TieBreaker) -> Tally:
         elected = state.end_round(
             action, transferred, _to_fractions(votes), reached, Fraction(quota, _ONE_VOTE), keep_factors
         )
-        if not state.vacant_seats:
+        if not state.vacant_seat_count:
             return state.make_tally()
         keep.update(dict.fromkeys(elected, _ONE_VOTE))
         if reached:
-            action, transferred = RoundAction.KEEP_FACTORS, ()
+            action, transferred = RoundAction.UPDATE_KEEP_FACTORS, ()
         else:
             action, transferred = RoundAction.EXCLUSION, state.exclude_lowest(Fraction(surplus, _ONE_VOTE))
 
@@ -81,13 +83,13 @@ def _to_fractions(billionths: Mapping[int, int]) -> VotesByOption:
 
 
 def _truncate_rankings(
-    weights: Mapping[Tiers, int], continuing: set[int], keep: Mapping[int, int]
-) -> Mapping[Tiers, int]:
+    weights: Mapping[RankingTiers, int], continuing: set[int], keep: Mapping[int, int]
+) -> Mapping[RankingTiers, int]:
     """Truncate each ranking after its first tier with a continuing option, beyond which nothing transfers.
 
     Many rankings become identical, so few remain however many ballots there are.
     """
-    paths: dict[Tiers, int] = {}
+    paths: dict[RankingTiers, int] = {}
     for tiers, number in weights.items():
         path = []
         for tier in tiers:
@@ -100,7 +102,7 @@ def _truncate_rankings(
 
 
 def _distribute_votes(
-    paths: Mapping[Tiers, int], options: Iterable[int], keep: Mapping[int, int]
+    paths: Mapping[RankingTiers, int], options: Iterable[int], keep: Mapping[int, int]
 ) -> dict[int, int]:
     """Return each option's votes under the given keep factors. Continuing options keep all that they receive."""
     votes = dict.fromkeys(options, 0)

@@ -29,7 +29,7 @@ class CountingRule:
     """A counting function with a one-sentence description for users."""
 
     description: LazyText
-    count: CountFunction
+    count_ballots: CountFunction
 
 
 def _wrap_ranked_rule(
@@ -38,12 +38,12 @@ def _wrap_ranked_rule(
     """Adapt a ranked method to a ballot set, checking the number of seats and noting any blank ballots."""
 
     def count(election: BallotSet, draw_order: DrawOrder) -> Tally:
-        if election.seats > 1 and not multi_seat:
+        if election.seat_count > 1 and not multi_seat:
             raise CommandError(
                 Text(
                     "This rule fills one seat, and {seats} are to be filled. Count by {scottish} or {meek},"
                     " or say {one}.",
-                    seats=election.seats,
+                    seats=election.seat_count,
                     scottish=Code("scottish-stv"),
                     meek=Code("meek-stv"),
                     one=Code("--seats 1"),
@@ -51,7 +51,7 @@ def _wrap_ranked_rule(
                 ErrorCode.MALFORMED,
             )
         profile = make_preference_profile(election)
-        tally, blank = rule(profile, draw_order), sum(election.ballots.values()) - profile.ballot_count
+        tally, blank = rule(profile, draw_order), sum(election.ballot_counts.values()) - profile.ballot_count
         if not blank:
             return tally
         note = Plural(
@@ -135,7 +135,7 @@ def count_by_rule(election: BallotSet, rule_name: str, sources: Sequence[str] = 
             source is invalid.
     """
     rule = get_counting_rule(rule_name)
-    if not election.active_options:
+    if not election.active_option_indexes:
         raise invalid_argument("file", Text("All options have withdrawn: there is nothing to count."))
-    order = tuple(number - 1 for number in draw_order(sources, len(election.options))) if sources else ()
-    return rule.count(election, order)
+    order = tuple(number - 1 for number in draw_order(sources, len(election.option_names))) if sources else ()
+    return rule.count_ballots(election, order)

@@ -17,10 +17,10 @@ from commands.polls.tally.elections import (
     make_no_ballots_error,
 )
 from commands.polls.tally.outcomes import (
-    EnquiryRound,
     HousesRound,
     HouseThresholdCheck,
     HouseTotals,
+    IsoEnquiryRound,
     ShareCheck,
     Tally,
 )
@@ -48,7 +48,7 @@ def count_gnso_motion(election: BallotSet, _: DrawOrder) -> Tally:
         CommandError: The ballots are not votes on a motion, the motion type or a house is unknown, or a
             house has more votes than seats.
     """
-    motion = election.count_options.motion
+    motion = election.count_options.motion_type
     if motion not in GNSO_MOTION_THRESHOLDS:
         motions = join_and(*map(Code, GNSO_MOTION_THRESHOLDS))
         raise invalid_argument(
@@ -60,21 +60,21 @@ def count_gnso_motion(election: BallotSet, _: DrawOrder) -> Tally:
         HouseThresholdCheck(
             _format_threshold(threshold.one_house),
             _format_threshold(threshold.other_houses) if threshold.other_houses else "",
-            tuple(threshold.one_house.count_required_votes(house.voters) for house in houses),
-            tuple(threshold.other_houses.count_required_votes(house.voters) for house in houses)
+            tuple(threshold.one_house.count_required_votes(house.eligible_count) for house in houses),
+            tuple(threshold.other_houses.count_required_votes(house.eligible_count) for house in houses)
             if threshold.other_houses
             else (),
-            met=not list_failing_houses((threshold,), houses),
+            is_met=not list_failing_houses((threshold,), houses),
         )
         for threshold in GNSO_MOTION_THRESHOLDS[motion]
     )
     return _make_motion_tally(
-        election, any(check.met for check in checks), HousesRound(motion, houses, checks)
+        election, any(check.is_met for check in checks), HousesRound(motion, houses, checks)
     )
 
 
 def _count_houses(election: BallotSet) -> tuple[HouseTotals, ...]:
-    seats = election.count_options.houses or GNSO_HOUSE_SEATS
+    seats = election.count_options.seats_by_house or GNSO_HOUSE_SEATS
     votes = {house: dict.fromkeys(MotionVote, 0) for house in seats}
     for ballot, weight in _get_motion_ballots(election).items():
         if ballot.house not in seats:
@@ -99,7 +99,7 @@ def _count_houses(election: BallotSet) -> tuple[HouseTotals, ...]:
 
 
 def _format_threshold(threshold: Threshold) -> str:
-    return f"{'>' if threshold.strict else '>='}{threshold.fraction}"
+    return f"{'>' if threshold.must_exceed else '>='}{threshold.fraction}"
 
 
 def count_iso_enquiry(election: BallotSet, _: DrawOrder) -> Tally:
@@ -114,7 +114,7 @@ def count_iso_enquiry(election: BallotSet, _: DrawOrder) -> Tally:
     """
     p_member_votes, all_votes, unreasoned = dict.fromkeys(MotionVote, 0), dict.fromkeys(MotionVote, 0), 0
     for ballot, weight in _get_motion_ballots(election).items():
-        if ballot.vote is MotionVote.NO and not ballot.has_reasons:
+        if ballot.vote is MotionVote.NO and not ballot.has_technical_reasons:
             unreasoned += weight
             continue
         all_votes[ballot.vote] += weight
@@ -127,19 +127,21 @@ def count_iso_enquiry(election: BallotSet, _: DrawOrder) -> Tally:
     against, cast = all_votes[MotionVote.NO], all_votes[MotionVote.YES] + all_votes[MotionVote.NO]
     approval_test = ShareCheck(in_favor, voting, "2/3", voting > 0 and 3 * in_favor >= 2 * voting)
     negative_test = ShareCheck(against, cast, "1/4", 4 * against <= cast)
-    enquiry = EnquiryRound(approval_test, negative_test, all_votes[MotionVote.ABSTAIN], unreasoned)
-    return _make_motion_tally(election, approval_test.met and negative_test.met, enquiry)
+    enquiry = IsoEnquiryRound(approval_test, negative_test, all_votes[MotionVote.ABSTAIN], unreasoned)
+    return _make_motion_tally(election, approval_test.is_met and negative_test.is_met, enquiry)
 
 
-def _make_motion_tally(election: BallotSet, carried: bool, details: HousesRound | EnquiryRound) -> Tally:
-    return Tally(election.active_options if carried else (), (details,), carried=carried)
+def _make_motion_tally(election: BallotSet, carried: bool, details: HousesRound | IsoEnquiryRound) -> Tally:
+    return Tally(election.active_option_indexes if carried else (), (details,), is_motion_carried=carried)
 
 
 def _get_motion_ballots(election: BallotSet) -> Mapping[MotionBallot, int]:
     ballots = {
-        ballot: number for ballot, number in election.ballots.items() if isinstance(ballot, MotionBallot)
+        ballot: number
+        for ballot, number in election.ballot_counts.items()
+        if isinstance(ballot, MotionBallot)
     }
-    if len(ballots) < len(election.ballots):
+    if len(ballots) < len(election.ballot_counts):
         raise CommandError(
             Text(
                 "This rule counts positions on one text, which only a JSON file can hold. The ballots are"

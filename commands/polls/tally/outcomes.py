@@ -25,11 +25,11 @@ class RoundAction(StrEnum):
     """The action taken in a round of a transferable vote count."""
 
     FIRST_PREFERENCES = "first preferences"
-    SURPLUS = "surplus"
+    TRANSFER_SURPLUS = "surplus"
     EXCLUSION = "exclusion"
-    LAST_SEATS = "last seats"
+    FILL_REMAINING_SEATS = "last seats"
     """The remaining options are elected because they do not outnumber the seats."""
-    KEEP_FACTORS = "keep factors"
+    UPDATE_KEEP_FACTORS = "keep factors"
     """Surpluses are transferred by recalculating the keep factors (Meek's method)."""
 
 
@@ -37,19 +37,19 @@ class RoundAction(StrEnum):
 class TransferRound:
     """The state of a transferable vote count at the end of one round."""
 
-    round: int
-    step: RoundAction
-    moved: tuple[int, ...]
+    round_number: int
+    action: RoundAction
+    transferred_options: tuple[int, ...]
     """The options whose votes were transferred."""
-    votes: VotesByOption
+    votes_by_option: VotesByOption
     """The votes of all elected and continuing options."""
-    exhausted: VoteCount
+    exhausted_votes: VoteCount
     """The non-transferable votes, including fractions lost to rounding."""
     quota: VoteCount | None = None
-    elected: tuple[int, ...] = ()
+    elected_options: tuple[int, ...] = ()
     """The options elected in this round, in order."""
-    excluded: tuple[int, ...] = ()
-    keep: VotesByOption = field(default_factory=dict)
+    excluded_options: tuple[int, ...] = ()
+    keep_factors: VotesByOption = field(default_factory=dict)
     """Meek's method: the keep factor of each elected option."""
 
 
@@ -60,10 +60,10 @@ class PairwiseResult:
     The two numbers are equal in a pairwise tie.
     """
 
-    winner: int
-    loser: int
-    votes: int
-    against: int
+    winner_index: int
+    loser_index: int
+    winner_votes: int
+    loser_votes: int
 
 
 OptionMatrix = Mapping[int, Mapping[int, int]]
@@ -74,13 +74,13 @@ OptionMatrix = Mapping[int, Mapping[int, int]]
 class PairwiseMatrix:
     """The pairwise preferences: `preference_counts[a][b]` ballots rank option `a` above option `b`."""
 
-    pairs: OptionMatrix
+    preference_counts: OptionMatrix
 
     def list_results(self) -> list[PairwiseResult]:
         """List the result of each pair, strongest first. In a tie, the earlier option is listed as the winner."""
         results = []
-        for first, second in combinations(self.pairs, 2):
-            votes, against = self.pairs[first][second], self.pairs[second][first]
+        for first, second in combinations(self.preference_counts, 2):
+            votes, against = self.preference_counts[first][second], self.preference_counts[second][first]
             first_wins = votes >= against
             results.append(
                 PairwiseResult(first, second, votes, against)
@@ -88,7 +88,13 @@ class PairwiseMatrix:
                 else PairwiseResult(second, first, against, votes)
             )
         return sorted(
-            results, key=lambda result: (-result.votes, result.against, result.winner, result.loser)
+            results,
+            key=lambda result: (
+                -result.winner_votes,
+                result.loser_votes,
+                result.winner_index,
+                result.loser_index,
+            ),
         )
 
 
@@ -96,15 +102,15 @@ class PairwiseMatrix:
 class StrongestPaths:
     """Schulze method: `path_strengths[a][b]` is the strength of the strongest path from option `a` to option `b`."""
 
-    paths: OptionMatrix
+    path_strengths: OptionMatrix
 
 
 @frozen
-class LockingRound:
+class RankedPairsRound:
     """Ranked pairs: equally strong defeats, divided into those locked in and those that would create a cycle."""
 
-    locked: tuple[PairwiseResult, ...]
-    skipped: tuple[PairwiseResult, ...]
+    locked_defeats: tuple[PairwiseResult, ...]
+    skipped_defeats: tuple[PairwiseResult, ...]
 
 
 @frozen
@@ -114,28 +120,28 @@ class DroppedOption:
     The votes are the numbers of ballots that rank it above and below the default option.
     """
 
-    dropped: int
-    test: Literal["quorum", "majority"]
-    votes: int
-    against: int
-    needed: VoteCount
+    option_index: int
+    failed_requirement: Literal["quorum", "majority"]
+    votes_above_default: int
+    votes_below_default: int
+    required_quorum_or_ratio: VoteCount
 
 
 @frozen
 class SchwartzRound:
     """Debian method: a Schwartz set and its weakest defeats, which are dropped. The final set has none."""
 
-    schwartz: tuple[int, ...]
-    dropped: tuple[PairwiseResult, ...]
+    schwartz_set: tuple[int, ...]
+    dropped_defeats: tuple[PairwiseResult, ...]
 
 
 @frozen
 class OptionTotals:
     """The approvals or points of each option, and the highest total that the ballots could have given."""
 
-    totals: Mapping[int, int]
-    most: int
-    ballots: int
+    totals_by_option: Mapping[int, int]
+    max_possible_total: int
+    ballot_count: int
 
 
 @frozen
@@ -143,15 +149,15 @@ class HouseTotals:
     """The votes and absences in one house."""
 
     name: str
-    voters: int
-    yes: int
-    no: int
-    abstain: int
-    absent: int
+    eligible_count: int
+    yes_count: int
+    no_count: int
+    abstention_count: int
+    absent_count: int
 
     def count(self, choice: str) -> int:
         """Return the number of votes for `yes_count`, `no_count` or `abstention_count`."""
-        return {"yes": self.yes, "no": self.no, "abstain": self.abstain}[choice]
+        return {"yes": self.yes_count, "no": self.no_count, "abstain": self.abstention_count}[choice]
 
 
 @frozen
@@ -162,52 +168,52 @@ class HouseThresholdCheck:
     for each house, in order.
     """
 
-    one: str
-    others: str
-    needed_one: tuple[int, ...]
-    needed_others: tuple[int, ...]
-    met: bool
+    one_house_share: str
+    other_houses_share: str
+    votes_for_one_house_share: tuple[int, ...]
+    votes_for_other_houses_share: tuple[int, ...]
+    is_met: bool
 
 
 @frozen
 class HousesRound:
     """A vote by houses: the type of motion, the totals of each house, and each alternative threshold."""
 
-    motion: str
-    houses: tuple[HouseTotals, ...]
-    ways: tuple[HouseThresholdCheck, ...]
+    motion_type: str
+    house_totals: tuple[HouseTotals, ...]
+    threshold_checks: tuple[HouseThresholdCheck, ...]
 
 
 @frozen
 class ShareCheck:
     """A test of `vote_count` out of `total_votes` against a minimum or maximum share, `share_limit`."""
 
-    votes: int
-    base: int
-    limit: str
-    met: bool
+    vote_count: int
+    total_votes: int
+    share_limit: str
+    is_met: bool
 
 
 @frozen
-class EnquiryRound:
+class IsoEnquiryRound:
     """An ISO enquiry vote: its two approval criteria, and the numbers of votes excluded from them."""
 
-    participants: ShareCheck
-    negatives: ShareCheck
-    abstained: int
-    unreasoned: int
+    p_member_approval_check: ShareCheck
+    negative_vote_check: ShareCheck
+    abstention_count: int
+    unreasoned_negative_count: int
 
 
 TallyRound = (
     TransferRound
     | PairwiseMatrix
     | StrongestPaths
-    | LockingRound
+    | RankedPairsRound
     | DroppedOption
     | SchwartzRound
     | OptionTotals
     | HousesRound
-    | EnquiryRound
+    | IsoEnquiryRound
 )
 
 
@@ -238,25 +244,25 @@ class Tie:
     or transferred first, or None if the tie is unbroken.
     """
 
-    round: int
-    over: TieSubject
-    between: tuple[int, ...]
-    taken: int | None
-    by: TieBreakMethod
+    round_number: int
+    subject: TieSubject
+    tied_options: tuple[int, ...]
+    selected_option: int | None
+    break_method: TieBreakMethod
 
 
 @frozen
 class Tally:
     """The result of a count."""
 
-    winners: tuple[int, ...]
+    elected_and_tied_options: tuple[int, ...]
     """The elected options in order of election, followed by any `tied_options` options."""
     rounds: tuple[TallyRound, ...]
-    tied: tuple[int, ...] = ()
+    tied_options: tuple[int, ...] = ()
     """The options that tie for the remaining seats."""
     ties: tuple[Tie, ...] = ()
     ranking: tuple[tuple[int, ...], ...] = ()
     """All options in tiers, best first, if the rule ranks them."""
-    carried: bool | None = None
+    is_motion_carried: bool | None = None
     """Whether a motion was carried, or None in an election."""
     notes: tuple[LazyText, ...] = ()

@@ -1,7 +1,7 @@
 """Condorcet methods, which compare the options pair by pair: Schulze and ranked pairs.
 
 Unranked options rank equal last (Debian Constitution, section A.5.1). This has decided real elections, so
-`CountOptions.unranked_last` can be turned off for comparison, to treat them as expressing no preference.
+`CountOptions.ranks_omitted_options_last` can be turned off for comparison, to treat them as expressing no preference.
 """
 
 from __future__ import annotations
@@ -11,9 +11,9 @@ from itertools import groupby
 
 from commands.polls.tally.elections import DrawOrder, PreferenceProfile
 from commands.polls.tally.outcomes import (
-    LockingRound,
     PairwiseMatrix,
     PairwiseResult,
+    RankedPairsRound,
     StrongestPaths,
     Tally,
     TallyRound,
@@ -28,11 +28,11 @@ DefeatGraph = dict[int, set[int]]
 
 def make_pairwise_matrix(profile: PreferenceProfile) -> PairwiseMatrix:
     """Count, for each ordered pair of options, the ballots that rank the first above the second."""
-    options = profile.options
+    options = profile.active_option_indexes
     pairs = {option: dict.fromkeys((other for other in options if other != option), 0) for option in options}
-    for tiers, number in profile.weights.items():
+    for tiers, number in profile.counts_by_ranking.items():
         ranked = {option for tier in tiers for option in tier}
-        below = {*options} if profile.election.count_options.unranked_last else ranked
+        below = {*options} if profile.ballot_set.count_options.ranks_omitted_options_last else ranked
         for tier in tiers:
             below.difference_update(tier)
             for better in tier:
@@ -51,7 +51,7 @@ def count_schulze(profile: PreferenceProfile, draw_order: DrawOrder) -> Tally:
     election method" (2011).
     """
     matrix = make_pairwise_matrix(profile)
-    pairs = matrix.pairs
+    pairs = matrix.preference_counts
     paths = {
         option: {other: votes if votes > pairs[other][option] else 0 for other, votes in row.items()}
         for option, row in pairs.items()
@@ -77,16 +77,16 @@ def count_ranked_pairs(profile: PreferenceProfile, draw_order: DrawOrder) -> Tal
     clones as a criterion for voting rules" (1987).
     """
     pairs = make_pairwise_matrix(profile)
-    beaten: DefeatGraph = {option: set() for option in profile.options}
+    beaten: DefeatGraph = {option: set() for option in profile.active_option_indexes}
     rounds = []
-    defeats = (pair for pair in pairs.list_results() if pair.votes > pair.against)
-    for _, equal_defeats in groupby(defeats, key=lambda pair: (pair.votes, pair.against)):
+    defeats = (pair for pair in pairs.list_results() if pair.winner_votes > pair.loser_votes)
+    for _, equal_defeats in groupby(defeats, key=lambda pair: (pair.winner_votes, pair.loser_votes)):
         group = tuple(equal_defeats)
-        possible = [pair for pair in group if pair.winner not in beaten[pair.loser]]
+        possible = [pair for pair in group if pair.winner_index not in beaten[pair.loser_index]]
         combined = add_defeats(beaten, possible)
-        locked = tuple(pair for pair in possible if pair.winner not in combined[pair.loser])
+        locked = tuple(pair for pair in possible if pair.winner_index not in combined[pair.loser_index])
         beaten = add_defeats(beaten, locked)
-        rounds.append(LockingRound(locked, tuple(pair for pair in group if pair not in locked)))
+        rounds.append(RankedPairsRound(locked, tuple(pair for pair in group if pair not in locked)))
     return _make_tally(beaten, (pairs, *rounds), draw_order)
 
 
@@ -94,9 +94,9 @@ def add_defeats(beaten: DefeatGraph, defeats: Iterable[PairwiseResult]) -> Defea
     """Return a transitively closed copy of the defeat graph with the given defeats added."""
     beaten = {option: set(others) for option, others in beaten.items()}
     for pair in defeats:
-        gained = {pair.loser, *beaten[pair.loser]}
+        gained = {pair.loser_index, *beaten[pair.loser_index]}
         for option, others in beaten.items():
-            if option == pair.winner or pair.winner in others:
+            if option == pair.winner_index or pair.winner_index in others:
                 others.update(gained)
     return beaten
 
@@ -118,4 +118,4 @@ def _make_tally(
         tie = Tie(0, TieSubject.SEAT, leaders, winner, TieBreakMethod.DRAW)
         return Tally((winner,), rounds, ties=(tie,), ranking=tuple(ranking))
     tie = Tie(0, TieSubject.SEAT, leaders, None, TieBreakMethod.UNBROKEN)
-    return Tally(leaders, rounds, tied=leaders, ties=(tie,), ranking=tuple(ranking))
+    return Tally(leaders, rounds, tied_options=leaders, ties=(tie,), ranking=tuple(ranking))

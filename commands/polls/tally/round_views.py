@@ -10,15 +10,15 @@ from typing import assert_never
 from bot.blocks import Block, FieldList, Heading, Paragraph, Table
 from bot.i18n import Code, LazyText, Text, TextArg
 from commands.polls.tally.elections import BallotSet
-from commands.polls.tally.json_output import serialize_votes
+from commands.polls.tally.json_output import serialize_vote_count
 from commands.polls.tally.outcomes import (
     DroppedOption,
-    EnquiryRound,
     HousesRound,
-    LockingRound,
+    IsoEnquiryRound,
     OptionTotals,
     PairwiseMatrix,
     PairwiseResult,
+    RankedPairsRound,
     RoundAction,
     SchwartzRound,
     ShareCheck,
@@ -36,15 +36,15 @@ def render_rounds(election: BallotSet, rounds: Iterable[TallyRound]) -> Iterator
         match tally_round:
             case TransferRound():
                 yield from _render_transfer_round(election, tally_round, elected)
-                elected.update(tally_round.elected)
+                elected.update(tally_round.elected_options)
             case PairwiseMatrix():
-                yield from render_pairs(election, tally_round.list_results())
+                yield from render_pairwise_results(election, tally_round.list_results())
             case StrongestPaths():
                 yield Heading(Text("Strongest paths"))
                 yield _make_table(
                     (Text("Path"), Text("Strength"), Text("Back")), _iter_path_rows(election, tally_round)
                 )
-            case LockingRound(locked, skipped):
+            case RankedPairsRound(locked, skipped):
                 for pair in locked:
                     yield Paragraph(Text("Locked in: {duel}.", duel=_format_pair_with_votes(election, pair)))
                 for pair in skipped:
@@ -73,18 +73,18 @@ def render_rounds(election: BallotSet, rounds: Iterable[TallyRound]) -> Iterator
                 )
             case HousesRound():
                 yield from _render_houses(tally_round)
-            case EnquiryRound():
+            case IsoEnquiryRound():
                 yield from _render_enquiry(tally_round)
             case _:
                 assert_never(tally_round)
 
 
-def render_pairs(election: BallotSet, pairs: Iterable[PairwiseResult]) -> Iterator[Block]:
+def render_pairwise_results(election: BallotSet, pairs: Iterable[PairwiseResult]) -> Iterator[Block]:
     """Render the table of pairwise results."""
     yield Heading(Text("Pair by pair"))
     yield _make_table(
         (Text("Pair"), Text("For"), Text("Against")),
-        ((_format_pair(election, pair), pair.votes, pair.against) for pair in pairs),
+        ((_format_pair(election, pair), pair.winner_votes, pair.loser_votes) for pair in pairs),
     )
 
 
@@ -93,48 +93,53 @@ def _make_table(header: tuple[LazyText, ...], rows: Iterable[tuple[TextArg, ...]
 
 
 def _render_transfer_round(election: BallotSet, round_: TransferRound, elected: set[int]) -> Iterator[Block]:
-    yield Heading(Text("Round {number}: {step}", number=round_.round, step=_format_action(election, round_)))
-    if not round_.votes:
+    yield Heading(
+        Text("Round {number}: {step}", number=round_.round_number, step=_format_action(election, round_))
+    )
+    if not round_.votes_by_option:
         return
 
     def format_status(option: int) -> LazyText:
-        if option in round_.elected:
+        if option in round_.elected_options:
             return Text("elected in this round")
         return Text("elected") if option in elected else Text("still in")
 
     rows = (
         (election.format_options(option), format_vote_count(votes), format_status(option))
-        for option, votes in round_.votes.items()
+        for option, votes in round_.votes_by_option.items()
     )
     yield _make_table((Text("Option"), Text("Votes"), Text("State")), rows)
     facts: list[tuple[LazyText, LazyText]] = []
     if round_.quota is not None:
         facts.append((Text("Quota"), Text("{votes}", votes=format_vote_count(round_.quota))))
-    if round_.exhausted:
+    if round_.exhausted_votes:
         facts.append(
-            (Text("With no option left"), Text("{votes}", votes=format_vote_count(round_.exhausted)))
+            (Text("With no option left"), Text("{votes}", votes=format_vote_count(round_.exhausted_votes)))
         )
     if facts:
         yield FieldList(tuple(facts))
 
 
 def _format_action(election: BallotSet, round_: TransferRound) -> LazyText:
-    match round_.step:
+    match round_.action:
         case RoundAction.FIRST_PREFERENCES:
             return Text("first preferences")
-        case RoundAction.SURPLUS:
-            return Text("the surplus of {options} passes on", options=election.format_options(*round_.moved))
+        case RoundAction.TRANSFER_SURPLUS:
+            return Text(
+                "the surplus of {options} passes on",
+                options=election.format_options(*round_.transferred_options),
+            )
         case RoundAction.EXCLUSION:
-            return Text("{options} excluded", options=election.format_options(*round_.moved))
-        case RoundAction.LAST_SEATS:
+            return Text("{options} excluded", options=election.format_options(*round_.transferred_options))
+        case RoundAction.FILL_REMAINING_SEATS:
             return Text("no more options stand than there are seats")
-        case RoundAction.KEEP_FACTORS:
+        case RoundAction.UPDATE_KEEP_FACTORS:
             return Text("surpluses pass on")
 
 
 def _format_pair(election: BallotSet, pair: PairwiseResult) -> LazyText:
-    winner, loser = election.format_options(pair.winner), election.format_options(pair.loser)
-    if pair.votes == pair.against:
+    winner, loser = election.format_options(pair.winner_index), election.format_options(pair.loser_index)
+    if pair.winner_votes == pair.loser_votes:
         return Text("{one} and {other} are equal", one=winner, other=loser)
     return Text("{winner} beats {loser}", winner=winner, loser=loser)
 
@@ -143,15 +148,15 @@ def _format_pair_with_votes(election: BallotSet, pair: PairwiseResult) -> LazyTe
     return Text(
         "{pair}, {votes} to {against}",
         pair=_format_pair(election, pair),
-        votes=pair.votes,
-        against=pair.against,
+        votes=pair.winner_votes,
+        against=pair.loser_votes,
     )
 
 
 def _iter_path_rows(election: BallotSet, paths: StrongestPaths) -> Iterator[tuple[LazyText, int, int]]:
     """Yield the path strengths between each pair of options, in the stronger direction first."""
-    for option, other in combinations(paths.paths, 2):
-        forward, backward = paths.paths[option][other], paths.paths[other][option]
+    for option, other in combinations(paths.path_strengths, 2):
+        forward, backward = paths.path_strengths[option][other], paths.path_strengths[other][option]
         first, second = (option, other) if forward >= backward else (other, option)
         path = Text(
             "{one} to {other}", one=election.format_options(first), other=election.format_options(second)
@@ -160,24 +165,27 @@ def _iter_path_rows(election: BallotSet, paths: StrongestPaths) -> Iterator[tupl
 
 
 def _format_dropped_option(election: BallotSet, dropped: DroppedOption) -> LazyText:
-    args: dict[str, TextArg] = {"option": election.format_options(dropped.dropped), "votes": dropped.votes}
-    if dropped.test == "quorum":
+    args: dict[str, TextArg] = {
+        "option": election.format_options(dropped.option_index),
+        "votes": dropped.votes_above_default,
+    }
+    if dropped.failed_requirement == "quorum":
         return Text(
             "{option} misses the quorum: {votes} of the {needed} votes that it needs above the default option.",
-            needed=dropped.needed,
+            needed=dropped.required_quorum_or_ratio,
             **args,
         )
-    if dropped.needed == 1:
+    if dropped.required_quorum_or_ratio == 1:
         return Text(
             "{option} does not defeat the default option: {votes} votes above it and {against} below.",
-            against=dropped.against,
+            against=dropped.votes_below_default,
             **args,
         )
     return Text(
         "{option} does not defeat the default option by {ratio} to 1: {votes} votes above it and"
         " {against} below.",
-        ratio=dropped.needed,
-        against=dropped.against,
+        ratio=dropped.required_quorum_or_ratio,
+        against=dropped.votes_below_default,
         **args,
     )
 
@@ -194,56 +202,65 @@ def _render_houses(vote: HousesRound) -> Iterator[Block]:
     )
     rows = (
         (
-            *(house.name, house.voters, house.yes, house.no, house.abstain, house.absent),
-            Code(format_vote_share(house.yes, house.voters)),
+            *(
+                house.name,
+                house.eligible_count,
+                house.yes_count,
+                house.no_count,
+                house.abstention_count,
+                house.absent_count,
+            ),
+            Code(format_vote_share(house.yes_count, house.eligible_count)),
         )
-        for house in vote.houses
+        for house in vote.house_totals
     )
     yield _make_table(header, rows)
-    yield Paragraph(Text("Motion: {motion}. Its base is all seats of a house.", motion=Code(vote.motion)))
-    for threshold in vote.ways:
+    yield Paragraph(
+        Text("Motion: {motion}. Its base is all seats of a house.", motion=Code(vote.motion_type))
+    )
+    for threshold in vote.threshold_checks:
         args: dict[str, TextArg] = {
-            "one": Code(threshold.one),
-            "others": Code(threshold.others),
-            "met": _format_met(met=threshold.met),
+            "one": Code(threshold.one_house_share),
+            "others": Code(threshold.other_houses_share),
+            "met": _format_met(met=threshold.is_met),
         }
-        if not threshold.others:
+        if not threshold.other_houses_share:
             yield Paragraph(Text("{one} of one house: {met}.", **args))
-        elif threshold.others == threshold.one:
+        elif threshold.other_houses_share == threshold.one_house_share:
             yield Paragraph(Text("{one} of each house: {met}.", **args))
         else:
             yield Paragraph(Text("{one} of one house and {others} of the other: {met}.", **args))
 
 
-def _render_enquiry(vote: EnquiryRound) -> Iterator[Block]:
+def _render_enquiry(vote: IsoEnquiryRound) -> Iterator[Block]:
     yield Paragraph(
         Text(
             "P-members voting in favour: {votes} of {base} ({share}), at least {limit} needed: {met}.",
-            **_make_share_arguments(vote.participants),
+            **_make_share_arguments(vote.p_member_approval_check),
         )
     )
     yield Paragraph(
         Text(
             "Negative votes of all: {votes} of {base} ({share}), at most {limit} allowed: {met}.",
-            **_make_share_arguments(vote.negatives),
+            **_make_share_arguments(vote.negative_vote_check),
         )
     )
     yield Paragraph(
         Text(
             "Left out: {abstained} abstentions, {unreasoned} negative votes without technical reasons.",
-            abstained=vote.abstained,
-            unreasoned=vote.unreasoned,
+            abstained=vote.abstention_count,
+            unreasoned=vote.unreasoned_negative_count,
         )
     )
 
 
 def _make_share_arguments(share: ShareCheck) -> dict[str, TextArg]:
     return {
-        "votes": share.votes,
-        "base": share.base,
-        "share": Code(format_vote_share(share.votes, share.base)),
-        "limit": share.limit,
-        "met": _format_met(met=share.met),
+        "votes": share.vote_count,
+        "base": share.total_votes,
+        "share": Code(format_vote_share(share.vote_count, share.total_votes)),
+        "limit": share.share_limit,
+        "met": _format_met(met=share.is_met),
     }
 
 
@@ -253,7 +270,7 @@ def _format_met(*, met: bool) -> Text:
 
 def format_vote_count(value: VoteCount) -> TextArg:
     """Format a number of votes for display, such as 20, 20.33316 or 20 1/3."""
-    serialized = serialize_votes(value)
+    serialized = serialize_vote_count(value)
     if isinstance(serialized, int):
         return serialized
     if "/" not in serialized:

@@ -44,7 +44,7 @@ def parse_score_csv(text: str) -> BallotSet:
     options = tuple(name.strip() for name in next(rows)[1:])
     validate_option_count(len(options), 1)
     validate_option_names([(name, 1) for name in options])
-    lowest, highest = CountOptions().scale
+    lowest, highest = CountOptions().score_range
     ballots = Counter[Ballot]()
     for row in rows:
         if not row:

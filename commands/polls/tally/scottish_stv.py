@@ -20,14 +20,14 @@ from fractions import Fraction
 from typing import Final
 
 from bot.i18n import Plural
-from commands.polls.tally.elections import DrawOrder, PreferenceProfile, Tiers, make_no_ballots_error
+from commands.polls.tally.elections import DrawOrder, PreferenceProfile, RankingTiers, make_no_ballots_error
 from commands.polls.tally.outcomes import RoundAction, Tally, TieSubject, VoteCount
 from commands.polls.tally.ties import TieBreaker, count_with_tie_breaks
-from commands.polls.tally.transfers import TransferCount, list_next_preferences, make_uncontested_tally
+from commands.polls.tally.transfers import TransferCountState, list_next_preferences, make_uncontested_tally
 
 _PRECISION: Final = 10**5
 
-_Ballots = Iterable[tuple[Tiers, int, VoteCount]]
+_Ballots = Iterable[tuple[RankingTiers, int, VoteCount]]
 """Tuples of a ranking, its number of ballots and the value of each ballot."""
 
 
@@ -37,14 +37,16 @@ def count_scottish_stv(profile: PreferenceProfile, draw_order: DrawOrder) -> Tal
     Raises:
         CommandError: Every ballot has several first preferences.
     """
-    if len(profile.options) <= profile.election.seats:
+    if len(profile.active_option_indexes) <= profile.ballot_set.seat_count:
         return make_uncontested_tally(profile)
-    ballots = [(tiers, number, 1) for tiers, number in profile.weights.items() if len(tiers[0]) == 1]
+    ballots = [
+        (tiers, number, 1) for tiers, number in profile.counts_by_ranking.items() if len(tiers[0]) == 1
+    ]
     if not ballots:
         raise make_no_ballots_error()
     tally = count_with_tie_breaks(lambda tie_breaker: _run_count(profile, ballots, tie_breaker), draw_order)
     with_equal_ranks = sum(
-        number for tiers, number in profile.weights.items() if any(len(tier) > 1 for tier in tiers)
+        number for tiers, number in profile.counts_by_ranking.items() if any(len(tier) > 1 for tier in tiers)
     )
     if not with_equal_ranks:
         return tally
@@ -57,28 +59,30 @@ def count_scottish_stv(profile: PreferenceProfile, draw_order: DrawOrder) -> Tal
 
 
 def _run_count(profile: PreferenceProfile, valid_ballots: _Ballots, tie_breaker: TieBreaker) -> Tally:
-    seats, valid = profile.election.seats, sum(number for _, number, _ in valid_ballots)
+    seats, valid = profile.ballot_set.seat_count, sum(number for _, number, _ in valid_ballots)
     quota = valid // (seats + 1) + 1
-    state = TransferCount(seats, valid, tie_breaker, set(profile.options))
-    votes: dict[int, VoteCount] = dict.fromkeys(profile.options, 0)
-    piles: dict[int, list[tuple[Tiers, int, VoteCount]]] = {option: [] for option in profile.options}
+    state = TransferCountState(seats, valid, tie_breaker, set(profile.active_option_indexes))
+    votes: dict[int, VoteCount] = dict.fromkeys(profile.active_option_indexes, 0)
+    piles: dict[int, list[tuple[RankingTiers, int, VoteCount]]] = {
+        option: [] for option in profile.active_option_indexes
+    }
     with_surplus: set[int] = set()  # Elected options whose surplus has not been transferred yet.
 
     def transfer(ballots: _Ballots) -> None:
         for tiers, number, value in ballots:
-            next_options = list_next_preferences(tiers, state.continuing)
+            next_options = list_next_preferences(tiers, state.continuing_options)
             if len(next_options) == 1:
                 votes[next_options[0]] += number * value
                 piles[next_options[0]].append((tiers, number, value))
 
     def end_round(action: RoundAction, transferred: tuple[int, ...]) -> None:
-        reached = [option for option in state.continuing if votes[option] >= quota]
+        reached = [option for option in state.continuing_options if votes[option] >= quota]
         elected = state.end_round(action, transferred, votes, reached, quota)
         with_surplus.update(option for option in elected if votes[option] > quota)
 
     transfer(valid_ballots)
     end_round(RoundAction.FIRST_PREFERENCES, ())
-    while state.vacant_seats:
+    while state.vacant_seat_count:
         if with_surplus:
             max_votes = max(votes[option] for option in with_surplus)
             option = state.break_tie(
@@ -88,7 +92,7 @@ def _run_count(profile: PreferenceProfile, valid_ballots: _Ballots, tie_breaker:
             share = Fraction(max_votes - quota) / max_votes
             transfer((tiers, number, _truncate(share * value)) for tiers, number, value in piles.pop(option))
             votes[option] = quota
-            end_round(RoundAction.SURPLUS, (option,))
+            end_round(RoundAction.TRANSFER_SURPLUS, (option,))
         else:
             excluded = state.exclude_lowest()
             for option in excluded:

@@ -24,10 +24,10 @@ class TieBreaker:
     """The tie-breaking state of one count, which records every tie."""
 
     draw_order: DrawOrder = ()
-    forced_choices: tuple[int, ...] = ()
+    forced_selections: tuple[int, ...] = ()
     """The options to select, in order, in the first ties that nothing else breaks."""
     ties: list[Tie] = field(default_factory=list)
-    unbroken: list[tuple[tuple[int, ...], int]] = field(default_factory=list)
+    unbroken_ties: list[tuple[tuple[int, ...], int]] = field(default_factory=list)
     """Each tie that nothing broke, with the option that was provisionally selected."""
 
     def break_tie(
@@ -50,22 +50,22 @@ class TieBreaker:
             select = max if subject is TieSubject.EXCLUSION else min
             selected, method = select(remaining, key=self.draw_order.index), TieBreakMethod.DRAW
         else:
-            index = len(self.unbroken)
+            index = len(self.unbroken_ties)
             selected, method = (
-                self.forced_choices[index] if index < len(self.forced_choices) else remaining[0],
+                self.forced_selections[index] if index < len(self.forced_selections) else remaining[0],
                 TieBreakMethod.UNBROKEN,
             )
-            self.unbroken.append((remaining, selected))
+            self.unbroken_ties.append((remaining, selected))
         self.ties.append(Tie(round, subject, between, selected, method))
         return selected
 
-    def list_alternatives(self) -> list[tuple[int, ...]]:
+    def list_alternative_selections(self) -> list[tuple[int, ...]]:
         """List the sequences of forced choices that break a provisionally resolved tie differently."""
-        selections = tuple(selected for _, selected in self.unbroken)
+        selections = tuple(selected for _, selected in self.unbroken_ties)
         return [
             (*selections[:index], other)
-            for index, (tied, _) in enumerate(self.unbroken)
-            if index >= len(self.forced_choices)
+            for index, (tied, _) in enumerate(self.unbroken_ties)
+            if index >= len(self.forced_selections)
             for other in tied
             if other != selections[index]
         ]
@@ -79,28 +79,38 @@ def count_with_tie_breaks(count: Callable[[TieBreaker], Tally], draw_order: Draw
     """
     first = TieBreaker(draw_order)
     tally = count(first)
-    possible = certain = frozenset(tally.winners)
-    pending, tried = first.list_alternatives(), 0
+    possible = certain = frozenset(tally.elected_and_tied_options)
+    pending, tried = first.list_alternative_selections(), 0
     while pending and tried < _MAX_RECOUNTS:
-        tie_breaker, tried = TieBreaker(forced_choices=pending.pop()), tried + 1
-        winners = frozenset(count(tie_breaker).winners)
+        tie_breaker, tried = TieBreaker(forced_selections=pending.pop()), tried + 1
+        winners = frozenset(count(tie_breaker).elected_and_tied_options)
         possible, certain = possible | winners, certain & winners
-        pending += tie_breaker.list_alternatives()
+        pending += tie_breaker.list_alternative_selections()
     if not pending and possible == certain:
         resolved = (
-            replace(tie, by=TieBreakMethod.IMMATERIAL) if tie.by is TieBreakMethod.UNBROKEN else tie
+            replace(tie, break_method=TieBreakMethod.IMMATERIAL)
+            if tie.break_method is TieBreakMethod.UNBROKEN
+            else tie
             for tie in first.ties
         )
         return replace(tally, ties=tuple(resolved))
     # The rounds are valid only up to the first unbroken tie.
-    *broken, unbroken_tie = first.ties[: [tie.by for tie in first.ties].index(TieBreakMethod.UNBROKEN) + 1]
+    *broken, unbroken_tie = first.ties[
+        : [tie.break_method for tie in first.ties].index(TieBreakMethod.UNBROKEN) + 1
+    ]
     rounds = [round_ for round_ in tally.rounds if isinstance(round_, TransferRound)][
-        : unbroken_tie.round - 1
+        : unbroken_tie.round_number - 1
     ]
     if pending:
-        certain = frozenset(option for round_ in rounds for option in round_.elected)
-        possible = frozenset(rounds[-1].votes)
-    elected = tuple(option for option in tally.winners if option in certain)
+        certain = frozenset(option for round_ in rounds for option in round_.elected_options)
+        possible = frozenset(rounds[-1].votes_by_option)
+    elected = tuple(option for option in tally.elected_and_tied_options if option in certain)
     tied = tuple(sorted(possible - certain))
-    reported_ties = (*broken, replace(unbroken_tie, taken=None))
-    return replace(tally, winners=elected + tied, tied=tied, ties=reported_ties, rounds=tuple(rounds))
+    reported_ties = (*broken, replace(unbroken_tie, selected_option=None))
+    return replace(
+        tally,
+        elected_and_tied_options=elected + tied,
+        tied_options=tied,
+        ties=reported_ties,
+        rounds=tuple(rounds),
+    )

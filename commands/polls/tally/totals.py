@@ -24,8 +24,8 @@ def count_approval_ballots(election: BallotSet, draw_order: DrawOrder) -> Tally:
     Raises:
         CommandError: There are no ballots, or some are neither approvals nor rankings.
     """
-    totals = dict.fromkeys(election.active_options, 0)
-    for ballot, weight in election.ballots.items():
+    totals = dict.fromkeys(election.active_option_indexes, 0)
+    for ballot, weight in election.ballot_counts.items():
         match ballot:
             case ApprovalBallot(options):
                 approved = {*options}
@@ -46,9 +46,9 @@ def count_score_ballots(election: BallotSet, draw_order: DrawOrder) -> Tally:
     Raises:
         CommandError: There are no ballots, or some are not score ballots.
     """
-    lowest, highest = election.count_options.scale
-    totals = dict.fromkeys(election.active_options, 0)
-    for ballot, weight in election.ballots.items():
+    lowest, highest = election.count_options.score_range
+    totals = dict.fromkeys(election.active_option_indexes, 0)
+    for ballot, weight in election.ballot_counts.items():
         if not isinstance(ballot, ScoreBallot):
             raise CommandError(
                 Text("This rule counts scores, which only a JSON file can hold. The ballots are none."),
@@ -64,7 +64,7 @@ def _elect_highest(
     election: BallotSet, totals: dict[int, int], max_score: int, draw_order: DrawOrder
 ) -> Tally:
     """Elect the options with the highest totals. `max_score` is the most that one ballot can give an option."""
-    ballots = sum(election.ballots.values())
+    ballots = sum(election.ballot_counts.values())
     if not ballots:
         raise make_no_ballots_error()
     ranking = tuple(
@@ -75,7 +75,7 @@ def _elect_highest(
     tied: tuple[int, ...] = ()
     ties: list[Tie] = []
     for tier in ranking:
-        vacant_seats = election.seats - len(winners)
+        vacant_seats = election.seat_count - len(winners)
         if len(tier) <= vacant_seats:
             winners += tier
         elif vacant_seats and draw_order:

@@ -6,7 +6,7 @@ from collections.abc import Collection
 from dataclasses import dataclass, field
 from types import MappingProxyType
 
-from commands.polls.tally.elections import PreferenceProfile, Tiers
+from commands.polls.tally.elections import PreferenceProfile, RankingTiers
 from commands.polls.tally.outcomes import (
     RoundAction,
     Tally,
@@ -19,21 +19,21 @@ from commands.polls.tally.ties import TieBreaker
 
 
 @dataclass(slots=True)
-class TransferCount:
+class TransferCountState:
     """The mutable state of a transferable vote count in progress."""
 
-    seats: int
-    ballots: int
+    seat_count: int
+    ballot_count: int
     tie_breaker: TieBreaker
-    continuing: set[int]
+    continuing_options: set[int]
     """The options that are neither elected nor excluded."""
-    elected: list[int] = field(default_factory=list)
+    elected_options: list[int] = field(default_factory=list)
     rounds: list[TransferRound] = field(default_factory=list)
 
     @property
-    def vacant_seats(self) -> int:
+    def vacant_seat_count(self) -> int:
         """The number of seats not yet filled."""
-        return self.seats - len(self.elected)
+        return self.seat_count - len(self.elected_options)
 
     def end_round(
         self,
@@ -49,18 +49,18 @@ class TransferCount:
         The options in `reached` are elected, as are all continuing options if there are enough seats for them.
         """
         elected = _sort_by_votes(reached, votes)
-        self.continuing.difference_update(elected)
-        if len(self.continuing) <= self.vacant_seats - len(elected):
-            elected += _sort_by_votes(self.continuing, votes)
-            self.continuing.clear()
-        self.elected += elected
+        self.continuing_options.difference_update(elected)
+        if len(self.continuing_options) <= self.vacant_seat_count - len(elected):
+            elected += _sort_by_votes(self.continuing_options, votes)
+            self.continuing_options.clear()
+        self.elected_options += elected
         self.rounds.append(
             TransferRound(
                 len(self.rounds) + 1,
                 action,
                 transferred,
                 {option: votes[option] for option in sorted(votes)},
-                self.ballots - sum(votes.values()),
+                self.ballot_count - sum(votes.values()),
                 quota,
                 elected,
                 transferred if action is RoundAction.EXCLUSION else (),
@@ -75,26 +75,27 @@ class TransferCount:
         Options within `tolerance` of it count as tied. Options with no votes transfer nothing, so they are
         excluded together if enough options remain to fill the seats.
         """
-        votes = self.rounds[-1].votes
-        excluded = tuple(option for option in sorted(self.continuing) if not votes[option])
-        if len(excluded) < 2 or len(self.continuing) - len(excluded) < self.vacant_seats:
-            limit = min(votes[option] for option in self.continuing) + tolerance
+        votes = self.rounds[-1].votes_by_option
+        excluded = tuple(option for option in sorted(self.continuing_options) if not votes[option])
+        if len(excluded) < 2 or len(self.continuing_options) - len(excluded) < self.vacant_seat_count:
+            limit = min(votes[option] for option in self.continuing_options) + tolerance
             excluded = (
                 self.break_tie(
-                    [option for option in self.continuing if votes[option] <= limit], TieSubject.EXCLUSION
+                    [option for option in self.continuing_options if votes[option] <= limit],
+                    TieSubject.EXCLUSION,
                 ),
             )
-        self.continuing.difference_update(excluded)
+        self.continuing_options.difference_update(excluded)
         return excluded
 
     def break_tie(self, tied: Collection[int], subject: TieSubject) -> int:
         """Select one of the tied options with `TieBreaker.break_tie`, using the earlier rounds of this count."""
-        earlier = [round_.votes for round_ in self.rounds[:-1]]
+        earlier = [round_.votes_by_option for round_ in self.rounds[:-1]]
         return self.tie_breaker.break_tie(len(self.rounds) + 1, tuple(tied), subject, earlier)
 
     def make_tally(self) -> Tally:
         """Return the tally of the rounds so far."""
-        return Tally(tuple(self.elected), tuple(self.rounds))
+        return Tally(tuple(self.elected_options), tuple(self.rounds))
 
 
 def _sort_by_votes(options: Collection[int], votes: VotesByOption) -> tuple[int, ...]:
@@ -102,7 +103,7 @@ def _sort_by_votes(options: Collection[int], votes: VotesByOption) -> tuple[int,
     return tuple(sorted(options, key=lambda option: (-votes[option], option)))
 
 
-def list_next_preferences(tiers: Tiers, continuing: Collection[int]) -> tuple[int, ...]:
+def list_next_preferences(tiers: RankingTiers, continuing: Collection[int]) -> tuple[int, ...]:
     """List a ballot's highest-ranked continuing options: several if ranked equally, none if it is exhausted."""
     for tier in tiers:
         if options := tuple(option for option in tier if option in continuing):
@@ -113,5 +114,10 @@ def list_next_preferences(tiers: Tiers, continuing: Collection[int]) -> tuple[in
 def make_uncontested_tally(profile: PreferenceProfile) -> Tally:
     """Return a tally that elects every option, for an election with no more options than seats."""
     return Tally(
-        profile.options, (TransferRound(1, RoundAction.LAST_SEATS, (), {}, 0, elected=profile.options),)
+        profile.active_option_indexes,
+        (
+            TransferRound(
+                1, RoundAction.FILL_REMAINING_SEATS, (), {}, 0, elected_options=profile.active_option_indexes
+            ),
+        ),
     )

@@ -30,11 +30,11 @@ def _iter_summary_fields(election: BallotSet, rule: str) -> Iterator[tuple[LazyT
     if election.title:
         yield Text("Title"), Text("{title}", title=election.title)
     yield Text("Rule"), Text("{rule}", rule=Code(rule))
-    yield Text("Ballots"), Text("{number}", number=sum(election.ballots.values()))
-    yield Text("Options"), Text("{number}", number=len(election.options))
-    yield Text("Seats"), Text("{number}", number=election.seats)
-    if election.withdrawn:
-        yield Text("Withdrawn"), election.format_options(*sorted(election.withdrawn))
+    yield Text("Ballots"), Text("{number}", number=sum(election.ballot_counts.values()))
+    yield Text("Options"), Text("{number}", number=len(election.option_names))
+    yield Text("Seats"), Text("{number}", number=election.seat_count)
+    if election.withdrawn_indexes:
+        yield Text("Withdrawn"), election.format_options(*sorted(election.withdrawn_indexes))
 
 
 def _render_ranking(election: BallotSet, tally: Tally) -> Iterator[Block]:
@@ -54,18 +54,20 @@ def _render_ranking(election: BallotSet, tally: Tally) -> Iterator[Block]:
 
 def _format_tie(election: BallotSet, tie: Tie) -> LazyText:
     """Describe a tie and how it was broken."""
-    tied = election.format_options(*tie.between)
+    tied = election.format_options(*tie.tied_options)
     description = {
         TieSubject.SEAT: Text("{tied} tied for a seat.", tied=tied),
-        TieSubject.EXCLUSION: Text("Round {n}: {tied} tied for being excluded.", n=tie.round, tied=tied),
-        TieSubject.SURPLUS: Text(
-            "Round {n}: {tied} tied for whose surplus passes on first.", n=tie.round, tied=tied
+        TieSubject.EXCLUSION: Text(
+            "Round {n}: {tied} tied for being excluded.", n=tie.round_number, tied=tied
         ),
-    }[tie.over]
-    if tie.taken is None:
+        TieSubject.SURPLUS: Text(
+            "Round {n}: {tied} tied for whose surplus passes on first.", n=tie.round_number, tied=tied
+        ),
+    }[tie.subject]
+    if tie.selected_option is None:
         return Text("{what} Nothing breaks this tie.", what=description)
-    selected = election.format_options(tie.taken)
-    match tie.by:
+    selected = election.format_options(tie.selected_option)
+    match tie.break_method:
         case TieBreakMethod.EARLIER_ROUNDS:
             return Text(
                 "{what} The earlier rounds told them apart: it was {taken}.", what=description, taken=selected
@@ -83,10 +85,10 @@ def _format_tie(election: BallotSet, tie: Tie) -> LazyText:
 
 
 def _iter_result_lines(election: BallotSet, rule: str, tally: Tally) -> Iterator[LazyText]:
-    if tally.carried is not None:
-        yield Text("Carried.") if tally.carried else Text("Not carried.")
+    if tally.is_motion_carried is not None:
+        yield Text("Carried.") if tally.is_motion_carried else Text("Not carried.")
         return
-    elected = [option for option in tally.winners if option not in tally.tied]
+    elected = [option for option in tally.elected_and_tied_options if option not in tally.tied_options]
     if elected:
         yield Plural(
             "Elected: {options}.",
@@ -94,13 +96,13 @@ def _iter_result_lines(election: BallotSet, rule: str, tally: Tally) -> Iterator
             n=len(elected),
             options=election.format_options(*elected),
         )
-    if not tally.tied:
+    if not tally.tied_options:
         return
     yield Plural(
         "Not decided: {tied} tie for {n} seat.",
         "Not decided: {tied} tie for {n} seats.",
-        n=min(election.seats, len(election.active_options)) - len(elected),
-        tied=election.format_options(*tally.tied),
+        n=min(election.seat_count, len(election.active_option_indexes)) - len(elected),
+        tied=election.format_options(*tally.tied_options),
     )
     if rule == "debian":
         yield Text(

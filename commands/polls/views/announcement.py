@@ -11,7 +11,7 @@ from bot.blocks import Block, ButtonRow, Paragraph, StatusLine
 from bot.i18n import LazyText, Link, Plural, RelativeTime, Text, verbatim_text
 from commands.polls.models import PollOutcome
 from commands.polls.rules.poll_rules import load_rules
-from commands.polls.views.card import SILENCE_NOTICE
+from commands.polls.views.card import SILENCE_IS_ASSENT_NOTICE
 from commands.polls.views.labels import join_sentences, make_poll_button
 from storage.polls.polls import Poll
 
@@ -21,7 +21,7 @@ class OutcomeAnnouncement(NamedTuple):
 
     poll: Poll
     outcome: PollOutcome
-    card: MessageRef | None
+    card_ref: MessageRef | None
 
 
 def render_chat_announcement(announcements: Sequence[OutcomeAnnouncement]) -> tuple[Block, ...]:
@@ -29,11 +29,11 @@ def render_chat_announcement(announcements: Sequence[OutcomeAnnouncement]) -> tu
     return tuple(map(_render_outcome_line, announcements))
 
 
-def render_list_announcement(announcements: Sequence[OutcomeAnnouncement]) -> Iterator[Block]:
+def render_mailing_list_announcement(announcements: Sequence[OutcomeAnnouncement]) -> Iterator[Block]:
     """Render outcomes in full for a mailing list, where there is no card to update."""
     for poll, outcome, _ in announcements:
         yield _render_outcome_line(OutcomeAnnouncement(poll, outcome, None))
-        if not outcome.is_self_contained:
+        if not outcome.is_label_self_contained:
             yield Paragraph(outcome.explanation)
         if outcome.rationale:
             yield outcome.rationale
@@ -56,7 +56,7 @@ def format_outcome_notification(announcements: Sequence[OutcomeAnnouncement]) ->
 
 def _render_outcome_line(announcement: OutcomeAnnouncement) -> StatusLine:
     poll, outcome, card = announcement
-    if outcome.is_self_contained:
+    if outcome.is_label_self_contained:
         card_link = (Text("{question}", question=Link(poll.short_id, card)),) if card else ()
         return replace(outcome.status_line, text=join_sentences(outcome.explanation, *card_link))
     return StatusLine(Text("{word}:", word=outcome.label), _format_linked_title(poll, card), outcome.tone)
@@ -67,7 +67,11 @@ def render_channel_reminder(poll: Poll, card: MessageRef | None) -> tuple[Block,
     closes = StatusLine(
         Text("Closes {closes}:", closes=RelativeTime(poll.closes_at)), _format_linked_title(poll, card)
     )
-    return (closes, Paragraph(SILENCE_NOTICE)) if load_rules(poll.rules).silence_is_assent else (closes,)
+    return (
+        (closes, Paragraph(SILENCE_IS_ASSENT_NOTICE))
+        if load_rules(poll.rules).silence_is_assent
+        else (closes,)
+    )
 
 
 def _format_linked_title(poll: Poll, card: MessageRef | None) -> LazyText:

@@ -18,7 +18,7 @@ from bot.blocks import (
     Tone,
     make_select,
 )
-from bot.framework.buttons import make_inverse_buttons
+from bot.framework.buttons import make_inverse_command_buttons
 from bot.i18n import (
     Bold,
     Code,
@@ -32,10 +32,10 @@ from bot.i18n import (
     join_and,
     verbatim_text,
 )
-from bot.i18n.input_words import compile_localized, matches_text
+from bot.i18n.input_words import compile_localized, matches_any_translation
 from bot.i18n.translated import combine_translations, list_text_versions
 from bot.rendering import phrases
-from bot.rendering.phrases import end_sentence, format_overflow_count, join_lines
+from bot.rendering.phrases import ensure_full_stop, format_overflow_count, join_lines
 from bot.rendering.role_labels import capitalize_first
 from bot.rendering.truncation import truncate_text
 from commands.polls.models import PollDetails
@@ -65,7 +65,7 @@ MAX_NAMED_STAKEHOLDERS = 2
 _DETAILS_LABEL = Text("Details")
 _LIST_SEPARATOR = r",\s|\s(?:{and}|&)\s"
 """A separator that makes one option look like several, as in "Paris, France"."""
-SILENCE_NOTICE = Text("If you do not reply, you count as agreeing.")
+SILENCE_IS_ASSENT_NOTICE = Text("If you do not reply, you count as agreeing.")
 BALLOT_FORM_PROMPTS = {
     VotingMethod.APPROVAL: (Text("You can choose more than one."), Text("Choose answers")),
     VotingMethod.RANKED: (Text("Put the answers in your order."), Text("Rank answers")),
@@ -76,7 +76,7 @@ BALLOT_FORM_PROMPTS = {
 """For each method that needs a ballot form, the instruction and the label of the button that opens it."""
 VISIBILITY_NOTICES = {
     VoteVisibility.OPEN: Text("Names are shown at once."),
-    VoteVisibility.AFTER: Text("Names are shown after it closes."),
+    VoteVisibility.AFTER_CLOSE: Text("Names are shown after it closes."),
     VoteVisibility.SECRET: Text("Secret ballot: nobody in the group can see your vote."),
 }
 
@@ -92,7 +92,7 @@ def render_card(details: PollDetails) -> tuple[Block, ...]:
         )
         breakdown = (
             render_stakeholder_breakdown(details)
-            if details.rules.group_threshold and _do_stakeholders_disagree(details)
+            if details.rules.stakeholder_threshold and _do_stakeholders_disagree(details)
             else ()
         )
         return (
@@ -115,7 +115,7 @@ def render_card(details: PollDetails) -> tuple[Block, ...]:
     )
 
 
-def render_list_card(details: PollDetails, poll_items: Iterable[Poll]) -> tuple[Block, ...]:
+def render_mailing_list_card(details: PollDetails, poll_items: Iterable[Poll]) -> tuple[Block, ...]:
     """Render a poll for a mailing list. Emails cannot be edited, so it has only facts that stay true."""
     poll = details.poll
     background = [Paragraph(verbatim_text(poll.text))] if poll.text else []
@@ -125,7 +125,7 @@ def render_list_card(details: PollDetails, poll_items: Iterable[Poll]) -> tuple[
         background.append(Paragraph(phrases.join_lines(*item_titles)))
     lines: list[LazyText] = [Text("Closes {closes}.", closes=poll.closes_at)]
     if details.rules.silence_is_assent:
-        lines.append(SILENCE_NOTICE)
+        lines.append(SILENCE_IS_ASSENT_NOTICE)
     if poll.method == VotingMethod.NOMINATIONS:
         lines.append(elections.VOTE_FOLLOWS_NOTICE)
     details_row = ButtonRow((make_poll_button(poll, _DETAILS_LABEL, "poll show"),))
@@ -138,7 +138,7 @@ def render_list_card(details: PollDetails, poll_items: Iterable[Poll]) -> tuple[
     )
 
 
-def format_list_subject(poll: Poll) -> LazyText:
+def format_mailing_list_subject(poll: Poll) -> LazyText:
     """Format the subject of the email that announces a poll on a mailing list."""
     if poll.method == VotingMethod.NOMINATIONS:
         return elections.format_nomination_notification(poll)
@@ -151,31 +151,31 @@ def format_card_notification(poll: Poll) -> LazyText:
     if load_rules(poll.rules).silence_is_assent:
         return Text(
             "{question} If you do not reply, you count as agreeing. Until {closes}.",
-            question=end_sentence(poll.question),
+            question=ensure_full_stop(poll.question),
             closes=until,
         )
-    return Text("{question} Vote by {closes}.", question=end_sentence(poll.question), closes=until)
+    return Text("{question} Vote by {closes}.", question=ensure_full_stop(poll.question), closes=until)
 
 
 def _render_notices(details: PollDetails) -> Iterable[Block]:
     """Render the notices that could affect how someone votes."""
     poll = details.poll
     sentences: list[LazyText] = [items.format_item_count(poll)] if poll.item_count else []
-    if poll.item_count and details.objections.open_ids:
-        sentences.append(items.format_objected_items(details.objections.blocked_items))
+    if poll.item_count and details.objection_summary.open_short_ids:
+        sentences.append(items.format_objected_items(details.objection_summary.blocked_item_numbers))
     if details.rules.silence_is_assent:
-        sentences.append(Text("{silence}", silence=Bold(SILENCE_NOTICE)))
+        sentences.append(Text("{silence}", silence=Bold(SILENCE_IS_ASSENT_NOTICE)))
     elif poll.method == VotingMethod.HUM:
         sentences.append(BALLOT_FORM_PROMPTS[VotingMethod.HUM][0])
-    elif details.rules.confirms:
+    elif details.rules.is_uncontested_election:
         sentences.append(elections.APPROVE_EACH_NOTICE)
-    elif _can_objection_block(details) and not (poll.item_count or details.objections.open_ids):
+    elif _can_objection_block(details) and not (poll.item_count or details.objection_summary.open_short_ids):
         sentences.append(Text("Passes if nobody objects."))
     sentences += elections.format_withdrawn_candidates(details.candidates)
     if sentences:
         yield Paragraph(labels.join_sentences(*sentences))
-    if details.previous_outcome is not None:
-        yield Paragraph(Text("Last time: {answers}", answers=details.previous_outcome.explanation))
+    if details.previous_round_outcome is not None:
+        yield Paragraph(Text("Last time: {answers}", answers=details.previous_round_outcome.explanation))
     yield from edits.render_edit_notices(details.changes)
     if restart_times := [
         change.created_at for change in details.changes if change.kind == PollChangeKind.RENEWED
@@ -187,9 +187,11 @@ def _render_notices(details: PollDetails) -> Iterable[Block]:
 
 def _format_missing_stakeholders(details: PollDetails) -> Iterator[LazyText]:
     """Name the stakeholder groups without a vote, if each group must agree and voting has begun."""
-    if not (details.rules.group_threshold and details.vote_count):
+    if not (details.rules.stakeholder_threshold and details.vote_count):
         return
-    groups = [size.stakeholder for size in details.roll if size.stakeholder and size.seats]
+    groups = [
+        size.stakeholder_name for size in details.roll_sizes if size.stakeholder_name and size.eligible_count
+    ]
     missing = [name for name in groups if not details.votes_by_stakeholder.get(name)]
     if len(missing) > MAX_NAMED_STAKEHOLDERS:
         yield Text(
@@ -201,7 +203,11 @@ def _format_missing_stakeholders(details: PollDetails) -> Iterator[LazyText]:
 
 def _format_progress(details: PollDetails) -> LazyText:
     closes, rules = RelativeTime(details.poll.closes_at), details.rules
-    voted, eligible, open_objections = details.vote_count, details.eligible_count, details.objections.open_ids
+    voted, eligible, open_objections = (
+        details.vote_count,
+        details.eligible_count,
+        details.objection_summary.open_short_ids,
+    )
     if open_objections and any(change.kind == PollChangeKind.POSTPONED for change in details.changes):
         return Text("Closes {closes}, later than planned: there is a new objection.", closes=closes)
     until = Text("Closes {closes}.", closes=closes)
@@ -224,11 +230,13 @@ def _format_progress(details: PollDetails) -> LazyText:
 
 
 def _render_latest_objection(details: PollDetails) -> Iterable[Block]:
-    latest, count = details.objections.latest_open, len(details.objections.open_ids)
+    latest, count = details.objection_summary.latest_open, len(details.objection_summary.open_short_ids)
     if latest is None or details.poll.item_count:
         return
     reason, author = _format_excerpt(latest.text), labels.format_objection_author(latest)
-    supporter_count = sum(supporter.objection_id == latest.id for supporter in details.objections.supporters)
+    supporter_count = sum(
+        supporter.objection_id == latest.id for supporter in details.objection_summary.supporters
+    )
     if count > 1:
         label: LazyText = Plural("{n} objection is open.", "{n} objections are open.", n=count)
         reason = Text("The latest, from {who}: {reason}", who=author, reason=reason)
@@ -253,7 +261,10 @@ def _render_latest_objection(details: PollDetails) -> Iterable[Block]:
 
 def _can_objection_block(details: PollDetails) -> bool:
     """Return whether a single open objection prevents the poll from passing."""
-    return OBJECT in details.rules.method.traits.blocking and not details.rules.declared
+    return (
+        OBJECT in details.rules.method.traits.blocking_choices
+        and not details.rules.is_determined_by_facilitator
+    )
 
 
 def _format_excerpt(reason: str) -> LazyText:
@@ -277,7 +288,7 @@ def render_vote_controls(poll: PollBase, *, extra_buttons: tuple[Button, ...] = 
             _make_choice_select(poll, Text("Choose your position"), choices),
             *_render_button_row(extra_buttons),
         )
-    if method.has_options:
+    if method.has_custom_options:
         choices = choices[: len(poll.options)]
         if not _can_use_buttons(poll):
             return (
@@ -299,7 +310,9 @@ def _render_button_row(buttons: tuple[Button, ...]) -> tuple[Block, ...]:
 
 def _make_choice_select(poll: PollBase, label: LazyText, choices: Sequence[str]) -> Select:
     options = ((labels.format_button_label(poll.options, choice), choice) for choice in choices)
-    return make_select(label, "poll vote", poll.group_id, "choice", options, poll=poll.key, read=poll.digest)
+    return make_select(
+        label, "poll vote", poll.group_id, "choice", options, poll=poll.key, read=poll.current_text_digest
+    )
 
 
 def _render_options(poll: Poll) -> tuple[Block, ...]:
@@ -307,7 +320,7 @@ def _render_options(poll: Poll) -> tuple[Block, ...]:
     method = VotingMethod(poll.method)
     if (
         poll.item_count
-        or not method.has_options
+        or not method.has_custom_options
         or (method is VotingMethod.CHOICE and _can_use_buttons(poll))
     ):
         return ()
@@ -330,7 +343,7 @@ def _has_separator_in_option(poll: Poll) -> bool:
 def _can_use_buttons(poll: PollBase) -> bool:
     """Return whether the options are few and short, and none is labelled like the Details button."""
     return len(poll.options) <= MAX_OPTION_BUTTONS and not any(
-        len(label) > MAX_BUTTON_LABEL_LENGTH or matches_text(label, _DETAILS_LABEL.source)
+        len(label) > MAX_BUTTON_LABEL_LENGTH or matches_any_translation(label, _DETAILS_LABEL.source)
         for option in poll.options
         for label in list_text_versions(option)
     )
@@ -341,7 +354,7 @@ def _render_footer(details: PollDetails, *leading: LazyText) -> Footnote:
     poll = details.poll
     sentences = [*leading, *_format_binding_notice(details)]
     if (
-        poll.visibility != VoteVisibility.AFTER
+        poll.visibility != VoteVisibility.AFTER_CLOSE
     ):  # The default needs no notice: the vote confirmation mentions it.
         sentences.append(VISIBILITY_NOTICES[VoteVisibility(poll.visibility)])
     sentences.append(
@@ -349,12 +362,12 @@ def _render_footer(details: PollDetails, *leading: LazyText) -> Footnote:
         if poll.meeting_short_id
         else labels.format_proposer(details.proposer_name)
     )
-    if details.is_translated:
+    if details.shows_translation:
         sentences.append(Text("Translated from: “{question}”", question=str(poll.question)))
     return Footnote(
         labels.join_sentences(*sentences),
         poll.short_id,
-        Tone.WARNING if details.objections.open_ids else Tone.OPEN,
+        Tone.WARNING if details.objection_summary.open_short_ids else Tone.OPEN,
     )
 
 
@@ -367,11 +380,11 @@ def _format_binding_notice(details: PollDetails) -> tuple[LazyText, ...]:
         return (Text("If it passes, it is done at once."),)
     if (
         poll.method in (VotingMethod.HUM, VotingMethod.AVAILABILITY, VotingMethod.NOMINATIONS)
-        or poll.binding == details.is_binding_by_default
+        or poll.is_binding == details.is_binding_by_default
         or poll.is_check_in
     ):
         return ()
-    return (Text("Binding."),) if poll.binding else (Text("Advisory."),)
+    return (Text("Binding."),) if poll.is_binding else (Text("Advisory."),)
 
 
 # Ended polls
@@ -385,8 +398,12 @@ def _do_stakeholders_disagree(details: PollDetails) -> bool:
     poll_result = details.result
     if poll_result is None or details.poll.state != PollStatus.CLOSED:
         return False
-    rows = (row for row in (*poll_result.lines, poll_result.merged) if row and not row.withheld)
-    return {True, False} <= {row.enough for row in rows}
+    rows = (
+        row
+        for row in (*poll_result.stakeholder_rows, poll_result.merged_small_groups_row)
+        if row and not row.is_withheld
+    )
+    return {True, False} <= {row.meets_threshold for row in rows}
 
 
 def render_stakeholder_breakdown(details: PollDetails) -> tuple[Block, ...]:
@@ -400,29 +417,29 @@ def render_stakeholder_breakdown(details: PollDetails) -> tuple[Block, ...]:
         return ()
     if poll_result.method.traits.ballot_type in (BallotType.RATINGS, BallotType.RANKING):
         return ()
-    voted_rows = [row for row in poll_result.lines if row.voted]
-    if not any(row.stakeholder for row in voted_rows):
+    voted_rows = [row for row in poll_result.stakeholder_rows if row.voted_count]
+    if not any(row.stakeholder_name for row in voted_rows):
         return ()
     labeled_rows: list[tuple[LazyText, ResultRow]] = [
-        (labels.format_stakeholder(capitalize_first(row.stakeholder or "")), row)
+        (labels.format_stakeholder(capitalize_first(row.stakeholder_name or "")), row)
         for row in voted_rows
-        if not row.withheld
+        if not row.is_withheld
     ]
-    if poll_result.merged and labeled_rows:
-        first, *others = (row.stakeholder or "" for row in voted_rows if row.withheld)
+    if poll_result.merged_small_groups_row and labeled_rows:
+        first, *others = (row.stakeholder_name or "" for row in voted_rows if row.is_withheld)
         small_groups = join_and(*map(labels.format_stakeholder, (capitalize_first(first), *others)))
-        labeled_rows.append((Text("{groups}", groups=small_groups), poll_result.merged))
+        labeled_rows.append((Text("{groups}", groups=small_groups), poll_result.merged_small_groups_row))
     if not labeled_rows:
         return ()
     choices = labels.sort_choices_by_side(
-        (choice for choice, _ in labeled_rows[0][1].counts), poll_result.method
+        (choice for choice, _ in labeled_rows[0][1].totals_by_choice), poll_result.method
     )
     legend = tuple(labels.format_count_label(options, choice) for choice in choices)
     return (
         Breakdown(
             legend,
             tuple((name, tuple(map(row.count, choices))) for name, row in labeled_rows),
-            tuple(row.voters for _, row in labeled_rows),
+            tuple(row.eligible_count for _, row in labeled_rows),
             labels.count_neutral_choices(choices),
         ),
     )
@@ -431,7 +448,11 @@ def render_stakeholder_breakdown(details: PollDetails) -> tuple[Block, ...]:
 def _render_ended_footer(details: PollDetails) -> Footnote:
     """Render the turnout, or the date if there is no count or the outcome already gives the turnout."""
     poll, poll_result = details.poll, details.result
-    if poll.state == PollStatus.WITHDRAWN or poll_result is None or result.is_turnout_in_reason(poll_result):
+    if (
+        poll.state == PollStatus.WITHDRAWN
+        or poll_result is None
+        or result.does_explanation_state_turnout(poll_result)
+    ):
         return Footnote(Text("{day}.", day=ShortDay(poll.ended_at or poll.closes_at)), poll.short_id)
     return Footnote(
         Text("{voted} of {seats} voted.", voted=details.vote_count, seats=details.eligible_count),
@@ -470,7 +491,7 @@ def render_poll_posted(
             closes=ShortDateTime(poll.closes_at),
         )
     sentences = [schedule]
-    undo = make_inverse_buttons("poll withdraw", ("group", str(poll.group_id)), ("poll", poll.key))
+    undo = make_inverse_command_buttons("poll withdraw", ("group", str(poll.group_id)), ("poll", poll.key))
     buttons = [*undo] if poll.purpose else [*undo, edit]
     if recurrence is not None:
         sentences.append(Text("It comes again {rhythm}.", rhythm=recurrence))
@@ -486,9 +507,9 @@ def render_poll_posted(
     sentences += format_early_slot_warning(poll, poll.closes_at)
     if reduced_quorum_at is not None:
         rules, day = load_rules(poll.rules), ShortDay(reduced_quorum_at)
-        full_quorum = Text("{n} must vote, because it is short.", n=rules.turnout)
-        reduced_quorum = Text("From {day} on, {n} are enough.", n=rules.few, day=day)
-        if rules.few == 1:
+        full_quorum = Text("{n} must vote, because it is short.", n=rules.decision_quorum)
+        reduced_quorum = Text("From {day} on, {n} are enough.", n=rules.reduced_decision_quorum, day=day)
+        if rules.reduced_decision_quorum == 1:
             reduced_quorum = Text("From {day} on, one besides you is enough.", day=day)
         sentences += labels.join_sentences(sentences.pop(), full_quorum), reduced_quorum
         until = f"{reduced_quorum_at:%Y-%m-%dT%H:%MZ}"

@@ -20,12 +20,12 @@ from commands.polls.models import PollDetails
 from commands.polls.rules.methods import ABSTAIN, OBJECT, VotingMethod
 from commands.polls.rules.options import ChoiceErrorCode, InvalidChoiceError
 from commands.polls.rules.rankings import parse_tiers
-from commands.polls.rules.scores import ALL_LOWEST
+from commands.polls.rules.scores import ALL_LOWEST_RATINGS_CHOICE
 from commands.polls.views import draws, labels
 from commands.polls.views.card import BALLOT_FORM_PROMPTS, format_early_slot_warning, render_vote_controls
 from commands.polls.views.labels import make_poll_button
 from storage.members.role_mappings import RoleMapping
-from storage.polls.polls import Poll, PollBase, SharedPoll
+from storage.polls.polls import Poll, PollBase, ReaderIndependentPoll
 from storage.polls.states import VoteVisibility
 
 _RANKS_PER_FORM = 5
@@ -39,7 +39,7 @@ _MAX_STAKEHOLDER_BUTTONS = 4
 
 @lru_cache(maxsize=256)  # Everyone who casts the same vote gets the same reply.
 def make_vote_reply(
-    poll: SharedPoll,
+    poll: ReaderIndependentPoll,
     choice: str,
     previous_choice: str,
     reason: str = "",
@@ -69,7 +69,7 @@ def make_vote_reply(
     lines = [
         labels.join_sentences(
             _format_vote_confirmation(poll, choice, previous_choice, stakeholder),
-            *labels.format_names_notice(poll, bool(previous_choice)),
+            *labels.format_names_shown_later_notice(poll, bool(previous_choice)),
         )
     ]
     if duplicate:
@@ -156,7 +156,7 @@ def _format_vote_confirmation(
 
 def format_vote(poll: PollBase, choice: str) -> LazyText:
     """Format a stored choice for its voter: "yes", "1. Nairobi 2. Geneva", "Access 5 and Prices 3"."""
-    if choice == ALL_LOWEST and poll.method == VotingMethod.AVAILABILITY:
+    if choice == ALL_LOWEST_RATINGS_CHOICE and poll.method == VotingMethod.AVAILABILITY:
         return Text("none suits you")
     if poll.method != VotingMethod.RANKED or choice == ABSTAIN or ">" not in choice:
         return labels.format_choice(poll.options, choice)
@@ -260,7 +260,7 @@ def _format_changed_notice(poll: Poll) -> LazyText:
 
 def explain_invalid_choice(poll: Poll, error: InvalidChoiceError) -> LazyText:
     """Explain why a text is not a vote. For a secret ballot the text is not repeated."""
-    candidates = labels.format_valid_inputs(poll.options, error.candidates)
+    candidates = labels.format_valid_inputs(poll.options, error.possible_choices)
     match error.code:
         case ChoiceErrorCode.AMBIGUOUS:
             return Text("This could mean {candidates}. Which one?", candidates=candidates)
@@ -273,10 +273,10 @@ def explain_invalid_choice(poll: Poll, error: InvalidChoiceError) -> LazyText:
         case ChoiceErrorCode.EMPTY | ChoiceErrorCode.UNKNOWN:
             pass
     text = Text("This is not an answer here. Choose from {candidates}.", candidates=candidates)
-    return quote_invalid_vote(poll, error.text, text)
+    return prepend_typed_vote(poll, error.text, text)
 
 
-def quote_invalid_vote(poll: Poll, raw: str, explanation: LazyText) -> LazyText:
+def prepend_typed_vote(poll: Poll, raw: str, explanation: LazyText) -> LazyText:
     """Put what was typed in front of an explanation, unless the poll is secret."""
     if poll.visibility == VoteVisibility.SECRET or not raw.strip():
         return explanation
@@ -301,7 +301,7 @@ def render_poll_canceled(
     """
     if is_undone:
         return (StatusLine(Text("Undone:"), verbatim_text(poll.question)),)
-    undo = buttons.make_inverse_buttons(
+    undo = buttons.make_inverse_command_buttons(
         "poll reopen", *labels.make_poll_button(poll, Text("Undo"), "poll reopen").values
     )
     confirmation = StatusLine(Text("Cancelled:"), verbatim_text(poll.question)), *render_saved_reason(reason)

@@ -25,7 +25,11 @@ def format_caller_voting_status(caller_vote: CallerVote) -> LazyText | None:
         return Text(
             "You are away, so {name} votes for you. You can still vote.", name=caller_vote.alternate_name
         )
-    return Text("You vote for {name}.", name=caller_vote.alternate_for) if caller_vote.alternate_for else None
+    return (
+        Text("You vote for {name}.", name=caller_vote.represented_member_name)
+        if caller_vote.represented_member_name
+        else None
+    )
 
 
 def render_conflict_summary(details: PollDetails) -> Iterable[Block]:
@@ -35,9 +39,9 @@ def render_conflict_summary(details: PollDetails) -> Iterable[Block]:
         sentences.append(Plural("{n} person gave up their vote.", "{n} people gave up their vote.", n=n))
     if n := details.departure_count:
         sentences.append(Plural("{n} member left during the vote.", "{n} members left during the vote.", n=n))
-    if n := details.interest_count:
+    if n := details.declared_interest_count:
         sentences.append(Plural("{n} person declared an interest.", "{n} people declared an interest.", n=n))
-    for giver, taker in details.reassignments:
+    for giver, taker in details.reassignment_names:
         sentences.append(Text("{giver} handed it over to {taker}.", giver=giver, taker=taker))
     if sentences:
         yield Paragraph(labels.join_sentences(*sentences))
@@ -54,9 +58,9 @@ def format_voter_name(voter: RollMember, alternate_for: str, has_interest: bool)
     notes: list[LazyText] = []
     if voter.exclusion == ExclusionReason.RECUSED:
         notes.append(Text("gave up the vote"))
-    elif voter.exclusion in (ExclusionReason.GONE, ExclusionReason.LEFT):
+    elif voter.exclusion in (ExclusionReason.LEFT_UNCOUNTED, ExclusionReason.LEFT_STILL_COUNTED):
         notes.append(Text("left the channel"))
-    elif not voter.available:
+    elif not voter.is_available:
         notes.append(Text("away"))
     if alternate_for:
         notes.append(Text("for {name}", name=alternate_for))

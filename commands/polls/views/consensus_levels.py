@@ -30,7 +30,7 @@ def format_consensus_level(outcome: str) -> LazyText:
     return _LEVEL_NAMES.get(outcome) or verbatim_text(capitalize_first(outcome))
 
 
-def get_level_translations(outcome: str) -> frozenset[str]:
+def get_lowercase_level_translations(outcome: str) -> frozenset[str]:
     """Return a level's lower-case names in all supported languages. The set is empty for a custom level."""
     name = _LEVEL_NAMES.get(outcome)
     return get_folded_translations(name.source) if name else frozenset()

@@ -17,11 +17,11 @@ from bot.blocks import (
     StatusLine,
     Tone,
 )
-from bot.framework.buttons import make_command_menu, make_form_link, make_inverse_buttons
+from bot.framework.buttons import make_command_menu, make_form_link, make_inverse_command_buttons
 from bot.framework.feature import RelatedDetails
 from bot.i18n import Bold, LazyText, Plural, RelativeTime, ShortDateTime, Text, verbatim_text
 from bot.models.members import Group
-from bot.rendering.phrases import end_sentence, join_lines, name_or_erased
+from bot.rendering.phrases import ensure_full_stop, join_lines, name_or_erased
 from commands.polls.models import PollDetails
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.views import elections, labels, open_letter
@@ -38,7 +38,7 @@ def render_consultation_card(details: PollDetails, page_url: str) -> tuple[Block
     poll, comment_counts = details.poll, details.comment_counts
     read_buttons = (
         (make_poll_button(poll, Text("Read comments"), "objection list"),)
-        if comment_counts and comment_counts.comments
+        if comment_counts and comment_counts.comment_count
         else ()
     )
     buttons = ButtonRow(
@@ -66,7 +66,7 @@ def format_consultation_notification(poll: Poll) -> LazyText:
     """Format the push notification that invites comments, signatures or nominations."""
     if poll.method == VotingMethod.NOMINATIONS:
         return elections.format_nomination_notification(poll)
-    question, closes = end_sentence(poll.question), RelativeTime(poll.closes_at)
+    question, closes = ensure_full_stop(poll.question), RelativeTime(poll.closes_at)
     if _is_letter(poll):
         return Text("{question} Sign by {closes}.", question=question, closes=closes)
     return Text("{question} Comment by {closes}.", question=question, closes=closes)
@@ -124,14 +124,14 @@ def _format_response_count(details: PollDetails) -> tuple[LazyText, ...]:
         return (elections.VOTE_FOLLOWS_NOTICE,)
     if details.signature_counts is not None:
         return (open_letter.format_signature_count(details.signature_counts),)
-    if comment_counts is None or not comment_counts.comments:
+    if comment_counts is None or not comment_counts.comment_count:
         return ()
     return (
         Plural(
             "{n} comment, {answered} answered.",
             "{n} comments, {answered} answered.",
-            n=comment_counts.comments,
-            answered=comment_counts.answered,
+            n=comment_counts.comment_count,
+            answered=comment_counts.answered_count,
         ),
     )
 
@@ -196,12 +196,12 @@ def _render_item(item: Poll, group: Group | None) -> Paragraph:
 
 def _render_positions(comment_counts: CommentCounts) -> Iterable[Block]:
     """Render how many comments take each position, with a note that comments are not votes."""
-    if not comment_counts.good + comment_counts.changes + comment_counts.not_good:
+    if not comment_counts.good_count + comment_counts.needs_changes_count + comment_counts.not_good_count:
         return
     rows = (
-        (Text("Good as it is"), comment_counts.good),
-        (Text("Good with changes"), comment_counts.changes),
-        (Text("Not good"), comment_counts.not_good),
+        (Text("Good as it is"), comment_counts.good_count),
+        (Text("Good with changes"), comment_counts.needs_changes_count),
+        (Text("Not good"), comment_counts.not_good_count),
     )
     yield Breakdown((Text("comments"),), tuple((label, (number,)) for label, number in rows))
     yield Paragraph(Text("Comments are not votes."))
@@ -214,6 +214,6 @@ def render_consultation_posted(poll: Poll) -> tuple[Block, ...]:
         until = _format_opening_time(poll)
     elif _is_letter(poll):
         until = Text("Everybody can sign until {closes}.", closes=ShortDateTime(poll.closes_at))
-    undo = make_inverse_buttons("poll withdraw", ("group", str(poll.group_id)), ("poll", poll.key))
+    undo = make_inverse_command_buttons("poll withdraw", ("group", str(poll.group_id)), ("poll", poll.key))
     buttons = (*undo, make_poll_button(poll, Text("Edit"), "poll amend", window="yes"))
     return StatusLine(Text("Posted:"), verbatim_text(poll.question)), Paragraph(until), ButtonRow(buttons)

@@ -7,10 +7,16 @@ from dataclasses import replace
 from fractions import Fraction
 
 from bot.i18n import LazyText, Plural, StakeholderName, Text, join_and
-from bot.models.charter_values import MIN_VOTERS, QuorumRule, format_duration
+from bot.models.charter_values import MIN_VOTERS_FOR_DECISION, QuorumRule, format_duration
 from commands.polls.rules.houses import HouseThreshold
 from commands.polls.rules.methods import OBJECT, VotingMethod
-from commands.polls.rules.poll_rules import PollRules, RollSize, TallyMethod, count_quorum_votes, sum_roll
+from commands.polls.rules.poll_rules import (
+    PollRules,
+    RollSize,
+    TallyMethod,
+    count_quorum_votes,
+    sum_roll_sizes,
+)
 from commands.polls.rules.quorum import DecisionQuorum
 from commands.polls.rules.secrecy import count_groups_to_merge
 from commands.polls.rules.thresholds import MAJORITY, Threshold, ThresholdBase
@@ -25,21 +31,25 @@ _TALLY_DESCRIPTIONS = {
 def describe_decision_rule(rules: PollRules) -> list[LazyText]:
     """Describe the method, thresholds and affiliation cap in sentences, without the quorum."""
     sentences = _describe_method(rules)
-    if rules.group_threshold and not _is_double_majority(rules):
-        share = format_threshold_phrase(rules.group_threshold)
+    if rules.stakeholder_threshold and not _is_double_majority(rules):
+        share = format_threshold_phrase(rules.stakeholder_threshold)
         sentences.append(Text("Needed in each stakeholder group, too: {share}.", share=share))
-    if rules.least > 1:  # A minimum of one is already implied by “Somebody must agree.”
+    if rules.min_votes_in_favor > 1:  # A minimum of one is already implied by “Somebody must agree.”
         sentences.append(
-            Plural("At least {n} person must agree.", "At least {n} people must agree.", n=rules.least)
+            Plural(
+                "At least {n} person must agree.",
+                "At least {n} people must agree.",
+                n=rules.min_votes_in_favor,
+            )
         )
-    if rules.most_against < 1:
-        sentences.append(Text("At most {share} may vote against it.", share=rules.most_against))
-    if rules.cap:
+    if rules.max_share_against < 1:
+        sentences.append(Text("At most {share} may vote against it.", share=rules.max_share_against))
+    if rules.max_votes_per_affiliation:
         sentences.append(
             Plural(
                 "Only {n} vote of each organisation counts.",
                 "Only {n} votes of each organisation count.",
-                n=rules.cap,
+                n=rules.max_votes_per_affiliation,
             )
         )
     return sentences
@@ -47,14 +57,14 @@ def describe_decision_rule(rules: PollRules) -> list[LazyText]:
 
 def describe_abstentions(rules: PollRules) -> tuple[LazyText, ...]:
     """Describe how abstentions count in a yes/no vote. The result is empty where that does not apply."""
-    if rules.method is not VotingMethod.VOTE or rules.threshold is None or rules.no_abstaining:
+    if rules.method is not VotingMethod.VOTE or rules.threshold is None or rules.forbids_abstention:
         return ()
     match rules.threshold.base:
-        case ThresholdBase.VOTING:
+        case ThresholdBase.FOR_AND_AGAINST:
             return (Text("Abstaining does not count."),)
-        case ThresholdBase.CAST:
+        case ThresholdBase.ALL_BALLOTS:
             return (Text("Abstaining counts as no."),)
-        case ThresholdBase.ROLL:
+        case ThresholdBase.ELIGIBLE_VOTERS:
             return (Text("Abstaining or not voting counts as no."),)
 
 
@@ -66,17 +76,24 @@ def describe_quorum(rules: PollRules, roll: Sequence[RollSize], effective_quorum
     """
     sentences: list[LazyText] = []
     min_groups = 0
-    if rules.groups:
-        groups_on_roll = sum(1 for size in roll if size.stakeholder and size.seats) or rules.groups
-        min_groups = min(rules.groups, groups_on_roll)
+    if rules.min_stakeholder_groups:
+        groups_on_roll = (
+            sum(1 for size in roll if size.stakeholder_name and size.eligible_count)
+            or rules.min_stakeholder_groups
+        )
+        min_groups = min(rules.min_stakeholder_groups, groups_on_roll)
         sentences.append(
             Plural("At least {n} group must vote.", "At least {n} groups must vote.", n=min_groups)
         )
-    needed = max(count_quorum_votes(rules.quorum, sum_roll(roll).available), rules.turnout, effective_quorum)
+    needed = max(
+        count_quorum_votes(rules.quorum_share, sum_roll_sizes(roll).available_count),
+        rules.decision_quorum,
+        effective_quorum,
+    )
     if needed > max(min_groups, 1):  # A quorum of one is not worth stating: nothing passes without a vote.
         sentences.append(Plural("At least {n} person must vote.", "At least {n} people must vote.", n=needed))
-    if rules.counting is TallyMethod.DEBIAN:
-        debian_quorum = calculate_debian_quorum(sum_roll(roll).seats)
+    if rules.tally_method is TallyMethod.DEBIAN:
+        debian_quorum = calculate_debian_quorum(sum_roll_sizes(roll).eligible_count)
         sentences.append(
             Plural(
                 "At least {n} person must prefer it to the last answer.",
@@ -84,8 +101,8 @@ def describe_quorum(rules: PollRules, roll: Sequence[RollSize], effective_quorum
                 n=debian_quorum,
             )
         )
-    if rules.group_quorum:
-        share = rules.group_quorum
+    if rules.stakeholder_quorum_share:
+        share = rules.stakeholder_quorum_share
         sentences.append(Text("Votes needed in each stakeholder group: {share}.", share=share))
     return sentences
 
@@ -95,7 +112,7 @@ def format_quorum_rule(rule: QuorumRule, method: str, quorum: DecisionQuorum) ->
 
     `quorum` gives the numbers that result from the group's current size.
     """
-    if rule.reduced_quorum and quorum.reduced == quorum.initial:
+    if rule.reduced_quorum and quorum.reduced_votes == quorum.initial_votes:
         return Plural("{n} member must vote.", "{n} members must vote.", n=rule.reduced_quorum)
     is_half = rule.share == Fraction(1, 2)
     share = (
@@ -107,9 +124,13 @@ def format_quorum_rule(rule: QuorumRule, method: str, quorum: DecisionQuorum) ->
         return share
     time, reduced_count = (
         format_duration(rule.reduced_after),
-        rule.reduced_quorum or max(MIN_VOTERS, quorum.reduced),
+        rule.reduced_quorum or max(MIN_VOTERS_FOR_DECISION, quorum.reduced_votes),
     )
-    if quorum.reduced == 1 and not rule.reduced_quorum and OBJECT in VotingMethod(method).traits.blocking:
+    if (
+        quorum.reduced_votes == 1
+        and not rule.reduced_quorum
+        and OBJECT in VotingMethod(method).traits.blocking_choices
+    ):
         reduced: LazyText = Text("After {time}, one besides the person who asked is enough.", time=time)
     else:
         reduced = Plural(
@@ -120,14 +141,20 @@ def format_quorum_rule(rule: QuorumRule, method: str, quorum: DecisionQuorum) ->
 
 def describe_merged_stakeholders(rules: PollRules, roll: Sequence[RollSize]) -> tuple[LazyText, ...]:
     """Name the small stakeholder groups that share one threshold in a secret ballot, if there are any."""
-    if not rules.secret or not rules.group_threshold:
+    if not rules.is_secret or not rules.stakeholder_threshold:
         return ()
-    sizes = sorted((size for size in roll if size.stakeholder and size.seats), key=lambda size: size.seats)
-    small = [size.stakeholder for size in sizes[: count_groups_to_merge([size.seats for size in sizes])]]
-    return (format_merged_notice(small),) if len(small) > 1 else ()
+    sizes = sorted(
+        (size for size in roll if size.stakeholder_name and size.eligible_count),
+        key=lambda size: size.eligible_count,
+    )
+    small = [
+        size.stakeholder_name
+        for size in sizes[: count_groups_to_merge([size.eligible_count for size in sizes])]
+    ]
+    return (format_merged_stakeholders_notice(small),) if len(small) > 1 else ()
 
 
-def format_merged_notice(groups: Iterable[str]) -> LazyText:
+def format_merged_stakeholders_notice(groups: Iterable[str]) -> LazyText:
     """Say that the given stakeholder groups are counted together to keep their votes secret."""
     names = join_and(*map(StakeholderName, groups))
     return Text("{groups} are counted together. Else one could guess how somebody voted.", groups=names)
@@ -135,7 +162,7 @@ def format_merged_notice(groups: Iterable[str]) -> LazyText:
 
 def _is_double_majority(rules: PollRules) -> bool:
     """Return whether a majority is required both overall and in each stakeholder group."""
-    return rules.method is VotingMethod.VOTE and rules.threshold == rules.group_threshold == MAJORITY
+    return rules.method is VotingMethod.VOTE and rules.threshold == rules.stakeholder_threshold == MAJORITY
 
 
 def _describe_method(rules: PollRules) -> list[LazyText]:
@@ -149,11 +176,14 @@ def _describe_method(rules: PollRules) -> list[LazyText]:
             return [Text("More yes than no.")]
         case VotingMethod.VOTE:
             return needed
-        case VotingMethod.APPROVAL if rules.confirms:
+        case VotingMethod.APPROVAL if rules.is_uncontested_election:
             separately = Text(
                 "Each candidate is decided separately. A ballot that leaves a name out counts against it."
             )
-            return [separately, *_describe_method(replace(rules, method=VotingMethod.VOTE, confirms=False))]
+            return [
+                separately,
+                *_describe_method(replace(rules, method=VotingMethod.VOTE, is_uncontested_election=False)),
+            ]
         case VotingMethod.CHOICE | VotingMethod.APPROVAL:
             return [Text("The answer with the most votes wins."), *needed]
         case VotingMethod.SCORE:
@@ -167,18 +197,18 @@ def _describe_method(rules: PollRules) -> list[LazyText]:
         case VotingMethod.HUM:
             return [Text("A hum decides nothing. A facilitator declares the outcome.")]
         case VotingMethod.HOUSES:
-            thresholds = _format_house_thresholds(rules.houses)
+            thresholds = _format_house_thresholds(rules.house_thresholds)
             return [Text("Each stakeholder group is a house. Needed to pass: {ways}.", ways=thresholds)]
         case VotingMethod.AVAILABILITY:
             return [Text("I suggest the time that suits most people, and fewest at night.")]
         case VotingMethod.RANKED:
             return _describe_ranked_method(rules)
-        case _ if rules.declared:
+        case _ if rules.is_determined_by_facilitator:
             determination = Text(
                 "A facilitator looks at how objections were answered, and declares the outcome."
             )
             return [determination, *_describe_silence(rules), *needed]
-        case _ if OBJECT in rules.method.traits.blocking:
+        case _ if OBJECT in rules.method.traits.blocking_choices:
             return [Text("One open objection blocks it."), *_describe_silence(rules), *needed]
         case _:
             raise AssertionError(rules.method)
@@ -191,11 +221,14 @@ def _describe_silence(rules: PollRules) -> tuple[LazyText, ...]:
 
 
 def _describe_ranked_method(rules: PollRules) -> list[LazyText]:
-    match rules.counting:
+    match rules.tally_method:
         case TallyMethod.DEBIAN:
             majority = (
-                Text("It must be preferred to the last answer by {ratio} to 1.", ratio=rules.ratio)
-                if rules.ratio > 1
+                Text(
+                    "It must be preferred to the last answer by {ratio} to 1.",
+                    ratio=rules.supermajority_ratio,
+                )
+                if rules.supermajority_ratio > 1
                 else Text("It must be preferred to the last answer.")
             )
             return [Text("Counted by the rules of Debian."), majority]
@@ -204,11 +237,11 @@ def _describe_ranked_method(rules: PollRules) -> list[LazyText]:
                 Plural(
                     "{n} answer wins, by single transferable vote.",
                     "{n} answers win, by single transferable vote.",
-                    n=rules.places,
+                    n=rules.seat_count,
                 )
             ]
         case TallyMethod.IRV | TallyMethod.SCHULZE:
-            return [_TALLY_DESCRIPTIONS[rules.counting]]
+            return [_TALLY_DESCRIPTIONS[rules.tally_method]]
         case None:
             raise AssertionError(rules)
 
@@ -222,14 +255,14 @@ def _format_house_thresholds(thresholds: Sequence[HouseThreshold]) -> LazyText:
 
 
 def _format_house_threshold(threshold: HouseThreshold) -> LazyText:
-    if threshold.one_house.base is not ThresholdBase.ROLL:
+    if threshold.one_house.base is not ThresholdBase.ELIGIBLE_VOTERS:
         return Text("{share}, in each house", share=format_threshold_phrase(threshold.one_house))
     share = threshold.one_house.fraction
     if threshold.is_uniform:
         strict_text = Text("more than {share} of each house", share=share)
-        return strict_text if threshold.one_house.strict else Text("{share} of each house", share=share)
+        return strict_text if threshold.one_house.must_exceed else Text("{share} of each house", share=share)
     strict_text = Text("more than {share} of one house", share=share)
-    one_house = strict_text if threshold.one_house.strict else Text("{share} of one house", share=share)
+    one_house = strict_text if threshold.one_house.must_exceed else Text("{share} of one house", share=share)
     return (
         one_house
         if threshold.other_houses is None
@@ -240,30 +273,30 @@ def _format_house_threshold(threshold: HouseThreshold) -> LazyText:
 def _format_other_house(threshold: Threshold) -> LazyText:
     share = threshold.fraction
     strict_text = Text("more than {share} of the other house", share=share)
-    return strict_text if threshold.strict else Text("{share} of the other house", share=share)
+    return strict_text if threshold.must_exceed else Text("{share} of the other house", share=share)
 
 
 def format_threshold_phrase(threshold: Threshold) -> LazyText:
     """Format a threshold as a phrase, such as "a majority" or "2/3 of all votes"."""
-    share, strict, is_unanimous = threshold.fraction, threshold.strict, threshold.fraction == 1
+    share, strict, is_unanimous = threshold.fraction, threshold.must_exceed, threshold.fraction == 1
     match threshold.base:
-        case ThresholdBase.VOTING if threshold == MAJORITY:
+        case ThresholdBase.FOR_AND_AGAINST if threshold == MAJORITY:
             return Text("a majority")
-        case ThresholdBase.VOTING if is_unanimous:
+        case ThresholdBase.FOR_AND_AGAINST if is_unanimous:
             return Text("nobody against")
-        case ThresholdBase.VOTING if strict:
+        case ThresholdBase.FOR_AND_AGAINST if strict:
             return Text("more than {share} of the votes for or against", share=share)
-        case ThresholdBase.VOTING:
+        case ThresholdBase.FOR_AND_AGAINST:
             return Text("{share} of the votes for or against", share=share)
-        case ThresholdBase.CAST if is_unanimous:
+        case ThresholdBase.ALL_BALLOTS if is_unanimous:
             return Text("all votes")
-        case ThresholdBase.CAST if strict:
+        case ThresholdBase.ALL_BALLOTS if strict:
             return Text("more than {share} of all votes", share=share)
-        case ThresholdBase.CAST:
+        case ThresholdBase.ALL_BALLOTS:
             return Text("{share} of all votes", share=share)
-        case ThresholdBase.ROLL if is_unanimous:
+        case ThresholdBase.ELIGIBLE_VOTERS if is_unanimous:
             return Text("everybody who can vote")
-        case ThresholdBase.ROLL if strict:
+        case ThresholdBase.ELIGIBLE_VOTERS if strict:
             return Text("more than {share} of everybody who can vote", share=share)
-        case ThresholdBase.ROLL:
+        case ThresholdBase.ELIGIBLE_VOTERS:
             return Text("{share} of everybody who can vote", share=share)

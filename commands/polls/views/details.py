@@ -25,7 +25,7 @@ from bot.rendering.role_labels import capitalize_first
 from commands.polls import commands
 from commands.polls.models import CallerVote, PollDetails
 from commands.polls.rules.methods import ABSTAIN, OBJECT, YES, BallotType, VotingMethod
-from commands.polls.rules.poll_rules import PollRules, sum_roll
+from commands.polls.rules.poll_rules import PollRules, sum_roll_sizes
 from commands.polls.rules.results import PollResult
 from commands.polls.rules.secrecy import MIN_ANONYMOUS_VOTES
 from commands.polls.views import conflicts, draws, edits, elections, labels
@@ -158,7 +158,7 @@ def render_caller_vote(details: PollDetails, caller_vote: CallerVote) -> Iterabl
         yield Paragraph(voting_status)
     if poll.voter is None or poll.state == PollStatus.SCHEDULED:
         return
-    is_objector = poll.voter.number in details.objections.objectors
+    is_objector = poll.voter.number in details.objection_summary.objector_numbers
     if is_objector and (caller_vote.choice in (None, OBJECT) or poll.has_outdated_vote):
         return  # The objection is shown further down, with its own buttons.
     if caller_vote.choice is None:
@@ -171,7 +171,7 @@ def render_caller_vote(details: PollDetails, caller_vote: CallerVote) -> Iterabl
         )
     elif not poll.has_voted:
         yield Paragraph(Text("Some parts wait for your vote."))
-    elif poll.voter.voted_secretly and not caller_vote.choice:
+    elif poll.voter.has_voted_secretly and not caller_vote.choice:
         yield Paragraph(Text("Your secret vote is counted."))
     elif not caller_vote.choice:
         text = Text(
@@ -186,20 +186,24 @@ def render_caller_vote(details: PollDetails, caller_vote: CallerVote) -> Iterabl
 
 
 def _format_stakeholder_turnout(details: PollDetails) -> list[LazyText]:
-    groups = [size for size in details.roll if size.stakeholder and size.seats]
+    groups = [size for size in details.roll_sizes if size.stakeholder_name and size.eligible_count]
     listed_groups = groups if len(groups) <= MAX_TURNOUT_ROWS else groups[: MAX_TURNOUT_ROWS - 1]
-    voted = [details.votes_by_stakeholder.get(size.stakeholder, 0) for size in groups]
+    voted = [details.votes_by_stakeholder.get(size.stakeholder_name, 0) for size in groups]
     rows: list[LazyText] = [
         Text(
             "{group} {voted} of {seats}",
-            group=StakeholderName(capitalize_first(size.stakeholder)),
+            group=StakeholderName(capitalize_first(size.stakeholder_name)),
             voted=number,
-            seats=size.seats,
+            seats=size.eligible_count,
         )
         for size, number in zip(listed_groups, voted, strict=False)
     ]
     if rest := groups[len(listed_groups) :]:
-        numbers = {"n": len(rest), "voted": sum(voted[len(listed_groups) :]), "seats": sum_roll(rest).seats}
+        numbers = {
+            "n": len(rest),
+            "voted": sum(voted[len(listed_groups) :]),
+            "seats": sum_roll_sizes(rest).eligible_count,
+        }
         rows.append(Text("{n} more groups: {voted} of {seats}", **numbers))
     return rows
 
@@ -208,7 +212,12 @@ def describe_poll_rules(details: PollDetails) -> list[LazyText]:
     """Describe a poll's decision rule, quorum and treatment of abstentions, with the numbers for its roll."""
     rules = details.rules
     rule, quorum = describe_rule_and_quorum(details)
-    return [*rule, *describe_merged_stakeholders(rules, details.roll), *quorum, *describe_abstentions(rules)]
+    return [
+        *rule,
+        *describe_merged_stakeholders(rules, details.roll_sizes),
+        *quorum,
+        *describe_abstentions(rules),
+    ]
 
 
 def describe_rule_and_quorum(details: PollDetails) -> tuple[list[LazyText], list[LazyText]]:
@@ -216,17 +225,19 @@ def describe_rule_and_quorum(details: PollDetails) -> tuple[list[LazyText], list
     if details.poll.is_check_in:
         return [CHECK_IN_NOTICE], []
     rules, result = details.rules, details.result
-    effective_quorum = result.overall.turnout if details.has_ended and result else details.votes_needed
+    effective_quorum = (
+        result.overall_row.decision_quorum if details.has_ended and result else details.votes_needed
+    )
     rule: list[LazyText] = (
         [Text("The averages count.")] if details.poll.is_scored else describe_decision_rule(rules)
     )
     if (
         details.poll.meeting_short_id
         and not details.has_ended
-        and (rules.declared or rules.method is VotingMethod.ROUGH_CONSENSUS)
+        and (rules.is_determined_by_facilitator or rules.method is VotingMethod.ROUGH_CONSENSUS)
     ):
         rule = [*rule, Text("If nobody objects, it may be declared by itself.")]
-    return rule, describe_quorum(rules, details.roll, effective_quorum)
+    return rule, describe_quorum(rules, details.roll_sizes, effective_quorum)
 
 
 # Ended polls
@@ -267,23 +278,33 @@ def _render_ended_details(
 
 def describe_requirements(rules: PollRules, result: PollResult) -> Iterator[LazyText]:
     """Yield a sentence for each quorum and threshold, with the actual and the required number."""
-    overall, threshold = result.overall, rules.threshold
-    if needed := max(overall.quorum, overall.turnout):
+    overall, threshold = result.overall_row, rules.threshold
+    if needed := max(overall.result_quorum, overall.decision_quorum):
         yield Plural(
-            "{voted} voted, {n} was needed.", "{voted} voted, {n} were needed.", n=needed, voted=overall.voted
+            "{voted} voted, {n} was needed.",
+            "{voted} voted, {n} were needed.",
+            n=needed,
+            voted=overall.voted_count,
         )
-    groups = [row for row in result.lines if row.stakeholder and (row.available or row.voted)]
-    if needed := min(rules.groups, len(groups)):
+    groups = [
+        row
+        for row in result.stakeholder_rows
+        if row.stakeholder_name and (row.available_count or row.voted_count)
+    ]
+    if needed := min(rules.min_stakeholder_groups, len(groups)):
         yield Plural(
             "{voted} groups voted, {n} was needed.",
             "{voted} groups voted, {n} were needed.",
             n=needed,
-            voted=sum(row.voted > 0 for row in groups),
+            voted=sum(row.voted_count > 0 for row in groups),
         )
-    if threshold and rules.method is VotingMethod.VOTE and not overall.withheld:
-        needed = max(rules.least, threshold.count_required_votes(overall.count_base(threshold.base)))
+    if threshold and rules.method is VotingMethod.VOTE and not overall.is_withheld:
+        needed = max(
+            rules.min_votes_in_favor,
+            threshold.count_required_votes(overall.count_threshold_base(threshold.base)),
+        )
         yield Text("Yes: {yes}. Needed: {n}.", yes=overall.count(YES), n=needed)
-    if thresholds_met := [row.enough for row in groups if row.enough is not None]:
+    if thresholds_met := [row.meets_threshold for row in groups if row.meets_threshold is not None]:
         yield Plural(
             "{yes} of {n} group agreed, and it had to.",
             "{yes} of {n} groups agreed, and all had to.",
@@ -301,7 +322,7 @@ def _render_count(details: PollDetails) -> Iterable[Block]:
         return
     if details.poll.participant_numbers:
         yield from elections.render_election_count(
-            options, details.rules, result, elections.MAX_PAIRS_IN_CHAT
+            options, details.rules, result, elections.MAX_PAIRWISE_ROWS_IN_CHAT
         )
     if breakdown := render_stakeholder_breakdown(details):
         yield _render_section(Text("By stakeholder group"))
@@ -313,12 +334,15 @@ _HUM_VOLUMES = {1: Text("quiet"), 2: Text("medium"), 3: Text("loud")}
 
 def _render_ratings(options: Sequence[str], result: PollResult) -> Iterable[Block]:
     """Render the availability for each time, the volume of each hum, or the points of each option."""
-    counts = [(choice, n) for choice, n in result.overall.counts if choice != ABSTAIN]
-    if result.slots:
+    counts = [(choice, n) for choice, n in result.overall_row.totals_by_choice if choice != ABSTAIN]
+    if result.slot_availabilities:
         yield _render_section(Text("Who can come"))
         rows = [
-            (labels.format_choice(options, slot.option), (slot.yes, slot.maybe, slot.unsocial))
-            for slot in result.slots
+            (
+                labels.format_choice(options, slot.option_key),
+                (slot.yes_count, slot.maybe_count, slot.night_time_count),
+            )
+            for slot in result.slot_availabilities
         ]
         yield Breakdown((Text("can come", context="number"), Text("perhaps"), Text("at night")), tuple(rows))
     elif result.method is VotingMethod.HUM and counts:
@@ -360,7 +384,7 @@ def _render_footer(details: PollDetails) -> Footnote:
         sentences.append(Text("Rules: version {n}.", n=details.charter_version))
     if not details.has_ended and poll.participant_numbers:
         sentences.append(Text("The roll was fixed up to 14 days before voting began."))
-    elif not details.has_ended and not details.is_forming:
+    elif not details.has_ended and not details.admits_new_members:
         sentences.append(Text("Only people who were members at the start can vote."))
     return Footnote(labels.join_sentences(*sentences))
 
@@ -391,9 +415,13 @@ def make_viewer_buttons(
 
 def _can_export_ballots(details: PollDetails, *, can_show_names: bool) -> bool:
     """Return whether the ballots can be exported for an independent recount."""
-    if details.result is None or details.rules.cap or not details.result.overall.voted:
+    if (
+        details.result is None
+        or details.rules.max_votes_per_affiliation
+        or not details.result.overall_row.voted_count
+    ):
         return False
     is_exportable = (
         details.rules.method in (VotingMethod.RANKED, VotingMethod.SCORE) and not details.poll.item_count
     )
-    return is_exportable and (can_show_names or bool(details.result.published))
+    return is_exportable and (can_show_names or bool(details.result.published_ballots))

@@ -13,14 +13,14 @@ from storage.polls.ties import OpenTie, PollTie
 
 def make_tie_inbox_item(tie: OpenTie, other_group: str) -> InboxItem:
     """Build the inbox item that asks for a draw's sources of randomness, or for their values."""
-    if tie.sources:
+    if tie.draw_sources:
         text = Text("The draw waits for its numbers: {question}", question=Bold(tie.question))
         label = Text("Enter numbers")
     else:
         text = Text("This ended in a tie: {question}", question=Bold(tie.question))
         label = Text("Break the tie")
     draw = make_button(label, "poll draw", tie.group_id, poll=tie.poll_key)
-    return InboxItem(phrases.with_group_name(other_group, text), (draw,), page=tie.poll_short_id)
+    return InboxItem(phrases.with_group_name(other_group, text), (draw,), web_link_target=tie.poll_short_id)
 
 
 def render_tie_details(details: PollDetails) -> tuple[Block, ...]:
@@ -30,7 +30,7 @@ def render_tie_details(details: PollDetails) -> tuple[Block, ...]:
         return ()
     if tie.drawn_order:
         return (FieldList(_list_draw_fields(details, tie)), Paragraph(_format_repeat_instructions(tie)))
-    if tie.sources:
+    if tie.draw_sources:
         return (FieldList(_list_announcement_fields(details, tie)), Paragraph(_NEXT_STEP_NOTICE))
     return (Paragraph(Text("A facilitator can break the tie by a draw that everybody can check.")),)
 
@@ -57,8 +57,8 @@ def format_draw_for_minutes(details: PollDetails) -> tuple[LazyText, ...]:
         Text(
             "The tie was broken by a draw (RFC 3797) from {sources}, with the numbers {values}. The order drawn:"
             " {order}.",
-            sources=join_and(*tie.sources),
-            values=join_and(*(Code(value) for value in tie.numbers)),
+            sources=join_and(*tie.draw_sources),
+            values=join_and(*(Code(value) for value in tie.draw_values)),
             order=join_and(
                 *(labels.format_choice(details.poll.options, choice) for choice in tie.drawn_order)
             ),
@@ -69,14 +69,16 @@ def format_draw_for_minutes(details: PollDetails) -> tuple[LazyText, ...]:
 def _list_announcement_fields(details: PollDetails, tie: PollTie) -> tuple[tuple[LazyText, LazyText], ...]:
     numbered = (
         Text("{n} {name}", n=number, name=labels.format_choice(details.poll.options, choice))
-        for number, choice in enumerate(tie.options, 1)
+        for number, choice in enumerate(tie.tied_options, 1)
     )
     rows: list[tuple[LazyText, LazyText]] = [
         (Text("Answers"), Text("{pool}", pool=join_and(*numbered))),
-        (Text("Sources"), Text("{sources}", sources=join_and(*tie.sources))),
+        (Text("Sources"), Text("{sources}", sources=join_and(*tie.draw_sources))),
     ]
-    if tie.previous_sources:
-        rows.append((Text("In the place of"), Text("{sources}", sources=join_and(*tie.previous_sources))))
+    if tie.previous_draw_sources:
+        rows.append(
+            (Text("In the place of"), Text("{sources}", sources=join_and(*tie.previous_draw_sources)))
+        )
     return tuple(rows)
 
 
@@ -85,16 +87,16 @@ def _list_draw_fields(details: PollDetails, tie: PollTie) -> tuple[tuple[LazyTex
     return (
         (Text("Order drawn"), Text("{order}", order=drawn)),
         *_list_announcement_fields(details, tie),
-        (Text("Their numbers"), Text("{values}", values=join_and(*tie.numbers))),
+        (Text("Their numbers"), Text("{values}", values=join_and(*tie.draw_values))),
     )
 
 
 def _format_repeat_instructions(tie: PollTie) -> LazyText:
-    flags = " ".join(f'--source "{value}"' for value in tie.numbers)
+    flags = " ".join(f'--source "{value}"' for value in tie.draw_values)
     return Text(
         "Of two answers that tie, the one that was drawn first wins. To repeat the draw, write the answers into a file,"
         " one a line: {command}",
         command=Code(
-            Text("convenor draw --pool FILE {numbers} --pick {n}", numbers=flags, n=len(tie.options))
+            Text("convenor draw --pool FILE {numbers} --pick {n}", numbers=flags, n=len(tie.tied_options))
         ),
     )

@@ -24,7 +24,7 @@ _FIELD_NOTICES: Final[Mapping[str, Text]] = {
 
 
 def _parse_edits(changes: Iterable[PollChange]) -> list[tuple[PollChange, PollEdit]]:
-    return [(change, PollEdit.from_json(change.edit)) for change in changes if change.edit]
+    return [(change, PollEdit.from_json(change.edit_json)) for change in changes if change.edit_json]
 
 
 def format_edits_since(
@@ -39,7 +39,11 @@ def format_edits_since(
         vote_counts: Whether their vote counts for the current text.
     """
     recent = [(change, edit) for change, edit in _parse_edits(changes) if change.seq >= seq]
-    recent = [(change, edit) for change, edit in recent if not edit.language or edit.language in languages]
+    recent = [
+        (change, edit)
+        for change, edit in recent
+        if not edit.translation_language or edit.translation_language in languages
+    ]
     correction_notices = [
         _format_correction(edit) for change, edit in recent if change.kind == PollChangeKind.CORRECTED
     ]
@@ -60,36 +64,45 @@ def format_edits_since(
 
 
 def _describe_edit(edit: PollEdit) -> Iterator[tuple[tuple[str, str], LazyText]]:
-    if edit.language:
-        language = get_native_name(edit.language)
-        yield (edit.part, edit.language), Text("The translation changed: {language}.", language=language)
-    elif edit.part:
-        yield (edit.part, ""), Text("Part {part} changed.", part=edit.part)
+    if edit.translation_language:
+        language = get_native_name(edit.translation_language)
+        yield (
+            (edit.item_number, edit.translation_language),
+            Text("The translation changed: {language}.", language=language),
+        )
+    elif edit.item_number:
+        yield (edit.item_number, ""), Text("Part {part} changed.", part=edit.item_number)
     else:
-        for name, old_value in edit.was.items():
+        for name, old_value in edit.previous_values.items():
             old_question = Text("The question was: “{question}”", question=str(old_value))
             yield ("", name), _FIELD_NOTICES.get(name, old_question)
 
 
 def _format_correction(edit: PollEdit) -> LazyText:
-    if not edit.words:
+    if not edit.corrected_words:
         return Text("Small slips were corrected, such as capitals or punctuation.")
-    words: list[LazyText] = [Text("“{was}” is now “{now}”", was=old, now=new) for old, new in edit.words]
+    words: list[LazyText] = [
+        Text("“{was}” is now “{now}”", was=old, now=new) for old, new in edit.corrected_words
+    ]
     text = Text("The spelling was corrected: {words}.", words=join_and(*words))
-    return join_sentences(Text("Part {part} changed.", part=edit.part), text) if edit.part else text
+    return (
+        join_sentences(Text("Part {part} changed.", part=edit.item_number), text)
+        if edit.item_number
+        else text
+    )
 
 
 def render_edit_notices(changes: Sequence[PollChange]) -> Iterator[Block]:
     """Render a card's notices of the last edit that invalidated votes and of the last correction."""
     amended = [change for change in changes if change.kind == PollChangeKind.AMENDED]
     if amended:
-        edit, edited_at = PollEdit.from_json(amended[-1].edit), RelativeTime(amended[-1].created_at)
+        edit, edited_at = PollEdit.from_json(amended[-1].edit_json), RelativeTime(amended[-1].created_at)
         instruction = Text("Vote again if you voted before.")
-        if edit.returns:
+        if edit.restores_earlier_text:
             instruction = Text("It is an earlier text, and its votes count again.")
-        if edit.part:
+        if edit.item_number:
             yield StatusLine(
-                Text("Part {part} changed {changed}.", part=edit.part, changed=edited_at), instruction
+                Text("Part {part} changed {changed}.", part=edit.item_number, changed=edited_at), instruction
             )
         else:
             yield StatusLine(Text("The question changed {changed}.", changed=edited_at), instruction)
@@ -105,7 +118,7 @@ def render_corrections(changes: Sequence[PollChange]) -> Iterator[Block]:
         Text(
             "{day}, {name}: {correction}",
             day=ShortDay(change.created_at),
-            name=name_or_erased(change.name),
+            name=name_or_erased(change.actor_name),
             correction=_format_correction(edit),
         )
         for change, edit in _parse_edits(changes)

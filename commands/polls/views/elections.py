@@ -9,25 +9,25 @@ from itertools import starmap
 
 from bot.blocks import Block, Breakdown, Button, Heading, Paragraph, Tone
 from bot.i18n import Bold, LazyText, Plural, RelativeTime, Text, join_and
-from bot.rendering.phrases import end_sentence, name_or_erased
-from bot.rendering.role_labels import format_role, with_term
+from bot.rendering.phrases import ensure_full_stop, name_or_erased
+from bot.rendering.role_labels import format_role, with_term_end
 from commands.polls.models import PollOutcome
 from commands.polls.rules.methods import ABSTAIN, NO, VotingMethod
 from commands.polls.rules.poll_rules import PollRules
 from commands.polls.rules.results import PollResult
-from commands.polls.rules.secrecy import MIN_ANONYMOUS_VOTES, can_show_count
+from commands.polls.rules.secrecy import MIN_ANONYMOUS_VOTES, can_show_election_count
 from commands.polls.tally.elections import BallotSet
 from commands.polls.tally.outcomes import PairwiseResult
-from commands.polls.tally.round_views import render_pairs
+from commands.polls.tally.round_views import render_pairwise_results
 from commands.polls.views import labels
 from storage.elections import Candidate, CandidateStatus, Election, SeatLimitKind
 from storage.polls.polls import PollBase
 
 VOTE_FOLLOWS_NOTICE = Text("Then members vote.")
 APPROVE_EACH_NOTICE = Text("Choose every candidate whom you approve. Leaving one out counts against them.")
-MAX_PAIRS_IN_CHAT = 45
+MAX_PAIRWISE_ROWS_IN_CHAT = 45
 """All pairs of ten candidates. The 300 pairs of a full ballot exceed what Discord shows."""
-NONE_OF_THEM = Text("None of them")
+NO_CANDIDATE_LABEL = Text("None of them")
 
 
 def make_nominate_button(poll: PollBase) -> Button:
@@ -48,7 +48,7 @@ def format_nomination_notification(poll: PollBase) -> LazyText:
     """Format the push notification and email subject of a call for nominations."""
     return Text(
         "{question} Stand by {closes}.",
-        question=end_sentence(poll.question),
+        question=ensure_full_stop(poll.question),
         closes=RelativeTime(poll.closes_at),
     )
 
@@ -58,14 +58,14 @@ def format_withdrawn_candidates(candidates: Sequence[Candidate]) -> tuple[LazyTe
     names = [
         name_or_erased(candidate.name)
         for candidate in candidates
-        if candidate.option and not candidate.is_standing
+        if candidate.option_number and not candidate.is_standing
     ]
     return (Text("No longer standing: {names}.", names=join_and(*names)),) if names else ()
 
 
 def make_nomination_outcome(candidates: Sequence[Candidate]) -> PollOutcome:
     """Build the outcome of a closed nomination period, which names the candidates on the ballot."""
-    if names := [name_or_erased(candidate.name) for candidate in candidates if candidate.option]:
+    if names := [name_or_erased(candidate.name) for candidate in candidates if candidate.option_number]:
         label = Plural("{n} person stood:", "{n} people stood:", n=len(names))
         return PollOutcome(
             Text("Closed"), Text("{label} {names}.", label=label, names=join_and(*names)), Tone.SUCCESS
@@ -80,7 +80,7 @@ def make_election_outcome(
 
     The vote's own outcome is returned unchanged if it adopted nothing.
     """
-    if not vote_outcome.adopted:
+    if not vote_outcome.is_adopted:
         return vote_outcome
     elected = sorted(
         (candidate for candidate in candidates if candidate.status == CandidateStatus.ELECTED),
@@ -88,15 +88,17 @@ def make_election_outcome(
     )
     if not elected:
         return PollOutcome(
-            Text("Nobody was elected"), Text("The vote has ended."), Tone.FAILURE, adopted=False
+            Text("Nobody was elected"), Text("The vote has ended."), Tone.FAILURE, is_adopted=False
         )
     sentences: list[LazyText] = [
-        Text("Role: {role}.", role=with_term(format_role(election.awarded_role), election.term_ends_at))
+        Text("Role: {role}.", role=with_term_end(format_role(election.awarded_role), election.term_ends_at))
     ]
-    sentences += (_explain_limit(election, candidate) for candidate in candidates if candidate.passed_over)
-    if (vacant := election.seats - len(elected)) > 0:
+    sentences += (
+        _explain_limit(election, candidate) for candidate in candidates if candidate.blocking_seat_limit
+    )
+    if (vacant := election.seat_count - len(elected)) > 0:
         sentences.append(Plural("{n} seat stays vacant.", "{n} seats stay vacant.", n=vacant))
-    if outgoing := [name_or_erased(candidate.name) for candidate in candidates if candidate.term_ended]:
+    if outgoing := [name_or_erased(candidate.name) for candidate in candidates if candidate.has_term_ended]:
         sentences.append(
             Plural(
                 "Thank you, {names}. Your term has ended.",
@@ -109,13 +111,13 @@ def make_election_outcome(
         "Elected: {answers}", answers=join_and(*(name_or_erased(candidate.name) for candidate in elected))
     )
     return replace(
-        vote_outcome, label=label, explanation=labels.join_sentences(*sentences), is_self_contained=True
+        vote_outcome, label=label, explanation=labels.join_sentences(*sentences), is_label_self_contained=True
     )
 
 
 def _explain_limit(election: Election, candidate: Candidate) -> LazyText:
     name = name_or_erased(candidate.name)
-    if candidate.passed_over == SeatLimitKind.AFFILIATION and candidate.organization:
+    if candidate.blocking_seat_limit == SeatLimitKind.AFFILIATION and candidate.organization:
         return Plural(
             "{name} was passed over: {organisation} has {n} seat.",
             "{name} was passed over: {organisation} has {n} seats.",
@@ -123,7 +125,7 @@ def _explain_limit(election: Election, candidate: Candidate) -> LazyText:
             name=name,
             organisation=candidate.organization,
         )
-    if candidate.passed_over == SeatLimitKind.STAKEHOLDER_GROUP:
+    if candidate.blocking_seat_limit == SeatLimitKind.STAKEHOLDER_GROUP:
         return Text("{name} was passed over: their stakeholder group has no seat left.", name=name)
     return Text("{name} was passed over because of a seat limit.", name=name)
 
@@ -135,21 +137,21 @@ def render_election_count(
 
     The table begins with the pairs of the strongest candidates, and has at most `max_pairs` rows.
     """
-    overall = result.overall
-    if not overall.voted or overall.withheld:
+    overall = result.overall_row
+    if not overall.voted_count or overall.is_withheld:
         return
-    if not can_show_count(rules, result):
+    if not can_show_election_count(rules, result):
         yield Paragraph(
             Text(
                 "The count is not shown, because fewer than {n} secret ballots were cast.",
                 n=MIN_ANONYMOUS_VOTES,
             )
         )
-    elif result.pairwise:
-        pairs = list(starmap(PairwiseResult, result.pairwise))
-        wins = Counter(pair.winner for pair in pairs if pair.votes > pair.against)
-        pairs.sort(key=lambda pair: (-wins[pair.winner], pair.winner, -wins[pair.loser]))
-        yield from render_pairs(BallotSet(tuple(options), {}), pairs[:max_pairs])
+    elif result.pairwise_results:
+        pairs = list(starmap(PairwiseResult, result.pairwise_results))
+        wins = Counter(pair.winner_index for pair in pairs if pair.winner_votes > pair.loser_votes)
+        pairs.sort(key=lambda pair: (-wins[pair.winner_index], pair.winner_index, -wins[pair.loser_index]))
+        yield from render_pairwise_results(BallotSet(tuple(options), {}), pairs[:max_pairs])
         if omitted := len(pairs) - len(pairs[:max_pairs]):
             yield Paragraph(
                 Plural(
@@ -163,10 +165,12 @@ def render_election_count(
         yield Heading(titles.get(result.method, Text("Count")))
         rows = (
             (
-                NONE_OF_THEM if options and choice == NO else labels.format_button_label(options, choice),
+                NO_CANDIDATE_LABEL
+                if options and choice == NO
+                else labels.format_button_label(options, choice),
                 (votes,),
             )
-            for choice, votes in overall.counts
+            for choice, votes in overall.totals_by_choice
             if votes or choice != ABSTAIN
         )
         yield Breakdown((Text("votes", context="number"),), tuple(rows))

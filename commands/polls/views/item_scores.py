@@ -58,12 +58,12 @@ def _filter_visible(scores: ScoresByItem, *, public: bool) -> ScoresByItem:
     return {
         number: score
         for number, score in scores.items()
-        if not public or score.voters >= MIN_ANONYMOUS_SCORES
+        if not public or score.scorer_count >= MIN_ANONYMOUS_SCORES
     }
 
 
 def _make_score_cells(score: ScoreTotal) -> tuple[LazyText, LazyText]:
-    return verbatim_text(str(score)), Text("{n}", n=score.voters)
+    return verbatim_text(str(score)), Text("{n}", n=score.scorer_count)
 
 
 def _render_top_items(

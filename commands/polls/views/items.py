@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 
 from bot.blocks import Block, Button, ButtonRow, Paragraph, make_select
-from bot.framework.form_limits import MAX_FIELDS
+from bot.framework.form_limits import MAX_FORM_FIELDS
 from bot.i18n import Bold, Code, LazyText, Plural, ShortDateTime, Text, join_and
 from bot.rendering.phrases import join_lines
 from bot.rendering.truncation import truncate_text
@@ -13,7 +13,7 @@ from commands.polls.rules.ballots import list_choices
 from commands.polls.rules.item_lists import format_item_ranges
 from commands.polls.rules.methods import AGREE, CAN_LIVE_WITH, OBJECT, YES, VotingMethod
 from commands.polls.rules.poll_rules import PollRules, load_rules
-from commands.polls.rules.scores import ALL_LOWEST, parse_scores
+from commands.polls.rules.scores import ALL_LOWEST_RATINGS_CHOICE, parse_scores
 from commands.polls.views import labels
 from commands.polls.views.labels import make_poll_button
 from storage.polls.polls import Poll, PollBase
@@ -46,15 +46,17 @@ def make_item_vote_buttons(poll: PollBase) -> tuple[Button, ...]:
         for choice in choices[:1]
         if choice in _ALL_ITEMS_LABELS
     )
-    return *all_items_buttons, make_object_button(poll) if OBJECT in choices else make_choose_button(poll)
+    return *all_items_buttons, make_object_to_item_button(
+        poll
+    ) if OBJECT in choices else make_vote_by_item_button(poll)
 
 
-def make_choose_button(poll: PollBase) -> Button:
+def make_vote_by_item_button(poll: PollBase) -> Button:
     """Build the button that opens the form for voting item by item."""
     return labels.make_vote_button(poll, Text("Choose"))
 
 
-def make_object_button(poll: PollBase) -> Button:
+def make_object_to_item_button(poll: PollBase) -> Button:
     """Build the button that opens the form for objecting to one item."""
     return make_poll_button(poll, Text("Object to one"), "objection raise")
 
@@ -71,7 +73,7 @@ def format_objected_items(item_numbers: Collection[str]) -> LazyText:
 
 def format_item_choice(choice: str, *, capitalize: bool = False) -> LazyText:
     """Format a choice on one item, such as "yes" or "4 points". Use `capitalize` at the start of a line."""
-    if choice != ALL_LOWEST and not choice.startswith("#"):
+    if choice != ALL_LOWEST_RATINGS_CHOICE and not choice.startswith("#"):
         return labels.format_button_label((), choice) if capitalize else labels.format_choice((), choice)
     points = parse_scores(VotingMethod.SCORE, choice).get("#1", 0)
     return Plural("{n} point", "{n} points", n=points)
@@ -109,7 +111,9 @@ def render_bulk_vote(parent: Poll, choice: str, voted_count: int, item_count: in
             "You voted {choice} on {n} parts. {others}", choice=vote, n=voted_count, others=others
         )
     return Paragraph(
-        labels.join_sentences(confirmation, until, *labels.format_names_notice(parent, parent.has_voted))
+        labels.join_sentences(
+            confirmation, until, *labels.format_names_shown_later_notice(parent, parent.has_voted)
+        )
     ), ButtonRow(make_item_vote_buttons(parent)[1:])
 
 
@@ -143,7 +147,7 @@ def render_item_votes(
     ]
     if recused:
         lines.append(Text("You do not grade {parts}.", parts=join_and(*recused)))
-    visibility_notice = labels.format_names_notice(parent, parent.has_voted)
+    visibility_notice = labels.format_names_shown_later_notice(parent, parent.has_voted)
     if not pending or load_rules(parent.rules).silence_is_assent:
         lines.append(Text("You can change it until {closes}.", closes=ShortDateTime(parent.closes_at)))
         return Paragraph(join_lines(*lines, *visibility_notice)), *_render_page_select(parent, numbers)
@@ -172,21 +176,28 @@ def render_item_votes(
 
 def _render_page_select(parent: Poll, numbers: Sequence[str]) -> tuple[Block, ...]:
     """Render a menu of item ranges, because a chat form has room for only a few scores."""
-    if not parent.is_scored or len(numbers) <= MAX_FIELDS:
+    if not parent.is_scored or len(numbers) <= MAX_FORM_FIELDS:
         return ()
     options = (
         (
             Text(
-                "{parts}", parts=join_and(*format_item_ranges(numbers[start : start + MAX_FIELDS], numbers))
+                "{parts}",
+                parts=join_and(*format_item_ranges(numbers[start : start + MAX_FORM_FIELDS], numbers)),
             ),
             str(start + 1),
         )
-        for start in range(0, len(numbers), MAX_FIELDS)
+        for start in range(0, len(numbers), MAX_FORM_FIELDS)
     )
     label = Text("Change points")
     return (
         make_select(
-            label, "poll vote", parent.group_id, "place", options, poll=parent.key, read=parent.digest
+            label,
+            "poll vote",
+            parent.group_id,
+            "place",
+            options,
+            poll=parent.key,
+            read=parent.current_text_digest,
         ),
     )
 

@@ -34,7 +34,7 @@ from commands.polls.rules.methods import (
     VotingMethod,
 )
 from commands.polls.rules.rankings import parse_tiers
-from commands.polls.rules.scores import ALL_LOWEST
+from commands.polls.rules.scores import ALL_LOWEST_RATINGS_CHOICE
 from commands.polls.rules.time_slots import is_all_day_slot, parse_slot
 from storage.objections.objections import Objection
 from storage.polls.polls import PollBase
@@ -70,7 +70,7 @@ _CHOICE_LABELS = {
     STAND_ASIDE: Text("stand aside", context="vote"),
     OBJECT: Text("object", context="vote"),
     CAN_LIVE_WITH: Text("I can live with it"),
-    ALL_LOWEST: Text("none of them"),
+    ALL_LOWEST_RATINGS_CHOICE: Text("none of them"),
     "parts": Text("part by part"),
     "step-1": Text("1, whole-hearted endorsement"),
     "step-2": Text("2, agreement with a minor point of contention"),
@@ -158,7 +158,7 @@ def format_rating_label(level: str) -> LazyText:
 def sort_choices_by_side(choices: Iterable[str], method: VotingMethod) -> list[str]:
     """Sort choices in the order of a chart's bars and colours: in favour, against, neutral."""
     return sorted(
-        choices, key=lambda choice: (choice in NEUTRAL_CHOICES, choice not in method.traits.in_favor)
+        choices, key=lambda choice: (choice in NEUTRAL_CHOICES, choice not in method.traits.choices_in_favor)
     )
 
 
@@ -167,12 +167,12 @@ def count_neutral_choices(choices: Iterable[str]) -> int:
     return sum(choice in NEUTRAL_CHOICES for choice in choices)
 
 
-def format_names_notice(poll: PollBase, has_voted: bool) -> tuple[LazyText, ...]:
+def format_names_shown_later_notice(poll: PollBase, has_voted: bool) -> tuple[LazyText, ...]:
     """Return the notice that names are shown after closing, for a member's first vote in such a poll.
 
     Cards do not mention this default, so voters are told while they can still withdraw the vote.
     """
-    is_needed = poll.visibility == VoteVisibility.AFTER and not has_voted
+    is_needed = poll.visibility == VoteVisibility.AFTER_CLOSE and not has_voted
     return (Text("Names are shown after it closes."),) if is_needed else ()
 
 
@@ -236,10 +236,10 @@ def make_poll_button(poll: PollBase, label: LazyText, path: str, **values: str) 
 
 def make_vote_button(poll: PollBase, label: LazyText, **values: str) -> Button:
     """Build a vote button that is valid only for the poll's current texts."""
-    return make_poll_button(poll, label, "poll vote", **values, read=poll.digest)
+    return make_poll_button(poll, label, "poll vote", **values, read=poll.current_text_digest)
 
 
-def make_ask_members_button(poll: PollBase) -> Button:
+def make_consensus_call_button(poll: PollBase) -> Button:
     """Build a button that opens a consensus call form, prefilled from a public comment period."""
     return blocks.make_button(Text("Ask members"), "call", poll.group_id, like=poll.key)
 
@@ -260,8 +260,8 @@ def format_objection_author(objection: Objection) -> LazyText:
 
     Guests choose their own names and could otherwise impersonate someone.
     """
-    name = phrases.name_or_erased(objection.name)
-    if objection.unconfirmed:
+    name = phrases.name_or_erased(objection.author_name)
+    if objection.is_unconfirmed:
         return phrases.with_badge(name, Text("by e-mail, not confirmed"))
     return (
         phrases.with_badge(name, Text("guest")) if objection.is_guest and not objection.is_anonymous else name

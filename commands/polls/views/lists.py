@@ -24,19 +24,19 @@ from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Plural, RelativeTime, ShortDateTime, Text, join_and, verbatim_text
 from bot.models.members import Group
 from bot.rendering import phrases
-from bot.rendering.phrases import end_sentence, format_overflow_count
+from bot.rendering.phrases import ensure_full_stop, format_overflow_count
 from bot.rendering.role_labels import capitalize_first
 from commands.polls.models import MIN_DURATION_FOR_REMINDER, PollOutcome
 from commands.polls.rules.ballot_export import BallotExport
 from commands.polls.rules.poll_rules import load_rules
 from commands.polls.tally import round_views
 from commands.polls.views import conflicts, labels
-from commands.polls.views.card import SILENCE_NOTICE, render_vote_controls
+from commands.polls.views.card import SILENCE_IS_ASSENT_NOTICE, render_vote_controls
 from commands.polls.views.confirmations import format_vote
 from commands.polls.views.labels import make_poll_button
 from storage.polls.alternates import Recusal
 from storage.polls.ballots import NamedVote
-from storage.polls.polls import Poll, SharedPoll
+from storage.polls.polls import Poll, ReaderIndependentPoll
 from storage.polls.states import PollStatus
 
 FILE_LINES_PER_PAGE = 60
@@ -91,14 +91,16 @@ def render_named_votes(
 
 def render_ballot_export(poll: Poll, export: BallotExport, page: int) -> tuple[Block, ...]:
     """Render one page of a ballot file. The first page also shows the rounds of the count."""
-    lines = export.content.splitlines()
+    lines = export.file_content.splitlines()
     page_lines = lines[(page - 1) * FILE_LINES_PER_PAGE : page * FILE_LINES_PER_PAGE]
     instructions = Text(
         "Save this as {name}. Then anybody can count it again: {again}",
         name=export.filename,
         again=Code(export.recount_command),
     )
-    rounds = tuple(round_views.render_rounds(export.ballot_set, export.tally.rounds)) if page == 1 else ()
+    rounds = (
+        tuple(round_views.render_rounds(export.ballot_set, export.expected_tally.rounds)) if page == 1 else ()
+    )
     next_page = page + 1 if len(lines) > page * FILE_LINES_PER_PAGE else None
     return (
         *rounds,
@@ -137,7 +139,7 @@ def render_poll_list(
 
 
 def _format_poll_line(poll: Poll, outcome: PollOutcome | None) -> LazyText:
-    question, closes = Bold(end_sentence(poll.question)), RelativeTime(poll.closes_at)
+    question, closes = Bold(ensure_full_stop(poll.question)), RelativeTime(poll.closes_at)
     if outcome is not None:
         return labels.join_sentences(Text("{question}", question=question), outcome.short_text)
     if poll.state == PollStatus.SCHEDULED:
@@ -176,12 +178,12 @@ def make_vote_inbox_item(
         alternate_for: The name of the person for whom the member votes as an alternate, or "".
         edit_notices: Descriptions of the edits since the member voted.
     """
-    assert poll.shared is not None, "the poll is stored"
+    assert poll.reader_independent is not None, "the poll is stored"
     vote_counts = bool(edit_notices) and poll.has_voted and not entered_by
     status = (
         Text("Your vote counts.") if vote_counts else _format_voter_status(poll, entered_by, alternate_for)
     )
-    prompt = labels.join_sentences(Text("{question}", question=Bold(end_sentence(poll.question))), status)
+    prompt = labels.join_sentences(Text("{question}", question=Bold(ensure_full_stop(poll.question))), status)
     item_count = (Plural("{n} part.", "{n} parts.", n=poll.item_count),) if poll.item_count else ()
     page_text = phrases.join_lines(
         phrases.with_group_name(other_group, labels.join_sentences(*item_count, status)), *edit_notices
@@ -195,9 +197,9 @@ def make_vote_inbox_item(
     )
     return InboxItem(
         phrases.join_lines(phrases.with_group_name(other_group, prompt), *edit_notices),
-        _make_inbox_buttons(poll.shared),
+        _make_inbox_buttons(poll.reader_independent),
         due_at=poll.closes_at,
-        push_text=prompt
+        push_notification_text=prompt
         if vote_counts
         else Text(
             "Vote by {closes}: {question}", closes=ShortDateTime(poll.closes_at), question=poll.question
@@ -206,18 +208,18 @@ def make_vote_inbox_item(
         has_reminder=not (entered_by or vote_counts)
         and poll.closes_at - poll.opens_at > MIN_DURATION_FOR_REMINDER,
         has_card=True,
-        page=ListItem(
+        web_link_target=ListItem(
             poll.short_id, verbatim_text(poll.question), page_text, poll.opens_at, buttons=read_buttons
         ),
     )
 
 
 @lru_cache(maxsize=256)  # All pending voters get the same buttons.
-def _make_inbox_buttons(poll: SharedPoll) -> tuple[Button, ...]:
+def _make_inbox_buttons(poll: ReaderIndependentPoll) -> tuple[Button, ...]:
     """Build the vote buttons, each carrying the question that it refers to."""
     row = next(block for block in render_vote_controls(poll) if isinstance(block, ButtonRow | Select))
     buttons = row.buttons if isinstance(row, ButtonRow) else (row.form_button,)
-    return tuple(replace(button, subject=verbatim_text(poll.question)) for button in buttons)
+    return tuple(replace(button, screen_reader_context=verbatim_text(poll.question)) for button in buttons)
 
 
 def make_all_voted_inbox_item(poll: Poll, other_group: str) -> InboxItem:
@@ -237,9 +239,9 @@ def make_all_voted_inbox_item(poll: Poll, other_group: str) -> InboxItem:
         phrases.with_group_name(other_group, text),
         buttons,
         due_at=poll.closes_at,
-        is_minor=True,
-        key=f"{poll.key} complete",
-        page=list_item,
+        never_triggers_email=True,
+        entity_key_override=f"{poll.key} complete",
+        web_link_target=list_item,
     )
 
 
@@ -253,8 +255,8 @@ def make_late_card_inbox_item(poll: Poll, other_group: str) -> InboxItem:
         phrases.with_group_name(other_group, text),
         (extend_button,),
         due_at=poll.closes_at,
-        key=f"late {poll.key}",
-        page=poll.short_id,
+        entity_key_override=f"late {poll.key}",
+        web_link_target=poll.short_id,
     )
 
 
@@ -271,7 +273,7 @@ def _format_voter_status(poll: Poll, entered_by: str = "", alternate_for: str = 
     elif poll.has_outdated_vote:
         text = labels.join_sentences(Text("It changed: please vote again."), text)
     if load_rules(poll.rules).silence_is_assent:
-        text = labels.join_sentences(text, SILENCE_NOTICE)
+        text = labels.join_sentences(text, SILENCE_IS_ASSENT_NOTICE)
     if alternate_for:
         text = Text("{poll} You vote for {name}.", poll=text, name=alternate_for)
     return text
@@ -286,7 +288,7 @@ def render_pending_polls(polls: Sequence[tuple[Poll, str]], all_polls: Button) -
     if not polls:
         yield Paragraph(Text("No poll waits for your vote."))
     for poll, other_group in polls[:MAX_PENDING_POLLS_SHOWN]:
-        question = Text("{question}", question=Bold(end_sentence(poll.question)))
+        question = Text("{question}", question=Bold(ensure_full_stop(poll.question)))
         yield Paragraph(
             phrases.with_group_name(other_group, labels.join_sentences(question, _format_voter_status(poll)))
         )

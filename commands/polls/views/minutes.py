@@ -12,7 +12,7 @@ from commands.polls.rules.methods import NO, YES, VotingMethod
 from commands.polls.rules.results import PollResult
 from commands.polls.rules.thresholds import MAJORITY
 from commands.polls.views import draws, labels
-from commands.polls.views.decision_rule import describe_decision_rule, format_merged_notice
+from commands.polls.views.decision_rule import describe_decision_rule, format_merged_stakeholders_notice
 from storage.polls.states import PollStatus
 
 
@@ -20,10 +20,10 @@ def format_minutes_paragraph(details: PollDetails, outcome: PollOutcome) -> Lazy
     """Format a poll's date, question, outcome, turnout, rule and rationale as one paragraph."""
     poll, result = details.poll, outcome.result
     reference = Text("{poll}, {date}.", poll=poll.short_id, date=LongDate(poll.ended_at or poll.closes_at))
-    question = Text("The group was asked: “{question}”", question=phrases.end_sentence(poll.question))
+    question = Text("The group was asked: “{question}”", question=phrases.ensure_full_stop(poll.question))
     texts = [reference, question, outcome.full_text]
     if result is not None and poll.state == PollStatus.CLOSED:
-        if not result.overall.withheld:
+        if not result.overall_row.is_withheld:
             texts.append(
                 Text(
                     "{voted} of {seats} members voted.",
@@ -42,17 +42,24 @@ def format_minutes_paragraph(details: PollDetails, outcome: PollOutcome) -> Lazy
 def _describe_special_rules(details: PollDetails, result: PollResult) -> Iterator[LazyText]:
     """Describe any rule beyond a simple majority, and the stakeholder groups that missed it."""
     rules = details.rules
-    if rules.group_threshold == rules.threshold == MAJORITY and rules.method is VotingMethod.VOTE:
+    if rules.stakeholder_threshold == rules.threshold == MAJORITY and rules.method is VotingMethod.VOTE:
         yield Text("A majority in each stakeholder group that voted was needed.")
-        if rules.secret and (small := [row.stakeholder for row in result.lines if row.withheld]):
-            yield format_merged_notice(name for name in small if name)
-    elif rules.group_threshold or rules.threshold not in (None, MAJORITY):
+        if rules.is_secret and (
+            small := [row.stakeholder_name for row in result.stakeholder_rows if row.is_withheld]
+        ):
+            yield format_merged_stakeholders_notice(name for name in small if name)
+    elif rules.stakeholder_threshold or rules.threshold not in (None, MAJORITY):
         yield from describe_decision_rule(rules)
-    for row in result.lines:
-        if row.enough is False and row.voted and not row.withheld and result.method is VotingMethod.VOTE:
+    for row in result.stakeholder_rows:
+        if (
+            row.meets_threshold is False
+            and row.voted_count
+            and not row.is_withheld
+            and result.method is VotingMethod.VOTE
+        ):
             yield Text(
                 "{group}. Yes: {yes}. No: {no}.",
-                group=labels.format_stakeholder(capitalize_first(row.stakeholder or "")),
+                group=labels.format_stakeholder(capitalize_first(row.stakeholder_name or "")),
                 yes=row.count(YES),
                 no=row.count(NO),
             )

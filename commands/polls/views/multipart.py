@@ -21,7 +21,7 @@ def combine_item_outcomes(parent: PollBase, outcomes: Mapping[str, PollOutcome])
     by_label: dict[LazyText, list[str]] = {}
     for number, outcome in outcomes.items():
         by_label.setdefault(outcome.label, []).append(number)
-    first, adoptions = next(iter(outcomes.values())), [outcome.adopted for outcome in outcomes.values()]
+    first, adoptions = next(iter(outcomes.values())), [outcome.is_adopted for outcome in outcomes.values()]
     adopted = None if set(adoptions) == {None} else True in adoptions
     is_uniform = len(by_label) == 1
     all_items = Text("Both parts.") if len(outcomes) == 2 else Text("All {n} parts.", n=len(outcomes))

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 
 from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph
 from bot.errors import CommandError, ErrorCode
-from bot.framework.buttons import make_inverse_buttons
+from bot.framework.buttons import make_inverse_command_buttons
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Plural, Text
 from bot.rendering.phrases import (
@@ -24,16 +24,16 @@ from storage.polls.signatures import Signatory, SignatureCounts, SignatureRemova
 
 def format_signature_count(counts: SignatureCounts) -> LazyText:
     """Format the number of organisations and people who have signed."""
-    organizations: LazyText = Plural("{n} organisation", "{n} organisations", n=counts.organizations)
-    if unconfirmed := counts.organizations - counts.confirmed:
+    organizations: LazyText = Plural("{n} organisation", "{n} organisations", n=counts.organization_count)
+    if unconfirmed := counts.organization_count - counts.verified_organization_count:
         organizations = with_badge(
             organizations, Plural("{n} not confirmed", "{n} not confirmed", n=unconfirmed)
         )
-    people = Plural("{n} person", "{n} people", n=counts.people)
-    if counts.organizations and counts.people:
+    people = Plural("{n} person", "{n} people", n=counts.individual_count)
+    if counts.organization_count and counts.individual_count:
         return Text("Signed: {organisations}, {people}.", organisations=organizations, people=people)
-    if counts.organizations or counts.people:
-        return Text("Signed: {who}.", who=organizations if counts.organizations else people)
+    if counts.organization_count or counts.individual_count:
+        return Text("Signed: {who}.", who=organizations if counts.organization_count else people)
     return Text("Nobody has signed yet.")
 
 
@@ -61,13 +61,16 @@ def render_signatory_list(
 
 
 def _format_organization(signatory: SigningOrganization) -> LazyText:
-    if signatory.confirmed_by:
+    if signatory.confirmer_number:
         return with_badge(
             signatory.name, Text("confirmed by {name}", name=name_or_erased(signatory.confirmer_name))
         )
-    if signatory.domain:  # Anyone can buy a plausible domain, so readers are shown which one it is.
+    if (
+        signatory.verifying_email_domain
+    ):  # Anyone can buy a plausible domain, so readers are shown which one it is.
         return with_badge(
-            signatory.name, Text("confirmed by an address at {domain}", domain=signatory.domain)
+            signatory.name,
+            Text("confirmed by an address at {domain}", domain=signatory.verifying_email_domain),
         )
     return with_badge(signatory.name, Text("not confirmed"))
 
@@ -76,7 +79,9 @@ def render_signature_verified(poll: Poll, organization: str) -> tuple[Block, ...
     """Render the reply to the facilitator who verified an organisation's signature."""
     confirm_button = make_poll_button(poll, Text(""), "poll confirm", organisation=organization)
     text = Text("Confirmed: {organisation}. The letter shows your name beside it.", organisation=organization)
-    return Paragraph(text), ButtonRow(make_inverse_buttons(confirm_button.path, *confirm_button.values))
+    return Paragraph(text), ButtonRow(
+        make_inverse_command_buttons(confirm_button.path, *confirm_button.values)
+    )
 
 
 def render_signature_removals(removals: Iterable[SignatureRemoval]) -> Iterable[Block]:
@@ -84,7 +89,7 @@ def render_signature_removals(removals: Iterable[SignatureRemoval]) -> Iterable[
     for removal in removals:
         text = Text(
             "{name} removed a signature: {why}",
-            name=name_or_erased(removal.name),
+            name=name_or_erased(removal.remover_name),
             why=text_or_erased(removal.reason),
         )
         yield Paragraph(text)
@@ -92,7 +97,7 @@ def render_signature_removals(removals: Iterable[SignatureRemoval]) -> Iterable[
 
 def make_sign_button(poll: Poll) -> Button:
     """Build a button that signs the letter's current text."""
-    return make_poll_button(poll, Text("Sign"), "poll sign", read=poll.digest)
+    return make_poll_button(poll, Text("Sign"), "poll sign", read=poll.current_text_digest)
 
 
 def letter_changed_error(poll: Poll) -> CommandError:
@@ -155,13 +160,15 @@ def make_sign_again_inbox_item(
     if signature_counts:
         prompt = Text("Your signature counts.")
     capacity = "organisation" if organization else "myself"
-    sign = make_poll_button(poll, Text("Sign again"), "poll sign", whom=capacity, read=poll.digest)
+    sign = make_poll_button(
+        poll, Text("Sign again"), "poll sign", whom=capacity, read=poll.current_text_digest
+    )
     read_button = make_poll_button(poll, Text("Read letter"), "poll show")
     decline = make_poll_button(poll, Text("Do not sign"), "poll sign", whom="nobody")
     return InboxItem(
         join_lines(text, *edit_notices, prompt),
         (sign, read_button, decline),
         mention_if_unreachable=not signature_counts,
-        key=f"sign {poll.key}",
-        page=poll.short_id,
+        entity_key_override=f"sign {poll.key}",
+        web_link_target=poll.short_id,
     )

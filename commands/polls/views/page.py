@@ -49,14 +49,14 @@ from commands.polls.rules.methods import ABSTAIN, NO, YES, BallotType, VotingMet
 from commands.polls.rules.results import PollResult, ResultRow
 from commands.polls.views import conflicts, draws, edits, elections, labels, minutes
 from commands.polls.views.card import BALLOT_FORM_PROMPTS, render_vote_controls
-from commands.polls.views.decision_rule import format_merged_notice
+from commands.polls.views.decision_rule import format_merged_stakeholders_notice
 from commands.polls.views.details import describe_rule_and_quorum, list_background_fields, render_caller_vote
 from commands.polls.views.labels import NOT_ON_ROLL_NOTICE, make_poll_button
 from commands.polls.views.translations import render_translations
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus, VoteVisibility
 
-FieldRow = tuple[LazyText, LazyText]
+LabeledValue = tuple[LazyText, LazyText]
 _KIND_LABELS = {
     VotingMethod.COMMENTS: Text("Call for comments"),
     VotingMethod.SIGNATURES: Text("Open letter"),
@@ -64,7 +64,9 @@ _KIND_LABELS = {
 }
 _VISIBILITY_NOTICES = {
     VoteVisibility.OPEN: Text("Names are shown at once."),
-    VoteVisibility.AFTER: Text("Names are shown to members after it closes. The public sees only numbers."),
+    VoteVisibility.AFTER_CLOSE: Text(
+        "Names are shown to members after it closes. The public sees only numbers."
+    ),
     VoteVisibility.SECRET: Text(
         "Secret ballot: nobody in the group can see your vote. Until it closes, the people who run the server could."
     ),
@@ -81,18 +83,18 @@ class PollPage:
 
     details: PollDetails
     caller_vote: CallerVote
-    related: RelatedDetails
-    is_member: bool
-    has_email: bool
+    related_details: RelatedDetails
+    is_viewer_member: bool
+    can_send_sign_in_email: bool
     """Whether members can request a sign-in link by email."""
-    decision_fields: Sequence[FieldRow]
+    decision_fields: Sequence[LabeledValue]
     """The fields that come first on the page of the poll's decision."""
-    end_date: str
+    formatted_end_date: str
     """The date on which the poll ended, formatted for citation."""
     item_blocks: Sequence[Block]
-    comment_period: ListItem | None
+    comment_period_list_item: ListItem | None
     """The public comment period that preceded the poll, if any."""
-    reminders: Sequence[Block]
+    reminder_status_blocks: Sequence[Block]
     """The delivery status of reminders, for coordinators."""
     manage_buttons: Sequence[Button]
 
@@ -102,8 +104,16 @@ class PollPage:
         While the poll is open, the full text precedes the vote controls. Once it has ended, the follow-up
         precedes the count.
         """
-        details, poll, outcome, related = self.details, self.details.poll, self.details.outcome, self.related
-        blocks: list[Block] = [Heading(verbatim_text(poll.question)), _render_status(details, self.end_date)]
+        details, poll, outcome, related = (
+            self.details,
+            self.details.poll,
+            self.details.outcome,
+            self.related_details,
+        )
+        blocks: list[Block] = [
+            Heading(verbatim_text(poll.question)),
+            _render_status(details, self.formatted_end_date),
+        ]
         decision = outcome.decision_short_id if outcome and not self.decision_fields else ""
         blocks.append(FieldList((*self.decision_fields, *_iter_summary_fields(details, decision))))
         if poll.text:
@@ -122,15 +132,18 @@ class PollPage:
             blocks += (
                 *self.item_blocks,
                 *_render_voting_section(
-                    details, self.caller_vote, is_member=self.is_member, has_email=self.has_email
+                    details,
+                    self.caller_vote,
+                    is_member=self.is_viewer_member,
+                    has_email=self.can_send_sign_in_email,
                 ),
             )
         blocks += related.leading_blocks
-        if self.comment_period is not None:
-            blocks += Heading(Text("What we asked, and what we heard")), self.comment_period
-        count_blocks = [_render_turnout(details)] if details.roll else []
+        if self.comment_period_list_item is not None:
+            blocks += Heading(Text("What we asked, and what we heard")), self.comment_period_list_item
+        count_blocks = [_render_turnout(details)] if details.roll_sizes else []
         if details.result is not None and not poll.item_count:  # Each item has its own count.
-            count_blocks = [*_render_count(details, details.result, is_member=self.is_member)]
+            count_blocks = [*_render_count(details, details.result, is_member=self.is_viewer_member)]
         discussion = (
             *related.blocks,
             *conflicts.render_conflict_summary(details),
@@ -140,7 +153,7 @@ class PollPage:
             blocks += self.item_blocks
         blocks += (
             (*discussion, *count_blocks)
-            if self.comment_period and details.has_ended
+            if self.comment_period_list_item and details.has_ended
             else (*count_blocks, *discussion)
         )
         if outcome is not None:
@@ -152,7 +165,7 @@ class PollPage:
             )
         return (
             *blocks,
-            *self.reminders,
+            *self.reminder_status_blocks,
             *render_manage_section(Text("Manage this poll"), self.manage_buttons),
         )
 
@@ -173,11 +186,11 @@ def _render_turnout(details: PollDetails) -> Block:
     """Render the turnout of each stakeholder group, which is never secret."""
     rows = tuple(
         (
-            labels.format_stakeholder(size.stakeholder),
-            _format_turnout(details.votes_by_stakeholder.get(size.stakeholder, 0), size.seats),
+            labels.format_stakeholder(size.stakeholder_name),
+            _format_turnout(details.votes_by_stakeholder.get(size.stakeholder_name, 0), size.eligible_count),
         )
-        for size in details.roll
-        if size.stakeholder and size.seats
+        for size in details.roll_sizes
+        if size.stakeholder_name and size.eligible_count
     )
     label = make_poll_button(details.poll, Text("Who has voted, by stakeholder group"), "poll show")
     return Expandable(label, (Table((Text("Stakeholder group"), Text("Voted")), rows),))
@@ -203,11 +216,11 @@ def _render_status(details: PollDetails, end_date: str) -> StatusLine:
     return StatusLine(Text("Open"), Text("Closes {closes}.", closes=RelativeTime(poll.closes_at)), Tone.OPEN)
 
 
-def _iter_summary_fields(details: PollDetails, decision: str) -> Iterable[FieldRow]:
+def _iter_summary_fields(details: PollDetails, decision: str) -> Iterable[LabeledValue]:
     poll = details.poll
     if decision:
         yield Text("Decision"), Text("{decision}", decision=Code(decision))
-    if details.roll:
+    if details.roll_sizes:
         label = Text("Voted") if details.has_ended else Text("Voted so far")
         yield label, _format_turnout(details.vote_count, details.eligible_count)
     rule, quorum = describe_rule_and_quorum(details)
@@ -264,14 +277,17 @@ def _render_count(details: PollDetails, result: PollResult, *, is_member: bool) 
     options, ballot_type = details.poll.options, result.method.traits.ballot_type
     if details.poll.participant_numbers:
         yield from elections.render_election_count(options, details.rules, result)
-    elif ballot_type in (BallotType.SINGLE_OPTION, BallotType.MULTIPLE_OPTIONS) and result.overall.counts:
+    elif (
+        ballot_type in (BallotType.SINGLE_OPTION, BallotType.MULTIPLE_OPTIONS)
+        and result.overall_row.totals_by_choice
+    ):
         yield Heading(Text("Votes for each answer"))
-        cast = (count for count in result.overall.counts if count != (ABSTAIN, 0))
+        cast = (count for count in result.overall_row.totals_by_choice if count != (ABSTAIN, 0))
         counts = sorted(cast, key=lambda count: -count[1])
         bars = tuple((labels.format_choice(options, choice), (number,)) for choice, number in counts)
         yield Breakdown((Text("votes", context="number"),), bars)
     yield from draws.render_tie_details(details)
-    groups = [row for row in result.lines if row.stakeholder and row.voters]
+    groups = [row for row in result.stakeholder_rows if row.stakeholder_name and row.eligible_count]
     if groups:
         yield from _render_stakeholder_votes(details, result, groups, is_member=is_member)
 
@@ -283,8 +299,10 @@ def _render_stakeholder_votes(
 
     Only the turnout is shown if too few voted, or if a group's ballots cannot be added up by option.
     """
-    small = [row for row in groups if row.withheld]
-    labeled_rows = [(_format_row_label(row), row) for row in groups if not row.withheld and row.voted]
+    small = [row for row in groups if row.is_withheld]
+    labeled_rows = [
+        (_format_row_label(row), row) for row in groups if not row.is_withheld and row.voted_count
+    ]
     is_additive = (
         result.method is not VotingMethod.ROUGH_CONSENSUS
         and result.method.traits.ballot_type
@@ -296,18 +314,23 @@ def _render_stakeholder_votes(
     if not labeled_rows or not is_additive:
         yield _render_turnout(details)
         return
-    if result.merged:
+    if result.merged_small_groups_row:
         labeled_rows.append(
-            (Text("{groups}", groups=join_and(*map(_format_row_label, small))), result.merged)
+            (
+                Text("{groups}", groups=join_and(*map(_format_row_label, small))),
+                result.merged_small_groups_row,
+            )
         )
     yield Heading(Text("What each stakeholder group said"))
     if small:
-        yield Paragraph(format_merged_notice(row.stakeholder or "" for row in small))
-    if silent := [row for row in groups if not row.voted]:
+        yield Paragraph(format_merged_stakeholders_notice(row.stakeholder_name or "" for row in small))
+    if silent := [row for row in groups if not row.voted_count]:
         yield Paragraph(
             Text(
                 "Nobody voted in {groups}.",
-                groups=join_and(*(StakeholderName(silent_row.stakeholder or "") for silent_row in silent)),
+                groups=join_and(
+                    *(StakeholderName(silent_row.stakeholder_name or "") for silent_row in silent)
+                ),
             )
         )
     unanimous: list[ResultRow] = []
@@ -323,26 +346,28 @@ def _render_stakeholder_votes(
 
 def _is_unanimous(row: ResultRow) -> bool:
     return (
-        bool(row.stakeholder) and row.voted == row.voters and sum(1 for _, votes in row.counts if votes) == 1
+        bool(row.stakeholder_name)
+        and row.voted_count == row.eligible_count
+        and sum(1 for _, votes in row.totals_by_choice if votes) == 1
     )
 
 
 def _render_unanimous_vote(options: Sequence[str], row: ResultRow) -> Paragraph:
     """Render a unanimous stakeholder group's choice without a number."""
-    choice = next(choice for choice, votes in row.counts if votes)
+    choice = next(choice for choice, votes in row.totals_by_choice if votes)
     position = {YES: Text("in favour", context="vote"), NO: Text("against")}.get(
         choice, labels.format_choice(options, choice)
     )
-    group = labels.format_stakeholder(capitalize_first(row.stakeholder or ""))
+    group = labels.format_stakeholder(capitalize_first(row.stakeholder_name or ""))
     return Paragraph(Text("{label} {said}", label=Bold(Text("{label}:", label=group)), said=position))
 
 
 def _format_row_label(row: ResultRow) -> LazyText:
     return Text(
         "{group}: {voted} of {seats} voted",
-        group=StakeholderName(row.stakeholder or ""),
-        voted=row.voted,
-        seats=row.voters,
+        group=StakeholderName(row.stakeholder_name or ""),
+        voted=row.voted_count,
+        seats=row.eligible_count,
     )
 
 
@@ -351,13 +376,18 @@ def _render_breakdown(
 ) -> Iterable[Block]:
     """Render bars for a method with fixed choices, or a table for a poll with its own options."""
     traits = result.method.traits
-    choices = [choice for choice, _ in result.overall.counts or labeled_rows[0][1].counts]
+    choices = [
+        choice for choice, _ in result.overall_row.totals_by_choice or labeled_rows[0][1].totals_by_choice
+    ]
     if traits.ballot_type is BallotType.FIXED_CHOICE:
         choices = labels.sort_choices_by_side(choices, result.method)
         legend = tuple(labels.format_count_label(options, choice) for choice in choices)
         rows = tuple((name, tuple(map(row.count, choices))) for name, row in labeled_rows)
         yield Breakdown(
-            legend, rows, tuple(row.voters for _, row in labeled_rows), labels.count_neutral_choices(choices)
+            legend,
+            rows,
+            tuple(row.eligible_count for _, row in labeled_rows),
+            labels.count_neutral_choices(choices),
         )
         return
     header = Text("Answer", context="poll"), *(name for name, _ in labeled_rows)
@@ -417,4 +447,6 @@ def make_invitation_list_item(poll: Poll) -> ListItem:
         replace(make_poll_button(poll, label, "poll show"), style=ButtonStyle.PRIMARY),
     )
     text = labels.join_sentences(list_item.text, Text("You need no account."))
-    return replace(list_item, text=text, buttons=(replace(read_button, subject=list_item.title),))
+    return replace(
+        list_item, text=text, buttons=(replace(read_button, screen_reader_context=list_item.title),)
+    )

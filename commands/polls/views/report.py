@@ -24,8 +24,8 @@ class ItemReport:
     item: Poll
     outcome: PollOutcome | None
     """The outcome, or None while the item is open."""
-    objections: PollObjections
-    discussion: tuple[Block, ...]
+    objection_summary: PollObjections
+    discussion_blocks: tuple[Block, ...]
     """The rendered objections with their responses, the comments and the minority views."""
 
     @property
@@ -65,13 +65,16 @@ def _format_opposition(report: ItemReport) -> LazyText:
     if report.item.state == PollStatus.WITHDRAWN:
         return Text("–")
     against = Counter(
-        objection.stakeholder or objection.name
-        for objection in report.objections.objections
+        objection.stakeholder or objection.author_name
+        for objection in report.objection_summary.objections
         if objection.is_open
     )
-    if report.outcome and (result := report.outcome.result) and NO in result.method.traits.choices:
-        rows = [*result.lines, *((result.merged,) if result.merged else ())]
-        against = Counter({row.stakeholder or "": row.count(NO) for row in rows if row.count(NO)})
+    if report.outcome and (result := report.outcome.result) and NO in result.method.traits.fixed_choices:
+        rows = [
+            *result.stakeholder_rows,
+            *((result.merged_small_groups_row,) if result.merged_small_groups_row else ()),
+        ]
+        against = Counter({row.stakeholder_name or "": row.count(NO) for row in rows if row.count(NO)})
     counts = (
         Text("{group} {n}", group=StakeholderName(capitalize_first(name)), n=number)
         if name
@@ -88,5 +91,5 @@ def _render_item_section(report: ItemReport, parent_rationale: Quote | None) -> 
         yield Paragraph(verbatim_text(item.text))
     if report.outcome is not None:
         yield from (block for block in report.outcome.blocks if block != parent_rationale)
-    for block in report.discussion:  # A nested heading would be as large as the item's own.
+    for block in report.discussion_blocks:  # A nested heading would be as large as the item's own.
         yield Paragraph(Text("{title}", title=Bold(block.text))) if isinstance(block, Heading) else block

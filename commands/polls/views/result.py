@@ -9,7 +9,7 @@ from typing import NamedTuple
 from bot.blocks import Tone
 from bot.i18n import LazyText, Plural, StakeholderName, Text, join_and
 from commands.polls.models import PollOutcome
-from commands.polls.rules.draws import list_draw_pool, needs_determination
+from commands.polls.rules.draws import list_draw_option_keys, needs_determination
 from commands.polls.rules.item_results import get_score_total
 from commands.polls.rules.methods import OBJECT, VotingMethod
 from commands.polls.rules.poll_rules import load_rules
@@ -46,14 +46,14 @@ def make_counted_outcome(poll: PollBase, result: PollResult) -> PollOutcome:
     Use `get_outcome` for display, because it also reflects later determinations and appeals.
     """
     outcome = _make_base_outcome(poll, result)
-    if result.renewed:
+    if result.was_vote_restarted:
         return replace(outcome, label=Text("{word}, after a new vote", word=outcome.label))
     return outcome
 
 
 def mark_not_carried_out(outcome: PollOutcome, explanation: LazyText) -> PollOutcome:
     """Return an outcome with the explanation of why its result could not be carried out."""
-    label = Text("{word}, but not carried out", word=outcome.label) if outcome.adopted else outcome.label
+    label = Text("{word}, but not carried out", word=outcome.label) if outcome.is_adopted else outcome.label
     return replace(
         outcome,
         label=label,
@@ -63,78 +63,83 @@ def mark_not_carried_out(outcome: PollOutcome, explanation: LazyText) -> PollOut
 
 
 def _make_base_outcome(poll: PollBase, result: PollResult) -> PollOutcome:
-    verdict, can_object = result.verdict, OBJECT in result.method.traits.blocking
-    if can_object and not result.overall.voted and not (result.passed and poll.binding):
+    verdict, can_object = result.verdict, OBJECT in result.method.traits.blocking_choices
+    if can_object and not result.overall_row.voted_count and not (result.has_passed and poll.is_binding):
         return PollOutcome(Text("Nobody replied"), Text("This is no decision."))
-    if verdict.case is ResultReason.ITEMS_SCORED or (
+    if verdict.reason is ResultReason.ITEMS_SCORED or (
         poll.item_number and result.method is VotingMethod.SCORE and verdict.is_conclusive
     ):
         return _make_scored_outcome(poll, result)
     label, reason, advisory_label = _get_wording(poll, result)
-    if verdict.drawn:
+    if verdict.was_tie_broken_by_draw:
         drawn = Text("A draw broke the tie.")
         # If no option was ranked behind the winners, the draw is the only reason.
-        is_draw_only = verdict.case is ResultReason.RANKED and len(verdict.answers) == verdict.winners
+        is_draw_only = (
+            verdict.reason is ResultReason.WON_BY_RANKING
+            and len(verdict.option_totals) == verdict.winner_count
+        )
         reason = drawn if is_draw_only else labels.join_sentences(reason, drawn)
     if is_advisory(poll, result):
         note: LazyText = Text("This is advice.")
         if result.is_below_decision_quorum:
-            needed = result.overall.turnout
+            needed = result.overall_row.decision_quorum
             note = Plural("This is advice: {n} vote decides.", "This is advice: {n} votes decide.", n=needed)
         return PollOutcome(
             advisory_label,
             note if reason == Text("{word}.", word=advisory_label) else labels.join_sentences(reason, note),
         )
-    if verdict.case is ResultReason.NEEDS_DETERMINATION:
+    if verdict.reason is ResultReason.NEEDS_DETERMINATION:
         return PollOutcome(label, reason, Tone.WARNING)
     if not verdict.is_conclusive:
         return PollOutcome(label, reason)
-    adopted = result.passed or not result.method.traits.is_decisive
+    adopted = result.has_passed or not result.method.traits.is_decided_by_count
     return PollOutcome(label, reason, Tone.SUCCESS if adopted else Tone.FAILURE, adopted)
 
 
 def is_advisory(poll: PollBase, result: PollResult) -> bool:
     """Return whether a result is only advisory, because the poll is non-binding or too few voted."""
     return (
-        result.method.traits.is_decisive
+        result.method.traits.is_decided_by_count
         and not result.verdict.has_no_result
-        and (result.is_below_decision_quorum or not poll.binding)
+        and (result.is_below_decision_quorum or not poll.is_binding)
     )
 
 
 def is_in_favor(result: PollResult) -> bool:
     """Return whether the voters supported the proposal, even if the result is only advisory."""
-    return result.verdict.case in (ResultReason.PASSED, ResultReason.AGREED)
+    return result.verdict.reason in (ResultReason.PASSED, ResultReason.NO_OPEN_OBJECTION)
 
 
-def is_turnout_in_reason(result: PollResult) -> bool:
+def does_explanation_state_turnout(result: PollResult) -> bool:
     """Return whether the reason for a result already states the turnout."""
-    return result.verdict.case in (ResultReason.NO_QUORUM, ResultReason.WITHHELD)
+    return result.verdict.reason in (ResultReason.NO_QUORUM, ResultReason.TOO_FEW_SECRET_VOTES)
 
 
 def _make_scored_outcome(poll: PollBase, result: PollResult) -> PollOutcome:
     """Build the outcome of a scored poll, which names its top items, or of an item, with its average."""
-    adopted = True if result.passed and poll.binding else None
-    if poll.item_number and (total := get_score_total(result.overall)).voters:
-        reason = Plural("{n} person graded it.", "{n} people graded it.", n=total.voters)
-        return PollOutcome(Text("Average {points}", points=str(total)), reason, adopted=adopted)
-    if poll.item_number or not result.verdict.answers:
+    adopted = True if result.has_passed and poll.is_binding else None
+    if poll.item_number and (total := get_score_total(result.overall_row)).scorer_count:
+        reason = Plural("{n} person graded it.", "{n} people graded it.", n=total.scorer_count)
+        return PollOutcome(Text("Average {points}", points=str(total)), reason, is_adopted=adopted)
+    if poll.item_number or not result.verdict.option_totals:
         return PollOutcome(_NO_RESULT, Text("Nobody gave points."))
     best = (
-        format_scored_item(title, f"{(points or 0) / 100:.1f}") for title, points in result.verdict.answers
+        format_scored_item(title, f"{(points or 0) / 100:.1f}")
+        for title, points in result.verdict.option_totals
     )
-    return PollOutcome(Text("Graded"), Text("Best: {parts}.", parts=join_and(*best)), adopted=adopted)
+    return PollOutcome(Text("Graded"), Text("Best: {parts}.", parts=join_and(*best)), is_adopted=adopted)
 
 
 def make_check_in_outcome(poll: PollBase, result: PollResult) -> PollOutcome:
     """Build the outcome of a check-in, which gives totals but no winner: "Well 5, Slowly 3"."""
-    overall = result.overall
-    if not overall.voted:
+    overall = result.overall_row
+    if not overall.voted_count:
         return PollOutcome(Text("Closed"), Text("Nobody voted."))
-    counts = sorted((count for count in overall.counts if count[1]), key=lambda count: -count[1])
-    if overall.withheld or result.method is VotingMethod.HUM or not counts:
+    counts = sorted((count for count in overall.totals_by_choice if count[1]), key=lambda count: -count[1])
+    if overall.is_withheld or result.method is VotingMethod.HUM or not counts:
         return PollOutcome(
-            Text("Closed"), Text("{voted} of {seats} voted.", voted=overall.voted, seats=overall.voters)
+            Text("Closed"),
+            Text("{voted} of {seats} voted.", voted=overall.voted_count, seats=overall.eligible_count),
         )
     totals = _format_option_totals(poll.options, counts, MAX_CHECK_IN_CHOICES, labels.format_button_label)
     return PollOutcome(Text("Closed"), Text("{answers}.", answers=totals))
@@ -142,13 +147,13 @@ def make_check_in_outcome(poll: PollBase, result: PollResult) -> PollOutcome:
 
 def make_comment_period_outcome(counts: CommentCounts) -> PollOutcome:
     """Build the outcome of a public comment period, which is complete once every comment has a response."""
-    if counts.unanswered:
+    if counts.unanswered_count:
         pending = Plural(
-            "{n} comment waits for an answer.", "{n} comments wait for an answer.", n=counts.unanswered
+            "{n} comment waits for an answer.", "{n} comments wait for an answer.", n=counts.unanswered_count
         )
         return PollOutcome(Text("Closed"), pending, Tone.WARNING)
-    if counts.comments:
-        answered = Plural("{n} comment, {n} answer.", "{n} comments, {n} answers.", n=counts.comments)
+    if counts.comment_count:
+        answered = Plural("{n} comment, {n} answer.", "{n} comments, {n} answers.", n=counts.comment_count)
         return PollOutcome(Text("Answered", context="call for comments"), answered, Tone.SUCCESS)
     return PollOutcome(Text("Closed"), Text("Nobody commented."), Tone.SUCCESS)
 
@@ -160,17 +165,21 @@ def make_letter_outcome(signatures: SignatureCounts) -> PollOutcome:
 
 def _get_wording(poll: PollBase, result: PollResult) -> _Wording:
     """Return the wording for a result's reason."""
-    options, verdict, is_withheld = poll.options, result.verdict, result.overall.withheld
+    options, verdict, is_withheld = poll.options, result.verdict, result.overall_row.is_withheld
     counts = _format_counts(verdict, is_withheld=is_withheld)
-    match verdict.case:
+    match verdict.reason:
         case ResultReason.PASSED:
             return _Wording(_PASSED, _format_yes_and_no(counts, is_withheld=is_withheld), Text("In favour"))
-        case ResultReason.AGREED:
-            was_objected = verdict.settled or verdict.overruled
+        case ResultReason.NO_OPEN_OBJECTION:
+            was_objected = verdict.resolved_objection_count or verdict.overruled_objection_count
             if was_objected or not is_advisory(poll, result):
                 return _Wording(_PASSED, _format_agreement(verdict), Text("In favour"))
             unopposed = Text("Nobody objected")
-            agreed = Text("{n} agreed.", n=verdict.yes) if verdict.yes else Text("{word}.", word=unopposed)
+            agreed = (
+                Text("{n} agreed.", n=verdict.in_favor_count)
+                if verdict.in_favor_count
+                else Text("{word}.", word=unopposed)
+            )
             return _Wording(_PASSED, agreed, unopposed)
         case ResultReason.REJECTED:
             return _Wording(_FAILED, _format_yes_and_no(counts, is_withheld=is_withheld))
@@ -178,12 +187,14 @@ def _get_wording(poll: PollBase, result: PollResult) -> _Wording:
             return _Wording(_FAILED, _format_blocked(verdict), Text("No agreement"))
         case ResultReason.GROUPS_AGAINST:
             return _Wording(_FAILED, labels.join_sentences(*counts, _format_opposing_stakeholders(verdict)))
-        case ResultReason.BELOW_THRESHOLD if not verdict.yes and OBJECT in result.method.traits.blocking:
+        case ResultReason.BELOW_THRESHOLD if (
+            not verdict.in_favor_count and OBJECT in result.method.traits.blocking_choices
+        ):
             nobody = Text("Nobody agreed")
             return _Wording(_FAILED, Text("{word}.", word=nobody), nobody)
         case ResultReason.BELOW_THRESHOLD:
             return _Wording(
-                _FAILED, labels.join_sentences(*counts, Text("Yes needed: {n}.", n=verdict.needed))
+                _FAILED, labels.join_sentences(*counts, Text("Yes needed: {n}.", n=verdict.required_count))
             )
         case ResultReason.NONE_APPROVED:
             return _Wording(_FAILED, Text("No candidate has enough approvals."))
@@ -193,15 +204,15 @@ def _get_wording(poll: PollBase, result: PollResult) -> _Wording:
             ResultReason.MOST_VOTES
             | ResultReason.MOST_POINTS
             | ResultReason.LEADER_BELOW_THRESHOLD
-            | ResultReason.RANKED
+            | ResultReason.WON_BY_RANKING
             | ResultReason.DEFAULT_OPTION_WON
         ):
             return _get_winner_wording(poll, result)
-        case ResultReason.MEETING_TIME if verdict.answers:
-            ((choice, people),) = verdict.answers
-            can_come = Text("{n} of {seats} can come.", n=people or 0, seats=verdict.seats)
+        case ResultReason.MEETING_TIME_SUGGESTED if verdict.option_totals:
+            ((choice, people),) = verdict.option_totals
+            can_come = Text("{n} of {seats} can come.", n=people or 0, seats=verdict.eligible_count)
             return _Wording(labels.format_choice(options, choice), can_come)
-        case ResultReason.MEETING_TIME:
+        case ResultReason.MEETING_TIME_SUGGESTED:
             return _Wording(_NO_RESULT, Text("No time suits anybody."))
         case ResultReason.NEEDS_DETERMINATION:
             return _Wording(Text("Closed"), Text("A facilitator declares the outcome."))
@@ -212,10 +223,13 @@ def _get_wording(poll: PollBase, result: PollResult) -> _Wording:
 def _get_winner_wording(poll: PollBase, result: PollResult) -> _Wording:
     """Return the wording for a poll with its own options."""
     options, verdict = poll.options, result.verdict
-    winners = [labels.format_choice(options, choice) for choice, _ in verdict.answers[: verdict.winners or 1]]
+    winners = [
+        labels.format_choice(options, choice)
+        for choice, _ in verdict.option_totals[: verdict.winner_count or 1]
+    ]
     reason = (
         _format_default_win(poll, verdict)
-        if verdict.case is ResultReason.DEFAULT_OPTION_WON
+        if verdict.reason is ResultReason.DEFAULT_OPTION_WON
         else _format_winner_totals(options, verdict)
     )
     if len(winners) > 1:
@@ -225,27 +239,30 @@ def _get_winner_wording(poll: PollBase, result: PollResult) -> _Wording:
         )
     if (
         is_advisory(poll, result)
-        and verdict.answers[0][1] is not None
-        and _drop_zero_totals(verdict.answers[1:])
+        and verdict.option_totals[0][1] is not None
+        and _drop_zero_totals(verdict.option_totals[1:])
     ):
         reason = Text(
-            "{answers}.", answers=_format_option_totals(options, verdict.answers, 1 + MAX_RUNNERS_UP)
+            "{answers}.", answers=_format_option_totals(options, verdict.option_totals, 1 + MAX_RUNNERS_UP)
         )
-    label = _FAILED if verdict.case is ResultReason.LEADER_BELOW_THRESHOLD else winners[0]
+    label = _FAILED if verdict.reason is ResultReason.LEADER_BELOW_THRESHOLD else winners[0]
     return _Wording(label, reason, Text("{answer} leads", answer=winners[0]))
 
 
 def _format_tie(poll: PollBase, result: PollResult) -> LazyText:
     options = poll.options
     reason: list[LazyText] = [
-        Text("{answers}.", answers=_format_option_totals(options, result.verdict.answers, 1 + MAX_RUNNERS_UP))
+        Text(
+            "{answers}.",
+            answers=_format_option_totals(options, result.verdict.option_totals, 1 + MAX_RUNNERS_UP),
+        )
     ]
     if is_advisory(poll, result):
         return reason[0]
-    if result.winners:  # The tie is about the last seats.
-        elected = join_and(*(labels.format_choice(options, choice) for choice in result.winners))
+    if result.winner_keys:  # The tie is about the last seats.
+        elected = join_and(*(labels.format_choice(options, choice) for choice in result.winner_keys))
         reason.append(Text("Elected already: {answers}.", answers=elected))
-    if poll.purpose and list_draw_pool(load_rules(poll.rules), options, result):
+    if poll.purpose and list_draw_option_keys(load_rules(poll.rules), options, result):
         reason.append(Text("A draw decides."))
     elif not needs_determination(load_rules(poll.rules), result):
         reason.append(Text("Nobody breaks it."))
@@ -253,56 +270,59 @@ def _format_tie(poll: PollBase, result: PollResult) -> LazyText:
 
 
 def _format_low_turnout(verdict: Verdict) -> LazyText:
-    match verdict.case:
-        case ResultReason.WITHHELD:
+    match verdict.reason:
+        case ResultReason.TOO_FEW_SECRET_VOTES:
             return Plural(
                 "{voted} of {seats} voted, {n} decides.",
                 "{voted} of {seats} voted, {n} decide.",
-                n=verdict.needed,
-                voted=verdict.voted,
-                seats=verdict.seats,
+                n=verdict.required_count,
+                voted=verdict.voted_count,
+                seats=verdict.eligible_count,
             )
         case ResultReason.NO_QUORUM:
             return Plural(
                 "{voted} of {seats} voted, {n} was needed.",
                 "{voted} of {seats} voted, {n} were needed.",
-                n=verdict.needed,
-                voted=verdict.voted,
-                seats=verdict.seats,
+                n=verdict.required_count,
+                voted=verdict.voted_count,
+                seats=verdict.eligible_count,
             )
-        case ResultReason.POSTPONED:
-            return Text("Postponed: {n} of {voted} abstained.", n=verdict.abstained, voted=verdict.voted)
-        case ResultReason.NO_GROUP_QUORUM if 0 < len(verdict.groups) <= MAX_NAMED_STAKEHOLDERS:
+        case ResultReason.TOO_MANY_ABSTENTIONS:
             return Text(
-                "Too few votes from {groups}.", groups=join_and(*map(StakeholderName, verdict.groups))
+                "Postponed: {n} of {voted} abstained.", n=verdict.abstention_count, voted=verdict.voted_count
+            )
+        case ResultReason.NO_GROUP_QUORUM if 0 < len(verdict.failing_group_names) <= MAX_NAMED_STAKEHOLDERS:
+            return Text(
+                "Too few votes from {groups}.",
+                groups=join_and(*map(StakeholderName, verdict.failing_group_names)),
             )
         case ResultReason.NO_GROUP_QUORUM:
             return Plural(
                 "Too few votes from {n} stakeholder group.",
                 "Too few votes from {n} stakeholder groups.",
-                n=verdict.missed,
+                n=verdict.failing_group_count,
             )
         case ResultReason.TOO_FEW_GROUPS:
             return Plural(
                 "{n} stakeholder group voted, {needed} were needed.",
                 "{n} stakeholder groups voted, {needed} were needed.",
-                n=verdict.voted_groups,
-                needed=verdict.needed,
+                n=verdict.voting_group_count,
+                needed=verdict.required_count,
             )
         case _:
             return Text("Nobody voted.")
 
 
 def _format_blocked(verdict: Verdict) -> LazyText:
-    n, agreed = verdict.objections, verdict.yes
-    if verdict.case is ResultReason.OBJECTED and agreed:
+    n, agreed = verdict.blocking_count, verdict.in_favor_count
+    if verdict.reason is ResultReason.OBJECTED and agreed:
         return Plural(
             "{agreed} agreed, but {n} objection is open.",
             "{agreed} agreed, but {n} objections are open.",
             n=n,
             agreed=agreed,
         )
-    if verdict.case is ResultReason.OBJECTED:
+    if verdict.reason is ResultReason.OBJECTED:
         return Plural("{n} objection is open.", "{n} objections are open.", n=n)
     if agreed:
         return Plural(
@@ -323,69 +343,91 @@ def _format_yes_and_no(counts: Sequence[LazyText], *, is_withheld: bool) -> Lazy
 
 def _format_agreement(verdict: Verdict) -> LazyText:
     sentences: list[LazyText] = []
-    if verdict.settled:
+    if verdict.resolved_objection_count:
         sentences.append(
-            Plural("{n} objection was resolved.", "{n} objections were resolved.", n=verdict.settled)
+            Plural(
+                "{n} objection was resolved.",
+                "{n} objections were resolved.",
+                n=verdict.resolved_objection_count,
+            )
         )
-    if verdict.overruled:
+    if verdict.overruled_objection_count:
         sentences.append(
-            Plural("{n} objection was overruled.", "{n} objections were overruled.", n=verdict.overruled)
+            Plural(
+                "{n} objection was overruled.",
+                "{n} objections were overruled.",
+                n=verdict.overruled_objection_count,
+            )
         )
-    if not verdict.yes and not sentences:
+    if not verdict.in_favor_count and not sentences:
         return Text("Nobody objected.")
-    agreed = (Text("{n} agreed.", n=verdict.yes),) if verdict.yes else ()
+    agreed = (Text("{n} agreed.", n=verdict.in_favor_count),) if verdict.in_favor_count else ()
     return labels.join_sentences(*agreed, *(sentences or (Text("Nobody objects."),)))
 
 
 def _format_counts(verdict: Verdict, *, is_withheld: bool) -> tuple[LazyText, ...]:
-    if is_withheld or not (verdict.yes or verdict.no or verdict.abstained):
+    if is_withheld or not (verdict.in_favor_count or verdict.against_count or verdict.abstention_count):
         return ()
-    if verdict.abstained:
+    if verdict.abstention_count:
         return (
             Text(
-                "Yes: {yes}. No: {no}. Abstained: {n}.", yes=verdict.yes, no=verdict.no, n=verdict.abstained
+                "Yes: {yes}. No: {no}. Abstained: {n}.",
+                yes=verdict.in_favor_count,
+                no=verdict.against_count,
+                n=verdict.abstention_count,
             ),
         )
-    return (Text("Yes: {yes}. No: {no}.", yes=verdict.yes, no=verdict.no),)
+    return (Text("Yes: {yes}. No: {no}.", yes=verdict.in_favor_count, no=verdict.against_count),)
 
 
 def _format_opposing_stakeholders(verdict: Verdict) -> LazyText:
-    if 0 < len(verdict.groups) <= MAX_NAMED_STAKEHOLDERS:
-        names = join_and(*map(StakeholderName, verdict.groups))
-        if verdict.by_majority:
+    if 0 < len(verdict.failing_group_names) <= MAX_NAMED_STAKEHOLDERS:
+        names = join_and(*map(StakeholderName, verdict.failing_group_names))
+        if verdict.is_group_threshold_majority:
             return Text("No majority in {groups}.", groups=names)
         return Text("Too few agreed in {groups}.", groups=names)
-    if verdict.by_majority:
-        return Text("No majority in {missed} of {asked} groups.", missed=verdict.missed, asked=verdict.asked)
-    return Text("Too few agreed in {missed} of {asked} groups.", missed=verdict.missed, asked=verdict.asked)
+    if verdict.is_group_threshold_majority:
+        return Text(
+            "No majority in {missed} of {asked} groups.",
+            missed=verdict.failing_group_count,
+            asked=verdict.group_or_item_count,
+        )
+    return Text(
+        "Too few agreed in {missed} of {asked} groups.",
+        missed=verdict.failing_group_count,
+        asked=verdict.group_or_item_count,
+    )
 
 
 def _format_winner_totals(options: Sequence[str], verdict: Verdict) -> LazyText:
     """Format the winner's total and the runners-up: "7 votes. Geneva 4, Lima 1"."""
-    winner_total = verdict.answers[0][1]
-    if verdict.case is ResultReason.LEADER_BELOW_THRESHOLD:
+    winner_total = verdict.option_totals[0][1]
+    if verdict.reason is ResultReason.LEADER_BELOW_THRESHOLD:
         return Plural(
             "{answer} has the most votes, {votes}, but {n} was needed.",
             "{answer} has the most votes, {votes}, but {n} were needed.",
-            n=verdict.needed,
-            answer=labels.format_choice(options, verdict.answers[0][0]),
+            n=verdict.required_count,
+            answer=labels.format_choice(options, verdict.option_totals[0][0]),
             votes=winner_total or 0,
         )
-    runners_up = _drop_zero_totals(verdict.answers[verdict.winners or 1 :])
-    if verdict.preferred:
-        votes, voted = {choice: votes for choice, votes, _ in verdict.preferred}, verdict.voted
+    runners_up = _drop_zero_totals(verdict.option_totals[verdict.winner_count or 1 :])
+    if verdict.comparisons_with_default:
+        votes, voted = (
+            {choice: votes for choice, votes, _ in verdict.comparisons_with_default},
+            verdict.voted_count,
+        )
         default_option = labels.format_choice(options, f"#{len(options)}")
         return Text(
             "{n} of {voted} prefer it to {last}.",
-            n=votes[verdict.answers[0][0]],
+            n=votes[verdict.option_totals[0][0]],
             voted=voted,
             last=default_option,
         )
-    if verdict.case is ResultReason.RANKED and not runners_up:
+    if verdict.reason is ResultReason.WON_BY_RANKING and not runners_up:
         return Text("There was no other answer.")
-    if verdict.case is ResultReason.RANKED:
+    if verdict.reason is ResultReason.WON_BY_RANKING:
         return Text("Then {answers}.", answers=_format_option_totals(options, runners_up))
-    if verdict.case is ResultReason.MOST_POINTS:
+    if verdict.reason is ResultReason.MOST_POINTS:
         winner_text: LazyText = Plural("{n} point.", "{n} points.", n=winner_total or 0)
     else:
         winner_text = Plural("{n} vote.", "{n} votes.", n=winner_total or 0)
@@ -398,8 +440,11 @@ def _format_winner_totals(options: Sequence[str], verdict: Verdict) -> LazyText:
 
 def _format_default_win(poll: PollBase, verdict: Verdict) -> LazyText:
     """Explain which requirement the strongest option missed against the default option."""
-    choice, votes, against = verdict.preferred[0]
-    option, needed = labels.format_choice(poll.options, choice), calculate_debian_quorum(verdict.seats)
+    choice, votes, against = verdict.comparisons_with_default[0]
+    option, needed = (
+        labels.format_choice(poll.options, choice),
+        calculate_debian_quorum(verdict.eligible_count),
+    )
     if votes < needed:
         return Plural(
             "{votes} prefer {answer}, {n} was needed.",
@@ -409,8 +454,10 @@ def _format_default_win(poll: PollBase, verdict: Verdict) -> LazyText:
             answer=option,
         )
     if votes <= against:
-        return Text("{n} of {voted} prefer it to {answer}.", n=against, voted=verdict.voted, answer=option)
-    ratio = load_rules(poll.rules).ratio
+        return Text(
+            "{n} of {voted} prefer it to {answer}.", n=against, voted=verdict.voted_count, answer=option
+        )
+    ratio = load_rules(poll.rules).supermajority_ratio
     return Text(
         "{votes} to {against} for {answer}, {ratio} to 1 was needed.",
         votes=votes,

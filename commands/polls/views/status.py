@@ -34,17 +34,19 @@ def make_canceled_outcome(changes: Sequence[PollChange]) -> PollOutcome:
             return PollOutcome(Text("Cancelled"), _CANCELLATION_REASONS[change.kind])
         if change.kind == PollChangeKind.WITHDRAWN:
             rationale = (
-                Quote(verbatim_text(change.reason), name_or_erased(change.name)) if change.reason else None
+                Quote(verbatim_text(change.reason), name_or_erased(change.actor_name))
+                if change.reason
+                else None
             )
             return PollOutcome(
                 Text("Cancelled"),
-                Text("{name} cancelled it.", name=name_or_erased(change.name)),
+                Text("{name} cancelled it.", name=name_or_erased(change.actor_name)),
                 rationale=rationale,
             )
     return PollOutcome(Text("Cancelled"), Text("No reason was given."))
 
 
-def make_pending_outcome(name: str, due_at: datetime, tie: LazyText | None) -> PollOutcome:
+def make_awaiting_determination_outcome(name: str, due_at: datetime, tie: LazyText | None) -> PollOutcome:
     """Build the outcome of a closed poll that is awaiting a determination.
 
     `name` is the person who will determine it, or "" for any facilitator. `tie` describes a tie in which
@@ -80,7 +82,7 @@ def _format_determination(outcome: str, winners: Sequence[str], *, adopted: bool
 
 def make_set_aside_outcome(decision: Decision, appeal: AppealCase) -> PollOutcome:
     """Build the outcome of a decision that was set aside on appeal, quoting the ruling."""
-    previous = _format_determination(decision.outcome, decision.winners, adopted=decision.adopted)
+    previous = _format_determination(decision.outcome, decision.winning_options, adopted=decision.is_adopted)
     ruling = Quote(text_or_erased(appeal.response, standalone=True), name_or_erased(appeal.responder_name))
     return PollOutcome(
         Text("Set aside on appeal"), _format_previous_outcome(previous), Tone.FAILURE, rationale=ruling
@@ -94,14 +96,14 @@ def make_determined_outcome(
 
     `supporter_count` belongs to the appeal that is gathering support, and includes the appellant.
     """
-    label = _format_determination(decision.outcome, decision.winners, adopted=decision.adopted)
+    label = _format_determination(decision.outcome, decision.winning_options, adopted=decision.is_adopted)
     active = [appeal for appeal in appeals if appeal.state != AppealStatus.LAPSED]
     text = (
         _format_appeal_status(decision, max(active, key=_get_appeal_priority), supporter_count)
         if active
         else _format_determined_by(decision)
     )
-    tone = Tone.SUCCESS if decision.adopted else Tone.FAILURE
+    tone = Tone.SUCCESS if decision.is_adopted else Tone.FAILURE
     if decision.state == DecisionStatus.CHALLENGED:
         label, tone = Text("{outcome}, but challenged", outcome=label), Tone.WARNING
     elif decision.state == DecisionStatus.APPEALED:
@@ -113,13 +115,13 @@ def make_determined_outcome(
     rationale = Quote(
         text_or_erased(decision.rationale, standalone=True), name_or_erased(author or decision.declarer_name)
     )
-    return PollOutcome(label, text, tone, decision.adopted, rationale if decision.rationale_seq else None)
+    return PollOutcome(label, text, tone, decision.is_adopted, rationale if decision.rationale_seq else None)
 
 
 def _get_appeal_priority(appeal: AppealCase) -> tuple[bool, int, int]:
     """Return a sort key that prefers a pending appeal, then the highest stage, then the latest."""
     return (
-        appeal.state in (AppealStatus.OPEN, AppealStatus.GATHERING) and not appeal.settled,
+        appeal.state in (AppealStatus.OPEN, AppealStatus.GATHERING_SUPPORT) and not appeal.is_settled,
         appeal.level,
         appeal.id,
     )
@@ -134,7 +136,7 @@ def add_multipart_determination(
     """
     levels = outcome.explanation if len({item.label for item in item_outcomes}) > 1 else None
     if not decision.rationale_seq:
-        return replace(outcome, consensus_levels=levels)
+        return replace(outcome, consensus_level_summary=levels)
     rationale = Quote(
         text_or_erased(decision.rationale, standalone=True), name_or_erased(decision.declarer_name)
     )
@@ -142,21 +144,21 @@ def add_multipart_determination(
     # Otherwise later determinations would be attributed to the wrong person.
     if all(item.rationale == rationale for item in item_outcomes if item.decision_short_id):
         text = labels.join_sentences(text, _format_determined_by(decision))
-    return replace(outcome, explanation=text, consensus_levels=levels, rationale=rationale)
+    return replace(outcome, explanation=text, consensus_level_summary=levels, rationale=rationale)
 
 
 def make_replaced_outcome(previous: PollOutcome, decision: Decision) -> PollOutcome:
     """Build the outcome of a decision that a later decision has replaced."""
-    label = Text("Replaced by D-{later}", later=decision.replaced_by)
+    label = Text("Replaced by D-{later}", later=decision.replaced_by_number)
     return replace(
         previous,
         label=label,
         explanation=_format_previous_outcome(previous.label),
         tone=Tone.NEUTRAL,
-        adopted=False,
+        is_adopted=False,
         rationale=None,
-        consensus_levels=None,
-        is_self_contained=False,
+        consensus_level_summary=None,
+        is_label_self_contained=False,
     )
 
 
@@ -166,13 +168,13 @@ def _format_previous_outcome(label: LazyText) -> LazyText:
 
 def format_determiner_name(decision: Decision) -> LazyText:
     """Format the name of the person who responds to a challenge, for the start of a sentence."""
-    return name_or_erased(decision.declarer_name) if decision.declared_by else Text("A facilitator")
+    return name_or_erased(decision.declarer_name) if decision.declarer_number else Text("A facilitator")
 
 
 def _format_determined_by(decision: Decision) -> LazyText:
     sentence = Text("Declared by {name}.", name=name_or_erased(decision.declarer_name))
     until = decision.challenge_until
-    if not decision.declared_by:
+    if not decision.declarer_number:
         sentence = Text("Nobody objected by {day}.", day=ShortDay(decision.decided_at))
     if until is None:
         return sentence
@@ -180,9 +182,12 @@ def _format_determined_by(decision: Decision) -> LazyText:
 
 
 def _format_appeal_status(decision: Decision, appeal: AppealCase, supporter_count: int) -> LazyText:
-    appellant, date = name_or_erased(appeal.name), ShortDateTime(appeal.due_at or decision.changed_at)
+    appellant, date = (
+        name_or_erased(appeal.appellant_name),
+        ShortDateTime(appeal.due_at or decision.changed_at),
+    )
     match AppealStatus(appeal.state):
-        case AppealStatus.OPEN if appeal.settled:
+        case AppealStatus.OPEN if appeal.is_settled:
             # Nobody responded in time, and the appeal that followed had too few supporters.
             return _format_determined_by(decision)
         case AppealStatus.OPEN if not appeal.level:
@@ -190,19 +195,19 @@ def _format_appeal_status(decision: Decision, appeal: AppealCase, supporter_coun
             return Text("{by} challenges it. {name} answers by {date}.", by=appellant, name=name, date=date)
         case AppealStatus.MAINTAINED:
             return Text("Kept after a challenge.")
-        case AppealStatus.CHANGED:
+        case AppealStatus.OUTCOME_CHANGED:
             return Text("Changed after a challenge.")
-        case AppealStatus.GATHERING:
+        case AppealStatus.GATHERING_SUPPORT:
             return Text(
                 "{by} appeals. {count}",
                 by=appellant,
-                count=phrases.format_supporter_count(supporter_count, appeal.required_supporters),
+                count=phrases.format_supporter_count(supporter_count, appeal.required_supporter_count),
             )
         case AppealStatus.OPEN:
             return Text(
                 "{by} appeals. {body} decides by {date}.",
                 by=appellant,
-                body=phrases.format_appeal_body(appeal.body),
+                body=phrases.format_appeal_body(appeal.appeal_body),
                 date=date,
             )
         case _:

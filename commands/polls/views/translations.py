@@ -28,7 +28,7 @@ def render_translations(poll: PollBase, *, in_full: bool = False) -> FieldList:
 
     Unless `in_full` is set, the background and then the options are left out to fit a chat message.
     """
-    translations = poll.translated
+    translations = poll.parsed_translations
     has_background = any(text["text"] for text in translations.values())
     original = PollTranslation(
         question=str(poll.question), options=poll.options, text=str(poll.text) if has_background else ""
@@ -72,7 +72,7 @@ def render_translation_saved(
             )
         )
     target = ("group", str(poll.group_id)), ("poll", poll.key), ("language", language), ("question", "-")
-    if is_new and (undo := buttons.make_inverse_buttons("poll translate", *target)):
+    if is_new and (undo := buttons.make_inverse_command_buttons("poll translate", *target)):
         blocks.append(ButtonRow(undo))
     return tuple(blocks)
 

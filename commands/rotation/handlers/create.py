@@ -15,7 +15,7 @@ from bot.framework import drafts
 from bot.framework.buttons import undo_expired_error
 from bot.framework.context import CommandContext
 from bot.framework.signature import get_signature
-from bot.framework.undo import UNDO_PERIOD, make_undo_buttons, render_ended, undo_conflict_error
+from bot.framework.undo import UNDO_PERIOD, make_undo_buttons, render_undoable_change, undo_conflict_error
 from bot.i18n import Text, verbatim_text
 from bot.i18n.input_words import compile_localized
 from bot.models.audit_chain import format_timestamp
@@ -28,17 +28,17 @@ from commands.rotation.commands import PLATFORM_ROLE_LABEL, CreateRotation, EndR
 from commands.rotation.handlers import platform_role
 from commands.rotation.handlers.participants import update_temporary_roles
 from commands.rotation.handlers.planning import (
-    FINISH_JOB,
-    OFFER_JOB,
-    START_JOB,
-    cancel_turn_preparation,
-    find_first_start,
+    FINISH_TURN_JOB,
+    OFFER_TURN_JOB,
+    START_TURN_JOB,
+    cancel_turn_jobs_and_swaps,
+    find_first_turn_start,
     get_busy_participants,
     load_rotation_state,
-    update_turns,
+    replan_turns,
 )
-from commands.rotation.permissions import require_active
-from commands.rotation.rules.confirmation import NOTICE_PERIOD, get_backup_request_time
+from commands.rotation.permissions import require_active_rotation
+from commands.rotation.rules.confirmation import CONFIRMATION_NOTICE_PERIOD, get_backup_request_time
 from commands.rotation.rules.order import FutureTurn
 from commands.rotation.rules.role_input import apply_start_hour
 from storage import audit
@@ -55,10 +55,10 @@ from storage.rotation.rotations import Rotation, format_numbers
 from storage.rotation.turns import AssigneeStatus, TurnStatus
 from storage.session import UnitOfWork
 
-MAX_ROTATIONS = 20
+MAX_ACTIVE_ROTATIONS = 20
 """The maximum number of active rotations in one group."""
 _MENTION_SEPARATOR = r"\s+(?:(?:{and}|&)\s+)?(?=<?@)"
-PREVIEW_TURNS = 4
+PREVIEW_TURN_COUNT = 4
 """The number of turns that the preview and the confirmation of a new rotation show."""
 
 
@@ -73,15 +73,17 @@ def create_rotation(ctx: CommandContext[UnitOfWork], command: CreateRotation) ->
     """
     tx, group = ctx.tx, ctx.group
     rotation, active = _make_rotation(ctx, command), rotations.list_active(tx, group.id)
-    if len(active) >= MAX_ROTATIONS:
+    if len(active) >= MAX_ACTIVE_ROTATIONS:
         raise CommandError(
-            Text("This group has {most} rotations. End one of them first.", most=MAX_ROTATIONS)
+            Text("This group has {most} rotations. End one of them first.", most=MAX_ACTIVE_ROTATIONS)
         )
     duplicate = next(
         (other for other in active if normalize_name(other.role) == normalize_name(rotation.role)), None
     )
     if duplicate is not None and not command.sure:
-        text = Text("This role rotates already, {rhythm}.", rhythm=Recurrence(duplicate.rule).describe())
+        text = Text(
+            "This role rotates already, {rhythm}.", rhythm=Recurrence(duplicate.recurrence).describe()
+        )
         anyway = Text("Start a second one"), "yes"
         raise CommandError(
             text,
@@ -92,7 +94,7 @@ def create_rotation(ctx: CommandContext[UnitOfWork], command: CreateRotation) ->
         draft = drafts.save_draft(
             ctx, get_signature(CreateRotation), {**ctx.request.arguments, "sure": "yes"}
         )
-        rotation.seed = _derive_seed(draft)  # A web form had no draft until now.
+        rotation.tiebreak_seed = _derive_seed(draft)  # A web form had no draft until now.
         rotation.id = 0  # A preview is not stored. Queries need an id, and this one matches no turn.
         return Reply(views.render_preview(rotation.role, _preview_turns(ctx, rotation), draft))
     rotation.number = short_ids.allocate_number(tx, group.id, "rota")
@@ -103,24 +105,26 @@ def create_rotation(ctx: CommandContext[UnitOfWork], command: CreateRotation) ->
         rotation,
         {
             "role": rotation.role,
-            "rule": rotation.rule,
+            "rule": rotation.recurrence,
             "zone": group.timezone,
-            "first": format_timestamp(rotation.anchor),
-            "share": rotation.share,
-            "pool": [] if rotation.participants else list(command.pool),
+            "first": format_timestamp(rotation.series_starts_at),
+            "share": rotation.turn_sharing,
+            "pool": [] if rotation.participant_numbers else list(command.pool),
             "holders": rotation.holders_per_turn,
-            "seed": rotation.seed,
+            "seed": rotation.tiebreak_seed,
             **(
-                {"people": [*rotations.parse_numbers(rotation.participants)]} if rotation.participants else {}
+                {"people": [*rotations.parse_numbers(rotation.participant_numbers)]}
+                if rotation.participant_numbers
+                else {}
             ),
         },
     )
-    update_turns(ctx, rotation.id)
-    has_stakeholders = not rotation.participants and bool(groups.list_open_stakeholders(tx, group.id))
+    replan_turns(ctx, rotation.id)
+    has_stakeholders = not rotation.participant_numbers and bool(groups.list_open_stakeholders(tx, group.id))
     return Reply(
-        views.render_started(
+        views.render_rotation_started(
             rotation,
-            turns.list_for_rotation(tx, rotation.id)[:PREVIEW_TURNS],
+            turns.list_for_rotation(tx, rotation.id)[:PREVIEW_TURN_COUNT],
             has_stakeholders=has_stakeholders,
         )
     )
@@ -149,10 +153,10 @@ def _make_rotation(ctx: CommandContext[UnitOfWork], command: CreateRotation) -> 
     timezone, starts, recurrence = ctx.group.timezone, command.starts or ctx.now, command.every
     if command.starts:
         recurrence = apply_start_hour(recurrence, starts, ctx.now, ctx.locale.timezone, timezone)
-    anchor = find_first_start(recurrence, timezone, starts, ctx.now)
+    anchor = find_first_turn_start(recurrence, timezone, starts, ctx.now)
     if anchor is None:
         raise invalid_argument("every", Text("This date never comes."))
-    draft = ctx.request.draft
+    draft = ctx.request.draft_key
     role_address, role_name = platform_role.resolve_platform_role(ctx, command.badge)
     stakeholder_ids, participants = _resolve_pool(ctx, command.pool)
     return Rotation(
@@ -160,16 +164,16 @@ def _make_rotation(ctx: CommandContext[UnitOfWork], command: CreateRotation) -> 
         group_id=ctx.group.id,
         number=0,
         role=command.role,
-        rule=anchor_recurrence(recurrence, timezone, anchor).rule,
-        anchor=anchor,
-        pool=format_numbers(stakeholder_ids),
-        participants=format_numbers(participants),
-        share=command.share,
+        recurrence=anchor_recurrence(recurrence, timezone, anchor).rule,
+        series_starts_at=anchor,
+        stakeholder_group_ids=format_numbers(stakeholder_ids),
+        participant_numbers=format_numbers(participants),
+        turn_sharing=command.share,
         holders_per_turn=command.holders,
         created_at=ctx.now,
-        platform_role=role_address,
+        platform_role_address=role_address,
         platform_role_name=role_name,
-        seed=_derive_seed(draft) if draft else ctx.generate_seed(),
+        tiebreak_seed=_derive_seed(draft) if draft else ctx.generate_seed(),
     )
 
 
@@ -231,20 +235,23 @@ def _resolve_name(ctx: CommandContext[UnitOfWork], name: str) -> StakeholderGrou
 
 def _preview_turns(ctx: CommandContext[UnitOfWork], rotation: Rotation) -> list[views.PreviewTurn]:
     """Return the start times and holders of the first turns, without storing anything."""
-    state, dates = load_rotation_state(ctx.tx, rotation, ctx.now), [rotation.anchor]
-    while len(dates) <= PREVIEW_TURNS:
+    state, dates = load_rotation_state(ctx.tx, rotation, ctx.now), [rotation.series_starts_at]
+    while len(dates) <= PREVIEW_TURN_COUNT:
         after = find_next_occurrence(
-            Recurrence(rotation.rule), ctx.group.timezone, dates[-1], rotation.anchor
+            Recurrence(rotation.recurrence), ctx.group.timezone, dates[-1], rotation.series_starts_at
         )
         if after is None:
             break
         dates.append(after)
     upcoming = [
-        FutureTurn(starts_at=starts, busy=get_busy_participants(state.list_overlapping(starts, ends)))
+        FutureTurn(
+            starts_at=starts,
+            busy_participants=get_busy_participants(state.list_overlapping_turns(starts, ends)),
+        )
         for starts, ends in pairwise(dates)
     ]
     return [
-        (turn.starts_at, tuple(state.members[holder.number].name for holder in assigned.holders))
+        (turn.starts_at, tuple(state.members_by_number[holder.number].name for holder in assigned.holders))
         for turn, assigned in zip(upcoming, state.plan_future_turns(upcoming), strict=True)
     ]
 
@@ -252,7 +259,7 @@ def _preview_turns(ctx: CommandContext[UnitOfWork], rotation: Rotation) -> list[
 def end_rotation(ctx: CommandContext[UnitOfWork], command: EndRotation) -> Reply:
     """End a rotation: cancel its upcoming turns, finish the current one, and notify their holders."""
     rotation, tx, now = command.rota, ctx.tx, ctx.now
-    require_active(ctx, rotation)
+    require_active_rotation(ctx, rotation)
     all_turns = turns.list_for_rotation(tx, rotation.id)
     answered = {AssigneeStatus.CONFIRMED, AssigneeStatus.DECLINED}.intersection(
         assignee.state for turn in all_turns for assignee in turn.assignees
@@ -262,14 +269,14 @@ def end_rotation(ctx: CommandContext[UnitOfWork], command: EndRotation) -> Reply
             Text("Somebody has answered."), views.make_end_button(rotation.group_id, rotation.key)
         )
     audit_seq = audit.log_event(ctx, "rotation.ended", rotation, reason=command.reason)
-    rotation.ended = True
+    rotation.has_ended = True
     for turn in all_turns:
         if turn.is_upcoming:
-            cancel_turn_preparation(ctx, turn)
-            turns.edit_turn(tx, turn.id, now).state = TurnStatus.CANCELLED
+            cancel_turn_jobs_and_swaps(ctx, turn)
+            turns.get_row_for_edit(tx, turn.id, now).state = TurnStatus.CANCELLED
         elif turn.state == TurnStatus.RUNNING:
-            outbox.cancel_jobs(tx, FINISH_JOB, turn.key)
-            row = turns.edit_turn(tx, turn.id, now)
+            outbox.cancel_jobs(tx, FINISH_TURN_JOB, turn.key)
+            row = turns.get_row_for_edit(tx, turn.id, now)
             row.state, row.ends_at = TurnStatus.ENDED, now
             audit.log_event(ctx, "turn.ended", turn, actor=None)
     update_temporary_roles(ctx, rotation.group_id)
@@ -293,12 +300,14 @@ def end_rotation(ctx: CommandContext[UnitOfWork], command: EndRotation) -> Reply
         turns=[(turn.id, turn.state, turn.ends_at) for turn in stopped],
     )
     description = Text(
-        "{role}, {rhythm}.", role=verbatim_text(rotation.role), rhythm=Recurrence(rotation.rule).describe()
+        "{role}, {rhythm}.",
+        role=verbatim_text(rotation.role),
+        rhythm=Recurrence(rotation.recurrence).describe(),
     )
-    return Reply(render_ended(Text("This rotation has ended."), description, command.reason, undo))
+    return Reply(render_undoable_change(Text("This rotation has ended."), description, command.reason, undo))
 
 
-def resume_rotation(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]) -> Reply:
+def undo_end_rotation(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]) -> Reply:
     """Undo the end of a rotation, restoring its turns with their holders and confirmations.
 
     Raises:
@@ -310,23 +319,23 @@ def resume_rotation(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any
         for other in rotations.list_active(tx, rotation.group_id)
     ):
         raise undo_conflict_error()
-    rotation.ended = False
+    rotation.has_ended = False
     audit.log_event(ctx, "rotation.resumed", rotation)
     for turn_id, state, ends_at in undo_data["turns"]:
-        row = turns.edit_turn(tx, turn_id, ctx.now)
+        row = turns.get_row_for_edit(tx, turn_id, ctx.now)
         row.state, row.ends_at = TurnStatus(state), datetime.fromisoformat(ends_at)
         turn = turns.get_by_id(tx, turn_id)
         if state == TurnStatus.RUNNING:
-            outbox.schedule_job(tx, FINISH_JOB, turn.key, turn.ends_at)
+            outbox.schedule_job(tx, FINISH_TURN_JOB, turn.key, turn.ends_at)
             continue
-        outbox.schedule_job(tx, START_JOB, turn.key, turn.starts_at)
+        outbox.schedule_job(tx, START_TURN_JOB, turn.key, turn.starts_at)
         offer_at = (
-            turn.starts_at - NOTICE_PERIOD
+            turn.starts_at - CONFIRMATION_NOTICE_PERIOD
             if state == TurnStatus.PLANNED
             else get_backup_request_time(turn.starts_at, ctx.now, turn.timezone)
         )
-        outbox.schedule_job(tx, OFFER_JOB, turn.key, max(offer_at, ctx.now))
-    update_turns(ctx, rotation.id)
+        outbox.schedule_job(tx, OFFER_TURN_JOB, turn.key, max(offer_at, ctx.now))
+    replan_turns(ctx, rotation.id)
     update_temporary_roles(ctx, rotation.group_id)
     change_notices.retract_change_notice(tx, rotation.group_id, undo_data["seq"], ctx.now)
     return Reply.from_text(Text("The rotation goes on."))

@@ -13,19 +13,19 @@ from bot.models.interactions import Reply
 from bot.models.random_draw import draw_order
 from bot.parse.draw_sources import are_source_numbers, make_announcement_example, parse_sources
 from commands.rotation.commands import DrawOrder
-from commands.rotation.handlers.planning import load_rotation_state, update_turns
+from commands.rotation.handlers.planning import load_rotation_state, replan_turns
 from commands.rotation.notifications import DRAW_MESSAGE, render_current_draw
-from commands.rotation.permissions import require_active
+from commands.rotation.permissions import require_active_rotation
 from commands.rotation.rules.draw import apply_affiliation_limit, split_lines
 from storage import audit
-from storage.db.normalize import confusable_skeleton
+from storage.db.normalize import make_confusable_skeleton
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import memberships
 from storage.rotation.rotations import Rotation, format_numbers, parse_numbers
 from storage.session import UnitOfWork
 
-MAX_DRAW_POOL = 100
+MAX_DRAW_POOL_SIZE = 100
 """The maximum number of members in a draw, whose names are all published."""
 
 
@@ -36,11 +36,11 @@ def draw_rotation_order(ctx: CommandContext[UnitOfWork], command: DrawOrder) -> 
     numbers. Both steps are posted in the group's channels.
     """
     rotation, tx = command.rota, ctx.tx
-    require_active(ctx, rotation)
+    require_active_rotation(ctx, rotation)
     values = parse_sources(command.sources)
     announced = () if rotation.draw_values else split_lines(rotation.draw_sources)
     if are_source_numbers(values, announced, make_announcement_example(f"/rota draw {rotation.short_id}")):
-        pool = parse_numbers(rotation.draw_pool)
+        pool = parse_numbers(rotation.draw_participant_numbers)
         if command.per_organisation not in (0, rotation.affiliation_limit):
             raise invalid_argument(
                 "per_organisation", Text("A limit is announced with the sources, before their numbers.")
@@ -50,13 +50,15 @@ def draw_rotation_order(ctx: CommandContext[UnitOfWork], command: DrawOrder) -> 
         )
         audit.log_event(ctx, "rotation.drawn", rotation, {"values": list(values), "order": list(drawn)})
         rotation.draw_values, rotation.drawn_order = "\n".join(values), format_numbers(drawn)
-        update_turns(ctx, rotation.id)
+        replan_turns(ctx, rotation.id)
     else:
         pool = tuple(member.number for member in load_rotation_state(tx, rotation, ctx.now).active_members)
         if not pool:
             raise CommandError(Text("Nobody takes part in this rotation yet."))
-        if len(pool) > MAX_DRAW_POOL:
-            raise CommandError(Text("At most {most} people can take part in a draw.", most=MAX_DRAW_POOL))
+        if len(pool) > MAX_DRAW_POOL_SIZE:
+            raise CommandError(
+                Text("At most {most} people can take part in a draw.", most=MAX_DRAW_POOL_SIZE)
+            )
         limit, affiliations = (
             command.per_organisation,
             _list_over_limit(tx, rotation, pool, command.per_organisation),
@@ -69,7 +71,7 @@ def draw_rotation_order(ctx: CommandContext[UnitOfWork], command: DrawOrder) -> 
             }
         audit.log_event(ctx, "rotation.draw_announced", rotation, facts)
         # The order of an earlier draw applies until this one is complete.
-        rotation.draw_pool, rotation.draw_sources, rotation.draw_values = (
+        rotation.draw_participant_numbers, rotation.draw_sources, rotation.draw_values = (
             format_numbers(pool),
             "\n".join(values),
             "",
@@ -88,5 +90,5 @@ def _list_over_limit(tx: UnitOfWork, rotation: Rotation, pool: Sequence[int], li
     by_affiliation: defaultdict[str, list[int]] = defaultdict(list)
     for number in pool if limit else ():
         if (member := memberships.find_by_number(tx, rotation.group_id, number)) and member.affiliation:
-            by_affiliation[confusable_skeleton(member.affiliation)].append(member.number)
+            by_affiliation[make_confusable_skeleton(member.affiliation)].append(member.number)
     return [affiliated for affiliated in by_affiliation.values() if len(affiliated) > limit]

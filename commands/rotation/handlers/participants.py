@@ -15,18 +15,18 @@ from commands.rotation import views
 from commands.rotation.commands import OptOutOfRotation, OverrideTurn
 from commands.rotation.handlers import platform_role
 from commands.rotation.handlers.planning import (
-    FINISH_JOB,
-    OFFER_JOB,
-    cancel_turn_preparation,
+    FINISH_TURN_JOB,
+    OFFER_TURN_JOB,
+    cancel_turn_jobs_and_swaps,
     is_taking_part,
     lock_in_holders,
-    update_turns,
+    replan_turns,
 )
-from commands.rotation.lookup import get_available_member, get_pool_member
-from commands.rotation.notifications import notify_coordinators
-from commands.rotation.permissions import require_active, require_can_override
+from commands.rotation.lookup import get_member_available_for_turn, get_pool_member
+from commands.rotation.notifications import notify_coordinators_of_vacancy
+from commands.rotation.permissions import require_active_rotation, require_can_override
 from commands.rotation.rules.confirmation import DAY, list_replaceable_holders
-from commands.rotation.rules.role_input import FACILITATOR
+from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
 from storage import audit
 from storage.account import change_notices, delivery_log, notifications
 from storage.engine import outbox
@@ -53,7 +53,7 @@ def override_turn(ctx: CommandContext[UnitOfWork], command: OverrideTurn) -> Rep
     """Assign a turn to a member of the coordinator's choice, or skip it if no member is named."""
     turn, tx, now = command.turn, ctx.tx, ctx.now
     require_can_override(ctx, turn)
-    member = get_available_member(ctx, turn, command.who) if command.who else None
+    member = get_member_available_for_turn(ctx, turn, command.who) if command.who else None
     former = turn.holders if member is None else _list_replaced_holders(ctx, turn, command.instead)
     old_numbers, new_number = [holder.participant for holder in former], member.number if member else 0
     audit.log_event(
@@ -63,18 +63,18 @@ def override_turn(ctx: CommandContext[UnitOfWork], command: OverrideTurn) -> Rep
         turns.release_assignee(tx, holder, AssigneeStatus.OVERRIDDEN, now)
     if member is not None:
         lock_in_holders(ctx, turn)
-        turns.assign_turn(tx, turn, member.as_holder, AssigneeStatus.ASKED, now)
+        turns.assign_turn(tx, turn, member.as_holder, AssigneeStatus.AWAITING_CONFIRMATION, now)
     else:
-        cancel_turn_preparation(ctx, turn)
-        outbox.cancel_jobs(tx, FINISH_JOB, turn.key)
-        row = turns.edit_turn(tx, turn.id, now)
+        cancel_turn_jobs_and_swaps(ctx, turn)
+        outbox.cancel_jobs(tx, FINISH_TURN_JOB, turn.key)
+        row = turns.get_row_for_edit(tx, turn.id, now)
         row.state, row.backup_number = TurnStatus.SKIPPED, 0
-    delivery_log.wake_participants(
+    delivery_log.wake_participant_planners(
         tx, turn.group_id, {*old_numbers, new_number} - {ctx.membership.number}, now
     )
     if turn.state == TurnStatus.RUNNING:
         update_temporary_roles(ctx, turn.group_id)
-    update_turns(ctx, turn.rotation_id)
+    replan_turns(ctx, turn.rotation_id)
     return Reply.from_text(views.format_overridden(turn, member.name if member else ""))
 
 
@@ -100,7 +100,7 @@ def set_rotation_opt_out(ctx: CommandContext[UnitOfWork], command: OptOutOfRotat
     Upcoming turns that were assigned to the member pass to the next in the order.
     """
     rotation, tx = command.rota, ctx.tx
-    require_active(ctx, rotation)
+    require_active_rotation(ctx, rotation)
     is_own = command.who is None or command.who.membership_id == ctx.membership.id
     if not is_own and not ctx.is_coordinator:
         raise permission_denied(Text("Only a coordinator can do this for somebody else."))
@@ -113,7 +113,7 @@ def set_rotation_opt_out(ctx: CommandContext[UnitOfWork], command: OptOutOfRotat
     if command.back and not member.is_opted_out and not is_taking_part(rotation, member):
         raise _make_fixed_pool_error(ctx, rotation)
     if member.is_opted_out is not command.back and not is_own:
-        raise CommandError(views.format_participation(member.name, is_returning=command.back))
+        raise CommandError(views.format_opt_out_status(member.name, is_returning=command.back))
     if member.is_opted_out is not command.back:
         raise CommandError(
             Text("You take part already.") if command.back else Text("You take no turns in this rotation.")
@@ -128,7 +128,7 @@ def set_rotation_opt_out(ctx: CommandContext[UnitOfWork], command: OptOutOfRotat
         holder = turn.find_holder(member.number) if turn.state == TurnStatus.ASSIGNED else None
         if holder is not None:
             turns.release_assignee(tx, holder, AssigneeStatus.UNAVAILABLE, ctx.now)
-    update_turns(ctx, rotation.id)
+    replan_turns(ctx, rotation.id)
     return Reply(views.render_opt_out(rotation, None if is_own else member, is_returning=command.back))
 
 
@@ -142,7 +142,7 @@ def on_member_left(ctx: CommandContext[UnitOfWork], event: MemberLeft) -> None:
         if holder := turn.find_holder(event.participant):
             turns.release_assignee(ctx.tx, holder, AssigneeStatus.UNAVAILABLE, ctx.now)
             if len(turn.holders) == 1:
-                notify_coordinators(ctx, turn)
+                notify_coordinators_of_vacancy(ctx, turn)
     update_temporary_roles(ctx, ctx.group.id)
     on_members_changed(ctx, MembersChanged((event.participant,)))
 
@@ -162,12 +162,12 @@ def on_members_changed(ctx: CommandContext[UnitOfWork], event: MembersChanged) -
         ]
         affected = [turn for turn in remaining if any(map(turn.find_holder, changed))]
         for turn in affected:
-            update_absences(ctx, turn)
+            update_absent_holders(ctx, turn)
         if affected or any(
             turn.backup_number in changed or len(turn.holders) < rotation.holders_per_turn
             for turn in remaining
         ):
-            update_turns(ctx, rotation.id)
+            replan_turns(ctx, rotation.id)
         assigned = (turns.get_by_id(tx, turn.id) for turn in affected if turn.state != TurnStatus.PLANNED)
         handed_over += (
             turn
@@ -175,10 +175,10 @@ def on_members_changed(ctx: CommandContext[UnitOfWork], event: MembersChanged) -
             if not any(map(turn.find_holder, changed)) or list_replaceable_holders(turn, ctx.now)
         )
     is_own = ctx.membership_or_none is not None and ctx.membership.number in changed
-    return views.format_takeover(handed_over[0], is_own=is_own) if handed_over else None
+    return views.format_turn_takeover(handed_over[0], is_own=is_own) if handed_over else None
 
 
-def update_absences(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+def update_absent_holders(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Mark the holders of a running turn who are away for more than a day, so the backup can take over.
 
     The check is scheduled again for each start and end of an absence during the turn.
@@ -195,13 +195,13 @@ def update_absences(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
             turns.set_assignment_status(ctx.tx, holder.id, state, ctx.now)
         for boundary in chain.from_iterable(absences):
             if ctx.now < boundary < turn.ends_at:
-                outbox.schedule_job(ctx.tx, OFFER_JOB, turn.key, boundary)
+                outbox.schedule_job(ctx.tx, OFFER_TURN_JOB, turn.key, boundary)
 
 
 def update_temporary_roles(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
     """Give the holders of running facilitator turns that role until the turn ends, and sync platform roles."""
     running = turns.list_in_state(ctx.tx, group_id, TurnStatus.RUNNING)
-    running = [turn for turn in running if turn.ends_at > ctx.now and turn.role == FACILITATOR]
+    running = [turn for turn in running if turn.ends_at > ctx.now and turn.role == FACILITATOR_ROLE_NAME]
     pools.clear_temporary_roles(ctx.tx, group_id)
     # If a member has two turns, the later end applies.
     for turn in sorted(running, key=lambda turn: turn.ends_at):

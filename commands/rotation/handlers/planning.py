@@ -14,10 +14,10 @@ from bot.framework.context import CommandContext
 from bot.frozen import frozen
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
-from commands.rotation.notifications import notify_coordinators
+from commands.rotation.notifications import notify_coordinators_of_vacancy
 from commands.rotation.rules.confirmation import (
+    CONFIRMATION_NOTICE_PERIOD,
     DAY,
-    NOTICE_PERIOD,
     get_backup_request_time,
     list_replaceable_holders,
 )
@@ -26,7 +26,7 @@ from commands.rotation.rules.order import (
     OrderOptions,
     PastTurn,
     PlannedAssignment,
-    SharingRule,
+    TurnSharingRule,
     plan_turns,
 )
 from storage import audit
@@ -41,9 +41,9 @@ from storage.rotation.turns import AssigneeStatus, Turn, TurnRow, TurnStatus
 from storage.session import UnitOfWork
 
 # Job kinds are stored in the database, so changing one needs a migration.
-OFFER_JOB = "rota ask"
-START_JOB = "rota start"
-FINISH_JOB = "rota finish"
+OFFER_TURN_JOB = "rota ask"
+START_TURN_JOB = "rota start"
+FINISH_TURN_JOB = "rota finish"
 
 MIN_UPCOMING_TURNS = 6
 """The number of upcoming turns that are always stored. More are added to cover the notice period."""
@@ -55,10 +55,10 @@ class RotationState:
     """A rotation with everything that its order depends on."""
 
     rotation: Rotation
-    members: dict[int, PoolMember]
+    members_by_number: dict[int, PoolMember]
     """Everyone who could take turns, by participant number."""
     turns: list[Turn]
-    other_turns: list[Turn]
+    other_rotation_turns: list[Turn]
     """The running and upcoming turns of the group's other rotations."""
 
     @property
@@ -66,7 +66,7 @@ class RotationState:
         """The members who take part in the rotation and can be reached."""
         return [
             member
-            for member in self.members.values()
+            for member in self.members_by_number.values()
             if member.is_reachable and is_taking_part(self.rotation, member)
         ]
 
@@ -93,31 +93,35 @@ class RotationState:
         """Return the holders and backup for each of the given turns, which need not be stored."""
         rotation = self.rotation
         options = OrderOptions(
-            share=SharingRule(rotation.share),
+            sharing_rule=TurnSharingRule(rotation.turn_sharing),
             holders_per_turn=rotation.holders_per_turn,
-            seed=rotation.seed,
+            tiebreak_seed=rotation.tiebreak_seed,
             drawn_order=rotations.parse_numbers(rotation.drawn_order),
         )
         return plan_turns(self.active_members, options, self.served_turns, upcoming)
 
     def make_future_turn(self, turn: Turn) -> FutureTurn:
         """Describe a stored turn, and its conflicts with other rotations, for the ordering rules."""
-        overlapping = self.list_overlapping(turn.starts_at, turn.ends_at)
+        overlapping = self.list_overlapping_turns(turn.starts_at, turn.ends_at)
         return FutureTurn(
             starts_at=turn.starts_at,
             holders=_list_holders(turn),
-            excluded=frozenset(
+            excluded_participants=frozenset(
                 assignee.participant for assignee in turn.assignees if not assignee.holds_turn
             ),
-            busy=get_busy_participants(overlapping),
-            other_backups=frozenset(other.backup_number for other in overlapping),
+            busy_participants=get_busy_participants(overlapping),
+            backups_in_other_rotations=frozenset(other.backup_number for other in overlapping),
             is_assigned=turn.state != TurnStatus.PLANNED,
-            backup=turn.backup_number,
+            backup_number=turn.backup_number,
         )
 
-    def list_overlapping(self, starts_at: datetime, ends_at: datetime) -> list[Turn]:
+    def list_overlapping_turns(self, starts_at: datetime, ends_at: datetime) -> list[Turn]:
         """List the turns of other rotations that overlap a time range."""
-        return [turn for turn in self.other_turns if turn.starts_at < ends_at and starts_at < turn.ends_at]
+        return [
+            turn
+            for turn in self.other_rotation_turns
+            if turn.starts_at < ends_at and starts_at < turn.ends_at
+        ]
 
 
 def get_busy_participants(overlapping: list[Turn]) -> frozenset[int]:
@@ -133,10 +137,13 @@ def _list_holders(turn: Turn) -> tuple[TurnHolder, ...]:
 
 def is_taking_part(rotation: Rotation, member: PoolMember) -> bool:
     """Return whether a member is in the rotation's pool and has not opted out."""
-    if rotation.participants:
-        return not member.is_opted_out and member.number in rotations.parse_numbers(rotation.participants)
+    if rotation.participant_numbers:
+        return not member.is_opted_out and member.number in rotations.parse_numbers(
+            rotation.participant_numbers
+        )
     return not member.is_opted_out and (
-        not rotation.pool or member.stakeholder_id in rotations.parse_numbers(rotation.pool)
+        not rotation.stakeholder_group_ids
+        or member.stakeholder_id in rotations.parse_numbers(rotation.stakeholder_group_ids)
     )
 
 
@@ -156,7 +163,7 @@ def load_rotation_state(
     return RotationState(rotation, members, turns.list_for_rotation(tx, rotation.id), other_turns)
 
 
-def update_turns(
+def replan_turns(
     ctx: CommandContext[UnitOfWork], rotation_id: int, members: dict[int, PoolMember] | None = None
 ) -> None:
     """Create missing turns, and bring holders and backups in line with the order.
@@ -169,12 +176,12 @@ def update_turns(
         members: The pool, if it is already loaded. Loading it is slow in a large group.
     """
     rotation = rotations.get_by_id(ctx.tx, rotation_id)
-    if rotation.ended:
+    if rotation.has_ended:
         return
     _add_missing_turns(ctx, rotation)
     state = load_rotation_state(ctx.tx, rotation, ctx.now, members)
     if _release_unavailable(ctx, state):
-        state = load_rotation_state(ctx.tx, rotation, ctx.now, state.members)
+        state = load_rotation_state(ctx.tx, rotation, ctx.now, state.members_by_number)
     for turn, assignment in zip(state.upcoming_turns, state.plan_upcoming(), strict=True):
         _apply_assignment(ctx, turn, assignment)
     for turn in state.turns:
@@ -183,7 +190,7 @@ def update_turns(
         elif (
             turn.state == TurnStatus.RUNNING
             and turn.backup_number
-            and turn.backup_number not in state.members
+            and turn.backup_number not in state.members_by_number
         ):
             _choose_backup(ctx, state, turn)
 
@@ -196,19 +203,24 @@ def _add_missing_turns(ctx: CommandContext[UnitOfWork], rotation: Rotation) -> N
     tx, timezone, recurrence = (
         ctx.tx,
         people.get_group(ctx.tx, rotation.group_id).timezone,
-        Recurrence(rotation.rule),
+        Recurrence(rotation.recurrence),
     )
     stored = turns.list_for_rotation(tx, rotation.id)
     upcoming_count = sum(turn.is_upcoming for turn in stored)
     starts_at = stored[-1].starts_at if stored else None
     while upcoming_count < MAX_UPCOMING_TURNS and (
-        upcoming_count < MIN_UPCOMING_TURNS or starts_at is None or starts_at <= ctx.now + NOTICE_PERIOD
+        upcoming_count < MIN_UPCOMING_TURNS
+        or starts_at is None
+        or starts_at <= ctx.now + CONFIRMATION_NOTICE_PERIOD
     ):
-        starts_at = _find_next_start(recurrence, timezone, rotation.anchor, starts_at, ctx.now)
+        starts_at = _find_next_start(recurrence, timezone, rotation.series_starts_at, starts_at, ctx.now)
         if starts_at is None:
             return
         key, number = ctx.generate_key(), short_ids.allocate_number(tx, rotation.group_id, "turn")
-        ends_at = find_next_occurrence(recurrence, timezone, starts_at, rotation.anchor) or starts_at + DAY
+        ends_at = (
+            find_next_occurrence(recurrence, timezone, starts_at, rotation.series_starts_at)
+            or starts_at + DAY
+        )
         tx.add(
             TurnRow(
                 key=key,
@@ -220,9 +232,9 @@ def _add_missing_turns(ctx: CommandContext[UnitOfWork], rotation: Rotation) -> N
                 changed_at=ctx.now,
             )
         )
-        outbox.schedule_job(tx, START_JOB, key, starts_at)
-        if starts_at - NOTICE_PERIOD > ctx.now:
-            outbox.schedule_job(tx, OFFER_JOB, key, starts_at - NOTICE_PERIOD)
+        outbox.schedule_job(tx, START_TURN_JOB, key, starts_at)
+        if starts_at - CONFIRMATION_NOTICE_PERIOD > ctx.now:
+            outbox.schedule_job(tx, OFFER_TURN_JOB, key, starts_at - CONFIRMATION_NOTICE_PERIOD)
         upcoming_count += 1
 
 
@@ -235,7 +247,7 @@ def _find_next_start(
     return find_next_occurrence(recurrence, timezone, max(previous, now), anchor)
 
 
-def find_first_start(
+def find_first_turn_start(
     recurrence: Recurrence, timezone: str, earliest: datetime, now: datetime
 ) -> datetime | None:
     """Return the start of a new rotation's first future turn, or None if the recurrence never occurs."""
@@ -243,9 +255,9 @@ def find_first_start(
     return anchor and _find_next_start(recurrence, timezone, anchor, None, now)
 
 
-def cancel_turn_preparation(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+def cancel_turn_jobs_and_swaps(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Cancel a turn's offer and start jobs and its swap requests. Its finish job remains."""
-    for kind in (START_JOB, OFFER_JOB):
+    for kind in (START_TURN_JOB, OFFER_TURN_JOB):
         outbox.cancel_jobs(ctx.tx, kind, turn.key)
     turns.cancel_swaps(ctx.tx, turn.id)
 
@@ -253,7 +265,7 @@ def cancel_turn_preparation(ctx: CommandContext[UnitOfWork], turn: Turn) -> None
 def lock_in_holders(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Mark a planned turn as assigned ahead of time, so that replanning keeps its holders."""
     if turn.state == TurnStatus.PLANNED:
-        turns.edit_turn(ctx.tx, turn.id, ctx.now).state = TurnStatus.ASSIGNED
+        turns.get_row_for_edit(ctx.tx, turn.id, ctx.now).state = TurnStatus.ASSIGNED
 
 
 # Holders and backups
@@ -269,9 +281,9 @@ def _release_unavailable(ctx: CommandContext[UnitOfWork], state: RotationState) 
         for turn in state.upcoming_turns
         if turn.state == TurnStatus.ASSIGNED
         for holder in turn.holders
-        if (member := state.members.get(holder.participant)) is None
+        if (member := state.members_by_number.get(holder.participant)) is None
         or (
-            holder.state == AssigneeStatus.ASKED
+            holder.state == AssigneeStatus.AWAITING_CONFIRMATION
             and (member.find_absence_end(turn.starts_at) or not member.is_reachable)
         )
     ]
@@ -283,7 +295,7 @@ def _release_unavailable(ctx: CommandContext[UnitOfWork], state: RotationState) 
 def _apply_assignment(ctx: CommandContext[UnitOfWork], turn: Turn, assignment: PlannedAssignment) -> None:
     """Store a turn's holders and backup. Within the notice period, also assign the turn and notify them."""
     tx, now, is_planned = ctx.tx, ctx.now, turn.state == TurnStatus.PLANNED
-    is_offered = not is_planned or turn.starts_at - NOTICE_PERIOD <= now < turn.ends_at
+    is_offered = not is_planned or turn.starts_at - CONFIRMATION_NOTICE_PERIOD <= now < turn.ends_at
     old_numbers, new_numbers = (
         [holder.participant for holder in turn.holders],
         [holder.number for holder in assignment.holders],
@@ -295,41 +307,41 @@ def _apply_assignment(ctx: CommandContext[UnitOfWork], turn: Turn, assignment: P
         old_numbers = []
     added = [holder for holder in assignment.holders if holder.number not in old_numbers]
     for holder in added:
-        turns.assign_turn(tx, turn, holder, AssigneeStatus.ASKED, now)
-    if turn.backup_number != assignment.backup:
-        turns.edit_turn(tx, turn.id, now).backup_number = assignment.backup
+        turns.assign_turn(tx, turn, holder, AssigneeStatus.AWAITING_CONFIRMATION, now)
+    if turn.backup_number != assignment.backup_number:
+        turns.get_row_for_edit(tx, turn.id, now).backup_number = assignment.backup_number
     if not is_offered:
         return
     to_notify = [holder.number for holder in added]
     if is_planned:
-        turns.edit_turn(tx, turn.id, now).state = TurnStatus.ASSIGNED
+        turns.get_row_for_edit(tx, turn.id, now).state = TurnStatus.ASSIGNED
     if is_planned or to_notify:
         facts: dict[str, AuditValue] = {
             "starts": audit_chain.format_timestamp(turn.starts_at),
             "holders": list(new_numbers),
         }
-        audit.log_event(ctx, "turn.assigned", turn, {**facts, "deputy": assignment.backup}, actor=None)
+        audit.log_event(ctx, "turn.assigned", turn, {**facts, "deputy": assignment.backup_number}, actor=None)
         outbox.schedule_job(
-            tx, OFFER_JOB, turn.key, get_backup_request_time(turn.starts_at, now, turn.timezone)
+            tx, OFFER_TURN_JOB, turn.key, get_backup_request_time(turn.starts_at, now, turn.timezone)
         )
-    elif assignment.backup and list_replaceable_holders(turn, now):
-        to_notify = [assignment.backup]
-    delivery_log.wake_participants(tx, turn.group_id, (*to_notify, *new_numbers), now)
+    elif assignment.backup_number and list_replaceable_holders(turn, now):
+        to_notify = [assignment.backup_number]
+    delivery_log.wake_participant_planners(tx, turn.group_id, (*to_notify, *new_numbers), now)
     if not new_numbers:
-        notify_coordinators(ctx, turn)
+        notify_coordinators_of_vacancy(ctx, turn)
 
 
 def _ask_backup(ctx: CommandContext[UnitOfWork], state: RotationState, turn: Turn) -> None:
     """Ask the backup to take over a running turn, or tell the coordinators if there is none."""
     backup = _choose_backup(ctx, state, turn)
-    delivery_log.wake_participants(ctx.tx, turn.group_id, [backup], ctx.now, urgent=True)
+    delivery_log.wake_participant_planners(ctx.tx, turn.group_id, [backup], ctx.now, urgent=True)
     if not backup:
-        notify_coordinators(ctx, turn)
+        notify_coordinators_of_vacancy(ctx, turn)
 
 
 def _choose_backup(ctx: CommandContext[UnitOfWork], state: RotationState, turn: Turn) -> int:
     """Store and return a running turn's backup, replacing one who cannot serve. 0 means nobody."""
     (assignment,) = state.plan_future_turns([replace(state.make_future_turn(turn), starts_at=ctx.now)])
-    if assignment.backup != turn.backup_number:
-        turns.edit_turn(ctx.tx, turn.id, ctx.now).backup_number = assignment.backup
-    return assignment.backup
+    if assignment.backup_number != turn.backup_number:
+        turns.get_row_for_edit(ctx.tx, turn.id, ctx.now).backup_number = assignment.backup_number
+    return assignment.backup_number

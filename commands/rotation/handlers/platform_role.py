@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import timedelta
 from typing import Final
 
-from bot.addresses import ROLE_MARK, ChannelRef
+from bot.addresses import ROLE_CHANNEL_PREFIX, ChannelRef
 from bot.errors import invalid_argument
 from bot.framework.context import CommandContext
 from bot.i18n import Text
@@ -16,9 +16,9 @@ from storage.engine import dead_letters, outbox
 from storage.rotation import rotations
 from storage.session import UnitOfWork
 
-CHECK_ROLE_JOB: Final = "rota tried"
+CHECK_ROLE_SYNC_JOB: Final = "rota tried"
 """The kind of the job that reports a failed sync. It is stored, so changing it needs a migration."""
-CHECK_ROLE_DELAY = timedelta(minutes=1)
+CHECK_ROLE_SYNC_DELAY = timedelta(minutes=1)
 """The time after which it is known whether the platform has accepted a role change."""
 
 
@@ -33,18 +33,22 @@ def resolve_platform_role(ctx: CommandContext[UnitOfWork], names: tuple[str, ...
     role, channel = ctx.request.platform_info.user_groups.get(names[0]), ctx.request.channel
     if role is None or not role.platform_role_id:
         raise invalid_argument("badge", Text("There is no role or user group {name} here.", name=names[0]))
-    return str(ChannelRef(channel.platform, channel.workspace, ROLE_MARK + role.platform_role_id)), role.name
+    return str(
+        ChannelRef(channel.platform, channel.workspace, ROLE_CHANNEL_PREFIX + role.platform_role_id)
+    ), role.name
 
 
 def sync_platform_roles(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
     """Queue the updates that give each rotation's platform role to its current holders."""
     for rotation in rotations.list_rotations(ctx.tx, group_id):
-        if not rotation.platform_role:
+        if not rotation.platform_role_address:
             continue
-        if not rotation.ended:
-            dead_letters.retry_dead_letters(ctx.tx, rotation.platform_role, ctx.now)
-            outbox.enqueue_card(ctx.tx, PLATFORM_ROLE_MESSAGE, rotation.key, rotation.platform_role, ctx.now)
-            outbox.schedule_job(ctx.tx, CHECK_ROLE_JOB, rotation.key, ctx.now + CHECK_ROLE_DELAY)
+        if not rotation.has_ended:
+            dead_letters.retry_dead_letters(ctx.tx, rotation.platform_role_address, ctx.now)
+            outbox.enqueue_card(
+                ctx.tx, PLATFORM_ROLE_MESSAGE, rotation.key, rotation.platform_role_address, ctx.now
+            )
+            outbox.schedule_job(ctx.tx, CHECK_ROLE_SYNC_JOB, rotation.key, ctx.now + CHECK_ROLE_SYNC_DELAY)
         outbox.refresh_cards(ctx.tx, PLATFORM_ROLE_MESSAGE, rotation.key)
 
 

@@ -20,7 +20,7 @@ from storage.rotation.rotations import Rotation
 from storage.rotation.turns import AssigneeStatus, Turn, TurnStatus
 from storage.session import UnitOfWork
 
-EXPLAINED_TURNS = 6
+EXPLAINED_TURN_COUNT = 6
 """The number of upcoming turns that the explanation of the order lists."""
 
 
@@ -41,11 +41,11 @@ def show_rotation(ctx: CommandContext[UnitOfWork], command: ShowRotation) -> Rep
     is_coordinator = ctx.membership_or_none is not None and ctx.membership.effective_role is Role.COORDINATOR
     if not active:
         return Reply(views.render_no_rotation(ctx.group.id, is_coordinator=is_coordinator))
-    if ctx.is_page and len(active) == 1:
+    if ctx.is_web_page_request and len(active) == 1:
         return Reply(explain_order(ctx, ExplainOrder(rota=active[0])).blocks)
     blocks: list[Block] = []
     for rotation in active:
-        remaining = _list_remaining_turns(ctx.tx, rotation)[: views.SHOWN_TURNS]
+        remaining = _list_remaining_turns(ctx.tx, rotation)[: views.MAX_TURNS_SHOWN]
         own_turns = (
             turn
             for turn in remaining
@@ -53,7 +53,7 @@ def show_rotation(ctx: CommandContext[UnitOfWork], command: ShowRotation) -> Rep
         )
         turn = next(own_turns, None)
         holder = turn.find_holder(ctx.membership.number) if turn else None
-        is_asked = holder is not None and holder.state == AssigneeStatus.ASKED
+        is_asked = holder is not None and holder.state == AssigneeStatus.AWAITING_CONFIRMATION
         blocks += views.render_rotation(
             rotation,
             remaining,
@@ -67,7 +67,7 @@ def show_rotation(ctx: CommandContext[UnitOfWork], command: ShowRotation) -> Rep
 
 def _find_opt_out(ctx: CommandContext[UnitOfWork], rotation: Rotation) -> bool | None:
     """Return whether the caller has opted out, or None if they could not take part anyway."""
-    if ctx.membership_or_none is None or rotation.ended:
+    if ctx.membership_or_none is None or rotation.has_ended:
         return None
     member = pools.find_pool_member(ctx.tx, rotation, ctx.now, ctx.membership.number)
     return (
@@ -103,24 +103,24 @@ def explain_order(ctx: CommandContext[UnitOfWork], command: ExplainOrder) -> Rep
             None,
         )
     explanation = (
-        views.explain_holders(turn, "" if ctx.is_outsider else _get_override_reason(tx, turn))
+        views.explain_choice_of_holders(turn, "" if ctx.is_outsider else _get_override_reason(tx, turn))
         if turn
         else None
     )
-    blocks = views.render_order(
+    blocks = views.render_order_explanation(
         state.rotation,
-        state.upcoming_turns[:EXPLAINED_TURNS],
+        state.upcoming_turns[:EXPLAINED_TURN_COUNT],
         _count_served_turns(ctx, state),
         explanation,
         own_turn,
-        is_page=ctx.is_page,
+        is_page=ctx.is_web_page_request,
     )
     begun = (
         candidate
         for candidate in _list_remaining_turns(tx, state.rotation)
         if candidate.state == TurnStatus.RUNNING
     )
-    if not ctx.is_page:
+    if not ctx.is_web_page_request:
         return Reply(blocks)
     if (featured := turn or next(begun, None)) is not None:
         header = views.make_turn_list_item(featured)

@@ -14,10 +14,14 @@ from bot.models.interactions import FieldType, Form, FormField, Reply, Suggestio
 from commands.rotation import views
 from commands.rotation.commands import ConfirmTurn, DeclineTurn, SwapTurn
 from commands.rotation.handlers.participants import update_temporary_roles
-from commands.rotation.handlers.planning import is_taking_part, lock_in_holders, update_turns
-from commands.rotation.lookup import get_available_member, get_pool_member
-from commands.rotation.permissions import require_can_answer, require_can_swap, require_can_swap_for
-from commands.rotation.rules.confirmation import TurnQuestion, find_turn_question, list_replaceable_holders
+from commands.rotation.handlers.planning import is_taking_part, lock_in_holders, replan_turns
+from commands.rotation.lookup import get_member_available_for_turn, get_pool_member
+from commands.rotation.permissions import (
+    require_can_accept_or_decline,
+    require_can_swap,
+    require_can_take_in_exchange,
+)
+from commands.rotation.rules.confirmation import TurnOffer, find_turn_offer, list_replaceable_holders
 from storage import audit
 from storage.account import delivery_log
 from storage.rotation import rotations, turns
@@ -25,7 +29,7 @@ from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignee, TurnStatu
 from storage.session import UnitOfWork
 
 
-def _get_open_question(ctx: CommandContext[UnitOfWork], turn: Turn | None) -> tuple[Turn, TurnQuestion]:
+def _get_open_question(ctx: CommandContext[UnitOfWork], turn: Turn | None) -> tuple[Turn, TurnOffer]:
     """Return the turn and the question that the caller is answering.
 
     Without `turn`, the most pressing of the caller's open questions is chosen.
@@ -36,20 +40,18 @@ def _get_open_question(ctx: CommandContext[UnitOfWork], turn: Turn | None) -> tu
     number = ctx.membership.number
     candidates = [turn] if turn else turns.list_ending_after(ctx.tx, ctx.group.id, ctx.now)
     if turn is not None:
-        require_can_answer(ctx, turn)
+        require_can_accept_or_decline(ctx, turn)
     questions = [
-        (candidate, kind)
-        for candidate in candidates
-        if (kind := find_turn_question(candidate, number, ctx.now))
+        (candidate, kind) for candidate in candidates if (kind := find_turn_offer(candidate, number, ctx.now))
     ]
     if not questions:
         raise not_found(Text("You have no turn to come."))
 
-    def get_priority(entry: tuple[Turn, TurnQuestion]) -> tuple[bool, bool, bool]:
+    def get_priority(entry: tuple[Turn, TurnOffer]) -> tuple[bool, bool, bool]:
         """Sort assigned turns before planned and declined ones, and unconfirmed before confirmed."""
         assignment = entry[0].find_assignment(number)
         answered = assignment is not None and assignment.state == AssigneeStatus.CONFIRMED
-        return entry[1] is TurnQuestion.RECLAIM, entry[0].state == TurnStatus.PLANNED, answered
+        return entry[1] is TurnOffer.RECLAIM, entry[0].state == TurnStatus.PLANNED, answered
 
     first = min(questions, key=get_priority)
     is_serving = any(
@@ -64,9 +66,9 @@ def _get_open_question(ctx: CommandContext[UnitOfWork], turn: Turn | None) -> tu
 def confirm_turn(ctx: CommandContext[UnitOfWork], command: ConfirmTurn) -> Reply:
     """Accept a turn: the caller's own, a proposed swap, one as the backup, or one declined earlier."""
     turn, kind = _get_open_question(ctx, command.turn)
-    if kind is TurnQuestion.SWAP:
+    if kind is TurnOffer.SWAP:
         return _accept_swap(ctx, turn)
-    if kind is not TurnQuestion.OWN:
+    if kind is not TurnOffer.OWN_TURN:
         _take_over(ctx, turn, kind)
     elif (holder := turn.find_holder(ctx.membership.number)) and holder.state != AssigneeStatus.CONFIRMED:
         audit.log_event(ctx, "turn.accepted", turn)
@@ -74,32 +76,32 @@ def confirm_turn(ctx: CommandContext[UnitOfWork], command: ConfirmTurn) -> Reply
         turns.set_assignment_status(ctx.tx, holder.id, AssigneeStatus.CONFIRMED, ctx.now)
     if turn.state == TurnStatus.RUNNING:
         update_temporary_roles(ctx, turn.group_id)
-        return Reply(views.render_took_over(turn))
-    delivery_log.wake_participants(ctx.tx, turn.group_id, [ctx.membership.number], ctx.now)
+        return Reply(views.render_takeover_confirmation(turn))
+    delivery_log.wake_participant_planners(ctx.tx, turn.group_id, [ctx.membership.number], ctx.now)
     summary = views.format_own_turn(turn)
     return Reply(
         (Paragraph(summary),) if ctx.is_undo else views.render_confirmed(turn, ctx.now), summary_line=summary
     )
 
 
-def _take_over(ctx: CommandContext[UnitOfWork], turn: Turn, kind: TurnQuestion) -> None:
+def _take_over(ctx: CommandContext[UnitOfWork], turn: Turn, kind: TurnOffer) -> None:
     """Give the turn to the caller, as its backup or after declining it, in place of an unconfirmed holder."""
-    number, is_backup = ctx.membership.number, kind is TurnQuestion.BACKUP
+    number, is_backup = ctx.membership.number, kind is TurnOffer.BACKUP
     member = get_pool_member(ctx, turn.rotation_id, number)
     replaced = list_replaceable_holders(turn, ctx.now) if is_backup else turn.holders
     former = next((holder for holder in replaced if holder.state != AssigneeStatus.CONFIRMED), None)
     audit.log_event(ctx, "turn.taken_over", turn, {"was": former.participant if former else 0, "now": number})
     if former is not None:
-        did_not_answer = is_backup and former.state == AssigneeStatus.ASKED
+        did_not_answer = is_backup and former.state == AssigneeStatus.AWAITING_CONFIRMATION
         turns.release_assignee(
             ctx.tx,
             former,
             AssigneeStatus.TAKEN_OVER if did_not_answer else AssigneeStatus.UNAVAILABLE,
             ctx.now,
         )
-        delivery_log.wake_participants(ctx.tx, turn.group_id, [former.participant], ctx.now)
+        delivery_log.wake_participant_planners(ctx.tx, turn.group_id, [former.participant], ctx.now)
     turns.assign_turn(ctx.tx, turn, member.as_holder, AssigneeStatus.CONFIRMED, ctx.now)
-    update_turns(ctx, turn.rotation_id)
+    replan_turns(ctx, turn.rotation_id)
 
 
 def decline_turn(ctx: CommandContext[UnitOfWork], command: DeclineTurn) -> Reply:
@@ -109,12 +111,12 @@ def decline_turn(ctx: CommandContext[UnitOfWork], command: DeclineTurn) -> Reply
     """
     tx = ctx.tx
     turn, kind = _get_open_question(ctx, command.turn)
-    if kind is TurnQuestion.SWAP:
+    if kind is TurnOffer.SWAP:
         turns.cancel_swaps(tx, turn.id)
-        delivery_log.wake_participants(tx, turn.group_id, [turn.swap_by], ctx.now)
+        delivery_log.wake_participant_planners(tx, turn.group_id, [turn.swap_requester_number], ctx.now)
         return Reply.from_text(views.format_request_declined(turn))
     holder = turn.find_holder(ctx.membership.number)
-    if kind is TurnQuestion.RECLAIM:
+    if kind is TurnOffer.RECLAIM:
         raise CommandError(Text("You said no already."))
     audit.log_event(ctx, "turn.declined", turn, reason=command.reason)
     lock_in_holders(ctx, turn)
@@ -122,8 +124,8 @@ def decline_turn(ctx: CommandContext[UnitOfWork], command: DeclineTurn) -> Reply
         turns.release_assignee(tx, holder, AssigneeStatus.DECLINED, ctx.now)
     else:
         member = get_pool_member(ctx, turn.rotation_id, ctx.membership.number)
-        turns.assign_turn(tx, turn, member.as_holder, AssigneeStatus.REFUSED, ctx.now)
-    update_turns(ctx, turn.rotation_id)
+        turns.assign_turn(tx, turn, member.as_holder, AssigneeStatus.DECLINED_AS_BACKUP, ctx.now)
+    replan_turns(ctx, turn.rotation_id)
     turn = turns.get_by_id(tx, turn.id)
     return (
         Reply(views.render_declined(turn, command.reason))
@@ -169,7 +171,7 @@ def request_swap(ctx: CommandContext[UnitOfWork], command: SwapTurn) -> Reply:
     """Ask another member to swap turns. The caller keeps their turn until that member accepts."""
     turn = command.turn
     require_can_swap(ctx, turn)
-    member = get_available_member(ctx, turn, command.who)
+    member = get_member_available_for_turn(ctx, turn, command.who)
     if not is_taking_part(rotations.get_by_id(ctx.tx, turn.rotation_id), member):
         text = Text(
             "{name} does not take part in this rotation. A coordinator can give them your turn.",
@@ -185,10 +187,12 @@ def request_swap(ctx: CommandContext[UnitOfWork], command: SwapTurn) -> Reply:
     other = _find_return_turn(ctx, turn, member.number, command.who, command.for_)
     offer = ctx.membership.number, member.number, other.id if other else None
     confirmation = Text("{name} is asked now. You keep your turn until then.", name=member.name)
-    require_change((turn.swap_by, turn.swap_with, turn.swap_turn_id), offer, confirmation)
-    row = turns.edit_turn(ctx.tx, turn.id, ctx.now)
-    row.swap_by, row.swap_with, row.swap_turn_id = offer
-    delivery_log.wake_participants(ctx.tx, turn.group_id, [member.number], ctx.now)
+    require_change(
+        (turn.swap_requester_number, turn.swap_partner_number, turn.swap_turn_id), offer, confirmation
+    )
+    row = turns.get_row_for_edit(ctx.tx, turn.id, ctx.now)
+    row.swap_requester_number, row.swap_partner_number, row.swap_turn_id = offer
+    delivery_log.wake_participant_planners(ctx.tx, turn.group_id, [member.number], ctx.now)
     return Reply.from_text(confirmation)
 
 
@@ -197,7 +201,7 @@ def _find_return_turn(
 ) -> Turn | None:
     """Return the turn that the caller gets in exchange: the requested one, or the other member's next."""
     if requested is not None:
-        require_can_swap_for(ctx, requested)
+        require_can_take_in_exchange(ctx, requested)
         if requested.rotation_id != turn.rotation_id:
             raise CommandError(
                 Text("{turn} is in another rotation. Choose a turn of the same one.", turn=requested.short_id)
@@ -210,7 +214,7 @@ def _find_return_turn(
 
 
 def _accept_swap(ctx: CommandContext[UnitOfWork], turn: Turn) -> Reply:
-    number, requester = ctx.membership.number, turn.swap_by
+    number, requester = ctx.membership.number, turn.swap_requester_number
     other = turns.get_by_id(ctx.tx, turn.swap_turn_id) if turn.swap_turn_id is not None else None
     their_assignment, own_assignment = (
         turn.find_holder(requester),
@@ -226,8 +230,8 @@ def _accept_swap(ctx: CommandContext[UnitOfWork], turn: Turn) -> Reply:
     _hand_over(ctx, turn, their_assignment, number)
     if other is not None and own_assignment is not None:
         _hand_over(ctx, other, own_assignment, requester)
-    update_turns(ctx, turn.rotation_id)
-    delivery_log.wake_participants(ctx.tx, turn.group_id, [requester], ctx.now)
+    replan_turns(ctx, turn.rotation_id)
+    delivery_log.wake_participant_planners(ctx.tx, turn.group_id, [requester], ctx.now)
     return Reply.from_text(views.format_swapped(turn, other, their_assignment.name))
 
 

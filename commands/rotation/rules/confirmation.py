@@ -9,7 +9,7 @@ from typing import Final
 from bot.dates.timezones import get_timezone, get_weekend_days, local_to_utc
 from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignee, TurnStatus
 
-NOTICE_PERIOD: Final = timedelta(days=7)
+CONFIRMATION_NOTICE_PERIOD: Final = timedelta(days=7)
 """How long before a turn its holders are asked to confirm."""
 DAY: Final = timedelta(days=1)
 
@@ -25,7 +25,7 @@ def get_working_day_before(starts_at: datetime, days: int, timezone: str) -> dat
     return local_to_utc(datetime.combine(day, time()), timezone)
 
 
-def get_last_day(turn: Turn) -> datetime:
+def get_noon_of_last_day(turn: Turn) -> datetime:
     """Return local noon on a turn's last day: the day before it ends, or its first day if that is later."""
     start_date, end_date = (
         boundary.astimezone(get_timezone(turn.timezone)).date() for boundary in (turn.starts_at, turn.ends_at)
@@ -48,20 +48,20 @@ def list_replaceable_holders(turn: Turn, now: datetime) -> list[TurnAssignee]:
     """List the holders whom the backup may replace: those who did not answer in time, or are away mid-turn."""
     if turn.state == TurnStatus.RUNNING:
         return [holder for holder in turn.holders if holder.state == AssigneeStatus.AWAY]
-    unconfirmed = (holder for holder in turn.holders if holder.state == AssigneeStatus.ASKED)
+    unconfirmed = (holder for holder in turn.holders if holder.state == AssigneeStatus.AWAITING_CONFIRMATION)
     return [
         holder
         for holder in unconfirmed
-        if now >= get_backup_request_time(turn.starts_at, holder.since, turn.timezone)
+        if now >= get_backup_request_time(turn.starts_at, holder.changed_at, turn.timezone)
     ]
 
 
-class TurnQuestion(Enum):
+class TurnOffer(Enum):
     """What a member can accept or decline about a turn."""
 
     SWAP = "swap"
     """Another member has proposed a swap."""
-    OWN = "own"
+    OWN_TURN = "own"
     """The turn is the member's own."""
     RECLAIM = "back"
     """The member declined, and can take the turn back because nobody else has confirmed it."""
@@ -69,26 +69,26 @@ class TurnQuestion(Enum):
     """The member is the backup, and a holder has not answered or is away."""
 
 
-def find_turn_question(turn: Turn, participant: int, now: datetime) -> TurnQuestion | None:
+def find_turn_offer(turn: Turn, participant: int, now: datetime) -> TurnOffer | None:
     """Return what a participant can currently accept or decline about a turn, if anything."""
     if turn.state == TurnStatus.RUNNING and now < turn.ends_at:
         return (
-            TurnQuestion.BACKUP
+            TurnOffer.BACKUP
             if turn.backup_number == participant and list_replaceable_holders(turn, now)
             else None
         )
     if not turn.is_upcoming or now >= turn.starts_at:
         return None
-    if turn.swap_with == participant:
-        return TurnQuestion.SWAP
+    if turn.swap_partner_number == participant:
+        return TurnOffer.SWAP
     assignment = turn.find_assignment(participant)
     if assignment is not None and assignment.holds_turn:
-        return TurnQuestion.OWN
+        return TurnOffer.OWN_TURN
     if turn.backup_number == participant and list_replaceable_holders(turn, now):
-        return TurnQuestion.BACKUP
+        return TurnOffer.BACKUP
     is_confirmed = any(holder.state == AssigneeStatus.CONFIRMED for holder in turn.holders)
     return (
-        TurnQuestion.RECLAIM
+        TurnOffer.RECLAIM
         if assignment and assignment.state == AssigneeStatus.DECLINED and not is_confirmed
         else None
     )

@@ -34,12 +34,12 @@ AvailableMembers = Mapping[int, frozenset[int]]
 _NEVER = datetime.min.replace(tzinfo=UTC)
 
 
-class SharingRule(StrEnum):
+class TurnSharingRule(StrEnum):
     """How turns are divided between stakeholder groups."""
 
     EQUAL = "equal"
     """Every stakeholder group has the same number of turns."""
-    MEMBERS = "members"
+    BY_MEMBER_COUNT = "members"
     """Turns are proportional to each stakeholder group's number of members in the rotation."""
 
 
@@ -47,9 +47,9 @@ class SharingRule(StrEnum):
 class OrderOptions:
     """The settings of a rotation that determine its order."""
 
-    share: SharingRule = SharingRule.EQUAL
+    sharing_rule: TurnSharingRule = TurnSharingRule.EQUAL
     holders_per_turn: int = 1
-    seed: str = ""
+    tiebreak_seed: str = ""
     """The seed that breaks the ties that a public draw does not."""
     drawn_order: tuple[int, ...] = ()
     """Participant numbers in the order of a public draw. Empty if there was none."""
@@ -68,15 +68,15 @@ class FutureTurn:
 
     starts_at: datetime
     holders: tuple[TurnHolder, ...] = ()
-    excluded: frozenset[int] = frozenset()
+    excluded_participants: frozenset[int] = frozenset()
     """Participants who were asked before, and no longer hold the turn."""
-    busy: frozenset[int] = frozenset()
+    busy_participants: frozenset[int] = frozenset()
     """Participants who hold an overlapping turn in another rotation."""
-    other_backups: frozenset[int] = frozenset()
+    backups_in_other_rotations: frozenset[int] = frozenset()
     """Participants who are the backup for an overlapping turn in another rotation."""
     is_assigned: bool = False
     """Whether `holders` are kept, so that only vacancies are filled."""
-    backup: int = 0
+    backup_number: int = 0
     """The participant number of the current backup, or 0."""
 
 
@@ -84,7 +84,7 @@ class PlannedAssignment(NamedTuple):
     """The holders and the backup that the order gives a turn."""
 
     holders: tuple[TurnHolder, ...]
-    backup: int
+    backup_number: int
     """A participant number, or 0 if nobody can be the backup."""
 
 
@@ -115,7 +115,7 @@ def plan_turns(
             next_groups=_get_stakeholder_ids(later[0].holders)
             if later and later[0].is_assigned
             else frozenset(),
-            busy_later=[other.busy for other in later],
+            busy_later=[other.busy_participants for other in later],
         )
         assignments.append(order.assign(turn, context))
         if holders := assignments[-1].holders:
@@ -145,7 +145,7 @@ class _Pool:
     """The members of a stakeholder group, or of one region within it."""
 
     def __init__(self, members: Iterable[PoolMember]) -> None:
-        self.joined_at = {member.number: member.since for member in members}
+        self.joined_at = {member.number: member.eligible_since for member in members}
         self.numbers = frozenset(self.joined_at)
         self.since = min(self.joined_at.values())
 
@@ -157,7 +157,7 @@ class _Planner:
     """
 
     def __init__(self, members: Iterable[PoolMember], options: OrderOptions) -> None:
-        self._terms = options
+        self._options = options
         self._absent: list[PoolMember] = []
         by_group = defaultdict[int, defaultdict[str, list[PoolMember]]](lambda: defaultdict(list))
         for member in members:
@@ -174,9 +174,11 @@ class _Planner:
     def assign(self, turn: FutureTurn, context: _TurnContext) -> PlannedAssignment:
         """Fill a turn's vacancies, and choose its backup."""
         holders = list(turn.holders) if turn.is_assigned else []
-        while len(holders) < self._terms.holders_per_turn:
+        while len(holders) < self._options.holders_per_turn:
             available = self._find_available(turn, holders)
-            next_holder = self._choose_holder(turn.starts_at, available, turn.busy, context, holders)
+            next_holder = self._choose_holder(
+                turn.starts_at, available, turn.busy_participants, context, holders
+            )
             if next_holder is None:
                 break
             holders.append(next_holder)
@@ -192,10 +194,14 @@ class _Planner:
         available = self._find_available(
             turn, holders, excluded_groups=_get_stakeholder_ids(holders) if len(self._groups) > 1 else ()
         )
-        if turn.is_assigned and any(turn.backup in numbers for numbers in available.values()):
-            return turn.backup
+        if turn.is_assigned and any(turn.backup_number in numbers for numbers in available.values()):
+            return turn.backup_number
         backup = self._choose_holder(
-            turn.starts_at, available, turn.busy | turn.other_backups, context, holders
+            turn.starts_at,
+            available,
+            turn.busy_participants | turn.backups_in_other_rotations,
+            context,
+            holders,
         )
         return backup.number if backup else 0
 
@@ -207,7 +213,7 @@ class _Planner:
         candidates = {
             group: pool.numbers for group, pool in self._groups.items() if group not in excluded_groups
         }
-        return _exclude(candidates, turn.excluded | away | {holder.number for holder in chosen})
+        return _exclude(candidates, turn.excluded_participants | away | {holder.number for holder in chosen})
 
     def _choose_holder(
         self,
@@ -235,22 +241,22 @@ class _Planner:
         self,
         available: AvailableMembers,
         context: _TurnContext,
-        taken: frozenset[int],
+        chosen_groups: frozenset[int],
         served: list[ServedTurn],
     ) -> int:
         pools = self._groups
         weights = {group: len(pool.numbers) for group, pool in pools.items()}
-        load_by_key = compute_loads(
+        load_by_key = compute_turn_loads(
             {group: pool.since for group, pool in pools.items()},
             [(served_at, holder.stakeholder_id) for served_at, holder in served],
-            weights if self._terms.share is SharingRule.MEMBERS else {},
+            weights if self._options.sharing_rule is TurnSharingRule.BY_MEMBER_COUNT else {},
         )
         # Avoid the groups of this turn and its neighbours, and relax that step by step if too few groups are
         # available.
         avoid_options = (
-            taken | context.previous_groups | context.next_groups,
-            taken | context.previous_groups,
-            taken,
+            chosen_groups | context.previous_groups | context.next_groups,
+            chosen_groups | context.previous_groups,
+            chosen_groups,
             frozenset[int](),
         )
         candidates: Sequence[int] = next(
@@ -274,7 +280,7 @@ class _Planner:
         if len(candidates) == 1:
             return candidates[0]
         since = {region: pool.since for region, pool in pools.items()}
-        load_by_key = compute_loads(since, [(served_at, holder.region) for served_at, holder in served])
+        load_by_key = compute_turn_loads(since, [(served_at, holder.region) for served_at, holder in served])
         return _choose_lowest(
             candidates,
             load_by_key.__getitem__,
@@ -295,17 +301,19 @@ class _Planner:
             (number for number in by_lot if number in available and number not in have_served), 0
         ):
             return first
-        load_by_key = compute_loads(
+        load_by_key = compute_turn_loads(
             self._groups[group].joined_at, [(served_at, holder.number) for served_at, holder in served]
         )
         return min((number for number in by_lot if number in available), key=load_by_key.__getitem__)
 
     def _get_lot(self, name: str, numbers: Collection[int]) -> tuple[int, bytes]:
         """Return a reproducible tie-break key: the best position of `numbers` in the draw, or a seeded hash."""
-        for position, number in enumerate(self._terms.drawn_order):
+        for position, number in enumerate(self._options.drawn_order):
             if number in numbers:
                 return position, b""
-        return len(self._terms.drawn_order), sha256(f"{self._terms.seed}|{name}".encode()).digest()
+        return len(self._options.drawn_order), sha256(
+            f"{self._options.tiebreak_seed}|{name}".encode()
+        ).digest()
 
 
 def _exclude(available: AvailableMembers, numbers: frozenset[int]) -> AvailableMembers:
@@ -321,7 +329,7 @@ def _count_turns_until_busy(available: frozenset[int], busy: Sequence[frozenset[
     return next((position for position, busy_then in enumerate(busy) if available <= busy_then), len(busy))
 
 
-def compute_loads(
+def compute_turn_loads(
     since: Mapping[Key, datetime],
     served: Iterable[tuple[datetime, Key]],
     weights: Mapping[Key, int] | None = None,

@@ -15,7 +15,7 @@ from bot.i18n import Code, Text
 from bot.i18n.input_words import compile_localized, list_spellings, to_english_keywords
 from bot.models.members import ROLE_ALIASES, Role
 
-FACILITATOR: Final = "facilitator"
+FACILITATOR_ROLE_NAME: Final = "facilitator"
 _FIXED_ROLES: Final = frozenset(role.value for role in Role if role is not Role.FACILITATOR)
 _SHORT_ID_PATTERN: Final = r"([a-z][-\s]?)?[0-9]+"
 _FILLER_PATTERN: Final = (
@@ -55,15 +55,19 @@ def normalize_role_name(text: str) -> str:
     """Return "facilitator" for any of its synonyms or translations, and other role names unchanged."""
     normalized = text.casefold()
     words = (normalized, normalized.removesuffix("s"), *to_english_keywords(normalized))
-    is_facilitator = FACILITATOR in words or Role.FACILITATOR in map(ROLE_ALIASES.get, words)
-    return FACILITATOR if is_facilitator else text
+    is_facilitator = FACILITATOR_ROLE_NAME in words or Role.FACILITATOR in map(ROLE_ALIASES.get, words)
+    return FACILITATOR_ROLE_NAME if is_facilitator else text
 
 
 def list_role_synonyms(role: str) -> tuple[str, ...]:
     """List the words that refer to a role, starting with its own name."""
     return (
         role,
-        *(word for word in list_spellings(FACILITATOR, *ROLE_ALIASES) if normalize_role_name(word) == role),
+        *(
+            word
+            for word in list_spellings(FACILITATOR_ROLE_NAME, *ROLE_ALIASES)
+            if normalize_role_name(word) == role
+        ),
     )
 
 

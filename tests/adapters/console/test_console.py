@@ -242,7 +242,7 @@ async def test_completion_replaces_the_partial_word(console: ConsoleDriver) -> N
         CompletionCandidate("show ", 2, "See a poll, your vote and the result")
     ]
     (candidate,) = await console.session.list_completions('/member join "civil s')
-    assert (candidate.text, candidate.length) == ('"civil society" ', len('"civil s'))
+    assert (candidate.text, candidate.replaced_length) == ('"civil society" ', len('"civil s'))
 
 
 @pytest.mark.parametrize(

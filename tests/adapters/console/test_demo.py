@@ -22,15 +22,15 @@ from tests.support.program import run_convenor
 async def test_every_step_succeeds_and_produces_its_excerpts(pooled_database_url: str, language: str) -> None:
     world = World(pooled_database_url)
     simulation = Simulation(
-        world.simulation.build, VirtualClock(DEMO_START_TIME), users=ConsoleUsers(locale=language)
+        world.simulation.app_factory, VirtualClock(DEMO_START_TIME), users=ConsoleUsers(locale=language)
     )
     await simulation.open()
     last: StepResult | None = None
     for scene in parse_demo_script(load_demo_script(language)):
-        if scene.line is not None:
-            last = await run_script_line(simulation, scene.line)
-            assert last.ok, last
-        for pick in scene.excerpts:
+        if scene.script_line is not None:
+            last = await run_script_line(simulation, scene.script_line)
+            assert last.is_successful, last
+        for pick in scene.excerpt_selectors:
             assert last is not None
             assert pick.find_paragraph(last) is not None, (pick, last)
     await simulation.close()
@@ -44,7 +44,7 @@ async def test_demo_lasts_about_a_minute_and_fits_78_columns(pooled_database_url
     async def sleep(seconds: float) -> None:
         pauses.append(seconds)
 
-    build = World(pooled_database_url).simulation.build
+    build = World(pooled_database_url).simulation.app_factory
     await run_demo(build, VirtualClock(DEMO_START_TIME), output.append, pauses=True, bold=False, sleep=sleep)
     assert 45 < sum(pauses) < 80
     lines = "".join(output).split("\n")

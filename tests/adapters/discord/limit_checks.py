@@ -9,7 +9,7 @@ from typing import Any
 
 import discord
 
-from adapters.common.pagination import MAX_PAGES
+from adapters.common.pagination import MAX_MESSAGE_PAGES
 from adapters.discord.command_mentions import NO_COMMAND_MENTIONS
 from adapters.discord.direct_messages import render_direct_message
 from adapters.discord.modals import render_modal
@@ -45,10 +45,10 @@ def assert_fits_discord(
 
 @lru_cache(maxsize=4096)
 def _assert_fits(blocks: tuple[Block, ...], locale: UserLocale) -> None:
-    cards = [render_card(MessageContent(blocks, locale, "", is_card=True), 1 + MAX_PAGES)]
+    cards = [render_card(MessageContent(blocks, locale, "", is_card=True), 1 + MAX_MESSAGE_PAGES)]
     if len(cards[0].pages) > 1:
-        cards.append(render_card(MessageContent(blocks, locale, ""), 1 + MAX_PAGES))
-    assert len(cards[-1].pages) <= MAX_PAGES, "too many pages"
+        cards.append(render_card(MessageContent(blocks, locale, ""), 1 + MAX_MESSAGE_PAGES))
+    assert len(cards[-1].pages) <= MAX_MESSAGE_PAGES, "too many pages"
     errors = [
         error
         for card in cards
@@ -65,7 +65,7 @@ def _assert_fits(blocks: tuple[Block, ...], locale: UserLocale) -> None:
     reply = Reply(blocks, locale=locale)
     reply_view, fits = render_response(reply, NO_COMMAND_MENTIONS)
     errors += request_schemas.validate_message(make_message_body(reply_view))
-    for page in () if fits else range(1, MAX_PAGES):
+    for page in () if fits else range(1, MAX_MESSAGE_PAGES):
         errors += request_schemas.validate_message(
             make_message_body(render_reply_page(reply, "d" * 22, page, NO_COMMAND_MENTIONS))
         )

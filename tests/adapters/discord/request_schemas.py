@@ -173,13 +173,17 @@ def _count_characters(node: Any) -> int:
 
 
 def _validate_name_and_description(data: Mapping[str, Any]) -> Errors:
-    errors = _validate_text("a description", data["description"], limits.MAX_DESCRIPTION_LENGTH)
+    errors = _validate_text("a description", data["description"], limits.MAX_COMMAND_DESCRIPTION_LENGTH)
     if not isinstance(data["name"], str) or not _NAME.fullmatch(data["name"]):
         errors.append("a name must be 1 to 32 lower-case letters, digits or dashes")
     for key in ("name_localizations", "description_localizations"):
         if not {*data.get(key, {})} <= _LOCALES:
             errors.append("a locale is not supported by Discord")
-        limit = limits.MAX_DESCRIPTION_LENGTH if key.startswith("desc") else limits.MAX_NAME_LENGTH
+        limit = (
+            limits.MAX_COMMAND_DESCRIPTION_LENGTH
+            if key.startswith("desc")
+            else limits.MAX_COMMAND_NAME_LENGTH
+        )
         errors += [
             error
             for item in data.get(key, {}).values()
@@ -267,8 +271,8 @@ def validate_message(data: Any) -> Errors:
         errors.append("a message is empty")
     if len(components) > limits.MAX_COMPONENTS:
         errors.append(f"a message has more than {limits.MAX_COMPONENTS} components")
-    if sum(len(component.get("content", "")) for component in components) > limits.MAX_TEXT_LENGTH:
-        errors.append(f"a message has more than {limits.MAX_TEXT_LENGTH} characters")
+    if sum(len(component.get("content", "")) for component in components) > limits.MAX_TOTAL_TEXT_LENGTH:
+        errors.append(f"a message has more than {limits.MAX_TOTAL_TEXT_LENGTH} characters")
     return errors + _validate_unique(
         "a message", (component["custom_id"] for component in components if "custom_id" in component)
     )
@@ -292,7 +296,7 @@ def _validate_component(data: Any, *, nested: bool) -> Errors:
     match data.get("type"):
         case 10:
             errors = _validate_keys("a text", data, "type content", "id")
-            return errors or _validate_text("a text", data["content"], limits.MAX_TEXT_LENGTH)
+            return errors or _validate_text("a text", data["content"], limits.MAX_TOTAL_TEXT_LENGTH)
         case 1:
             errors = _validate_keys("a row", data, "type components", "id")
             if not errors and any(component.get("type") == 3 for component in data["components"]):
@@ -425,10 +429,14 @@ def _validate_input(data: Any) -> Errors:
             return errors + _validate_keys("a role select", data, "type custom_id", select_keys)
         case 21:
             errors += _validate_keys("radio buttons", data, "type custom_id options", "required")
-            return errors or _validate_select_options(data["options"], 2, limits.MAX_GROUP_OPTIONS)
+            return errors or _validate_select_options(
+                data["options"], 2, limits.MAX_RADIO_OR_CHECKBOX_OPTIONS
+            )
         case 22:
             errors += _validate_keys("a checkbox group", data, "type custom_id options", select_keys)
-            return errors or _validate_select_options(data["options"], 1, limits.MAX_GROUP_OPTIONS)
+            return errors or _validate_select_options(
+                data["options"], 1, limits.MAX_RADIO_OR_CHECKBOX_OPTIONS
+            )
         case _:
             return ["a modal has an unexpected input type"]
 

@@ -288,7 +288,12 @@ async def test_opening_dm_channels_is_throttled(harness: GatewayHarness) -> None
 def make_item_blocks(title: str, *labels: str) -> tuple[Block, ...]:
     description = Text("{text}", text=title)
     row = (
-        Button(Text("{text}", text=label), "me", (("page", f"{title} {label}"),), subject=description)
+        Button(
+            Text("{text}", text=label),
+            "me",
+            (("page", f"{title} {label}"),),
+            screen_reader_context=description,
+        )
         for label in labels
     )
     return Paragraph(description), ButtonRow(tuple(row))
@@ -382,7 +387,7 @@ async def test_rate_limit_without_delay_is_temporary(
         with pytest.raises(GatewayError) as raised:
             await call
         assert raised.value.retry_after
-        assert (raised.value.permanent, raised.value.outcome, raised.value.is_isolated) == (
+        assert (raised.value.permanent, raised.value.outcome, raised.value.delays_only_this_message) == (
             False,
             DeliveryOutcome.NOT_SENT,
             alone,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from adapters.discord.manifest import _DISCORD_LOCALES, build_manifest
-from bot.framework.buttons import map_slash_names
+from bot.framework.buttons import index_by_slash_name
 from bot.i18n.catalog import find_language
 from tests.adapters.discord import request_schemas
 from tests.adapters.discord.contract import list_contract_violations, needs_contract
@@ -20,7 +20,9 @@ def test_manifest_satisfies_discord_contract() -> None:
 
 
 def test_manifest_lists_slash_commands_wg_and_context_menu() -> None:
-    assert sorted(COMMANDS_BY_NAME) == sorted(["Make action", "wg", *map_slash_names(SIGNATURES.values())])
+    assert sorted(COMMANDS_BY_NAME) == sorted(
+        ["Make action", "wg", *index_by_slash_name(SIGNATURES.values())]
+    )
 
 
 def test_command_options_match_form_fields() -> None:

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from adapters.discord.limits import MAX_TEXT_LENGTH
+from adapters.discord.limits import MAX_TOTAL_TEXT_LENGTH
 from adapters.discord.markup import PLAIN_MARKUP, DiscordMarkup, escape_markdown
 from adapters.discord.rendering import render_blocks
 from bot.addresses import AccountRef, ChannelRef, MessageRef
@@ -96,7 +96,7 @@ def test_code_fence_is_longer_than_any_backtick_run(text: str) -> None:
     assert fence[0] not in re.findall("`+", inner)
 
 
-@given(_USER_TEXT, st.sampled_from(["", "x" * (MAX_TEXT_LENGTH - 3)]))
+@given(_USER_TEXT, st.sampled_from(["", "x" * (MAX_TOTAL_TEXT_LENGTH - 3)]))
 def test_user_input_never_pings(typed: str, before: str) -> None:
     text = verbatim_text(before + typed + " <@700000000000000001> @everyone <@&5>")
     blocks = (Heading(text), Paragraph(text), FieldList(((text, text),)), Table((text,), ((text,),)))

@@ -11,7 +11,7 @@ from adapters.discord.directory import DiscordDirectory
 from adapters.discord.dispatch import _unquote
 from adapters.discord.markup import DiscordMarkup, NotificationMarkup
 from bot.addresses import AccountRef, ChannelRef
-from bot.framework.buttons import map_slash_names
+from bot.framework.buttons import index_by_slash_name
 from bot.i18n import Code, Text
 from bot.models.interactions import Request, RequestSource, UserLocale
 from bot.rendering.formatter import format_text
@@ -20,13 +20,15 @@ from tests.adapters.discord.harness import DiscordHarness
 from tests.adapters.discord.test_manifest import MANIFEST
 from tests.support.parsing import SIGNATURES
 
-SIGNATURES_BY_NAME = {**map_slash_names(SIGNATURES.values()), **SIGNATURES}
+SIGNATURES_BY_NAME = {**index_by_slash_name(SIGNATURES.values()), **SIGNATURES}
 
 
 def make_command_mentions(*, synced: bool = True) -> CommandMentions:
     mentions = CommandMentions(SIGNATURES_BY_NAME)
     if synced:
-        mentions.store_ids([{"id": f"7{len(name)}", "name": name, "type": 1} for name in MANIFEST.paths])
+        mentions.store_command_ids(
+            [{"id": f"7{len(name)}", "name": name, "type": 1} for name in MANIFEST.paths_by_slash_name]
+        )
     return mentions
 
 
@@ -120,8 +122,8 @@ async def test_mentioned_users_and_roles_are_recorded() -> None:
     info = (await resolve_text("<@4002> <@4003> <@&6>")).platform_info
     ben, robot = AccountRef("discord", "", "4002"), AccountRef("discord", "", "4003")
     assert info.mentions == {"@Ben-Okri": ben, "@Ben-Okri-2": robot}
-    assert info.names == {ben: "Ben Okri", robot: "Ben Okri"}
-    assert info.bots == {robot}
+    assert info.mentioned_names == {ben: "Ben Okri", robot: "Ben Okri"}
+    assert info.mentioned_bots == {robot}
     assert list(info.user_groups) == ["@youth"]
 
 

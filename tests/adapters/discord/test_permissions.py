@@ -8,8 +8,12 @@ from typing import Any
 
 import pytest
 
-from adapters.discord.interaction import SEND_MESSAGES, VIEW_CHANNEL
-from adapters.discord.permissions import CREATE_PUBLIC_THREADS, READ_MESSAGE_HISTORY, SEND_MESSAGES_IN_THREADS
+from adapters.discord.interaction import SEND_MESSAGES_PERMISSION, VIEW_CHANNEL_PERMISSION
+from adapters.discord.permissions import (
+    CREATE_THREADS_PERMISSION,
+    READ_HISTORY_PERMISSION,
+    SEND_IN_THREADS_PERMISSION,
+)
 from bot.addresses import ChannelRef
 from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_server import FakeDiscord, InjectedFault
@@ -59,11 +63,11 @@ def server(discord: FakeDiscord) -> FakeDiscord:
     discord.guild["roles"] = [
         make_role(
             payloads.GUILD_ID,
-            VIEW_CHANNEL,
-            SEND_MESSAGES,
-            READ_MESSAGE_HISTORY,
-            CREATE_PUBLIC_THREADS,
-            SEND_MESSAGES_IN_THREADS,
+            VIEW_CHANNEL_PERMISSION,
+            SEND_MESSAGES_PERMISSION,
+            READ_HISTORY_PERMISSION,
+            CREATE_THREADS_PERMISSION,
+            SEND_IN_THREADS_PERMISSION,
         ),
         make_role(ROLE_ID),
     ]
@@ -81,23 +85,26 @@ async def test_writable_channel_passes_check(server: FakeDiscord) -> None:
     ("overwrites", "expected", "remedy"),
     [
         (
-            [make_overwrite(payloads.GUILD_ID, deny=SEND_MESSAGES)],
+            [make_overwrite(payloads.GUILD_ID, deny=SEND_MESSAGES_PERMISSION)],
             "Send Messages is denied",
             "allow Convenor: Send Messages.",
         ),
         (
-            [make_overwrite(payloads.GUILD_ID, deny=VIEW_CHANNEL)],
+            [make_overwrite(payloads.GUILD_ID, deny=VIEW_CHANNEL_PERMISSION)],
             "View Channel and Send Messages",
             "View Channel, Send Mess",
         ),
         (
-            [make_overwrite(ROLE_ID, deny=SEND_MESSAGES), make_overwrite(BOT_ID, allow=SEND_MESSAGES)],
+            [
+                make_overwrite(ROLE_ID, deny=SEND_MESSAGES_PERMISSION),
+                make_overwrite(BOT_ID, allow=SEND_MESSAGES_PERMISSION),
+            ],
             "posted in each of 1",
             "",
         ),
-        ([make_overwrite(ROLE_ID, deny=READ_MESSAGE_HISTORY)], "without Read Message History", ""),
-        ([make_overwrite(ROLE_ID, deny=CREATE_PUBLIC_THREADS)], "without Create Public Threads", ""),
-        ([make_overwrite(ROLE_ID, deny=SEND_MESSAGES_IN_THREADS)], "without Send Messages in Threads", ""),
+        ([make_overwrite(ROLE_ID, deny=READ_HISTORY_PERMISSION)], "without Read Message History", ""),
+        ([make_overwrite(ROLE_ID, deny=CREATE_THREADS_PERMISSION)], "without Create Public Threads", ""),
+        ([make_overwrite(ROLE_ID, deny=SEND_IN_THREADS_PERMISSION)], "without Send Messages in Threads", ""),
     ],
 )
 async def test_denied_permission_is_reported(
@@ -131,12 +138,12 @@ POST = "400000000000000051"
     [
         (
             payloads.make_forum_post(POST, payloads.CHANNEL_ID),
-            [make_overwrite(BOT_ID, deny=SEND_MESSAGES)],
+            [make_overwrite(BOT_ID, deny=SEND_MESSAGES_PERMISSION)],
             "posted in each of 1",
         ),
         (
             payloads.make_forum_post(POST, payloads.CHANNEL_ID),
-            [make_overwrite(BOT_ID, deny=SEND_MESSAGES_IN_THREADS)],
+            [make_overwrite(BOT_ID, deny=SEND_IN_THREADS_PERMISSION)],
             "In the permissions of this channel, allow Convenor: Send Messages in Th",
         ),
         (payloads.make_forum_post(POST, payloads.CHANNEL_ID, locked=True), [], "locked"),

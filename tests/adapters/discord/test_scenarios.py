@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from adapters.discord.interaction import SEND_MESSAGES
+from adapters.discord.interaction import SEND_MESSAGES_PERMISSION
 from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_server import InjectedFault
 from tests.adapters.discord.harness import DiscordHarness
@@ -102,7 +102,7 @@ async def test_held_message_is_posted_when_permission_is_restored(
         )
 
     for number, question in enumerate(("Shall we meet?", "Shall we meet again?"), 1):
-        discord.bot_permissions = allowed & ~SEND_MESSAGES
+        discord.bot_permissions = allowed & ~SEND_MESSAGES_PERMISSION
         assert "I may not write in" in (await ana.run_command("poll", question=question)).text
         await discord_bot.run_pending()
         discord.bot_permissions = allowed

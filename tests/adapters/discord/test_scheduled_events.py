@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from adapters.discord.interaction import VIEW_CHANNEL
+from adapters.discord.interaction import VIEW_CHANNEL_PERMISSION
 from tests.adapters.discord import fake_permissions, payloads
 from tests.adapters.discord.harness import DiscordHarness
 from tests.adapters.discord.users import DiscordUser
@@ -62,5 +62,5 @@ async def test_missing_event_permission_is_ignored_silently(discord_bot: Discord
 
 async def test_private_channel_gets_no_event(discord_bot: DiscordHarness) -> None:
     discord_bot.server.bot_permissions |= fake_permissions.CREATE_EVENTS
-    await schedule_meeting(discord_bot, deny=str(VIEW_CHANNEL))
+    await schedule_meeting(discord_bot, deny=str(VIEW_CHANNEL_PERMISSION))
     assert not any("scheduled-events" in request.path for request in discord_bot.server.requests)

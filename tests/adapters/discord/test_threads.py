@@ -7,7 +7,7 @@ from datetime import timedelta
 
 import pytest
 
-from adapters.discord.permissions import CREATE_PUBLIC_THREADS, SEND_MESSAGES_IN_THREADS
+from adapters.discord.permissions import CREATE_THREADS_PERMISSION, SEND_IN_THREADS_PERMISSION
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.blocks import Block, Button, ButtonRow, Paragraph
 from bot.errors import DeliveryFailure, DeliveryOutcome, GatewayError
@@ -174,7 +174,7 @@ async def test_thread_rate_limit_does_not_block_channel(harness: GatewayHarness)
     await harness.gateway.post(CHANNEL, make_content(nonce="b" * 24))
 
 
-@pytest.mark.parametrize("permission", [CREATE_PUBLIC_THREADS, SEND_MESSAGES_IN_THREADS])
+@pytest.mark.parametrize("permission", [CREATE_THREADS_PERMISSION, SEND_IN_THREADS_PERMISSION])
 async def test_pages_are_posted_in_channel_without_thread_permission(
     harness: GatewayHarness, permission: int
 ) -> None:
@@ -290,7 +290,7 @@ async def test_message_is_truncated_when_thread_is_unusable(harness: GatewayHarn
             harness.server.threads.archived.add(first)
             harness.server.threads.locked.add(first)
         case _:
-            harness.server.bot_permissions &= ~CREATE_PUBLIC_THREADS
+            harness.server.bot_permissions &= ~CREATE_THREADS_PERMISSION
     single_page = await harness.gateway.edit(posted, make_content(*LONG_BLOCKS, VOTE_BUTTONS))
     message = harness.server.messages[first]
     assert get_text(message).endswith(TRUNCATION_NOTICE)

@@ -135,7 +135,7 @@ async def test_forged_comments_block_nothing_and_set_no_names(office: MailServer
     await office.wait_for_mailbox()
     assert "www.evil" not in (await ana.send("/object O-1")).text
     assert not await site.world.read_db(lambda tx: list_unanswered_periods(tx, 1))
-    quota = EmailQuota.LIST_WRITERS
+    quota = EmailQuota.MAILING_LIST_COMMENTERS
     remaining = await site.world.app.engine.store.write(lambda tx: tx.spend_email_quota(quota, now, 1000))
     assert remaining == quota.daily_limit - 2
 

@@ -290,7 +290,7 @@ async def test_open_server_limits_new_addresses_per_day(
     """Other groups have nearly exhausted the quota. Deferred invitations are sent the next day."""
     async with open_site(pooled_database_url, CONVENOR_START="everybody") as site:
         world, ana = site.world, await create_inviting_group(site)
-        for quota in (EmailQuota.NEW_GROUPS, EmailQuota.LINKS):
+        for quota in (EmailQuota.NEW_GROUP_INVITATIONS, EmailQuota.REQUESTED_LINKS):
             spend = partial(
                 UnitOfWork.spend_email_quota, quota=quota, now=world.now, requested=quota.daily_limit - 1
             )

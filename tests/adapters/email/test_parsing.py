@@ -63,7 +63,7 @@ def make_email(text: str, **headers: str) -> bytes:
 
 @pytest.mark.parametrize("style", REPLY_STYLES)
 def test_quotes_and_signatures_are_stripped(style: str) -> None:
-    assert parser.parse_email(make_email(REPLY_STYLES[style]), BOT_ADDRESS).text == BODY
+    assert parser.parse_email(make_email(REPLY_STYLES[style]), BOT_ADDRESS).unquoted_text == BODY
 
 
 @pytest.mark.parametrize(
@@ -78,7 +78,7 @@ def test_quotes_and_signatures_are_stripped(style: str) -> None:
 )
 def test_condition_is_not_mistaken_for_an_attribution_line(condition: str, attribution: str) -> None:
     assert (
-        parser.parse_email(make_email(f"Yes\n{condition}\n{attribution}{QUOTED}"), BOT_ADDRESS).text
+        parser.parse_email(make_email(f"Yes\n{condition}\n{attribution}{QUOTED}"), BOT_ADDRESS).unquoted_text
         == f"Yes\n{condition}"
     )
 
@@ -90,7 +90,7 @@ def test_condition_is_not_mistaken_for_an_attribution_line(condition: str, attri
 def test_mislabeled_charset_is_decoded_as_its_superset(declared: str, actual: str, text: str) -> None:
     head = f"From: Zoë <zoë@home.example>\nContent-Type: text/plain; charset={declared}\n\n"
     email = parser.parse_email(head.encode() + text.encode(actual), BOT_ADDRESS)
-    assert (email.sender_name, email.sender, email.text) == ("Zoë", "zoë@home.example", text)
+    assert (email.sender_name, email.sender_address, email.unquoted_text) == ("Zoë", "zoë@home.example", text)
 
 
 @pytest.mark.parametrize(
@@ -127,4 +127,6 @@ async def test_parser_recovers_after_a_timeout() -> None:
 
 async def test_blank_lines_and_quotes_are_not_parsed_in_quadratic_time() -> None:
     async with aclosing(SandboxedEmailParser(BOT_ADDRESS)) as reader:
-        assert (await reader.parse(f"\n{BODY}".encode() + b"\n" * 29_000 + b">\n" * 15_000)).text == BODY
+        assert (
+            await reader.parse(f"\n{BODY}".encode() + b"\n" * 29_000 + b">\n" * 15_000)
+        ).unquoted_text == BODY

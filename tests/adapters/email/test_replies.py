@@ -346,7 +346,7 @@ async def test_reply_loops_are_limited_and_malformed_emails_are_harmless(office:
     huge.set_content("yes")
     huge.add_attachment(b"x" * parser.MAX_EMAIL_BYTES, maintype="image", subtype="png", filename="x.png")
     parsed = parser.parse_email(huge.as_bytes(), BOT_ADDRESS)
-    assert (parsed.text, parsed.has_attachments) == ("yes", True)
+    assert (parsed.unquoted_text, parsed.has_attachments) == ("yes", True)
     deep = b"".join(b"Content-Type: multipart/mixed; boundary=b%d\n\n--b%d\n" % (n, n) for n in range(30))
     await office.send_email(b"Subject: Deep\n" + message_id + deep)
     await office.send_reply(invitation, "yes")

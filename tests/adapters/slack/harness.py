@@ -15,7 +15,7 @@ from adapters.slack.http_mode import HttpModeHandler
 from adapters.slack.listeners import SlackListeners
 from adapters.slack.member_events import SlackMemberEvents
 from adapters.slack.rate_limit import RateLimiter
-from adapters.slack.responses import Responder
+from adapters.slack.responses import PrivateResponder
 from adapters.slack.user_groups import UserGroupResolver
 from adapters.slack.workspaces import WorkspaceRegistry
 from bot.app.bootstrap import App, build_app
@@ -40,7 +40,7 @@ class SlackRig:
     slack: FakeSlack
     app: App
     workspaces: WorkspaceRegistry
-    responder: Responder
+    responder: PrivateResponder
     listeners: SlackListeners
     http: HttpModeHandler
 
@@ -78,7 +78,7 @@ async def open_rig(slack: FakeSlack, database_url: str) -> AsyncIterator[SlackRi
 @asynccontextmanager
 async def attach_rig(slack: FakeSlack, workspaces: WorkspaceRegistry, app: App) -> AsyncIterator[SlackRig]:
     """Connect the fake Slack to an existing app, which may also serve other platforms."""
-    responder = Responder(workspaces, TIMEOUT_SECONDS)
+    responder = PrivateResponder(workspaces, TIMEOUT_SECONDS)
     directory = UserDirectory(workspaces)
     dispatcher = InteractionDispatcher(
         app.engine, directory, responder, UserGroupResolver(workspaces, directory)
@@ -97,6 +97,6 @@ async def attach_rig(slack: FakeSlack, workspaces: WorkspaceRegistry, app: App) 
         workspaces,
         responder,
         listeners,
-        HttpModeHandler(SIGNING_SECRET, SystemClock(), listeners.app),
+        HttpModeHandler(SIGNING_SECRET, SystemClock(), listeners.bolt_app),
     )
     await listeners.close()

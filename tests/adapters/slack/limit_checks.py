@@ -9,7 +9,7 @@ from typing import Any
 
 from slack_sdk.models.blocks import DataVisualizationBlock, TableBlock
 
-from adapters.common.pagination import MAX_PAGES
+from adapters.common.pagination import MAX_MESSAGE_PAGES
 from adapters.slack.modals import ModalOrigin, render_form_modal
 from adapters.slack.pagination import render_post_pages
 from adapters.slack.rendering import RenderedMessage, get_block_text, render_message
@@ -39,15 +39,18 @@ def check_slack(
 @lru_cache(maxsize=4096)
 def _check_blocks(blocks: tuple[Block, ...], locale: UserLocale) -> None:
     check_rendered(render_message(blocks, locale))
-    pages = render_post_pages(MessageContent(blocks, locale, ""), MAX_PAGES)
+    pages = render_post_pages(MessageContent(blocks, locale, ""), MAX_MESSAGE_PAGES)
     if len(pages) > 1:
-        for page in (*pages, *render_post_pages(MessageContent(blocks, locale, "", is_card=True), MAX_PAGES)):
+        for page in (
+            *pages,
+            *render_post_pages(MessageContent(blocks, locale, "", is_card=True), MAX_MESSAGE_PAGES),
+        ):
             check_rendered(page)
 
 
 def check_rendered(rendered: RenderedMessage) -> None:
-    assert 0 < len(rendered.text) <= 4000
-    check_commands(rendered.text, *list_block_texts(rendered.blocks))
+    assert 0 < len(rendered.fallback_text) <= 4000
+    check_commands(rendered.fallback_text, *list_block_texts(rendered.blocks))
     assert 0 < len(rendered.blocks) <= MAX_MESSAGE_BLOCKS
     assert sum(len(text) for text in list_block_texts(rendered.blocks)) <= 13_000
     assert sum(block["type"] == "table" for block in rendered.blocks) <= 1
@@ -155,7 +158,7 @@ def list_block_texts(blocks: Sequence[dict[str, Any]]) -> list[str]:
 
 def check_slack_form(form: Form) -> None:
     view = render_form_modal(
-        form, ModalOrigin("slack:T1/C1", "https://hooks.slack.com/" + "x" * 200, form.draft, form.path)
+        form, ModalOrigin("slack:T1/C1", "https://hooks.slack.com/" + "x" * 200, form.draft_key, form.path)
     )
     assert len(view["blocks"]) <= MAX_VIEW_BLOCKS
     assert len(view["private_metadata"]) <= 3000

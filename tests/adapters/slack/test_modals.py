@@ -24,7 +24,7 @@ EN = UserLocale("en", "Europe/Paris")
 
 
 def render_checked(form: Form, *, users_as_text: bool = False) -> dict[str, Any]:
-    view = render_form_modal(form, ModalOrigin("slack:T1/C1", draft="d1"), users_as_text=users_as_text)
+    view = render_form_modal(form, ModalOrigin("slack:T1/C1", draft_key="d1"), users_as_text=users_as_text)
     if contract.CONTRACTS_DIR.is_dir():
         assert contract.list_view_errors(view) == []
     return view
@@ -169,7 +169,9 @@ def test_errors_without_an_input_go_below_the_last_one() -> None:
 
 
 def test_origin_round_trips_through_metadata() -> None:
-    origin = ModalOrigin("slack:T1/C1", "https://hooks.slack.com/1", "d1", "member add", home=True)
+    origin = ModalOrigin(
+        "slack:T1/C1", "https://hooks.slack.com/1", "d1", "member add", is_from_home_tab=True
+    )
     assert ModalOrigin.from_metadata(origin.to_metadata()) == origin
     assert ModalOrigin.from_metadata(ModalOrigin("slack:T1/C1", "x" * 4000).to_metadata()) == ModalOrigin(
         "slack:T1/C1"

@@ -68,7 +68,7 @@ async def test_continuation_pages_are_posted_in_the_thread(
     assert [button["text"]["text"] for button in first.buttons] == ["Vote"]
     assert first.text.startswith("xxx"), "the fallback text starts with the content"
     assert all(0 < len(message.text) <= 4000 for message in slack.messages)
-    assert PageIds.parse(posted.message).rest == tuple(message.ts for message in others)
+    assert PageIds.parse(posted.message).overflow_timestamps == tuple(message.ts for message in others)
     assert await gateway.edit(posted, make_content()) == posted
     assert [message.block_text for message in slack.messages] == [
         "Tea at four.",
@@ -135,7 +135,7 @@ async def test_edit_rate_limit_does_not_block_new_posts(slack: FakeSlack, gatewa
     for _ in range(2):
         with pytest.raises(GatewayError) as caught:
             await gateway.edit(posted, make_content())
-        assert caught.value.is_isolated
+        assert caught.value.delays_only_this_message
         assert 2000 < (caught.value.retry_after or 0) <= 3000
     await gateway.post(TEA, make_content(nonce="n2"))
 
@@ -146,7 +146,7 @@ async def test_deleted_page_is_not_posted_again(slack: FakeSlack, gateway: Slack
     collapsed = await gateway.edit(posted, make_content(*LONG))
     assert TRUNCATED in slack.messages[0].block_text
     assert slack.messages[1].block_text == "This part is no longer needed.", "remaining pages are blanked"
-    assert PageIds.parse(collapsed.message).is_single
+    assert PageIds.parse(collapsed.message).is_limited_to_one_page
     slack.messages.clear()
     with pytest.raises(GatewayError) as edit_error:
         await gateway.edit(collapsed, make_content())

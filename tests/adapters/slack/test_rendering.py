@@ -175,8 +175,10 @@ def test_fallback_text_is_complete_and_within_the_edit_limit() -> None:
         Paragraph(verbatim_text("<@U1> & `me`")),
         ButtonRow((Button(Text("Yes"), "me"),)),
     )
-    assert render_message(blocks, EN).text == f"Tea?\n&lt;@U1&gt; &amp; {WORD_JOINER}`me{WORD_JOINER}`"
-    assert len(render_message((Paragraph(verbatim_text("word " * 2000)),), EN).text) <= 4000
+    assert (
+        render_message(blocks, EN).fallback_text == f"Tea?\n&lt;@U1&gt; &amp; {WORD_JOINER}`me{WORD_JOINER}`"
+    )
+    assert len(render_message((Paragraph(verbatim_text("word " * 2000)),), EN).fallback_text) <= 4000
 
 
 # Validation against the published schemas

@@ -16,7 +16,7 @@ from tests.adapters.slack.users import add_slack_user, make_socket_transport
 
 async def test_dead_connection_is_replaced(slack: FakeSlack, rig: SlackRig) -> None:
     socket = SocketModeConnection(
-        rig.listeners.app, rig.workspaces.make_client(None), APP_TOKEN, check_interval_seconds=0.02
+        rig.listeners.bolt_app, rig.workspaces.make_client(None), APP_TOKEN, check_interval_seconds=0.02
     )
     assert await socket.check_readiness() == "not connected"
     await socket.open()
@@ -45,7 +45,7 @@ async def test_dead_connection_is_replaced(slack: FakeSlack, rig: SlackRig) -> N
 async def test_connection_without_hello_is_replaced(slack: FakeSlack, rig: SlackRig) -> None:
     """Slack sends no requests on such a connection, even though it answers pings."""
     client = rig.workspaces.make_client(None)
-    socket = SocketModeConnection(rig.listeners.app, client, APP_TOKEN, check_interval_seconds=0.02)
+    socket = SocketModeConnection(rig.listeners.bolt_app, client, APP_TOKEN, check_interval_seconds=0.02)
     await socket.open()
     slack.sends_hello = False
     watchdog = asyncio.create_task(socket.run_watchdog())
@@ -79,7 +79,7 @@ async def test_immediate_disconnects_cause_backoff(
         "adapters.slack.socket_mode.asyncio", SimpleNamespace(**{**vars(asyncio), "sleep": record_sleep})
     )
     slack.disconnect_reason = "too_many_websockets"
-    socket = SocketModeConnection(rig.listeners.app, rig.workspaces.make_client(None), APP_TOKEN)
+    socket = SocketModeConnection(rig.listeners.bolt_app, rig.workspaces.make_client(None), APP_TOKEN)
     await socket.open()
     await asyncio.wait_for(enough.wait(), TIMEOUT_SECONDS)
     assert delays == [2.0, 4.0, 8.0, 16.0, 20.0, 20.0]

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from adapters.slack.dispatch import InteractionDispatcher
-from adapters.slack.interaction import normalize_text
+from adapters.slack.interaction import normalize_user_input
 from adapters.slack.markup import WORD_JOINER
 from adapters.slack.responses import NOT_INSTALLED_TEXT
 from bot.ports import UnavailableError
@@ -69,7 +69,7 @@ async def test_question_preserves_the_typed_text(ana: SlackUser, text: str, expe
     ],
 )
 def test_emoji_shortcodes_are_converted(text: str, expected: str) -> None:
-    assert normalize_text(text) == expected
+    assert normalize_user_input(text) == expected
 
 
 async def test_positional_arguments_are_assigned_and_ambiguous_date_offers_buttons(ana: SlackUser) -> None:

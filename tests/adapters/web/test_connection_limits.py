@@ -118,7 +118,7 @@ async def test_address_with_most_connections_is_evicted_first() -> None:
     assert [connection.aborted for connection in crowd] == [True] * 5 + [False] * (MAX_CONNECTIONS - 6), (
         "the oldest of them"
     )
-    for connection in limiter.connections:
+    for connection in limiter.queue_keys_by_connection:
         connection.finish_reading()
 
 
@@ -138,7 +138,7 @@ async def test_busy_connections_are_evicted_when_none_is_idle() -> None:
     for connection in (*crowd, late):
         guarded = limiter()
         guarded.connection_made(connection)
-        guarded.mark_started()
+        guarded.record_request_started()
     assert (crowd[0].aborted, crowd[1].aborted, late.aborted) == (True, False, False)
-    for still_open in limiter.connections:
+    for still_open in limiter.queue_keys_by_connection:
         still_open.finish_reading()

@@ -12,7 +12,12 @@ import pytest
 
 from adapters.common.rate_limits import MAX_QUEUED_EMAILS, EmailThrottle
 from adapters.web.http.client_address import get_client_network
-from adapters.web.http.server import LARGE_BODY_BYTES, MAX_BODY_BYTES, HttpServer, restrict_to_operators
+from adapters.web.http.server import (
+    LARGE_BODY_THRESHOLD_BYTES,
+    MAX_BODY_BYTES,
+    HttpServer,
+    restrict_to_operators,
+)
 from adapters.web.platform import check_untrusted_proxy
 from bot.engine.platform import HttpRequest, HttpResponse
 from bot.settings import Settings
@@ -88,7 +93,7 @@ async def test_malformed_http_is_not_logged(echo: EchoServer, caplog: pytest.Log
 
 
 async def test_bodies_within_the_limit_are_read_completely(echo: EchoServer) -> None:
-    for length in (0, 1, LARGE_BODY_BYTES, LARGE_BODY_BYTES + 1, MAX_BODY_BYTES):
+    for length in (0, 1, LARGE_BODY_THRESHOLD_BYTES, LARGE_BODY_THRESHOLD_BYTES + 1, MAX_BODY_BYTES):
         body = b"a" * length
         assert (await echo.send(f"Content-Length: {length}\r\n", body))[1] == f"127.0.0.1 {length}"
     chunks = b"".join(b"%x\r\n%s\r\n" % (length, b"a" * length) for length in (1, 70_000, 3)) + b"0\r\n\r\n"
@@ -234,13 +239,13 @@ async def test_email_backlog_is_bounded_and_drops_only_the_flooding_network() ->
         async def send_email() -> None:
             delivered.append(network)
 
-        return asyncio.create_task(throttle.send(network, timedelta(hours=1), send_email))
+        return asyncio.create_task(throttle.send_after_delay(network, timedelta(hours=1), send_email))
 
     tasks = [enqueue("flood") for _ in range(MAX_QUEUED_EMAILS + 1000)] + [
         enqueue("workshop") for _ in range(100)
     ]
     await asyncio.sleep(0)
-    throttle.flushing.set()
+    throttle.flush_event.set()
     await asyncio.gather(*tasks)
     assert delivered.count("workshop") == 100
     assert len(delivered) <= MAX_QUEUED_EMAILS + 2, "besides those whose turn is next"
@@ -273,7 +278,9 @@ async def test_form_field_count_and_size_are_limited(site: Site) -> None:
     assert (
         await visitor.post("/in", {**form_data, **{f"a{number}": "" for number in range(200)}})
     ).status == 403
-    assert (await visitor.post("/in", {**form_data, "a": "a" * (3 * LARGE_BODY_BYTES + 1)})).status == 403
+    assert (
+        await visitor.post("/in", {**form_data, "a": "a" * (3 * LARGE_BODY_THRESHOLD_BYTES + 1)})
+    ).status == 403
     for malformed in (b"%", b"%zz", b"once=%ff", b"a\n=b", b"\x00", b""):
         async with visitor.http.post(f"{site.database_url}/in", data=malformed) as response:
             assert response.status == 403, malformed

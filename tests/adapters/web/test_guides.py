@@ -51,7 +51,7 @@ async def test_every_browser_path_in_task_guide_works(site: Site) -> None:
     """Click the bold labels of each instruction in order."""
     await (six := EmailUpdatesGroup(site)).create()
     ana, text = site.make_client(), (DOCS_DIR / "guides" / "tasks.md").read_text("utf-8")
-    await ana.click("Settings", await ana.get(site.platform.links.make_url(LinkClaims("ana"))))
+    await ana.click("Settings", await ana.get(site.platform.links.make_personal_url(LinkClaims("ana"))))
     instructions = re.findall(r"^- \*\*In the browser:\*\*(.*)", text, re.MULTILINE)
     assert len(instructions) >= 8
     for instruction in instructions:

@@ -309,7 +309,7 @@ async def test_web_replies_never_ask_to_type_a_command(site: Site) -> None:
         form = await ana.get(f"/harmattan/ask/{path.replace(' ', '.')}")
         if not (submit_button := _SUBMIT_BUTTON.search(form.text)):
             continue
-        for fields in ({}, {f"f-{name}": "nonsense" for name in spec.by_name}):
+        for fields in ({}, {f"f-{name}": "nonsense" for name in spec.params_by_name}):
             response = await ana.click(submit_button[1], form, **fields)
             assert "<code>/" not in response.text or path == "member link", (path, response.visible_text)
             assert "no parameter" not in response.visible_text, (path, response.visible_text)

@@ -48,12 +48,12 @@ async def test_every_story_step_succeeds(language: str, tmp_path: Path) -> None:
         make_playground_builder(tmp_path), VirtualClock(MONDAY), users=ConsoleUsers(language)
     )
     await simulation.open()
-    for line in story.lines:
+    for line in story.script_lines:
         step = await run_script_line(simulation, line)
-        assert step.ok, step
+        assert step.is_successful, step
     await simulation.close()
     assert simulation.clock.now() == MONDAY + SCENARIO_DURATION
-    assert len(story.tour) == 5
+    assert len(story.tour_steps) == 5
 
 
 async def tab_to(page: Page, name: str, keys: str = "Tab", max_presses: int = 40) -> None:

@@ -38,7 +38,7 @@ async def test_restore_does_not_revive_revoked_access(tmp_path: Path, receiver: 
         clock = site.world.simulation.clock
 
     replace_database_file(backup, url)
-    assert (await restore_backup(url, None, clock)).revoked_tokens == 1
+    assert (await restore_backup(url, None, clock)).revoked_token_count == 1
 
     async with open_site(url, CONVENOR_WEBHOOK_NETWORKS="127.0.0.1") as site:
         ana, client.client = site.world.get_actor("ana"), site.make_client()

@@ -259,7 +259,7 @@ async def test_attached_address_can_vote_in_recall_after_14_days(site: Site, day
 async def test_audit_log_records_who_created_a_link(site: Site) -> None:
     await make_link_for_kofi((await make_group(site)).ana)
     entries = await site.world.read_db(lambda tx: list(audit.iter_entries(tx, 1, 0)))
-    assert [entry.actor for entry in entries if entry.kind == "member.link_issued"] == [1]
+    assert [entry.actor_number for entry in entries if entry.kind == "member.link_issued"] == [1]
     assert "Kofi" in (await send_ok(site.world.get_actor("ben"), "/record show")).text
 
 

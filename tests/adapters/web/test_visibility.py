@@ -87,7 +87,9 @@ async def crawl_commands(world: World, stranger: AccountRef) -> AsyncIterator[tu
     ids = (("poll", "P-1"), ("poll", "P-2"), ("action", "A-1"), ("meeting", "M-2"), ("objection", "O-1"))
     queue = set[tuple[str, tuple[tuple[str, str], ...]]]()
     queue |= {
-        (path, (("group", "1"),)) for path in read_only_paths if "group" in engine.signatures[path].by_name
+        (path, (("group", "1"),))
+        for path in read_only_paths
+        if "group" in engine.signatures[path].params_by_name
     }
     queue |= {(f"{kind} show", (("group", "1"), (kind, short_id))) for kind, short_id in ids}
     visited = set[object]()

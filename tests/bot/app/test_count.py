@@ -58,7 +58,7 @@ def convenor(
     (tmp_path / "file.blt").write_text(BALLOTS, encoding="utf-8")
     parser = ArgumentParser(prog="convenor")
     commands = parser.add_subparsers(dest="command", required=True)
-    for name, description in count.COMMANDS.items():
+    for name, description in count.SUBCOMMAND_HELP.items():
         count.add_arguments(name, commands.add_parser(name, help=description, allow_abbrev=False))
 
     def call(*args: str) -> CliResult:
@@ -73,7 +73,7 @@ def convenor(
 
 
 def test_help_lists_every_rule() -> None:
-    assert tuple(COUNTING_RULES) == count.RULE_NAMES
+    assert tuple(COUNTING_RULES) == count.COUNTING_RULE_NAMES
 
 
 def test_count_prints_a_readable_report(convenor: CliRunner) -> None:

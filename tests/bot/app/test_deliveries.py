@@ -68,7 +68,7 @@ def test_errors_are_reported(tmp_path: Path, options: tuple[str, ...], code: int
 
 def test_the_guide_explains_every_state_and_reason() -> None:
     guide = (ROOT / "docs" / "guides" / "missing-reminder.md").read_text(encoding="utf-8")
-    assert tuple(DeliveryState) == deliveries.STATES
+    assert tuple(DeliveryState) == deliveries.DELIVERY_STATES
     assert [state for state in DeliveryState if f"\n| {state}" not in guide] == []
     assert [
         reason for reason in DeliveryReason if f"| {REASON_LABELS[reason].source} | `{reason}` |" not in guide

@@ -714,7 +714,8 @@ NON_KEYWORD_TOKENS = split_cases(
     "15:00 | 3 | 9 | 30 | 15h30 | 2026 | 2026-12-01 | 1/2 | 1/2/2027 | + | , | utc | paris | -05:00"
 )
 VOCABULARY = sorted(
-    {word for language in ("en", "fr") for word in get_keywords(language).spellings} | {*NON_KEYWORD_TOKENS}
+    {word for language in ("en", "fr") for word in get_keywords(language).terms_by_spelling}
+    | {*NON_KEYWORD_TOKENS}
 )
 
 

@@ -11,7 +11,7 @@ import pytest
 
 from bot.addresses import AccountRef
 from bot.errors import ErrorCode
-from bot.framework.payloads import KEY_MARK
+from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.models.interactions import Reply, Request, RequestSource
 from bot.models.members import Role
 from storage.groups import groups
@@ -239,7 +239,7 @@ async def test_forged_button_cannot_reveal_a_private_group(
 async def test_forged_group_id_is_rejected(sample_world: World) -> None:
     # Ben is in only one group, so a private command without a group would default to it.
     await create_sample_group(sample_world)
-    for group in ("99", "99999999999999999999", "-1", "0", "one", "1 ", "²", KEY_MARK + "1"):
+    for group in ("99", "99999999999999999999", "-1", "0", "one", "1 ", "²", ENTITY_KEY_PREFIX + "1"):
         forged = await click_forged_button(sample_world, "ben", "tea sip", group=group)
         assert forged.error_code in (ErrorCode.NOT_FOUND, ErrorCode.MALFORMED), (
             group,
@@ -362,7 +362,7 @@ async def test_control_characters_are_never_echoed(sample_world: World) -> None:
 async def test_key_marker_cannot_be_typed(sample_world: World) -> None:
     ana, _ = await create_sample_group(sample_world)
     await ana.send("/tea cup")
-    marked = KEY_MARK + sample_feature.Cup(await get_sample_group_id(sample_world), 1).key
+    marked = ENTITY_KEY_PREFIX + sample_feature.Cup(await get_sample_group_id(sample_world), 1).key
     for line in (f'/tea drink "{marked}"', f"/tea drink {marked}"):
         result = await ana.send(line)
         assert result.error_code is ErrorCode.MALFORMED

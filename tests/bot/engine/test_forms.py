@@ -10,9 +10,9 @@ import pytest
 from bot.addresses import AccountRef
 from bot.engine.adapter_support import save_paged_request
 from bot.errors import ErrorCode
-from bot.framework.form_limits import MAX_FIELDS, MAX_SUGGESTIONS
+from bot.framework.form_limits import MAX_FORM_FIELDS, MAX_MENU_OPTIONS
 from bot.framework.pagination import SHOW_MORE_PATH
-from bot.framework.payloads import KEY_MARK
+from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.i18n import Code, Text
 from bot.models.interactions import FieldType, Form, Reply, Request, RequestSource
 from storage import audit
@@ -96,7 +96,7 @@ async def test_form_has_at_most_five_fields(sample_world: World) -> None:
     _, ben = await create_sample_group(sample_world)
     line = "/tea brew sort:green milk:no sides:a spoons:2 notes:n until:friday with:@ana strength:2"
     form = await ben.open_form(line)
-    assert len(form.fields) == MAX_FIELDS
+    assert len(form.fields) == MAX_FORM_FIELDS
     assert list_field_names(form)[:3] == ["strength", "title", "sort"]
     # Arguments that have no field are kept, too.
     result = await ben.submit_form(form, title="Morning")
@@ -263,7 +263,7 @@ async def test_read_only_command_is_rerun_for_the_next_page(world: World) -> Non
         arguments={},
         source=RequestSource.FORM,
         path="",
-        draft=await save_paged_request(engine, click),
+        draft_key=await save_paged_request(engine, click),
     )
     next_page = line_request
     for request in (line_request, click, submitted):
@@ -321,10 +321,10 @@ async def test_only_the_author_can_submit_a_draft(sample_world: World) -> None:
     assert "too old, or somebody else's" in result.text
     assert (await ben.submit_form(form, title="Morning")).ok
     forged = await sample_world.app.engine.open_form(
-        replace(ana.make_request(""), path="tea brew", draft=form.draft)
+        replace(ana.make_request(""), path="tea brew", draft_key=form.draft_key)
     )
     assert isinstance(forged, Form)
-    assert forged.draft != form.draft
+    assert forged.draft_key != form.draft_key
     assert (await ben.submit_form(form, title="Morning")).ok
 
 
@@ -355,7 +355,7 @@ def remove_member(tx: object, name: str) -> None:
     from storage.session import UnitOfWork
 
     assert isinstance(tx, UnitOfWork)
-    context = tx.load_context(AccountRef("console", "local", name), sample_feature.make_channel(), None)
+    context = tx.load_caller_info(AccountRef("console", "local", name), sample_feature.make_channel(), None)
     assert context.membership is not None
     memberships.end_membership(tx, context.membership.id, START)
 
@@ -366,7 +366,7 @@ async def test_secret_argument_is_not_stored_in_a_draft(sample_world: World) -> 
     form = await ben.open_form("/tea recommend C-1 secret:hush")
     who = str(AccountRef("console", "local", "ben"))
     draft = await sample_world.read_db(
-        lambda tx: idempotency.find_draft(tx, form.draft, who, sample_world.now)
+        lambda tx: idempotency.find_draft(tx, form.draft_key, who, sample_world.now)
     )
     assert draft is not None
     assert draft.arguments == {"cup": "C-1"}
@@ -377,7 +377,9 @@ async def test_form_cannot_submit_a_key_marker(sample_world: World) -> None:
     await ana.send("/tea cup")
     form = await ben.open_form("/tea recommend")
     result = await ben.submit_form(
-        form, cup=KEY_MARK + sample_feature.Cup(await get_sample_group_id(sample_world), 1).key, words="malty"
+        form,
+        cup=ENTITY_KEY_PREFIX + sample_feature.Cup(await get_sample_group_id(sample_world), 1).key,
+        words="malty",
     )
     assert result.error_code is ErrorCode.MALFORMED
     assert "tea.recommended" not in await list_sample_audit_kinds(sample_world)
@@ -425,9 +427,9 @@ async def test_autocomplete_requires_permission(sample_world: World) -> None:
 
 async def test_number_of_suggestions_is_limited(sample_world: World) -> None:
     ana, ben = await create_sample_group(sample_world)
-    for _ in range(MAX_SUGGESTIONS + 2):
+    for _ in range(MAX_MENU_OPTIONS + 2):
         await sample_world.dispatch(ana.make_request("/tea cup"))
-    assert len(await ben.autocomplete("tea drink", "cup")) == MAX_SUGGESTIONS
+    assert len(await ben.autocomplete("tea drink", "cup")) == MAX_MENU_OPTIONS
     form = await ben.open_form("/tea serve")
     assert map_field_types(form)["cup"] is FieldType.TEXT, "there may be more of them"
 

@@ -72,7 +72,8 @@ async def list_commands(
 
 def _is_declared_for(command: type[Command], permissions: set[Permission]) -> bool:
     return command.permission in permissions or (
-        command.scope not in (Scope.GROUP, Scope.OWN) and command.permission.is_for_users
+        command.scope not in (Scope.GROUP, Scope.GROUP_OR_ALL_OWN_GROUPS)
+        and command.permission.is_requestable_by_users
     )
 
 

@@ -12,13 +12,13 @@ from bot.dates.keywords import get_keywords
 from bot.dates.timezone_lookup import find_timezone_setting
 from bot.dates.timezones import DEFAULT_WEEKEND, WEEKENDS_BY_TIMEZONE, get_weekend_days
 from bot.i18n import catalog, input_words
-from bot.parse.command_finder import map_command_names
+from bot.parse.command_finder import map_names_to_implied_arguments
 from tests.support.input_words import list_known_words
 from tests.support.parsing import PARSER, parse_line
 
 KNOWN_WORDS = list_known_words()
 TO_OR_UNTIL = ({"action assign", "action due"}, {"poll handover", "poll extend"})
-OTHER_LANGUAGES = input_words.list_typing_languages()[1:]
+OTHER_LANGUAGES = input_words.list_all_input_languages()[1:]
 
 
 @pytest.mark.parametrize(
@@ -55,7 +55,7 @@ def test_no_english_message_is_detected_as_another_language() -> None:
 def test_vocabulary_is_loaded_on_first_use() -> None:
     input_words.load_vocabulary.cache_clear()
     input_words.set_input_languages("en")
-    assert "friday" in get_keywords("en").spellings
+    assert "friday" in get_keywords("en").terms_by_spelling
     assert "and" in input_words.keyword_set("and")
     assert "et" not in input_words.keyword_set("and")
     assert input_words.load_vocabulary.cache_info().currsize == 0
@@ -66,18 +66,20 @@ def test_vocabulary_is_loaded_on_first_use() -> None:
 
 @pytest.mark.parametrize("language", OTHER_LANGUAGES)
 def test_every_translated_keyword_is_used(language: str) -> None:
-    assert input_words.load_vocabulary(language).localized.keys() - KNOWN_WORDS == set()
+    assert input_words.load_vocabulary(language).words_by_english.keys() - KNOWN_WORDS == set()
 
 
 @pytest.mark.parametrize("language", OTHER_LANGUAGES)
 def test_translated_command_names_are_unambiguous(language: str) -> None:
     paths = {
-        name: path for path, signature in PARSER.signatures.items() for name in map_command_names(signature)
+        name: path
+        for path, signature in PARSER.signatures.items()
+        for name in map_names_to_implied_arguments(signature)
     }
     prefixes = {"", *(name.rpartition(" ")[0] for name in paths)}
     ambiguous = {
         f"{prefix} {word}": commands
-        for word, english in input_words.load_vocabulary(language).english.items()
+        for word, english in input_words.load_vocabulary(language).english_by_word.items()
         for prefix in prefixes
         if len(commands := {paths.get(f"{prefix} {keyword}".strip()) for keyword in english} - {None}) > 1
     }

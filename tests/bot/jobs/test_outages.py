@@ -7,7 +7,7 @@ from datetime import timedelta
 import pytest
 
 from bot.errors import DeliveryOutcome
-from bot.jobs.outbox_dispatcher import MAX_ATTEMPTS
+from bot.jobs.outbox_dispatcher import MAX_SEND_ATTEMPTS
 from bot.ports import Outage
 from storage.engine import outages
 from tests.support.flaky_gateway import ResponseLostError, make_outage_error
@@ -86,7 +86,7 @@ async def test_single_failing_message_does_not_cause_a_lasting_outage(post: Outb
     assert await list_outages(post) == []
     await post.advance(3600)
     assert await post.list_dead_letters() == [("odd", "no route")]
-    assert post.gateway.attempts.count("main") <= MAX_ATTEMPTS + 2
+    assert post.gateway.attempts.count("main") <= MAX_SEND_ATTEMPTS + 2
 
 
 async def test_new_message_waits_for_the_end_of_the_outage(post: OutboxHarness) -> None:
@@ -96,5 +96,5 @@ async def test_new_message_waits_for_the_end_of_the_outage(post: OutboxHarness) 
     (outage,) = await list_outages(post)
     await post.enqueue_message("two")
     await post.advance(0)
-    assert await post.app.scheduler.find_next_due() == outage.retry_at
+    assert await post.app.scheduler.find_next_due_time() == outage.retry_at
     assert outage.retry_at - post.clock.now() <= timedelta(minutes=5)

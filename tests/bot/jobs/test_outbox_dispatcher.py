@@ -12,7 +12,7 @@ from bot.addresses import ChannelRef
 from bot.errors import DeliveryFailure
 from bot.i18n import Text
 from bot.jobs import outbox_dispatcher
-from bot.jobs.outbox_dispatcher import BATCH_SIZE, MAX_ATTEMPTS, OutboxDispatcher
+from bot.jobs.outbox_dispatcher import BATCH_SIZE, MAX_SEND_ATTEMPTS, OutboxDispatcher
 from bot.ports import Priority, UnavailableError
 from storage.engine import dead_letters
 from storage.session import UnitOfWork
@@ -40,25 +40,25 @@ async def test_failed_send_is_retried_with_exponential_backoff(post: OutboxHarne
     for _ in range(3):
         before = post.clock.now()
         await post.app.scheduler.run_pending()
-        due = await post.app.scheduler.find_next_due()
+        due = await post.app.scheduler.find_next_due_time()
         assert due is not None
         delays.append((due - before).total_seconds())
         post.clock.advance_to(due)
     assert delays == [2, 4, 8]
     await post.advance(0)
     assert post.gateway.posted == ["Tea! ready"]
-    assert await post.app.scheduler.find_next_due() is None
+    assert await post.app.scheduler.find_next_due_time() is None
 
 
 async def test_message_becomes_a_dead_letter_after_max_attempts(post: OutboxHarness) -> None:
     post.gateway.queue_failures(*[make_rejection_error()] * 50)
     await post.enqueue_message("ready")
     await post.advance(10_000)
-    assert len(post.gateway.attempts) == MAX_ATTEMPTS
+    assert len(post.gateway.attempts) == MAX_SEND_ATTEMPTS
     assert await post.list_dead_letters() == [("ready", "no")]
     await post.restart()
     await post.advance(10_000)
-    assert len(post.gateway.attempts) == MAX_ATTEMPTS
+    assert len(post.gateway.attempts) == MAX_SEND_ATTEMPTS
 
 
 async def test_permanent_failure_becomes_a_dead_letter_immediately(post: OutboxHarness) -> None:
@@ -93,7 +93,7 @@ async def test_retry_after_counts_from_the_response(post: OutboxHarness) -> None
     await post.enqueue_message("ready too")
     await post.app.scheduler.run_pending()
     assert post.gateway.attempts == ["main"]
-    assert await post.app.scheduler.find_next_due() == START + timedelta(seconds=15)
+    assert await post.app.scheduler.find_next_due_time() == START + timedelta(seconds=15)
 
 
 async def test_rate_limit_on_one_message_does_not_delay_others(post: OutboxHarness) -> None:
@@ -107,9 +107,9 @@ async def test_rate_limit_on_one_message_does_not_delay_others(post: OutboxHarne
 
 
 async def test_rate_limited_message_is_retried_indefinitely(post: OutboxHarness) -> None:
-    post.gateway.queue_failures(*[make_rejection_error(retry_after=5)] * (MAX_ATTEMPTS * 3))
+    post.gateway.queue_failures(*[make_rejection_error(retry_after=5)] * (MAX_SEND_ATTEMPTS * 3))
     await post.enqueue_message("ready")
-    await post.advance(5 * MAX_ATTEMPTS * 3)
+    await post.advance(5 * MAX_SEND_ATTEMPTS * 3)
     assert post.gateway.posted == ["Tea! ready"]
 
 
@@ -125,11 +125,11 @@ async def test_tiny_retry_after_is_raised_to_a_minimum_delay(post: OutboxHarness
 
 async def test_rate_limit_does_not_count_as_a_failed_attempt(post: OutboxHarness) -> None:
     post.gateway.queue_failures(
-        *[make_rejection_error(retry_after=1)] * (MAX_ATTEMPTS * 2), make_rejection_error()
+        *[make_rejection_error(retry_after=1)] * (MAX_SEND_ATTEMPTS * 2), make_rejection_error()
     )
     await post.enqueue_message("first")
     await post.enqueue_message("second")
-    await post.advance(MAX_ATTEMPTS * 2)
+    await post.advance(MAX_SEND_ATTEMPTS * 2)
     post.gateway.queue_failures(make_rejection_error())
     await post.advance(100)
     assert sorted(post.gateway.posted) == ["Tea! first", "Tea! second"]
@@ -159,7 +159,7 @@ async def test_messages_keep_their_order_within_a_channel(post: OutboxHarness) -
 async def test_slow_channel_keeps_its_order_and_does_not_delay_others(
     post: OutboxHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(outbox_dispatcher, "SLOW_BATCH_SECONDS", 0.01)
+    monkeypatch.setattr(outbox_dispatcher, "START_PARALLEL_BATCH_AFTER_SECONDS", 0.01)
     hanging, arrived, resume = asyncio.Event(), asyncio.Event(), asyncio.Event()
 
     async def meanwhile(channel: ChannelRef) -> None:
@@ -215,7 +215,7 @@ async def test_urgent_messages_go_before_older_daily_ones(post: OutboxHarness) -
 async def test_a_card_does_not_wait_for_daily_messages_in_flight(
     post: OutboxHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(outbox_dispatcher, "SLOW_BATCH_SECONDS", 0.01)
+    monkeypatch.setattr(outbox_dispatcher, "START_PARALLEL_BATCH_AFTER_SECONDS", 0.01)
     hanging, arrived = asyncio.Event(), asyncio.Event()
 
     async def meanwhile(channel: ChannelRef) -> None:
@@ -257,9 +257,9 @@ async def test_a_message_is_not_rendered_before_its_conversation_can_be_opened(p
     await post.restart()
     await post.enqueue_message("nothing", channel="@ana")  # It is dropped as soon as it is rendered.
     await post.advance(59)
-    assert await post.app.scheduler.find_next_due() == START + timedelta(minutes=1)
+    assert await post.app.scheduler.find_next_due_time() == START + timedelta(minutes=1)
     await post.advance(1)
-    assert await post.app.scheduler.find_next_due() is None
+    assert await post.app.scheduler.find_next_due_time() is None
 
 
 async def test_slow_channel_keeps_its_order_when_leases_expire(post: OutboxHarness) -> None:
@@ -319,7 +319,7 @@ async def test_unknown_outcome_is_remembered_across_retries(post: OutboxHarness)
 
 
 async def test_unknown_outcome_is_remembered_for_a_dead_letter(post: OutboxHarness) -> None:
-    post.gateway.queue_failures(ResponseLostError(), *[make_rejection_error()] * (MAX_ATTEMPTS - 1))
+    post.gateway.queue_failures(ResponseLostError(), *[make_rejection_error()] * (MAX_SEND_ATTEMPTS - 1))
     post.gateway.searchable = False
     await post.enqueue_message("ready", kind="tea rumour")
     await post.advance(10_000)
@@ -455,7 +455,7 @@ async def test_rendering_error_does_not_block_other_messages(
 
 async def test_message_for_a_disconnected_platform_is_left_pending(post: OutboxHarness) -> None:
     await post.enqueue_message("ready", platform="telegraph")
-    assert await post.app.scheduler.find_next_due() is None
+    assert await post.app.scheduler.find_next_due_time() is None
     await asyncio.wait_for(post.app.scheduler.run_pending(), TIMEOUT_SECONDS)
     await post.enqueue_message("ready")
     await post.advance(60)

@@ -80,7 +80,7 @@ async def test_large_batch_of_jobs_runs_completely(sample_world: World) -> None:
     times = [offset for _, _, offset in await list_fired_jobs(sample_world)]
     assert len(times) == 130
     assert times == sorted(times)
-    assert await sample_world.app.scheduler.find_next_due() is None
+    assert await sample_world.app.scheduler.find_next_due_time() is None
 
 
 async def test_backlog_larger_than_a_batch_runs_in_order(sample_world: World) -> None:
@@ -182,7 +182,7 @@ async def test_job_past_its_grace_period_is_skipped(
         await sample_world.app.scheduler.run_pending()
     assert bool(await list_fired_jobs(sample_world)) == done
     assert ("too late" in caplog.text) != done  # A skipped job is always logged.
-    assert await sample_world.app.scheduler.find_next_due() is None
+    assert await sample_world.app.scheduler.find_next_due_time() is None
 
 
 async def test_jobs_missed_during_downtime_run_in_order(sample_world: World) -> None:
@@ -209,7 +209,7 @@ async def test_failing_job_is_retried_and_does_not_block_others(
         await sample_world.advance(hours=1)
     assert [cup for _, cup, _ in await list_fired_jobs(sample_world)] == ["C-2"]
     assert "steam" in caplog.text
-    due = await sample_world.app.scheduler.find_next_due()
+    due = await sample_world.app.scheduler.find_next_due_time()
     assert due == START + HOUR + MIN_RETRY_DELAY
     await sample_world.advance(minutes=5)
     assert await sample_world.read_db(
@@ -235,7 +235,7 @@ async def test_job_for_a_deleted_entity_is_dropped(sample_world: World) -> None:
         lambda tx: outbox.schedule_job(tx, "tea whistle", "cup1x99", START + HOUR)
     )
     await sample_world.advance(hours=2)
-    assert await sample_world.app.scheduler.find_next_due() is None
+    assert await sample_world.app.scheduler.find_next_due_time() is None
     assert await list_fired_jobs(sample_world) == []
 
 
@@ -284,7 +284,7 @@ async def running_bot(
 ) -> AsyncIterator[tuple[sample_feature.TeaRoom, FlakyGateway]]:
     """A bot whose APScheduler jobs run only when they are brought forward. It has posted its first card."""
     monkeypatch.setattr(scheduler, "START_DELAY_SECONDS", 0)
-    monkeypatch.setattr(scheduler, "INTERVAL_SECONDS", 3600)
+    monkeypatch.setattr(scheduler, "JOB_INTERVAL_SECONDS", 3600)
     gateway = FlakyGateway()
     room = sample_feature.make_tea_room(
         pooled_database_url, {"console": gateway, "other": gateway}, SystemClock()
@@ -397,7 +397,7 @@ async def test_periodic_run_finds_work_without_a_wakeup(
     pooled_database_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """For example a message that another instance claimed before it died."""
-    monkeypatch.setattr(scheduler, "INTERVAL_SECONDS", 0.05)
+    monkeypatch.setattr(scheduler, "JOB_INTERVAL_SECONDS", 0.05)
     monkeypatch.setattr(scheduler, "START_DELAY_SECONDS", 0)
     gateway, long_ago = FlakyGateway(), SystemClock().now() - HOUR
     room = sample_feature.make_tea_room(pooled_database_url, {"console": gateway}, SystemClock())
@@ -420,11 +420,11 @@ async def test_stopping_finishes_the_message_that_is_being_sent(
     await enqueue(room, "ready")
     await asyncio.wait_for(hanging.wait(), TIMEOUT_SECONDS)
     stopping = asyncio.ensure_future(room.scheduler.stop())
-    await room.scheduler.find_next_due()  # Gives a shutdown the time to cancel the job.
+    await room.scheduler.find_next_due_time()  # Gives a shutdown the time to cancel the job.
     assert not stopping.done()
     resume.set()
     await asyncio.wait_for(stopping, TIMEOUT_SECONDS)
-    assert await room.scheduler.find_next_due() is None
+    assert await room.scheduler.find_next_due_time() is None
     await enqueue(room, "late")
     await room.scheduler.run_pending()
     assert gateway.posted[-1] == "Tea! ready"

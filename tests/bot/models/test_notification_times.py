@@ -49,11 +49,11 @@ def make_time(day: int, hour: int, month: int = 12, minute: int = 0) -> datetime
 def test_next_send_time_follows_the_schedule(
     schedule: NotificationSchedule, after: datetime, expected: datetime
 ) -> None:
-    assert schedule.get_next_after(after) == expected
+    assert schedule.get_next_send_time(after) == expected
 
 
 def test_item_due_on_a_quiet_day_is_sent_on_the_previous_working_day() -> None:
-    assert NAIROBI.get_last_by(make_time(6, 12).date()) == make_time(4, 6)
-    assert NAIROBI.get_last_by(make_time(3, 2).date()) == make_time(3, 6), (
+    assert NAIROBI.get_last_send_time_by(make_time(6, 12).date()) == make_time(4, 6)
+    assert NAIROBI.get_last_send_time_by(make_time(3, 2).date()) == make_time(3, 6), (
         "the message of the same day, also if it is still to come"
     )

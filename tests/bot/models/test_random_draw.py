@@ -15,7 +15,7 @@ from bot.models.random_draw import (
     draw_order,
     draw_picks,
     make_draw_key,
-    normalize_source,
+    normalize_source_numbers,
     parse_pool,
 )
 from tests.support.poll_cases import load_examples
@@ -53,7 +53,7 @@ def test_draw_reproduces_published_results() -> None:
     ],
 )
 def test_source_is_canonicalized(text: str, canonical: str) -> None:
-    assert normalize_source(text) == canonical
+    assert normalize_source_numbers(text) == canonical
 
 
 @pytest.mark.parametrize(
@@ -61,13 +61,13 @@ def test_source_is_canonicalized(text: str, canonical: str) -> None:
 )
 def test_invalid_source_is_rejected(text: str) -> None:
     with pytest.raises(CommandError):
-        normalize_source(text)
+        normalize_source_numbers(text)
 
 
 @pytest.mark.parametrize("text", ["90,193,202", "1,000"])
 def test_ambiguous_comma_in_a_source_is_rejected(text: str) -> None:
     with pytest.raises(CommandError) as raised:
-        normalize_source(text)
+        normalize_source_numbers(text)
     assert "one number or several" in str(raised.value)
 
 

@@ -11,8 +11,8 @@ import pytest
 from bot.addresses import AccountRef
 from bot.engine.dispatcher import Engine
 from bot.errors import CommandError, ErrorCode
-from bot.framework.buttons import map_slash_names
-from bot.framework.feature import Feature, Lookup
+from bot.framework.buttons import index_by_slash_name
+from bot.framework.feature import EntityLookup, Feature
 from bot.framework.params import EntityParam
 from bot.framework.registry import Registry
 from bot.i18n import Text
@@ -101,9 +101,7 @@ def _describe_parse(line: str) -> str:
         )
     except CommandError as raised:
         return format_text(raised.text, UserLocale(), PlainMarkup())
-    return (
-        f"{parsed.signature.path} {parsed.arguments} {parsed.missing} {parsed.is_exact} {len(parsed.errors)}"
-    )
+    return f"{parsed.signature.path} {parsed.arguments} {parsed.missing_param_names} {parsed.is_unambiguous} {len(parsed.errors)}"
 
 
 def test_item_id_is_accepted_wherever_a_poll_or_decision_id_is() -> None:
@@ -121,11 +119,13 @@ def test_item_id_is_accepted_wherever_a_poll_or_decision_id_is() -> None:
     paths = {
         spec.path
         for spec in ENGINE.signatures.values()
-        for param in spec.positional
+        for param in spec.positional_params
         if param.required and isinstance(param.type, EntityParam) and param.type.kind in ("poll", "decision")
     }
     seen = {path for path in paths for reading in read.values() if reading.startswith(f"{path} {{")}
-    assert seen == {path for path in paths if ENGINE.signatures[path].command.permission.is_for_users}
+    assert seen == {
+        path for path in paths if ENGINE.signatures[path].command.permission.is_requestable_by_users
+    }
 
 
 def test_quoted_word_is_not_a_verb() -> None:
@@ -189,7 +189,7 @@ def test_a_mistyped_verb_never_runs_and_its_suggestion_works(path: str) -> None:
     command = ENGINE.signatures[path].command
     example = command.example if isinstance(command.example, str) else command.example.source
     noun, verb = path.split()
-    if not example.startswith(f"/{path} ") or not command.permission.is_for_users:
+    if not example.startswith(f"/{path} ") or not command.permission.is_requestable_by_users:
         return
     for typo in iter_transpositions(verb):
         line = example.replace(f"/{path}", f"/{noun} {typo}")
@@ -207,13 +207,13 @@ def test_a_mistyped_verb_never_runs_and_its_suggestion_works(path: str) -> None:
 
 def test_system_commands_cannot_be_typed() -> None:
     for path, spec in ENGINE.signatures.items():
-        if not spec.command.permission.is_for_users:
+        if not spec.command.permission.is_requestable_by_users:
             with suppress(CommandError):
                 assert ENGINE.parser.find_command(path).signature is not spec
 
 
 def test_there_are_twelve_slash_commands() -> None:
-    assert sorted(map_slash_names(ENGINE.signatures.values())) == [
+    assert sorted(index_by_slash_name(ENGINE.signatures.values())) == [
         "action",
         "away",
         "call",
@@ -231,7 +231,7 @@ def test_there_are_twelve_slash_commands() -> None:
 
 def test_command_names_are_unique() -> None:
     user_commands = [
-        spec.command for spec in ENGINE.signatures.values() if spec.command.permission.is_for_users
+        spec.command for spec in ENGINE.signatures.values() if spec.command.permission.is_requestable_by_users
     ]
     names = [
         name
@@ -245,7 +245,7 @@ def test_two_features_cannot_share_a_short_id_prefix() -> None:
     cups = Feature[UnitOfWork](
         name="cup",
         description=Text("cups"),
-        entities=(Lookup("cup", _find_nothing, _find_nothing, id_prefix="p"),),
+        entities=(EntityLookup("cup", _find_nothing, _find_nothing, short_id_prefix="p"),),
     )
     with pytest.raises(ValueError, match="two features declare 'p'"):
         Registry((*FEATURES, cups))

@@ -18,7 +18,7 @@ from bot.framework.signature import CommandSignature, Param
 from bot.i18n import Code, Text
 from bot.i18n.catalog import list_languages
 from bot.i18n.input_words import list_sentence_words, list_spellings, load_vocabulary, use_input_languages
-from bot.models.arguments import SEPARATORS, format_line
+from bot.models.arguments import LIST_SEPARATORS, format_line
 from bot.models.interactions import UserLocale
 from bot.parse.lists import parse_list
 from bot.parse.parser import PreparedCommand
@@ -28,7 +28,9 @@ from storage.session import UnitOfWork
 from tests.support.parsing import PARSER, REGISTRY, parse_line
 
 SIGNATURES = [
-    signature for signature in PARSER.signatures.values() if signature.command.permission.is_for_users
+    signature
+    for signature in PARSER.signatures.values()
+    if signature.command.permission.is_requestable_by_users
 ]
 CHARACTERS = st.characters(categories=("L", "N", "P", "S", "Zs"))
 TEXTS = st.text(CHARACTERS, min_size=1, max_size=12)
@@ -68,7 +70,7 @@ in_each_language = pytest.mark.parametrize("language", list_languages())
 
 def draw_line(data: st.DataObject, signature: CommandSignature, language: str) -> str:
     """Draw the arguments of a line from everyday words and the command's own parameter names."""
-    names = [translate_parameters(f"{param.name}:", language) for param in signature.declared]
+    names = [translate_parameters(f"{param.name}:", language) for param in signature.declared_params]
     words = (*COMMON_WORDS, *LOCAL_WORDS.get(language, LOCAL_WORDS["en"]).split(", "), *names[:4])
     return " ".join(data.draw(st.lists(st.sampled_from(words), max_size=5, unique=True)))
 
@@ -89,11 +91,15 @@ def find_parsed(
 def test_a_printed_command_is_parsed_back(language: str, data: st.DataObject) -> None:
     texts = data.draw(st.permutations((*TRICKY_TEXTS, *data.draw(st.lists(TEXTS, min_size=5, max_size=5)))))
     for signature in SIGNATURES:
-        arguments = {name: texts[index % len(texts)] for index, name in enumerate(signature.by_name)}
+        arguments = {name: texts[index % len(texts)] for index, name in enumerate(signature.params_by_name)}
         prepared = parse_line(
             translate_parameters(format_line(signature.path, arguments), language), language
         )
-        assert (prepared.signature, prepared.arguments, prepared.is_exact) == (signature, arguments, True)
+        assert (prepared.signature, prepared.arguments, prepared.is_unambiguous) == (
+            signature,
+            arguments,
+            True,
+        )
 
 
 @in_each_language
@@ -119,9 +125,11 @@ def test_no_word_is_lost(language: str, data: st.DataObject) -> None:
     line = draw_line(data, signature, language)
     if (prepared := find_parsed(signature, line, language)) is None:
         return
-    assert prepared.errors or not prepared.unbound
-    commands = (prepared, *prepared.batch)
-    kept = " ".join((prepared.unbound, *(value for each in commands for value in each.arguments.values())))
+    assert prepared.errors or not prepared.unbound_words
+    commands = (prepared, *prepared.batched_commands)
+    kept = " ".join(
+        (prepared.unbound_words, *(value for each in commands for value in each.arguments.values()))
+    )
     with use_input_languages(language):
         keywords = {
             *list_spellings("and"),
@@ -130,7 +138,7 @@ def test_no_word_is_lost(language: str, data: st.DataObject) -> None:
         keywords |= {*list_sentence_words("by")} if signature.command.list_entry_points(Sentence) else set()
         for token in tokenize_line(line):
             is_name = (param := signature.find_param(token.raw)) and param.name in prepared.arguments
-            word = token.value.strip(SEPARATORS).removeprefix("d'")
+            word = token.value.strip(LIST_SEPARATORS).removeprefix("d'")
             assert word in kept or is_name or token.raw in keywords or is_range(prepared), (line, token.raw)
 
 
@@ -164,7 +172,7 @@ def is_marked(value: str, line: str) -> bool:
     items = parse_list(value)
     is_list = len(items) > 1 and all(item in marked or " " not in item for item in items)
     is_person = value.startswith("@") or value in list_spellings("me")
-    return value in marked or value.rstrip(SEPARATORS) in marked or is_list or is_person
+    return value in marked or value.rstrip(LIST_SEPARATORS) in marked or is_list or is_person
 
 
 def is_sentence(prepared: PreparedCommand[UnitOfWork], param: Param, line: str) -> bool:
@@ -200,9 +208,9 @@ def test_only_checked_texts_and_the_name_of_a_new_group_need_no_quotes() -> None
 
 def test_every_entity_without_a_short_id_is_declared_bare() -> None:
     for signature in SIGNATURES:
-        for param in signature.positional:
+        for param in signature.positional_params:
             if isinstance(param.type, EntityParam) and param.syntax is Syntax.ID:
-                assert REGISTRY.entities[param.type.kind].id_prefix, f"{signature.path} {param.name}"
+                assert REGISTRY.entities[param.type.kind].short_id_prefix, f"{signature.path} {param.name}"
 
 
 @in_each_language
@@ -216,7 +224,7 @@ def test_every_example_is_exact(language: str) -> None:
 
 def test_every_language_has_a_vocabulary_for_these_tests() -> None:
     assert {*LOCAL_WORDS} == {
-        language for language in list_languages() if language == "en" or load_vocabulary(language).table
+        language for language in list_languages() if language == "en" or load_vocabulary(language).parsed_toml
     }
 
 
@@ -265,7 +273,7 @@ def test_every_language_has_a_vocabulary_for_these_tests() -> None:
 def test_exact_lines(line: str, printed: str) -> None:
     prepared = parse_line(line)
     assert format_line(prepared.signature.path, prepared.arguments) == printed
-    assert (prepared.errors, prepared.is_exact) == ((), True)
+    assert (prepared.errors, prepared.is_unambiguous) == ((), True)
 
 
 @pytest.mark.parametrize(
@@ -301,7 +309,7 @@ def test_exact_lines(line: str, printed: str) -> None:
 )
 def test_inexact_lines(line: str, arguments: dict[str, str]) -> None:
     prepared = parse_line(line)
-    assert (prepared.arguments, prepared.errors, prepared.is_exact) == (arguments, (), False)
+    assert (prepared.arguments, prepared.errors, prepared.is_unambiguous) == (arguments, (), False)
 
 
 @pytest.mark.parametrize(
@@ -326,7 +334,7 @@ def test_inexact_lines(line: str, arguments: dict[str, str]) -> None:
 )
 def test_a_sentence_is_inexact_if_a_word_may_belong_to_its_neighbor(language: str, line: str) -> None:
     prepared = parse_line(line, language)
-    assert (prepared.missing, prepared.errors, prepared.is_exact) == ((), (), False)
+    assert (prepared.missing_param_names, prepared.errors, prepared.is_unambiguous) == ((), (), False)
 
 
 @pytest.mark.parametrize(
@@ -341,4 +349,4 @@ def test_a_sentence_is_inexact_if_a_word_may_belong_to_its_neighbor(language: st
 )
 def test_usage_errors(line: str, unbound: str) -> None:
     prepared = parse_line(line)
-    assert (prepared.unbound, len(prepared.errors)) == (unbound, 1)
+    assert (prepared.unbound_words, len(prepared.errors)) == (unbound, 1)

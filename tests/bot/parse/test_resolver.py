@@ -13,7 +13,7 @@ from bot.addresses import AccountRef
 from bot.blocks import Paragraph
 from bot.engine.dispatcher import Engine
 from bot.errors import CommandError, ErrorCode
-from bot.framework.payloads import KEY_MARK
+from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.models.arguments import quote_argument
 from bot.models.interactions import Reply, Request, RequestSource, UserLocale
 from bot.parse.parser import PreparedCommand
@@ -95,7 +95,7 @@ def test_equivalent_lines_parse_alike(line: str) -> None:
     parsed = parse_line(line)
     assert parsed.signature.path == "tea brew"
     assert parsed.values == {"strength": 2, "title_": "Strong tea", "sort": sample_feature.TeaVariety.GREEN}
-    assert (parsed.missing, parsed.errors) == ((), ())
+    assert (parsed.missing_param_names, parsed.errors) == ((), ())
 
 
 @pytest.mark.parametrize(
@@ -144,9 +144,9 @@ def test_single_line_text_collapses_whitespace() -> None:
 
 
 def test_missing_parameters_are_listed() -> None:
-    assert parse_line("/tea brew").missing == ("strength", "title")
-    assert parse_line('/tea brew 2 "  "').missing == ("title",)
-    assert parse_line("/tea brew title:x").missing == ("strength",)
+    assert parse_line("/tea brew").missing_param_names == ("strength", "title")
+    assert parse_line('/tea brew 2 "  "').missing_param_names == ("title",)
+    assert parse_line("/tea brew title:x").missing_param_names == ("strength",)
 
 
 def test_all_errors_in_a_line_are_reported_together() -> None:
@@ -201,7 +201,7 @@ def test_unusual_line_endings_are_normalized(end: str) -> None:
     assert (parsed.values["sides"], parsed.errors) == (("Milk", "Ice, brown"), ())
 
 
-@pytest.mark.parametrize("character", ["\x00", "\ud83d", KEY_MARK])
+@pytest.mark.parametrize("character", ["\x00", "\ud83d", ENTITY_KEY_PREFIX])
 def test_unstorable_characters_are_rejected_from_every_source(character: str) -> None:
     incoming = make_request("/tea cup")
     for wrong in (
@@ -210,7 +210,7 @@ def test_unstorable_characters_are_rejected_from_every_source(character: str) ->
             incoming, line="", path="tea cup", arguments={"note": f"a{character}"}, source=RequestSource.FORM
         ),
         replace(incoming, line="", path="tea cup", arguments={character: "a"}, source=RequestSource.CLICK),
-        replace(incoming, line="", draft=character, source=RequestSource.FORM),
+        replace(incoming, line="", draft_key=character, source=RequestSource.FORM),
     ):
         with pytest.raises(CommandError) as raised:
             require_valid_input(wrong)
@@ -283,7 +283,7 @@ parts = text | st.builds(lambda name, text: f"{name}:{text}", names, text) | tex
 
 
 @given(paths, st.lists(parts, max_size=5))
-@example("tea brew", [f'title:"{KEY_MARK}x"'])
+@example("tea brew", [f'title:"{ENTITY_KEY_PREFIX}x"'])
 @example("tea brew", ["strength:٣"])
 def test_arbitrary_arguments_raise_only_command_error(path: str, expected: list[str]) -> None:
     assert_errors_render(parse_or_error(make_request(f"/{path} {' '.join(expected)}")))
@@ -317,4 +317,4 @@ def test_quoted_text_reaches_the_command(before: str, after: str) -> None:
     "blank", ["", "  ", "\N{NO-BREAK SPACE}", "\N{ZERO WIDTH SPACE}", "\N{HANGUL FILLER} "]
 )
 def test_invisible_text_counts_as_missing(blank: str) -> None:
-    assert parse_line(f"/tea brew 2 {quote_argument(blank)}").missing == ("title",)
+    assert parse_line(f"/tea brew 2 {quote_argument(blank)}").missing_param_names == ("title",)

@@ -142,7 +142,7 @@ NOW = INSTANT - timedelta(days=7, hours=2)
     ],
 )
 def test_short_date_shows_relative_time_only_if_enabled(date: ShortDate, english: str, french: str) -> None:
-    console = PlainMarkup(show_relative=True)
+    console = PlainMarkup(shows_relative_time=True)
     message = Text("{date}", date=date)
     assert format_text(message, UserLocale("en", "UTC", NOW), console) == english
     assert format_text(message, UserLocale("fr", "Europe/Paris", NOW), console) == french
@@ -156,14 +156,16 @@ def test_full_stop_is_not_doubled() -> None:
 
 def test_today_depends_on_recipient_timezone() -> None:
     overdue = Text("{due}", due=DueDate(NOW - timedelta(hours=13)))
-    console = PlainMarkup(show_relative=True)
+    console = PlainMarkup(shows_relative_time=True)
     assert format_text(overdue, UserLocale("en", "Europe/Paris", NOW), console) == "Tue 24 Nov (today)"
     assert format_text(overdue, UserLocale("en", "UTC", NOW), console) == "Mon 23 Nov (1 day ago)"
 
 
 def test_short_date_includes_year_if_current_time_is_unknown() -> None:
     assert (
-        format_text(Text("{date}", date=RelativeTime(INSTANT)), ENGLISH, PlainMarkup(show_relative=True))
+        format_text(
+            Text("{date}", date=RelativeTime(INSTANT)), ENGLISH, PlainMarkup(shows_relative_time=True)
+        )
         == "Tue 1 Dec 2026, 14:00"
     )
 

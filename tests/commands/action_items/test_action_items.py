@@ -260,7 +260,7 @@ async def test_only_coordinators_see_items_that_are_a_week_overdue(world: World)
             group=group,
             since=START,
             until=now,
-            is_coordinator=is_coordinator,
+            is_for_coordinator=is_coordinator,
         )
         (by_section,) = hooks.summary_items.select(feature.hooks)
         summary_lines = by_section[SummarySection.UPCOMING](context)
@@ -406,9 +406,9 @@ async def test_items_appear_in_balance_shares_and_calendar_events(world: World) 
             group=people.get_group(tx, 1),
             since=START - timedelta(1),
             until=world.now,
-            is_coordinator=True,
+            is_for_coordinator=True,
         )
-        return [dict(share.counts) for share in summaries.list_stakeholder_shares(context)]
+        return [dict(share.counts_by_stakeholder) for share in summaries.list_stakeholder_shares(context)]
 
     assert await world.read_db(list_shares) == [{PRIVATE: 1, CIVIL: 1}]
     events = await world.read_db(lambda tx: list(summaries.list_calendar_events(tx, 1, START)))

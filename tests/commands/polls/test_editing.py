@@ -277,7 +277,7 @@ async def test_manual_reminder_is_posted_in_the_channel_and_rate_limited(world: 
     await ben.send("/poll vote P-1 yes")
     response = await ana.send("/poll nudge P-1")
     assert response.text == "Reminded: the channel sees this poll again."
-    assert [post.channel for post in response.step.posts] == ["#main"], "nobody gets a private message"
+    assert [post.channel_name for post in response.step.posts] == ["#main"], "nobody gets a private message"
     assert response.get_post() == "Closes Tue 8 Dec, 09:00 (in 7 days): Adopt?"
     again = await ana.send("/poll nudge P-1")
     assert again.error_code is ErrorCode.CONFLICT

@@ -79,7 +79,7 @@ async def test_poll_with_an_empty_roll_is_rejected(world: World) -> None:
     await make_everyone_an_observer(world)
 
     def get_error_text(tx: UnitOfWork) -> str:
-        context = tx.load_context(
+        context = tx.load_caller_info(
             AccountRef("console", "local", "ana"), ChannelRef("console", "local", "main"), None
         )
         assert context.person is not None
@@ -87,7 +87,7 @@ async def test_poll_with_an_empty_roll_is_rejected(world: World) -> None:
             tx=tx,
             now=world.now,
             request=world.get_actor("ana").make_request('/poll open "Adopt?"'),
-            person_id=context.person,
+            person=context.person,
             locale=UserLocale(),
             generate_key=lambda: "key",
             registry=world.app.engine.registry,

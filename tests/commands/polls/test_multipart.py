@@ -176,7 +176,7 @@ async def test_report_with_42_items_needs_one_card_one_form_and_one_page(world: 
     poll_posts = (
         post
         for post in posts
-        if post.channel == MAIN_CHANNEL and (post.parent_title or post.text.startswith("P-1"))
+        if post.channel_name == MAIN_CHANNEL and (post.parent_title or post.text.startswith("P-1"))
     )
     new = [post for post in poll_posts if not post.is_edited]
     assert len(new) <= 3, "a card, a reminder that goes again, and the outcome"

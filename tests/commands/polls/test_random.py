@@ -114,5 +114,11 @@ async def load_counts(world: World) -> Counter[tuple[str, str]]:
         return poll.result
 
     result = load_result(await world.read_db(query))
-    counts = Counter({(line.stakeholder or "", pick): n for line in result.lines for pick, n in line.counts})
+    counts = Counter(
+        {
+            (line.stakeholder_name or "", pick): n
+            for line in result.stakeholder_rows
+            for pick, n in line.totals_by_choice
+        }
+    )
     return +counts

@@ -9,7 +9,7 @@ import pytest
 
 from bot.errors import ErrorCode
 from bot.models.interactions import Reply
-from commands.polls.handlers.details import get_roll
+from commands.polls.handlers.details import get_roll_sizes
 from storage.polls import polls
 from storage.session import UnitOfWork
 from tests.support.harness import Actor, World, format_response
@@ -236,6 +236,8 @@ async def test_recusal_from_an_item_affects_only_its_roll(world: World) -> None:
     assert (await ben.send(f"/poll recuse P-1.2 {CONFIRMED}")).ok
 
     def count_voters(tx: UnitOfWork) -> list[int]:
-        return [sum(size.available for size in get_roll(item)) for item in polls.list_items(tx, 1)]
+        return [
+            sum(size.available_count for size in get_roll_sizes(item)) for item in polls.list_items(tx, 1)
+        ]
 
     assert await world.read_db(count_voters) == [4, 3]

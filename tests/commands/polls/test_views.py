@@ -8,7 +8,7 @@ import pytest
 
 from bot.addresses import ChannelRef
 from bot.errors import DeliveryFailure
-from bot.framework.delivery_status import add_pending_notes
+from bot.framework.delivery_status import add_undelivered_notes
 from bot.models.interactions import Reply
 from bot.ports import PendingDelivery
 from tests.support.expected_views import assert_matches_view, render_notation
@@ -33,7 +33,7 @@ async def test_reply_says_when_the_card_is_not_yet_delivered(world: World) -> No
     await people[0].send(f'/poll "{DRAFT}"')
     assert isinstance(world.last_response, Reply)
     pending = PendingDelivery(str(ChannelRef("slack", "T1", "wsis")), world.now, DeliveryFailure.NO_ACCESS)
-    shown = add_pending_notes(
+    shown = add_undelivered_notes(
         world.last_response, [pending], (), world.now, world.app.store.capabilities, none_posted=True
     )
     assert_matches_view("waits", shown, question=DRAFT)

@@ -126,7 +126,7 @@ async def test_weekly_reminders_survive_daylight_saving_in_three_timezones(world
         response = await world.advance(days=30)
         for post in response.step.posts:
             is_ours = "Agenda" in post.text or "Standup" in post.text
-            counts[post.channel] = counts.get(post.channel, 0) + (
+            counts[post.channel_name] = counts.get(post.channel_name, 0) + (
                 is_ours and post.text.startswith("Reminder")
             )
         if month % 2:
@@ -149,7 +149,7 @@ async def test_reminders_missed_during_downtime_are_combined(world: World) -> No
     await ben.send('/remind "Buy tea" "in 2 hours"')
     world.simulation.clock.advance_to(world.now + timedelta(days=3))
     response = await world.restart()
-    (post,) = (post.text for post in response.step.posts if post.channel == "#main")
+    (post,) = (post.text for post in response.step.posts if post.channel_name == "#main")
     assert [line for line in post.splitlines() if line.startswith("Reminder")] == [
         "Reminder: Renew the room",
         "Reminder: Standup",

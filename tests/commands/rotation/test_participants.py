@@ -210,7 +210,9 @@ async def test_platform_role_follows_the_current_holder(world: World) -> None:
     line = '/rota create facilitator "every monday" badge:'
     assert "There is no role or user group @nobody here." in (await ana.send(line + "@nobody")).text
     assert (await ana.send(line + "@facilitator")).ok
-    assignments = [post.text for post in (await world.advance(days=28)).step.posts if "&" in post.channel]
+    assignments = [
+        post.text for post in (await world.advance(days=28)).step.posts if "&" in post.channel_name
+    ]
     assert {"@facilitator: ana", "@facilitator: ben", "@facilitator: cleo"} <= {*assignments}
     assert all(previous != following for previous, following in pairwise(assignments))
     assert (await ana.send("/rota end R-1")).ok

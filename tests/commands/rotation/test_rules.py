@@ -13,14 +13,14 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from commands.rotation.rules.confirmation import get_backup_request_time, get_last_day
+from commands.rotation.rules.confirmation import get_backup_request_time, get_noon_of_last_day
 from commands.rotation.rules.order import (
     FutureTurn,
     OrderOptions,
     PastTurn,
     PlannedAssignment,
-    SharingRule,
-    compute_loads,
+    TurnSharingRule,
+    compute_turn_loads,
     plan_turns,
 )
 from storage.rotation.pools import PoolMember, TurnHolder
@@ -71,7 +71,7 @@ SEEDS = st.text("0123456789abcdef", min_size=8, max_size=8)
 @given(GROUP_SIZES, SEEDS)
 def test_shares_differ_by_at_most_one_turn_when_all_are_available(sizes: list[int], seed: str) -> None:
     people = make_pool(*sizes)
-    slots = simulate_turns(people, OrderOptions(seed=seed), TURN_COUNT)
+    slots = simulate_turns(people, OrderOptions(tiebreak_seed=seed), TURN_COUNT)
     assert len(slots) == TURN_COUNT
     count: Counter[int] = Counter(dict.fromkeys(range(1, len(sizes) + 1), 0))
     for slot in slots:
@@ -89,7 +89,7 @@ def test_shares_differ_by_at_most_one_turn_when_all_are_available(sizes: list[in
 @given(GROUP_SIZES, SEEDS, st.integers(2, 3))
 def test_co_holders_come_from_different_stakeholder_groups(sizes: list[int], seed: str, holders: int) -> None:
     people = make_pool(*sizes)
-    slots = simulate_turns(people, OrderOptions(seed=seed, holders_per_turn=holders), 100)
+    slots = simulate_turns(people, OrderOptions(tiebreak_seed=seed, holders_per_turn=holders), 100)
     for slot in slots:
         assert (
             len({holder.number for holder in slot.holders}) == len(slot.holders) == min(holders, len(people))
@@ -115,7 +115,7 @@ def test_absences_starve_nobody(sizes: list[int], seed: str, data: st.DataObject
         for member in people
         for away in [data.draw(st.lists(spans, max_size=3))]
     ]
-    policy = OrderOptions(seed=seed)
+    policy = OrderOptions(tiebreak_seed=seed)
     slots: list[PastTurn] = []
     turns_waited: Counter[int] = Counter()
     for index in range(LONG_TURN_COUNT):
@@ -145,8 +145,8 @@ def test_order_does_not_depend_on_the_order_of_the_pool(
 ) -> None:
     people = make_pool(*sizes)
     shuffled = data.draw(st.permutations(people))
-    assert simulate_turns(people, OrderOptions(seed=seed), 60) == simulate_turns(
-        shuffled, OrderOptions(seed=seed), 60
+    assert simulate_turns(people, OrderOptions(tiebreak_seed=seed), 60) == simulate_turns(
+        shuffled, OrderOptions(tiebreak_seed=seed), 60
     )
 
 
@@ -157,7 +157,7 @@ def test_swaps_and_declines_even_out(sizes: list[int], seed: str, data: st.DataO
 
     This needs three groups: with two, neither could catch up without serving twice in a row.
     """
-    people, policy = make_pool(*sizes), OrderOptions(seed=seed)
+    people, policy = make_pool(*sizes), OrderOptions(tiebreak_seed=seed)
     swaps = set(data.draw(st.lists(st.integers(0, TURN_COUNT - 1), max_size=60)))
     declines = set(data.draw(st.lists(st.integers(0, TURN_COUNT - 1), max_size=60)))
     slots: list[PastTurn] = []
@@ -174,7 +174,7 @@ def test_swaps_and_declines_even_out(sizes: list[int], seed: str, data: st.DataO
                 people,
                 policy,
                 slots,
-                [replace(first, excluded=barred), FutureTurn(starts_at=starts_at + WEEK)],
+                [replace(first, excluded_participants=barred), FutureTurn(starts_at=starts_at + WEEK)],
             )
         holders, settled = current.holders, ()
         if index in swaps and index + 1 < TURN_COUNT and holders and following.holders:
@@ -208,19 +208,23 @@ def continue_turns(
 def test_proportional_shares_follow_stakeholder_group_sizes() -> None:
     people = make_pool(5, 4, 2, 1)
     count = count_by_stakeholder(
-        simulate_turns(people, OrderOptions(seed="x", share=SharingRule.MEMBERS), 120)
+        simulate_turns(
+            people, OrderOptions(tiebreak_seed="x", sharing_rule=TurnSharingRule.BY_MEMBER_COUNT), 120
+        )
     )
     assert count == {1: 50, 2: 40, 3: 20, 4: 10}
 
 
 def test_proportional_shares_never_give_a_group_consecutive_turns() -> None:
-    slots = simulate_turns(make_pool(9, 1, 1), OrderOptions(seed="x", share=SharingRule.MEMBERS), 40)
+    slots = simulate_turns(
+        make_pool(9, 1, 1), OrderOptions(tiebreak_seed="x", sharing_rule=TurnSharingRule.BY_MEMBER_COUNT), 40
+    )
     assert count_by_stakeholder(slots) == {1: 20, 2: 10, 3: 10}
 
 
 def test_regions_alternate_within_a_stakeholder_group() -> None:
     people = [make_member(1, 1, region="Africa"), *(make_member(n, 1, region="Europe") for n in (2, 3))]
-    count = count_by_member(simulate_turns(people, OrderOptions(seed="x"), 40))
+    count = count_by_member(simulate_turns(people, OrderOptions(tiebreak_seed="x"), 40))
     assert count == {1: 20, 2: 10, 3: 10}
 
 
@@ -228,10 +232,10 @@ def test_regions_alternate_within_a_stakeholder_group() -> None:
 
 
 def test_newcomers_do_not_catch_up_on_past_turns() -> None:
-    slots = simulate_turns(make_pool(2, 2), OrderOptions(seed="x"), 40)
+    slots = simulate_turns(make_pool(2, 2), OrderOptions(tiebreak_seed="x"), 40)
     joined_at = slots[-1].starts_at + DAY
     people = [*make_pool(2, 2), make_member(9, 1, since=joined_at), make_member(10, 3, since=joined_at)]
-    later = continue_turns(people, OrderOptions(seed="x"), slots, 30)[40:]
+    later = continue_turns(people, OrderOptions(tiebreak_seed="x"), slots, 30)[40:]
     count = count_by_stakeholder(later)
     assert max(count.values()) - min(count.values()) <= 1, "a new group does not make up for what was before"
     turns_by_member = count_by_member(later)
@@ -241,7 +245,7 @@ def test_newcomers_do_not_catch_up_on_past_turns() -> None:
 def test_newcomer_starts_at_the_lowest_existing_load() -> None:
     since = {"a": START, "b": START, "c": START + 10 * DAY}
     served = [(START + day * DAY, key) for day, key in enumerate("aab")]
-    assert {key: int(load) for key, (load, _) in compute_loads(since, served).items()} == {
+    assert {key: int(load) for key, (load, _) in compute_turn_loads(since, served).items()} == {
         "a": 2,
         "b": 1,
         "c": 1,
@@ -253,7 +257,7 @@ def test_newcomer_starts_at_the_lowest_existing_load() -> None:
 
 def test_absent_member_is_not_chosen() -> None:
     people = [make_member(1, 1)._replace(absences=((START, START + DAY),)), make_member(2, 1)]
-    assert plan_turns(people, OrderOptions(seed="x"), [], [FutureTurn(starts_at=START)]) == (
+    assert plan_turns(people, OrderOptions(tiebreak_seed="x"), [], [FutureTurn(starts_at=START)]) == (
         PlannedAssignment((TurnHolder(2, 1),), 0),
     )
 
@@ -272,17 +276,20 @@ def test_parallel_rotations_never_share_a_holder_and_stay_fair(
 ) -> None:
     """The second rotation is planned around the first, which is fixed several turns ahead."""
     people, ahead = make_pool(*sizes), 6
-    first = simulate_turns(people, OrderOptions(seed=first_seed), 40 + ahead)
+    first = simulate_turns(people, OrderOptions(tiebreak_seed=first_seed), 40 + ahead)
     second: list[PastTurn] = []
     for index in range(40):
         turns = [
-            FutureTurn(starts_at=slot.starts_at, busy=frozenset(holder.number for holder in slot.holders))
+            FutureTurn(
+                starts_at=slot.starts_at,
+                busy_participants=frozenset(holder.number for holder in slot.holders),
+            )
             for slot in first[index : index + ahead]
         ]
         second.append(
             PastTurn(
                 turns[0].starts_at,
-                plan_turns(people, OrderOptions(seed=second_seed), second, turns)[0].holders,
+                plan_turns(people, OrderOptions(tiebreak_seed=second_seed), second, turns)[0].holders,
             )
         )
         assert first[index].holders[0].number != second[index].holders[0].number
@@ -309,7 +316,9 @@ def test_shares_stay_fair_over_a_year_with_an_absence_a_departure_and_a_newcomer
             people = [member for member in people if member.number != departed] + [
                 make_member(99, 3 - away, since=starts_at)
             ]
-        (assigned,) = plan_turns(people, OrderOptions(seed=seed), slots, [FutureTurn(starts_at=starts_at)])
+        (assigned,) = plan_turns(
+            people, OrderOptions(tiebreak_seed=seed), slots, [FutureTurn(starts_at=starts_at)]
+        )
         slots.append(PastTurn(starts_at, assigned.holders))
         counts = count_by_stakeholder(slots)
         assert max(counts.values()) - min(counts[group] for group in (1, 2, 3)) <= 1
@@ -338,7 +347,7 @@ def test_last_day_of_a_turn_is_the_day_before_the_next_starts(
     paris = ZoneInfo("Europe/Paris")
     begins, over = datetime(*starts, tzinfo=paris), datetime(*ends, tzinfo=paris)  # type: ignore[arg-type, misc]
     days: dict[str, Any] = {"starts_at": begins, "ends_at": over, "timezone": "Europe/Paris"}
-    assert get_last_day(Turn.model_construct(**days)).astimezone(paris).date() == date(*last)
+    assert get_noon_of_last_day(Turn.model_construct(**days)).astimezone(paris).date() == date(*last)
 
 
 @pytest.mark.parametrize(
@@ -365,9 +374,11 @@ def test_backup_is_asked_on_a_working_day_before_the_turn(
 
 def test_seed_breaks_ties_unless_an_order_was_drawn() -> None:
     people = make_pool(4)
-    by_seed = {simulate_turns(people, OrderOptions(seed=str(n)), 1)[0].holders[0].number for n in range(40)}
+    by_seed = {
+        simulate_turns(people, OrderOptions(tiebreak_seed=str(n)), 1)[0].holders[0].number for n in range(40)
+    }
     assert by_seed == {1, 2, 3, 4}
-    drawn = simulate_turns(people, OrderOptions(seed="x", drawn_order=(3, 1, 4, 2)), 8)
+    drawn = simulate_turns(people, OrderOptions(tiebreak_seed="x", drawn_order=(3, 1, 4, 2)), 8)
     assert [slot.holders[0].number for slot in drawn] == [3, 1, 4, 2, 3, 1, 4, 2]
 
 
@@ -379,7 +390,7 @@ def test_plan_keeps_settled_turns_and_works_around_them() -> None:
     fixed = FutureTurn(starts_at=START + WEEK, holders=(TurnHolder(1, 1),), is_assigned=True)
     planned = plan_turns(
         people,
-        OrderOptions(seed="x"),
+        OrderOptions(tiebreak_seed="x"),
         [],
         [FutureTurn(starts_at=START), fixed, FutureTurn(starts_at=START + 2 * WEEK)],
     )
@@ -390,7 +401,10 @@ def test_plan_keeps_settled_turns_and_works_around_them() -> None:
 def test_settled_turn_without_a_holder_is_reassigned() -> None:
     people = make_pool(2, 1)
     (assigned,) = plan_turns(
-        people, OrderOptions(), [], [FutureTurn(starts_at=START, excluded=frozenset({1}), is_assigned=True)]
+        people,
+        OrderOptions(),
+        [],
+        [FutureTurn(starts_at=START, excluded_participants=frozenset({1}), is_assigned=True)],
     )
     assert [holder.number in (2, 3) for holder in assigned.holders] == [True]
 
@@ -398,38 +412,44 @@ def test_settled_turn_without_a_holder_is_reassigned() -> None:
 def test_backup_comes_from_another_stakeholder_group_if_possible() -> None:
     for assigned in plan_turns(
         make_pool(3, 1),
-        OrderOptions(seed="x"),
+        OrderOptions(tiebreak_seed="x"),
         [],
         [FutureTurn(starts_at=START + n * WEEK) for n in range(6)],
     ):
         groups = {1: 1, 2: 1, 3: 1, 4: 2}
-        assert groups[assigned.backup] != assigned.holders[0].stakeholder_id
+        assert groups[assigned.backup_number] != assigned.holders[0].stakeholder_id
     (alone,) = plan_turns(make_pool(3), OrderOptions(), [], [FutureTurn(starts_at=START)])
-    assert alone.backup in {1, 2, 3} - {alone.holders[0].number}
+    assert alone.backup_number in {1, 2, 3} - {alone.holders[0].number}
 
 
 def test_named_backup_is_kept() -> None:
     people = make_pool(1, 1, 1)
     for backup in (2, 3):
-        turn = FutureTurn(starts_at=START, holders=(TurnHolder(1, 1),), is_assigned=True, backup=backup)
-        assert plan_turns(people, OrderOptions(seed="x"), [], [turn])[0].backup == backup
+        turn = FutureTurn(
+            starts_at=START, holders=(TurnHolder(1, 1),), is_assigned=True, backup_number=backup
+        )
+        assert plan_turns(people, OrderOptions(tiebreak_seed="x"), [], [turn])[0].backup_number == backup
 
 
 def test_backup_has_no_other_role_while_someone_else_is_free() -> None:
     turn = FutureTurn(
         starts_at=START,
         holders=(TurnHolder(1, 1),),
-        busy=frozenset({2}),
-        other_backups=frozenset({3}),
+        busy_participants=frozenset({2}),
+        backups_in_other_rotations=frozenset({3}),
         is_assigned=True,
     )
     for people, backup in ((make_pool(1, 1, 1, 1), 4), (make_pool(1, 1), 2)):
-        assert plan_turns(people, OrderOptions(), [], [turn])[0].backup == backup
+        assert plan_turns(people, OrderOptions(), [], [turn])[0].backup_number == backup
 
 
 def test_holder_is_never_their_own_backup() -> None:
     """The backup has taken over the turn, in a pool with a single stakeholder group."""
     turn = FutureTurn(
-        starts_at=START, holders=(TurnHolder(2, 1),), excluded=frozenset({1}), is_assigned=True, backup=2
+        starts_at=START,
+        holders=(TurnHolder(2, 1),),
+        excluded_participants=frozenset({1}),
+        is_assigned=True,
+        backup_number=2,
     )
-    assert plan_turns(make_pool(3), OrderOptions(), [], [turn])[0].backup == 3
+    assert plan_turns(make_pool(3), OrderOptions(), [], [turn])[0].backup_number == 3

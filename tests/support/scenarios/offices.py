@@ -42,7 +42,7 @@ async def list_positions(world: World) -> dict[str, tuple[object, ...]]:
     """Return the office, term and vote of each member."""
     memberships = await read_memberships(world)
     return {
-        name: (offices.get_office(membership), membership.term_ends_at, membership.can_vote)
+        name: (offices.get_office_role(membership), membership.term_ends_at, membership.can_vote)
         for name, membership in memberships.items()
     }
 
@@ -52,7 +52,7 @@ async def list_holders(world: World, role: Role = Role.COORDINATOR) -> set[str]:
     return {
         name
         for name, membership in (await read_memberships(world)).items()
-        if offices.get_office(membership) is role
+        if offices.get_office_role(membership) is role
     }
 
 

@@ -20,7 +20,7 @@ async def get_sample_group_id(world: World, channel: str = "main") -> int:
     """Return the id of the group in a channel."""
 
     def query(tx: UnitOfWork) -> int:
-        group = tx.load_context(None, sample_feature.make_channel(channel), None).group
+        group = tx.load_caller_info(None, sample_feature.make_channel(channel), None).group
         assert group is not None
         return group.id
 

@@ -19,19 +19,19 @@ from storage.account.delivery_log import Notification
 from storage.groups import groups
 from storage.session import UnitOfWork
 
-MAX_ENTRIES: Final = 10
+MAX_ENTRIES_SHOWN: Final = 10
 _PENDING_ITEM_KINDS: Final = (NotificationKind.NEW, NotificationKind.REMINDER, NotificationKind.OVERDUE)
 
 
 def render_recent_deliveries(ctx: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
     """Render the caller's latest delivery log entries with their state and reason, or nothing if there are none."""
-    tx, person_id = ctx.tx, ctx.person_id.id
-    entries = delivery_log.list_latest(tx, person_id, MAX_ENTRIES) if person_id is not None else []
+    tx, person_id = ctx.tx, ctx.person.id
+    entries = delivery_log.list_latest(tx, person_id, MAX_ENTRIES_SHOWN) if person_id is not None else []
     if not entries or person_id is None or (settings := notifications.find_settings(tx, person_id)) is None:
         return ()
     pending = collect_pending_items(ctx.registry, tx, ctx.now, settings)
     own_groups = groups.list_for_person(tx, person_id)
-    group_names = {group.id: group.name for group in own_groups if len(own_groups) > 1}
+    group_names = {group.group_id: group.group_name for group in own_groups if len(own_groups) > 1}
     texts = []
     for entry in entries:
         if (

@@ -14,7 +14,7 @@ from bot.framework.registry import Registry
 from bot.framework.signature import GROUP_PARAM
 from bot.framework.summaries import SummaryContext
 from bot.i18n import LazyText, Text
-from bot.models.delivery_log import NEW_ITEM_WINDOW
+from bot.models.delivery_log import NEW_ITEM_PLANNING_PERIOD
 from bot.models.interactions import MessageContent
 from bot.models.members import GroupStatus
 from bot.rendering.phrases import format_overflow_count, with_group_name
@@ -36,23 +36,23 @@ def list_email_updates(
         return []
     updates: list[EmailUpdate] = []
     for group in groups.list_for_person(tx, settings.person_id):
-        membership = memberships.find_latest(tx, group.id, settings.person_id)
-        if membership is None or not group.is_active or group.status is GroupStatus.CLOSED:
+        membership = memberships.find_latest(tx, group.group_id, settings.person_id)
+        if membership is None or not group.is_active or group.group_status is GroupStatus.CLOSED:
             continue
         context = SummaryContext(
             registry=registry,
             tx=tx,
             now=now,
-            group=people.get_group(tx, group.id),
+            group=people.get_group(tx, group.group_id),
             person_id=settings.person_id,
-            since=max(now - NEW_ITEM_WINDOW, membership.joined_at),
+            since=max(now - NEW_ITEM_PLANNING_PERIOD, membership.joined_at),
             until=now,
-            is_coordinator=membership.is_coordinator,
+            is_for_coordinator=membership.is_coordinator,
         )
         updates += (
             update for source in registry.get_hooks(hooks.email_updates) for update in source(context)
         )
-    return sorted(updates, key=lambda update: (update.is_summary, update.occurred_at))
+    return sorted(updates, key=lambda update: (update.is_weekly_digest, update.occurred_at))
 
 
 def add_email_updates(
@@ -66,9 +66,9 @@ def add_email_updates(
 
     `items` are the pending items that `content` shows. An update that another one covers is omitted.
     """
-    covered = {key for update in updates for key in update.covered_keys}
-    included = [update for update in updates if update.key not in covered]
-    own_group_ids = [group.id for group in groups.list_for_person(tx, settings.person_id)]
+    covered = {key for update in updates for key in update.summarized_update_keys}
+    included = [update for update in updates if update.deduplication_key not in covered]
+    own_group_ids = [group.group_id for group in groups.list_for_person(tx, settings.person_id)]
     group_ids = {update.group_id for update in included}
     group_ids |= {
         int(value)
@@ -95,7 +95,7 @@ def add_email_updates(
         )
         subject, results = (
             content.notification_text or first_line,
-            [update for update in included if not update.is_summary],
+            [update for update in included if not update.is_weekly_digest],
         )
         if subject and results:
             subject = Text("{first} {more}", first=subject, more=_format_subject(results))
@@ -104,7 +104,7 @@ def add_email_updates(
             blocks=(*content.blocks, Divider(), *update_blocks),
             notification_text=subject,
             has_multiple_questions=content.has_multiple_questions
-            or any(update.invites_reply for update in included),
+            or any(update.is_answerable_by_reply for update in included),
         )
     first, page = included[0], ""
     if len(group_ids) == 1:
@@ -118,7 +118,10 @@ def add_email_updates(
             )
         )
     return replace(
-        content, blocks=tuple(update_blocks), notification_text=_format_subject(included), public_page=page
+        content,
+        blocks=tuple(update_blocks),
+        notification_text=_format_subject(included),
+        public_page_path=page,
     )
 
 
@@ -139,7 +142,7 @@ def _render_updates(
 
 
 def _format_subject(updates: Sequence[EmailUpdate]) -> LazyText:
-    first, *others = [update for update in updates if not update.is_summary] or updates
+    first, *others = [update for update in updates if not update.is_weekly_digest] or updates
     return (
         Text("{first} {more}", first=first.subject, more=format_overflow_count(len(others)))
         if others

@@ -16,7 +16,7 @@ from bot.framework.signature import get_signature
 from bot.i18n import Code, LazyText, Text, join_and, verbatim_text
 from bot.i18n.input_words import to_english_keywords
 from bot.models.interactions import Reply
-from bot.parse.command_finder import map_command_names
+from bot.parse.command_finder import map_names_to_implied_arguments
 from commands.general.account.commands import ShowHelp
 from commands.general.account.views import help_text, inbox
 from commands.general.account.views.help_topics import HELP_TERMS, find_help_term
@@ -47,9 +47,12 @@ def show_help(ctx: CommandContext[UnitOfWork], command: ShowHelp) -> Reply:
         if not definitions:
             raise
         return Reply(
-            (Heading(verbatim_text(definitions[0][1].term)), *help_text.render_group_definitions(definitions))
+            (
+                Heading(verbatim_text(definitions[0][1].term)),
+                *help_text.render_glossary_definitions(definitions),
+            )
         )
-    return replace(reply, blocks=(*reply.blocks, *help_text.render_group_definitions(definitions)))
+    return replace(reply, blocks=(*reply.blocks, *help_text.render_glossary_definitions(definitions)))
 
 
 def _list_glossary_entries(ctx: CommandContext[UnitOfWork]) -> Iterable[tuple[str, GlossaryEntry]]:
@@ -59,9 +62,11 @@ def _list_glossary_entries(ctx: CommandContext[UnitOfWork]) -> Iterable[tuple[st
             for entry in glossary.list_entries(ctx.tx, ctx.group.id, ctx.visible_since):
                 yield ctx.group.name, entry
         return
-    for group in groups.list_for_person(ctx.tx, ctx.person_id.id) if ctx.person_id.id is not None else ():
-        for entry in glossary.list_entries(ctx.tx, group.id, ctx.visible_since) if group.is_active else ():
-            yield group.name, entry
+    for group in groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else ():
+        for entry in (
+            glossary.list_entries(ctx.tx, group.group_id, ctx.visible_since) if group.is_active else ()
+        ):
+            yield group.group_name, entry
 
 
 def _render_builtin_help(
@@ -81,7 +86,7 @@ def _render_builtin_help(
     user_commands = [
         handler.command
         for handler in ctx.registry.commands.values()
-        if handler.command.permission.is_for_users
+        if handler.command.permission.is_requestable_by_users
     ]
     topic = _TOPIC_ALIASES.get(query, query)
     if topic_commands := [
@@ -89,7 +94,7 @@ def _render_builtin_help(
     ]:
         return help_text.render_topic_help(topic, topic_commands)
     for candidate in user_commands:
-        if query in map_command_names(get_signature(candidate)):
+        if query in map_names_to_implied_arguments(get_signature(candidate)):
             return help_text.render_command_help(candidate)
     for keyword in (candidate for candidate in to_english_keywords(query) if candidate != query):
         with suppress(CommandError):

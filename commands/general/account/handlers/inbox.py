@@ -17,18 +17,16 @@ from storage.session import UnitOfWork
 
 def show_inbox(ctx: CommandContext[UnitOfWork], command: ShowInbox) -> Reply:
     """Show the caller's pending items and groups, with buttons for common actions."""
-    own_groups = (
-        [] if ctx.person_id.id is None else activity.list_group_activity(ctx.tx, ctx.person_id.id, ctx.now)
-    )
+    own_groups = [] if ctx.person.id is None else activity.list_group_activity(ctx.tx, ctx.person.id, ctx.now)
     group = ctx.group_or_none
-    group_payload = group.button_payload if group else ()
+    group_payload = group.button_values if group else ()
     if group is not None:  # List the group of this channel first.
-        own_groups.sort(key=lambda own_group: own_group.id != group.id)
+        own_groups.sort(key=lambda own_group: own_group.group_id != group.id)
     join_button = None
     if group is not None and ctx.membership_or_none is None and group.status is not GroupStatus.CLOSED:
         join_button = (
             None
-            if ctx.person_id.is_pending or ctx.person_id.is_deactivated
+            if ctx.person.is_pending or ctx.person.is_deactivated
             else Button(Text("Join"), "member join", group_payload)
         )
     elif not own_groups and (

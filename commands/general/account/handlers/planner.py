@@ -101,10 +101,10 @@ def plan_notifications(
         The keys of the items that were due, but that no direct message can deliver.
     """
     tx, now = ctx.tx, ctx.now
-    obstacle = settings.find_obstacle(now)
+    obstacle = settings.find_unreachable_reason(now)
     held = {entry.entity_key: entry for entry in delivery_log.list_planned(tx, settings.person_id)}
     absences = dict(memberships.list_absences_by_group(tx, settings.person_id, now))
-    notified_items = notifications.list_notified(tx, settings.person_id)
+    notified_items = notifications.list_notified_items(tx, settings.person_id)
     # Undelivered items are planned again as soon as the person can be reached.
     notified = {item.entity_key: item for item in notified_items if item.is_delivered or obstacle}
     unannounced = {entry.entity_key for entry in held.values() if entry.kind is NotificationKind.NEW}
@@ -164,7 +164,7 @@ class _Planner:
     def _plan_item(self, key: str, item: InboxItem) -> Iterator[_Plan]:
         """Yield the overdue notice, announcement or reminder that a pending item needs next."""
         settings, previous = self.settings, self.notified.get(key)
-        fingerprint = item.revision or hash_text(item.text)
+        fingerprint = item.change_fingerprint or hash_text(item.text)
         deadline = min(
             (moment for moment in (item.due_at, item.expires_at) if moment is not None and moment > self.now),
             default=None,
@@ -195,7 +195,7 @@ class _Planner:
             if is_new or previous is None or previous.notified_at < item.due_at:
                 yield make_plan(
                     NotificationKind.OVERDUE,
-                    self._apply_urgency(rules.get_regular_time(settings.schedule, after), previous),
+                    self._apply_urgency(rules.get_regular_send_time(settings.schedule, after), previous),
                 )
             else:
                 time = rules.get_overdue_repeat_time(settings.schedule, after, previous.notified_at)
@@ -209,7 +209,7 @@ class _Planner:
                     can_send_early=is_next_day and previous.notified_at < self.now,
                 )
             return
-        is_optional = settings.is_email_only and item.is_minor and not is_requested
+        is_optional = settings.is_email_only and item.never_triggers_email and not is_requested
         if is_new and not is_optional:
             yield make_plan(NotificationKind.NEW, self._get_announcement_time(item, deadline, previous))
             return
@@ -235,16 +235,18 @@ class _Planner:
         ):
             deadline = min(deadline, previous.deadline)  # Nobody should turn up at a meeting's former time.
         if settings.is_email_only:
-            regular = rules.get_regular_time(
-                settings.update_schedule if item.has_card else settings.schedule, self.after
+            regular = rules.get_regular_send_time(
+                settings.email_update_schedule if item.has_card else settings.schedule, self.after
             )
         else:
-            regular = rules.get_regular_time(settings.schedule, self.after, rest_after=settings.notified_at)
+            regular = rules.get_regular_send_time(
+                settings.schedule, self.after, rest_after=settings.notified_at
+            )
         send_at, reason = rules.advance_for_deadline(
             settings.schedule, self.after, deadline, self._apply_urgency(regular, previous)
         )
         if previous is not None and previous.position is not None and deadline is not None:
-            send_at = max(send_at, rules.get_earliest_update_time(previous.notified_at, deadline))
+            send_at = max(send_at, rules.get_earliest_change_notice_time(previous.notified_at, deadline))
         return send_at, reason
 
     def _apply_urgency(self, regular: SendTime, previous: NotifiedItem | None) -> SendTime:
@@ -258,7 +260,7 @@ class _Planner:
             last_message_at = (
                 self.settings.notified_at if previous.is_repeat_requested else previous.notified_at
             )
-        urgent = rules.get_urgent_time(self.settings.schedule, self.now, last_message_at)
+        urgent = rules.get_urgent_send_time(self.settings.schedule, self.now, last_message_at)
         return min(regular, urgent, key=lambda time: time[0])
 
     def _was_reminded(self, previous: NotifiedItem | None, deadline: datetime) -> bool:
@@ -267,18 +269,21 @@ class _Planner:
         return rules.counts_as_reminder(self.settings.schedule, previous.notified_at, deadline)
 
     def _plan_update(self, update: EmailUpdate) -> Iterator[_Plan]:
-        previous, fingerprint = self.notified.get(update.key), hash_text(update.gist)
+        previous, fingerprint = (
+            self.notified.get(update.deduplication_key),
+            hash_text(update.essential_content),
+        )
         if previous is None or previous.text_hash != fingerprint:
-            send_at, reason = rules.get_result_time(
-                self.settings.update_schedule, self.after, self.settings.notified_at
+            send_at, reason = rules.get_result_send_time(
+                self.settings.email_update_schedule, self.after, self.settings.notified_at
             )
-            if update.is_summary and self.now - update.occurred_at <= rules.LATE_AFTER:
+            if update.is_weekly_digest and self.now - update.occurred_at <= rules.MIN_DELAY_LOGGED_AS_LATE:
                 send_at, reason = update.occurred_at, DeliveryReason.SCHEDULED
             notification = Notification(
                 person_id=self.settings.person_id,
                 group_id=update.group_id,
-                kind=NotificationKind.DIGEST if update.is_summary else NotificationKind.RESULT,
-                entity_key=update.key,
+                kind=NotificationKind.DIGEST if update.is_weekly_digest else NotificationKind.RESULT,
+                entity_key=update.deduplication_key,
                 short_id=update.poll_short_id or update.short_id,
                 send_at=send_at,
                 reason=reason,
@@ -298,9 +303,9 @@ class _Planner:
         if held is not None and held.kind is notification.kind and held.reason in _FIXED_TIME_REASONS:
             time = min((held.send_at, held.reason), time, key=lambda candidate: candidate[0])
         schedule = self.settings.schedule
-        if self.now - time[0] > rules.LATE_AFTER and not rules.is_daytime(schedule, self.now):
+        if self.now - time[0] > rules.MIN_DELAY_LOGGED_AS_LATE and not rules.is_daytime(schedule, self.now):
             daily_schedule = replace(schedule, frequency=NotificationFrequency.DAILY, quiet_days=frozenset())
-            morning = daily_schedule.get_next_after(self.now), DeliveryReason.DOWNTIME
+            morning = daily_schedule.get_next_send_time(self.now), DeliveryReason.DOWNTIME
             time = (
                 rules.advance_for_deadline(daily_schedule, self.now, notification.deadline, morning)[0],
                 DeliveryReason.DOWNTIME,
@@ -348,10 +353,10 @@ def _queue_messages(
     for start in range(0, len(plans), MAX_ITEMS_PER_MESSAGE):
         message = f"{settings.person_id}/{ctx.generate_key()}"
         outbox.enqueue_card(
-            tx, notifications.DAILY_MESSAGE_KIND, message, settings.address, now, Priority.LOW
+            tx, notifications.DAILY_MESSAGE_KIND, message, settings.outbox_address, now, Priority.LOW
         )
         for position, plan in enumerate(plans[start : start + MAX_ITEMS_PER_MESSAGE]):
-            _save_log_entry(ctx, plan.notification.as_queued(message, settings.address, now), held)
+            _save_log_entry(ctx, plan.notification.as_queued(message, settings.outbox_address, now), held)
             items[plan.notification.entity_key] = _record_notified(ctx, plan, message, position)
     return items
 
@@ -383,7 +388,7 @@ def _record_notified(
         notified_at=ctx.now,
         is_delivered=bool(message),
     )
-    notifications.save_notified(ctx.tx, notification.person_id, item)
+    notifications.save_notified_item(ctx.tx, notification.person_id, item)
     return item
 
 
@@ -409,7 +414,7 @@ def _save_log_entry(
 ) -> None:
     """Write a log entry in place of the held one for the same item, which is removed from `held`."""
     previous = held.pop(notification.entity_key, None)
-    if previous is not None and _is_missed(previous, notification, ctx.now):
+    if previous is not None and _must_keep_log_entry(previous, notification, ctx.now):
         _drop_obsolete(ctx, previous)
     elif previous is not None:
         notification = replace(notification, id=previous.id, updated_at=previous.updated_at)
@@ -417,7 +422,7 @@ def _save_log_entry(
         delivery_log.save_notification(ctx.tx, notification, ctx.now)
 
 
-def _is_missed(previous: Notification, successor: Notification, now: datetime) -> bool:
+def _must_keep_log_entry(previous: Notification, successor: Notification, now: datetime) -> bool:
     """Return whether a held entry stays in the log, to explain why it was not sent when first due."""
     if previous.reason in _DELAY_REASONS:
         return successor.reason is not previous.reason

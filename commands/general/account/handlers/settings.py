@@ -14,7 +14,7 @@ from bot.i18n import Bold, LazyText, Text, TimezoneCity, join_and, verbatim_text
 from bot.i18n.catalog import get_native_name, negotiate_language
 from bot.models.arguments import join_list
 from bot.models.interactions import Form, FormField, Reply, RequestSource
-from bot.models.members import get_reported_locale, is_renamed, resolve_locale
+from bot.models.members import get_reported_locale, resolve_locale, should_update_stored_name
 from bot.models.notifications import NotificationFrequency, NotificationSchedule
 from bot.parse.preferences import prefill_locale_field
 from commands.general.account.commands import WEEKDAY_LABELS, UpdatePersonalSettings, Weekday
@@ -40,7 +40,7 @@ def update_personal_settings(ctx: CommandContext[UnitOfWork], command: UpdatePer
     if is_from_form:  # The form is prefilled, so an unchanged value is not an explicit choice.
         language = None if language == negotiate_language(ctx.locale.language) else language
         timezone = None if timezone == ctx.locale.timezone else timezone
-    person_id = ctx.tx.get_or_create_person(ctx.account, ctx.person_id.name, ctx.now)
+    person_id = ctx.tx.get_or_create_person(ctx.account, ctx.person.name, ctx.now)
     saved: list[LazyText] = []
     current = _get_settings(ctx, person_id)
     wanted = (
@@ -48,7 +48,7 @@ def update_personal_settings(ctx: CommandContext[UnitOfWork], command: UpdatePer
         if command.messages or command.at or command.quiet or is_from_form
         else current
     )
-    person = ctx.person_id
+    person = ctx.person
     require_change(
         (current, person.language, person.timezone),
         (
@@ -68,7 +68,7 @@ def update_personal_settings(ctx: CommandContext[UnitOfWork], command: UpdatePer
     if timezone is not None:
         people.get_person_row(ctx.tx, person_id).timezone = timezone
         locale = resolve_locale(
-            replace(ctx.person_id, timezone=timezone),
+            replace(ctx.person, timezone=timezone),
             ctx.group_or_none,
             platform_info=ctx.request.platform_info,
         )
@@ -87,7 +87,7 @@ def sync_platform_profile(ctx: CommandContext[UnitOfWork], event: ProfileReporte
     person_id = people.find_person_id(tx, account)
     if person_id is None or (person := people.find_person(tx, person_id)) is None:
         return
-    if is_renamed(account, person, platform_info):
+    if should_update_stored_name(account, person, platform_info):
         memberships.rename_person(tx, account, person_id, person.name, platform_info.name)
     locale, timezone = get_reported_locale(account, person, platform_info)
     if (locale, timezone) != (person.platform_locale, person.platform_timezone):
@@ -110,7 +110,9 @@ def _apply_schedule(
         hour=int(command.at) if command.at else settings.schedule.hour,
         quiet_days=days if days or ctx.request.source is RequestSource.FORM else settings.schedule.quiet_days,
     )
-    return replace(settings, schedule=schedule, has_chosen=True, was_asked=True, refused_at=None)
+    return replace(
+        settings, schedule=schedule, has_chosen_frequency=True, was_asked_to_opt_in=True, refused_at=None
+    )
 
 
 def _get_settings(ctx: CommandContext[UnitOfWork], person_id: int | None) -> NotificationSettings:
@@ -119,12 +121,12 @@ def _get_settings(ctx: CommandContext[UnitOfWork], person_id: int | None) -> Not
     settings = None if person_id is None else notifications.find_settings(ctx.tx, person_id)
     return settings or NotificationSettings(
         person_id=person_id or 0,
-        name=ctx.person_id.name,
+        name=ctx.person.name,
         locale=ctx.locale,
         account=account,
         schedule=NotificationSchedule(ctx.locale.timezone),
-        has_chosen=False,
-        was_asked=False,
+        has_chosen_frequency=False,
+        was_asked_to_opt_in=False,
         notified_at=None,
         refused_at=None,
         requires_opt_in=ctx.tx.capabilities.get(account).requires_opt_in,
@@ -135,7 +137,7 @@ def _get_settings(ctx: CommandContext[UnitOfWork], person_id: int | None) -> Not
 
 
 def _show_settings(ctx: CommandContext[UnitOfWork]) -> Reply:
-    person_id = ctx.person_id.id
+    person_id = ctx.person.id
     accounts = [ctx.account] if person_id is None else linking.list_accounts(ctx.tx, person_id)
     settings = _get_settings(ctx, person_id)
     schedule = settings.schedule
@@ -180,7 +182,7 @@ def _format_frequency(settings: NotificationSettings) -> Text:
             return Text("once a day, {hour}", hour=hour)
         case NotificationFrequency.WEEKLY:
             return Text("once a week, {hour}", hour=hour)
-        case NotificationFrequency.CHANNEL:
+        case NotificationFrequency.CHANNEL_ONLY:
             return Text("No e-mails") if settings.is_email_only else Text("only in the channel")
 
 
@@ -193,7 +195,7 @@ def customize_settings_form(
     ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form
 ) -> Form:
     """Prefill the form with the caller's current settings."""
-    schedule = _get_settings(ctx, ctx.person_id.id).schedule
+    schedule = _get_settings(ctx, ctx.person.id).schedule
     quiet = join_list(day.value for number, day in enumerate(_DAYS) if number in schedule.quiet_days)
     current = {"messages": schedule.frequency.value, "at": str(schedule.hour), "quiet": quiet}
     fields = (
@@ -204,16 +206,16 @@ def customize_settings_form(
     )
     form = replace(form, fields=tuple(fields))
     return (
-        form.map_fields(_relabel_channel_choice)
-        if _get_settings(ctx, ctx.person_id.id).is_email_only
-        else form
+        form.map_fields(_relabel_channel_choice) if _get_settings(ctx, ctx.person.id).is_email_only else form
     )
 
 
 def _relabel_channel_choice(field: FormField) -> FormField:
     """Label the choice "only in the channel" as "No e-mails", because members by email have no channel."""
     choices = (
-        replace(choice, label=Text("No e-mails")) if choice.value == NotificationFrequency.CHANNEL else choice
+        replace(choice, label=Text("No e-mails"))
+        if choice.value == NotificationFrequency.CHANNEL_ONLY
+        else choice
         for choice in field.choices
     )
     return replace(field, choices=tuple(choices))

@@ -28,8 +28,8 @@ def undo_last_action(ctx: CommandContext[UnitOfWork], command: UndoLastAction) -
         # Creating a group is recorded under 0, because the group did not exist yet.
         buttons = find_last_undo(ctx, (group.id, 0))
     else:
-        own_groups = groups.list_for_person(ctx.tx, ctx.person_id.id) if ctx.person_id.id is not None else ()
-        buttons = find_last_undo(ctx, (0, *(own_group.id for own_group in own_groups)))
+        own_groups = groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else ()
+        buttons = find_last_undo(ctx, (0, *(own_group.group_id for own_group in own_groups)))
     if buttons is None:
         raise not_found(Text("There is nothing that I could undo here. Most steps can be undone for a day."))
     if any((UNDO_FLAG, "yes") in button.values for button in buttons):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.events import PollEnded
-from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType
+from bot.framework.feature import EntityLookup, Feature, Handler, Job, OutboxMessageType
 from bot.i18n import Text
 from commands.general.account.privacy import commands, jobs, lookup, notifications, permissions
 from commands.general.account.privacy.handlers import erasure, show
@@ -20,18 +20,18 @@ feature = Feature[UnitOfWork](
         Handler(
             commands.ErasePersonalData,
             erasure.erase_personal_data,
-            precondition=permissions.require_can_erase,
+            precondition=permissions.require_can_erase_own_data,
         ),
         Handler(commands.AnonymizeMember, erasure.anonymize_member),
-        Handler(commands.KeepPersonalData, erasure.keep_personal_data),
+        Handler(commands.KeepPersonalData, erasure.postpone_automatic_erasure),
     ),
     jobs=(
-        Job(retention.SWEEP_JOB, None, jobs.sweep_idle_people, long_running=True),
+        Job(retention.SWEEP_JOB_KIND, None, jobs.sweep_idle_people, long_running=True),
         Job(commands.WARNING_DELIVERED_JOB, None, jobs.start_notice_period),
-        Job(commands.ERASE_JOB, None, jobs.erase_idle_person, long_running=True),
+        Job(commands.ERASE_IDLE_PERSON_JOB, None, jobs.erase_idle_person, long_running=True),
     ),
     entities=(
-        Lookup(
+        EntityLookup(
             commands.OFFLINE_MEMBER_ENTITY,
             lookup.get_offline_member,
             lambda ctx, text, is_suitable: (),
@@ -39,13 +39,13 @@ feature = Feature[UnitOfWork](
         ),
     ),
     messages=(
-        MessageType(notifications.ERASURE_WARNING_MESSAGE, notifications.render_erasure_warning),
-        MessageType(notifications.UNWARNED_PEOPLE_MESSAGE, notifications.render_unwarned_people),
+        OutboxMessageType(notifications.ERASURE_WARNING_MESSAGE, notifications.render_erasure_warning),
+        OutboxMessageType(notifications.UNWARNED_PEOPLE_MESSAGE, notifications.render_unwarned_people),
     ),
     hooks=(hooks.inbox(notifications.list_erasure_warnings, precheck=(retention.INBOX_QUERY,)),),
-    audit={
-        erasure.ERASED_EVENT: Text("Data erased"),
-        erasure.ANONYMIZED_EVENT: Text("Erasure by a coordinator"),
+    audit_descriptions={
+        erasure.ERASED_AUDIT_KIND: Text("Data erased"),
+        erasure.ANONYMIZED_AUDIT_KIND: Text("Erasure by a coordinator"),
     },
     listeners={PollEnded: erasure.on_poll_ended},
 )

@@ -10,7 +10,7 @@ from storage.members.memberships import Member
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
 WARNING_DELIVERED_JOB: Final = "privacy warned"
-ERASE_JOB: Final = "privacy forget"
+ERASE_IDLE_PERSON_JOB: Final = "privacy forget"
 
 
 class ShowPrivacySummary(Command):

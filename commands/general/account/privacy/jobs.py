@@ -13,11 +13,11 @@ from typing import Final
 from bot.addresses import ChannelRef
 from bot.framework.context import CommandContext
 from bot.models.notifications import DAY
-from commands.general.account.privacy.commands import ERASE_JOB
+from commands.general.account.privacy.commands import ERASE_IDLE_PERSON_JOB
 from commands.general.account.privacy.handlers.erasure import erase_person
 from commands.general.account.privacy.notifications import (
+    ERASURE_NOTICE_DAYS,
     ERASURE_WARNING_MESSAGE,
-    NOTICE_DAYS,
     UNWARNED_PEOPLE_MESSAGE,
     has_no_account,
 )
@@ -42,12 +42,12 @@ def sweep_idle_people(ctx: CommandContext[UnitOfWork], subject: str) -> None:
     for countdown in retention.list_running_countdowns(tx):
         if (
             retention_period is None
-            or countdown.counted_at > now
+            or countdown.last_counted_at > now
             or not retention.is_idle(tx, countdown.person_id, now - retention_period)
         ):
             # Retention was switched off, the clock was wrong, or the person is active again.
             retention.delete_countdown(tx, countdown.person_id)
-        elif now - countdown.counted_at >= _MIN_DAY_LENGTH:
+        elif now - countdown.last_counted_at >= _MIN_DAY_LENGTH:
             unwarned += not countdown.is_warned
             _count_day(ctx, countdown)
     if unwarned:
@@ -70,11 +70,11 @@ def _count_day(ctx: CommandContext[UnitOfWork], countdown: RetentionCountdown) -
         and settings.refused_at is not None
         and settings.refused_at >= countdown.started_at
     )
-    countdown.days, countdown.counted_at = countdown.days + 1, ctx.now
-    if countdown.days < NOTICE_DAYS:
+    countdown.elapsed_days, countdown.last_counted_at = countdown.elapsed_days + 1, ctx.now
+    if countdown.elapsed_days < ERASURE_NOTICE_DAYS:
         return
     if countdown.is_warned and not has_bounced:
-        outbox.schedule_job(ctx.tx, ERASE_JOB, str(countdown.person_id), ctx.now)
+        outbox.schedule_job(ctx.tx, ERASE_IDLE_PERSON_JOB, str(countdown.person_id), ctx.now)
     else:
         _send_warning(ctx, countdown.person_id)
 
@@ -89,7 +89,7 @@ def _send_warning(ctx: CommandContext[UnitOfWork], person_id: int) -> None:
     retention.save_countdown(
         tx,
         RetentionCountdown(
-            person_id=person_id, started_at=ctx.now, counted_at=ctx.now, is_warned=is_unreachable
+            person_id=person_id, started_at=ctx.now, last_counted_at=ctx.now, is_warned=is_unreachable
         ),
     )
     for account in () if is_unreachable else linking.list_accounts(tx, person_id):
@@ -116,14 +116,16 @@ def _notify_coordinators(ctx: CommandContext[UnitOfWork]) -> None:
         for coordinator in memberships.list_coordinators(tx, group_id):
             if (settings := notifications.find_settings(tx, coordinator.person_id)) and settings.account:
                 subject = f"{coordinator.person_id} {group_id} {ctx.now.isoformat()}"
-                outbox.enqueue_unless_pending(tx, UNWARNED_PEOPLE_MESSAGE, subject, settings.address, ctx.now)
+                outbox.enqueue_unless_pending(
+                    tx, UNWARNED_PEOPLE_MESSAGE, subject, settings.outbox_address, ctx.now
+                )
 
 
 def start_notice_period(ctx: CommandContext[UnitOfWork], subject: str) -> None:
     """Start counting a person's notice period, now that the warning has reached them."""
     countdown = retention.find_countdown(ctx.tx, int(subject))
-    if countdown is not None and not countdown.is_kept:
-        countdown.is_warned, countdown.days, countdown.counted_at = True, 0, ctx.now
+    if countdown is not None and not countdown.is_keep_requested:
+        countdown.is_warned, countdown.elapsed_days, countdown.last_counted_at = True, 0, ctx.now
 
 
 def erase_idle_person(ctx: CommandContext[UnitOfWork], subject: str) -> None:
@@ -131,11 +133,11 @@ def erase_idle_person(ctx: CommandContext[UnitOfWork], subject: str) -> None:
     tx, person_id, retention_period = ctx.tx, int(subject), ctx.registry.retention_period
     merging.lock_people(tx, person_id)
     countdown, person = retention.find_countdown(tx, person_id), people.find_person(tx, person_id)
-    is_due = countdown is not None and countdown.is_warned and countdown.days >= NOTICE_DAYS
+    is_due = countdown is not None and countdown.is_warned and countdown.elapsed_days >= ERASURE_NOTICE_DAYS
     if (
         is_due
         and person
         and retention_period
         and retention.is_idle(tx, person_id, ctx.now - retention_period)
     ):
-        erase_person(replace(ctx, person_id=person), person_id, is_self_requested=False)
+        erase_person(replace(ctx, person=person), person_id, is_self_requested=False)

@@ -41,7 +41,7 @@ def get_offline_member(ctx: CommandContext[UnitOfWork], text: str, is_key: bool)
                 typed=text,
             )
         )
-    if delegations.list_own_accounts(tx, member.person_id):
+    if delegations.list_undelegated_accounts(tx, member.person_id):
         raise permission_denied(
             Text("{name} has an account, so only they can erase their data.", name=member.name)
         )

@@ -21,7 +21,7 @@ ERASURE_WARNING_MESSAGE: Final = "privacy warning"
 """The warning to a person. Its subject is their id."""
 UNWARNED_PEOPLE_MESSAGE: Final = "privacy unreached"
 """The notice to a coordinator. Its subject is "coordinator's person id, group id, start of the notice period"."""
-NOTICE_DAYS: Final = 30
+ERASURE_NOTICE_DAYS: Final = 30
 """Days from the warning to the erasure. An undelivered warning is sent again after the same time."""
 _KEEP_BUTTON: Final = Button(Text("Keep my data"), KeepPersonalData.path, style=ButtonStyle.PRIMARY)
 
@@ -49,7 +49,7 @@ def render_unwarned_people(context: MessageContext[UnitOfWork]) -> MessageConten
     consequence = Plural(
         "In {n} day I erase their names. Numbers take their place in the record.",
         "In {n} days I erase their names. Numbers take their place in the record.",
-        n=NOTICE_DAYS,
+        n=ERASURE_NOTICE_DAYS,
     )
     blocks = Paragraph(text), Paragraph(Text("{answers}.", answers=join_and(*names))), Paragraph(consequence)
     return MessageContent(blocks, settings.locale, notification_text=Text("Names will be erased"))
@@ -70,7 +70,7 @@ def render_erasure_warning(context: MessageContext[UnitOfWork]) -> MessageConten
         retention.find_countdown(context.tx, person_id),
         notifications.find_settings(context.tx, person_id),
     )
-    if countdown is None or countdown.is_kept or settings is None:
+    if countdown is None or countdown.is_keep_requested or settings is None:
         return None
     account, web = ChannelRef.parse(context.address).account, context.registry.web
     if account.is_email and not (web and web.can_send_email and web.read_email_address(context.tx, account)):
@@ -78,7 +78,7 @@ def render_erasure_warning(context: MessageContext[UnitOfWork]) -> MessageConten
     what_stays = Paragraph(Text("Votes, polls and actions stay, with a number in place of your name."))
     signature_note = Paragraph(Text("If you signed an open letter, your signature goes."))
     blocks = (
-        Paragraph(_format_warning(NOTICE_DAYS)),
+        Paragraph(_format_warning(ERASURE_NOTICE_DAYS)),
         what_stays,
         signature_note,
         ButtonRow((_KEEP_BUTTON,)),
@@ -94,17 +94,17 @@ def render_erasure_warning(context: MessageContext[UnitOfWork]) -> MessageConten
 def list_erasure_warnings(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item if the caller's data is about to be erased."""
     countdown, retention_period = (
-        retention.find_countdown(ctx.tx, ctx.person_id.id or 0),
+        retention.find_countdown(ctx.tx, ctx.person.id or 0),
         ctx.registry.retention_period,
     )
     if (
         countdown is not None
-        and not countdown.is_kept
+        and not countdown.is_keep_requested
         and retention_period
         and retention.is_idle(ctx.tx, countdown.person_id, ctx.now - retention_period)
     ):
         yield InboxItem(
-            _format_warning(max(NOTICE_DAYS - countdown.days, 1)),
+            _format_warning(max(ERASURE_NOTICE_DAYS - countdown.elapsed_days, 1)),
             (_KEEP_BUTTON,),
-            page=Button(Text("Details"), "privacy"),
+            web_link_target=Button(Text("Details"), "privacy"),
         )

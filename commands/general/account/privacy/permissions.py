@@ -10,13 +10,13 @@ from storage.members import memberships
 from storage.session import UnitOfWork
 
 
-def require_can_erase(ctx: CommandContext[UnitOfWork]) -> None:
+def require_can_erase_own_data(ctx: CommandContext[UnitOfWork]) -> None:
     """Check that erasing the caller would not leave an active group without a coordinator."""
-    own_groups = groups.list_for_person(ctx.tx, ctx.person_id.id) if ctx.person_id.id is not None else ()
+    own_groups = groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else ()
     group_names = [
-        group.name
+        group.group_name
         for group in own_groups
-        if group.is_coordinator and len(memberships.list_coordinators(ctx.tx, group.id)) == 1
+        if group.is_coordinator and len(memberships.list_coordinators(ctx.tx, group.group_id)) == 1
     ]
     if group_names:
         raise CommandError(

@@ -6,10 +6,10 @@ from collections.abc import Sequence
 
 from bot.i18n import Text
 
-MAX_PAGE_ROWS = 12
-MAX_PAGE_LENGTH = 2400
+MAX_EXPORT_PAGE_ROWS = 12
+MAX_EXPORT_PAGE_LENGTH = 2400
 """Characters per page, unless a single row is longer."""
-MAX_CHUNK_LENGTH = 1800
+MAX_EXPORT_CHUNK_LENGTH = 1800
 """Characters per paragraph. A longer row continues in the next chunk."""
 
 ExportRow = tuple[Text, str]
@@ -19,12 +19,12 @@ ExportRow = tuple[Text, str]
 def paginate_export_rows(rows: Sequence[ExportRow]) -> list[list[ExportRow]]:
     """Divide rows into pages in their order, splitting rows that are too long for one paragraph."""
     pages: list[list[ExportRow]] = [[]]
-    room = MAX_PAGE_LENGTH
+    room = MAX_EXPORT_PAGE_LENGTH
     for title, row in rows:
         for chunk in _split_row(row):
-            if pages[-1] and (len(pages[-1]) == MAX_PAGE_ROWS or len(chunk) > room):
+            if pages[-1] and (len(pages[-1]) == MAX_EXPORT_PAGE_ROWS or len(chunk) > room):
                 pages.append([])
-                room = MAX_PAGE_LENGTH
+                room = MAX_EXPORT_PAGE_LENGTH
             pages[-1].append((title, chunk))
             room -= len(chunk)
     return pages
@@ -32,4 +32,6 @@ def paginate_export_rows(rows: Sequence[ExportRow]) -> list[list[ExportRow]]:
 
 def _split_row(row: str) -> list[str]:
     """Split a row into chunks that each fit into one paragraph."""
-    return [row[start : start + MAX_CHUNK_LENGTH] for start in range(0, len(row), MAX_CHUNK_LENGTH)] or [row]
+    return [
+        row[start : start + MAX_EXPORT_CHUNK_LENGTH] for start in range(0, len(row), MAX_EXPORT_CHUNK_LENGTH)
+    ] or [row]

@@ -13,9 +13,9 @@ from bot.rendering.formatter import PlainMarkup, format_text
 from commands.general.account.privacy.rules import ExportRow
 from storage.account.personal_data import ExportedRow
 
-EXPORT_COMMAND = "privacy export"
-ERASE_COMMAND = "privacy erase"
-MAX_CODE_LENGTH = 380
+EXPORT_COMMAND_PATH = "privacy export"
+ERASE_COMMAND_PATH = "privacy erase"
+MAX_MONOSPACE_ROW_LENGTH = 380
 """The longest row that is shown as code, for exact copying. A longer one may be split across two messages,
 which would break the code formatting.
 """
@@ -40,8 +40,8 @@ def render_privacy_summary(*, was_erased: bool, is_on_web: bool) -> Reply:
     text = Text("Convenor keeps your name, accounts and settings, and what you wrote and voted.")
     buttons = ButtonRow(
         (
-            Button(Text("Copy of my data"), EXPORT_COMMAND),
-            Button(Text("Erase my data"), ERASE_COMMAND, style=ButtonStyle.DANGER),
+            Button(Text("Copy of my data"), EXPORT_COMMAND_PATH),
+            Button(Text("Erase my data"), ERASE_COMMAND_PATH, style=ButtonStyle.DANGER),
         )
     )
     tokens = (ButtonRow((Button(Text("Tokens for other tools"), "token"),)),) if is_on_web else ()
@@ -78,7 +78,9 @@ def make_export_file(
     """Return a JSON attachment with all of a person's records, grouped by title."""
     rows: dict[str, list[Any]] = {}
     for record in records:
-        rows.setdefault(format_text(record.title, locale, PlainMarkup()), []).append(json.loads(record.row))
+        rows.setdefault(format_text(record.title, locale, PlainMarkup()), []).append(
+            json.loads(record.values_json)
+        )
     caption = (Heading(Text("Copy of my data")), *_render_export_header(len(records), email_line))
     return Attachment("my-data.json", json.dumps(rows, ensure_ascii=False, indent=2), caption)
 
@@ -109,9 +111,13 @@ def render_export_page(
         if title != previous_title:
             blocks.append(Heading(title))
             previous_title = title
-        blocks.append(Paragraph(_format_code(row) if len(row) <= MAX_CODE_LENGTH else verbatim_text(row)))
+        blocks.append(
+            Paragraph(_format_code(row) if len(row) <= MAX_MONOSPACE_ROW_LENGTH else verbatim_text(row))
+        )
     if page < page_count:
-        blocks.append(ButtonRow((Button(Text("Next page"), EXPORT_COMMAND, (("page", str(page + 1)),)),)))
+        blocks.append(
+            ButtonRow((Button(Text("Next page"), EXPORT_COMMAND_PATH, (("page", str(page + 1)),)),))
+        )
     return tuple(blocks)
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.framework.buttons import SIGN_IN_LINK_KIND
-from bot.framework.feature import Feature, Handler, MessageType
+from bot.framework.feature import Feature, Handler, OutboxMessageType
 from bot.i18n import Text
 from commands.general.account.security import commands, handlers, notifications
 from storage.account import email_changes
@@ -18,8 +18,8 @@ feature = Feature[UnitOfWork](
         Handler(commands.RevertEmailChange, handlers.revert_email_change),
     ),
     messages=(
-        MessageType(email_changes.NOTICE_KIND, notifications.render_email_changed),
-        MessageType(notifications.EMAIL_ADDED_MESSAGE, notifications.render_email_added),
-        MessageType(SIGN_IN_LINK_KIND, notifications.render_sign_in_link),
+        OutboxMessageType(email_changes.NOTICE_MESSAGE_KIND, notifications.render_email_changed),
+        OutboxMessageType(notifications.EMAIL_ADDED_MESSAGE, notifications.render_email_added),
+        OutboxMessageType(SIGN_IN_LINK_KIND, notifications.render_sign_in_link),
     ),
 )

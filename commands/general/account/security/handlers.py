@@ -11,7 +11,7 @@ from bot.errors import CommandError, NothingChanged, not_found
 from bot.framework.buttons import SIGN_IN_LINK_KIND
 from bot.framework.context import CommandContext
 from bot.i18n import LazyText, Plural, Text
-from bot.models.auth import NEW_LINK_DELAY, REVERT_PERIOD
+from bot.models.auth import EMAIL_CHANGE_REVERT_PERIOD, LINK_DELAY_AFTER_REVOCATION
 from bot.models.interactions import Reply
 from bot.models.notifications import NotificationFrequency
 from commands.general.account.security.commands import ChangeEmail, RevertEmailChange, SignOutEverywhere
@@ -57,20 +57,20 @@ def change_email(ctx: CommandContext[UnitOfWork], command: ChangeEmail) -> Reply
     Raises:
         CommandError: The request does not come from a confirmation link.
     """
-    tx, web, account, address = ctx.tx, ctx.web, ctx.account, ctx.request.platform_info.email
-    if web is None or not address or ctx.person_id.id is None:
+    tx, web, account, address = ctx.tx, ctx.web_links, ctx.account, ctx.request.platform_info.email
+    if web is None or not address or ctx.person.id is None:
         raise CommandError(
             Text("To change your email address, open your inbox in the browser and enter the new one.")
         )
-    merging.lock_people(tx, ctx.person_id.id)
+    merging.lock_people(tx, ctx.person.id)
     previous = web.read_email_address(tx, account)
     if previous.casefold() == address.casefold():
         raise NothingChanged(Text("{address} is already your email address.", address=address))
     web.save_email_address(tx, account, address)
-    _resume_emails(tx, ctx.person_id.id, ctx.now)
+    _resume_emails(tx, ctx.person.id, ctx.now)
     changed = Text("Your email address is now {address}.", address=address)
     if not previous:
-        for other in linking.list_accounts(tx, ctx.person_id.id):
+        for other in linking.list_accounts(tx, ctx.person.id):
             if other != account:
                 outbox.enqueue_message(
                     tx, EMAIL_ADDED_MESSAGE, str(account), str(ChannelRef.private(other)), ctx.now
@@ -78,11 +78,15 @@ def change_email(ctx: CommandContext[UnitOfWork], command: ChangeEmail) -> Reply
         return Reply.from_text(changed)
     key = ctx.generate_key()
     email_changes.add_email_change(tx, key, account, ctx.now)
-    web.save_previous_address(tx, account, key, previous, ctx.now + REVERT_PERIOD)
+    web.save_previous_address(tx, account, key, previous, ctx.now + EMAIL_CHANGE_REVERT_PERIOD)
     # A card is never folded into a summary after an outage. Its own outbox address keeps a bounce from the previous
     # mailbox from counting against the new one.
     outbox.enqueue_card(
-        tx, email_changes.NOTICE_KIND, key, str(ChannelRef.for_email(f"previous.{key}")), ctx.now
+        tx,
+        email_changes.NOTICE_MESSAGE_KIND,
+        key,
+        str(ChannelRef.for_email_recipient(f"previous.{key}")),
+        ctx.now,
     )
     tx.queued_messages.pop()  # Whether the previous mailbox still exists is not part of the reply.
     notified = Text(
@@ -99,7 +103,7 @@ def revert_email_change(ctx: CommandContext[UnitOfWork], command: RevertEmailCha
     Raises:
         CommandError: The change has expired, or it or an earlier one was already reversed.
     """
-    tx, web, change = ctx.tx, ctx.web, email_changes.find_by_key(ctx.tx, command.change)
+    tx, web, change = ctx.tx, ctx.web_links, email_changes.find_by_key(ctx.tx, command.change)
     expired = not_found(
         Text(
             "This link has expired or was already used. If you are locked out, ask a coordinator of your group."
@@ -115,12 +119,12 @@ def revert_email_change(ctx: CommandContext[UnitOfWork], command: RevertEmailCha
     # Later changes go too. Their links went to addresses that the thief may control.
     if previous is None or email_changes.find_by_key(tx, change.key) is None:
         raise expired
-    email_changes.delete_from(tx, change.account, change.id)
+    email_changes.delete_change_and_later(tx, change.account, change.id)
     web.save_email_address(tx, account, previous)
     _resume_emails(tx, person_id, ctx.now)
     ended = _revoke_credentials(ctx, account)
     outbox.enqueue_message(
-        tx, SIGN_IN_LINK_KIND, "", str(ChannelRef.private(account)), ctx.now + NEW_LINK_DELAY
+        tx, SIGN_IN_LINK_KIND, "", str(ChannelRef.private(account)), ctx.now + LINK_DELAY_AFTER_REVOCATION
     )
     return Reply(
         (
@@ -135,7 +139,7 @@ def _resume_emails(tx: UnitOfWork, person_id: int, now: datetime) -> None:
     """Send emails again after a bounce, or after someone switched them off."""
     if settings := notifications.find_settings(tx, person_id):
         schedule = settings.schedule
-        if schedule.frequency is NotificationFrequency.CHANNEL:
+        if schedule.frequency is NotificationFrequency.CHANNEL_ONLY:
             schedule = replace(schedule, frequency=NotificationFrequency.DAILY)
         notifications.save_settings(tx, replace(settings, schedule=schedule, refused_at=None))
         delivery_log.wake_planner(tx, person_id, now)

@@ -16,9 +16,9 @@ from commands.general.account.views.help_topics import HelpTerm
 from storage.groups.glossary import GlossaryEntry
 
 T = TypeVar("T")
-MAX_FULL_ROWS = 5
+MAX_ROWS_SHOWN_IN_FULL = 5
 """The longest list that is shown in full."""
-SHORTENED_ROWS = 3
+ROWS_SHOWN_WHEN_SHORTENED = 3
 """Rows of a longer list that are shown in full. The others are only named."""
 
 
@@ -65,10 +65,10 @@ def render_term_help(term: HelpTerm) -> Reply:
     return Reply((Heading(term.word), Paragraph(term.definition), *_render_example(term.example)))
 
 
-def render_group_definitions(definitions: Sequence[tuple[str, GlossaryEntry]]) -> list[Block]:
+def render_glossary_definitions(definitions: Sequence[tuple[str, GlossaryEntry]]) -> list[Block]:
     """Render groups' own definitions of a term, given as (group name, glossary entry)."""
     blocks: list[Block] = []
-    for group_name, entry in definitions[:MAX_FULL_ROWS]:
+    for group_name, entry in definitions[:MAX_ROWS_SHOWN_IN_FULL]:
         blocks += (
             Paragraph(with_label(Text("In {group}:", group=group_name), text_or_erased(entry.definition))),
             Footnote(Text("Explained by {name}.", name=name_or_erased(entry.author_name))),
@@ -103,7 +103,7 @@ def render_command_help(command: type[Command]) -> Reply:
 
 def _split_rows(rows: Sequence[T]) -> tuple[Sequence[T], Sequence[T]]:
     """Split rows into those that are shown in full and those that are only named."""
-    count = len(rows) if len(rows) <= MAX_FULL_ROWS else SHORTENED_ROWS
+    count = len(rows) if len(rows) <= MAX_ROWS_SHOWN_IN_FULL else ROWS_SHOWN_WHEN_SHORTENED
     return rows[:count], rows[count:]
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.i18n.catalog import translate_text
-from bot.i18n.input_words import matches_text, to_english_keywords
+from bot.i18n.input_words import matches_any_translation, to_english_keywords
 
 
 @frozen
@@ -100,6 +100,7 @@ def find_help_term(text: str) -> HelpTerm | None:
     matches = (
         help_term
         for help_term in HELP_TERMS
-        if matches_text(text, help_term.word.source) or help_term.word.source.casefold() in keywords
+        if matches_any_translation(text, help_term.word.source)
+        or help_term.word.source.casefold() in keywords
     )
     return next(matches, None)

@@ -8,7 +8,7 @@ from datetime import datetime
 
 from bot.blocks import Block, Button, ButtonRow, Divider, Footnote, Heading, Paragraph, make_button
 from bot.framework.buttons import make_command_menu, make_page_link
-from bot.framework.email_updates import GROUP_ID_MARK
+from bot.framework.email_updates import GROUP_ID_LINK_PREFIX
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Plural, Text, verbatim_text
 from bot.models.interactions import Reply
@@ -29,7 +29,7 @@ from bot.rendering.role_labels import format_deactivation_notice
 from storage.account.change_notices import ChangeNotice
 from storage.groups.activity import GroupActivity
 
-INBOX_COMMAND = "me"
+INBOX_COMMAND_PATH = "me"
 _INTRODUCTION = Text(
     "Convenor helps working groups decide: ask a question, vote with one tap, and keep a record."
 )
@@ -60,7 +60,7 @@ def render_inbox(
     if not items and not groups:  # Introduce the bot to a newcomer, for example on Slack's Home tab.
         blocks = [Heading(Text("Convenor")), Paragraph(_INTRODUCTION)]
     addresses: dict[int | None, str] = {
-        group.id: group.slug or f"{GROUP_ID_MARK}{group.id}" for group in groups
+        group.group_id: group.slug or f"{GROUP_ID_LINK_PREFIX}{group.group_id}" for group in groups
     }
     for item in items[offset : offset + PAGE_SIZE]:
         blocks += (
@@ -72,7 +72,9 @@ def render_inbox(
     if remaining > 0:
         blocks += [
             Paragraph(format_overflow_count(remaining)),
-            ButtonRow((Button(Text("Next", context="page"), INBOX_COMMAND, (("page", str(page + 1)),)),)),
+            ButtonRow(
+                (Button(Text("Next", context="page"), INBOX_COMMAND_PATH, (("page", str(page + 1)),)),)
+            ),
         ]
     blocks.append(Divider())
     if not groups:
@@ -86,7 +88,8 @@ def render_inbox(
         blocks += _render_group(group, is_page=page_time is not None)
     if len(groups) > PAGE_SIZE:
         others = [
-            make_button(verbatim_text(group.name), "group show", group.id) for group in groups[PAGE_SIZE:]
+            make_button(verbatim_text(group.group_name), "group show", group.group_id)
+            for group in groups[PAGE_SIZE:]
         ]
         blocks.append(make_command_menu(Text("Other groups"), others))
     if join_button is not None:
@@ -96,17 +99,20 @@ def render_inbox(
 
 def _render_item(item: InboxItem) -> tuple[Block, ...]:
     """Render a pending item. Each button carries the item's text as context for screen readers."""
-    buttons = tuple(replace(button, subject=button.subject or item.text) for button in item.buttons)
+    buttons = tuple(
+        replace(button, screen_reader_context=button.screen_reader_context or item.text)
+        for button in item.buttons
+    )
     return (Paragraph(item.text), *((ButtonRow(buttons),) if buttons else ()))
 
 
 def _render_group(group: GroupActivity, *, is_page: bool) -> Iterator[Block]:
-    facilitators = [group.facilitator] if group.facilitator else []
-    name = Bold(group.name)
+    facilitators = [group.facilitator_name] if group.facilitator_name else []
+    name = Bold(group.group_name)
     if not group.is_active:
         pending_notice = Text("You wait to be let in to {group}.", group=name)
         yield Paragraph(
-            format_deactivation_notice(name, lost_role=group.lost_role)
+            format_deactivation_notice(name, lost_role=group.has_lost_platform_role)
             if group.is_deactivated
             else pending_notice
         )
@@ -116,7 +122,9 @@ def _render_group(group: GroupActivity, *, is_page: bool) -> Iterator[Block]:
         join_lines(
             make_page_link(name, address),
             append_facilitators(
-                format_open_counts(group.open_polls, group.open_action_items, group.open_requests),
+                format_open_counts(
+                    group.open_poll_count, group.open_action_item_count, group.open_liaison_request_count
+                ),
                 facilitators,
             ),
         )
@@ -124,20 +132,22 @@ def _render_group(group: GroupActivity, *, is_page: bool) -> Iterator[Block]:
     if not address:  # Otherwise the group's page has these links.
         yield ButtonRow(
             (
-                make_button(Text("Polls"), "poll list", group.id),
-                make_button(Text("Actions"), "action list", group.id),
-                make_button(Text("Group"), "group show", group.id),
+                make_button(Text("Polls"), "poll list", group.group_id),
+                make_button(Text("Actions"), "action list", group.group_id),
+                make_button(Text("Group"), "group show", group.group_id),
             )
         )
-    if group.missed_polls:
+    if group.missed_poll_count:
         missed = Plural(
-            "{n} poll opened before you joined.", "{n} polls opened before you joined.", n=group.missed_polls
+            "{n} poll opened before you joined.",
+            "{n} polls opened before you joined.",
+            n=group.missed_poll_count,
         )
         yield Paragraph(missed)
-        yield ButtonRow((make_button(Text("Show them"), "poll list", group.id),))
+        yield ButtonRow((make_button(Text("Show them"), "poll list", group.group_id),))
 
 
-def render_daily_blocks(
+def render_daily_message_blocks(
     items: Sequence[InboxItem | Paragraph], group_name: str, *, has_footer: bool
 ) -> tuple[Block, ...]:
     """Render the blocks of the daily message. Every pending item is listed, and the first ones have buttons.
@@ -150,7 +160,7 @@ def render_daily_blocks(
     for item in items[:PAGE_SIZE]:
         blocks += _render_item(item) if isinstance(item, InboxItem) else (item,)
     if others := [item.text for item in items[PAGE_SIZE:] if isinstance(item, InboxItem)]:
-        blocks += [*map(Paragraph, others), ButtonRow((Button(Text("Open inbox"), INBOX_COMMAND),))]
+        blocks += [*map(Paragraph, others), ButtonRow((Button(Text("Open inbox"), INBOX_COMMAND_PATH),))]
     if not has_footer:
         return tuple(blocks)
     if group_name:
@@ -162,11 +172,11 @@ def format_push_text(items: Sequence[InboxItem | Paragraph]) -> LazyText | None:
     """Return the text of the daily message's push notification, or None to use the message's own text."""
     pending = [item for item in items if isinstance(item, InboxItem)]
     if len(pending) < 2:
-        return pending[0].push_text if pending else None
+        return pending[0].push_notification_text if pending else None
     return Text("{title}. First: {first}", title=format_inbox_title(len(pending)), first=pending[0].text)
 
 
-def make_unreachable_item() -> InboxItem:
+def make_unreachable_warning_item() -> InboxItem:
     """Return the inbox item for a person who wants direct messages but whose platform rejects them."""
     help_button = Button(Text("How to allow it"), "help", (("topic", "messages"),))
     return InboxItem(
@@ -174,7 +184,7 @@ def make_unreachable_item() -> InboxItem:
         (help_button,),
         is_problem=True,
         notify_immediately=False,
-        page=help_button,
+        web_link_target=help_button,
     )
 
 
@@ -189,7 +199,7 @@ def render_direct_message_help(advice: LazyText | None) -> Reply:
     )
 
 
-def make_change_item(
+def make_change_notice_item(
     notice: ChangeNotice, event_label: Text, group_name: str, page: str | Button
 ) -> InboxItem:
     """Return the inbox item for a change notice.
@@ -209,4 +219,9 @@ def make_change_item(
     elif notice.actor_name:
         text = join_lines(text, Text("By {name}.", name=name_or_erased(notice.actor_name)))
     buttons = tuple(list_buttons(deserialize_reply(notice.buttons).blocks)) if notice.buttons else ()
-    return InboxItem(with_group_name(group_name, text), buttons, key=notice.entity_key, page=page)
+    return InboxItem(
+        with_group_name(group_name, text),
+        buttons,
+        entity_key_override=notice.entity_key,
+        web_link_target=page,
+    )

@@ -18,7 +18,7 @@ from storage.groups import groups
 from storage.integrations import recipients
 from storage.session import UnitOfWork
 
-SHORT_ID_KINDS = ("poll", "decision", "objection", "action", "rota", "turn", "reminder", "request")
+SHORT_ID_ENTITY_KINDS = ("poll", "decision", "objection", "action", "rota", "turn", "reminder", "request")
 """The kinds of entity that have short ids."""
 MAX_REFRESHED_CARDS = 100
 """The number of newest cards that are refreshed in each channel."""
@@ -26,44 +26,46 @@ LOSS_NOTICE_PERIOD = timedelta(days=90)
 """How long after a restore a missing entity is reported as lost."""
 
 
-def record_restore(ctx: CommandContext[UnitOfWork], since: datetime) -> None:
+def record_backup_restore(ctx: CommandContext[UnitOfWork], since: datetime) -> None:
     """Log that a group's changes after `since` are lost, and let the features react.
 
     Short ids skip ahead, so that those of lost entities are not reused. Repeating the call has no effect.
     """
     tx, group = ctx.tx, ctx.group
     facts = {"since": audit_chain.format_timestamp(since)}
-    entry = audit.find_latest_of_kind(tx, group.id, "", audit.RESTORED_KIND)
+    entry = audit.find_latest_of_kind(tx, group.id, "", audit.BACKUP_RESTORED_AUDIT_KIND)
     if entry is not None and json.loads(entry.body)["facts"] == facts:
         return
-    audit.append_entry(tx, group.id, audit.RESTORED_KIND, ctx.now, actor=None, facts=facts)
-    for kind in SHORT_ID_KINDS:
-        short_ids.skip_numbers(tx, group.id, kind)
+    audit.append_entry(tx, group.id, audit.BACKUP_RESTORED_AUDIT_KIND, ctx.now, actor=None, facts=facts)
+    for kind in SHORT_ID_ENTITY_KINDS:
+        short_ids.skip_numbers_after_restore(tx, group.id, kind)
     if group.status is not GroupStatus.CLOSED:
         ctx.emit(DatabaseRestored(since))
 
 
-def announce_restore(ctx: CommandContext[UnitOfWork]) -> None:
+def announce_backup_restore(ctx: CommandContext[UnitOfWork]) -> None:
     """Queue the restore notice for each of the group's channels, and refresh their newest cards.
 
     Coordinators are notified if outside recipients are paused. A closed group is not told.
     """
     tx, group = ctx.tx, ctx.group
-    entry = audit.find_latest_of_kind(tx, group.id, "", audit.RESTORED_KIND)
+    entry = audit.find_latest_of_kind(tx, group.id, "", audit.BACKUP_RESTORED_AUDIT_KIND)
     if entry is not None and group.status is not GroupStatus.CLOSED:
         for channel in groups.list_channel_addresses(tx, group.id):
             # The cards may show lost changes.
             outbox.refresh_newest_cards(tx, channel, MAX_REFRESHED_CARDS)
-            outbox.enqueue_card(tx, audit.RESTORED_KIND, f"{group.id}/{entry.seq}", channel, entry.created_at)
+            outbox.enqueue_card(
+                tx, audit.BACKUP_RESTORED_AUDIT_KIND, f"{group.id}/{entry.seq}", channel, entry.created_at
+            )
         if recipients.list_paused(tx, group, ctx.now):
-            delivery_log.wake_coordinators(tx, group.id, ctx.now, urgent=True)
+            delivery_log.wake_coordinator_planners(tx, group.id, ctx.now, urgent=True)
 
 
 def explain_missing_entity(ctx: CommandContext[UnitOfWork], event: EntityMissing) -> Text | None:
     """Return a note that the entity was lost, if the group was recently restored from a backup."""
     if ctx.group_or_none is None:
         return None
-    entry = audit.find_latest_of_kind(ctx.tx, ctx.group.id, "", audit.RESTORED_KIND)
+    entry = audit.find_latest_of_kind(ctx.tx, ctx.group.id, "", audit.BACKUP_RESTORED_AUDIT_KIND)
     if entry is None or ctx.now - entry.created_at > LOSS_NOTICE_PERIOD:
         return None
     return Text("This was lost on {day}.", day=ShortDay(entry.created_at))

@@ -14,7 +14,7 @@ from commands.general.audit.commands import ShowAuditLog, VerifyAuditLog
 from commands.general.audit.handlers.verification import check_integrity
 from commands.general.audit.models import AuditLogDamage
 from storage import audit
-from storage.db.normalize import confusable_skeleton
+from storage.db.normalize import make_confusable_skeleton
 from storage.session import UnitOfWork
 
 PAGE_SIZE = 10
@@ -63,13 +63,13 @@ def _describe_entry(
     """
     if entry.kind in ctx.registry.anonymous_audit_kinds:
         actor: LazyText = Text("somebody")
-    elif entry.actor is None:
-        is_by_other_group = audit.BY_OTHER_GROUP in json.loads(entry.body).get("facts", ())
+    elif entry.actor_number is None:
+        is_by_other_group = audit.BY_OTHER_GROUP_FACT in json.loads(entry.body).get("facts", ())
         actor = Text("Another group") if is_by_other_group else Text("Convenor")
     else:
-        name = names.get(entry.actor, "")
-        actor = views.format_participant(entry.actor, name)
-        if confusable_skeleton(name) == "convenor":
+        name = names.get(entry.actor_number, "")
+        actor = views.format_participant(entry.actor_number, name)
+        if make_confusable_skeleton(name) == "convenor":
             actor = with_badge(actor, Text("a person"))
     return actor, ctx.registry.audit_texts.get(entry.kind, Text("{kind}", kind=Code(entry.kind)))
 
@@ -79,33 +79,35 @@ def verify_audit_log(ctx: CommandContext[UnitOfWork], command: VerifyAuditLog) -
 
     On a web page, `file` downloads the published log instead.
     """
-    if ctx.is_page and command.file:
+    if ctx.is_web_page_request and command.file:
         return Reply((), attachment=Attachment("record.json", _export_log(ctx)))
     tx, result = ctx.tx, check_integrity(ctx)
     if not command.fingerprint:
         return Reply(
             _render_page(ctx, result)
-            if ctx.is_page
+            if ctx.is_web_page_request
             else views.render_verification(result, export_url=_get_export_url(ctx))
         )
     fingerprint = audit_export.parse_checkpoint(command.fingerprint)
     entry = audit.find_by_hash(tx, ctx.group.id, fingerprint.hash) if fingerprint else None
-    if ctx.is_page:
+    if ctx.is_web_page_request:
         return Reply(
-            _render_page(ctx, result, views.render_hash_search(entry, is_complete=fingerprint is not None))
+            _render_page(
+                ctx, result, views.render_hash_search_result(entry, is_complete=fingerprint is not None)
+            )
         )
     if fingerprint is None:
-        raise invalid_argument("fingerprint", views.INCOMPLETE_HASH)
+        raise invalid_argument("fingerprint", views.INCOMPLETE_HASH_TEXT)
     if entry is None:
         raise not_found(Text("No entry has this fingerprint. If it is right, somebody changed the record."))
-    return Reply(views.render_verification(result, views.render_hash_search(entry)))
+    return Reply(views.render_verification(result, views.render_hash_search_result(entry)))
 
 
 def _get_export_url(ctx: CommandContext[UnitOfWork]) -> str:
     """Return the public URL of the exported log, or "" if the group has no public page."""
-    if ctx.web is None or ctx.group.public_from is None:
+    if ctx.web_links is None or ctx.group.public_from is None:
         return ""
-    return f"{ctx.web.url}/{ctx.group.slug}/record.json"
+    return f"{ctx.web_links.url}/{ctx.group.slug}/record.json"
 
 
 def _render_page(
@@ -143,7 +145,11 @@ def _export_log(ctx: CommandContext[UnitOfWork]) -> str:
 
 def _get_hidden_short_ids(ctx: CommandContext[UnitOfWork]) -> set[str]:
     """Return the short ids of the entities that the viewer may not know about."""
-    return audit.get_private_short_ids(ctx.tx, ctx.group.id, ctx.visible_since) if ctx.is_public else set()
+    return (
+        audit.get_private_short_ids(ctx.tx, ctx.group.id, ctx.visible_since)
+        if ctx.is_public_visitor
+        else set()
+    )
 
 
 def _is_listed(ctx: CommandContext[UnitOfWork], entry: audit.AuditEntry, hidden: set[str]) -> bool:
@@ -159,5 +165,5 @@ def _is_listed(ctx: CommandContext[UnitOfWork], entry: audit.AuditEntry, hidden:
     letter, dash, _ = entry.subject.partition("-")
     commands = (handler.command for handler in ctx.registry.commands.values())
     return entry.subject not in hidden and any(
-        letter + dash in command.list_pages() for command in commands if dash
+        letter + dash in command.list_page_paths() for command in commands if dash
     )

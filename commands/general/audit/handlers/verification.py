@@ -12,7 +12,7 @@ from commands.general.audit.models import AuditLogDamage
 from storage import audit
 from storage.session import UnitOfWork
 
-MAX_UNCACHED_ENTRIES = 2000
+MAX_ENTRIES_ALWAYS_VERIFIED = 2000
 """A log of up to this size is verified in full every time, which takes less than a tenth of a second."""
 FULL_CHECK_INTERVAL = timedelta(hours=1)
 """How often a longer log is verified in full. In between, only new entries are verified."""
@@ -38,22 +38,22 @@ def check_integrity(ctx: CommandContext[UnitOfWork]) -> audit_chain.ValidChain |
     tx, group = ctx.tx, ctx.group
     cached = _find_cached_check(ctx)
     known = cached.chain if cached else None
-    after = known.count if known else 0
+    after = known.entry_count if known else 0
     entries = audit.iter_entries(tx, group.id, after)
     chain = audit_chain.verify_chain(
         ((entry.body, entry.hash if _has_matching_columns(entry) else "") for entry in entries), known
     )
     if isinstance(chain, audit_chain.BrokenChain):
-        return AuditLogDamage(chain.seq)
+        return AuditLogDamage(chain.first_broken_seq)
     count, head = audit.get_head(tx, group.id)
     # A truncated log is still a valid chain, but its head differs from the one that the group stores.
-    if (chain.count, chain.head) != (count, head):
-        return AuditLogDamage(min(chain.count, count) + 1)
+    if (chain.entry_count, chain.head_hash) != (count, head):
+        return AuditLogDamage(min(chain.entry_count, count) + 1)
     for seq, field, salt, value, body in audit.iter_personal_values(tx, group.id, after):
         if json.loads(body).get("personal", {}).get(field) != audit_chain.hash_personal_value(
             salt, field, value
         ):
-            return AuditLogDamage(seq, is_personal_value=True)
+            return AuditLogDamage(seq, is_only_personal_value_changed=True)
     _cached_checks[group.key] = _CachedCheck(cached.full_check_at if cached else ctx.now, chain)
     return chain
 
@@ -63,11 +63,11 @@ def _find_cached_check(ctx: CommandContext[UnitOfWork]) -> _CachedCheck | None:
     cached = _cached_checks.get(ctx.group.key)
     if (
         cached is None
-        or cached.chain.count <= MAX_UNCACHED_ENTRIES
+        or cached.chain.entry_count <= MAX_ENTRIES_ALWAYS_VERIFIED
         or not cached.full_check_at <= ctx.now < cached.full_check_at + FULL_CHECK_INTERVAL
     ):
         return None
-    is_unchanged = audit.find_hash(ctx.tx, ctx.group.id, cached.chain.count) == cached.chain.head
+    is_unchanged = audit.find_hash(ctx.tx, ctx.group.id, cached.chain.entry_count) == cached.chain.head_hash
     return cached if is_unchanged else None
 
 
@@ -80,7 +80,7 @@ def _has_matching_columns(entry: audit.AuditEntry) -> bool:
     columns = {
         "seq": entry.seq,
         "at": audit_chain.format_timestamp(entry.created_at),
-        "by": audit_chain.format_actor(entry.actor),
+        "by": audit_chain.format_actor(entry.actor_number),
         "kind": entry.kind,
         "subject": entry.subject,
     }

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.framework import hooks
-from bot.framework.feature import Feature, Handler, Lookup
+from bot.framework.feature import EntityLookup, Feature, Handler
 from bot.i18n import Text
 from commands.general.groups.glossary import commands, handlers, lookup, permissions
 from storage.session import UnitOfWork
@@ -36,7 +36,7 @@ feature = Feature[UnitOfWork](
         ),
     ),
     entities=(
-        Lookup(
+        EntityLookup(
             commands.GLOSSARY_ENTITY,
             lookup.get_glossary_entry,
             lookup.suggest_glossary_entries,
@@ -45,7 +45,7 @@ feature = Feature[UnitOfWork](
         ),
     ),
     hooks=(hooks.group_page(handlers.render_glossary_link),),
-    audit={
+    audit_descriptions={
         "glossary.added": Text("Word explained"),
         "glossary.changed": Text("Meaning of a word changed"),
         "glossary.removed": Text("Word removed from the glossary"),

@@ -16,7 +16,7 @@ from bot.framework.feature import passes_guard
 from bot.framework.permissions import can_use_command
 from bot.framework.quotas import DailyQuota, require_quota
 from bot.framework.signature import get_signature
-from bot.framework.undo import make_undo_buttons, render_ended, undo_conflict_error
+from bot.framework.undo import make_undo_buttons, render_undoable_change, undo_conflict_error
 from bot.i18n import Code, Text, verbatim_text
 from bot.models.interactions import Form, Reply
 from bot.rendering.phrases import format_overflow_count
@@ -37,11 +37,11 @@ MAX_ENTRIES: Final = 500
 MAX_TERM_LENGTH: Final = 60
 """The longest term, in characters, that fits the argument of `/help`."""
 PAGE_SIZE = 10
-EDIT_QUOTA: Final = DailyQuota(
-    member=30,
-    new_member=5,
-    facilitator=200,
-    format_error=lambda n: Text("You have explained {n} words today. Go on tomorrow.", n=n),
+DAILY_EDIT_QUOTA: Final = DailyQuota(
+    member_limit=30,
+    new_member_limit=5,
+    facilitator_limit=200,
+    format_limit_reached=lambda n: Text("You have explained {n} words today. Go on tomorrow.", n=n),
     audit_kinds=("glossary.added", "glossary.changed"),
 )
 
@@ -100,7 +100,7 @@ def _save_entry(
     meaning: str,
     before: GlossaryEntry | None,
 ) -> Reply:
-    require_quota(ctx, EDIT_QUOTA)
+    require_quota(ctx, DAILY_EDIT_QUOTA)
     glossary.save_entry(ctx.tx, ctx.group.id, key, word, meaning, ctx.membership.number, ctx.now)
     _log_change(ctx, "glossary.changed" if before else "glossary.added", word, meaning)
     saved = StatusLine(Text("Saved:"), Text("{word}: {meaning}", word=word, meaning=meaning))
@@ -122,11 +122,11 @@ def remove_glossary_entry(ctx: CommandContext[UnitOfWork], command: RemoveGlossa
     undo_buttons = make_undo_buttons(
         ctx, RemoveGlossaryEntry, word=entry.term, meaning=None, previous_state=_make_undo_state(entry)
     )
-    return Reply(render_ended(Text("Removed:"), verbatim_text(entry.term), buttons=undo_buttons))
+    return Reply(render_undoable_change(Text("Removed:"), verbatim_text(entry.term), buttons=undo_buttons))
 
 
 def _make_undo_state(entry: GlossaryEntry) -> tuple[str, str, str, int, datetime]:
-    return entry.key, entry.term, entry.definition, entry.author, entry.updated_at
+    return entry.key, entry.term, entry.definition, entry.author_number, entry.updated_at
 
 
 def undo_glossary_change(ctx: CommandContext[UnitOfWork], undo_state: Mapping[str, Any]) -> Reply:

@@ -14,6 +14,6 @@ def require_can_edit_entry(ctx: CommandContext[UnitOfWork], entry: GlossaryEntry
     """Check that the caller wrote the glossary entry or is at least a facilitator."""
     membership = ctx.membership_or_none
     if membership is None or (
-        membership.number != entry.author and membership.effective_role.rank < Role.FACILITATOR.rank
+        membership.number != entry.author_number and membership.effective_role.rank < Role.FACILITATOR.rank
     ):
         raise permission_denied(Text("Only {name} or a facilitator can change this.", name=entry.author_name))

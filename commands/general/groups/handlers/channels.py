@@ -9,7 +9,7 @@ from typing import Any
 from bot.addresses import ChannelRef
 from bot.blocks import Paragraph
 from bot.errors import CommandError, FormRequired, not_found, permission_denied
-from bot.framework.buttons import make_inverse_buttons
+from bot.framework.buttons import make_inverse_command_buttons
 from bot.framework.context import CommandContext
 from bot.framework.delivery_status import can_be_posted_again, explain_delivery_failure
 from bot.framework.events import ChannelAdded
@@ -20,7 +20,7 @@ from commands.general.groups import views
 from commands.general.groups.commands import ChannelChange, ManageChannels, ResendFailedMessages
 from commands.general.groups.handlers import mailing_lists
 from commands.general.groups.lookup import list_group_channels
-from commands.general.groups.notifications import CHANNEL_FREED_MESSAGE
+from commands.general.groups.notifications import CHANNEL_RELEASED_MESSAGE
 from commands.general.groups.permissions import require_usable_channel
 from storage import audit
 from storage.digests import pinned_card
@@ -52,7 +52,7 @@ def manage_channels(ctx: CommandContext[UnitOfWork], command: ManageChannels) ->
         return _add_channel(ctx)
     can_add_channel, can_add_mailing_list = (
         not (is_own_channel or on_web or ctx.request.channel.is_private),
-        bool(ctx.web and ctx.web.can_send_email),
+        bool(ctx.web_links and ctx.web_links.can_send_email),
     )
     return views.render_channel_list(
         ctx.group,
@@ -100,7 +100,7 @@ def _remove_channel(ctx: CommandContext[UnitOfWork], ref: ChannelRef) -> Reply:
     if ctx.is_coordinator:
         offices.require_no_pending_vote(ctx)  # This may be the only channel where voters see that poll.
     for member in memberships.list_current(tx, group.id) if ctx.is_coordinator else ():
-        is_protected = offices.is_protected(ctx, member) and not member.started_by_email
+        is_protected = offices.is_removable_only_by_vote(ctx, member) and not member.started_by_email
         if is_protected and sync_state.has_left_group(
             tx, member.person_id, group.id, ignored_address=str(ref)
         ):
@@ -109,7 +109,7 @@ def _remove_channel(ctx: CommandContext[UnitOfWork], ref: ChannelRef) -> Reply:
     if ctx.is_coordinator:
         _log_channel_change(ctx, "removed", str(ref))
         undo_buttons = (
-            make_inverse_buttons(ManageChannels.path, *group.button_payload, ("change", "add"))
+            make_inverse_command_buttons(ManageChannels.path, *group.button_values, ("change", "add"))
             if ref == ctx.request.channel.without_thread
             else ()
         )
@@ -125,7 +125,7 @@ def _remove_channel(ctx: CommandContext[UnitOfWork], ref: ChannelRef) -> Reply:
         facts={"home": str(ref)},
         personal={"name": (ctx.generate_key(), ctx.request.platform_info.name)},
     )
-    outbox.enqueue_message(tx, CHANNEL_FREED_MESSAGE, f"{group.id}/{entry_number}", str(ref), ctx.now)
+    outbox.enqueue_message(tx, CHANNEL_RELEASED_MESSAGE, f"{group.id}/{entry_number}", str(ref), ctx.now)
     return Reply.from_text(
         Text("{group} no longer meets in {channel}.", group=group.name, channel=channel.label)
     )

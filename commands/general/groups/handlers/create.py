@@ -14,11 +14,11 @@ from bot.framework.events import GroupCreated
 from bot.framework.member_events import RoleMappingAdded
 from bot.i18n import Code, Text
 from bot.i18n.catalog import negotiate_language, translate_text
-from bot.models.charters import OVERRIDE_SOURCE, Charter
+from bot.models.charters import OVERRIDE_CITATION, Charter
 from bot.models.interactions import FieldType, Form, FormField, Reply, RequestSource, Suggestion, UserGroup
 from bot.models.members import (
-    DEFAULT_STAKEHOLDERS,
-    OFFERED_STAKEHOLDERS,
+    DEFAULT_STAKEHOLDER_NAMES,
+    SELECTABLE_STAKEHOLDER_NAMES,
     Group,
     GroupStatus,
     JoinMethod,
@@ -31,11 +31,11 @@ from bot.parse import quorum
 from bot.parse.member_lists import list_invited_stakeholders
 from commands.general.groups import views
 from commands.general.groups.commands import (
-    CITY_HINT,
-    MAX_STAKEHOLDER_LENGTH,
-    MAX_STAKEHOLDERS,
+    MAX_STAKEHOLDER_GROUPS,
+    MAX_STAKEHOLDER_NAME_LENGTH,
+    TIMEZONE_CITY_HINT,
+    CharterPresetChoice,
     CreateGroup,
-    RulesPreset,
     UpdateGroupSettings,
 )
 from commands.general.groups.handlers import create_on_web
@@ -55,7 +55,7 @@ from storage.members import memberships, offices, people
 from storage.polls import voter_rolls
 from storage.session import UnitOfWork
 
-MAX_GROUPS_PER_DAY = 3
+MAX_GROUPS_CREATED_PER_DAY = 3
 """Groups that one person can create in 24 hours."""
 _ROLES_HINT = Text("Roles that only moderators give. Leave empty, and everybody can join.")
 
@@ -74,17 +74,17 @@ def create_group(ctx: CommandContext[UnitOfWork], command: CreateGroup) -> Reply
     tx, origin = ctx.tx, ctx.request.channel
     closed_group = _check_channel_available(ctx)
     errors = validate_group_name(ctx, command.name)
-    if command.turnout == quorum.CUSTOM_QUORUM and not errors:
+    if command.turnout == quorum.CUSTOM_QUORUM_PLACEHOLDER and not errors:
         raise FormRequired(CreateGroup.path, {**ctx.request.arguments, "turnout": "another"})
     # The locale's time zone may come from another group, so it is not used.
-    timezone = command.zone or get_own_timezone(ctx.person_id, ctx.request.platform_info) or "UTC"
+    timezone = command.zone or get_own_timezone(ctx.person, ctx.request.platform_info) or "UTC"
     language = command.language or negotiate_language(ctx.locale.language)
     roles = _resolve_roles(ctx, command, errors)
     stakeholders = _resolve_stakeholders(ctx, command, language, errors)
     require_no_field_errors(errors)
     _require_creation_quota(ctx)
 
-    person_id = tx.get_or_create_person(ctx.account, ctx.person_id.name, ctx.now)
+    person_id = tx.get_or_create_person(ctx.account, ctx.person.name, ctx.now)
     key, join_policy = ctx.generate_key(), JoinPolicy.ROLES if roles else JoinPolicy.OPEN
     group_id = groups.create_group(tx, key, command.name, timezone, language, ctx.now)
     channel = str(origin.without_thread)
@@ -94,18 +94,20 @@ def create_group(ctx: CommandContext[UnitOfWork], command: CreateGroup) -> Reply
         raise CommandError(Text("Somebody started a group in this channel just now."))
     for position, name in enumerate(stakeholders):
         groups.add_stakeholder(tx, group_id, name, position)
-    charter: Charter = ctx.registry.entities["preset"].get(ctx, command.rules or RulesPreset.MAJORITY, False)
+    charter: Charter = ctx.registry.entities["preset"].get(
+        ctx, command.rules or CharterPresetChoice.MAJORITY, False
+    )
     overrides = ""
     if command.turnout not in (None, quorum.DEFAULT_QUORUM):
         charter, overrides = (
-            charter.with_setting("", "turnout", command.turnout, OVERRIDE_SOURCE),
+            charter.with_setting("", "turnout", command.turnout, OVERRIDE_CITATION),
             f"turnout={command.turnout}",
         )
     charter_json = json.dumps(charter.to_json(), ensure_ascii=False, sort_keys=True)
     charters.add_first_charter(
         tx, ctx.generate_key(), group_id, charter.preset, overrides, charter_json, ctx.now
     )
-    founder_name = ctx.request.platform_info.name or ctx.person_id.name
+    founder_name = ctx.request.platform_info.name or ctx.person.name
     join_method = JoinMethod.FOUNDER
     offices.appoint_founder(
         tx,
@@ -158,26 +160,28 @@ def create_group(ctx: CommandContext[UnitOfWork], command: CreateGroup) -> Reply
         slug=address,
     )
     if command.public or command.about_:
-        membership = tx.load_context(ctx.account, origin, group_id).membership
+        membership = tx.load_caller_info(ctx.account, origin, group_id).membership
         initial_settings = UpdateGroupSettings(public=command.public or None, about_=command.about_)
         update_group_settings(
             replace(ctx, group_or_none=group, membership_or_none=membership), initial_settings
         )
-    membership = tx.load_context(ctx.account, origin, group_id).membership
+    membership = tx.load_caller_info(ctx.account, origin, group_id).membership
     for role in roles:
         event = RoleMappingAdded(role, role.name.removeprefix("@"))
         replace(ctx, group_or_none=group, membership_or_none=membership).emit(event)
     voter_count = voter_rolls.count_eligible_voters(tx, group_id).total() if roles else None
     reply = views.render_group_created(group, ctx.request.platform_info, voter_count)
-    group_context = tx.load_context(ctx.account, origin, group_id)
-    group_ctx = replace(ctx, person_id=group_context.person or ctx.person_id).for_group(group_context)
-    return replace(create_on_web.run_first_steps(group_ctx, command) or reply, locale=group_ctx.locale)
+    group_context = tx.load_caller_info(ctx.account, origin, group_id)
+    group_ctx = replace(ctx, person=group_context.person or ctx.person).for_group(group_context)
+    return replace(
+        create_on_web.open_first_poll_and_invite(group_ctx, command) or reply, locale=group_ctx.locale
+    )
 
 
 def _make_target_context(ctx: CommandContext[UnitOfWork], command: CreateGroup) -> CommandContext[UnitOfWork]:
     """Return a context whose channel is the one in which the group will be created."""
     if create_on_web.is_on_web(ctx):
-        return create_on_web.make_page_context(ctx, command.name)
+        return create_on_web.make_new_group_page_context(ctx, command.name)
     return _use_picked_channel(ctx, command.channel)
 
 
@@ -197,9 +201,9 @@ def _can_pick_channel(ctx: CommandContext[UnitOfWork]) -> bool:
 
 def _require_creation_quota(ctx: CommandContext[UnitOfWork]) -> None:
     created_count = (
-        0 if ctx.person_id.id is None else groups.count_created_since(ctx.tx, ctx.person_id.id, ctx.now - DAY)
+        0 if ctx.person.id is None else groups.count_created_since(ctx.tx, ctx.person.id, ctx.now - DAY)
     )
-    if created_count >= MAX_GROUPS_PER_DAY and ctx.registry.has_quotas:
+    if created_count >= MAX_GROUPS_CREATED_PER_DAY and ctx.registry.enforces_quotas:
         raise CommandError(
             Text("You started {n} groups today. You can start more tomorrow.", n=created_count)
         )
@@ -211,7 +215,7 @@ def _check_channel_available(ctx: CommandContext[UnitOfWork]) -> Group | None:
     if origin.is_private:
         raise CommandError(Text("A group meets in a channel. Type {line} there.", line=Code("/manage")))
     owner = groups.find_by_channel(ctx.tx, str(origin.without_thread))
-    if owner is None and (shared_group_id := people.find_shared_channel_group(ctx.tx, origin)) is not None:
+    if owner is None and (shared_group_id := people.find_shared_channel_group_id(ctx.tx, origin)) is not None:
         raise CommandError(
             Text("{group} meets in this channel.", group=people.get_group(ctx.tx, shared_group_id).name)
         )
@@ -261,17 +265,17 @@ def _resolve_stakeholders(
         FormRequired: The second form has to ask for them.
     """
     wanted = tuple(name.removeprefix("@") for name in _split_stakeholder_names(command))
-    wanted = wanted or tuple(list_invited_stakeholders(command.people)[:MAX_STAKEHOLDERS])
-    if not wanted and command.rules in (RulesPreset.MAJORITY, RulesPreset.CONSENT):
+    wanted = wanted or tuple(list_invited_stakeholders(command.people)[:MAX_STAKEHOLDER_GROUPS])
+    if not wanted and command.rules in (CharterPresetChoice.MAJORITY, CharterPresetChoice.CONSENT):
         return []
     can_open_form = ctx.request.source is RequestSource.FORM and not create_on_web.is_on_web(ctx)
-    if not wanted and command.rules is RulesPreset.BALANCED and can_open_form and not errors:
+    if not wanted and command.rules is CharterPresetChoice.BALANCED and can_open_form and not errors:
         raise FormRequired(CreateGroup.path, ctx.request.arguments)
     changes = plan_stakeholder_changes(
         (),
-        wanted or [translate_text(default.source, language) for default in DEFAULT_STAKEHOLDERS],
+        wanted or [translate_text(default.source, language) for default in DEFAULT_STAKEHOLDER_NAMES],
         normalize_name,
-        MAX_STAKEHOLDER_LENGTH,
+        MAX_STAKEHOLDER_NAME_LENGTH,
     )
     errors += [FieldError("stakeholders", message) for message in changes.errors]
     return [stakeholder.name for stakeholder in changes.stakeholders]
@@ -300,16 +304,20 @@ def customize_create_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[st
     quorum_fields = (quorum.make_number_field(raw_quorum),) if quorum.needs_number_field(raw_quorum) else ()
     if (
         is_first_step_valid
-        and arguments.get("rules") is RulesPreset.BALANCED
+        and arguments.get("rules") is CharterPresetChoice.BALANCED
         and not arguments.get("stakeholders")
     ):
         return replace(
             form, title=Text("Stakeholder groups"), fields=(*_make_stakeholder_fields(ctx), *quorum_fields)
         )
     # If the quorum is valid, the error is in a field of the first form.
-    if is_first_step_valid and quorum_fields and arguments.get("turnout") in (None, quorum.CUSTOM_QUORUM):
+    if (
+        is_first_step_valid
+        and quorum_fields
+        and arguments.get("turnout") in (None, quorum.CUSTOM_QUORUM_PLACEHOLDER)
+    ):
         return replace(form, fields=quorum_fields)
-    timezone = get_own_timezone(ctx.person_id, ctx.request.platform_info)
+    timezone = get_own_timezone(ctx.person, ctx.request.platform_info)
     fields = tuple(
         _prefill_field(ctx, field) for field in form.fields if field.name != "zone" or not timezone
     )
@@ -339,9 +347,9 @@ def _prefill_field(ctx: CommandContext[UnitOfWork], field: FormField) -> FormFie
                 or _suggest_group_name(ctx.request.channel, ctx.request.platform_info.channel_name),
             )
         case "rules":
-            return replace(field, value=field.value or RulesPreset.MAJORITY.value, required=True)
+            return replace(field, value=field.value or CharterPresetChoice.MAJORITY.value, required=True)
         case _:
-            return replace(field, required=True, hint=CITY_HINT)
+            return replace(field, required=True, hint=TIMEZONE_CITY_HINT)
 
 
 def _suggest_group_name(origin: ChannelRef, channel_name: str) -> str:
@@ -353,7 +361,8 @@ def _suggest_group_name(origin: ChannelRef, channel_name: str) -> str:
 def _make_stakeholder_fields(ctx: CommandContext[UnitOfWork]) -> tuple[FormField, ...]:
     language = negotiate_language(ctx.locale.language)
     choices = tuple(
-        Suggestion(translate_text(name.source, language).lower(), name) for name in OFFERED_STAKEHOLDERS
+        Suggestion(translate_text(name.source, language).lower(), name)
+        for name in SELECTABLE_STAKEHOLDER_NAMES
     )
     return (
         FormField(

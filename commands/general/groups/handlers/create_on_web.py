@@ -19,19 +19,19 @@ from bot.models.members import get_own_timezone
 from bot.models.notifications import get_evening_in_a_week
 from bot.parse import quorum
 from commands.general.groups.commands import (
-    CITY_HINT,
     DESCRIPTION_LABEL,
     MAX_DESCRIPTION_LENGTH,
-    MAX_INVITEES_LENGTH,
-    MAX_QUESTION_LENGTH,
+    MAX_FIRST_QUESTION_LENGTH,
+    MAX_INVITEE_LIST_LENGTH,
+    TIMEZONE_CITY_HINT,
+    CharterPresetChoice,
     CreateGroup,
-    RulesPreset,
 )
-from commands.general.groups.rules import is_valid_page_address, make_page_address
+from commands.general.groups.rules import is_valid_page_slug, make_page_slug
 from storage.groups import groups
 from storage.session import UnitOfWork
 
-MAX_SOLO_GROUPS = 3
+MAX_GROUPS_WITHOUT_OTHER_MEMBERS = 3
 """Groups that a person can have created without anybody else having joined them."""
 
 
@@ -40,7 +40,7 @@ def is_on_web(ctx: CommandContext[UnitOfWork]) -> bool:
     return ctx.tx.capabilities.get(ctx.request.channel).has_pages
 
 
-def make_page_context(ctx: CommandContext[UnitOfWork], name: str) -> CommandContext[UnitOfWork]:
+def make_new_group_page_context(ctx: CommandContext[UnitOfWork], name: str) -> CommandContext[UnitOfWork]:
     """Return a context whose channel is an unused page for a group with this name.
 
     The caller's email address is stored if it was not yet.
@@ -51,26 +51,24 @@ def make_page_context(ctx: CommandContext[UnitOfWork], name: str) -> CommandCont
     _require_can_create(ctx)
     address = next(
         candidate
-        for candidate in _generate_addresses(name)
+        for candidate in _generate_slugs(name)
         if groups.find_by_channel(ctx.tx, str(_make_page_channel(candidate))) is None
     )
     # Invitations show the sender's address.
     if (
-        ctx.web is not None
+        ctx.web_links is not None
         and ctx.request.platform_info.email
-        and not ctx.web.read_email_address(ctx.tx, ctx.account)
+        and not ctx.web_links.read_email_address(ctx.tx, ctx.account)
     ):
-        ctx.web.save_email_address(ctx.tx, ctx.account, ctx.request.platform_info.email)
+        ctx.web_links.save_email_address(ctx.tx, ctx.account, ctx.request.platform_info.email)
     return replace(ctx, request=replace(ctx.request, channel=_make_page_channel(address)))
 
 
 def _require_can_create(ctx: CommandContext[UnitOfWork]) -> None:
     if not ctx.request.platform_info.can_create_group:
         raise permission_denied(Text("Groups here are started by people who belong to one."))
-    solo_count = (
-        0 if ctx.person_id.id is None else groups.count_created_without_members(ctx.tx, ctx.person_id.id)
-    )
-    if solo_count >= MAX_SOLO_GROUPS:
+    solo_count = 0 if ctx.person.id is None else groups.count_created_without_members(ctx.tx, ctx.person.id)
+    if solo_count >= MAX_GROUPS_WITHOUT_OTHER_MEMBERS:
         raise CommandError(
             Text("Nobody has joined {n} of your groups yet. Invite people there first.", n=solo_count)
         )
@@ -80,19 +78,19 @@ def _make_page_channel(address: str) -> ChannelRef:
     return ChannelRef.for_page(address)
 
 
-def _generate_addresses(name: str) -> Iterator[str]:
+def _generate_slugs(name: str) -> Iterator[str]:
     """Yield the URL slug derived from a name, followed by numbered variants of it."""
-    slug = make_page_address(name)[:34].strip("-") or "group"
-    yield from filter(is_valid_page_address, chain([slug], (f"{slug}-{number}" for number in count(2))))
+    slug = make_page_slug(name)[:34].strip("-") or "group"
+    yield from filter(is_valid_page_slug, chain([slug], (f"{slug}-{number}" for number in count(2))))
 
 
-def run_first_steps(ctx: CommandContext[UnitOfWork], command: CreateGroup) -> Reply | None:
+def open_first_poll_and_invite(ctx: CommandContext[UnitOfWork], command: CreateGroup) -> Reply | None:
     """Open the first poll and invite the people that were entered when the group was created.
 
     Returns:
         The reply to show, or None for a group in a chat for which neither was entered.
     """
-    name, group_payload = make_page_link(ctx.group.name, ctx.group.slug), ctx.group.button_payload
+    name, group_payload = make_page_link(ctx.group.name, ctx.group.slug), ctx.group.button_values
     ready = Paragraph(Text("{ready}", ready=Bold(Text("{group} is ready.", group=name))))
     reply = None
     if command.ask:
@@ -130,7 +128,7 @@ def _invoke_command(ctx: CommandContext[UnitOfWork], field: str, path: str, **va
     """Run another command as a button click, and attach any error to `field` of the creation form."""
     try:
         return ctx.invoke_button(
-            Button(Text("Next", context="page"), path, (*ctx.group.button_payload, *values.items()))
+            Button(Text("Next", context="page"), path, (*ctx.group.button_values, *values.items()))
         )
     except CommandError as error:
         raise CommandError(error.text, error.code, (FieldError(field, error.text),)) from error
@@ -143,12 +141,12 @@ def customize_web_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, 
     """
     _require_can_create(ctx)
     fields, raw_values = {field.name: field for field in form.fields}, ctx.request.arguments
-    city = replace(fields["zone"], required=True, hint=CITY_HINT, value=raw_values.get("zone", ""))
+    city = replace(fields["zone"], required=True, hint=TIMEZONE_CITY_HINT, value=raw_values.get("zone", ""))
     if arguments.get("send"):
         submit = Text("Start and invite") if arguments.get("people") else Text("Start group")
         title = Text("Start {group}", group=arguments.get("name", ""))
         has_timezone = arguments.get("zone") or (
-            not city.value and get_own_timezone(ctx.person_id, ctx.request.platform_info)
+            not city.value and get_own_timezone(ctx.person, ctx.request.platform_info)
         )
         return replace(
             form, title=title, subtitle=title, submit_label=submit, fields=() if has_timezone else (city,)
@@ -158,13 +156,13 @@ def customize_web_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, 
         "ask",
         Text("First question"),
         hint=Text("It stands in the invitation."),
-        max_length=MAX_QUESTION_LENGTH,
+        max_length=MAX_FIRST_QUESTION_LENGTH,
     )
     people_field = FormField(
         "people",
         Text("Who else?"),
         FieldType.LONG_TEXT,
-        max_length=MAX_INVITEES_LENGTH,
+        max_length=MAX_INVITEE_LIST_LENGTH,
         hint=Text("One per line: name, e-mail address, stakeholder group. Or paste a table."),
     )
     stakeholder_names = " | ".join(arguments.get("stakeholders", ()))
@@ -184,7 +182,7 @@ def customize_web_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, 
         ),
         question_field,
         people_field,
-        replace(rules, value=rules.value or RulesPreset.MAJORITY.value),
+        replace(rules, value=rules.value or CharterPresetChoice.MAJORITY.value),
         quorum.make_number_field(raw_quorum)
         if quorum.needs_number_field(raw_quorum)
         else quorum.make_menu_field(arguments.get("turnout")),

@@ -16,7 +16,7 @@ from bot.models.interactions import Reply
 from bot.models.members import GroupStatus
 from bot.ports import EmailQuota
 from commands.general.groups.commands import AllowMailingList
-from commands.general.groups.notifications import LIST_CONSENT_MESSAGE
+from commands.general.groups.notifications import MAILING_LIST_CONSENT_MESSAGE
 from storage import audit
 from storage.engine import outbox
 from storage.groups import groups, mailing_lists
@@ -24,8 +24,8 @@ from storage.integrations import recipients
 from storage.integrations.recipients import RecipientKind
 from storage.session import UnitOfWork
 
-CODE_LIFETIME = timedelta(days=7)
-REQUEST_COOLDOWN = timedelta(days=90)
+CONSENT_CODE_LIFETIME = timedelta(days=7)
+CONSENT_REQUEST_COOLDOWN = timedelta(days=90)
 """How long no group can ask a list again after a request that was not confirmed."""
 
 
@@ -37,25 +37,25 @@ def request_list_consent(ctx: CommandContext[UnitOfWork], channel: ChannelRef) -
             of new addresses is used up.
     """
     tx, address = ctx.tx, channel.channel
-    if ctx.web is None or not ctx.web.can_send_email:
+    if ctx.web_links is None or not ctx.web_links.can_send_email:
         raise CommandError(Text("This server cannot send e-mail yet. Ask the person who runs it."))
     owner = groups.find_by_channel(tx, str(channel))
     if owner is not None and owner.status is not GroupStatus.CLOSED:
         raise CommandError(Text("{group} posts on this mailing list already.", group=owner.name))
     request = mailing_lists.find_by_address(tx, address)
-    if request is not None and ctx.now < request.requested_at + REQUEST_COOLDOWN:
+    if request is not None and ctx.now < request.requested_at + CONSENT_REQUEST_COOLDOWN:
         raise CommandError(
             Text(
                 "This list was asked already. You can ask again on {day}.",
-                day=LongDate(request.requested_at + REQUEST_COOLDOWN),
+                day=LongDate(request.requested_at + CONSENT_REQUEST_COOLDOWN),
             )
         )
-    if ctx.web.has_open_signup and not tx.spend_email_quota(
-        EmailQuota.NEW_GROUPS, ctx.now, 1, ctx.person_id.id
+    if ctx.web_links.has_open_signup and not tx.spend_email_quota(
+        EmailQuota.NEW_GROUP_INVITATIONS, ctx.now, 1, ctx.person.id
     ):
         raise CommandError(Text("This server writes to no more new addresses today. Try again tomorrow."))
     mailing_lists.save_request(tx, address, ctx.generate_key(), ctx.group.id, ctx.membership.number, ctx.now)
-    outbox.enqueue_message(tx, LIST_CONSENT_MESSAGE, address, str(channel), ctx.now)
+    outbox.enqueue_message(tx, MAILING_LIST_CONSENT_MESSAGE, address, str(channel), ctx.now)
     text = Text(
         "I have asked {address}. Nothing else goes there until a coordinator opens the link in my e-mail.",
         address=address,
@@ -72,12 +72,12 @@ def allow_mailing_list(ctx: CommandContext[UnitOfWork], command: AllowMailingLis
     """
     tx = ctx.tx
     request = mailing_lists.find_by_code(tx, command.code.strip())
-    if request is None or ctx.now > request.requested_at + CODE_LIFETIME:
+    if request is None or ctx.now > request.requested_at + CONSENT_CODE_LIFETIME:
         raise not_found(Text("This code is wrong, or older than 7 days."))
-    ctx = ctx.for_group(tx.load_context(ctx.account, ctx.request.channel, request.group_id))
+    ctx = ctx.for_group(tx.load_caller_info(ctx.account, ctx.request.channel, request.group_id))
     if not ctx.is_coordinator:
         raise permission_denied(Text("Only a coordinator of {group} can agree.", group=ctx.group.name))
-    channel = str(ChannelRef.for_email(request.address))
+    channel = str(ChannelRef.for_email_recipient(request.address))
     if not groups.add_channel(tx, ctx.group.id, channel, ctx.now, request.address):
         raise CommandError(Text("Another group posts on this mailing list."))
     recipients.set_owner(tx, RecipientKind.MAILING_LIST, channel, ctx.membership.number)

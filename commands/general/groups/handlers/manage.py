@@ -50,7 +50,9 @@ def show_manage_menu(ctx: CommandContext[UnitOfWork], command: ManageGroup) -> R
 def _offer_group_creation(ctx: CommandContext[UnitOfWork]) -> Reply:
     """Open the form for a new group. A coordinator can instead add the channel to one of their groups."""
     add_buttons = [
-        make_button(Text("Add it to {group}", group=group.name), "group home", group.id, change="add")
+        make_button(
+            Text("Add it to {group}", group=group.group_name), "group home", group.group_id, change="add"
+        )
         for group in _list_coordinated_groups(ctx)
     ]
     if not add_buttons:
@@ -64,7 +66,7 @@ def _offer_group_creation(ctx: CommandContext[UnitOfWork]) -> Reply:
 def _ask_which_group(ctx: CommandContext[UnitOfWork]) -> Reply:
     """Ask in a direct message which of the caller's groups they want to manage."""
     buttons = [
-        make_button(verbatim_text(group.name), ManageGroup.path, group.id)
+        make_button(verbatim_text(group.group_name), ManageGroup.path, group.group_id)
         for group in _list_coordinated_groups(ctx)
     ]
     if not buttons:
@@ -73,7 +75,7 @@ def _ask_which_group(ctx: CommandContext[UnitOfWork]) -> Reply:
 
 
 def _list_coordinated_groups(ctx: CommandContext[UnitOfWork]) -> list[JoinedGroup]:
-    own_groups = groups.list_for_person(ctx.tx, ctx.person_id.id) if ctx.person_id.id is not None else []
+    own_groups = groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else []
     return [group for group in own_groups if group.is_coordinator]
 
 

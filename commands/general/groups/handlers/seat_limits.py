@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from bot.errors import CommandError, FieldError
 from bot.framework.context import CommandContext
 from bot.i18n import Code, LazyText, StakeholderName, Text, join_and
-from bot.i18n.input_words import matches_text
+from bot.i18n.input_words import matches_any_translation
 from storage.groups import groups, seat_limits
 from storage.session import UnitOfWork
 
@@ -22,7 +22,9 @@ def parse_seat_limits(ctx: CommandContext[UnitOfWork], raw: str, errors: list[Fi
         The limits ("25", "10%") by stakeholder group id. The text "none" gives no limits.
     """
     limits: dict[int, str] = {}
-    for item in () if matches_text(raw, "none") else filter(str.strip, re.split(r"[,;|，、،；؛]", raw)):
+    for item in (
+        () if matches_any_translation(raw, "none") else filter(str.strip, re.split(r"[,;|，、،；؛]", raw))
+    ):
         match = _LIMIT_PATTERN.fullmatch(item)
         if match is None or int(match[2]) < 1 or (match[3] and int(match[2]) > 100):
             example = Code(Text('places:"government 25, youth 10%"'))
@@ -49,12 +51,16 @@ def save_seat_limits(ctx: CommandContext[UnitOfWork], limits: Mapping[int, str])
 def format_seat_limits(ctx: CommandContext[UnitOfWork]) -> LazyText | None:
     """Format the group's seat limits for display, or return None if it has none."""
     limits = seat_limits.list_seat_limits(ctx.tx, ctx.group.id)
-    parts = (Text("{answer} {n}", answer=StakeholderName(limit.name), n=limit.value) for limit in limits)
+    parts = (
+        Text("{answer} {n}", answer=StakeholderName(limit.stakeholder_name), n=limit.value)
+        for limit in limits
+    )
     return Text("{names}", names=join_and(*parts)) if limits else None
 
 
-def format_limits_argument(ctx: CommandContext[UnitOfWork]) -> str:
+def format_seat_limits_as_input(ctx: CommandContext[UnitOfWork]) -> str:
     """Format the group's seat limits in the syntax that `parse_seat_limits` accepts."""
     return ", ".join(
-        f"{limit.name} {limit.value}" for limit in seat_limits.list_seat_limits(ctx.tx, ctx.group.id)
+        f"{limit.stakeholder_name} {limit.value}"
+        for limit in seat_limits.list_seat_limits(ctx.tx, ctx.group.id)
     )

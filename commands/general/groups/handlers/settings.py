@@ -11,7 +11,7 @@ from typing import Any, Final
 from bot.addresses import ChannelRef
 from bot.blocks import Button, Paragraph, make_button
 from bot.errors import CommandError, ErrorCode, FieldError, FormRequired, NothingChanged
-from bot.framework.buttons import make_inverse_buttons
+from bot.framework.buttons import make_inverse_command_buttons
 from bot.framework.context import CommandContext
 from bot.framework.events import GroupTimezoneChanged
 from bot.framework.undo import UNDO_PERIOD
@@ -26,19 +26,19 @@ from commands.general.groups import views
 from commands.general.groups.commands import (
     DESCRIPTION_LABEL,
     MAX_DESCRIPTION_LENGTH,
-    MAX_STAKEHOLDER_LENGTH,
+    MAX_STAKEHOLDER_NAME_LENGTH,
     UpdateGroupSettings,
 )
 from commands.general.groups.handlers import seat_limits
-from commands.general.groups.notifications import VISIBILITY_MESSAGE
+from commands.general.groups.notifications import VISIBILITY_CHANGED_MESSAGE
 from commands.general.groups.rules import (
     StakeholderPlan,
-    is_valid_page_address,
-    make_page_address,
+    is_valid_page_slug,
+    make_page_slug,
     plan_stakeholder_changes,
 )
 from storage.audit import append_entry
-from storage.db.normalize import confusable_skeleton, normalize_name
+from storage.db.normalize import make_confusable_skeleton, normalize_name
 from storage.digests import pinned_card
 from storage.engine import outbox
 from storage.groups import groups, subgroups
@@ -63,7 +63,7 @@ def validate_group_name(
     normalized, origin = normalize_name(name), ctx.request.channel
     if not normalized:
         return [FieldError("name", Text("A name needs letters or numbers."))]
-    if confusable_skeleton(name) == "convenor":
+    if make_confusable_skeleton(name) == "convenor":
         return [FieldError("name", Text("People would take this group for me. Choose another name."))]
     same_name = groups.list_by_name_in_workspace(
         ctx.tx, str(ChannelRef(origin.platform, origin.workspace, "")), normalized
@@ -116,7 +116,7 @@ def update_group_settings(ctx: CommandContext[UnitOfWork], command: UpdateGroupS
         errors += _validate_language_change(ctx, command.language)
     stakeholder_plan = _plan_stakeholders(ctx, group, command.stakeholders, errors)
     limits = _parse_changed_limits(ctx, command.places, errors)
-    address = _resolve_page_address(ctx, command, errors)
+    address = _resolve_page_slug(ctx, command, errors)
     if command.joining is JoinPolicy.ROLES and not group.role_sync_mode:
         example = Code("/member add @delegates")
         errors.append(
@@ -146,7 +146,7 @@ def update_group_settings(ctx: CommandContext[UnitOfWork], command: UpdateGroupS
         rows.append((Text("Stakeholder groups"), listed))
     if limits is not None:
         seat_limits.save_seat_limits(ctx, limits)
-        _log_setting_change(ctx, "places", seat_limits.format_limits_argument(ctx))
+        _log_setting_change(ctx, "places", seat_limits.format_seat_limits_as_input(ctx))
         rows.append((Text("Places"), seat_limits.format_seat_limits(ctx) or Text("no limit")))
     if changes_visibility:
         rows.append((Text("Public page"), _update_visibility(ctx, address, public=bool(command.public))))
@@ -161,12 +161,12 @@ def _parse_changed_limits(
 ) -> dict[int, str] | None:
     """Return the new seat limits, or None if they are unchanged."""
     is_given = text or ctx.request.arguments.get("places") == ""  # An emptied form field removes all limits.
-    if not is_given or text == seat_limits.format_limits_argument(ctx):
+    if not is_given or text == seat_limits.format_seat_limits_as_input(ctx):
         return None
     limits = seat_limits.parse_seat_limits(ctx, text, errors)
     return (
         None
-        if limits == seat_limits.parse_seat_limits(ctx, seat_limits.format_limits_argument(ctx), [])
+        if limits == seat_limits.parse_seat_limits(ctx, seat_limits.format_seat_limits_as_input(ctx), [])
         else limits
     )
 
@@ -177,7 +177,7 @@ def _validate_language_change(ctx: CommandContext[UnitOfWork], language: str) ->
     A card shows the translation into the group's language, so voters would not be told of that edit.
     """
     for poll in polls.list_translated(ctx.tx, ctx.group.id, ctx.now - UNDO_PERIOD):
-        if poll.translated.keys() & {language, ctx.group.language}:
+        if poll.parsed_translations.keys() & {language, ctx.group.language}:
             text = Text(
                 "Voters would read another text of {poll}. Change the language when that poll is over.",
                 poll=poll.short_id,
@@ -279,7 +279,7 @@ def _make_revert_buttons(group: Group, changes: Mapping[str, tuple[str, str]]) -
     if not changes or any(old == "" for _, old in changes.values()):
         return ()
     previous_values = tuple((name, old) for name, (_, old) in changes.items())
-    return make_inverse_buttons(UpdateGroupSettings.path, *group.button_payload, *previous_values)
+    return make_inverse_command_buttons(UpdateGroupSettings.path, *group.button_values, *previous_values)
 
 
 def _plan_stakeholders(
@@ -289,10 +289,10 @@ def _plan_stakeholders(
     current = groups.list_stakeholders(ctx.tx, group.id)
     is_emptied = ctx.request.arguments.get("stakeholders") == ""  # The form field was cleared.
     if (not wanted and not is_emptied) or list(wanted) == [
-        stakeholder.name for stakeholder in current if not stakeholder.closed
+        stakeholder.name for stakeholder in current if not stakeholder.is_closed
     ]:
         return None
-    changes = plan_stakeholder_changes(current, wanted, normalize_name, MAX_STAKEHOLDER_LENGTH)
+    changes = plan_stakeholder_changes(current, wanted, normalize_name, MAX_STAKEHOLDER_NAME_LENGTH)
     errors += [FieldError("stakeholders", message) for message in changes.errors]
     return changes
 
@@ -300,17 +300,17 @@ def _plan_stakeholders(
 def _apply_stakeholder_plan(ctx: CommandContext[UnitOfWork], changes: StakeholderPlan) -> list[str]:
     """Store the changes to the stakeholder groups, and return their new names in order."""
     tx, group = ctx.tx, ctx.group
-    for stakeholder in changes.removed:
+    for stakeholder in changes.removed_stakeholders:
         groups.update_stakeholder(
             tx, stakeholder.id, stakeholder.name, len(changes.stakeholders), closed=True
         )
     for position, wanted in enumerate(changes.stakeholders):
-        if wanted.existing is None:
+        if wanted.existing_stakeholder is None:
             groups.add_stakeholder(tx, group.id, wanted.name, position)
         else:
-            groups.update_stakeholder(tx, wanted.existing.id, wanted.name, position, closed=False)
-        if wanted.existing is not None and wanted.existing.name != wanted.name:
-            facts = {"from": wanted.existing.name, "to": wanted.name}
+            groups.update_stakeholder(tx, wanted.existing_stakeholder.id, wanted.name, position, closed=False)
+        if wanted.existing_stakeholder is not None and wanted.existing_stakeholder.name != wanted.name:
+            facts = {"from": wanted.existing_stakeholder.name, "to": wanted.name}
             append_entry(
                 tx, group.id, "group.stakeholder_renamed", ctx.now, actor=ctx.membership.number, facts=facts
             )
@@ -322,11 +322,11 @@ def _apply_stakeholder_plan(ctx: CommandContext[UnitOfWork], changes: Stakeholde
 # The public page
 
 
-PUBLICATION_DELAY = timedelta(hours=48)
+PUBLIC_PAGE_DELAY = timedelta(hours=48)
 """The time between making a group public and the publication of its first item."""
 
 
-def _resolve_page_address(
+def _resolve_page_slug(
     ctx: CommandContext[UnitOfWork], command: UpdateGroupSettings, errors: list[FieldError]
 ) -> str:
     """Return the slug for the public page: the requested one, the current one, or one derived from the name.
@@ -341,12 +341,12 @@ def _resolve_page_address(
         return group.slug
     if ctx.request.source is RequestSource.CLICK:
         raise FormRequired(UpdateGroupSettings.path, ctx.request.arguments)
-    wanted = (command.address or group.slug or make_page_address(group.name)).casefold()
+    wanted = (command.address or group.slug or make_page_slug(group.name)).casefold()
     owner = groups.find_by_channel(ctx.tx, _make_page_channel(wanted))
-    is_available = is_valid_page_address(wanted) and (owner is None or owner.id == group.id)
+    is_available = is_valid_page_slug(wanted) and (owner is None or owner.id == group.id)
     if not is_available and not command.address:
         return f"group-{group.id}"  # No address was given, so fall back instead of failing.
-    if not is_valid_page_address(wanted):
+    if not is_valid_page_slug(wanted):
         errors.append(FieldError("address", Text("Use 2 to 40 letters, numbers and hyphens.")))
     elif not is_available:
         errors.append(FieldError("address", Text("Another group has this address. Choose another one.")))
@@ -368,12 +368,12 @@ def _update_visibility(ctx: CommandContext[UnitOfWork], address: str, *, public:
     """
     tx, group, public_from = ctx.tx, ctx.group, ctx.group.public_from
     if public is (public_from is None):
-        public_from = ctx.now + PUBLICATION_DELAY if public else None
+        public_from = ctx.now + PUBLIC_PAGE_DELAY if public else None
         _log_setting_change(ctx, "public", "yes" if public else "no")
         groups.get_group_row(tx, group.id).public_from = public_from
-        groups.update_listing(tx, group.id)
+        groups.update_public_listing(tx, group.id)
         for channel in groups.list_channel_addresses(tx, group.id):
-            outbox.enqueue_message(tx, VISIBILITY_MESSAGE, group.key, channel, ctx.now)
+            outbox.enqueue_message(tx, VISIBILITY_CHANGED_MESSAGE, group.key, channel, ctx.now)
     if public_from is None:
         return Text("none", context="public page")
     if address != group.slug:
@@ -403,13 +403,13 @@ def customize_settings_form(
         )
         raise CommandError(warning, ErrorCode.INCOMPLETE, buttons=(remove_button,))
     if arguments.get("public"):
-        value = ctx.request.arguments.get("address") or group.slug or make_page_address(group.name)
+        value = ctx.request.arguments.get("address") or group.slug or make_page_slug(group.name)
         return replace(
             form,
             title=Text("Public page"),
             submit_label=Text("Make it public"),
             fields=(FormField("address", Text("Address"), required=True, value=value),),
-            subtitle=views.format_public_notice(ctx.now + PUBLICATION_DELAY),
+            subtitle=views.format_public_page_notice(ctx.now + PUBLIC_PAGE_DELAY),
         )
     stakeholders = "\n".join(
         stakeholder.name for stakeholder in groups.list_open_stakeholders(ctx.tx, group.id)
@@ -417,7 +417,7 @@ def customize_settings_form(
     current = {
         "name": group.name,
         "stakeholders": stakeholders,
-        "places": seat_limits.format_limits_argument(ctx),
+        "places": seat_limits.format_seat_limits_as_input(ctx),
     }
     fields = (
         replace(field, value=field.value or current[field.name], required=field.name == "name")

@@ -26,7 +26,7 @@ from storage.members import memberships
 from storage.polls import voter_rolls
 from storage.session import UnitOfWork
 
-MAX_REFRESHED_CARDS = 50
+MAX_CARDS_REFRESHED_ON_CLOSE = 50
 """The number of recent cards per channel that lose their buttons when the group is closed."""
 PAGE_SIZE = 10
 """Public groups per reply or web page."""
@@ -35,7 +35,7 @@ PAGE_SIZE = 10
 def show_group(ctx: CommandContext[UnitOfWork], command: ShowGroup) -> Reply:
     """Show a group's description, how it decides and what is open. In the browser, show its home page."""
     tx, group = ctx.tx, ctx.group
-    if ctx.is_page:
+    if ctx.is_web_page_request:
         return web_pages.show_group_page(ctx)
     description, voter_count = (
         groups.get_group_row(tx, group.id).description,
@@ -58,23 +58,23 @@ def list_groups(ctx: CommandContext[UnitOfWork], command: ListGroups) -> Reply:
     """List the caller's groups and the workspace's public groups. In the browser, list public groups only."""
     tx, origin, offset = ctx.tx, ctx.request.channel, (command.page - 1) * PAGE_SIZE
     next_page = ButtonRow((Button(Text("Next page"), ListGroups.path, (("page", str(command.page + 1)),)),))
-    if ctx.is_page:
+    if ctx.is_web_page_request:
         listed = groups.list_public_groups(tx, ctx.now, PAGE_SIZE + 1, offset)
         items = (
             ListItem(
                 group.slug,
                 make_page_link(group.name, group.slug),
-                views.format_unverified(group.description),
+                views.with_unverified_badge(group.description),
                 group.public_from,
             )
             for group in listed[:PAGE_SIZE]
         )
         return Reply((*items, next_page) if len(listed) > PAGE_SIZE else tuple(items))
-    own_groups = groups.list_for_person(tx, ctx.person_id.id) if ctx.person_id.id is not None else []
+    own_groups = groups.list_for_person(tx, ctx.person.id) if ctx.person.id is not None else []
     public_groups = groups.list_public_in_workspace(
         tx, str(ChannelRef(origin.platform, origin.workspace, "")), PAGE_SIZE + 1, offset
     )
-    own_ids = {group.id for group in own_groups}
+    own_ids = {group.group_id for group in own_groups}
     blocks = views.render_group_list(
         own_groups, [group for group in public_groups[:PAGE_SIZE] if group.id not in own_ids]
     )
@@ -98,7 +98,7 @@ def close_group(ctx: CommandContext[UnitOfWork], command: CloseGroup) -> Reply:
         tx, group.id, "group.closed", ctx.now, actor=ctx.membership.number, personal=reason
     )
     for channel in groups.list_channel_addresses(tx, group.id):
-        outbox.refresh_newest_cards(tx, channel, MAX_REFRESHED_CARDS)
+        outbox.refresh_newest_cards(tx, channel, MAX_CARDS_REFRESHED_ON_CLOSE)
         if not ctx.is_undo:
             outbox.enqueue_message(tx, GROUP_CLOSED_MESSAGE, f"{group.id}/{entry_number}", channel, ctx.now)
     return Reply.from_text(views.format_closed_notice(group))

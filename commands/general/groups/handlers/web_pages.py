@@ -35,13 +35,13 @@ _SECTION_ORDER = ("poll", "decision", "meeting", "action")
 """The features whose sections come first."""
 MAX_PENDING_ITEMS = 10
 """Pending items that the page shows. The others are in the inbox."""
-FactRow = tuple[LazyText, LazyText]
+SidebarRow = tuple[LazyText, LazyText]
 
 
 def show_group_page(ctx: CommandContext[UnitOfWork]) -> Reply:
     """Show a group's home page. Visitors, and everybody in a closed group, see it without pending items."""
     group, description = ctx.group, groups.get_group_row(ctx.tx, ctx.group.id).description
-    is_member_view = not ctx.is_public and group.status is not GroupStatus.CLOSED
+    is_member_view = not ctx.is_public_visitor and group.status is not GroupStatus.CLOSED
     pending = (
         [item for item in ctx.registry.list_inbox_items(ctx) if item.group_id in (group.id, None)]
         if is_member_view
@@ -59,14 +59,14 @@ def show_group_page(ctx: CommandContext[UnitOfWork]) -> Reply:
         top: list[Block] = [Heading(verbatim_text(group.name))]
         if group.status is GroupStatus.CLOSED:
             ended = Text(
-                "This group ended on {day}. Its record stays here.", day=ShortDay(group.last_entry_at)
+                "This group ended on {day}. Its record stays here.", day=ShortDay(group.last_audit_entry_at)
             )
             top.append(StatusLine(Text("Closed", context="group"), ended))
         return Reply(
             (
                 *top,
                 *purpose,
-                Footnote(views.format_unverified(group.name)),
+                Footnote(views.with_unverified_badge(group.name)),
                 *blocks,
                 sidebar_heading,
                 facts,
@@ -90,7 +90,7 @@ def show_group_page(ctx: CommandContext[UnitOfWork]) -> Reply:
 
 def _collect_sections(
     ctx: CommandContext[UnitOfWork], pending_ids: Collection[str]
-) -> tuple[list[Block], list[FactRow], list[Button]]:
+) -> tuple[list[Block], list[SidebarRow], list[Button]]:
     """Return the blocks, fact rows and links that features contribute to the page.
 
     A section's leading field list and button row are moved to the sidebar.
@@ -102,7 +102,7 @@ def _collect_sections(
         ),
     )
     blocks: list[Block] = []
-    rows: list[FactRow] = []
+    rows: list[SidebarRow] = []
     links: list[Button] = []
     for render in hooks.group_page.select(hook for feature in features for hook in feature.hooks):
         section = [*render(ctx)]
@@ -116,7 +116,7 @@ def _collect_sections(
     return blocks, rows, links
 
 
-def _list_facts(ctx: CommandContext[UnitOfWork]) -> Iterator[FactRow]:
+def _list_facts(ctx: CommandContext[UnitOfWork]) -> Iterator[SidebarRow]:
     tx, group = ctx.tx, ctx.group
     voters = voter_rolls.count_eligible_voters(tx, group.id)
     voter_summary: LazyText = Plural("{n} person", "{n} people", n=voters.total())
@@ -136,7 +136,7 @@ def _list_facts(ctx: CommandContext[UnitOfWork]) -> Iterator[FactRow]:
 
 def _render_navigation(ctx: CommandContext[UnitOfWork], links: Sequence[Button]) -> ButtonRow:
     group_id, buttons = ctx.group.id, []
-    if not ctx.is_public:
+    if not ctx.is_public_visitor:
         buttons.append(make_members_button(group_id))
     if ctx.is_coordinator and ctx.group.status is not GroupStatus.CLOSED:
         buttons.append(make_button(Text("Manage group"), "manage", group_id))

@@ -6,7 +6,7 @@ This feature also defines which other groups a group can find by name.
 from __future__ import annotations
 
 from bot.framework import hooks
-from bot.framework.feature import Feature, Handler, Job, Lookup
+from bot.framework.feature import EntityLookup, Feature, Handler, Job
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
 from commands.general.groups.subgroups import (
@@ -42,25 +42,25 @@ feature = Feature[UnitOfWork](
             {"part": permissions.require_can_extend_mandate},
             undo=handlers.undo_link_change,
         ),
-        Handler(commands.EndGroupLink, handlers.end_group_link, undo=handlers.undo_link_change),
+        Handler(commands.EndSubgroupLink, handlers.end_subgroup_link, undo=handlers.undo_link_change),
     ),
     jobs=(Job(commands.MANDATE_END_JOB, "family link", jobs.announce_mandate_end),),
     entities=(
-        Lookup(
+        EntityLookup(
             "other group",
             lookup.get_other_group,
             lookup.suggest_other_groups,
             lambda other: other.unique_name,
         ),
-        Lookup("family link", lookup.get_group_link, lookup.suggest_group_links, lambda link: link.key),
+        EntityLookup("family link", lookup.get_group_link, lookup.suggest_group_links, lambda link: link.key),
     ),
     hooks=(
-        hooks.inbox(notifications.list_pending_links, precheck=subgroups.INBOX_QUERIES),
+        hooks.inbox(notifications.list_link_inbox_items, precheck=subgroups.INBOX_QUERIES),
         hooks.summary_items({SummarySection.CURRENT_TURNS: summaries.list_parent_group_lines}),
         hooks.group_page(summaries.render_related_groups),
     ),
     # These entries are never public, because they name a group that may be private.
-    audit={
+    audit_descriptions={
         "subgroup.proposed": Text("Asked to become part of a larger group"),
         "subgroup.approved": Text("Link between two groups agreed"),
         "subgroup.extended": Text("Mandate changed"),

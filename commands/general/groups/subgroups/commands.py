@@ -78,7 +78,7 @@ class ExtendMandate(Command):
     reason: Annotated[str, _REASON_PARAM]
 
 
-class EndGroupLink(Command):
+class EndSubgroupLink(Command):
     path = "family end"
     aliases = ("family leave", "family decline")
     description = Text("End the link with another group")

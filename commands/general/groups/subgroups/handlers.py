@@ -21,11 +21,11 @@ from commands.general.groups.subgroups.commands import (
     MANDATE_END_JOB,
     ApplyToParentGroup,
     ApproveSubgroup,
-    EndGroupLink,
+    EndSubgroupLink,
     ExtendMandate,
     ListRelatedGroups,
 )
-from commands.general.groups.subgroups.notifications import MANDATE_WARNING, notify_coordinators
+from commands.general.groups.subgroups.notifications import MANDATE_END_WARNING_PERIOD, notify_coordinators
 from commands.general.groups.subgroups.permissions import (
     require_can_approve_subgroup,
     require_can_extend_mandate,
@@ -38,7 +38,7 @@ from storage.groups.subgroups import ParentLink, ParentLinkBase, ParentLinkStatu
 from storage.members import memberships
 from storage.session import UnitOfWork
 
-PROPOSAL_COOLDOWN = timedelta(days=30)
+APPLICATION_COOLDOWN = timedelta(days=30)
 """How long an unrelated group must wait before it applies to the same parent again."""
 WEEK = timedelta(days=7)
 MAX_SUBGROUPS = 24
@@ -72,9 +72,9 @@ def apply_to_parent_group(ctx: CommandContext[UnitOfWork], command: ApplyToParen
         )
         raise CommandError(text, buttons=views.make_link_buttons(current_link, group.id))
     _require_no_cycle(tx, group.id, parent.id)
-    if not command.larger.is_close:
+    if not command.larger.is_related_or_joined:
         earlier = subgroups.find_link(tx, group.id, parent.id)
-        if earlier is not None and (retry_at := earlier.changed_at + PROPOSAL_COOLDOWN) > ctx.now:
+        if earlier is not None and (retry_at := earlier.changed_at + APPLICATION_COOLDOWN) > ctx.now:
             raise CommandError(
                 Text("You can ask {group} again from {day}.", group=parent.name, day=ShortDay(retry_at))
             )
@@ -89,8 +89,7 @@ def apply_to_parent_group(ctx: CommandContext[UnitOfWork], command: ApplyToParen
         ctx, subgroups.propose_link(tx, group.id, parent.id, until, ctx.now), "subgroup.proposed"
     )
     coordinates_parent = any(
-        coordinator.person_id == ctx.person_id.id
-        for coordinator in memberships.list_coordinators(tx, parent.id)
+        coordinator.person_id == ctx.person.id for coordinator in memberships.list_coordinators(tx, parent.id)
     )
     buttons = (
         *(views.make_link_buttons(link, parent.id)[:1] if coordinates_parent else ()),
@@ -130,11 +129,11 @@ def approve_subgroup(ctx: CommandContext[UnitOfWork], command: ApproveSubgroup) 
     """
     link = command.part
     require_can_approve_subgroup(ctx, link)
-    if command.seen not in ("", views.make_proposal_version(link)):
+    if command.seen not in ("", views.make_proposed_end_date_token(link)):
         text = Text("The date has changed. {said}", said=views.format_link_status(link, ctx.now))
         raise CommandError(text, buttons=views.make_link_buttons(link, ctx.group.id))
     _require_can_link(ctx.tx, link)
-    row = subgroups.edit_link(ctx.tx, link, ctx.group.id, ctx.now)
+    row = subgroups.get_row_for_edit(ctx.tx, link, ctx.group.id, ctx.now)
     row.state = ParentLinkStatus.AGREED
     link = _publish_link_change(ctx, row, "subgroup.approved")
     return Reply(
@@ -162,25 +161,25 @@ def extend_mandate(ctx: CommandContext[UnitOfWork], command: ExtendMandate) -> R
     require_can_extend_mandate(ctx, command.part)
     until = resolve_due_date(ctx, "until", command.until, ctx.group.timezone)
     require_change(command.part.ends_at, until, views.format_link_status(command.part, ctx.now))
-    row = subgroups.edit_link(ctx.tx, command.part, ctx.group.id, ctx.now)
+    row = subgroups.get_row_for_edit(ctx.tx, command.part, ctx.group.id, ctx.now)
     row.ends_at, row.reason = until, command.reason
     return _reply_with_undo(
         ctx, ExtendMandate, command.part, _publish_link_change(ctx, row, "subgroup.extended")
     )
 
 
-def end_group_link(ctx: CommandContext[UnitOfWork], command: EndGroupLink) -> Reply:
+def end_subgroup_link(ctx: CommandContext[UnitOfWork], command: EndSubgroupLink) -> Reply:
     """End, decline or withdraw a link, from either side. Open liaison requests are not affected."""
-    row = subgroups.edit_link(ctx.tx, command.other, ctx.group.id, ctx.now)
+    row = subgroups.get_row_for_edit(ctx.tx, command.other, ctx.group.id, ctx.now)
     row.state = ParentLinkStatus.ENDED
     return _reply_with_undo(
-        ctx, EndGroupLink, command.other, _publish_link_change(ctx, row, "subgroup.removed")
+        ctx, EndSubgroupLink, command.other, _publish_link_change(ctx, row, "subgroup.removed")
     )
 
 
 def _reply_with_undo(
     ctx: CommandContext[UnitOfWork],
-    command: type[ExtendMandate | EndGroupLink],
+    command: type[ExtendMandate | EndSubgroupLink],
     before: ParentLink,
     after: ParentLink,
 ) -> Reply:
@@ -204,7 +203,7 @@ def undo_link_change(ctx: CommandContext[UnitOfWork], undo_state: Mapping[str, A
         subgroups.find_link(tx, previous["group_id"], previous["parent_id"]),
         subgroups.find_link_or_proposal(tx, previous["group_id"]),
     )
-    if link is None or (link.changed_by, link.changed_at) != (
+    if link is None or (link.changed_by_group_id, link.changed_at) != (
         ctx.group.id,
         datetime.fromisoformat(undo_state["at"]),
     ):
@@ -213,7 +212,7 @@ def undo_link_change(ctx: CommandContext[UnitOfWork], undo_state: Mapping[str, A
         if current_link is not None:
             raise undo_conflict_error()
         _require_can_link(tx, link)
-    row = subgroups.edit_link(tx, link, ctx.group.id, ctx.now)
+    row = subgroups.get_row_for_edit(tx, link, ctx.group.id, ctx.now)
     row.state, row.reason = ParentLinkStatus(previous["state"]), previous["reason"]
     row.ends_at = datetime.fromisoformat(previous["ends_at"]) if previous["ends_at"] else None
     return Reply.from_text(
@@ -234,17 +233,17 @@ def _publish_link_change(ctx: CommandContext[UnitOfWork], row: ParentLinkBase, a
     audit.append_entry(tx, group_id, audit_kind, ctx.now, actor=ctx.membership.number, facts=facts)
     audit.append_entry(
         tx,
-        link.get_other_id(group_id),
+        link.get_other_group_id(group_id),
         audit_kind,
         ctx.now,
         actor=None,
-        facts={**facts, audit.BY_OTHER_GROUP: "yes"},
+        facts={**facts, audit.BY_OTHER_GROUP_FACT: "yes"},
     )
-    notify_coordinators(ctx, link.get_other_id(group_id))
+    notify_coordinators(ctx, link.get_other_group_id(group_id))
     pinned_card.refresh_pinned_card(tx, link.group_id)
     outbox.cancel_jobs(tx, MANDATE_END_JOB, link.key)
     if link.state == ParentLinkStatus.AGREED and link.ends_at is not None:
-        for due_at in (link.ends_at - MANDATE_WARNING, link.ends_at):
+        for due_at in (link.ends_at - MANDATE_END_WARNING_PERIOD, link.ends_at):
             if due_at > ctx.now:
                 outbox.schedule_job(tx, MANDATE_END_JOB, link.key, due_at)
     return link

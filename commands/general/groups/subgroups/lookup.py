@@ -26,11 +26,11 @@ _PAGE_URL = re.compile(r"(?:(?:https?://[^/]+)?/)?([a-z0-9-]{2,40})/?")
 def _list_known_groups(ctx: CommandContext[UnitOfWork]) -> list[AddressableGroup]:
     """List related groups, the caller's other groups, and groups with which liaison requests were exchanged."""
     tx, group_id = ctx.tx, ctx.group.id
-    own_groups = groups.list_for_person(tx, ctx.person_id.id) if ctx.person_id.id is not None else []
+    own_groups = groups.list_for_person(tx, ctx.person.id) if ctx.person.id is not None else []
     joined = (
-        people.get_group(tx, own_group.id)
+        people.get_group(tx, own_group.group_id)
         for own_group in own_groups
-        if own_group.is_active and own_group.status is not GroupStatus.CLOSED
+        if own_group.is_active and own_group.group_status is not GroupStatus.CLOSED
     )
     related = {
         group.id: group
@@ -128,7 +128,7 @@ def get_group_link(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> 
         matches = [
             link
             for link in _list_links(ctx)
-            if text == link.key or normalize_name(text) == normalize_name(link.get_other_name(group_id))
+            if text == link.key or normalize_name(text) == normalize_name(link.get_other_group_name(group_id))
         ]
     if len(matches) > 1:
         raise not_found(
@@ -144,9 +144,9 @@ def suggest_group_links(
 ) -> Sequence[Suggestion]:
     """Suggest the links whose other group's name matches the text."""
     matches = filter_matches(
-        _list_links(ctx), text, is_suitable, lambda link: link.get_other_name(ctx.group.id)
+        _list_links(ctx), text, is_suitable, lambda link: link.get_other_group_name(ctx.group.id)
     )
     return [
-        Suggestion(link.key, verbatim_text(link.get_other_name(ctx.group.id)))
+        Suggestion(link.key, verbatim_text(link.get_other_group_name(ctx.group.id)))
         for link in matches[:MAX_SUGGESTIONS]
     ]

@@ -18,9 +18,9 @@ from storage.groups.subgroups import ParentLinkStatus
 from storage.members import memberships
 from storage.session import UnitOfWork
 
-MANDATE_WARNING = timedelta(days=30)
+MANDATE_END_WARNING_PERIOD = timedelta(days=30)
 """How long before the end of a mandate the parent group's coordinators are asked to act."""
-NEWS_PERIOD = timedelta(days=4)
+LINK_CHANGE_INBOX_PERIOD = timedelta(days=4)
 """How long a change of a link, or the end of a mandate, stays in the inbox."""
 
 
@@ -30,34 +30,43 @@ def notify_coordinators(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
         delivery_log.wake_planner(ctx.tx, coordinator.person_id, ctx.now)
 
 
-def list_pending_links(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_link_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield a coordinator's inbox items: applications, ending mandates and recent changes by the other group."""
     tx, now = ctx.tx, ctx.now
-    for group in groups.list_for_person(tx, ctx.person_id.id or 0):
-        for link in subgroups.list_links(tx, group.id, now - NEWS_PERIOD) if group.is_coordinator else ():
+    for group in groups.list_for_person(tx, ctx.person.id or 0):
+        for link in (
+            subgroups.list_links(tx, group.group_id, now - LINK_CHANGE_INBOX_PERIOD)
+            if group.is_coordinator
+            else ()
+        ):
             is_parent, until = (
-                link.parent_id == group.id,
+                link.parent_id == group.group_id,
                 link.ends_at if link.state == ParentLinkStatus.AGREED else None,
             )
             needs_decision = is_parent and (
                 link.state == ParentLinkStatus.PROPOSED
-                or (until is not None and until - MANDATE_WARNING <= now)
+                or (until is not None and until - MANDATE_END_WARNING_PERIOD <= now)
             )
-            is_recent_change = link.changed_by != group.id and link.changed_at > now - NEWS_PERIOD
+            is_recent_change = (
+                link.changed_by_group_id != group.group_id
+                and link.changed_at > now - LINK_CHANGE_INBOX_PERIOD
+            )
             if (
                 needs_decision
                 or is_recent_change
-                or (until is not None and until <= now < until + NEWS_PERIOD)
+                or (until is not None and until <= now < until + LINK_CHANGE_INBOX_PERIOD)
             ):
                 text = with_group_name(
-                    groups.get_other_group_name(tx, ctx.group_or_none, group.id),
+                    groups.get_name_unless_current(tx, ctx.group_or_none, group.group_id),
                     views.format_link_status(link, now),
                 )
-                details_button = make_button(Text("Details"), ListRelatedGroups.path, group.id)
-                buttons = views.make_link_buttons(link, group.id) if needs_decision else (details_button,)
+                details_button = make_button(Text("Details"), ListRelatedGroups.path, group.group_id)
+                buttons = (
+                    views.make_link_buttons(link, group.group_id) if needs_decision else (details_button,)
+                )
                 yield InboxItem(
                     text,
                     buttons,
-                    key=link.key if is_parent else f"{link.key} {group.id}",
-                    page=details_button,
+                    entity_key_override=link.key if is_parent else f"{link.key} {group.group_id}",
+                    web_link_target=details_button,
                 )

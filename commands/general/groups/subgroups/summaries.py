@@ -23,7 +23,7 @@ def render_related_groups(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """
     tx, group_id, lines = ctx.tx, ctx.group.id, list[LazyText]()
     for link in subgroups.list_links(tx, group_id, ctx.now):
-        other = people.get_group(tx, link.get_other_id(group_id))
+        other = people.get_group(tx, link.get_other_group_id(group_id))
         is_public = other.was_public(ctx.now)
         if link.state != ParentLinkStatus.AGREED or (ctx.is_outsider and not is_public):
             continue

@@ -59,7 +59,7 @@ def format_link_status(
             )
 
 
-def make_proposal_version(link: ParentLink) -> str:
+def make_proposed_end_date_token(link: ParentLink) -> str:
     """Return a marker of the proposed end date, so that the parent approves only the date that it has read."""
     return f"{link.ends_at:%Y%m%d%H%M}" if link.ends_at else "open"
 
@@ -75,7 +75,7 @@ def make_link_buttons(link: ParentLink, group_id: int) -> tuple[Button, ...]:
         return (end_button,)
     if is_proposed:
         approve_button = blocks.make_button(
-            Text("Agree"), "family accept", group_id, part=link.key, seen=make_proposal_version(link)
+            Text("Agree"), "family accept", group_id, part=link.key, seen=make_proposed_end_date_token(link)
         )
         return approve_button, end_button
     return blocks.make_button(Text("Extend mandate"), "family extend", group_id, part=link.key), end_button

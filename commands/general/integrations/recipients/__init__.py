@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.events import MemberLeft, MembersRemoved
-from bot.framework.feature import Feature, Handler, Lookup
+from bot.framework.feature import EntityLookup, Feature, Handler
 from bot.framework.member_events import MemberDeactivated
 from bot.i18n import Text
 from commands.general.integrations.recipients import commands, handlers, lookup, notifications
@@ -19,7 +19,7 @@ feature = Feature[UnitOfWork](
         Handler(commands.ResumeRecipient, handlers.resume_recipient),
     ),
     entities=(
-        Lookup(
+        EntityLookup(
             commands.RECIPIENT_ENTITY,
             lookup.get_recipient,
             lookup.suggest_recipients,
@@ -28,7 +28,7 @@ feature = Feature[UnitOfWork](
     ),
     hooks=(hooks.inbox(notifications.list_inbox_items, precheck=recipients.INBOX_QUERIES),),
     listeners=dict.fromkeys(
-        (MemberDeactivated, MemberLeft, MembersRemoved), notifications.notify_coordinators
+        (MemberDeactivated, MemberLeft, MembersRemoved), notifications.notify_coordinators_if_paused
     ),
-    audit={handlers.RESUMED_AUDIT_KIND: Text("Sending to an outside recipient resumed")},
+    audit_descriptions={handlers.RESUMED_AUDIT_KIND: Text("Sending to an outside recipient resumed")},
 )

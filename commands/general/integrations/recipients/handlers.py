@@ -11,7 +11,10 @@ from bot.i18n import Text
 from bot.models.interactions import Reply
 from commands.general.integrations.recipients.commands import ListRecipients, ResumeRecipient
 from commands.general.integrations.recipients.lookup import describe_recipient, get_recipient_name
-from commands.general.integrations.recipients.notifications import explain_pause, make_paused_buttons
+from commands.general.integrations.recipients.notifications import (
+    explain_pause,
+    make_resume_and_remove_buttons,
+)
 from storage import audit
 from storage.integrations import recipients, webhooks
 from storage.integrations.recipients import RecipientKind
@@ -28,7 +31,7 @@ def list_recipients(ctx: CommandContext[UnitOfWork], command: ListRecipients) ->
         if recipient.is_paused(group, ctx.now):
             blocks += (
                 Paragraph(explain_pause(tx, group.id, recipient)),
-                ButtonRow(make_paused_buttons(group.id, recipient)),
+                ButtonRow(make_resume_and_remove_buttons(group.id, recipient)),
             )
         else:
             owner = audit.find_participant_name(tx, group.id, recipient.owner_number) or ""
@@ -49,7 +52,7 @@ def resume_recipient(ctx: CommandContext[UnitOfWork], command: ResumeRecipient) 
         raise NothingChanged(Text("{recipient}: already active.", recipient=label))
     recipients.set_owner(tx, RecipientKind(recipient.kind), recipient.key, ctx.membership.number)
     if webhook := webhooks.find_by_key(tx, recipient.key):
-        webhooks.retry_messages(tx, webhook.address, ctx.now)
+        webhooks.retry_messages(tx, webhook.outbox_address, ctx.now)
     audit.append_entry(
         tx,
         ctx.group.id,

@@ -35,7 +35,7 @@ def explain_pause(tx: UnitOfWork, group_id: int, recipient: ExternalRecipient) -
     )
 
 
-def make_paused_buttons(group_id: int, recipient: ExternalRecipient) -> tuple[Button, Button]:
+def make_resume_and_remove_buttons(group_id: int, recipient: ExternalRecipient) -> tuple[Button, Button]:
     """Return Resume, and a button that leads to the command which removes such a recipient."""
     remove = {
         RecipientKind.WEBHOOK: make_button(
@@ -49,23 +49,28 @@ def make_paused_buttons(group_id: int, recipient: ExternalRecipient) -> tuple[Bu
     ), remove
 
 
-def notify_coordinators(ctx: CommandContext[UnitOfWork], event: Event) -> None:
+def notify_coordinators_if_paused(ctx: CommandContext[UnitOfWork], event: Event) -> None:
     """Notify the coordinators if a departure has left a recipient paused."""
     if recipients.list_paused(ctx.tx, ctx.group, ctx.now):
-        delivery_log.wake_coordinators(ctx.tx, ctx.group.id, ctx.now, urgent=True)
+        delivery_log.wake_coordinator_planners(ctx.tx, ctx.group.id, ctx.now, urgent=True)
 
 
 def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
     """Yield an item for each paused recipient in the groups that the caller coordinates."""
     tx = ctx.tx
-    for membership in groups.list_for_person(tx, ctx.person_id.id or 0):
+    for membership in groups.list_for_person(tx, ctx.person.id or 0):
         if not membership.is_coordinator:
             continue
-        group = people.get_group(tx, membership.id)
+        group = people.get_group(tx, membership.group_id)
         for recipient in recipients.list_paused(tx, group, ctx.now):
             text = with_group_name(
-                groups.get_other_group_name(tx, ctx.group_or_none, group.id),
+                groups.get_name_unless_current(tx, ctx.group_or_none, group.id),
                 explain_pause(tx, group.id, recipient),
             )
             details = make_button(Text("Details"), ListRecipients.path, group.id)
-            yield InboxItem(text, make_paused_buttons(group.id, recipient), is_problem=True, page=details)
+            yield InboxItem(
+                text,
+                make_resume_and_remove_buttons(group.id, recipient),
+                is_problem=True,
+                web_link_target=details,
+            )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, Handler, Lookup
+from bot.framework.feature import EntityLookup, Feature, Handler
 from bot.i18n import Text
 from commands.general.integrations.tokens import commands, handlers, lookup
 from storage.session import UnitOfWork
@@ -16,6 +16,8 @@ feature = Feature[UnitOfWork](
         Handler(commands.RevokeToken, handlers.revoke_token),
     ),
     entities=(
-        Lookup(commands.ENTITY_KIND, lookup.get_token, lookup.suggest_tokens, lambda token: str(token.name)),
+        EntityLookup(
+            commands.TOKEN_ENTITY, lookup.get_token, lookup.suggest_tokens, lambda token: str(token.name)
+        ),
     ),
 )

@@ -8,7 +8,7 @@ from bot.i18n import Text
 from bot.models.auth import AuthLevel
 from storage.integrations.tokens import ApiToken, TokenScope
 
-ENTITY_KIND: Final = "token"
+TOKEN_ENTITY: Final = "token"
 SCOPE_LABELS: Final = {TokenScope.READ: Text("Read only"), TokenScope.WRITE: Text("Read and write")}
 
 
@@ -79,5 +79,5 @@ class RevokeToken(Command):
     )
 
     token: Annotated[
-        ApiToken, EntityParam(ENTITY_KIND, description=Text("which token"), label=Text("Token"), bare=True)
+        ApiToken, EntityParam(TOKEN_ENTITY, description=Text("which token"), label=Text("Token"), bare=True)
     ]

@@ -8,7 +8,7 @@ from typing import Final
 from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, Paragraph, Quote, Select, SelectOption
 from bot.errors import CommandError, invalid_argument
 from bot.framework.context import CommandContext
-from bot.framework.undo import render_ended
+from bot.framework.undo import render_undoable_change
 from bot.i18n import Code, LongDate, RelativeTime, Text, verbatim_text
 from bot.models.interactions import Reply
 from commands.general.integrations.tokens.commands import SCOPE_LABELS, AddToken, ListTokens, RevokeToken
@@ -18,9 +18,9 @@ from storage.integrations import tokens
 from storage.integrations.tokens import ApiToken, TokenScope
 from storage.session import UnitOfWork
 
-MAX_TOKENS: Final = 10
+MAX_TOKENS_PER_PERSON: Final = 10
 """The number of tokens that one person can have."""
-SCANNER_PREFIX: Final = "convenor_"
+TOKEN_SECRET_PREFIX: Final = "convenor_"
 """The start of every token, by which secret scanners recognise one that was published by mistake."""
 
 
@@ -29,13 +29,13 @@ def add_token(ctx: CommandContext[UnitOfWork], command: AddToken) -> Reply:
     for expired in (token for token in list_own_tokens(ctx) if token.expires_at <= ctx.now):
         tokens.delete_token(ctx.tx, expired.key)
     own_tokens = list_own_tokens(ctx)
-    if ctx.person_id.id is None:
+    if ctx.person.id is None:
         raise CommandError(Text("Join a group first."))
-    if len(own_tokens) >= MAX_TOKENS:
+    if len(own_tokens) >= MAX_TOKENS_PER_PERSON:
         raise CommandError(Text("You have {n} tokens. Revoke one first.", n=len(own_tokens)))
     if any(normalize_name(token.name) == normalize_name(command.name) for token in own_tokens):
         raise invalid_argument("name", Text("You already have a token with this name. Choose another name."))
-    secret = SCANNER_PREFIX + ctx.generate_key()
+    secret = TOKEN_SECRET_PREFIX + ctx.generate_key()
     expires_at = ctx.now + timedelta(days=command.days)
     tokens.add_token(
         ctx.tx, ctx.generate_key(), ctx.account, command.name, secret, command.scope_, ctx.now, expires_at
@@ -54,11 +54,11 @@ def add_token(ctx: CommandContext[UnitOfWork], command: AddToken) -> Reply:
         Quote(Text("{line}", line=Code(secret)), is_copyable=True),
         Paragraph(Text("Copy it now: it is shown only once. {power}", power=warning)),
     ]
-    if ctx.web is not None:
-        address = Code(f"{ctx.web.url}/api/commands")
+    if ctx.web_links is not None:
+        address = Code(f"{ctx.web_links.url}/api/commands")
         blocks.append(Paragraph(Text("The tool sends its commands to {address}.", address=address)))
     already_shown = Text("You were given the token already. If you lost it, revoke it and make a new one.")
-    return Reply(tuple(blocks), stored_blocks=(Paragraph(already_shown),))
+    return Reply(tuple(blocks), blocks_to_store_instead=(Paragraph(already_shown),))
 
 
 def list_tokens(ctx: CommandContext[UnitOfWork], command: ListTokens) -> Reply:
@@ -92,4 +92,4 @@ def _describe_token(token: ApiToken, now: datetime) -> Text:
 def revoke_token(ctx: CommandContext[UnitOfWork], command: RevokeToken) -> Reply:
     """Delete an API token. There is no undo, because the token may have been stolen."""
     tokens.delete_token(ctx.tx, command.token.key)
-    return Reply(render_ended(Text("Revoked:"), verbatim_text(command.token.name)))
+    return Reply(render_undoable_change(Text("Revoked:"), verbatim_text(command.token.name)))

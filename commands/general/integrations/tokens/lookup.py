@@ -19,7 +19,7 @@ from storage.session import UnitOfWork
 
 def list_own_tokens(ctx: CommandContext[UnitOfWork]) -> list[ApiToken]:
     """List the caller's API tokens, including expired ones."""
-    return [] if ctx.person_id.id is None else tokens.list_tokens(ctx.tx, ctx.person_id.id)
+    return [] if ctx.person.id is None else tokens.list_tokens(ctx.tx, ctx.person.id)
 
 
 def get_token(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> ApiToken:

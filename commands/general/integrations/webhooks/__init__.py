@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.framework import hooks
-from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType
+from bot.framework.feature import EntityLookup, Feature, Handler, Job, OutboxMessageType
 from bot.i18n import Text
 from commands.general.integrations.webhooks import commands, handlers, jobs, lookup, notifications
 from storage.integrations import webhooks
@@ -20,11 +20,11 @@ feature = Feature[UnitOfWork](
         Handler(commands.RemoveWebhook, handlers.remove_webhook),
     ),
     jobs=(
-        Job(webhooks.COMPARE_JOB, None, jobs.enqueue_decision_events),
-        Job(commands.CHECK_JOB, None, jobs.check_webhook),
+        Job(webhooks.COMPARE_DECISION_JOB_KIND, None, jobs.enqueue_decision_events),
+        Job(commands.CHECK_DELIVERY_JOB, None, jobs.check_webhook_delivery),
     ),
     entities=(
-        Lookup(
+        EntityLookup(
             commands.WEBHOOK_ENTITY,
             lookup.get_webhook,
             lookup.suggest_webhooks,
@@ -32,12 +32,12 @@ feature = Feature[UnitOfWork](
         ),
     ),
     messages=(
-        MessageType(notifications.ADDED_MESSAGE, notifications.render_added_notice),
-        MessageType(notifications.EVENT_MESSAGE, notifications.render_event),
-        MessageType(notifications.TEST_MESSAGE, notifications.render_test_event),
+        OutboxMessageType(notifications.WEBHOOK_ADDED_MESSAGE, notifications.render_added_notice),
+        OutboxMessageType(notifications.DECISION_EVENT_MESSAGE, notifications.render_decision_event),
+        OutboxMessageType(notifications.TEST_EVENT_MESSAGE, notifications.render_test_event),
     ),
     hooks=(hooks.inbox(notifications.list_inbox_items, precheck=(webhooks.INBOX_QUERY,)),),
-    audit={
+    audit_descriptions={
         "webhook.added": Text("Webhook added"),
         "webhook.removed": Text("Webhook removed"),
         handlers.MANUAL_SEND_AUDIT_KIND: Text("Webhook sent by hand"),

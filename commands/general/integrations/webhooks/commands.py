@@ -8,7 +8,7 @@ from bot.i18n import Text
 from storage.integrations.webhooks import Webhook
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-CHECK_JOB: Final = "webhook check"
+CHECK_DELIVERY_JOB: Final = "webhook check"
 
 
 WEBHOOK_ENTITY = "webhook"

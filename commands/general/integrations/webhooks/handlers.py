@@ -11,13 +11,13 @@ from urllib.parse import urlsplit
 from bot.blocks import Block, ButtonRow, Heading, Paragraph, Quote, make_button
 from bot.errors import CommandError, ErrorCode
 from bot.framework.context import CommandContext
-from bot.framework.quotas import get_quota_start
-from bot.framework.undo import render_ended
+from bot.framework.quotas import get_quota_day_start
+from bot.framework.undo import render_undoable_change
 from bot.i18n import Code, Text, verbatim_text
 from bot.models.audit_chain import format_timestamp
 from bot.models.interactions import Reply
 from bot.models.webhooks import SECRET_PREFIX, Networks, is_allowed_destination
-from bot.parse.urls import is_public_url
+from bot.parse.urls import is_http_url
 from bot.rendering.phrases import with_label
 from commands.general.integrations.webhooks import notifications
 from commands.general.integrations.webhooks.commands import (
@@ -27,7 +27,7 @@ from commands.general.integrations.webhooks.commands import (
     ResendEvents,
     SendTestEvent,
 )
-from commands.general.integrations.webhooks.notifications import ADDED_MESSAGE
+from commands.general.integrations.webhooks.notifications import WEBHOOK_ADDED_MESSAGE
 from commands.general.integrations.webhooks.views import (
     format_added_notice,
     format_backlog,
@@ -44,7 +44,7 @@ from storage.integrations import recipients, webhooks
 from storage.integrations.webhooks import Webhook
 from storage.session import UnitOfWork
 
-MAX_WEBHOOKS: Final = 5
+MAX_WEBHOOKS_PER_GROUP: Final = 5
 """The number of webhooks that one group can have."""
 MANUAL_SEND_AUDIT_KIND: Final = "webhook.tested"
 MAX_MANUAL_SENDS_PER_DAY: Final = 30
@@ -53,13 +53,13 @@ _PAUSED: Final = Text("This webhook is paused until a coordinator resumes it.")
 
 def add_webhook(ctx: CommandContext[UnitOfWork], command: AddWebhook) -> Reply:
     """Add a webhook, announce it in the group's channels, and show its signing secret once."""
-    tx, group, web = ctx.tx, ctx.group, ctx.web
+    tx, group, web = ctx.tx, ctx.group, ctx.web_links
     if web is None or not web.can_store_secrets:
         text = Text("Webhooks need a web address and a secret key. Ask the person who runs this server.")
         raise CommandError(text)
     host = _parse_host(command.url, web.webhook_networks)
     others = webhooks.list_webhooks(tx, group.id)
-    if len(others) >= MAX_WEBHOOKS:
+    if len(others) >= MAX_WEBHOOKS_PER_GROUP:
         raise CommandError(Text("This group has {n} webhooks. Remove one first.", n=len(others)))
     if any(web.read_secret(tx, other.key).partition(" ")[0] == command.url for other in others):
         raise CommandError(Text("Decisions are already sent to this address."))
@@ -82,7 +82,7 @@ def add_webhook(ctx: CommandContext[UnitOfWork], command: AddWebhook) -> Reply:
         tx, group.id, "webhook.added", ctx.now, actor=ctx.membership.number, facts={"host": host}
     )
     for channel in groups.list_channel_addresses(tx, group.id):
-        outbox.enqueue_message(tx, ADDED_MESSAGE, webhook.key, channel, ctx.now)
+        outbox.enqueue_message(tx, WEBHOOK_ADDED_MESSAGE, webhook.key, channel, ctx.now)
     added = Paragraph(format_added_notice(webhook))
     warning = Paragraph(
         Text("With this secret, the receiver checks signatures. Copy it now: I show it only once.")
@@ -90,7 +90,7 @@ def add_webhook(ctx: CommandContext[UnitOfWork], command: AddWebhook) -> Reply:
     secret_block = Quote(Text("{line}", line=Code(secret)), is_copyable=True)
     return Reply(
         (added, warning, secret_block, ButtonRow(make_webhook_buttons(webhook, SendTestEvent))),
-        stored_blocks=(added,),
+        blocks_to_store_instead=(added,),
     )
 
 
@@ -103,7 +103,7 @@ def _parse_host(url: str, allowed: Networks) -> str:
     scheme = host = ""
     with suppress(ValueError):
         parts = urlsplit(url)
-        if is_public_url(url) and parts.port != 0:
+        if is_http_url(url) and parts.port != 0:
             scheme, host = parts.scheme, (parts.hostname or "").encode("idna").decode()
     if not host or (scheme != "https" and not allowed):
         raise CommandError(
@@ -121,20 +121,20 @@ def remove_webhook(ctx: CommandContext[UnitOfWork], command: RemoveWebhook) -> R
     """Delete a webhook with its secret and its undelivered events."""
     host = command.webhook.host
     webhooks.delete_webhook(ctx.tx, command.webhook)
-    vault.delete_key(ctx.tx, command.webhook.key)
+    vault.delete_in_all_namespaces(ctx.tx, command.webhook.key)
     audit.append_entry(
         ctx.tx, ctx.group.id, "webhook.removed", ctx.now, actor=ctx.membership.number, facts={"host": host}
     )
-    return Reply(render_ended(Text("Removed:"), verbatim_text(host)))
+    return Reply(render_undoable_change(Text("Removed:"), verbatim_text(host)))
 
 
 def send_test_event(ctx: CommandContext[UnitOfWork], command: SendTestEvent) -> Reply:
     """Queue a test event for a webhook, replacing earlier tests that failed."""
     webhook, tx = command.webhook, ctx.tx
     _log_manual_send(ctx, webhook)
-    webhooks.delete_dead_letters(tx, webhook.address, notifications.TEST_MESSAGE)
+    webhooks.delete_dead_letters(tx, webhook.outbox_address, notifications.TEST_EVENT_MESSAGE)
     outbox.enqueue_message(
-        tx, notifications.TEST_MESSAGE, format_timestamp(ctx.now), webhook.address, ctx.now
+        tx, notifications.TEST_EVENT_MESSAGE, format_timestamp(ctx.now), webhook.outbox_address, ctx.now
     )
     # Suppress the delivery note, which is worded for channels. The list shows the outcome.
     tx.queued_messages.pop()
@@ -144,10 +144,10 @@ def send_test_event(ctx: CommandContext[UnitOfWork], command: SendTestEvent) -> 
 def resend_events(ctx: CommandContext[UnitOfWork], command: ResendEvents) -> Reply:
     """Retry a webhook's undelivered events now."""
     webhook = command.webhook
-    if not webhooks.get_backlog(ctx.tx, webhook.address).undelivered:
+    if not webhooks.get_backlog(ctx.tx, webhook.outbox_address).undelivered_count:
         raise CommandError(Text("Nothing waits to be sent."))
     _log_manual_send(ctx, webhook)
-    webhooks.retry_messages(ctx.tx, webhook.address, ctx.now)
+    webhooks.retry_messages(ctx.tx, webhook.outbox_address, ctx.now)
     notifications.schedule_delivery_check(ctx, webhook)
     return render_queued_reply(webhook)
 
@@ -162,8 +162,8 @@ def _log_manual_send(ctx: CommandContext[UnitOfWork], webhook: Webhook) -> None:
     if recipients.is_paused(tx, ctx.group, webhook.key, ctx.now):
         raise CommandError(_PAUSED, buttons=(make_recipients_button(webhook),))
     if (
-        tx.count_recent_entries(
-            ctx.group.id, membership, (MANUAL_SEND_AUDIT_KIND,), get_quota_start(ctx), ctx.now
+        tx.count_recent_audit_entries(
+            ctx.group.id, membership, (MANUAL_SEND_AUDIT_KIND,), get_quota_day_start(ctx), ctx.now
         )[0]
         >= MAX_MANUAL_SENDS_PER_DAY
     ):
@@ -185,7 +185,7 @@ def list_webhooks(ctx: CommandContext[UnitOfWork], command: ListWebhooks) -> Rep
     blocks: list[Block] = [Heading(Text("Webhooks"))]
     group_webhooks = webhooks.list_webhooks(ctx.tx, ctx.group.id)
     for webhook in group_webhooks:
-        backlog = webhooks.get_backlog(ctx.tx, webhook.address)
+        backlog = webhooks.get_backlog(ctx.tx, webhook.outbox_address)
         is_paused = recipients.is_paused(ctx.tx, ctx.group, webhook.key, ctx.now)
         state = _PAUSED if is_paused else format_backlog(backlog)
         blocks.append(Paragraph(with_label(Text("{label}:", label=format_webhook_name(webhook)), state)))
@@ -197,7 +197,7 @@ def list_webhooks(ctx: CommandContext[UnitOfWork], command: ListWebhooks) -> Rep
             blocks.append(
                 ButtonRow(
                     make_webhook_buttons(
-                        webhook, ResendEvents if backlog.undelivered else SendTestEvent, RemoveWebhook
+                        webhook, ResendEvents if backlog.undelivered_count else SendTestEvent, RemoveWebhook
                     )
                 )
             )

@@ -7,13 +7,13 @@ from hashlib import sha256
 
 from bot.framework.context import CommandContext
 from bot.models.audit_chain import format_timestamp
-from commands.general.integrations.webhooks.commands import CHECK_JOB
+from commands.general.integrations.webhooks.commands import CHECK_DELIVERY_JOB
 from commands.general.integrations.webhooks.notifications import (
-    DECISION_CHANGED,
-    DECISION_IMPLEMENTED,
-    DECISION_MADE,
-    EVENT_MESSAGE,
-    find_public_summary,
+    DECISION_CREATED_EVENT_TYPE,
+    DECISION_EVENT_MESSAGE,
+    DECISION_IMPLEMENTED_EVENT_TYPE,
+    DECISION_UPDATED_EVENT_TYPE,
+    find_public_decision_summary,
     schedule_delivery_check,
     serialize_decision,
 )
@@ -34,7 +34,7 @@ def enqueue_decision_events(ctx: CommandContext[UnitOfWork], subject: str) -> No
     group_id, _, short_id = subject.partition("/")
     tx, group = ctx.tx, people.get_group(ctx.tx, int(group_id))
     people.lock_group(tx, group.id)
-    summary = find_public_summary(ctx.registry, tx, group, short_id, ctx.now)
+    summary = find_public_decision_summary(ctx.registry, tx, group, short_id, ctx.now)
     if summary is None:  # Other items of the multipart poll have no outcome yet.
         return
     digest = sha256(json.dumps(serialize_decision(summary, group)).encode()).hexdigest()
@@ -42,25 +42,35 @@ def enqueue_decision_events(ctx: CommandContext[UnitOfWork], subject: str) -> No
         sent = webhooks.find_sent_decision(tx, webhook.key, short_id)
         is_new = sent is None and summary.list_item.created_at >= webhook.created_at
         is_public = group.was_public(summary.proposed_at)
-        if sent.digest == digest if sent else not (is_new or is_public):
+        if sent.state_hash == digest if sent else not (is_new or is_public):
             continue
-        is_implemented = summary.is_done and not (sent and sent.is_done)
-        kind = DECISION_MADE if is_new else DECISION_IMPLEMENTED if is_implemented else DECISION_CHANGED
+        is_implemented = summary.is_done and not (sent and sent.is_implemented)
+        kind = (
+            DECISION_CREATED_EVENT_TYPE
+            if is_new
+            else DECISION_IMPLEMENTED_EVENT_TYPE
+            if is_implemented
+            else DECISION_UPDATED_EVENT_TYPE
+        )
         webhooks.save_sent_decision(tx, webhook.key, short_id, digest, is_done=summary.is_done)
         outbox.enqueue_message(
-            tx, EVENT_MESSAGE, f"{kind} {short_id} {format_timestamp(ctx.now)}", webhook.address, ctx.now
+            tx,
+            DECISION_EVENT_MESSAGE,
+            f"{kind} {short_id} {format_timestamp(ctx.now)}",
+            webhook.outbox_address,
+            ctx.now,
         )
         schedule_delivery_check(ctx, webhook)
 
 
-def check_webhook(ctx: CommandContext[UnitOfWork], key: str) -> None:
+def check_webhook_delivery(ctx: CommandContext[UnitOfWork], key: str) -> None:
     """Notify the coordinators if a webhook keeps failing, or check again later while events are undelivered."""
     webhook = webhooks.find_by_key(ctx.tx, key)
     if webhook is None:
         return
-    backlog = webhooks.get_backlog(ctx.tx, webhook.address)
+    backlog = webhooks.get_backlog(ctx.tx, webhook.outbox_address)
     if backlog.is_failing:
-        delivery_log.wake_coordinators(ctx.tx, webhook.group_id, ctx.now, urgent=True)
-    elif backlog.undelivered:
-        outbox.cancel_jobs(ctx.tx, CHECK_JOB, webhook.key)
+        delivery_log.wake_coordinator_planners(ctx.tx, webhook.group_id, ctx.now, urgent=True)
+    elif backlog.undelivered_count:
+        outbox.cancel_jobs(ctx.tx, CHECK_DELIVERY_JOB, webhook.key)
         schedule_delivery_check(ctx, webhook)

@@ -11,7 +11,7 @@ from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
 from bot.i18n import Text
 from bot.models.interactions import Suggestion
-from bot.parse.urls import is_public_url
+from bot.parse.urls import is_http_url
 from commands.general.integrations.webhooks.commands import ListWebhooks
 from commands.general.integrations.webhooks.views import format_webhook_name
 from storage.integrations import webhooks
@@ -25,7 +25,7 @@ def get_webhook(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Web
     Raises:
         CommandError: No webhook matches, or several do.
     """
-    host = (urlsplit(text).hostname or "") if is_public_url(text) else text.casefold().rstrip(".")
+    host = (urlsplit(text).hostname or "") if is_http_url(text) else text.casefold().rstrip(".")
     group_webhooks = webhooks.list_webhooks(ctx.tx, ctx.group.id)
     matches = [
         webhook

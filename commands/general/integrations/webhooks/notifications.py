@@ -25,7 +25,7 @@ from bot.models.webhooks import WebhookRequest
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import with_group_name, with_label
 from bot.system import generate_key
-from commands.general.integrations.webhooks.commands import CHECK_JOB, RemoveWebhook, ResendEvents
+from commands.general.integrations.webhooks.commands import CHECK_DELIVERY_JOB, RemoveWebhook, ResendEvents
 from commands.general.integrations.webhooks.views import (
     format_added_notice,
     format_backlog,
@@ -38,21 +38,21 @@ from storage.integrations.webhooks import Webhook
 from storage.members import people
 from storage.session import UnitOfWork
 
-EVENT_MESSAGE: Final = "webhook event"
+DECISION_EVENT_MESSAGE: Final = "webhook event"
 """The message kind of an event. Its subject is the event type, the decision's short id and a timestamp."""
-TEST_MESSAGE: Final = "webhook test"
+TEST_EVENT_MESSAGE: Final = "webhook test"
 """The message kind of a test event. Its subject is a timestamp."""
-DECISION_MADE: Final = "decision.created"
-DECISION_CHANGED: Final = "decision.updated"
-DECISION_IMPLEMENTED: Final = "decision.implemented"
-CHECK_DELAY: Final = timedelta(hours=1)
+DECISION_CREATED_EVENT_TYPE: Final = "decision.created"
+DECISION_UPDATED_EVENT_TYPE: Final = "decision.updated"
+DECISION_IMPLEMENTED_EVENT_TYPE: Final = "decision.implemented"
+DELIVERY_CHECK_DELAY: Final = timedelta(hours=1)
 
 
-ADDED_MESSAGE: Final = "webhook added"
+WEBHOOK_ADDED_MESSAGE: Final = "webhook added"
 """The message kind that announces a new webhook in the group's channels."""
 
 
-def find_public_summary(
+def find_public_decision_summary(
     registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group, short_id: str, now: datetime
 ) -> DecisionSummary | None:
     """Return the summary of a decision as the public would see it, or None if there is none yet."""
@@ -61,7 +61,7 @@ def find_public_summary(
         tx=tx,
         now=now,
         request=request,
-        person_id=Person(None, ""),
+        person=Person(None, ""),
         locale=group.locale,
         generate_key=generate_key,
         registry=registry,
@@ -81,21 +81,21 @@ def serialize_decision(decision: DecisionSummary, group: Group) -> dict[str, Any
         "title": f"{decision.list_item.short_id} {format_plain(decision.list_item.title)}",
         "summary": format_plain(decision.list_item.text),
         "decision": decision.list_item.short_id,
-        "poll": decision.poll,
-        "adopted": decision.adopted,
+        "poll": decision.poll_short_id,
+        "adopted": decision.is_adopted,
         "progress": decision.implementation_status,
         "parts": dict(decision.item_statuses),
     }
 
 
-def render_event(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_decision_event(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the HTTP request for a decision event, or return None if the webhook was removed."""
     webhook, web = _find_webhook(context), context.registry.web
     if webhook is None:
         return None
     kind, short_id, timestamp = context.subject.split()
     group = people.get_group(context.tx, webhook.group_id)
-    summary = find_public_summary(context.registry, context.tx, group, short_id, context.now)
+    summary = find_public_decision_summary(context.registry, context.tx, group, short_id, context.now)
     assert summary is not None, "a decision is never deleted"
     link = f"{web.url if web else ''}/{group.slug or f'group-{group.id}'}/{short_id}"
     updated = f"{summary.list_item.created_at:%Y-%m-%dT%H:%M:%SZ}"
@@ -123,7 +123,7 @@ def _render_request(
     """
     group, web = people.get_group(context.tx, webhook.group_id), context.registry.web
     url, _, secret = (web.read_secret(context.tx, webhook.key) if web else "").partition(" ")
-    description = _make_inert(
+    description = _defuse_chat_markup(
         " ".join(filter(None, (f"{group.name}:", data.get("title", kind), data.get("summary"))))
     )
     text = " ".join(filter(None, (description, data.get("link"))))
@@ -136,14 +136,14 @@ def _render_request(
     return MessageContent((), group.locale, webhook=request if secret else None)
 
 
-def _make_inert(text: str) -> str:
+def _defuse_chat_markup(text: str) -> str:
     """Alter mention and link markup, so that a chat's incoming webhook shows members' words as plain text."""
     return text.replace("<", "‹").replace(">", "›").replace("@", "@\u200b").replace("](", "]\u200b(")
 
 
 def schedule_delivery_check(ctx: CommandContext[UnitOfWork], webhook: Webhook) -> None:
     """Schedule the job that notifies the coordinators if the webhook keeps failing."""
-    outbox.schedule_job(ctx.tx, CHECK_JOB, webhook.key, ctx.now + CHECK_DELAY)
+    outbox.schedule_job(ctx.tx, CHECK_DELIVERY_JOB, webhook.key, ctx.now + DELIVERY_CHECK_DELAY)
 
 
 def render_added_notice(context: MessageContext[UnitOfWork]) -> MessageContent | None:
@@ -158,19 +158,19 @@ def render_added_notice(context: MessageContext[UnitOfWork]) -> MessageContent |
 
 def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an item for each failing webhook that is not paused, in the groups that the caller coordinates."""
-    for group in groups.list_for_person(ctx.tx, ctx.person_id.id or 0):
-        for webhook in webhooks.list_webhooks(ctx.tx, group.id) if group.is_coordinator else ():
-            backlog = webhooks.get_backlog(ctx.tx, webhook.address)
+    for group in groups.list_for_person(ctx.tx, ctx.person.id or 0):
+        for webhook in webhooks.list_webhooks(ctx.tx, group.group_id) if group.is_coordinator else ():
+            backlog = webhooks.get_backlog(ctx.tx, webhook.outbox_address)
             if backlog.is_failing and not recipients.is_paused(
-                ctx.tx, people.get_group(ctx.tx, group.id), webhook.key, ctx.now
+                ctx.tx, people.get_group(ctx.tx, group.group_id), webhook.key, ctx.now
             ):
                 problem = Text("The webhook to {host} keeps failing.", host=webhook.host)
-                other_group_name = groups.get_other_group_name(ctx.tx, ctx.group_or_none, group.id)
+                other_group_name = groups.get_name_unless_current(ctx.tx, ctx.group_or_none, group.group_id)
                 text = with_group_name(other_group_name, with_label(problem, format_backlog(backlog)))
-                details = make_button(Text("Details"), "webhook", group.id)
+                details = make_button(Text("Details"), "webhook", group.group_id)
                 yield InboxItem(
                     text,
                     make_webhook_buttons(webhook, ResendEvents, RemoveWebhook),
                     is_problem=True,
-                    page=details,
+                    web_link_target=details,
                 )

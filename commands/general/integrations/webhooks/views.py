@@ -39,9 +39,11 @@ def format_webhook_name(webhook: Webhook) -> LazyText:
 
 def format_backlog(backlog: WebhookBacklog) -> LazyText:
     """Describe how many events are undelivered, and whether delivery is still being retried."""
-    if not backlog.undelivered:
+    if not backlog.undelivered_count:
         return Text("Nothing waits to be sent.")
-    waiting = Plural("{n} message has not arrived.", "{n} messages have not arrived.", n=backlog.undelivered)
+    waiting = Plural(
+        "{n} message has not arrived.", "{n} messages have not arrived.", n=backlog.undelivered_count
+    )
     if backlog.failure:
         return Text("{waiting} I have stopped trying: {why}.", waiting=waiting, why=Code(backlog.failure))
     return Text("{waiting} I keep trying.", waiting=waiting)

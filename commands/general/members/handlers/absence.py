@@ -10,7 +10,7 @@ from itertools import islice
 from bot.blocks import Block, Button, ButtonRow, make_button
 from bot.dates.timezones import start_of_day
 from bot.errors import CommandError, ErrorCode, invalid_argument, permission_denied
-from bot.framework.buttons import make_inverse_buttons
+from bot.framework.buttons import make_inverse_command_buttons
 from bot.framework.context import CommandContext
 from bot.framework.error_replies import no_group_error
 from bot.framework.events import MembersChanged
@@ -28,10 +28,10 @@ from storage.members import memberships, offices
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
-MAX_DURATION = timedelta(days=366)
+MAX_ABSENCE_DURATION = timedelta(days=366)
 MAX_ABSENCES = 20
 """The number of current and future absences that one member can have."""
-MAX_GROUP_BUTTONS = 3
+MAX_OTHER_GROUP_BUTTONS = 3
 """The number of buttons that repeat a change in the caller's other groups."""
 
 
@@ -48,7 +48,7 @@ def set_absence(ctx: CommandContext[UnitOfWork], command: SetAbsence) -> Reply:
         raise permission_denied(Text("Only a coordinator can say this for others."))
     # Ending an absence voids the alternate's secret vote, and starting one stops reminders.
     if not is_own:
-        offices.require_not_involved(ctx, member)
+        offices.require_not_in_office_vote(ctx, member)
     timezone = ctx.locale.timezone
     since = command.since or start_of_day(ctx.now, timezone)
     span = since, command.until
@@ -60,7 +60,7 @@ def set_absence(ctx: CommandContext[UnitOfWork], command: SetAbsence) -> Reply:
         raise invalid_argument(
             "until", Text("{until} is before {since}.", until=ShortDay(span[1]), since=ShortDay(span[0]))
         )
-    if span[1] - span[0] > MAX_DURATION:
+    if span[1] - span[0] > MAX_ABSENCE_DURATION:
         raise invalid_argument("until", Text("That is longer than a year. Become an observer meanwhile."))
     before = memberships.list_absences(ctx.tx, member.id, ctx.now)
     after = _apply_change(before, command, span, ctx.now, timezone)
@@ -81,7 +81,9 @@ def set_absence(ctx: CommandContext[UnitOfWork], command: SetAbsence) -> Reply:
     consequences = ctx.emit(MembersChanged((member.number,)))
     name, buttons = "" if is_own else member.name, _make_undo_buttons(ctx, member, before, after, is_own)
     if is_own:
-        buttons += tuple(islice(_make_other_group_buttons(ctx, span, back=command.back), MAX_GROUP_BUTTONS))
+        buttons += tuple(
+            islice(_make_other_group_buttons(ctx, span, back=command.back), MAX_OTHER_GROUP_BUTTONS)
+        )
     return views.render_absences(after, name, ctx.now, consequences, *buttons)
 
 
@@ -106,7 +108,7 @@ def _run_in_all_groups(
     last_error = no_group_error(ctx, "")
     blocks: dict[Block, None] = {}
     undo_buttons: set[Button | None] = set()
-    for group_context in groups.iter_contexts(ctx.tx, ctx.account, ctx.person_id.id):
+    for group_context in groups.iter_caller_infos(ctx.tx, ctx.account, ctx.person.id):
         try:
             # Use the same time zone in every group.
             reply = handler(replace(ctx.for_group(group_context), locale=ctx.locale))
@@ -139,7 +141,7 @@ def show_absences(ctx: CommandContext[UnitOfWork]) -> Reply | None:
         and ctx.group_or_none is None
         and ctx.request.channel.is_private
     ):
-        group_contexts = groups.iter_contexts(ctx.tx, ctx.account, ctx.person_id.id)
+        group_contexts = groups.iter_caller_infos(ctx.tx, ctx.account, ctx.person.id)
         replies = [
             reply
             for group_context in group_contexts
@@ -180,21 +182,27 @@ def _make_other_group_buttons(
     ctx: CommandContext[UnitOfWork], span: TimeSpan, *, back: bool
 ) -> Iterator[Button]:
     """Yield buttons that repeat a change in the caller's other groups, since an absence seldom concerns just one."""
-    assert ctx.person_id.id is not None, "a member always has a person id"
+    assert ctx.person.id is not None, "a member always has a person id"
     values = {"since": _format_argument(span[0]), "until": _format_argument(span[1])} | (
         {"back": "yes"} if back else {}
     )
-    for group in groups.list_for_person(ctx.tx, ctx.person_id.id):
-        member = memberships.find_latest(ctx.tx, group.id, ctx.person_id.id)
+    for group in groups.list_for_person(ctx.tx, ctx.person.id):
+        member = memberships.find_latest(ctx.tx, group.group_id, ctx.person.id)
         before = memberships.list_absences(ctx.tx, member.id, ctx.now) if member else []
         after = (
             subtract_span(before, extend_to_midnight(span, ctx.locale.timezone))
             if back
             else add_span(before, span)
         )
-        is_other = group.id != ctx.group.id and group.status is not GroupStatus.CLOSED and group.is_active
+        is_other = (
+            group.group_id != ctx.group.id
+            and group.group_status is not GroupStatus.CLOSED
+            and group.is_active
+        )
         if is_other and after != before:
-            yield make_button(Text("Also in {group}", group=group.name), SetAbsence.path, group.id, **values)
+            yield make_button(
+                Text("Also in {group}", group=group.group_name), SetAbsence.path, group.group_id, **values
+            )
 
 
 def _format_argument(value: datetime) -> str:
@@ -213,8 +221,8 @@ def _make_undo_buttons(
     if len(added) + len(removed) != 1:
         return ()
     since, until = map(_format_argument, (*added, *removed)[0])
-    payload = ctx.group.button_payload if is_own else member.button_payload
-    return make_inverse_buttons(
+    payload = ctx.group.button_values if is_own else member.button_payload
+    return make_inverse_command_buttons(
         SetAbsence.path, *payload, ("since", since), ("until", until), *((("back", "yes"),) if added else ())
     )
 

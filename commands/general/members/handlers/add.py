@@ -16,12 +16,12 @@ from bot.framework.params import PersonRef
 from bot.i18n import Text
 from bot.models.interactions import Form, Reply, UserGroup, UserGroupFailure
 from bot.models.members import Role, get_effective_role
-from bot.rendering.role_labels import format_ended_terms, with_term
+from bot.rendering.role_labels import format_ended_terms, with_term_end
 from commands.general.members.commands import STAKEHOLDER_ENTITY, AddMembers
 from commands.general.members.handlers import changes
 from commands.general.members.handlers.admission import render_namesake_questions
 from commands.general.members.lookup import find_latest_membership
-from commands.general.members.models import MembershipSpec
+from commands.general.members.models import PlannedMembership
 from commands.general.members.views import members as views
 from storage.account import delivery_log, erased_accounts
 from storage.groups import groups
@@ -59,7 +59,7 @@ def add_members(ctx: CommandContext[UnitOfWork], command: AddMembers) -> Reply:
         name = platform_role.name.removeprefix("@") if command.role is Role.MEMBER else ""
         return Reply(tuple(map(Paragraph, ctx.emit(RoleMappingAdded(platform_role, name, command.role)))))
     stakeholder = command.stakeholder if command.vote else None
-    planned = MembershipSpec(
+    planned = PlannedMembership(
         stakeholder,
         command.role,
         command.region,
@@ -71,7 +71,7 @@ def add_members(ctx: CommandContext[UnitOfWork], command: AddMembers) -> Reply:
     left_out: list[str] = []
     user_group_name, unread_count = "", 0
     if isinstance(command.who, UserGroup):
-        user_group_name, unread_count = command.who.name, command.who.unknown_count
+        user_group_name, unread_count = command.who.name, command.who.unidentified_member_count
         persons = resolve_user_group(ctx, command.who, left_out)
     else:
         persons = [*command.who] if isinstance(command.who, tuple) else [command.who]
@@ -82,18 +82,19 @@ def add_members(ctx: CommandContext[UnitOfWork], command: AddMembers) -> Reply:
         if (
             member is not None
             and is_already_added(member, planned)
-            and not (term_ends_at and needs_update(member, planned))
+            and not (term_ends_at and needs_membership_update(member, planned))
         ):
             raise CommandError(views.format_member_status(member))
     changes.require_free_seats(
-        ctx, list_seat_demands((find_latest_membership(ctx, person), planned) for person in persons)
+        ctx,
+        list_memberships_needing_seats((find_latest_membership(ctx, person), planned) for person in persons),
     )
     changed: dict[int, str] = {}
     added: dict[int, str] = {}
     existing: dict[int, str] = {}
     for person in persons:
         previous = find_latest_membership(ctx, person)
-        if term_ends_at and previous is not None and needs_update(previous, planned):
+        if term_ends_at and previous is not None and needs_membership_update(previous, planned):
             update_member(ctx, previous, planned)
             changed[previous.number] = previous.name
         if previous is None or not is_already_added(previous, planned):
@@ -109,9 +110,9 @@ def add_members(ctx: CommandContext[UnitOfWork], command: AddMembers) -> Reply:
     role_label = (
         None
         if is_plain_member
-        else with_term(views.format_role_and_vote(planned.role, can_vote=planned.can_vote), term_ends_at)
+        else with_term_end(views.format_role_and_vote(planned.role, can_vote=planned.can_vote), term_ends_at)
     )
-    reply = views.render_added(
+    reply = views.render_members_added(
         [*added.values()],
         [*existing.values()],
         stakeholder=stakeholder,
@@ -119,7 +120,7 @@ def add_members(ctx: CommandContext[UnitOfWork], command: AddMembers) -> Reply:
         unread_count=unread_count,
         role_label=role_label,
         changed=[*changed.values()],
-        expiry_offer=render_expiry_offer(ctx) if term_ends_at else (),
+        expiry_offer=render_term_expiry_offer(ctx) if term_ends_at else (),
     )
     return replace(reply, blocks=(*reply.blocks, *render_namesake_questions(ctx, added)))
 
@@ -163,7 +164,7 @@ def resolve_user_group(
     return persons
 
 
-def is_already_added(member: Member, spec: MembershipSpec) -> bool:
+def is_already_added(member: Member, planned: PlannedMembership) -> bool:
     """Return whether adding this member again would give them nothing.
 
     A voting member who has no stakeholder group can still be given one.
@@ -171,45 +172,52 @@ def is_already_added(member: Member, spec: MembershipSpec) -> bool:
     if member.ended_at is not None:
         return False
     return (
-        member.stakeholder_id is not None or member.pending or not member.can_vote or spec.stakeholder is None
+        member.stakeholder_id is not None
+        or member.is_pending_approval
+        or not member.can_vote
+        or planned.stakeholder is None
     )
 
 
-def merge_office(member: Member, spec: MembershipSpec) -> Office:
+def get_office_after_update(member: Member, planned: PlannedMembership) -> Office:
     """Return the office that a member would have after an update.
 
     The role is never lowered, and the current term is kept only with the current role.
     """
-    role = get_effective_role(member.role, spec.role)
+    role = get_effective_role(member.role, planned.role)
     if role is Role.OBSERVER:
         return Office(role)
     return Office(
-        role, spec.term_ends_at or (member.term_ends_at if role is member.role else None), member.can_vote
+        role, planned.term_ends_at or (member.term_ends_at if role is member.role else None), member.can_vote
     )
 
 
-def needs_update(member: Member, spec: MembershipSpec) -> bool:
+def needs_membership_update(member: Member, planned: PlannedMembership) -> bool:
     """Return whether the plan gives a current member a higher role, or another term, region or affiliation."""
-    if member.ended_at is not None or member.pending:
+    if member.ended_at is not None or member.is_pending_approval:
         return False
-    is_same = merge_office(member, spec) == Office.from_member(member)
-    return not is_same or bool(changes.get_changed_details(member, spec.region, spec.affiliation))
+    is_same = get_office_after_update(member, planned) == Office.from_member(member)
+    return not is_same or bool(
+        changes.get_changed_region_and_affiliation(member, planned.region, planned.affiliation)
+    )
 
 
-def update_member(ctx: CommandContext[UnitOfWork], member: Member, spec: MembershipSpec) -> None:
+def update_member(ctx: CommandContext[UnitOfWork], member: Member, planned: PlannedMembership) -> None:
     """Apply the planned role, term, region and affiliation to an existing member.
 
     Raises:
         CommandError: The caller may not make this change.
     """
-    if (office := merge_office(member, spec)) != Office.from_member(member):
+    if (office := get_office_after_update(member, planned)) != Office.from_member(member):
         changes.set_office(ctx, member, office)
-    changes.update_details(ctx, member, changes.get_changed_details(member, spec.region, spec.affiliation))
+    changes.update_region_and_affiliation(
+        ctx, member, changes.get_changed_region_and_affiliation(member, planned.region, planned.affiliation)
+    )
 
 
-def list_seat_demands(
-    candidates: Iterable[tuple[Member | None, MembershipSpec]],
-) -> Iterator[tuple[Member | None, MembershipSpec]]:
+def list_memberships_needing_seats(
+    candidates: Iterable[tuple[Member | None, PlannedMembership]],
+) -> Iterator[tuple[Member | None, PlannedMembership]]:
     """Yield the new or updated memberships that have to be checked against seat limits.
 
     An existing member keeps their stakeholder group.
@@ -217,11 +225,16 @@ def list_seat_demands(
     for member, planned in candidates:
         if member is None or not is_already_added(member, planned):
             yield member, planned
-        elif needs_update(member, planned):
-            yield member, MembershipSpec(None, merge_office(member, planned).role, can_vote=member.can_vote)
+        elif needs_membership_update(member, planned):
+            yield (
+                member,
+                PlannedMembership(
+                    None, get_office_after_update(member, planned).role, can_vote=member.can_vote
+                ),
+            )
 
 
-def render_expiry_offer(ctx: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
+def render_term_expiry_offer(ctx: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
     """Render an offer to end the terms of office that have expired, or nothing if there are none."""
     expired = terms_of_office.list_releasable(ctx.tx, ctx.group.id, ctx.now)
     if not expired:
@@ -234,7 +247,7 @@ def add_member(
     ctx: CommandContext[UnitOfWork],
     person: PersonRef,
     previous: Member | None,
-    spec: MembershipSpec,
+    planned: PlannedMembership,
     *,
     user_group_name: str = "",
 ) -> int:
@@ -254,14 +267,16 @@ def add_member(
     """
     tx = ctx.tx
     if previous is not None and previous.ended_at is None:
-        assert spec.stakeholder is not None
-        changes.set_stakeholder(ctx, previous, spec.stakeholder)
+        assert planned.stakeholder is not None
+        changes.set_stakeholder(ctx, previous, planned.stakeholder)
         return previous.number
-    listed = _find_matching_listed(ctx, person, spec) if previous is None else None
+    listed = _find_matching_listed(ctx, person, planned) if previous is None else None
     if listed is not None and person.account is not None:
-        changes.claim_membership(ctx, listed, tx.get_or_create_person(person.account, person.name, ctx.now))
-        if spec.stakeholder is not None and listed.stakeholder_id is None:
-            changes.set_stakeholder(ctx, listed, spec.stakeholder)
+        changes.claim_listed_membership(
+            ctx, listed, tx.get_or_create_person(person.account, person.name, ctx.now)
+        )
+        if planned.stakeholder is not None and listed.stakeholder_id is None:
+            changes.set_stakeholder(ctx, listed, planned.stakeholder)
         return listed.number
     person_id = person.person_id
     if person_id is None and person.account is not None:
@@ -271,12 +286,12 @@ def add_member(
     if person.account is not None:
         delivery_log.wake_planner(tx, person_id, ctx.now)
     return changes.add_membership(
-        ctx, person_id, person.name, spec, previous, user_group_name=user_group_name
+        ctx, person_id, person.name, planned, previous, user_group_name=user_group_name
     )
 
 
 def _find_matching_listed(
-    ctx: CommandContext[UnitOfWork], person: PersonRef, spec: MembershipSpec
+    ctx: CommandContext[UnitOfWork], person: PersonRef, planned: PlannedMembership
 ) -> Member | None:
     """Return the unclaimed membership under this name, if it matches the planned one.
 
@@ -284,9 +299,9 @@ def _find_matching_listed(
     """
     number = memberships.get_namesake_number(ctx.tx, ctx.group.id, person.name) if person.account else 0
     member = memberships.find_by_number(ctx.tx, ctx.group.id, number) if number else None
-    if member is None or (member.role, member.can_vote) != (spec.role, spec.can_vote):
+    if member is None or (member.role, member.can_vote) != (planned.role, planned.can_vote):
         return None
-    is_compatible = spec.stakeholder is None or member.stakeholder_id in (None, spec.stakeholder.id)
+    is_compatible = planned.stakeholder is None or member.stakeholder_id in (None, planned.stakeholder.id)
     return member if is_compatible else None
 
 
@@ -294,8 +309,8 @@ def explain_unusable_account(
     ctx: CommandContext[UnitOfWork], account: AccountRef | None, name: str
 ) -> Text | None:
     """Return why an account cannot be added, or None unless it is known to be a bot or deactivated."""
-    if account in ctx.request.platform_info.bots:
+    if account in ctx.request.platform_info.mentioned_bots:
         return Text("{name} is a bot.", name=name)
-    if account in ctx.request.platform_info.deactivated:
+    if account in ctx.request.platform_info.mentioned_deactivated_accounts:
         return Text("The account of {name} is deactivated.", name=name)
     return None

@@ -22,9 +22,9 @@ from bot.models.interactions import Form, Reply
 from bot.models.members import JoinMethod, Role
 from commands.general.members.commands import ApproveAllPending, ApproveMember
 from commands.general.members.handlers import changes
-from commands.general.members.lookup import find_listed_namesake, get_member
-from commands.general.members.models import MembershipSpec
-from commands.general.members.notifications import MAX_REVIEW_ITEMS, list_review_items
+from commands.general.members.lookup import find_unclaimed_namesake, get_member
+from commands.general.members.models import PlannedMembership
+from commands.general.members.notifications import MAX_JOIN_REQUESTS_SHOWN, list_pending_approval_items
 from commands.general.members.permissions import DAY, require_chat_channel
 from commands.general.members.views import admission as views
 from commands.general.members.views import members as member_views
@@ -40,7 +40,7 @@ def approve_member(ctx: CommandContext[UnitOfWork], command: ApproveMember) -> R
     member = get_member(ctx, command.who)
     if command.seat:
         return _confirm_namesake(ctx, member)
-    if member.pending:
+    if member.is_pending_approval:
         return _decline_joining(ctx, member) if command.decline else _approve_joining(ctx, member)
     if member.is_active and member.is_new(ctx.now) and not (command.decline or member.requested_role):
         # A coordinator vouches for them, so they no longer count as a new member.
@@ -67,7 +67,7 @@ def approve_member(ctx: CommandContext[UnitOfWork], command: ApproveMember) -> R
     changes.answer_change_request(ctx, member, approved=not command.decline)
     ctx.emit(MembersChanged((member.number,)))
     delivery_log.wake_planner(ctx.tx, member.person_id, ctx.now)
-    return member_views.render_request_answered(memberships.find_member(ctx.tx, member.id) or member)
+    return member_views.render_change_request_answered(memberships.find_member(ctx.tx, member.id) or member)
 
 
 def _approve_joining(ctx: CommandContext[UnitOfWork], member: Member) -> Reply:
@@ -82,7 +82,8 @@ def _approve_joining(ctx: CommandContext[UnitOfWork], member: Member) -> Reply:
 
 def _require_free_seats(ctx: CommandContext[UnitOfWork], newcomers: Iterable[Member]) -> None:
     changes.require_free_seats(
-        ctx, ((member, MembershipSpec(None, member.role, can_vote=member.can_vote)) for member in newcomers)
+        ctx,
+        ((member, PlannedMembership(None, member.role, can_vote=member.can_vote)) for member in newcomers),
     )
 
 
@@ -97,14 +98,14 @@ def _confirm_namesake(ctx: CommandContext[UnitOfWork], member: Member) -> Reply:
 
     What they have done since joining is transferred to it.
     """
-    listed = find_listed_namesake(ctx, member)
+    listed = find_unclaimed_namesake(ctx, member)
     if listed is None:
         raise CommandError(Text("Nobody on your list is called {name}.", name=member.name))
     offices.require_can_remove(ctx, member)
     # This applies to the caller too, because a vote identifies them by this membership.
-    offices.require_not_party(ctx, member)
+    offices.require_not_subject_of_vote(ctx, member)
     memberships.end_membership(ctx.tx, member.id, ctx.now)
-    changes.claim_membership(ctx, listed, member.person_id, member.number)
+    changes.claim_listed_membership(ctx, listed, member.person_id, member.number)
     ctx.emit(MembershipClaimed(member.number, listed.number))
     ctx.emit(MemberLeft(member.number))
     ctx.emit(MembersChanged((listed.number,)))
@@ -126,7 +127,11 @@ def approve_all_pending(ctx: CommandContext[UnitOfWork], command: ApproveAllPend
     removed before still need approval.
     """
     require_chat_channel(ctx)
-    pending = [member for member in memberships.list_awaiting_review(ctx.tx, ctx.group.id) if member.pending]
+    pending = [
+        member
+        for member in memberships.list_awaiting_review(ctx.tx, ctx.group.id)
+        if member.is_pending_approval
+    ]
     newcomers = [member for member in pending if _can_approve_in_bulk(ctx, member)]
     _require_free_seats(ctx, newcomers)
     for member in newcomers:
@@ -143,7 +148,7 @@ def _can_approve_in_bulk(ctx: CommandContext[UnitOfWork], member: Member) -> boo
     accounts = linking.list_accounts(ctx.tx, member.person_id)
     was_removed = memberships.was_removed(
         ctx.tx, member.group_id, member.number
-    ) or erased_accounts.was_removed(ctx.tx, accounts, member.group_id)
+    ) or erased_accounts.was_removed_from_group(ctx.tx, accounts, member.group_id)
     return not was_removed and any(not account.is_email for account in accounts)
 
 
@@ -155,7 +160,7 @@ def list_pending_members(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     """
     if ctx.group_or_none is None or not can_use_command(ctx, get_signature(ApproveMember)):
         return None
-    items = [*list_review_items(ctx, memberships.list_awaiting_review(ctx.tx, ctx.group.id))]
+    items = [*list_pending_approval_items(ctx, memberships.list_awaiting_review(ctx.tx, ctx.group.id))]
     return views.render_request_list(items) if items else Reply.from_text(Text("Nobody wants to join now."))
 
 
@@ -165,9 +170,9 @@ def render_namesake_questions(
     """Render questions that ask a coordinator whether newly added members are their listed namesakes."""
     added = (
         memberships.find_by_number(ctx.tx, ctx.group.id, number)
-        for number in islice(participants, MAX_REVIEW_ITEMS)
+        for number in islice(participants, MAX_JOIN_REQUESTS_SHOWN)
     )
-    items = list_review_items(
+    items = list_pending_approval_items(
         ctx, [member for member in added if member is not None and member.namesake_number]
     )
     return tuple(block for item in items for block in (Paragraph(item.text), ButtonRow(item.buttons)))

@@ -34,7 +34,7 @@ def _request_alternate(ctx: CommandContext[UnitOfWork], caller: Member, other: M
     tx = ctx.tx
     if (
         (reverse_request := alternates.find_for_member(tx, other.id))
-        and reverse_request.alternate_id == caller.id
+        and reverse_request.alternate_membership_id == caller.id
         and not reverse_request.accepted_at
     ):
         raise CommandError(Text("{name} has asked you that. Answer first.", name=other.name))
@@ -43,17 +43,17 @@ def _request_alternate(ctx: CommandContext[UnitOfWork], caller: Member, other: M
     if (reason := _explain_ineligibility(caller, other)) is not None:
         raise invalid_argument("who", reason)
     earlier = alternates.find_for_member(tx, caller.id)
-    if earlier is not None and not earlier.is_stale:
+    if earlier is not None and not earlier.has_ended_membership:
         if earlier.accepted_at is None:
             raise CommandError(
                 Text("You asked {name}, who has not answered yet.", name=earlier.alternate_name)
             )
         raise CommandError(Text("{name} is your substitute already.", name=earlier.alternate_name))
-    if represented := alternates.find_represented(tx, other.id):
+    if represented := alternates.find_accepted_by_alternate(tx, other.id):
         text = Text(
             "{name} is the substitute of {other} already. Ask somebody else.",
             name=other.name,
-            other=represented.name,
+            other=represented.member_name,
         )
         raise invalid_argument("who", text)
     if earlier is not None:
@@ -67,7 +67,7 @@ def _request_alternate(ctx: CommandContext[UnitOfWork], caller: Member, other: M
 def _explain_ineligibility(member: Member, other: Member) -> Text | None:
     """Return why `other` cannot be the member's alternate, or None if they can."""
     name = other.name
-    if other.is_expected or not other.is_active:
+    if other.is_yet_to_join or not other.is_active:
         return Text("{name} has not joined yet. Ask somebody else.", name=name)
     if other.stakeholder_id != member.stakeholder_id:
         return Text("{name} represents another stakeholder group. Ask an observer of your own.", name=name)
@@ -80,7 +80,7 @@ def _answer_request(
     ctx: CommandContext[UnitOfWork], caller: Member, other: Member, *, accepted: bool
 ) -> Reply:
     request = alternates.find_for_member(ctx.tx, other.id)
-    if request is None or request.alternate_id != caller.id or request.is_stale:
+    if request is None or request.alternate_membership_id != caller.id or request.has_ended_membership:
         raise not_found(Text("{name} has not asked you, or took it back.", name=other.name))
     if request.accepted_at is not None:
         raise CommandError(Text("You are the substitute of {name} already.", name=other.name))
@@ -95,9 +95,12 @@ def _answer_request(
         raise CommandError(
             Text("You and {name} represent different stakeholder groups now.", name=other.name)
         )
-    if represented := alternates.find_represented(ctx.tx, caller.id):
+    if represented := alternates.find_accepted_by_alternate(ctx.tx, caller.id):
         raise CommandError(
-            Text("You are the substitute of {name} already, and nobody votes for two.", name=represented.name)
+            Text(
+                "You are the substitute of {name} already, and nobody votes for two.",
+                name=represented.member_name,
+            )
         )
     alternates.accept_request(ctx.tx, request, ctx.now)
     log_member_event(ctx, "member.alternate_accepted", other.number, {"alternate": caller.number})
@@ -108,7 +111,7 @@ def _end_arrangement(ctx: CommandContext[UnitOfWork], caller: Member, other: Mem
     """End the arrangement between two people, whichever of them is the alternate."""
     for member, stand_in in ((caller, other), (other, caller)):
         current = alternates.find_for_member(ctx.tx, member.id)
-        if current is None or current.alternate_id != stand_in.id:
+        if current is None or current.alternate_membership_id != stand_in.id:
             continue
         alternates.end_request(ctx.tx, current, ctx.now)
         log_member_event(ctx, "member.alternate_ended", member.number, {"alternate": stand_in.number})

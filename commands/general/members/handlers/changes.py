@@ -11,7 +11,7 @@ from bot.framework.events import MemberLeft
 from bot.models.audit_chain import AuditValue
 from bot.models.members import GroupStatus, InvitationStatus, JoinMethod, Role
 from commands.general.members.commands import FINALIZE_REMOVAL_JOB
-from commands.general.members.models import MembershipSpec
+from commands.general.members.models import PlannedMembership
 from storage.account import delegations, delivery_log, linking, personal_data
 from storage.account.erasure import erase_person
 from storage.audit import append_entry
@@ -54,7 +54,7 @@ def add_membership(
     ctx: CommandContext[UnitOfWork],
     person_id: int,
     name: str,
-    spec: MembershipSpec,
+    planned: PlannedMembership,
     previous: Member | None,
     *,
     pending: bool = False,
@@ -70,13 +70,13 @@ def add_membership(
     Raises:
         CommandError: The caller may not appoint anyone to the role.
     """
-    offices.require_can_appoint(ctx, spec.role, previous)
-    number = previous.number if previous else memberships.get_next_number(ctx.tx, ctx.group.id)
-    stakeholder, caller = spec.stakeholder, ctx.membership_or_none
-    if previous is not None and previous.removed and caller is not None:
+    offices.require_can_appoint(ctx, planned.role, previous)
+    number = previous.number if previous else memberships.get_next_participant_number(ctx.tx, ctx.group.id)
+    stakeholder, caller = planned.stakeholder, ctx.membership_or_none
+    if previous is not None and previous.is_removed and caller is not None:
         memberships.clear_removals(ctx.tx, ctx.group.id, number)
     stakeholder_changed_at = stakeholder_changed_at or (previous.stakeholder_changed_at if previous else None)
-    details = {"region": spec.region, "affiliation": spec.affiliation}
+    details = {"region": planned.region, "affiliation": planned.affiliation}
     join_method = JoinMethod.INVITED if invitation else _get_join_method(ctx, person_id)
     # A coordinator will confirm whether this is the person who is listed under the same name.
     namesake = (
@@ -84,7 +84,7 @@ def add_membership(
         if join_method is JoinMethod.INVITED
         else memberships.get_namesake_number(ctx.tx, ctx.group.id, name)
     )
-    base_role = Role.OBSERVER if spec.role is Role.OBSERVER else Role.MEMBER
+    base_role = Role.OBSERVER if planned.role is Role.OBSERVER else Role.MEMBER
     membership_id = memberships.add_membership(
         ctx.tx,
         ctx.group.id,
@@ -96,27 +96,27 @@ def add_membership(
         stakeholder_id=stakeholder.id if stakeholder else None,
         added_by=caller.number if caller else 0,
         pending=pending,
-        platform_role_id=spec.platform_role_id,
+        platform_role_id=planned.platform_role_id,
         stakeholder_changed_at=stakeholder_changed_at,
         join_method=join_method,
         namesake_number=namesake,
         invitation=invitation,
-        region=spec.region,
-        affiliation=spec.affiliation,
+        region=planned.region,
+        affiliation=planned.affiliation,
     )
     if join_method is JoinMethod.INVITED:
         memberships.flag_namesakes(ctx.tx, ctx.group.id, name, number, ctx.now)
     facts: dict[str, AuditValue] = {
         "stakeholder": stakeholder.name if stakeholder else "",
-        **Office(spec.role, spec.term_ends_at).audit_facts,
+        **Office(planned.role, planned.term_ends_at).audit_facts,
         "state": _format_state(pending),
     }
-    facts |= {} if spec.can_vote else {"votes": "no"}
+    facts |= {} if planned.can_vote else {"votes": "no"}
     facts |= {"user_group": user_group_name} if user_group_name else {}
     log_member_event(
         ctx, "member.added" if caller else "member.joined", number, facts, {"name": name, **details}
     )
-    office = Office(spec.role, spec.term_ends_at, spec.can_vote)
+    office = Office(planned.role, planned.term_ends_at, planned.can_vote)
     if office != Office(base_role) and (member := memberships.find_member(ctx.tx, membership_id)):
         offices.change_office(ctx, member, office)
     return number
@@ -128,7 +128,7 @@ def _get_join_method(ctx: CommandContext[UnitOfWork], person_id: int) -> JoinMet
     return JoinMethod.FOUNDER if ctx.group.status is GroupStatus.FORMING else JoinMethod.JOINED
 
 
-def claim_membership(
+def claim_listed_membership(
     ctx: CommandContext[UnitOfWork], member: Member, person_id: int, former_participant: int = 0
 ) -> None:
     """Give a listed membership to the person who has arrived for it.
@@ -154,10 +154,10 @@ def reassign_membership(ctx: CommandContext[UnitOfWork], member: Member, person_
         CommandError: The membership is protected against reassignment.
     """
     tx = ctx.tx
-    offices.require_can_reassign(ctx, member, person_id)
+    offices.require_can_reassign_membership(ctx, member, person_id)
     delegations.revoke_delegations(tx, member.person_id, ctx.now)
-    secret_ballots.set_final(tx, member.group_id, member.id)
-    ballots.mark_inherited(tx, member.group_id, member.number)
+    secret_ballots.mark_ballots_final(tx, member.group_id, member.id)
+    ballots.mark_ballots_inherited(tx, member.group_id, member.number)
     # A listed name's placeholder is about to be deleted.
     if not linking.list_accounts(tx, member.person_id):
         delivery_log.delete_for_person(tx, member.person_id)
@@ -177,7 +177,7 @@ def confirm_membership(ctx: CommandContext[UnitOfWork], member: Member, join_met
     )
 
 
-def request_change(
+def request_stakeholder_or_role_change(
     ctx: CommandContext[UnitOfWork], member: Member, stakeholder: StakeholderGroup | None, role: Role
 ) -> None:
     """Record a member's request for another stakeholder group or role, which takes effect once approved."""
@@ -195,7 +195,7 @@ def answer_change_request(ctx: CommandContext[UnitOfWork], member: Member, *, ap
     """Approve or decline a member's request for another stakeholder group or role."""
     if approved and Role(member.requested_role).rank > member.role.rank:
         offices.change_office(ctx, member, Office(Role(member.requested_role)))
-    row = memberships.edit_voter(ctx.tx, member.id, ctx.now)
+    row = memberships.get_row_for_voter_edit(ctx.tx, member.id, ctx.now)
     row.requested_role, row.requested_stakeholder_id, row.reviewed_at = "", None, ctx.now
     if approved:
         row.stakeholder_id = member.requested_stakeholder_id
@@ -215,8 +215,8 @@ def set_stakeholder(
     stakeholder_changed_at: datetime | None = None,
 ) -> None:
     """Move a member to a stakeholder group, or give them their first one."""
-    row = memberships.edit_voter(ctx.tx, member.id, ctx.now)
-    row.stakeholder_id, row.pending, row.stakeholder_changed_at = (
+    row = memberships.get_row_for_voter_edit(ctx.tx, member.id, ctx.now)
+    row.stakeholder_id, row.is_pending_approval, row.stakeholder_changed_at = (
         stakeholder.id,
         pending,
         stakeholder_changed_at or row.stakeholder_changed_at,
@@ -239,15 +239,15 @@ def set_office(ctx: CommandContext[UnitOfWork], member: Member, office: Office) 
     """
     offices.change_office(ctx, member, office)
     if not office.can_vote:
-        row = memberships.edit_voter(ctx.tx, member.id, ctx.now)
+        row = memberships.get_row_for_voter_edit(ctx.tx, member.id, ctx.now)
         row.stakeholder_id, row.requested_role, row.requested_stakeholder_id = None, "", None
-    if member.person_id != ctx.person_id.id:
+    if member.person_id != ctx.person.id:
         memberships.get_membership_row(ctx.tx, member.id).reviewed_at = ctx.now
         delivery_log.wake_planner(ctx.tx, member.person_id, ctx.now)
 
 
 def require_free_seats(
-    ctx: CommandContext[UnitOfWork], demands: Iterable[tuple[Member | None, MembershipSpec]]
+    ctx: CommandContext[UnitOfWork], demands: Iterable[tuple[Member | None, PlannedMembership]]
 ) -> None:
     """Check that the stakeholder groups have enough free seats for these people.
 
@@ -267,28 +267,30 @@ def require_free_seats(
     seat_limits.require_free_seats(ctx.tx, ctx.group.id, effective_at, voting)
 
 
-def get_changed_details(member: Member, region: str, affiliation: str) -> dict[str, str]:
+def get_changed_region_and_affiliation(member: Member, region: str, affiliation: str) -> dict[str, str]:
     """Return the region and affiliation, by field name, where they are not empty and differ from the member's."""
     values = {"region": region, "affiliation": affiliation}
     return {name: value for name, value in values.items() if value and value != getattr(member, name)}
 
 
-def require_can_edit_details(
+def require_can_edit_affiliation(
     ctx: CommandContext[UnitOfWork], member: Member, details: Mapping[str, str]
 ) -> None:
     """Check that the caller is not changing the affiliation of somebody else who is party to an office vote.
 
     A candidate's affiliation counts towards affiliation limits.
     """
-    if "affiliation" in details and member.person_id != ctx.person_id.id:
-        offices.require_not_party(ctx, member)
+    if "affiliation" in details and member.person_id != ctx.person.id:
+        offices.require_not_subject_of_vote(ctx, member)
 
 
-def update_details(ctx: CommandContext[UnitOfWork], member: Member, details: Mapping[str, str]) -> None:
+def update_region_and_affiliation(
+    ctx: CommandContext[UnitOfWork], member: Member, details: Mapping[str, str]
+) -> None:
     """Save and log a member's changed region and affiliation, if there are any."""
     if details:
-        require_can_edit_details(ctx, member, details)
-        row = memberships.edit_voter(ctx.tx, member.id, ctx.now)
+        require_can_edit_affiliation(ctx, member, details)
+        row = memberships.get_row_for_voter_edit(ctx.tx, member.id, ctx.now)
         row.region, row.affiliation = (
             details.get("region", row.region),
             details.get("affiliation", row.affiliation),
@@ -312,7 +314,7 @@ def end_membership(
         CommandError: The caller may not remove this member.
     """
     offices.require_can_remove(ctx, member)
-    removed = member.person_id != ctx.person_id.id
+    removed = member.person_id != ctx.person.id
     kind = "member.removed" if removed else "member.left"
     seq = log_member_event(ctx, kind, member.number, personal={"reason": reason})
     offices.end_membership(ctx, member, seq, removed=removed)

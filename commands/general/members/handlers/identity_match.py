@@ -14,8 +14,8 @@ from bot.i18n import Text
 from bot.models.interactions import Reply
 from bot.ports import Draft
 from commands.general.members.commands import ClaimInvitation
-from commands.general.members.lookup import find_listed_namesake, get_member
-from commands.general.members.notifications import CLAIM_EMAIL
+from commands.general.members.lookup import find_unclaimed_namesake, get_member
+from commands.general.members.notifications import INVITATION_CLAIM_MESSAGE
 from commands.general.members.views import invitations as views
 from storage.account import linking, merging
 from storage.account.linking import LinkCode
@@ -25,15 +25,15 @@ from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
 
-def render_claim_question(ctx: CommandContext[UnitOfWork], participant: int) -> tuple[Block, ...]:
+def render_invitation_claim_question(ctx: CommandContext[UnitOfWork], participant: int) -> tuple[Block, ...]:
     """Render the question whether a new member is the person who was invited by email under their name, if any."""
     listed = _find_invited_namesake(ctx, memberships.find_by_number(ctx.tx, ctx.group.id, participant))
     return () if listed is None else views.render_namesake_prompt(ctx.group, listed.name)
 
 
 def _find_invited_namesake(ctx: CommandContext[UnitOfWork], member: Member | None) -> Member | None:
-    listed = find_listed_namesake(ctx, member) if member is not None and not ctx.account.is_email else None
-    return listed if listed is not None and listed.invitation else None
+    listed = find_unclaimed_namesake(ctx, member) if member is not None and not ctx.account.is_email else None
+    return listed if listed is not None and listed.invitation_status else None
 
 
 def claim_invitation(ctx: CommandContext[UnitOfWork], command: ClaimInvitation) -> Reply:
@@ -55,13 +55,17 @@ def _send_confirmation(ctx: CommandContext[UnitOfWork], address: str) -> Reply:
         raise invalid_argument("address", Text("Enter the email address at which you were invited."))
     key, accounts = (
         _make_draft_key(group.id, member.number),
-        ctx.web.list_accounts_by_email(tx, address) if ctx.web else (),
+        ctx.web_links.list_accounts_by_email(tx, address) if ctx.web_links else (),
     )
     account = next((own for own in linking.list_accounts(tx, listed.person_id) if own in accounts), None)
     if account is not None and tx.find_draft(key, str(ctx.account), ctx.now) is None:
         tx.save_draft(key, Draft(str(ctx.account), ClaimInvitation.path, {"invited": str(account)}), ctx.now)
         outbox.enqueue_message(
-            tx, CLAIM_EMAIL, f"{group.id}/{member.number}", str(ChannelRef.private(account)), ctx.now
+            tx,
+            INVITATION_CLAIM_MESSAGE,
+            f"{group.id}/{member.number}",
+            str(ChannelRef.private(account)),
+            ctx.now,
         )
         tx.queued_messages.pop()  # A note about the delivery would confirm the address.
     return Reply.from_text(
@@ -97,7 +101,7 @@ def _merge_memberships(ctx: CommandContext[UnitOfWork], participant: int) -> Rep
         or joined.person_id == invited.person_id
     ):
         raise CommandError(Text("This link is too old. Ask for a new one in the chat."))
-    offices.require_not_party(ctx, joined)  # A vote identifies them by this membership.
+    offices.require_not_subject_of_vote(ctx, joined)  # A vote identifies them by this membership.
     memberships.end_membership(tx, joined.id, ctx.now)
     offices.merge_offices(ctx, joined, invited)
     ctx.emit(MembershipClaimed(joined.number, invited.number))

@@ -28,18 +28,18 @@ from commands.general.members.handlers import changes, invitations
 from commands.general.members.handlers.add import (
     add_member,
     explain_unusable_account,
+    get_office_after_update,
     is_already_added,
-    list_seat_demands,
-    merge_office,
-    needs_update,
-    render_expiry_offer,
+    list_memberships_needing_seats,
+    needs_membership_update,
+    render_term_expiry_offer,
     update_member,
 )
 from commands.general.members.lookup import find_latest_membership, get_email_address, match_stakeholder
-from commands.general.members.models import ImportEntry, MembershipSpec
+from commands.general.members.models import ImportEntry, PlannedMembership
 from commands.general.members.views import invitations as invitation_views
 from commands.general.members.views import members as views
-from commands.general.members.views.invitations import TableLeftovers
+from commands.general.members.views.invitations import IgnoredTableContent
 from storage.db.normalize import normalize_name
 from storage.groups import groups
 from storage.groups.groups import StakeholderGroup
@@ -62,20 +62,26 @@ def import_members(ctx: CommandContext[UnitOfWork], command: ImportMembers) -> R
         )
     term_ends_at = terms_of_office.validate_term_end(command.until, Role.MEMBER, ctx.locale.timezone, ctx.now)
     entries, left_out, errors = _plan_import(ctx, pasted, term_ends_at)
-    changes.require_free_seats(ctx, list_seat_demands((entry.member, entry.spec) for entry in entries))
-    changed = [entry for entry in entries if entry.member and needs_update(entry.member, entry.spec)]
+    changes.require_free_seats(
+        ctx, list_memberships_needing_seats((entry.existing_member, entry.planned) for entry in entries)
+    )
+    changed = [
+        entry
+        for entry in entries
+        if entry.existing_member and needs_membership_update(entry.existing_member, entry.planned)
+    ]
     new = [entry for entry in entries if not _is_existing_member(ctx, entry)]
     unchanged = [
-        entry.member.name
+        entry.existing_member.name
         for entry in entries
-        if entry.member and _is_existing_member(ctx, entry) and entry not in changed
+        if entry.existing_member and _is_existing_member(ctx, entry) and entry not in changed
     ]
     is_one_name = not {*",|@\n"} & {*command.list_}  # Any text would be accepted as a name.
-    needs_check = bool(changed) or any(entry.address or entry.spec.term_ends_at for entry in new)
+    needs_check = bool(changed) or any(entry.email_address or entry.planned.term_ends_at for entry in new)
     needs_preview = is_one_name or pasted.is_table or needs_check
     if needs_preview and not command.send:
         arguments = {"list": command.list_, **({"until": f"{term_ends_at:%Y-%m-%d}"} if term_ends_at else {})}
-        table = TableLeftovers(pasted.ignored_headings, tuple(left_out)) if pasted.is_table else None
+        table = IgnoredTableContent(pasted.ignored_headings, tuple(left_out)) if pasted.is_table else None
         return invitations.preview_import(ctx, arguments, new, changed, unchanged, errors, table)
     if errors and not (command.skip or needs_preview):
         one_line = len(pasted.lines) == 1 and command.list_.count("@") > 1
@@ -118,7 +124,7 @@ def _plan_import(
                 entries.append((line_number, entry))
         except CommandError as command_error:
             errors.append((line_number, command_error.text))
-    if any(entry.address for _, entry in entries):
+    if any(entry.email_address for _, entry in entries):
         # If other lines have addresses, a missing one is probably a mistake.
         without_address = [(line_number, entry) for line_number, entry in entries if entry.is_name_only]
         entries = [pair for pair in entries if pair not in without_address]
@@ -167,7 +173,7 @@ def _make_entry(
         CommandError: The person cannot be imported as listed.
     """
     stakeholder = match_stakeholder(stakeholders, listed.stakeholder) if listed.stakeholder else None
-    planned = MembershipSpec(
+    planned = PlannedMembership(
         stakeholder, listed.role, listed.region, listed.affiliation, term_ends_at=term_ends_at
     )
     account = None
@@ -177,7 +183,7 @@ def _make_entry(
         raise CommandError(Text("I do not know {who} here.", who=listed.name))
     if (reason := explain_unusable_account(ctx, account, listed.name)) is not None:
         raise CommandError(reason)
-    person_id = invitations.find_person_by_email(ctx, listed.email) if listed.email else None
+    person_id = invitations.find_person_id_by_email(ctx, listed.email) if listed.email else None
     if listed.email and invitation_views.contains_web_address(listed.name):
         raise CommandError(Text("A name cannot have a web address: {name}", name=listed.name))
     if account is not None:
@@ -220,17 +226,19 @@ def _make_entry(
 
 def _require_permitted(ctx: CommandContext[UnitOfWork], entry: ImportEntry) -> None:
     """Check the rules for offices before anything is saved, so that the preview can name the line."""
-    member, planned = entry.member, entry.spec
+    member, planned = entry.existing_member, entry.planned
     if member is None or member.ended_at is not None:
         offices.require_can_appoint(ctx, planned.role, member)
         return
-    if entry.address and invitations.lacks_address(ctx.tx, member):
-        offices.require_can_reassign(ctx, member)
-    if needs_update(member, planned):
-        changes.require_can_edit_details(
-            ctx, member, changes.get_changed_details(member, planned.region, planned.affiliation)
+    if entry.email_address and invitations.has_no_email_or_chat_account(ctx.tx, member):
+        offices.require_can_reassign_membership(ctx, member)
+    if needs_membership_update(member, planned):
+        changes.require_can_edit_affiliation(
+            ctx,
+            member,
+            changes.get_changed_region_and_affiliation(member, planned.region, planned.affiliation),
         )
-        if (office := merge_office(member, planned)) != Office.from_member(member):
+        if (office := get_office_after_update(member, planned)) != Office.from_member(member):
             offices.require_can_change_office(ctx, member, office)
 
 
@@ -248,7 +256,7 @@ def _find_member_by_name(
     matches = [member for member in latest if member and member.is_active and not member.is_new(ctx.now)]
     # The address matched no member, so a member who has an address is somebody else.
     if listed.email:
-        matches = [member for member in matches if not get_email_address(ctx.tx, ctx.web, member)]
+        matches = [member for member in matches if not get_email_address(ctx.tx, ctx.web_links, member)]
     name = listed.name
     if len(matches) > 1:
         raise CommandError(
@@ -289,10 +297,12 @@ def _require_not_duplicate(entry: ImportEntry, line_number: int, first_lines: di
 
 def _iter_identities(entry: ImportEntry) -> Iterator[object]:
     """Yield the values that identify the entry's person uniquely."""
-    if entry.address:
-        yield canonical_mailbox(entry.address)
+    if entry.email_address:
+        yield canonical_mailbox(entry.email_address)
     yield (
-        entry.person.person_id or entry.person.account or (entry.address or normalize_name(entry.person.name))
+        entry.person.person_id
+        or entry.person.account
+        or (entry.email_address or normalize_name(entry.person.name))
     )
 
 
@@ -312,9 +322,11 @@ def _invalid_lines_error(errors: Sequence[LazyText], *, is_single_line: bool) ->
 
 def _is_existing_member(ctx: CommandContext[UnitOfWork], entry: ImportEntry) -> bool:
     """Return whether there is nothing to add. A member who is known only by name can still be given an address."""
-    if entry.member is None or (entry.address and invitations.lacks_address(ctx.tx, entry.member)):
+    if entry.existing_member is None or (
+        entry.email_address and invitations.has_no_email_or_chat_account(ctx.tx, entry.existing_member)
+    ):
         return False
-    return is_already_added(entry.member, entry.spec)
+    return is_already_added(entry.existing_member, entry.planned)
 
 
 def _save_entries(
@@ -326,24 +338,26 @@ def _save_entries(
 ) -> Reply:
     updated: dict[int, str] = {}
     for entry in changed:
-        assert entry.member is not None, "only existing members are updated"
-        update_member(ctx, entry.member, entry.spec)
-        updated[entry.member.number] = entry.member.name
+        assert entry.existing_member is not None, "only existing members are updated"
+        update_member(ctx, entry.existing_member, entry.planned)
+        updated[entry.existing_member.number] = entry.existing_member.name
     added: dict[int, str] = {}
     invited: list[str] = []
     for entry in entries:
-        if entry.address and (
-            entry.member is None
-            or entry.member.ended_at is not None
-            or invitations.lacks_address(ctx.tx, entry.member)
+        if entry.email_address and (
+            entry.existing_member is None
+            or entry.existing_member.ended_at is not None
+            or invitations.has_no_email_or_chat_account(ctx.tx, entry.existing_member)
         ):
             added[invitations.invite_person(ctx, entry)] = entry.person.name
             invited.append(entry.person.name)
         else:
-            added[add_member(ctx, entry.person, entry.member, entry.spec)] = entry.person.name
+            added[add_member(ctx, entry.person, entry.existing_member, entry.planned)] = entry.person.name
     ctx.emit(MembersChanged(tuple(added | updated)))
     expiry_offer = (
-        render_expiry_offer(ctx) if any(entry.spec.term_ends_at for entry in (*entries, *changed)) else ()
+        render_term_expiry_offer(ctx)
+        if any(entry.planned.term_ends_at for entry in (*entries, *changed))
+        else ()
     )
     if invited:
         unsent_count, is_quota_spent = invitations.send_invitation_batch(ctx, ctx.group)
@@ -353,13 +367,15 @@ def _save_entries(
             others,
             unchanged,
             unsent_count,
-            invitations.ACCEPTANCES_NEEDED,
+            invitations.MIN_ACCEPTANCES_FOR_MORE_BATCHES,
             is_quota_spent=is_quota_spent,
         )
-        update_blocks = views.render_added((), (), changed=[*updated.values()]).blocks if updated else ()
+        update_blocks = (
+            views.render_members_added((), (), changed=[*updated.values()]).blocks if updated else ()
+        )
         return Reply((*reply.blocks, *update_blocks, *expiry_offer))
     name_only_count = sum(entry.is_name_only and entry.person.person_id is None for entry in entries)
-    return views.render_added(
+    return views.render_members_added(
         [*added.values()],
         unchanged,
         name_only_count=name_only_count,

@@ -13,7 +13,7 @@ from bot.blocks import Paragraph, make_button
 from bot.errors import CommandError, FormRequired, invalid_argument
 from bot.framework.context import CommandContext
 from bot.i18n import Bold, Code, Text, verbatim_text
-from bot.models.arguments import ITEM_SUFFIX
+from bot.models.arguments import SHORT_ID_ITEM_SUFFIX_PATTERN
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, Reply
 from bot.models.members import Role
@@ -34,8 +34,8 @@ MAX_STATEMENTS_PER_DAY = 10
 _MAX_REASON_LENGTH = 500
 """The length to which a statement is shortened for the list of recusals."""
 _MUST_RECUSE_TEXT = Text("With an interest in a proposal, you do not grade it.")
-_POLL_ID_PATTERN = rf"(?i)P-[0-9]{{1,9}}(?:{ITEM_SUFFIX})?"
-_TRAILING_POLL_ID_PATTERN = rf"(?is)(.*\S)\s+\(?(P-[0-9]{{1,9}}(?:{ITEM_SUFFIX})?)\)?[.!]?"
+_POLL_ID_PATTERN = rf"(?i)P-[0-9]{{1,9}}(?:{SHORT_ID_ITEM_SUFFIX_PATTERN})?"
+_TRAILING_POLL_ID_PATTERN = rf"(?is)(.*\S)\s+\(?(P-[0-9]{{1,9}}(?:{SHORT_ID_ITEM_SUFFIX_PATTERN})?)\)?[.!]?"
 
 
 def customize_interest_form(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
@@ -62,7 +62,7 @@ def _has_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Return whether the caller can vote in an open poll, even if an alternate is standing in for them."""
     is_open = poll.state == "open" and ctx.now < poll.closes_at
     return is_open and (
-        poll.voter is not None or alternates.is_replaced_by_alternate(ctx.tx, poll, ctx.person_id.id)
+        poll.voter is not None or alternates.is_replaced_by_alternate(ctx.tx, poll, ctx.person.id)
     )
 
 
@@ -137,12 +137,12 @@ def _save_statement(ctx: CommandContext[UnitOfWork], text: str, poll: Poll | Non
     if poll is None:
         policies.close_statement_request(tx, group.id, membership.number, ctx.now)
         return Reply((saved, Paragraph(Text("Members can read it on your page."))))
-    outbox.refresh_cards(tx, ctx.registry.entities["poll"].card_kind, poll.key)
-    if membership.effective_role.rank < Role.FACILITATOR.rank and poll.proposer != membership.number:
+    outbox.refresh_cards(tx, ctx.registry.entities["poll"].card_message_kind, poll.key)
+    if membership.effective_role.rank < Role.FACILITATOR.rank and poll.proposer_number != membership.number:
         return Reply((saved, Paragraph(Text("Members can read it in {poll}.", poll=Code(short_id)))))
     if previous is None:
-        assert ctx.person_id.id is not None
-        delivery_log.wake_planner(tx, ctx.person_id.id, ctx.now)
+        assert ctx.person.id is not None
+        delivery_log.wake_planner(tx, ctx.person.id, ctx.now)
     return Reply((saved, Paragraph(Text("Somebody else has to decide about {poll}.", poll=Code(short_id)))))
 
 

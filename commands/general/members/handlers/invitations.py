@@ -17,7 +17,7 @@ from bot.errors import CommandError
 from bot.framework import drafts
 from bot.framework.context import CommandContext
 from bot.framework.events import MemberLeft
-from bot.framework.payloads import KEY_MARK
+from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.signature import GROUP_PARAM, get_signature
 from bot.i18n import LazyText, Text
 from bot.models.interactions import Form, Reply
@@ -31,10 +31,10 @@ from commands.general.members.commands import (
     ShowInvitation,
 )
 from commands.general.members.handlers import changes
-from commands.general.members.handlers.add import merge_office
+from commands.general.members.handlers.add import get_office_after_update
 from commands.general.members.lookup import get_member
-from commands.general.members.models import ImportEntry, MembershipSpec
-from commands.general.members.notifications import INVITATION_EMAIL
+from commands.general.members.models import ImportEntry, PlannedMembership
+from commands.general.members.notifications import INVITATION_MESSAGE
 from commands.general.members.permissions import require_email_delivery
 from commands.general.members.views import invitations as views
 from storage.account import delegations, delivery_log, linking, notifications
@@ -44,15 +44,15 @@ from storage.members.memberships import Member
 from storage.polls import polls
 from storage.session import UnitOfWork
 
-BATCH_SIZE = 50
+INVITATION_BATCH_SIZE = 50
 """The number of invitations that are sent at once."""
-MAX_PER_DAY = 500
-ACCEPTANCES_NEEDED = 3
+MAX_INVITATIONS_PER_GROUP_PER_DAY = 500
+MIN_ACCEPTANCES_FOR_MORE_BATCHES = 3
 """The number of people who must accept before a group can send more than its first batch."""
-MIN_BOUNCES_TO_STOP = 3
+MIN_BOUNCES_TO_STOP_SENDING = 3
 BOUNCE_RATE_DIVISOR = 5
 """Sending stops when one in this many invitations, and at least `MIN_BOUNCES_TO_STOP_SENDING`, have bounced."""
-REMINDER_PERIOD = timedelta(days=30)
+MAX_INVITATION_AGE_FOR_REMINDER = timedelta(days=30)
 """How long after an invitation a reminder may still be sent."""
 
 
@@ -61,7 +61,7 @@ def customize_import_form(ctx: CommandContext[UnitOfWork], known: Mapping[str, A
 
     In a chat, people can still be added by mention. Elsewhere the command is refused.
     """
-    if ctx.web is None or ctx.web.unreachable_reason is None:
+    if ctx.web_links is None or ctx.web_links.unreachable_reason is None:
         return form
     if not ctx.tx.capabilities.get(ctx.account).has_mentions:
         require_email_delivery(ctx)
@@ -69,7 +69,7 @@ def customize_import_form(ctx: CommandContext[UnitOfWork], known: Mapping[str, A
     return form.map_fields(lambda field: replace(field, hint=hint) if field.name == "list" else field)
 
 
-def find_person_by_email(ctx: CommandContext[UnitOfWork], address: str) -> int | None:
+def find_person_id_by_email(ctx: CommandContext[UnitOfWork], address: str) -> int | None:
     """Return the id of the person with this email address, preferring one who has been in the group.
 
     Raises:
@@ -87,14 +87,14 @@ def find_person_by_email(ctx: CommandContext[UnitOfWork], address: str) -> int |
     )
     person_id = next(in_group, person_ids[0] if person_ids else None)
     member = None if person_id is None else memberships.find_latest(ctx.tx, ctx.group.id, person_id)
-    if member is not None and member.ended_at is not None and member.invitation:
+    if member is not None and member.ended_at is not None and member.invitation_status:
         raise CommandError(Text("{name} does not want to join.", name=member.name))
     return person_id
 
 
-def lacks_address(tx: UnitOfWork, member: Member) -> bool:
+def has_no_email_or_chat_account(tx: UnitOfWork, member: Member) -> bool:
     """Return whether a current member has neither an email address nor a chat account."""
-    return member.ended_at is None and not delegations.list_own_accounts(tx, member.person_id)
+    return member.ended_at is None and not delegations.list_undelegated_accounts(tx, member.person_id)
 
 
 def preview_import(
@@ -104,20 +104,26 @@ def preview_import(
     changed: Sequence[ImportEntry],
     unchanged: Sequence[str],
     errors: Sequence[LazyText],
-    table: views.TableLeftovers | None,
+    table: views.IgnoredTableContent | None,
 ) -> Reply:
     """Save the import as a draft and render its preview. Nobody is added or invited until it is confirmed."""
     draft = drafts.save_draft(
-        ctx, get_signature(ImportMembers), {**arguments, GROUP_PARAM: f"{KEY_MARK}{ctx.group.id}"}
+        ctx, get_signature(ImportMembers), {**arguments, GROUP_PARAM: f"{ENTITY_KEY_PREFIX}{ctx.group.id}"}
     )
-    rows = [views.PreviewRow(entry.person.name, entry.address, entry.spec) for entry in entries]
+    rows = [
+        views.ImportPreviewRow(entry.person.name, entry.email_address, entry.planned) for entry in entries
+    ]
     return views.render_import_preview(
         ctx.group,
         rows,
         [
-            views.PreviewRow(entry.member.name, "", _merge_spec(entry.member, entry.spec))
+            views.ImportPreviewRow(
+                entry.existing_member.name,
+                "",
+                _merge_with_current_office(entry.existing_member, entry.planned),
+            )
             for entry in changed
-            if entry.member
+            if entry.existing_member
         ],
         unchanged,
         errors,
@@ -128,24 +134,33 @@ def preview_import(
     )
 
 
-def _merge_spec(member: Member, spec: MembershipSpec) -> MembershipSpec:
-    office = merge_office(member, spec)
-    return replace(spec, role=office.role, term_ends_at=office.ends_at)
+def _merge_with_current_office(member: Member, planned: PlannedMembership) -> PlannedMembership:
+    office = get_office_after_update(member, planned)
+    return replace(planned, role=office.role, term_ends_at=office.ends_at)
 
 
 def invite_person(ctx: CommandContext[UnitOfWork], entry: ImportEntry) -> int:
     """Create or update a membership with an unsent invitation, and return its participant number."""
     person_id = entry.person.person_id
-    if entry.member is not None and lacks_address(ctx.tx, entry.member):
-        attach_address(ctx, entry.member, entry.address, entry.language)
-        return entry.member.number
-    person_id = person_id or add_email_person(ctx, entry.person.name, entry.address, entry.language)
+    if entry.existing_member is not None and has_no_email_or_chat_account(ctx.tx, entry.existing_member):
+        invite_email_to_membership(ctx, entry.existing_member, entry.email_address, entry.language)
+        return entry.existing_member.number
+    person_id = person_id or add_person_with_email(
+        ctx, entry.person.name, entry.email_address, entry.language
+    )
     return changes.add_membership(
-        ctx, person_id, entry.person.name, entry.spec, entry.member, invitation=InvitationStatus.WAITING
+        ctx,
+        person_id,
+        entry.person.name,
+        entry.planned,
+        entry.existing_member,
+        invitation=InvitationStatus.WAITING,
     )
 
 
-def attach_address(ctx: CommandContext[UnitOfWork], member: Member, address: str, language: str = "") -> None:
+def invite_email_to_membership(
+    ctx: CommandContext[UnitOfWork], member: Member, address: str, language: str = ""
+) -> None:
     """Invite an address to a membership that has none, or whose invitation is not accepted yet.
 
     The membership passes to the person who reads that mailbox. Links from coordinators end, and earlier votes that
@@ -154,25 +169,31 @@ def attach_address(ctx: CommandContext[UnitOfWork], member: Member, address: str
     Raises:
         CommandError: The address belongs to another member, or the membership is protected.
     """
-    tx, person_id = ctx.tx, find_person_by_email(ctx, address)
+    tx, person_id = ctx.tx, find_person_id_by_email(ctx, address)
     holder = None if person_id is None else memberships.find_latest(tx, ctx.group.id, person_id)
     if holder is not None and holder.ended_at is None:
         raise CommandError(Text("This is the address of {name}.", name=holder.name))
     changes.reassign_membership(
-        ctx, member, person_id or add_email_person(ctx, member.name, address, language)
+        ctx, member, person_id or add_person_with_email(ctx, member.name, address, language)
     )
-    joined_at = ctx.now if member.invitation else member.joined_at
+    joined_at = ctx.now if member.invitation_status else member.joined_at
     row = memberships.get_membership_row(tx, member.id)
-    row.joined_at, row.added_by, row.invitation = joined_at, ctx.membership.number, InvitationStatus.WAITING
+    row.joined_at, row.added_by_number, row.invitation_status = (
+        joined_at,
+        ctx.membership.number,
+        InvitationStatus.WAITING,
+    )
     changes.log_member_event(ctx, "member.invited", member.number)
 
 
-def add_email_person(ctx: CommandContext[UnitOfWork], name: str, address: str, language: str = "") -> int:
+def add_person_with_email(
+    ctx: CommandContext[UnitOfWork], name: str, address: str, language: str = ""
+) -> int:
     """Create a person with an account for an email address, and return their id."""
-    account = AccountRef.for_email(ctx.generate_key())
+    account = AccountRef.from_email_account_key(ctx.generate_key())
     person_id = ctx.tx.get_or_create_person(account, name, ctx.now)
-    assert ctx.web is not None, "email delivery was checked"
-    ctx.web.save_email_address(ctx.tx, account, address)
+    assert ctx.web_links is not None, "email delivery was checked"
+    ctx.web_links.save_email_address(ctx.tx, account, address)
     people.get_person_row(ctx.tx, person_id).language = language
     return person_id
 
@@ -189,7 +210,7 @@ def send_invitation_batch(ctx: CommandContext[UnitOfWork], group: Group) -> tupl
     tx, now = ctx.tx, ctx.now
     due = _get_reminder_times(tx, group.id, now)
     to_remind = [membership_id for membership_id, due_at in due.items() if due_at <= now]
-    for membership_id in to_remind[:BATCH_SIZE]:
+    for membership_id in to_remind[:INVITATION_BATCH_SIZE]:
         enqueue_invitation(tx, membership_id, InvitationStatus.REMINDED, now)
         del due[membership_id]
     unsent, counts = (
@@ -197,26 +218,34 @@ def send_invitation_batch(ctx: CommandContext[UnitOfWork], group: Group) -> tupl
         invitations.count_invitations(tx, group.id, now - DAY),
     )
     allowance = (
-        min(BATCH_SIZE, MAX_PER_DAY - counts.recent)
-        if counts.accepted >= ACCEPTANCES_NEEDED
-        else BATCH_SIZE - counts.sent
+        min(INVITATION_BATCH_SIZE, MAX_INVITATIONS_PER_GROUP_PER_DAY - counts.recent_count)
+        if counts.accepted_count >= MIN_ACCEPTANCES_FOR_MORE_BATCHES
+        else INVITATION_BATCH_SIZE - counts.sent_count
     )
     wanted = min(max(allowance, 0), len(unsent))
     # While reminders remain, the job runs again at once. Only its last run sends invitations, which keeps
     # their pace.
-    if wanted and (to_remind[BATCH_SIZE:] or _has_many_bounces(tx, group.id, counts.sent)):
+    if wanted and (to_remind[INVITATION_BATCH_SIZE:] or _has_many_bounces(tx, group.id, counts.sent_count)):
         wanted = 0
-    quota = EmailQuota.GROUPS if counts.accepted else EmailQuota.NEW_GROUPS
-    is_limited = ctx.web is not None and ctx.web.has_open_signup
+    quota = (
+        EmailQuota.ESTABLISHED_GROUP_INVITATIONS
+        if counts.accepted_count
+        else EmailQuota.NEW_GROUP_INVITATIONS
+    )
+    is_limited = ctx.web_links is not None and ctx.web_links.has_open_signup
     allowance = 0
-    for inviter_id, inviter_batch in groupby(unsent, key=lambda invitation: invitation.inviter_id):
+    for inviter_id, inviter_batch in groupby(unsent, key=lambda invitation: invitation.inviter_person_id):
         allowed = [*inviter_batch][: wanted - allowance]
         if allowed and is_limited:
             allowed = allowed[: tx.spend_email_quota(quota, now, len(allowed), inviter_id)]
         for invitation in allowed:
             enqueue_invitation(tx, invitation.membership_id, InvitationStatus.SENT, now)
         allowance += len(allowed)
-    next_runs = [now + DAY / (MAX_PER_DAY // BATCH_SIZE)] if wanted and unsent[allowance:] else []
+    next_runs = (
+        [now + DAY / (MAX_INVITATIONS_PER_GROUP_PER_DAY // INVITATION_BATCH_SIZE)]
+        if wanted and unsent[allowance:]
+        else []
+    )
     next_runs += due.values()
     if allowance:
         next_runs.append(now + DAY)
@@ -234,7 +263,7 @@ def _get_reminder_times(tx: UnitOfWork, group_id: int, now: datetime) -> dict[in
     return {
         membership_id: now + DAY if closes_at is None else max(closes_at, invited_at + 2 * DAY) - DAY
         for membership_id, invited_at, closes_at in polls.list_invitee_deadlines(
-            tx, group_id, now - REMINDER_PERIOD
+            tx, group_id, now - MAX_INVITATION_AGE_FOR_REMINDER
         )
     }
 
@@ -243,18 +272,18 @@ def enqueue_invitation(tx: UnitOfWork, membership_id: int, status: InvitationSta
     """Queue an invitation or reminder email for a member, and set their invitation's status."""
     member = memberships.find_member(tx, membership_id)
     assert member is not None, "memberships are never deleted"
-    memberships.get_membership_row(tx, member.id).invitation = status
+    memberships.get_membership_row(tx, member.id).invitation_status = status
     account = next(
         candidate for candidate in linking.list_accounts(tx, member.person_id) if candidate.is_email
     )
     outbox.enqueue_message(
-        tx, INVITATION_EMAIL, f"{member.group_id}/{member.number}", str(ChannelRef.private(account)), now
+        tx, INVITATION_MESSAGE, f"{member.group_id}/{member.number}", str(ChannelRef.private(account)), now
     )
 
 
 def _has_many_bounces(tx: UnitOfWork, group_id: int, sent_count: int) -> bool:
-    bounces = notifications.count_refused_invitations(tx, group_id)
-    return bounces >= MIN_BOUNCES_TO_STOP and bounces * BOUNCE_RATE_DIVISOR >= sent_count
+    bounces = notifications.count_bounced_invitations(tx, group_id)
+    return bounces >= MIN_BOUNCES_TO_STOP_SENDING and bounces * BOUNCE_RATE_DIVISOR >= sent_count
 
 
 # Responding to an invitation
@@ -266,7 +295,7 @@ def show_invitation(ctx: CommandContext[UnitOfWork], command: ShowInvitation) ->
     inviter = memberships.find_by_number(ctx.tx, ctx.group.id, member.added_by)
     return Reply(
         views.render_invitation_banner(ctx.group, member, inviter.name)
-        if member.invitation and inviter
+        if member.invitation_status and inviter
         else ()
     )
 
@@ -274,13 +303,13 @@ def show_invitation(ctx: CommandContext[UnitOfWork], command: ShowInvitation) ->
 def decline_invitation(ctx: CommandContext[UnitOfWork], command: DeclineInvitation) -> Reply:
     """End the caller's invited membership. If they have already accepted, only stop their notification emails."""
     member = get_member(ctx, None)
-    if member.invitation:
+    if member.invitation_status:
         memberships.end_membership(ctx.tx, member.id, ctx.now)
         changes.log_member_event(ctx, "member.invitation_declined", member.number)
         ctx.emit(MemberLeft(member.number))
     elif settings := notifications.find_settings(ctx.tx, member.person_id):
-        frequency = replace(settings.schedule, frequency=NotificationFrequency.CHANNEL)
-        notifications.save_settings(ctx.tx, replace(settings, schedule=frequency, has_chosen=True))
+        frequency = replace(settings.schedule, frequency=NotificationFrequency.CHANNEL_ONLY)
+        notifications.save_settings(ctx.tx, replace(settings, schedule=frequency, has_chosen_frequency=True))
     reply = Reply.from_text(Text("You get no more e-mails from {group}.", group=ctx.group.name))
     return replace(reply, is_user_erased=True)
 
@@ -288,9 +317,9 @@ def decline_invitation(ctx: CommandContext[UnitOfWork], command: DeclineInvitati
 def accept_invitation(ctx: CommandContext[UnitOfWork], participant: int) -> None:
     """Mark a participant's open invitation as accepted, which may release further invitations."""
     member = memberships.find_by_number(ctx.tx, ctx.group.id, participant)
-    if member is None or not member.invitation:
+    if member is None or not member.invitation_status:
         return
-    memberships.get_membership_row(ctx.tx, member.id).invitation = InvitationStatus.NONE
+    memberships.get_membership_row(ctx.tx, member.id).invitation_status = InvitationStatus.NONE
     changes.log_member_event(ctx, "member.invitation_accepted", member.number)
     delivery_log.wake_planner(ctx.tx, member.person_id, ctx.now)
     outbox.schedule_job(ctx.tx, SEND_INVITATIONS_JOB, str(ctx.group.id), ctx.now)

@@ -21,13 +21,13 @@ from bot.rendering.phrases import format_participation_policy, join_lines
 from bot.rendering.role_labels import format_role
 from commands.general.members.commands import DeclineInvitation, JoinGroup, SelfAssignedRole
 from commands.general.members.handlers import changes
-from commands.general.members.handlers.identity_match import render_claim_question
+from commands.general.members.handlers.identity_match import render_invitation_claim_question
 from commands.general.members.handlers.invitations import accept_invitation
 from commands.general.members.lookup import find_own_membership
-from commands.general.members.models import MembershipSpec
-from commands.general.members.notifications import format_guide_hint, notify_coordinators
-from commands.general.members.permissions import needs_approval, require_not_recently_declined
-from commands.general.members.rules import find_next_change_time
+from commands.general.members.models import PlannedMembership
+from commands.general.members.notifications import format_newcomer_guide_hint, notify_coordinators
+from commands.general.members.permissions import needs_approval_to_join, require_not_recently_declined
+from commands.general.members.rules import find_next_stakeholder_change_time
 from commands.general.members.views import admission
 from commands.general.members.views import members as views
 from commands.general.members.views.invitations import contains_web_address
@@ -42,11 +42,11 @@ from storage.session import UnitOfWork
 
 def join_group(ctx: CommandContext[UnitOfWork], command: JoinGroup) -> Reply:
     """Add the caller to the group as its join policy allows, or update their existing membership."""
-    name = ctx.request.platform_info.name or ctx.person_id.name or ctx.account.user
+    name = ctx.request.platform_info.name or ctx.person.name or ctx.account.user
     member = find_own_membership(ctx)
     if member is not None and member.ended_at is None:
         return _update_own_membership(ctx, command, member)
-    if ctx.group.join_policy is JoinPolicy.ROLES and (member is None or not member.removed):
+    if ctx.group.join_policy is JoinPolicy.ROLES and (member is None or not member.is_removed):
         raise platform_role_required_error(ctx)
     require_not_recently_declined(ctx, member)
     if command.stakeholder is None and groups.list_open_stakeholders(ctx.tx, ctx.group.id):
@@ -103,8 +103,8 @@ def _add_caller(
         _require_can_switch(ctx, previous.stakeholder_changed_at)
         stakeholder_changed_at = ctx.now
     role = Role(command.role.value) if command.role else Role.MEMBER
-    pending = needs_approval(ctx, previous)
-    planned = MembershipSpec(stakeholder, role, command.region, command.affiliation)
+    pending = needs_approval_to_join(ctx, previous)
+    planned = PlannedMembership(stakeholder, role, command.region, command.affiliation)
     _require_free_seat(ctx, None, planned)
     person_id = ctx.tx.get_or_create_person(ctx.account, name, ctx.now)
     participant = changes.add_membership(
@@ -119,13 +119,15 @@ def _add_caller(
     return _welcome_member(ctx, participant, stakeholder.name if stakeholder else "", role, pending=pending)
 
 
-def _require_free_seat(ctx: CommandContext[UnitOfWork], member: Member | None, spec: MembershipSpec) -> None:
+def _require_free_seat(
+    ctx: CommandContext[UnitOfWork], member: Member | None, planned: PlannedMembership
+) -> None:
     """Check the seat limit. The error offers a newcomer to join as an observer instead."""
     try:
-        changes.require_free_seats(ctx, [(member, spec)])
+        changes.require_free_seats(ctx, [(member, planned)])
     except CommandError as error:
-        if member is None and spec.stakeholder is not None:
-            values = {"stakeholder": str(spec.stakeholder.id), "role": SelfAssignedRole.OBSERVER.value}
+        if member is None and planned.stakeholder is not None:
+            values = {"stakeholder": str(planned.stakeholder.id), "role": SelfAssignedRole.OBSERVER.value}
             error.buttons = (make_button(Text("Join as observer"), JoinGroup.path, ctx.group.id, **values),)
         raise
 
@@ -144,12 +146,15 @@ def _welcome_member(
         return admission.render_awaiting_approval(
             coordinators, joining.defer_until_approved(ctx), can_read=can_read_pages(ctx)
         )
-    resumed_reply, claim_question = joining.resume_after_join(ctx), render_claim_question(ctx, participant)
+    resumed_reply, claim_question = (
+        joining.resume_after_join(ctx),
+        render_invitation_claim_question(ctx, participant),
+    )
     if resumed_reply is not None:
         reply = views.prepend_welcome(ctx.group, resumed_reply)
     else:
         reply = views.render_welcome(ctx.group, stakeholder, role, uses_email=ctx.account.is_email)
-    guide = format_guide_hint(ctx.tx, ctx.group.id, participant)
+    guide = format_newcomer_guide_hint(ctx.tx, ctx.group.id, participant)
     return replace(reply, blocks=(*reply.blocks, *([Paragraph(guide)] if guide else ()), *claim_question))
 
 
@@ -159,14 +164,14 @@ def greet_added_member(ctx: CommandContext[UnitOfWork], event: FirstCommandUsed)
     if member is None or event.path == DeclineInvitation.path:
         return None
     accept_invitation(ctx, member.number)
-    memberships.get_membership_row(tx, member.id).added_by = 0
+    memberships.get_membership_row(tx, member.id).added_by_number = 0
     inviter, welcome = memberships.find_by_number(tx, group.id, member.added_by), Bold(Text("Welcome."))
     greeting = Text("{welcome} You are a member of {group}.", welcome=welcome, group=group.name)
     if inviter is not None:
         greeting = Text(
             "{welcome} {who} added you to {group}.", welcome=welcome, who=inviter.name, group=group.name
         )
-    if guide := format_guide_hint(tx, group.id, member.number):
+    if guide := format_newcomer_guide_hint(tx, group.id, member.number):
         greeting = Text("{said} {sentence}", said=greeting, sentence=guide)
     return join_lines(greeting, format_participation_policy(group.terms)) if group.terms else greeting
 
@@ -182,9 +187,9 @@ def _update_own_membership(ctx: CommandContext[UnitOfWork], command: JoinGroup, 
         else None
     )
     role = _get_requested_role(command.role, member)
-    details = changes.get_changed_details(member, command.region, command.affiliation)
+    details = changes.get_changed_region_and_affiliation(member, command.region, command.affiliation)
     if _rename_caller(ctx, command.name, member) and stakeholder is None and role is member.role:
-        changes.update_details(ctx, member, details)
+        changes.update_region_and_affiliation(ctx, member, details)
         return views.render_name_changed(command.name, member.stakeholder)
     if stakeholder is None and role is member.role and not details:
         # They withdraw their request by choosing what they already have.
@@ -197,37 +202,39 @@ def _update_own_membership(ctx: CommandContext[UnitOfWork], command: JoinGroup, 
     if stakeholder is not None and member.platform_role_id:
         return _choose_mapped_stakeholder(ctx, member, stakeholder)
     # Neither a first choice nor a correction before approval counts as a switch.
-    is_switch = stakeholder is not None and member.stakeholder_id is not None and not member.pending
+    is_switch = (
+        stakeholder is not None and member.stakeholder_id is not None and not member.is_pending_approval
+    )
     if is_switch:
         _require_can_switch(ctx, member.stakeholder_changed_at)
     if stakeholder is not None or role is not member.role:
-        _require_free_seat(ctx, member, MembershipSpec(stakeholder, role))
-    changes.update_details(ctx, member, details)
+        _require_free_seat(ctx, member, PlannedMembership(stakeholder, role))
+    changes.update_region_and_affiliation(ctx, member, details)
     needs_review = (
         ctx.group.join_policy is JoinPolicy.APPROVED
         and member.role is not Role.COORDINATOR
-        and not member.pending
+        and not member.is_pending_approval
     )
     if needs_review and (stakeholder is not None or role.rank > member.role.rank):
-        changes.request_change(ctx, member, stakeholder, role)
+        changes.request_stakeholder_or_role_change(ctx, member, stakeholder, role)
         return views.render_change_requested(notify_coordinators(ctx, member.number))
     if stakeholder is not None:
         changes.set_stakeholder(
             ctx,
             member,
             stakeholder,
-            pending=member.pending,
+            pending=member.is_pending_approval,
             stakeholder_changed_at=ctx.now if is_switch else None,
         )
     if role is not member.role:
         changes.set_office(ctx, member, Office(role))
-    if (stakeholder is not None and member.stakeholder_id is None) or member.pending:
+    if (stakeholder is not None and member.stakeholder_id is None) or member.is_pending_approval:
         return _welcome_member(
             ctx,
             member.number,
             stakeholder.name if stakeholder else member.stakeholder,
             role,
-            pending=member.pending,
+            pending=member.is_pending_approval,
         )
     ctx.emit(MembersChanged((member.number,)))
     return views.render_membership_changed(stakeholder.name if stakeholder else member.stakeholder, role)
@@ -249,7 +256,13 @@ def _choose_mapped_stakeholder(
     texts = ctx.emit(StakeholderChosen(member.number, role.platform_role_id, stakeholder.name))
     # A poll may have reserved a place for them only through this role.
     status = ctx.request.platform_info.member_status
-    ctx.emit(MembersChanged((member.number,), by_role=True, since=status.joined_at if status else None))
+    ctx.emit(
+        MembersChanged(
+            (member.number,),
+            is_through_platform_role=True,
+            joined_server_at=status.joined_at if status else None,
+        )
+    )
     return Reply(
         (*views.render_membership_changed(stakeholder.name, member.role).blocks, *map(Paragraph, texts))
     )
@@ -291,7 +304,7 @@ def _get_requested_role(wanted: SelfAssignedRole | None, member: Member) -> Role
 
 
 def _require_can_switch(ctx: CommandContext[UnitOfWork], stakeholder_changed_at: datetime | None) -> None:
-    next_change_at = find_next_change_time(stakeholder_changed_at, ctx.now)
+    next_change_at = find_next_stakeholder_change_time(stakeholder_changed_at, ctx.now)
     if next_change_at is not None:
         raise CommandError(
             Text(

@@ -26,8 +26,8 @@ from commands.general.members.lookup import find_latest_membership, unknown_acco
 from commands.general.members.notifications import ACCOUNT_LINKED_MESSAGE
 from commands.general.members.rules import (
     LINK_CODE_LIFETIME,
-    MAX_FAILED_ATTEMPTS,
-    count_failed_attempts,
+    MAX_FAILED_LINK_ATTEMPTS,
+    count_failed_link_attempts,
     hash_link_code,
     make_link_code,
 )
@@ -54,11 +54,11 @@ def link_account(ctx: CommandContext[UnitOfWork], command: LinkAccount) -> Reply
 
 
 def _issue_code(ctx: CommandContext[UnitOfWork]) -> Reply:
-    person_id = ctx.tx.get_or_create_person(ctx.account, ctx.person_id.name, ctx.now)
+    person_id = ctx.tx.get_or_create_person(ctx.account, ctx.person.name, ctx.now)
     code, accounts = _create_code(ctx, person_id, ctx.account), linking.list_accounts(ctx.tx, person_id)
     if not ctx.tx.capabilities.get(ctx.account).has_commands:
         return views.render_link_code_page(code)
-    return views.render_link_code(code, accounts, ctx.web.make_sign_in_url() if ctx.web else "")
+    return views.render_link_code(code, accounts, ctx.web_links.make_sign_in_url() if ctx.web_links else "")
 
 
 def _create_code(ctx: CommandContext[UnitOfWork], person_id: int, account: AccountRef) -> str:
@@ -72,16 +72,16 @@ def _issue_member_link(ctx: CommandContext[UnitOfWork], person_ref: PersonRef) -
     tx, group = ctx.tx, ctx.group_or_none
     if group is None or not ctx.is_coordinator:
         raise permission_denied(Text("Only a coordinator can make a link for somebody else."))
-    if ctx.web is None:
+    if ctx.web_links is None:
         raise CommandError(Text("This server has no web address yet. Ask the person who runs it to set one."))
     member = find_latest_membership(ctx, person_ref)
     if member is None or member.ended_at is not None:
         raise not_found(Text("{name} is not a member of {group}.", name=person_ref.name, group=group.name))
-    if member.invitation:
+    if member.invitation_status:
         return pending_invitations.reinvite_member(ctx, ReinviteMember(who=person_ref))
     merging.lock_people(tx, member.person_id)
-    if own_accounts := delegations.list_own_accounts(tx, member.person_id):
-        return _email_link(ctx, ctx.web, member, own_accounts)
+    if own_accounts := delegations.list_undelegated_accounts(tx, member.person_id):
+        return _email_link(ctx, ctx.web_links, member, own_accounts)
     if len(groups.list_for_person(tx, member.person_id)) > 1:
         text = Text(
             "A link would open other groups of {name} too. Add their email address instead.", name=member.name
@@ -93,13 +93,13 @@ def _issue_member_link(ctx: CommandContext[UnitOfWork], person_ref: PersonRef) -
             ),
         )
     # With the link, the caller could act in their name.
-    offices.require_can_reassign(ctx, member)
+    offices.require_can_reassign_membership(ctx, member)
     delegations.revoke_delegations(tx, member.person_id, ctx.now)
-    account = people.add_account(tx, member.person_id, AccountRef.for_email(ctx.generate_key()))
+    account = people.add_account(tx, member.person_id, AccountRef.from_email_account_key(ctx.generate_key()))
     delegations.add_delegation(tx, account, ctx.membership.number)
     changes.log_member_event(ctx, "member.link_issued", member.number)
-    return views.render_member_link(
-        member.name, ctx.web.make_sign_in_url(account), _create_code(ctx, member.person_id, account)
+    return views.render_member_sign_in_link(
+        member.name, ctx.web_links.make_sign_in_url(account), _create_code(ctx, member.person_id, account)
     )
 
 
@@ -139,14 +139,14 @@ def _email_link(
 
 def _redirect_messages(ctx: CommandContext[UnitOfWork]) -> Reply:
     tx, account = ctx.tx, ctx.account
-    person_id = tx.get_or_create_person(account, ctx.person_id.name, ctx.now)
+    person_id = tx.get_or_create_person(account, ctx.person.name, ctx.now)
     linking.set_preferred_account(tx, person_id, account)
-    linking.redirect_messages(tx, person_id, account, ctx.now)
+    linking.redirect_pending_messages(tx, person_id, account, ctx.now)
     for other in linking.list_accounts(tx, person_id):
         delivery_log.readdress_queued(tx, str(ChannelRef.private(other)), str(ChannelRef.private(account)))
     delivery_log.wake_planner(tx, person_id, ctx.now)
     return Reply.from_text(
-        Text("Private messages now come to {account}.", account=views.format_account_code(account))
+        Text("Private messages now come to {account}.", account=views.format_account_monospace(account))
     )
 
 
@@ -155,8 +155,8 @@ def _redirect_messages(ctx: CommandContext[UnitOfWork]) -> Reply:
 
 def _redeem_code(ctx: CommandContext[UnitOfWork], command: LinkAccount) -> Reply:
     tx, account = ctx.tx, ctx.account
-    failed_attempts = count_failed_attempts(linking.find_failed_attempts(tx, account), ctx.now)
-    if failed_attempts >= MAX_FAILED_ATTEMPTS:
+    failed_attempts = count_failed_link_attempts(linking.find_failed_attempts(tx, account), ctx.now)
+    if failed_attempts >= MAX_FAILED_LINK_ATTEMPTS:
         raise CommandError(
             Text(
                 "These were {n} wrong codes in a row. Wait ten minutes, then type {link} with your other account for a"
@@ -175,22 +175,22 @@ def _redeem_code(ctx: CommandContext[UnitOfWork], command: LinkAccount) -> Reply
             link=Code(f"/{LinkAccount.path}"),
         )
         return replace(Reply.from_text(text), error_code=ErrorCode.NOT_FOUND)
-    issuer = delegations.find_issuer(tx, link_code.account)
+    issuer = delegations.find_issuer_number(tx, link_code.account)
     if issuer is not None and (caller_id is not None or not account.is_email):
         text = Text(
             "A code from a coordinator cannot link accounts. It only signs you in, at {address}",
-            address=ctx.web.make_sign_in_url() if ctx.web else "",
+            address=ctx.web_links.make_sign_in_url() if ctx.web_links else "",
         )
         raise permission_denied(text)
     duplicates = _check_can_merge(ctx, link_code.person_id, caller_id)
-    name = ctx.request.platform_info.name or ctx.person_id.name or account.user
+    name = ctx.request.platform_info.name or ctx.person.name or account.user
     if not command.confirm_:
         code_owner = (
             link_code.account,
             people.get_person_name(tx, link_code.person_id),
             _list_group_names(ctx, link_code.person_id),
         )
-        return views.render_link_confirmation(
+        return views.render_link_accounts_prompt(
             code_owner, (account, name, _list_group_names(ctx, caller_id) if caller_id else []), command.code
         )
     previous_name = name if caller_id is None else people.get_person_name(tx, caller_id)
@@ -203,7 +203,7 @@ def _redeem_code(ctx: CommandContext[UnitOfWork], command: LinkAccount) -> Reply
     linking.reset_failed_attempts(tx, account)
     accounts = linking.list_accounts(tx, link_code.person_id)
     # A thief may have redirected private messages, so the original account is notified too.
-    original = [candidate for candidate in accounts if linking.find_link(tx, candidate) is None]
+    original = [candidate for candidate in accounts if linking.find_linked_account(tx, candidate) is None]
     for recipient in dict.fromkeys((link_code.account, *original)):
         outbox.enqueue_message(
             tx, ACCOUNT_LINKED_MESSAGE, str(account), str(ChannelRef.private(recipient)), ctx.now
@@ -261,7 +261,7 @@ def _check_can_merge(
                 leave=Code("/member leave"),
             )
         )
-    if polls := merging.list_shared_polls(ctx.tx, owner_id, caller_id):
+    if polls := merging.list_polls_with_both_on_roll(ctx.tx, owner_id, caller_id):
         poll_labels = (
             Text("{poll} ({group})", poll=Code(short_id), group=group) for short_id, group in polls
         )
@@ -273,7 +273,7 @@ def _check_can_merge(
 
 
 def _list_group_names(ctx: CommandContext[UnitOfWork], person_id: int) -> list[str]:
-    return [group.name for group in groups.list_for_person(ctx.tx, person_id)]
+    return [group.group_name for group in groups.list_for_person(ctx.tx, person_id)]
 
 
 # Unlinking
@@ -285,7 +285,7 @@ def unlink_account(ctx: CommandContext[UnitOfWork], command: UnlinkAccount) -> R
     If they stayed behind, somebody with a stolen code could keep a membership.
     """
     tx, account = ctx.tx, command.account.account
-    person_id = ctx.person_id.id
+    person_id = ctx.person.id
     assert person_id is not None
     merging.lock_people(tx, person_id)
     # Both accounts may unlink at the same moment.
@@ -295,11 +295,11 @@ def unlink_account(ctx: CommandContext[UnitOfWork], command: UnlinkAccount) -> R
     delivery_log.wake_planners(tx, (person_id, new_person_id), ctx.now)
     group_ids = {part.group_id for part in personal_data.list_participations(tx, person_id)}
     latest = {group_id: memberships.find_latest(tx, group_id, person_id) for group_id in group_ids}
-    removed = [group_id for group_id, member in latest.items() if member is not None and member.removed]
+    removed = [group_id for group_id, member in latest.items() if member is not None and member.is_removed]
     if removed:
         erased_accounts.add_erased_accounts(tx, [account], removed, ctx.generate_key(), erased=False)
     confirmation = Paragraph(
-        Text("{account} is no longer linked with you.", account=views.format_account_code(account))
+        Text("{account} is no longer linked with you.", account=views.format_account_monospace(account))
     )
     if not (moved_groups := _list_group_names(ctx, new_person_id)):
         return Reply((confirmation,))

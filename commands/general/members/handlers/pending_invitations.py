@@ -33,10 +33,10 @@ def list_pending_invitations(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     bounced = {number for number, _ in notifications.list_bouncing_members(ctx.tx, ctx.group.id)}
     listed = memberships.list_invited(ctx.tx, ctx.group.id)
     members = (memberships.find_by_number(ctx.tx, ctx.group.id, number) for number in bounced)
-    listed += [member for member in members if member is not None and not member.invitation]
+    listed += [member for member in members if member is not None and not member.invitation_status]
     rows = [
         views.InvitationRow(
-            member, get_email_address(ctx.tx, ctx.web, member), has_bounced=member.number in bounced
+            member, get_email_address(ctx.tx, ctx.web_links, member), has_bounced=member.number in bounced
         )
         for member in listed
     ]
@@ -50,8 +50,8 @@ def list_pending_invitations(ctx: CommandContext[UnitOfWork]) -> Reply | None:
 def reinvite_member(ctx: CommandContext[UnitOfWork], command: ReinviteMember) -> Reply:
     """Invite a member at a new address, or send a reminder. Each address gets at most one reminder."""
     member = get_member(ctx, command.who)
-    lacks_address = invitations.lacks_address(ctx.tx, member)
-    if not member.invitation and not lacks_address:
+    lacks_address = invitations.has_no_email_or_chat_account(ctx.tx, member)
+    if not member.invitation_status and not lacks_address:
         raise CommandError(
             Text(
                 "{name} already has an account. Only they can change their email address, from their inbox.",
@@ -63,7 +63,7 @@ def reinvite_member(ctx: CommandContext[UnitOfWork], command: ReinviteMember) ->
         return _change_address(ctx, member, command.address)
     if lacks_address:
         raise invalid_argument("address", Text("{name} has no e-mail address.", name=member.name))
-    if member.invitation != InvitationStatus.SENT:
+    if member.invitation_status != InvitationStatus.SENT:
         raise CommandError(
             Text("{name} gets no more e-mails at this address. Do you know another one?", name=member.name)
         )
@@ -77,7 +77,7 @@ def _change_address(ctx: CommandContext[UnitOfWork], member: Member, text: str) 
         address = parse_email_address(text)
     except ValueError as error:
         raise invalid_argument("address", Text("{address} is no e-mail address.", address=text)) from error
-    invitations.attach_address(ctx, member, address)
+    invitations.invite_email_to_membership(ctx, member, address)
     unsent_count, is_quota_spent = invitations.send_invitation_batch(ctx, ctx.group)
     return render_invitations_sent(
         (member.name,), (), (), unsent_count if is_quota_spent else 0, 0, is_quota_spent=is_quota_spent

@@ -10,7 +10,7 @@ from datetime import timedelta
 
 from bot.blocks import ButtonRow, Paragraph, StatusLine, make_button
 from bot.errors import CommandError, FormRequired, invalid_argument
-from bot.framework.buttons import make_inverse_buttons
+from bot.framework.buttons import make_inverse_command_buttons
 from bot.framework.context import CommandContext
 from bot.framework.events import MembersChanged, PollEnding
 from bot.framework.params import PersonRef
@@ -33,8 +33,8 @@ from storage.polls.office_votes import OfficeRoll, Recall
 from storage.polls.polls import PollBase
 from storage.session import UnitOfWork
 
-REPEAT_AFTER = timedelta(days=30)
-MAX_ROLL_FOR_HALF = 100
+REPEAT_RECALL_COOLDOWN = timedelta(days=30)
+MAX_VOTERS_FOR_HALF_QUORUM = 100
 """The largest roll for which half must vote. Larger groups never reach that, so the usual quorum applies."""
 
 
@@ -44,7 +44,7 @@ def should_open_recall(ctx: CommandContext[UnitOfWork], member: Member) -> bool:
     That is so for an appointed coordinator. For an elected one, or while the members are voting on an
     office, the command is refused and says why.
     """
-    is_appointed = offices.is_protected(ctx, member) and not offices.has_mandate(member, ctx.now)
+    is_appointed = offices.is_removable_only_by_vote(ctx, member) and not offices.has_mandate(member, ctx.now)
     return is_appointed and not office_votes.list_pending(ctx.tx, member.group_id) and can_propose_recall(ctx)
 
 
@@ -86,13 +86,13 @@ def open_recall(
     ctx = replace(ctx, membership_or_none=ctx.membership_or_none or proposer)
     _require_not_repeated(ctx, str(recall))
     opening.require_daily_quota(ctx)
-    poll = opening.open_office_vote(
+    poll = opening.open_election_or_recall(
         ctx,
         format_text(_make_question(recall), group.locale, PlainMarkup()),
         purpose=office_votes.RECALL_PURPOSE,
         subject=str(recall),
-        participants=tuple(filter(None, (recall.successor, recall.holder))),
-        needs_half_turnout=len(roll.voters) + roll.reserved.total() <= MAX_ROLL_FOR_HALF,
+        participants=tuple(filter(None, (recall.successor_number, recall.holder_number))),
+        needs_half_turnout=len(roll.voters) + roll.reserved_vote_counts.total() <= MAX_VOTERS_FOR_HALF_QUORUM,
     )
     for member in filter(None, (holder, successor)):
         if member.id != proposer.id:
@@ -100,7 +100,7 @@ def open_recall(
     deadline_note = Text(
         "Members vote until {closes}. Nothing changes before then.", closes=ShortDateTime(poll.closes_at)
     )
-    undo_buttons = make_inverse_buttons("poll withdraw", *group.button_payload, ("poll", poll.key))
+    undo_buttons = make_inverse_command_buttons("poll withdraw", *group.button_values, ("poll", poll.key))
     return Reply(
         (
             StatusLine(Text("Posted:"), verbatim_text(poll.question)),
@@ -121,8 +121,8 @@ def _notify_party(ctx: CommandContext[UnitOfWork], poll: PollBase, member: Membe
 
 
 def _make_question(recall: Recall) -> Text:
-    name, other = map(personnel.format_placeholder, (recall.successor, recall.holder))
-    if not recall.holder:
+    name, other = map(personnel.format_placeholder, (recall.successor_number, recall.holder_number))
+    if not recall.holder_number:
         return Text("Shall {name} become a coordinator?", name=name)
     if recall.role is Role.COORDINATOR:
         return Text("Shall {name} coordinate instead of {other}?", name=name, other=other)
@@ -136,7 +136,7 @@ def _make_roll(ctx: CommandContext[UnitOfWork]) -> OfficeRoll:
 
 
 def _get_office(ctx: CommandContext[UnitOfWork], holder: Member | None) -> Role:
-    if holder is None or offices.get_office(holder) is Role.COORDINATOR:
+    if holder is None or offices.get_office_role(holder) is Role.COORDINATOR:
         return Role.COORDINATOR
     if not offices.has_mandate(holder, ctx.now):
         text = Text(
@@ -156,9 +156,9 @@ def _get_successor(
         member = (
             memberships.find_latest(ctx.tx, ctx.group.id, nominee.person_id) if nominee.person_id else None
         )
-    if member is None or (member.ended_at is not None and not roll.includes(member.number)):
+    if member is None or (member.ended_at is not None and not roll.has_participant(member.number)):
         member = get_member(ctx, nominee)
-    if member.is_expected or not _can_take_office(member, is_on_roll=roll.includes(member.number)):
+    if member.is_yet_to_join or not _can_take_office(member, is_on_roll=roll.has_participant(member.number)):
         raise invalid_argument(
             "by", Text("{name} does not take part now. Name somebody else.", name=member.name)
         )
@@ -166,7 +166,11 @@ def _get_successor(
 
 
 def _can_take_office(member: Member, *, is_on_roll: bool) -> bool:
-    was_excluded = member.removed or member.lost_role or (member.pending and member.ended_at is None)
+    was_excluded = (
+        member.is_removed
+        or member.has_lost_platform_role
+        or (member.is_pending_approval and member.ended_at is None)
+    )
     return member.is_active or (is_on_roll and was_excluded)
 
 
@@ -191,14 +195,18 @@ def _require_not_repeated(ctx: CommandContext[UnitOfWork], subject: str) -> None
         show = (make_button(Text("Show it"), "poll show", ctx.group.id, poll=poll.key),)
         if poll.subject == subject:
             raise CommandError(Text("This question is open already."), buttons=show)
-        if poll.proposer == ctx.membership.number:
+        if poll.proposer_number == ctx.membership.number:
             text = Text("You have already proposed a change of office. Wait until that poll is over.")
             raise CommandError(text, buttons=show)
     last = binding_polls.find_latest_by_subject(ctx.tx, office_votes.RECALL_PURPOSE, subject)
-    if last is None or last.ended_at is None or ctx.now >= (allowed_at := last.ended_at + REPEAT_AFTER):
+    if (
+        last is None
+        or last.ended_at is None
+        or ctx.now >= (allowed_at := last.ended_at + REPEAT_RECALL_COOLDOWN)
+    ):
         return
     if last.state == "closed" or (
-        last.proposer == ctx.membership.number and not opening.was_undone(ctx.tx, last)
+        last.proposer_number == ctx.membership.number and not opening.was_posting_undone(ctx.tx, last)
     ):
         raise CommandError(
             Text("This was asked a short time ago. You can ask again on {day}.", day=ShortDay(allowed_at))
@@ -219,14 +227,18 @@ def apply_recall(ctx: CommandContext[UnitOfWork], event: opening.BindingPollEnde
         return
     recall = Recall.parse(poll.subject)
     holder, successor = (
-        _find_latest_by_participant(ctx, number) for number in (recall.holder, recall.successor)
+        _find_latest_by_participant(ctx, number) for number in (recall.holder_number, recall.successor_number)
     )
     assert successor is not None, "a membership is never deleted"
     is_on_roll = voter_rolls.find_by_number(tx, poll.id, successor.number) is not None
     can_succeed = _can_take_office(successor, is_on_roll=is_on_roll)
     if not can_succeed and (holder is None or memberships.is_last_coordinator(tx, holder)):
         retry_button = make_button(
-            Text("Ask again"), ProposeRecall.path, recall.group_id, who=f"#{recall.holder}", window="yes"
+            Text("Ask again"),
+            ProposeRecall.path,
+            recall.group_id,
+            who=f"#{recall.holder_number}",
+            window="yes",
         )
         text = Text("The person who was to follow has left. Ask again with another name.")
         raise CommandError(text, buttons=(retry_button,) if holder else ())
@@ -257,11 +269,11 @@ def _reinstate(ctx: CommandContext[UnitOfWork], member: Member) -> None:
     """Readmit a successor whom others excluded after the record date."""
     if member.is_active:
         return
-    if member.pending:
+    if member.is_pending_approval:
         memberships.approve_member(ctx.tx, member, JoinMethod.APPROVED, ctx.now)
     memberships.restore_membership(ctx.tx, member.id)
     row = memberships.get_membership_row(ctx.tx, member.id)
-    row.platform_role_id, row.lost_role, row.deactivated_at = "", False, None
+    row.platform_role_id, row.has_lost_platform_role, row.deactivated_at = "", False, None
     subject = audit.AuditSubject(member.group_id, f"#{member.number}")
     audit.log_event(ctx, "member.reinstated", subject, {"participant": member.number}, actor=None)
 

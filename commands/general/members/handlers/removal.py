@@ -13,7 +13,7 @@ from bot.framework.context import CommandContext
 from bot.framework.events import MembersChanged, MembersRemoved
 from bot.framework.member_events import RoleMappingRemoved
 from bot.framework.params import PersonRef
-from bot.framework.payloads import KEY_MARK
+from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.signature import GROUP_PARAM
 from bot.framework.undo import UNDO_PERIOD, make_undo_buttons
 from bot.i18n import Text
@@ -33,7 +33,7 @@ from storage.members import memberships, offices
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
-VOIDING_PERIOD = timedelta(days=30)
+VOTE_VOIDING_PERIOD = timedelta(days=30)
 """How long after somebody joined without approval their votes can be voided."""
 
 
@@ -68,7 +68,9 @@ def remove_members(ctx: CommandContext[UnitOfWork], command: RemoveMembers) -> R
         delivery_log.wake_planner(ctx.tx, member.person_id, ctx.now)
     participants = tuple(member.number for member in members)
     ctx.emit(
-        MembersRemoved(participants=participants, never_eligible=command.never, cancel_posts=command.cancel)
+        MembersRemoved(
+            participants=participants, were_never_eligible=command.never, should_cancel_posts=command.cancel
+        )
     )
     undo_buttons = (
         () if is_final else make_undo_buttons(ctx, RemoveMembers, seats=[member.id for member in members])
@@ -86,8 +88,8 @@ def remove_members(ctx: CommandContext[UnitOfWork], command: RemoveMembers) -> R
 def _save_draft(ctx: CommandContext[UnitOfWork], command: RemoveMembers, members: Sequence[Member]) -> str:
     """Save the command with the people whom it means now, for the button that confirms it."""
     arguments = {
-        GROUP_PARAM: f"{KEY_MARK}{ctx.group.id}",
-        "who": KEY_MARK + "|".join(f"#{member.number}" for member in members),
+        GROUP_PARAM: f"{ENTITY_KEY_PREFIX}{ctx.group.id}",
+        "who": ENTITY_KEY_PREFIX + "|".join(f"#{member.number}" for member in members),
         "reason": command.reason,
         **{name: "yes" for name, is_set in (("cancel", command.cancel), ("never", command.never)) if is_set},
     }
@@ -149,14 +151,14 @@ def _get_removable_member(
     """Return a person's membership. One that was already removed can be included, so that its votes can be voided."""
     if include_removed and person.membership_id is None and person.person_id is not None:
         member = memberships.find_latest(ctx.tx, ctx.group.id, person.person_id)
-        if member is not None and member.removed:
+        if member is not None and member.is_removed:
             return member
     return get_member(ctx, person)
 
 
 def _is_recent_self_join(member: Member, now: datetime) -> bool:
     joined_unreviewed = member.join_method in (JoinMethod.JOINED, JoinMethod.FOUNDER) and member.number != 1
-    return joined_unreviewed and now - member.joined_at < VOIDING_PERIOD
+    return joined_unreviewed and now - member.joined_at < VOTE_VOIDING_PERIOD
 
 
 def _require_can_void_votes(members: Sequence[Member], now: datetime) -> None:

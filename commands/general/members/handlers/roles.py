@@ -22,8 +22,8 @@ from bot.rendering.role_labels import format_role
 from commands.general.members.commands import LeaveGroup, ListMembers, ResignOffice, SetMemberRole, ShowMember
 from commands.general.members.handlers import changes, recall
 from commands.general.members.lookup import get_member
-from commands.general.members.models import MembershipSpec
-from commands.general.members.notifications import APPOINTED_MESSAGE, announce_in_channels
+from commands.general.members.models import PlannedMembership
+from commands.general.members.notifications import COORDINATOR_APPOINTED_MESSAGE, announce_in_channels
 from commands.general.members.permissions import (
     require_can_leave,
     require_can_resign,
@@ -63,7 +63,7 @@ def set_member_role(ctx: CommandContext[UnitOfWork], command: SetMemberRole) -> 
     is_officer_role = role.rank >= Role.FACILITATOR.rank
     if command.vote is False and not is_officer_role:
         raise invalid_argument("vote", Text("Only a facilitator or coordinator can be without a vote."))
-    is_own = member.person_id == ctx.person_id.id
+    is_own = member.person_id == ctx.person.id
     if not ctx.is_coordinator and is_own and role.rank < member.role.rank:
         return _step_down(ctx, member, Office.after_term(member) if role is Role.MEMBER else Office(role))
     can_vote = (member.can_vote or not is_officer_role) if command.vote is None else command.vote
@@ -74,7 +74,7 @@ def set_member_role(ctx: CommandContext[UnitOfWork], command: SetMemberRole) -> 
         raise CommandError(
             Text("{name} has this role already: {role}.", name=member.name, role=format_role(role))
         )
-    if member.pending and role.rank > member.role.rank:
+    if member.is_pending_approval and role.rank > member.role.rank:
         raise CommandError(Text("{name} waits to be let in. Do that first.", name=member.name))
     if member.role is Role.COORDINATOR and role is not member.role and recall.should_open_recall(ctx, member):
         return recall.open_recall(ctx, member)
@@ -82,13 +82,13 @@ def set_member_role(ctx: CommandContext[UnitOfWork], command: SetMemberRole) -> 
     if role is not Role.COORDINATOR:
         require_other_coordinator(ctx, member)
     if not is_own or role.rank >= member.role.rank:
-        changes.require_free_seats(ctx, [(member, MembershipSpec(None, role, can_vote=can_vote))])
+        changes.require_free_seats(ctx, [(member, PlannedMembership(None, role, can_vote=can_vote))])
     changes.set_office(ctx, member, office)
     ctx.emit(MembersChanged((member.number,)))
     if can_vote and is_own and office.ends_at is None:
         return views.render_own_role_changed(role)
     return views.render_role_changed(
-        member, office, is_protected=offices.is_protected(ctx, replace(member, role=role))
+        member, office, is_protected=offices.is_removable_only_by_vote(ctx, replace(member, role=role))
     )
 
 
@@ -136,9 +136,9 @@ def _appoint_as_administrator(ctx: CommandContext[UnitOfWork], member: Member, o
     if office.role is not Role.COORDINATOR:
         raise permission_denied(Text("An administrator can only appoint a coordinator."))
     offices.change_office(ctx, member, office, ChangeAuthority.ADMINISTRATOR)
-    if member.pending:
-        row = memberships.edit_voter(ctx.tx, member.id, ctx.now)
-        row.pending, row.join_method = False, JoinMethod.APPROVED
+    if member.is_pending_approval:
+        row = memberships.get_row_for_voter_edit(ctx.tx, member.id, ctx.now)
+        row.is_pending_approval, row.join_method = False, JoinMethod.APPROVED
     seq = audit.append_entry(
         ctx.tx,
         ctx.group.id,
@@ -149,10 +149,10 @@ def _appoint_as_administrator(ctx: CommandContext[UnitOfWork], member: Member, o
         facts={"participant": member.number, **office.audit_facts},
         personal={"administrator": (ctx.generate_key(), ctx.request.platform_info.name or "?")},
     )
-    announce_in_channels(ctx, APPOINTED_MESSAGE, member.number, seq)
+    announce_in_channels(ctx, COORDINATOR_APPOINTED_MESSAGE, member.number, seq)
     ctx.emit(MembersChanged((member.number,)))
     return views.render_role_changed(
-        member, office, is_protected=offices.is_protected(ctx, replace(member, role=office.role))
+        member, office, is_protected=offices.is_removable_only_by_vote(ctx, replace(member, role=office.role))
     )
 
 
@@ -184,8 +184,8 @@ def undo_leaving(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> 
 
     An office holder cannot return in this way once a poll has closed.
     """
-    member = memberships.find_latest(ctx.tx, ctx.group.id, ctx.person_id.id or 0)
-    if member is None or member.id != before["seat"] or member.ended_at is None or member.removed:
+    member = memberships.find_latest(ctx.tx, ctx.group.id, ctx.person.id or 0)
+    if member is None or member.id != before["seat"] or member.ended_at is None or member.is_removed:
         raise undo_conflict_error()
     if member.role.rank > Role.MEMBER.rank and audit.count_system_entries(
         ctx.tx, member.group_id, "poll.closed", member.ended_at
@@ -260,12 +260,12 @@ def show_member(ctx: CommandContext[UnitOfWork], command: ShowMember) -> Reply:
             interest if is_participant else "",
             is_coordinator=ctx.is_coordinator,
             is_administrator=is_administrator,
-            can_propose_recall=is_participant and offices.is_protected(ctx, member),
+            can_propose_recall=is_participant and offices.is_removable_only_by_vote(ctx, member),
         )
     arrangement = alternates.find_for_member(ctx.tx, member.id)
     alternate = (
         arrangement.alternate_name
-        if arrangement and arrangement.accepted_at and not arrangement.is_stale
+        if arrangement and arrangement.accepted_at and not arrangement.has_ended_membership
         else ""
     )
     away_until = memberships.get_current_absences(ctx.tx, ctx.group.id, ctx.now).get(member.id)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.events import MembersChanged
-from bot.framework.feature import Feature, Handler, Job, Lookup
+from bot.framework.feature import EntityLookup, Feature, Handler, Job
 from bot.framework.member_events import (
     MemberStatusReported,
     RoleMappingAdded,
@@ -24,10 +24,10 @@ feature = Feature[UnitOfWork](
     description=Text("who comes and goes"),
     commands=(
         Handler(commands.SyncMemberStatus, presence.sync_member_status),
-        Handler(commands.ResumeChannel, presence.resume_channel),
+        Handler(commands.ResumeChannelDelivery, presence.resume_channel_delivery),
         Handler(commands.UpdateChannelId, presence.update_channel_id),
         Handler(commands.UpdateAccountIds, changed_ids.update_account_ids),
-        Handler(commands.UpdateRoleCounts, role_mappings.update_role_counts),
+        Handler(commands.UpdateRoleHolderCounts, role_mappings.update_role_holder_counts),
         Handler(commands.MarkRolesDeleted, presence.mark_roles_deleted),
         Handler(
             commands.ReplaceDeletedRole,
@@ -35,14 +35,18 @@ feature = Feature[UnitOfWork](
             customize_form=role_mappings.customize_role_form,
         ),
     ),
-    jobs=(Job(commands.END_MEMBERSHIP_JOB, commands.DEACTIVATED_MEMBER_ENTITY, jobs.end_lapsed_membership),),
+    jobs=(
+        Job(
+            commands.END_LAPSED_MEMBERSHIP_JOB, commands.DEACTIVATED_MEMBER_ENTITY, jobs.end_lapsed_membership
+        ),
+    ),
     entities=(
-        Lookup(
+        EntityLookup(
             commands.DEACTIVATED_MEMBER_ENTITY,
             lookup.get_deactivated_member,
             lambda ctx, text, is_eligible: (),
         ),
-        Lookup(
+        EntityLookup(
             commands.DELETED_ROLE_ENTITY,
             lookup.get_deleted_role,
             lambda ctx, text, is_eligible: (),
@@ -51,7 +55,7 @@ feature = Feature[UnitOfWork](
     ),
     listeners={
         MembersChanged: presence.handle_members_changed,
-        MemberStatusReported: presence.sync_caller,
+        MemberStatusReported: presence.sync_caller_membership,
         RoleMappingRemoved: role_mappings.remove_role_mapping,
         RoleMappingAdded: role_mappings.add_role_mapping,
         StakeholderChosen: role_mappings.apply_stakeholder_choice,
@@ -65,9 +69,9 @@ feature = Feature[UnitOfWork](
                 mapping_storage.INBOX_QUERY,
             ),
         ),
-        hooks.summary_items({SummarySection.UPCOMING: summaries.list_lapsed_items}),
+        hooks.summary_items({SummarySection.UPCOMING: summaries.list_lapsed_membership_lines}),
     ),
-    audit={
+    audit_descriptions={
         "sync.member_deactivated": Text("Channel left, or role lost"),
         "sync.member_reactivated": Text("Member back"),
         "sync.role_mapping_added": Text("Role or user group chosen"),

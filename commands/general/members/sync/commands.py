@@ -10,14 +10,14 @@ from bot.i18n import Text
 from storage.members.role_mappings import RoleMapping
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-END_MEMBERSHIP_JOB: Final = "place ended"
+END_LAPSED_MEMBERSHIP_JOB: Final = "place ended"
 
 
 DEACTIVATED_MEMBER_ENTITY = "gone member"
 """The entity kind of a member who has left the channel or lost their platform role."""
 DELETED_ROLE_ENTITY = "deleted role"
 """The entity kind of a role mapping whose role was deleted on its platform."""
-MAX_ID_CHANGES = 400
+MAX_ACCOUNT_ID_CHANGES = 400
 """The number of changed account ids that a platform reports at once."""
 
 
@@ -30,7 +30,7 @@ class SyncMemberStatus(Command):
     scope = Scope.NONE
 
 
-class ResumeChannel(Command):
+class ResumeChannelDelivery(Command):
     path = "place open"
     description = Text("We can post in this channel again")
     permission = Permission.PLATFORM
@@ -53,11 +53,11 @@ class UpdateAccountIds(Command):
     long_running = True
     people: Annotated[
         tuple[str, ...],
-        ListParam(description=Text("old and new addresses, in turn"), max_items=2 * MAX_ID_CHANGES),
+        ListParam(description=Text("old and new addresses, in turn"), max_items=2 * MAX_ACCOUNT_ID_CHANGES),
     ]
 
 
-class UpdateRoleCounts(Command):
+class UpdateRoleHolderCounts(Command):
     path = "place counted"
     description = Text("So many people have these roles")
     permission = Permission.PLATFORM

@@ -15,21 +15,23 @@ from storage.groups import groups
 from storage.members import role_mappings, sync_state
 from storage.session import UnitOfWork
 
-MAX_NAMES = 5
+MAX_NAMES_LISTED = 5
 """The number of people who are named. Any others are counted."""
 
 
 def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield the items of all groups in which the caller is a coordinator or an acting coordinator."""
-    assert ctx.person_id.id is not None, "only a known person has an inbox"
+    assert ctx.person.id is not None, "only a known person has an inbox"
     group_names = {
-        group.id: group.name
-        for group in groups.list_for_person(ctx.tx, ctx.person_id.id)
+        group.group_id: group.group_name
+        for group in groups.list_for_person(ctx.tx, ctx.person.id)
         if group.is_coordinator
     }
-    for group_id, name in sync_state.list_acting_coordinator_groups(ctx.tx, ctx.person_id.id):
+    for group_id, name in sync_state.list_acting_coordinator_groups(ctx.tx, ctx.person.id):
         manage = make_button(Text("Manage group"), "manage", group_id)
-        yield InboxItem(Text("Nobody coordinates {group} now. You can.", group=name), (manage,), page=manage)
+        yield InboxItem(
+            Text("Nobody coordinates {group} now. You can.", group=name), (manage,), web_link_target=manage
+        )
         group_names[group_id] = name
     current_group = ctx.group_or_none
     for group_id, name in group_names.items():
@@ -42,7 +44,7 @@ def _list_deactivated_items(tx: UnitOfWork, group_id: int, other_group_name: str
     """Yield one item for all who left the channel, and one for all who lost their platform role."""
     deactivated = sync_state.list_deactivated(tx, group_id)
     for lost_role in (False, True):
-        members = [member for member in deactivated if member.lost_role is lost_role]
+        members = [member for member in deactivated if member.has_lost_platform_role is lost_role]
         if not members:
             continue
         headline = Plural("{n} member left the channel:", "{n} members left the channel:", n=len(members))
@@ -52,15 +54,20 @@ def _list_deactivated_items(tx: UnitOfWork, group_id: int, other_group_name: str
             Text(
                 "{left} {names}.",
                 left=Bold(headline),
-                names=list_with_overflow([member.name for member in members], MAX_NAMES),
+                names=list_with_overflow([member.name for member in members], MAX_NAMES_LISTED),
             ),
             Text("They cannot read or vote until they are back."),
         )
-        participants = "|".join(f"#{member.number}" for member in members)
+        participants = "|".join(f"#{member.participant}" for member in members)
         show = make_button(Text("Show members"), "member list", group_id)
         remove = make_button(Text("Remove them"), "member remove", group_id, who=participants)
         key = f"{'roleless' if lost_role else 'gone'} {group_id}"
-        yield InboxItem(phrases.with_group_name(other_group_name, text), (show, remove), key=key, page=show)
+        yield InboxItem(
+            phrases.with_group_name(other_group_name, text),
+            (show, remove),
+            entity_key_override=key,
+            web_link_target=show,
+        )
 
 
 def _list_deleted_role_items(tx: UnitOfWork, group_id: int, other_group_name: str) -> Iterator[InboxItem]:
@@ -76,6 +83,6 @@ def _list_deleted_role_items(tx: UnitOfWork, group_id: int, other_group_name: st
         yield InboxItem(
             phrases.with_group_name(other_group_name, text),
             (choose,),
-            key=f"role {role.platform_role_id}",
-            page=buttons.make_members_button(group_id),
+            entity_key_override=f"role {role.platform_role_id}",
+            web_link_target=buttons.make_members_button(group_id),
         )

@@ -10,10 +10,10 @@ from storage import audit
 from storage.session import UnitOfWork
 
 
-def list_lapsed_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_lapsed_membership_lines(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a line for coordinators that counts the memberships which ended after a month of deactivation."""
     count = audit.count_system_entries(context.tx, context.group.id, "sync.membership_expired", context.since)
-    if context.is_coordinator and count:
+    if context.is_for_coordinator and count:
         text = Plural(
             "{n} person was gone for a month, and is no longer a member.",
             "{n} people were gone for a month, and are no longer members.",

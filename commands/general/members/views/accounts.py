@@ -6,22 +6,22 @@ from collections.abc import Sequence
 
 from bot.addresses import AccountRef
 from bot.blocks import Block, Button, ButtonRow, ButtonStyle, FieldList, Heading, Paragraph, Quote
-from bot.framework.buttons import make_inverse_buttons
+from bot.framework.buttons import make_inverse_command_buttons
 from bot.i18n import Code, LazyText, Text, TextArg, join_and, verbatim_text
 from bot.models.interactions import Reply
 from commands.general.members.rules import LINK_CODE_LIFETIME
 from commands.general.members.views.members import NONE_LABEL
 
-LINK_PATH = "member link"
-UNLINK_PATH = "member unlink"
+LINK_COMMAND_PATH = "member link"
+UNLINK_COMMAND_PATH = "member unlink"
 CODE_LIFETIME_MINUTES = int(LINK_CODE_LIFETIME.total_seconds() // 60)
-_REDIRECT_BUTTON_ROW = ButtonRow((Button(Text("Get them here"), LINK_PATH, (("messages", "yes"),)),))
+_REDIRECT_BUTTON_ROW = ButtonRow((Button(Text("Get them here"), LINK_COMMAND_PATH, (("messages", "yes"),)),))
 """The button that redirects private messages to the current account."""
 
 
 _SECRECY_WARNING = Text("Give it to nobody: it lets people act as you.")
 _ALREADY_SHOWN = Paragraph(
-    Text("You have seen the code already. For a new one: {link}", link=Code(f"/{LINK_PATH}"))
+    Text("You have seen the code already. For a new one: {link}", link=Code(f"/{LINK_COMMAND_PATH}"))
 )
 
 
@@ -30,14 +30,14 @@ def format_account(account: AccountRef) -> str:
     return "/".join(part for part in (account.platform, account.workspace, account.user) if part)
 
 
-def format_account_code(account: AccountRef) -> Code:
+def format_account_monospace(account: AccountRef) -> Code:
     """Return an account's address in code style."""
     return Code(format_account(account))
 
 
 def format_account_list(accounts: Sequence[AccountRef]) -> TextArg:
     """Return the addresses of several accounts as a list in a sentence."""
-    return join_and(*map(format_account_code, accounts))
+    return join_and(*map(format_account_monospace, accounts))
 
 
 def render_link_code(code: str, accounts: Sequence[AccountRef], sign_in_url: str) -> Reply:
@@ -49,8 +49,8 @@ def render_link_code(code: str, accounts: Sequence[AccountRef], sign_in_url: str
         Text(
             "Type {line} with your other account within {minutes} minutes. In Slack: {slack}",
             minutes=CODE_LIFETIME_MINUTES,
-            line=Code(f"/{LINK_PATH} {code}"),
-            slack=Code(f"/wg {LINK_PATH} {code}"),
+            line=Code(f"/{LINK_COMMAND_PATH} {code}"),
+            slack=Code(f"/wg {LINK_COMMAND_PATH} {code}"),
         ),
         _SECRECY_WARNING,
     ]
@@ -63,7 +63,7 @@ def render_link_code(code: str, accounts: Sequence[AccountRef], sign_in_url: str
             accounts=format_account_list(accounts),
         )
         blocks += (Paragraph(account_note), _REDIRECT_BUTTON_ROW)
-    return Reply(tuple(blocks), stored_blocks=(_ALREADY_SHOWN,))
+    return Reply(tuple(blocks), blocks_to_store_instead=(_ALREADY_SHOWN,))
 
 
 def render_link_code_page(code: str) -> Reply:
@@ -72,7 +72,10 @@ def render_link_code_page(code: str) -> Reply:
         "Send this there within {minutes} minutes. You stay one member, with one vote.",
         minutes=CODE_LIFETIME_MINUTES,
     )
-    lines = ((Text("Slack"), f"/wg {LINK_PATH} {code}"), (Text("Discord"), f"/{LINK_PATH} {code}"))
+    lines = (
+        (Text("Slack"), f"/wg {LINK_COMMAND_PATH} {code}"),
+        (Text("Discord"), f"/{LINK_COMMAND_PATH} {code}"),
+    )
     return Reply(
         (
             Heading(Text("Use Slack or Discord, too")),
@@ -80,11 +83,11 @@ def render_link_code_page(code: str) -> Reply:
             *(Quote(Text("{line}", line=Code(line)), platform, is_copyable=True) for platform, line in lines),
             Paragraph(_SECRECY_WARNING),
         ),
-        stored_blocks=(_ALREADY_SHOWN,),
+        blocks_to_store_instead=(_ALREADY_SHOWN,),
     )
 
 
-def render_member_link(name: str, link: str, code: str) -> Reply:
+def render_member_sign_in_link(name: str, link: str, code: str) -> Reply:
     """Render a sign-in link and code that a coordinator passes on to a member. They are shown only once."""
     sentences = (
         Text("Send this link to {name}, and to nobody else. It works for 30 days.", name=name),
@@ -103,14 +106,14 @@ def render_member_link(name: str, link: str, code: str) -> Reply:
         Text("To vote in elections and recalls, {name} needs an email address or a chat account.", name=name),
     )
     already_shown = Text("You were given the link already. Make a new one if you lost it.")
-    return Reply(tuple(map(Paragraph, sentences)), stored_blocks=(Paragraph(already_shown),))
+    return Reply(tuple(map(Paragraph, sentences)), blocks_to_store_instead=(Paragraph(already_shown),))
 
 
 AccountSummary = tuple[AccountRef, str, Sequence[str]]
 """An account, its person's name, and the names of their groups."""
 
 
-def render_link_confirmation(first: AccountSummary, second: AccountSummary, code: str) -> Reply:
+def render_link_accounts_prompt(first: AccountSummary, second: AccountSummary, code: str) -> Reply:
     """Render the question whether two accounts should be linked. The first keeps its name and settings."""
     rows: list[tuple[LazyText, LazyText]] = []
     for account, name, groups in (first, second):
@@ -123,10 +126,10 @@ def render_link_confirmation(first: AccountSummary, second: AccountSummary, code
         )
     explanation = Text(
         "You will be one member with one vote in each group. Your name and settings come from {account}.",
-        account=format_account_code(first[0]),
+        account=format_account_monospace(first[0]),
     )
     confirm_button = Button(
-        Text("Join them"), LINK_PATH, (("code", code), ("confirm", "yes")), style=ButtonStyle.PRIMARY
+        Text("Join them"), LINK_COMMAND_PATH, (("code", code), ("confirm", "yes")), style=ButtonStyle.PRIMARY
     )
     return Reply(
         (
@@ -143,19 +146,21 @@ def render_link_success(account: AccountRef, first: AccountRef, messages_to: Acc
     """Render the reply that two accounts are linked, and which account receives private messages."""
     linked = Text(
         "{account} and {first} are linked. To undo: {unlink}",
-        account=format_account_code(account),
-        first=format_account_code(first),
-        unlink=Code(f"/{UNLINK_PATH} {format_account(account)}"),
+        account=format_account_monospace(account),
+        first=format_account_monospace(first),
+        unlink=Code(f"/{UNLINK_COMMAND_PATH} {format_account(account)}"),
     )
-    messages = Text("Private messages go to {told}.", told=format_account_code(messages_to))
+    messages = Text("Private messages go to {told}.", told=format_account_monospace(messages_to))
     return Reply((Paragraph(linked), Paragraph(messages), _REDIRECT_BUTTON_ROW))
 
 
-def render_code_used(account: AccountRef, name: str) -> tuple[Block, ...]:
+def render_link_code_used_notice(account: AccountRef, name: str) -> tuple[Block, ...]:
     """Render the notice to the issuing account that its code was used, with a button to unlink."""
     text = Text(
         "{name} used your code: {account} is linked with you. If that was not you, undo it.",
         name=name,
-        account=format_account_code(account),
+        account=format_account_monospace(account),
     )
-    return Paragraph(text), ButtonRow(make_inverse_buttons(UNLINK_PATH, ("account", format_account(account))))
+    return Paragraph(text), ButtonRow(
+        make_inverse_command_buttons(UNLINK_COMMAND_PATH, ("account", format_account(account)))
+    )

@@ -41,7 +41,7 @@ def render_awaiting_approval(
 # For coordinators
 
 
-def render_join_request(
+def make_join_request_item(
     group_name: str, member: Member, address: str, listed: Member | None, related_count: int = 0
 ) -> InboxItem:
     """Build the inbox item for a person who wants to join, or who has joined under a listed person's name.
@@ -68,23 +68,25 @@ def render_join_request(
         return InboxItem(
             description,
             (Button(Text("Let in"), "member confirm", member.button_payload), decline_button),
-            page=page,
+            web_link_target=page,
         )
     text = join_lines(
-        description, _describe_listed(listed, has_other_address=bool(address and listed.invitation))
+        description, _describe_listed(listed, has_other_address=bool(address and listed.invitation_status))
     )
-    if not member.pending:
+    if not member.is_pending_approval:
         return InboxItem(
-            text, (claim_button, Button(Text("Somebody else"), "member confirm", decline)), page=page
+            text,
+            (claim_button, Button(Text("Somebody else"), "member confirm", decline)),
+            web_link_target=page,
         )
     approve_button = Button(Text("Let in as member"), "member confirm", member.button_payload)
-    return InboxItem(text, (approve_button, claim_button, decline_button), page=page)
+    return InboxItem(text, (approve_button, claim_button, decline_button), web_link_target=page)
 
 
 def _describe_newcomer(group_name: str, member: Member, address: str) -> LazyText:
     headline = (
         Text("{who} wants to join.", who=member.name)
-        if member.pending
+        if member.is_pending_approval
         else Text("{who} joined.", who=member.name)
     )
     text: LazyText = Text("{did}", did=Bold(headline))
@@ -123,33 +125,33 @@ def _describe_listed(member: Member, *, has_other_address: bool) -> LazyText:
     return Text("On your list: {who}, {role}.", who=member.name, role=role)
 
 
-def render_join_surge(group: JoinedGroup, joined_count: int) -> InboxItem:
+def make_join_limit_reached_item(group: JoinedGroup, joined_count: int) -> InboxItem:
     """Build the inbox item that says that the daily limit for joining without approval was reached."""
     label = Bold(
         Plural(
             "{n} person joined {group} today.",
             "{n} people joined {group} today.",
             n=joined_count,
-            group=group.name,
+            group=group.group_name,
         )
     )
-    review_button = make_button(Text("See them"), "member confirm", group.id)
-    approve_all_button = make_button(Text("Let everybody in"), "member admit", group.id)
+    review_button = make_button(Text("See them"), "member confirm", group.group_id)
+    approve_all_button = make_button(Text("Let everybody in"), "member admit", group.group_id)
     return InboxItem(
         Text("{joined} Who comes now waits for you.", joined=label),
         (review_button, approve_all_button),
-        page=buttons.make_members_button(group.id),
+        web_link_target=buttons.make_members_button(group.group_id),
     )
 
 
-def render_request_count(group: JoinedGroup, count: int) -> InboxItem:
+def make_join_request_count_item(group: JoinedGroup, count: int) -> InboxItem:
     """Build one inbox item that counts many requests to join."""
     label = Bold(Plural("{n} person wants to join.", "{n} people want to join.", n=count))
-    review_button = make_button(Text("See them"), "member confirm", group.id)
+    review_button = make_button(Text("See them"), "member confirm", group.group_id)
     return InboxItem(
-        with_group_name(group.name, Text("{who}", who=label)),
+        with_group_name(group.group_name, Text("{who}", who=label)),
         (review_button,),
-        page=buttons.make_members_button(group.id),
+        web_link_target=buttons.make_members_button(group.group_id),
     )
 
 

@@ -15,14 +15,14 @@ from bot.parse.member_lists import ListedPerson
 from bot.ports import MAX_INVITATIONS_PER_DAY
 from bot.rendering.phrases import join_commas, join_lines, list_with_overflow
 from bot.rendering.role_labels import capitalize_first, format_role, format_stakeholder, format_term_end
-from commands.general.members.models import MembershipSpec
+from commands.general.members.models import PlannedMembership
 from commands.general.members.views.members import format_names
 from storage.members.memberships import Member
 from storage.polls.polls import Poll
 
-PREVIEW_ROWS = 3
-MAX_UNUSED = 20
-MAX_HEADING_LENGTH = 40
+MAX_CHAT_PREVIEW_ROWS = 3
+MAX_UNUSED_COLUMNS_LISTED = 20
+MAX_COLUMN_HEADING_LENGTH = 40
 MAX_LISTED_ERRORS = 5
 """The number of invalid lines that are described. Any others are counted."""
 _WEB_ADDRESS = re.compile(r"://|\bwww\.|\w\w\.[^\W\d_]{2}")
@@ -34,34 +34,34 @@ def contains_web_address(name: str) -> bool:
 
 
 @frozen
-class PreviewRow:
+class ImportPreviewRow:
     """A person in the import preview. The address is empty if they are not invited by email."""
 
     name: str
-    address: str
-    spec: MembershipSpec
+    email_address: str
+    planned: PlannedMembership
 
 
 # For the coordinator
 
 
 @frozen
-class TableLeftovers:
+class IgnoredTableContent:
     """What a pasted table contains besides the people who are imported."""
 
     unused_columns: tuple[str, ...]
     """The headings of ignored columns."""
-    left_out: tuple[ListedPerson, ...]
+    excluded_people: tuple[ListedPerson, ...]
 
 
 def render_import_preview(
     group: Group,
-    invited: Sequence[PreviewRow],
-    changed: Sequence[PreviewRow],
+    invited: Sequence[ImportPreviewRow],
+    changed: Sequence[ImportPreviewRow],
     unchanged: Sequence[str],
     errors: Sequence[LazyText],
     draft: str,
-    table: TableLeftovers | None,
+    table: IgnoredTableContent | None,
     *,
     as_table: bool,
     is_forming: bool,
@@ -82,7 +82,7 @@ def render_import_preview(
     title = Plural(
         "Invite {n} person to {group}?", "Invite {n} people to {group}?", n=len(invited), group=group.name
     )
-    has_addresses = any(row.address for row in invited)
+    has_addresses = any(row.email_address for row in invited)
     blocks: list[Block] = [Heading(title if has_addresses else Text("Save this list?"))]
     error_lines = [*errors[:MAX_LISTED_ERRORS]]
     if more := len(errors) - len(error_lines):
@@ -92,7 +92,10 @@ def render_import_preview(
     elif invited or error_lines:
         blocks.append(Paragraph(join_lines(*_group_by_stakeholder(invited), *error_lines)))
     if table and invited and not as_table:
-        blocks += Paragraph(Text("The first rows, as I read them:")), _render_table(invited[:PREVIEW_ROWS])
+        blocks += (
+            Paragraph(Text("The first rows, as I read them:")),
+            _render_table(invited[:MAX_CHAT_PREVIEW_ROWS]),
+        )
     if notes := [*_describe_table(table)] if table else []:
         blocks.append(Paragraph(join_lines(*notes)))
     if changed:
@@ -117,22 +120,22 @@ def render_import_preview(
     return Reply((*blocks, Footnote(voting_note)) if invited else tuple(blocks))
 
 
-def _describe_table(table: TableLeftovers) -> Iterator[LazyText]:
+def _describe_table(table: IgnoredTableContent) -> Iterator[LazyText]:
     if table.unused_columns:
-        headings = [heading[:MAX_HEADING_LENGTH] for heading in table.unused_columns]
-        yield Text("Not used: {columns}", columns=list_with_overflow(headings, MAX_UNUSED))
-    if table.left_out:
+        headings = [heading[:MAX_COLUMN_HEADING_LENGTH] for heading in table.unused_columns]
+        yield Text("Not used: {columns}", columns=list_with_overflow(headings, MAX_UNUSED_COLUMNS_LISTED))
+    if table.excluded_people:
         people = [
             Text("{name} ({note})", name=person.name, note=person.exclusion_reason)
-            for person in table.left_out
+            for person in table.excluded_people
         ]
         yield Text("Left out: {names}", names=format_names(people))
 
 
-def _group_by_stakeholder(invited: Sequence[PreviewRow]) -> list[LazyText]:
+def _group_by_stakeholder(invited: Sequence[ImportPreviewRow]) -> list[LazyText]:
     names_by_label: dict[LazyText, list[LazyText]] = {}
     for row in invited:
-        stakeholder = row.spec.stakeholder
+        stakeholder = row.planned.stakeholder
         label = (
             format_stakeholder(capitalize_first(stakeholder.name))
             if stakeholder
@@ -145,9 +148,9 @@ def _group_by_stakeholder(invited: Sequence[PreviewRow]) -> list[LazyText]:
     ]
 
 
-def _describe_row(row: PreviewRow) -> LazyText:
+def _describe_row(row: ImportPreviewRow) -> LazyText:
     """Describe a person in the preview, with any role other than member in bold."""
-    planned, notes = row.spec, list[TextArg]()
+    planned, notes = row.planned, list[TextArg]()
     if planned.role is not Role.MEMBER:
         notes.append(Bold(format_role(planned.role)))
     notes += filter(None, (planned.affiliation, planned.region))
@@ -158,12 +161,12 @@ def _describe_row(row: PreviewRow) -> LazyText:
     return Text("{name} ({note})", name=row.name, note=join_commas(notes))
 
 
-def _render_table(invited: Sequence[PreviewRow]) -> Table:
+def _render_table(invited: Sequence[ImportPreviewRow]) -> Table:
     """Render the preview as a table. Optional columns appear only if some row has a value."""
-    plans = [row.spec for row in invited]
+    plans = [row.planned for row in invited]
     columns: dict[LazyText, list[LazyText]] = {
         Text("Name"): [verbatim_text(row.name) for row in invited],
-        Text("E-mail address"): [verbatim_text(row.address) for row in invited],
+        Text("E-mail address"): [verbatim_text(row.email_address) for row in invited],
         Text("Stakeholder group"): [
             format_stakeholder(planned.stakeholder.name if planned.stakeholder else "") for planned in plans
         ],
@@ -254,7 +257,7 @@ def render_invitation_email(
     if poll is None:
         open_button = make_button(Text("Open the group"), "group show", group.id)
         return (Paragraph(join_lines(invitation, explanation)), ButtonRow((open_button, decline))), subject
-    if member.invitation != InvitationStatus.REMINDED:
+    if member.invitation_status != InvitationStatus.REMINDED:
         subject = Text("{invites}: please vote by {day}", invites=subject, day=ShortDay(poll.closes_at))
     else:
         topic = verbatim_text(poll.question) if is_trusted else Text("a vote to which you are invited")
@@ -265,7 +268,7 @@ def render_invitation_email(
     closes = Paragraph(Text("Closes {closes}.", closes=poll.closes_at))
     open_button = make_button(Text("Read and vote"), "poll show", group.id, poll=poll.key)
     # Replying to the email invokes this button.
-    vote = make_button(Text("Vote"), VOTE_PATH, group.id, poll=poll.key, read=poll.digest)
+    vote = make_button(Text("Vote"), VOTE_PATH, group.id, poll=poll.key, read=poll.current_text_digest)
     return (
         Paragraph(join_lines(invitation, explanation)),
         question,
@@ -293,7 +296,9 @@ def render_namesake_prompt(group: Group, name: str) -> tuple[Block, ...]:
     return Paragraph(question), ButtonRow((yes, Button(Text("No"), CANCEL_PATH)))
 
 
-def render_claim_confirmation(group: Group, name: str, platform: str, participant: int) -> tuple[Block, ...]:
+def render_invitation_claim_prompt(
+    group: Group, name: str, platform: str, participant: int
+) -> tuple[Block, ...]:
     """Render the email body that asks the invited person to confirm that a chat account is theirs."""
     title = Text("Are you {name} on {platform}?", name=name, platform=platform)
     explanation = Text(
@@ -301,7 +306,7 @@ def render_claim_confirmation(group: Group, name: str, platform: str, participan
         name=name,
         group=group.name,
     )
-    values = (*group.button_payload, ("was", str(participant)))
+    values = (*group.button_values, ("was", str(participant)))
     yes = Button(Text("Yes, that is me"), "member same", values, ButtonStyle.PRIMARY)
     return (
         Heading(title),

@@ -42,14 +42,14 @@ from bot.rendering.role_labels import (
     format_stakeholder,
     format_term_end,
     format_term_number,
-    with_term,
+    with_term_end,
 )
 from storage.groups.groups import StakeholderGroup
 from storage.members.memberships import Member
 from storage.members.terms_of_office import Office
 
 NONE_LABEL = Text("none", context="member")
-MAX_NAMES = 20
+MAX_NAMES_LISTED = 20
 """The number of names in one sentence. Any others are counted."""
 
 
@@ -133,7 +133,7 @@ def render_name_changed(name: str, stakeholder: str) -> Reply:
 
 def format_own_status(group: Group, member: Member) -> LazyText:
     """Return the sentence that tells the caller that they are already a member, or await approval."""
-    if member.pending:
+    if member.is_pending_approval:
         return Text("You wait to be let in to {group}.", group=group.name)
     if not member.stakeholder:
         return Text("You are already a member.")
@@ -145,11 +145,11 @@ def format_own_status(group: Group, member: Member) -> LazyText:
 
 def format_member_status(member: Member) -> LazyText:
     """Return the sentence that says that somebody is already a member, awaits approval or is deactivated."""
-    if member.lost_role:
+    if member.has_lost_platform_role:
         return Text("{name} lost their role, and is a member again once they have it back.", name=member.name)
     if member.deactivated_at is not None:
         return Text("{name} left the channel, and is a member again once back there.", name=member.name)
-    if member.pending:
+    if member.is_pending_approval:
         return Text("{name} waits to be let in.", name=member.name)
     return Text("{name} is a member already.", name=member.name)
 
@@ -171,7 +171,7 @@ def format_coordinator_names(names: Sequence[str]) -> TextArg:
     return join_and(*names) if names else Text("A coordinator")
 
 
-def render_change_request(group_name: str, member: Member) -> InboxItem:
+def make_change_request_item(group_name: str, member: Member) -> InboxItem:
     """Build the coordinators' inbox item for a member's request to vote or to change stakeholder group."""
     request = Text("{who} wants to vote.", who=member.name)
     if member.requested_stakeholder != member.stakeholder:
@@ -185,32 +185,32 @@ def render_change_request(group_name: str, member: Member) -> InboxItem:
     return InboxItem(
         with_group_name(group_name, Text("{wants}", wants=Bold(request))),
         (agree, decline),
-        page=buttons.make_members_button(member.group_id),
+        web_link_target=buttons.make_members_button(member.group_id),
     )
 
 
-def render_added_item(group: Group, inviter_name: str) -> InboxItem:
+def make_added_to_group_item(group: Group, inviter_name: str) -> InboxItem:
     """Build the inbox item that tells a person that they were added to a group."""
     text = Text("You are a member of {group} now.", group=group.name)
     if inviter_name:
         text = Text("{who} added you to {group}.", who=Bold(inviter_name), group=group.name)
     show = make_button(Text("Show group"), "group show", group.id)
-    return InboxItem(text, (show,), page=show)
+    return InboxItem(text, (show,), web_link_target=show)
 
 
 # Changes by coordinators
 
 
-def render_request_answered(member: Member) -> Reply:
+def render_change_request_answered(member: Member) -> Reply:
     """Render a member's stakeholder group for the coordinator who answered their request."""
     return Reply.from_text(_format_representation(member))
 
 
-def render_reviewed_item(group: Group, member: Member) -> InboxItem:
+def make_membership_reviewed_item(group: Group, member: Member) -> InboxItem:
     """Build the inbox item that tells a member their role or stakeholder group after a coordinator's decision."""
     description = Text("You can vote in {group}.", group=group.name)
     if member.role is not Role.MEMBER or member.term_ends_at:
-        role_label = with_term(format_role(member.role), member.term_ends_at)
+        role_label = with_term_end(format_role(member.role), member.term_ends_at)
         description = Text("Your role in {group}: {role}.", group=group.name, role=role_label)
     elif member.stakeholder:
         description = Text(
@@ -220,7 +220,7 @@ def render_reviewed_item(group: Group, member: Member) -> InboxItem:
         )
     show = make_button(Text("Show group"), "group show", group.id)
     return InboxItem(
-        Text("{how}", how=Bold(description)), (show, Button(Text("What to do"), "help")), page=show
+        Text("{how}", how=Bold(description)), (show, Button(Text("What to do"), "help")), web_link_target=show
     )
 
 
@@ -233,7 +233,7 @@ def render_role_changed(member: Member, office: Office, *, is_protected: bool) -
     label, name, description = (
         Bold(Text("Changed:")),
         member.name,
-        with_term(format_role(office.role), office.ends_at),
+        with_term_end(format_role(office.role), office.ends_at),
     )
     if not office.can_vote:
         text = Text(
@@ -295,7 +295,7 @@ def render_left_group(group: Group, undo_buttons: Sequence[Button]) -> Reply:
     )
 
 
-def render_added(
+def render_members_added(
     names: Sequence[str],
     existing: Sequence[str],
     *,
@@ -369,7 +369,7 @@ def render_added(
 
 def format_names(names: Sequence[TextArg]) -> LazyText:
     """Return the first `MAX_NAMES_LISTED` names, followed by a count of the others."""
-    return Text("{names}", names=list_with_overflow(names, MAX_NAMES))
+    return Text("{names}", names=list_with_overflow(names, MAX_NAMES_LISTED))
 
 
 def explain_user_group_failure(failure: UserGroupFailure, name: str, missing_permission: str) -> LazyText:
@@ -463,13 +463,13 @@ def _get_heading(member: Member) -> LazyText:
 
 def _format_listed_name(member: Member, away_until: datetime | None) -> LazyText:
     """Return a member's name with a note on their status or role, such as "Ana (coordinator)"."""
-    if member.invitation:
+    if member.invitation_status:
         note: LazyText = Text("invited", context="member")
-    elif member.is_expected:
+    elif member.is_yet_to_join:
         note = Text("not here yet")
     elif member.deactivated_at is not None:
-        note = Text("lost the role") if member.lost_role else Text("left the channel")
-    elif member.pending:
+        note = Text("lost the role") if member.has_lost_platform_role else Text("left the channel")
+    elif member.is_pending_approval:
         note = Text("waits to be let in")
     elif away_until is not None:
         note = Text("away until {day}", day=ShortDay(away_until))
@@ -478,7 +478,7 @@ def _format_listed_name(member: Member, away_until: datetime | None) -> LazyText
     elif member.role is Role.MEMBER and member.term_ends_at:
         note = Text("until {day}", day=format_term_end(member.term_ends_at))
     else:
-        note = with_term(format_role(member.role), member.term_ends_at)
+        note = with_term_end(format_role(member.role), member.term_ends_at)
     return Text("{name} ({note})", name=member.name, note=note)
 
 
@@ -541,7 +541,7 @@ def _format_term(member: Member) -> tuple[LazyText, ...]:
 
 
 def _format_member_since(member: Member) -> Text:
-    if member.pending:
+    if member.is_pending_approval:
         return Text("{name} waits to be let in.", name=member.name)
     since = ShortDay(member.joined_at)
     match member.role:

@@ -14,7 +14,7 @@ from bot.models.members import InvitationStatus
 from bot.rendering.phrases import format_overflow_count, join_lines
 from storage.members.memberships import Member
 
-MAX_ROWS = 20
+MAX_INVITATIONS_LISTED = 20
 """The number of people who are listed. Any others are counted."""
 
 
@@ -23,7 +23,7 @@ class InvitationRow:
     """An invited or unreachable member with their email address."""
 
     member: Member
-    address: str
+    email_address: str
     has_bounced: bool
 
 
@@ -32,18 +32,18 @@ def render_invitation_list(group_id: int, rows: Sequence[InvitationRow]) -> Repl
     label = Plural(
         "{n} person has not come yet",
         "{n} people have not come yet",
-        n=sum(row.member.is_expected and not row.member.ended_at for row in rows),
+        n=sum(row.member.is_yet_to_join and not row.member.ended_at for row in rows),
     )
     # Bounced addresses need attention, so they come first.
     ordered = sorted(rows, key=lambda row: not row.has_bounced)
-    lines = [_format_row(row) for row in ordered[:MAX_ROWS]]
+    lines = [_format_row(row) for row in ordered[:MAX_INVITATIONS_LISTED]]
     if more := len(rows) - len(lines):
         lines.append(format_overflow_count(more))
     blocks: list[Block] = [Paragraph(join_lines(Text("{label}", label=Bold(label)), *lines))]
     remindable = [
         row.member
         for row in ordered
-        if row.member.invitation == InvitationStatus.SENT and not row.member.ended_at
+        if row.member.invitation_status == InvitationStatus.SENT and not row.member.ended_at
     ]
     if remindable:
         options = ((verbatim_text(member.name), f"#{member.number}") for member in remindable)
@@ -56,16 +56,18 @@ def render_invitation_list(group_id: int, rows: Sequence[InvitationRow]) -> Repl
 def _format_row(row: InvitationRow) -> LazyText:
     member = row.member
     if member.ended_at is not None:
-        return Text("{who}, {address}: declined", who=member.name, address=row.address)
+        return Text("{who}, {address}: declined", who=member.name, address=row.email_address)
     if row.has_bounced:
         refused = Bold(Text("the address is refused"))
-        return Text("{who}, {address}: {refused}", who=member.name, address=row.address, refused=refused)
-    if member.invitation == InvitationStatus.WAITING:
-        return Text("{who}, {address}, is invited later", who=member.name, address=row.address)
+        return Text(
+            "{who}, {address}: {refused}", who=member.name, address=row.email_address, refused=refused
+        )
+    if member.invitation_status == InvitationStatus.WAITING:
+        return Text("{who}, {address}, is invited later", who=member.name, address=row.email_address)
     return Text(
         "{who}, {address}, invited {day}",
         who=member.name,
-        address=row.address,
+        address=row.email_address,
         day=ShortDay(member.joined_at),
     )
 
@@ -75,7 +77,9 @@ def render_reinvited(name: str) -> Reply:
     return Reply.from_text(Text("{label} {names}", label=Bold(Text("Invited:")), names=name))
 
 
-def render_unreachable_member(group_id: int, participant: int, name: str, *, is_invited: bool) -> InboxItem:
+def make_unreachable_member_item(
+    group_id: int, participant: int, name: str, *, is_invited: bool
+) -> InboxItem:
     """Build the inbox item for one member whom email does not reach."""
     who = f"#{participant}"
     if is_invited:
@@ -88,10 +92,10 @@ def render_unreachable_member(group_id: int, participant: int, name: str, *, is_
             " If they cannot sign in, remove them and invite the new address.",
             name=Bold(name),
         )
-    return InboxItem(text, (button,), is_problem=True, page=buttons.make_members_button(group_id))
+    return InboxItem(text, (button,), is_problem=True, web_link_target=buttons.make_members_button(group_id))
 
 
-def render_unreachable_count(group_id: int, count: int, *, is_sending_stopped: bool) -> InboxItem:
+def make_unreachable_count_item(group_id: int, count: int, *, is_sending_stopped: bool) -> InboxItem:
     """Build the inbox item that counts the members whom email does not reach.
 
     `is_sending_stopped` means that no more invitations are sent until the list is corrected.
@@ -106,5 +110,5 @@ def render_unreachable_count(group_id: int, count: int, *, is_sending_stopped: b
         text,
         (make_button(Text("Show them"), "member invite", group_id),),
         is_problem=True,
-        page=buttons.make_members_button(group_id),
+        web_link_target=buttons.make_members_button(group_id),
     )

@@ -13,10 +13,10 @@ from typing import Any
 from bot.blocks import Button, make_button
 from bot.errors import CommandError, FormRequired
 from bot.framework import drafts
-from bot.framework.buttons import CONTINUE_PATH, make_inverse_buttons, undo_expired_error
+from bot.framework.buttons import CONTINUE_PATH, make_inverse_command_buttons, undo_expired_error
 from bot.framework.context import CommandContext
 from bot.framework.events import PollEnding
-from bot.framework.payloads import KEY_MARK
+from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.signature import GROUP_PARAM, get_signature
 from bot.i18n import Code, Text, verbatim_text
 from bot.models.audit_chain import AuditValue
@@ -29,11 +29,11 @@ from bot.rendering.phrases import format_charter_title
 from commands.governance.charters.commands import ProposeCharter, SetCharterQuorum
 from commands.governance.charters.handlers.show import (
     CHARTER_POLL_PURPOSE,
-    compute_quorum_now,
+    compute_current_quorum,
     describe_quorum,
 )
 from commands.governance.charters.lookup import load_presets
-from commands.governance.charters.notifications import CHARTER_ADOPTED_MESSAGE
+from commands.governance.charters.notifications import CHARTER_ADOPTED_MESSAGE_KIND
 from commands.governance.charters.permissions import require_adjustable_quorum
 from commands.governance.charters.rules import CharterOverride, apply_overrides, parse_overrides
 from commands.governance.charters.views import overview
@@ -58,20 +58,20 @@ def propose_charter(ctx: CommandContext[UnitOfWork], command: ProposeCharter) ->
     The group's own quorum is carried over, unless the new preset or an override defines one.
     """
     stored, group = charters.get_current(ctx.tx, ctx.group.id), ctx.group
-    sets_quorum = any(override.key == "turnout" for override in command.overrides)
+    sets_quorum = any(override.setting_path == "turnout" for override in command.overrides)
     if stored.overrides and command.preset.policy.turnout and not sets_quorum and not ctx.is_undo:
         kept_quorum = (
-            override for override in parse_overrides(stored.overrides) if override.key == "turnout"
+            override for override in parse_overrides(stored.overrides) if override.setting_path == "turnout"
         )
         command = replace(command, overrides=(*command.overrides, *kept_quorum))
-    undo_values = (*group.button_payload, ("preset", stored.preset), ("overrides", stored.overrides))
+    undo_values = (*group.button_values, ("preset", stored.preset_name), ("overrides", stored.overrides))
     confirm = make_button(
         _CONFIRM_LABEL, ProposeCharter.path, group.id, preset=command.preset.preset, sure="yes"
     )
     if command.overrides and group.status is not GroupStatus.FORMING and not command.sure:
         # Overrides can be too long for a button.
         raw = " | ".join(map(str, command.overrides))
-        arguments = {**dict(confirm.values), GROUP_PARAM: f"{KEY_MARK}{group.id}", "overrides": raw}
+        arguments = {**dict(confirm.values), GROUP_PARAM: f"{ENTITY_KEY_PREFIX}{group.id}", "overrides": raw}
         confirm = Button(
             _CONFIRM_LABEL,
             CONTINUE_PATH,
@@ -81,7 +81,7 @@ def propose_charter(ctx: CommandContext[UnitOfWork], command: ProposeCharter) ->
         ctx,
         command,
         confirm,
-        make_inverse_buttons(ProposeCharter.path, *(value for value in undo_values if value[1])),
+        make_inverse_command_buttons(ProposeCharter.path, *(value for value in undo_values if value[1])),
     )
 
 
@@ -123,7 +123,7 @@ def _adopt_or_open_poll(
         )
         _adopt_charter(ctx, group.id, key, ctx.membership.number, facts)
         for channel in groups.list_channel_addresses(tx, group.id):  # After a poll, its result says so.
-            outbox.enqueue_message(tx, CHARTER_ADOPTED_MESSAGE, key, channel, ctx.now)
+            outbox.enqueue_message(tx, CHARTER_ADOPTED_MESSAGE_KIND, key, channel, ctx.now)
         return overview.render_charter_adopted(proposed, describe_quorum(ctx, proposed), *undo_buttons)
     if running := binding_polls.list_open_by_purpose(tx, group.id, CHARTER_POLL_PURPOSE):
         raise CommandError(
@@ -135,7 +135,7 @@ def _adopt_or_open_poll(
         text = Text("{said} {sentence}", said=text, sentence=describe_quorum(ctx, proposed) or "")
     question, kind = (
         format_text(text, group.locale, PlainMarkup()),
-        CHARTER_POLL_KIND if CHARTER_POLL_KIND in charter.kinds else "",
+        CHARTER_POLL_KIND if CHARTER_POLL_KIND in charter.policies_by_poll_kind else "",
     )
     short_id = opening.open_binding_poll(
         ctx,
@@ -163,8 +163,8 @@ def _adopt_or_open_poll(
 
 def _require_can_undo(ctx: CommandContext[UnitOfWork], in_force: StoredCharter) -> None:
     """Check that no poll was opened under the charter in force, and that the group is still forming."""
-    others = make_button(Text("Other rules"), "group charter", ctx.group.id, preset=in_force.preset)
-    if charters.count_polls(ctx.tx, ctx.group.id, in_force.id):
+    others = make_button(Text("Other rules"), "group charter", ctx.group.id, preset=in_force.preset_name)
+    if charters.count_polls_under_charter(ctx.tx, ctx.group.id, in_force.id):
         raise undo_expired_error(Text("A poll was opened under these rules."), others)
     if ctx.group.status is not GroupStatus.FORMING:
         raise undo_expired_error(Text("Members change these rules by a poll."), others)
@@ -178,11 +178,11 @@ def set_charter_quorum(ctx: CommandContext[UnitOfWork], command: SetCharterQuoru
         FormRequired: The caller chose to enter a custom number.
     """
     require_adjustable_quorum(ctx)
-    if command.turnout == quorum.CUSTOM_QUORUM:
+    if command.turnout == quorum.CUSTOM_QUORUM_PLACEHOLDER:
         raise FormRequired(SetCharterQuorum.path, {"turnout": "another"})
     stored = charters.get_current(ctx.tx, ctx.group.id)
     before = parse_overrides(stored.overrides) if stored.overrides else ()
-    overrides = tuple(override for override in before if override.key != "turnout")
+    overrides = tuple(override for override in before if override.setting_path != "turnout")
     if command.turnout != quorum.DEFAULT_QUORUM:
         overrides += (CharterOverride("turnout", str(command.turnout)),)
     previous = load_charter(stored.rules).policy.turnout or quorum.DEFAULT_QUORUM
@@ -193,10 +193,12 @@ def set_charter_quorum(ctx: CommandContext[UnitOfWork], command: SetCharterQuoru
         turnout=quorum.format_quorum_argument(command.turnout),
         sure="yes",
     )
-    undo_buttons = make_inverse_buttons(
-        SetCharterQuorum.path, *ctx.group.button_payload, ("turnout", quorum.format_quorum_argument(previous))
+    undo_buttons = make_inverse_command_buttons(
+        SetCharterQuorum.path, *ctx.group.button_values, ("turnout", quorum.format_quorum_argument(previous))
     )
-    proposal = ProposeCharter(preset=load_presets()[stored.preset], overrides=overrides, sure=command.sure)
+    proposal = ProposeCharter(
+        preset=load_presets()[stored.preset_name], overrides=overrides, sure=command.sure
+    )
     return _adopt_or_open_poll(ctx, proposal, confirm, undo_buttons)
 
 
@@ -205,11 +207,11 @@ def customize_quorum_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[st
     policy = load_charter(charters.get_current(ctx.tx, ctx.group.id).rules).policy
     if quorum.needs_number_field(raw := ctx.request.arguments.get("turnout", "")):
         return replace(form, fields=(quorum.make_number_field(raw, policy.turnout),))
-    default_count = compute_quorum_now(ctx, quorum.DEFAULT_QUORUM, policy.methods[0]).reduced
+    default_count = compute_current_quorum(ctx, quorum.DEFAULT_QUORUM, policy.methods[0]).reduced_votes
     return replace(form, fields=(quorum.make_menu_field(policy.turnout, default_count),))
 
 
-def apply_charter_vote(ctx: CommandContext[UnitOfWork], event: opening.BindingPollEnded) -> None:
+def handle_charter_poll_ended(ctx: CommandContext[UnitOfWork], event: opening.BindingPollEnded) -> None:
     """Adopt the proposed charter if its poll passed, and otherwise log the rejection.
 
     Raises:
@@ -228,18 +230,18 @@ def apply_charter_vote(ctx: CommandContext[UnitOfWork], event: opening.BindingPo
             ctx.now,
             actor=None,
             subject=short_id,
-            facts={"poll": short_id, "preset": stored.preset, "cause": event.ending.value},
+            facts={"poll": short_id, "preset": stored.preset_name, "cause": event.ending.value},
         )
         return
     try:
         _require_representation(ctx, load_charter(stored.rules))
     except CommandError as error:  # Members have left since the charter was proposed.
-        again = make_button(Text("Read these rules"), "group charter", group_id, preset=stored.preset)
+        again = make_button(Text("Read these rules"), "group charter", group_id, preset=stored.preset_name)
         text = Text("{why} Find more members, then ask again.", why=error.text)
         raise CommandError(text, buttons=(again,)) from error
     facts: dict[str, AuditValue] = {
         "poll": short_id,
-        "preset": stored.preset,
+        "preset": stored.preset_name,
         "rules": load_charter(stored.rules).to_json(),
     }
     _adopt_charter(ctx, group_id, stored.key, None, facts)
@@ -266,7 +268,7 @@ def _make_proposed_charter(ctx: CommandContext[UnitOfWork], command: ProposeChar
     proposed = apply_overrides(
         command.preset, command.overrides, group_rules.normalize_rules, group_rules.list_loosened_rules
     )
-    for kind in ("", *proposed.kinds):
+    for kind in ("", *proposed.policies_by_poll_kind):
         _require_usable_policy(proposed, kind)
     _require_representation(ctx, proposed)
     return proposed

@@ -64,7 +64,7 @@ def show_charter(ctx: CommandContext[UnitOfWork], command: ShowCharter) -> Reply
     )
 
 
-def compute_quorum_now(
+def compute_current_quorum(
     ctx: CommandContext[UnitOfWork], quorum_rule: QuorumRule, method: str
 ) -> group_rules.DecisionQuorum:
     """Return how many members would have to vote in a one-week poll that opens now."""
@@ -80,7 +80,7 @@ def describe_quorum(ctx: CommandContext[UnitOfWork], charter: Charter) -> LazyTe
         return None
     method = policy.methods[0]
     return group_rules.format_quorum_rule(
-        policy.turnout, method, compute_quorum_now(ctx, policy.turnout, method)
+        policy.turnout, method, compute_current_quorum(ctx, policy.turnout, method)
     )
 
 
@@ -102,6 +102,6 @@ def get_charter_poll_details(ctx: CommandContext[UnitOfWork], poll: Poll) -> Rel
     if stored is None:
         return RelatedDetails()
     read = make_button(
-        Text("Read these rules"), ShowCharter.path, ctx.group.id, preset=stored.preset, all="yes"
+        Text("Read these rules"), ShowCharter.path, ctx.group.id, preset=stored.preset_name, all="yes"
     )
     return RelatedDetails(buttons=(read,))

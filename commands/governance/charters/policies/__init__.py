@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.events import MembersChanged, ProposalPosted
-from bot.framework.feature import Feature, Handler, Job, Lookup
+from bot.framework.feature import EntityLookup, Feature, Handler, Job
 from bot.i18n import Text
 from commands.governance.charters.policies import commands, jobs, lookup, notifications, permissions
 from commands.governance.charters.policies.handlers import interest_statements, proposal_question, settings
@@ -30,10 +30,16 @@ feature = Feature[UnitOfWork](
         ),
         Handler(commands.ConfirmStatement, interest_statements.confirm_statement),
     ),
-    jobs=(Job(policies.YEARLY_JOB, commands.STATEMENT_AUTHOR_ENTITY, jobs.request_yearly_statement),),
+    jobs=(
+        Job(
+            policies.YEARLY_STATEMENT_JOB_KIND,
+            commands.STATEMENT_AUTHOR_ENTITY_TYPE,
+            jobs.request_yearly_statement,
+        ),
+    ),
     entities=(
-        Lookup(
-            commands.STATEMENT_AUTHOR_ENTITY,
+        EntityLookup(
+            commands.STATEMENT_AUTHOR_ENTITY_TYPE,
             lookup.get_statement_author,
             lambda ctx, raw, accepts: (),
             str,
@@ -45,7 +51,7 @@ feature = Feature[UnitOfWork](
         MembersChanged: interest_statements.request_newcomer_statements,
     },
     hooks=(hooks.inbox(notifications.list_inbox_items, precheck=(policies.INBOX_QUERY,)),),
-    audit={
+    audit_descriptions={
         "policy.changed": Text("Terms or questions changed"),
         "policy.question_answered": Text("Question about a proposal answered"),
         "policy.statement_confirmed": Text("Statement of interest confirmed"),

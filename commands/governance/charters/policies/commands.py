@@ -9,7 +9,7 @@ from storage.polls.polls import Poll
 
 MAX_POLICY_TEXT_LENGTH: Final = 200
 """Maximum length of the terms and of each standing question, in characters."""
-STATEMENT_AUTHOR_ENTITY: Final = "member with a statement"
+STATEMENT_AUTHOR_ENTITY_TYPE: Final = "member with a statement"
 """The entity type that the yearly job looks up."""
 
 

@@ -18,7 +18,7 @@ from storage.groups import groups
 from storage.members import interests
 from storage.session import UnitOfWork
 
-CONFIRMATION_PERIOD: Final = timedelta(days=60)
+STATEMENT_CONFIRMATION_PERIOD: Final = timedelta(days=60)
 """How long the yearly request stays in the inbox. Daily notifications would repeat it after 90 days."""
 _MAX_QUOTE_LENGTH: Final = 200
 """Characters of a statement that an inbox item quotes."""
@@ -26,18 +26,18 @@ _MAX_QUOTE_LENGTH: Final = 200
 
 def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield the caller's requests to make a statement of interest or to confirm an existing one."""
-    for request in policies.list_statement_requests(ctx.tx, ctx.person_id.id or 0):
+    for request in policies.list_statement_requests(ctx.tx, ctx.person.id or 0):
         statement = interests.find_latest_statement(ctx.tx, request.group_id, request.participant, None)
-        group_name = groups.get_other_group_name(ctx.tx, ctx.group_or_none, request.group_id)
+        group_name = groups.get_name_unless_current(ctx.tx, ctx.group_or_none, request.group_id)
         details = make_button(Text("Details"), "member show", request.group_id)
         if not statement and request.question:
             answer = make_button(Text("Answer"), "member declare", request.group_id)
             yield InboxItem(
                 with_group_name(group_name, with_label(Text("The group asks:"), request.question)),
                 (answer,),
-                page=details,
+                web_link_target=details,
             )
-        elif statement and ctx.now < request.since + CONFIRMATION_PERIOD:
+        elif statement and ctx.now < request.requested_at + STATEMENT_CONFIRMATION_PERIOD:
             label: LazyText = (
                 verbatim_text(request.question) if request.question else Text("Your statement of interest:")
             )
@@ -49,4 +49,4 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
             )
             confirm = make_button(Text("Still right"), ConfirmStatement.path, request.group_id)
             change = make_button(Text("Change"), "member declare", request.group_id)
-            yield InboxItem(with_group_name(group_name, text), (confirm, change), page=details)
+            yield InboxItem(with_group_name(group_name, text), (confirm, change), web_link_target=details)

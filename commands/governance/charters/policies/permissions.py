@@ -23,7 +23,7 @@ def get_editable_answer(ctx: CommandContext[UnitOfWork], poll: Poll) -> Proposal
     if answer is None:
         raise CommandError(Text("The group has no question about this poll."))
     if membership is None or (
-        membership.number != poll.proposer and membership.effective_role.rank < Role.FACILITATOR.rank
+        membership.number != poll.proposer_number and membership.effective_role.rank < Role.FACILITATOR.rank
     ):
         raise permission_denied(Text("Only who asked or a facilitator can answer this."))
     if poll.ended_at is not None:

@@ -29,7 +29,7 @@ def _make_list_formatter(format_value: Callable[[Any], TextArg]) -> Callable[[Se
 
 
 def _format_appeal_stage(stage: AppealStage) -> LazyText:
-    text: LazyText = Text("{body}", body=stage.body)
+    text: LazyText = Text("{body}", body=stage.deciding_body)
     if stage.min_supporters > 1:
         text = Text("{step} (an appeal needs {people} people)", step=text, people=stage.min_supporters)
     return (
@@ -54,19 +54,19 @@ def _format_quorum_rule(rule: QuorumRule) -> LazyText:
 
 _YES, _NO = Text("yes"), Text("no")
 _SILENCE: Final = {
-    NonResponsePolicy.NOTHING: Text("it decides nothing"),
+    NonResponsePolicy.NO_EFFECT: Text("it decides nothing"),
     NonResponsePolicy.ASSENT: Text("it counts as agreement"),
     NonResponsePolicy.NO_OBJECTION: Text("no objection, but somebody must agree"),
     NonResponsePolicy.AGAINST: Text("it counts against"),
-    NonResponsePolicy.ASKED: Text("the facilitator asks everybody"),
-    NonResponsePolicy.LAST: Text("answers without a rank are last"),
+    NonResponsePolicy.FACILITATOR_ASKS: Text("the facilitator asks everybody"),
+    NonResponsePolicy.RANKED_LAST: Text("answers without a rank are last"),
 }
 _ABSTENTION: Final = {
-    AbstentionPolicy.NONE: Text("there is no such answer"),
-    AbstentionPolicy.NOTHING: Text("it counts for the quorum only"),
+    AbstentionPolicy.NOT_OFFERED: Text("there is no such answer"),
+    AbstentionPolicy.PARTICIPATION_ONLY: Text("it counts for the quorum only"),
     AbstentionPolicy.AGAINST: Text("it counts against"),
     AbstentionPolicy.NO_OBJECTION: Text("it is no objection"),
-    AbstentionPolicy.DEFAULT: Text("the answer is ranked like the last one"),
+    AbstentionPolicy.EQUAL_TO_DEFAULT_OPTION: Text("the answer is ranked like the last one"),
 }
 _VISIBILITY: Final = {
     "open": Text("names are shown at once"),
@@ -76,7 +76,7 @@ _VISIBILITY: Final = {
 _OPENERS: Final = {"member": Text("any member"), "facilitator": Text("facilitators")}
 _BINDING: Final = {True: _YES, False: Text("no, a facilitator declares the outcome")}
 SettingDisplay = tuple[str, Text, Callable[[Any], LazyText]]
-CHARTER_SETTINGS: Final[tuple[SettingDisplay, ...]] = (
+CHARTER_SETTING_DISPLAYS: Final[tuple[SettingDisplay, ...]] = (
     ("methods", Text("Ways to vote"), _make_list_formatter(group_rules.format_method)),
     ("binding", Text("Polls decide by themselves"), _BINDING.__getitem__),
     ("usual", Text("Usually open for"), format_duration),

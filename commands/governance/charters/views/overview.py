@@ -20,11 +20,11 @@ from bot.blocks import (
 )
 from bot.framework.buttons import CANCEL_PATH
 from bot.i18n import Code, LazyText, Plural, ShortDay, Text, join_and, verbatim_text
-from bot.models.charters import OVERRIDE_SOURCE, Charter, PollPolicy
+from bot.models.charters import OVERRIDE_CITATION, Charter, PollPolicy
 from bot.models.interactions import Reply
 from bot.models.members import Group
 from bot.rendering.phrases import format_charter_title, with_label
-from commands.governance.charters.lookup import GENERIC_PRESETS
+from commands.governance.charters.lookup import GENERIC_PRESET_NAMES
 from commands.governance.charters.views import labels
 from commands.polls.api.opening import group_rules
 
@@ -33,7 +33,7 @@ def format_with_source(value: LazyText, source: str) -> LazyText:
     """Append a value's source in parentheses, unless the value is Convenor's own default."""
     if source.startswith("our choice"):
         return value
-    if source == OVERRIDE_SOURCE:
+    if source == OVERRIDE_CITATION:
         return Text("{value} (chosen by the group)", value=value)
     return Text("{value} ({source})", value=value, source=source)
 
@@ -41,11 +41,11 @@ def format_with_source(value: LazyText, source: str) -> LazyText:
 def render_full_charter(charter: Charter) -> list[Block]:
     """Render every setting and note of a charter, each with its source."""
     blocks: list[Block] = []
-    if charter.preset not in GENERIC_PRESETS:
-        blocks.append(Paragraph(Text("Source: {document}", document=charter.document)))
+    if charter.preset not in GENERIC_PRESET_NAMES:
+        blocks.append(Paragraph(Text("Source: {document}", document=charter.source_document)))
     blocks.append(Paragraph(_explain_default_method(charter)))
     blocks.append(FieldList(_make_setting_rows(charter, charter.policy, "")))
-    for kind, policy in charter.kinds.items():
+    for kind, policy in charter.policies_by_poll_kind.items():
         blocks.append(Paragraph(Text("For polls of the kind {kind}:", kind=Code(kind))))
         blocks.append(FieldList(_make_setting_rows(charter, policy, kind)))
     if charter.notes:
@@ -57,17 +57,17 @@ def render_full_charter(charter: Charter) -> list[Block]:
 def _make_setting_rows(
     charter: Charter, policy: PollPolicy, kind: str
 ) -> tuple[tuple[LazyText, LazyText], ...]:
-    given = policy.get_specified()
+    given = policy.get_specified_settings()
     return tuple(
         (label, format_with_source(format_value(given[name]), charter.get_source(name, kind)))
-        for name, label, format_value in labels.CHARTER_SETTINGS
+        for name, label, format_value in labels.CHARTER_SETTING_DISPLAYS
         if name in given
     )
 
 
 def format_unsupported_settings(method: str, missing: Sequence[str]) -> LazyText:
     """Format the error that a voting method does not support some of a charter's settings."""
-    label_by_name = {name: label for name, label, _ in labels.CHARTER_SETTINGS}
+    label_by_name = {name: label for name, label, _ in labels.CHARTER_SETTING_DISPLAYS}
     settings = (
         Text("“{rule}”", rule=label_by_name[name])
         if name in label_by_name
@@ -138,7 +138,9 @@ def describe_decision_rule(charter: Charter) -> LazyText:
     Generic presets have a fixed description. Otherwise, or after overrides, it is generated from the settings.
     """
     is_changed = any(
-        source == OVERRIDE_SOURCE for name, source in charter.sources.items() if name != "turnout"
+        source == OVERRIDE_CITATION
+        for name, source in charter.citations_by_setting.items()
+        if name != "turnout"
     )
     match "" if is_changed else charter.preset:
         case "majority":
@@ -209,7 +211,7 @@ def render_charter_version(
             Select(
                 Text("All versions"),
                 "group charter",
-                (*group.button_payload, ("all", "yes")),
+                (*group.button_values, ("all", "yes")),
                 "version",
                 options[-25:],
             )
@@ -249,10 +251,10 @@ def render_preset(
             Select(
                 Text("Other rules"),
                 "group charter",
-                group.button_payload,
+                group.button_values,
                 "preset",
                 options,
-                selected=charter.preset,
+                selected_value=charter.preset,
             ),
             *((ButtonRow(tuple(buttons)),) if buttons else ()),
             Footnote(Text("Your group uses {rules}.", rules=format_charter_title(current))),
@@ -265,7 +267,7 @@ def render_charter_adopted(charter: Charter, quorum_text: LazyText | None, *undo
     changed = with_label(
         Text("Changed:"), Text("your group uses {rules} now.", rules=format_charter_title(charter))
     )
-    if quorum_text and charter.sources.get("turnout") == OVERRIDE_SOURCE:
+    if quorum_text and charter.citations_by_setting.get("turnout") == OVERRIDE_CITATION:
         changed = Text("{said} {sentence}", said=changed, sentence=quorum_text)
     return Reply((Paragraph(changed), ButtonRow(undo)))
 

@@ -10,7 +10,7 @@ from datetime import datetime
 from itertools import groupby
 
 from bot.framework.context import CommandContext
-from bot.framework.events import SuspensionEnded
+from bot.framework.events import DecisionSuspensionEnded
 from bot.i18n import Text
 from bot.models import audit_chain
 from bot.models.charter_values import AppealStage
@@ -26,7 +26,7 @@ from commands.governance.decisions.commands import (
 )
 from commands.governance.decisions.handlers.determination import (
     DeterminedOutcome,
-    make_outcome_facts,
+    make_outcome_audit_facts,
     parse_outcome,
 )
 from commands.governance.decisions.handlers.suspension import suspend_action_items
@@ -79,24 +79,26 @@ def challenge_outcome(ctx: CommandContext[UnitOfWork], command: ChallengeOutcome
         ),
     )
     seq = audit.log_event(ctx, "decision.challenged", decision, reason=command.reason)
-    _add_case(ctx, decision, seq, 0, AppealStage(""), due_at)
+    _add_appeal_case(ctx, decision, seq, 0, AppealStage(""), due_at)
     update_decision_status(ctx, decision, seq)
-    delivery_log.wake_participants(tx, decision.group_id, list_challenge_responders(tx, decision), ctx.now)
-    return Reply.from_text(cards.format_challenged(decision, due_at))
+    delivery_log.wake_participant_planners(
+        tx, decision.group_id, list_challenge_responders(tx, decision), ctx.now
+    )
+    return Reply.from_text(cards.format_challenge_confirmation(decision, due_at))
 
 
 def respond_to_challenge(ctx: CommandContext[UnitOfWork], command: RespondToChallenge) -> Reply:
     """Respond to all open challenges by maintaining or changing the outcome, and notify the challengers."""
     decision, tx = command.decision, ctx.tx
-    before = DeterminedOutcome(decision.outcome, decision.adopted, decision.winners)
+    before = DeterminedOutcome(decision.outcome, decision.is_adopted, decision.winning_options)
     require_can_respond_to_challenge(ctx, decision)
-    designation = command.designation.removeprefix(cards.UNCHANGED_DESIGNATION) or decision.outcome
+    designation = command.designation.removeprefix(cards.UNCHANGED_DESIGNATION_MARKER) or decision.outcome
     after = before
     if designation != decision.outcome or command.means:
         after = parse_outcome(ctx, get_decision_poll(tx, decision), designation, command.means)
     changed, until = after != before, _find_appeal_deadline(ctx, decision)
     facts = {
-        **make_outcome_facts(after),
+        **make_outcome_audit_facts(after),
         "appeal_until": audit_chain.format_timestamp(until) if until else "",
     }
     rationale = command.text if changed else ""
@@ -105,20 +107,26 @@ def respond_to_challenge(ctx: CommandContext[UnitOfWork], command: RespondToChal
     )
     challenges = filter_open_appeals(list_current_appeals(tx, decision))
     for case in challenges:
-        status = AppealStatus.CHANGED if changed else AppealStatus.MAINTAINED
+        status = AppealStatus.OUTCOME_CHANGED if changed else AppealStatus.MAINTAINED
         appeals.record_response(tx, case.id, status, ctx.membership.number, seq)
-    row = decisions.edit_decision(tx, decision, seq, ctx.now)
+    row = decisions.get_row_for_edit(tx, decision, seq, ctx.now)
     row.appeal_until = until
     if changed:
-        row.outcome, row.adopted, row.winners = after.designation, after.adopted, after.winners
+        row.outcome, row.is_adopted, row.winning_options = (
+            after.designation,
+            after.is_adopted,
+            after.winning_options,
+        )
         row.rationale_seq, row.decided_at = seq, ctx.now
     update_decision_status(ctx, decision, seq)
     if changed:
         results.announce_changed_outcome(ctx, get_decision_poll(tx, decision))
-    delivery_log.wake_participants(tx, decision.group_id, [case.raised_by for case in challenges], ctx.now)
+    delivery_log.wake_participant_planners(
+        tx, decision.group_id, [case.appellant_number for case in challenges], ctx.now
+    )
     outcome = results.get_outcome(tx, get_decision_poll(tx, decision)).label
     return Reply.from_text(
-        cards.format_response_sent(outcome, [case.name for case in challenges], changed=changed)
+        cards.format_response_sent(outcome, [case.appellant_name for case in challenges], changed=changed)
     )
 
 
@@ -143,18 +151,20 @@ def appeal_outcome(ctx: CommandContext[UnitOfWork], command: AppealOutcome) -> R
     next_stage = find_next_appeal_stage(tx, decision)
     assert next_stage is not None, "require_can_appeal ensures that a stage is left"
     level, stage = next_stage
-    facts = {"to": stage.body} if stage.body else {}
+    facts = {"to": stage.deciding_body} if stage.deciding_body else {}
     seq = audit.log_event(ctx, "decision.appealed", decision, facts, reason=command.reason)
     for case in list_own_appeals(ctx, decision):
         appeals.settle_case(tx, case.id)
     due_at = _compute_ruling_deadline(ctx, stage) if stage.min_supporters == 1 else None
-    _add_case(ctx, decision, seq, level, stage, due_at)
+    _add_appeal_case(ctx, decision, seq, level, stage, due_at)
     update_decision_status(ctx, decision, seq)
     if due_at is not None:
-        return Reply.from_text(cards.format_appealed(stage, due_at, _request_ruling(ctx, decision, due_at)))
+        return Reply.from_text(
+            cards.format_appeal_confirmation(stage, due_at, _request_ruling(ctx, decision, due_at))
+        )
     if until := _find_appeal_deadline(ctx, decision):
         outbox.schedule_job(tx, "decision lapse", decision.key, until)
-    return Reply.from_text(cards.format_appealed(stage, None))
+    return Reply.from_text(cards.format_appeal_confirmation(stage, None))
 
 
 def _request_ruling(ctx: CommandContext[UnitOfWork], decision: Decision, due_at: datetime) -> list[str]:
@@ -162,7 +172,7 @@ def _request_ruling(ctx: CommandContext[UnitOfWork], decision: Decision, due_at:
     neutral = list_neutral_facilitators(ctx.tx, decision)
     coordinators = [] if neutral else memberships.list_coordinators(ctx.tx, decision.group_id)
     participants = neutral or [membership.number for membership in coordinators]
-    delivery_log.wake_participants(ctx.tx, decision.group_id, participants, ctx.now)
+    delivery_log.wake_participant_planners(ctx.tx, decision.group_id, participants, ctx.now)
     return [membership.name for membership in coordinators]
 
 
@@ -170,18 +180,20 @@ def support_appeal(ctx: CommandContext[UnitOfWork], command: SupportAppeal) -> R
     """Add the caller's support to an appeal, and request a ruling once it has enough supporters."""
     decision, tx = command.decision, ctx.tx
     require_can_support_appeal(ctx, decision)
-    appeal = next(case for case in list_current_appeals(tx, decision) if case.state == AppealStatus.GATHERING)
+    appeal = next(
+        case for case in list_current_appeals(tx, decision) if case.state == AppealStatus.GATHERING_SUPPORT
+    )
     seq = audit.log_event(ctx, "decision.appeal_supported", decision)
     appeals.add_supporter(tx, appeal.id, ctx.membership.number)
     count = 1 + len(appeals.list_supporters(tx, appeal.id))
-    if count >= appeal.required_supporters:
+    if count >= appeal.required_supporter_count:
         stages = list_appeal_stages(group_rules.get_poll_policy(tx, get_decision_poll(tx, decision)).ladder)
         due_at = _compute_ruling_deadline(ctx, stages[appeal.level - 1])
         appeals.set_case_status(tx, appeal.id, AppealStatus.OPEN, due_at)
         outbox.cancel_jobs(tx, "decision lapse", decision.key)
         _request_ruling(ctx, decision, due_at)
     update_decision_status(ctx, decision, seq)
-    return Reply.from_text(phrases.format_supporter_count(count, appeal.required_supporters))
+    return Reply.from_text(phrases.format_supporter_count(count, appeal.required_supporter_count))
 
 
 def decide_appeal(ctx: CommandContext[UnitOfWork], command: DecideAppeal) -> Reply:
@@ -199,11 +211,11 @@ def decide_appeal(ctx: CommandContext[UnitOfWork], command: DecideAppeal) -> Rep
     seq = audit.log_event(ctx, "decision.appeal_decided", decision, facts, answer=command.text)
     confirmed = ruling is AppealRuling.CONFIRMED
     appeals.record_response(tx, appeal.id, AppealStatus(ruling), ctx.membership.number, seq)
-    decisions.edit_decision(tx, decision, seq, ctx.now).appeal_until = until
+    decisions.get_row_for_edit(tx, decision, seq, ctx.now).appeal_until = until
     update_decision_status(ctx, decision, seq)
     if not confirmed:
         results.announce_changed_outcome(ctx, get_decision_poll(tx, decision))
-    return Reply.from_text(cards.format_appeal_decided(appeal.name, confirmed=confirmed))
+    return Reply.from_text(cards.format_appeal_decided(appeal.appellant_name, confirmed=confirmed))
 
 
 # Helpers
@@ -219,7 +231,7 @@ def _compute_ruling_deadline(ctx: CommandContext[UnitOfWork], stage: AppealStage
     return compute_deadline(ctx.now, stage.time_limit or DEFAULT_RESPONSE_PERIOD)
 
 
-def _add_case(
+def _add_appeal_case(
     ctx: CommandContext[UnitOfWork],
     decision: Decision,
     seq: int,
@@ -232,16 +244,16 @@ def _add_case(
         group_id=decision.group_id,
         decision_id=decision.id,
         level=level,
-        body=stage.body,
-        state=AppealStatus.OPEN if stage.min_supporters == 1 else AppealStatus.GATHERING,
-        raised_by=ctx.membership.number,
+        appeal_body=stage.deciding_body,
+        state=AppealStatus.OPEN if stage.min_supporters == 1 else AppealStatus.GATHERING_SUPPORT,
+        appellant_number=ctx.membership.number,
         reason_seq=seq,
-        required_supporters=stage.min_supporters,
+        required_supporter_count=stage.min_supporters,
         due_at=due_at,
     )
     ctx.tx.add(row)
-    if due_at is not None and ctx.person_id.id is not None:
-        delivery_log.wake_planner(ctx.tx, ctx.person_id.id, due_at)
+    if due_at is not None and ctx.person.id is not None:
+        delivery_log.wake_planner(ctx.tx, ctx.person.id, due_at)
 
 
 def update_decision_status(ctx: CommandContext[UnitOfWork], decision: Decision, seq: int) -> None:
@@ -254,7 +266,7 @@ def update_decision_status(ctx: CommandContext[UnitOfWork], decision: Decision, 
     pending = [
         case
         for case in cases
-        if case.state in (AppealStatus.OPEN, AppealStatus.GATHERING) and not case.settled
+        if case.state in (AppealStatus.OPEN, AppealStatus.GATHERING_SUPPORT) and not case.is_settled
     ]
     if not cases:  # A ruling that sets the outcome aside ends all cases.
         status = DecisionStatus.SET_ASIDE
@@ -264,7 +276,7 @@ def update_decision_status(ctx: CommandContext[UnitOfWork], decision: Decision, 
         status = (
             DecisionStatus.ANSWERED if any(map(is_awaiting_acceptance, cases)) else DecisionStatus.IN_FORCE
         )
-    decisions.edit_decision(ctx.tx, decision, seq, ctx.now).state = status
+    decisions.get_row_for_edit(ctx.tx, decision, seq, ctx.now).state = status
     if status is DecisionStatus.SET_ASIDE:
         suspend_action_items(ctx, decision)
     outbox.refresh_cards(ctx.tx, "poll card", decision.poll_key)
@@ -276,7 +288,7 @@ def _restore_superseded(ctx: CommandContext[UnitOfWork], changed: Decision) -> N
     tx = ctx.tx
     for later in filter(None, (changed, decisions.find_by_number(tx, changed.group_id, changed.number))):
         earlier = decisions.list_superseded_by(tx, later.id)
-        if not earlier or results.get_outcome(tx, get_decision_poll(tx, later)).adopted:
+        if not earlier or results.get_outcome(tx, get_decision_poll(tx, later)).is_adopted:
             continue
         for _, (first, *item_decisions) in groupby(earlier, lambda decision: decision.changed_seq):
             seq = audit.log_event(ctx, "decision.restored", first, {"was": later.short_id}, actor=None)
@@ -286,8 +298,8 @@ def _restore_superseded(ctx: CommandContext[UnitOfWork], changed: Decision) -> N
                     if any(map(is_awaiting_acceptance, list_current_appeals(tx, decision)))
                     else DecisionStatus.IN_FORCE
                 )
-                row = decisions.edit_decision(tx, decision, seq, ctx.now)
+                row = decisions.get_row_for_edit(tx, decision, seq, ctx.now)
                 row.state, row.replaced_by_id = status, None
-            ctx.emit(SuspensionEnded(first.key))
+            ctx.emit(DecisionSuspensionEnded(first.key))
             results.announce_changed_outcome(ctx, get_decision_poll(tx, first))
             outbox.refresh_cards(tx, "poll card", first.poll_key)

@@ -11,7 +11,7 @@ from itertools import islice
 
 from bot.errors import CommandError, invalid_argument
 from bot.framework.context import CommandContext
-from bot.framework.events import PollEnded, PollEnding, SuspensionEnded
+from bot.framework.events import DecisionSuspensionEnded, PollEnded, PollEnding
 from bot.framework.feature import passes_guard
 from bot.framework.permissions import can_use_command
 from bot.framework.signature import get_signature
@@ -20,16 +20,16 @@ from bot.i18n import Text, join_and
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply
-from commands.governance.decisions.commands import REQUEST_PROGRESS_JOB, DetermineOutcome
-from commands.governance.decisions.lookup import NOT_ADOPTED, list_designations
+from commands.governance.decisions.commands import STATUS_REQUEST_JOB_KIND, DetermineOutcome
+from commands.governance.decisions.lookup import NOT_ADOPTED_MEANING, list_designations
 from commands.governance.decisions.permissions import require_can_determine
 from commands.governance.decisions.rules import (
     DEFAULT_RESPONSE_PERIOD,
     STATUS_UPDATE_INTERVAL,
-    ExclusionReason,
+    DesignationExclusionText,
     compute_deadline,
     find_designation,
-    find_exclusion_reason,
+    find_designation_exclusion_reason,
 )
 from commands.governance.decisions.views import cards
 from commands.polls.api import results
@@ -58,7 +58,7 @@ def handle_poll_ended(ctx: CommandContext[UnitOfWork], event: PollEnded) -> None
     the proposal and nobody opposed it. Otherwise a binding poll that passed becomes a decision. Cancelled
     polls are ignored.
     """
-    tx, now, poll = ctx.tx, ctx.now, polls.find_in_any_group(ctx.tx, event.key)
+    tx, now, poll = ctx.tx, ctx.now, polls.find_in_any_group(ctx.tx, event.poll_key)
     assert poll is not None, "the poll that just ended must exist"
     if event.ending is PollEnding.WITHDRAWN:
         return
@@ -73,13 +73,15 @@ def handle_poll_ended(ctx: CommandContext[UnitOfWork], event: PollEnded) -> None
         for membership in determination.list_determiners(tx, poll):
             delivery_log.wake_planner(tx, membership.person_id, now)
             delivery_log.wake_planner(tx, membership.person_id, due_at)
-    elif event.ending is PollEnding.PASSED and poll.binding:
+    elif event.ending is PollEnding.PASSED and poll.is_binding:
         number = short_ids.allocate_number(tx, poll.group_id, "decision")
         facts: dict[str, AuditValue] = {"poll": poll.short_id}
         if winners := determination.list_winning_options(poll):
             facts["answers"] = list(winners)
         adopted = [
-            row.poll for row in closed.list_ended_items(tx, poll.id) if results.get_outcome(tx, row).adopted
+            row.poll
+            for row in closed.list_ended_items(tx, poll.id)
+            if results.get_outcome(tx, row).is_adopted
         ]
         if adopted:
             facts["parts"] = [item.item_number for item in adopted]
@@ -103,7 +105,7 @@ def _determine_if_unopposed(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool
             candidate
             for candidate in designations
             if is_adopting_designation(candidate)
-            and not find_exclusion_reason(candidate, designations, evidence)
+            and not find_designation_exclusion_reason(candidate, designations, evidence)
         ),
         None,
     )
@@ -117,7 +119,7 @@ def _determine_if_unopposed(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool
     facts = {
         "poll": poll.short_id,
         "meeting": poll.meeting_short_id,
-        **make_outcome_facts(DeterminedOutcome(designation, adopted=True)),
+        **make_outcome_audit_facts(DeterminedOutcome(designation, is_adopted=True)),
     }
     if challenge_until:
         facts["challenge_until"] = audit_chain.format_timestamp(challenge_until)
@@ -143,7 +145,7 @@ def _add_decisions(
             poll_id=poll.id,
             number=number,
             item_number=poll.item_number,
-            winners=determination.list_winning_options(poll),
+            winning_options=determination.list_winning_options(poll),
             decided_at=ctx.now,
             changed_seq=seq,
             changed_at=ctx.now,
@@ -153,9 +155,10 @@ def _add_decisions(
     ctx.tx.add_all(rows)
     for row, poll in zip(rows, decided_polls, strict=True):
         if poll.item_count or (
-            not poll.item_number and implementation.list_follow_up_items(ctx.tx, poll.group_id, poll.id)
+            not poll.item_number
+            and implementation.list_follow_up_action_items(ctx.tx, poll.group_id, poll.id)
         ):
-            outbox.schedule_job(ctx.tx, REQUEST_PROGRESS_JOB, row.key, ctx.now + STATUS_UPDATE_INTERVAL)
+            outbox.schedule_job(ctx.tx, STATUS_REQUEST_JOB_KIND, row.key, ctx.now + STATUS_UPDATE_INTERVAL)
     return rows
 
 
@@ -164,8 +167,8 @@ class DeterminedOutcome:
     """A designation together with its meaning: whether the proposal is adopted, and which options won."""
 
     designation: str
-    adopted: bool
-    winners: tuple[str, ...] = ()
+    is_adopted: bool
+    winning_options: tuple[str, ...] = ()
 
 
 def parse_outcome(
@@ -177,26 +180,26 @@ def parse_outcome(
         CommandError: The designation is unknown or contradicted by the votes, or a required meaning is missing.
     """
     designation = _parse_designation(ctx, poll, raw)
-    choices = determination.list_possible_meanings(poll, designation)
+    choices = determination.list_designation_meanings(poll, designation)
     if not choices:
         has_casting_vote = designation in determination.list_casting_vote_options(poll)
         winners = (designation,) if has_casting_vote else ()
         return DeterminedOutcome(
             designation,
-            adopted=has_casting_vote or is_adopting_designation(designation) is True,
-            winners=winners,
+            is_adopted=has_casting_vote or is_adopting_designation(designation) is True,
+            winning_options=winners,
         )
     by_label = {
         normalize_name(label): choice
         for choice in choices
-        for label in (choice, *results.get_level_translations(choice))
+        for label in (choice, *results.get_lowercase_level_translations(choice))
     }
     chosen = by_label.get(normalize_name(raw_meaning))
     if chosen is None:
         offered = ((results.format_consensus_level(choice), choice) for choice in choices)
         raise invalid_argument("means", Text("What does it mean?"), *offered)
     winners = (chosen,) if chosen in poll.options else ()
-    return DeterminedOutcome(designation, adopted=chosen != NOT_ADOPTED, winners=winners)
+    return DeterminedOutcome(designation, is_adopted=chosen != NOT_ADOPTED_MEANING, winning_options=winners)
 
 
 def _parse_designation(ctx: CommandContext[UnitOfWork], poll: Poll, raw: str) -> str:
@@ -205,7 +208,7 @@ def _parse_designation(ctx: CommandContext[UnitOfWork], poll: Poll, raw: str) ->
         (
             designation
             for designation in designations
-            if normalized in results.get_level_translations(designation)
+            if normalized in results.get_lowercase_level_translations(designation)
         ),
         None,
     )
@@ -213,22 +216,24 @@ def _parse_designation(ctx: CommandContext[UnitOfWork], poll: Poll, raw: str) ->
         names = join_and(*map(results.format_consensus_level, designations))
         text = Text("“{typed}” is not an outcome here. Choose one of {there}.", typed=raw, there=names)
         raise invalid_argument("designation", text)
-    if reason := find_exclusion_reason(chosen, designations, determination.collect_evidence(ctx.tx, poll)):
+    if reason := find_designation_exclusion_reason(
+        chosen, designations, determination.collect_evidence(ctx.tx, poll)
+    ):
         outcome = results.format_consensus_level(chosen)
         text = Text("“{outcome}” does not fit. {why}", outcome=outcome, why=reason)
-        if reason is ExclusionReason.UNANSWERED_COMMENT:
+        if reason is DesignationExclusionText.UNANSWERED_COMMENT:
             raise CommandError(text, buttons=results.make_respond_buttons(ctx.tx, poll.group_id, poll.id))
         raise invalid_argument("designation", text)
     return chosen
 
 
-def make_outcome_facts(outcome: DeterminedOutcome) -> dict[str, AuditValue]:
+def make_outcome_audit_facts(outcome: DeterminedOutcome) -> dict[str, AuditValue]:
     """Return the audit entry facts that describe an outcome."""
     facts: dict[str, AuditValue] = {
         "outcome": outcome.designation,
-        "adopted": "yes" if outcome.adopted else "no",
+        "adopted": "yes" if outcome.is_adopted else "no",
     }
-    return {**facts, "answers": list(outcome.winners)} if outcome.winners else facts
+    return {**facts, "answers": list(outcome.winning_options)} if outcome.winning_options else facts
 
 
 # Determination by a person
@@ -248,7 +253,7 @@ def determine_single_outcome(ctx: CommandContext[UnitOfWork], command: Determine
     )
     challenge_until = compute_deadline(ctx.now, challenge_period) if challenge_period else None
     number = before.number if before else allocate_decision_number(tx, poll)
-    facts: dict[str, AuditValue] = {"poll": poll.short_id, **make_outcome_facts(outcome)}
+    facts: dict[str, AuditValue] = {"poll": poll.short_id, **make_outcome_audit_facts(outcome)}
     if challenge_until:
         facts["challenge_until"] = audit_chain.format_timestamp(challenge_until)
     entity = audit.AuditSubject(poll.group_id, format_short_id("D", number, poll.item_number))
@@ -261,7 +266,7 @@ def determine_single_outcome(ctx: CommandContext[UnitOfWork], command: Determine
         complete_multipart_decision(ctx, polls.get_parent_poll(tx, poll), seq, None, has_rationale=False)
     outbox.refresh_cards(tx, "poll card", poll.key)
     return Reply.from_text(
-        cards.format_determined(poll, results.get_outcome(tx, poll).label, challenge_until)
+        cards.format_determination_confirmation(poll, results.get_outcome(tx, poll).label, challenge_until)
     )
 
 
@@ -296,16 +301,24 @@ def store_determination(
         set_aside: A decision that was set aside, which is updated instead of adding a new one.
     """
     rows = (
-        [decisions.edit_decision(ctx.tx, set_aside, seq, ctx.now)]
+        [decisions.get_row_for_edit(ctx.tx, set_aside, seq, ctx.now)]
         if set_aside
         else _add_decisions(ctx, decided_polls, number, seq)
     )
     for row in rows:
-        row.outcome, row.adopted, row.winners = outcome.designation, outcome.adopted, outcome.winners
-        row.declared_by, row.rationale_seq, row.challenge_until = ctx.membership.number, seq, challenge_until
+        row.outcome, row.is_adopted, row.winning_options = (
+            outcome.designation,
+            outcome.is_adopted,
+            outcome.winning_options,
+        )
+        row.declarer_number, row.rationale_seq, row.challenge_until = (
+            ctx.membership.number,
+            seq,
+            challenge_until,
+        )
         row.state, row.decided_at, row.appeal_until = DecisionStatus.IN_FORCE, ctx.now, None
     if set_aside is not None:
-        ctx.emit(SuspensionEnded(set_aside.key))
+        ctx.emit(DecisionSuspensionEnded(set_aside.key))
 
 
 def complete_multipart_decision(
@@ -326,7 +339,7 @@ def complete_multipart_decision(
     if len(item_decisions) < sum(item.state == "closed" for item in polls.list_items(ctx.tx, parent.id)):
         return
     (row,) = _add_decisions(ctx, [parent], item_decisions[0].number, seq)
-    row.declared_by, row.rationale_seq, row.challenge_until = (
+    row.declarer_number, row.rationale_seq, row.challenge_until = (
         ctx.membership.number,
         seq if has_rationale else 0,
         challenge_until,

@@ -12,7 +12,7 @@ from bot.i18n import Text
 from bot.models.interactions import FieldType, Form, FormField, Suggestion
 from bot.parse.tokenizer import parse_item_id
 from commands.governance.decisions.handlers import item_determination
-from commands.governance.decisions.lookup import get_decision_poll, list_supported_designations
+from commands.governance.decisions.lookup import get_decision_poll, list_permissible_designations
 from commands.governance.decisions.rules import RULING_LABELS
 from commands.polls.api.results import determination
 from storage.decisions.decisions import Decision
@@ -28,8 +28,8 @@ def customize_determination_form(
     if poll is None:
         return form
     if poll.item_count:
-        return item_determination.make_multipart_form(ctx, poll, form)
-    if not determination.collect_evidence(ctx.tx, poll).voted:
+        return item_determination.make_multipart_determination_form(ctx, poll, form)
+    if not determination.collect_evidence(ctx.tx, poll).voted_count:
         hint = Text("Nobody voted here. Say where people supported it.")
         form = form.map_fields(
             lambda field: replace(field, hint=hint) if field.name == "rationale" else field
@@ -40,8 +40,8 @@ def customize_determination_form(
 def _adapt_meaning_field(ctx: CommandContext[UnitOfWork], poll: Poll, form: Form) -> Form:
     """Drop the meaning field if no designation needs it, and require it if all of them do."""
     possible = [
-        determination.list_possible_meanings(poll, outcome)
-        for outcome in list_supported_designations(ctx.tx, poll)
+        determination.list_designation_meanings(poll, outcome)
+        for outcome in list_permissible_designations(ctx.tx, poll)
     ]
     if not any(possible):
         return replace(form, fields=tuple(field for field in form.fields if field.name != "means"))

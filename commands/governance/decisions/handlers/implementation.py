@@ -22,17 +22,17 @@ from bot.models.interactions import FieldType, Form, FormField, Reply, Suggestio
 from bot.models.members import Role
 from bot.models.notifications import DAY
 from bot.parse.tokenizer import parse_item_id
-from commands.governance.decisions.commands import REQUEST_PROGRESS_JOB, UpdateImplementationStatus
+from commands.governance.decisions.commands import STATUS_REQUEST_JOB_KIND, UpdateImplementationStatus
 from commands.governance.decisions.lookup import (
     find_parent_decision,
     get_decision_poll,
     load_implementation_history,
 )
 from commands.governance.decisions.models import (
-    NO_ITEM,
-    REMAINING_ITEMS,
+    REMAINING_ITEMS_MARKER,
     SETTABLE_STATUS_LABELS,
     STATUS_LABELS,
+    WHOLE_DECISION_ITEM_NUMBER,
     ImplementationHistory,
     ImplementationProgress,
     ImplementationStatus,
@@ -52,7 +52,7 @@ from storage.members import memberships
 from storage.session import UnitOfWork
 
 
-def describe_implementation(tx: UnitOfWork, decision: Decision, now: datetime) -> Text | None:
+def describe_implementation_status(tx: UnitOfWork, decision: Decision, now: datetime) -> Text | None:
     """Return a decision's brief implementation status, or None if it is untracked or not in force."""
     parent = find_parent_decision(tx, decision)
     if parent is None or not decision.is_in_force:
@@ -68,19 +68,19 @@ def _filter_history(history: ImplementationHistory, decision: Decision) -> Imple
         return history
     action_items = {
         action_item.number: action_item
-        for action_item in history.action_items.values()
+        for action_item in history.action_items_by_number.values()
         if action_item.poll_short_id == decision.poll_short_id
     }
     events = [
         event
         for event in history.events
-        if isinstance(event, implementation.StatusUpdate) or event.number in action_items
+        if isinstance(event, implementation.StatusUpdate) or event.action_item_number in action_items
     ]
-    adopted = [number for number in history.adopted_items if number == decision.item_number]
-    return replace(history, adopted_items=adopted, events=events, action_items=action_items)
+    adopted = [number for number in history.adopted_item_numbers if number == decision.item_number]
+    return replace(history, adopted_item_numbers=adopted, events=events, action_items_by_number=action_items)
 
 
-def render_implementation(ctx: CommandContext[UnitOfWork], decision: Decision) -> tuple[Block, ...]:
+def render_implementation_section(ctx: CommandContext[UnitOfWork], decision: Decision) -> tuple[Block, ...]:
     """Render the implementation section of a decision's details or page. It is empty if untracked."""
     parent = find_parent_decision(ctx.tx, decision)
     if parent is None:
@@ -89,7 +89,7 @@ def render_implementation(ctx: CommandContext[UnitOfWork], decision: Decision) -
     progress = history.compute_progress(ctx.now)
     if not progress.is_tracked:
         return ()
-    if not ctx.is_page or decision.item_number:
+    if not ctx.is_web_page_request or decision.item_number:
         return (views.render_progress_summary(history, progress),)
     return views.render_progress_page(history, progress, ctx.group.timezone)
 
@@ -104,9 +104,9 @@ def list_implementation_buttons(ctx: CommandContext[UnitOfWork], decision: Decis
     ):
         return ()
     is_facilitator = membership.effective_role.rank >= Role.FACILITATOR.rank
-    return *((views.make_status_button(decision),) if is_facilitator else ()), views.make_add_action_button(
-        decision
-    )
+    return *(
+        (views.make_status_update_button(decision),) if is_facilitator else ()
+    ), views.make_add_action_button(decision)
 
 
 # Status updates
@@ -133,15 +133,15 @@ def update_implementation_status(
     if statuses and (is_recent or not before.is_open):
         reported = {
             number: (item.status, item.note)
-            for number, item in before.items.items()
+            for number, item in before.progress_by_item.items()
             if not (
-                item.needs_confirmation
-                or (item.action_items and item.status is ImplementationStatus.IN_PROGRESS)
+                item.needs_completion_confirmation
+                or (item.open_action_items and item.status is ImplementationStatus.IN_PROGRESS)
             )  # These statuses come from action items, so a facilitator may confirm them.
         }
         require_change(reported, reported | {number: (status, note) for number, status in statuses.items()})
     seq = _log_status_update(ctx, parent, statuses, note)
-    previous = {number: before.items[number].status for number in statuses}
+    previous = {number: before.progress_by_item[number].status for number in statuses}
     undo = (
         make_undo_buttons(ctx, UpdateImplementationStatus, decision=parent.key, seq=seq, was=previous)
         if statuses
@@ -170,7 +170,7 @@ def _resolve_assignments(
     statuses: dict[str, ImplementationStatus] = {}
     known_numbers = [decision.item_number] if decision.item_number else [*history.item_titles]
     for status, raw_numbers in (
-        assignment for assignment in assignments if assignment[1] not in ("", REMAINING_ITEMS)
+        assignment for assignment in assignments if assignment[1] not in ("", REMAINING_ITEMS_MARKER)
     ):
         try:
             numbers = item_lists.parse_item_numbers(raw_numbers, known_numbers)
@@ -178,19 +178,23 @@ def _resolve_assignments(
             raise invalid_argument(
                 "state", Text("There is no part {part} here.", part=unknown.args[0])
             ) from None
-        adopted = [number for number in numbers if number in before.items]
+        adopted = [number for number in numbers if number in before.progress_by_item]
         if not adopted:
             raise invalid_argument("state", Text("Part {part} was not adopted.", part=numbers[0]))
         if duplicates := [number for number in adopted if number in statuses]:
             raise invalid_argument("state", Text("You name part {part} twice.", part=duplicates[0]))
         statuses |= dict.fromkeys(adopted, status)
-    for status, _ in (assignment for assignment in assignments if assignment[1] in ("", REMAINING_ITEMS)):
+    for status, _ in (
+        assignment for assignment in assignments if assignment[1] in ("", REMAINING_ITEMS_MARKER)
+    ):
         others = [
-            number for number, item in before.items.items() if item.status.is_open and number not in statuses
+            number
+            for number, item in before.progress_by_item.items()
+            if item.status.is_open and number not in statuses
         ]
         if decision.item_number:
             others = [decision.item_number]
-        statuses = dict.fromkeys(others or ([] if statuses else before.items), status) | statuses
+        statuses = dict.fromkeys(others or ([] if statuses else before.progress_by_item), status) | statuses
     return statuses
 
 
@@ -202,11 +206,11 @@ def _log_status_update(
         for status in ImplementationStatus
     }
     facts: dict[str, AuditValue] = {}
-    if NO_ITEM in statuses:
-        facts["state"] = statuses[NO_ITEM].value
+    if WHOLE_DECISION_ITEM_NUMBER in statuses:
+        facts["state"] = statuses[WHOLE_DECISION_ITEM_NUMBER].value
     elif statuses:
         facts["parts"] = {status: list(numbers) for status, numbers in by_status.items() if numbers}
-    return audit.log_event(ctx, implementation.STATUS_UPDATE_KIND, parent, facts, note=note)
+    return audit.log_event(ctx, implementation.STATUS_UPDATE_AUDIT_KIND, parent, facts, note=note)
 
 
 def undo_status_update(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]) -> Reply:
@@ -276,13 +280,13 @@ def customize_status_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[st
 
 def handle_action_item_changed(ctx: CommandContext[UnitOfWork], event: ActionItemChanged) -> None:
     """Reschedule status requests and check for webhook events after a decision's action item changes."""
-    parent = decisions.find_by_poll_number(ctx.tx, event.group_id, parse_item_id(event.poll, "p")[0])
+    parent = decisions.find_by_poll_number(ctx.tx, event.group_id, parse_item_id(event.poll_short_id, "p")[0])
     if parent is not None:
         _schedule_status_request(ctx, parent, is_answered=False)
-        webhooks.schedule_comparison(ctx.tx, parent.group_id, parent.short_id, ctx.now)
+        webhooks.schedule_decision_comparison(ctx.tx, parent.group_id, parent.short_id, ctx.now)
 
 
-def needs_follow_up(
+def needs_status_update(
     parent: Decision, history: ImplementationHistory, progress: ImplementationProgress
 ) -> bool:
     """Return whether facilitators should be asked for status updates on a decision.
@@ -304,17 +308,17 @@ def _schedule_status_request(
     history = load_implementation_history(ctx.tx, parent)
     progress = history.compute_progress(ctx.now)
     due_at = (progress.updated_at or parent.decided_at) + STATUS_UPDATE_INTERVAL
-    outbox.cancel_jobs(ctx.tx, REQUEST_PROGRESS_JOB, parent.key)
-    if not needs_follow_up(parent, history, progress):
+    outbox.cancel_jobs(ctx.tx, STATUS_REQUEST_JOB_KIND, parent.key)
+    if not needs_status_update(parent, history, progress):
         implementation.request_status_update(ctx.tx, parent.id, None)
         return progress
-    if any(item.needs_confirmation for item in progress.items.values()):
+    if any(item.needs_completion_confirmation for item in progress.progress_by_item.values()):
         request_status_update(ctx, parent, repeat=False)
     elif is_answered or due_at > ctx.now:
         implementation.request_status_update(ctx.tx, parent.id, None)
     outbox.schedule_job(
         ctx.tx,
-        REQUEST_PROGRESS_JOB,
+        STATUS_REQUEST_JOB_KIND,
         parent.key,
         due_at if due_at > ctx.now else ctx.now + STATUS_UPDATE_INTERVAL,
     )

@@ -11,7 +11,7 @@ from typing import Final
 
 from bot.errors import invalid_argument
 from bot.framework.context import CommandContext
-from bot.framework.form_limits import MAX_FIELDS
+from bot.framework.form_limits import MAX_FORM_FIELDS
 from bot.frozen import frozen
 from bot.i18n import Text, join_and
 from bot.i18n.catalog import translate_text
@@ -24,7 +24,7 @@ from commands.governance.decisions.commands import DetermineOutcome
 from commands.governance.decisions.handlers import determination
 from commands.governance.decisions.handlers.determination import (
     DeterminedOutcome,
-    make_outcome_facts,
+    make_outcome_audit_facts,
     parse_outcome,
 )
 from commands.governance.decisions.lookup import list_designations
@@ -41,7 +41,7 @@ from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-MAX_HINT_NUMBERS: Final = 15
+MAX_HINT_ITEM_RANGES: Final = 15
 """Maximum number of item numbers or ranges in a form field's hint, which is limited to 100 characters."""
 REMAINING_ITEMS_KEYWORD: Final = Text("others")
 """The keyword for all items that are not named explicitly."""
@@ -76,7 +76,7 @@ def _determine_item_outcomes(ctx: CommandContext[UnitOfWork], command: Determine
         "poll": parent.short_id,
         "outcomes": [
             {
-                **make_outcome_facts(assignment.outcome),
+                **make_outcome_audit_facts(assignment.outcome),
                 "parts": [item.item_number for item in assignment.items],
             }
             for assignment in assignments
@@ -91,8 +91,10 @@ def _determine_item_outcomes(ctx: CommandContext[UnitOfWork], command: Determine
     determination.complete_multipart_decision(ctx, parent, seq, until, has_rationale=True)
     outbox.refresh_cards(tx, "poll card", parent.key)
     outcome = results.get_outcome(tx, parent)
-    saved = cards.format_determined(parent, outcome.label, until)
-    return Reply.from_text(join_lines(saved, outcome.consensus_levels) if outcome.consensus_levels else saved)
+    saved = cards.format_determination_confirmation(parent, outcome.label, until)
+    return Reply.from_text(
+        join_lines(saved, outcome.consensus_level_summary) if outcome.consensus_level_summary else saved
+    )
 
 
 def _list_pending_items(tx: UnitOfWork, parent: Poll) -> list[Poll]:
@@ -124,7 +126,7 @@ def _parse_assignments(
                 "designation",
                 Text("“{typed}” is not an outcome here. Choose one of {there}.", typed=name, there=choices),
             )
-        if item_lists.is_remaining_items(raw_numbers):
+        if item_lists.refers_to_remaining_items(raw_numbers):
             default = outcome
             continue
         try:
@@ -150,7 +152,7 @@ def _parse_assignments(
 # Form
 
 
-def make_multipart_form(ctx: CommandContext[UnitOfWork], parent: Poll, form: Form) -> Form:
+def make_multipart_determination_form(ctx: CommandContext[UnitOfWork], parent: Poll, form: Form) -> Form:
     """Give the determination form a field per designation: up to four in a chat, and all on the web."""
     designations, pending = list_designations(ctx.tx, parent), _list_pending_items(ctx.tx, parent)
     on_page = ctx.tx.capabilities.get(ctx.account).has_pages
@@ -158,12 +160,12 @@ def make_multipart_form(ctx: CommandContext[UnitOfWork], parent: Poll, form: For
         next((field.value for field in form.fields if field.name == "designation"), ""), designations
     )
     error = next((field.error for field in form.fields if field.name == "designation"), None)
-    blocked = objections.summarize_objections(ctx.tx, parent.id).blocked_items
+    blocked = objections.summarize_objections(ctx.tx, parent.id).blocked_item_numbers
     numbers = [item.item_number for item in pending]
     named = item_lists.format_item_ranges([number for number in numbers if number in blocked], numbers)
     hints: list[Text | None] = [Text("Filled in: all others."), Text("Numbers, such as 2, 5, 12 to 15.")]
     if named:
-        hints.append(Text("Objections: {parts}.", parts=list_with_overflow(named, MAX_HINT_NUMBERS)))
+        hints.append(Text("Objections: {parts}.", parts=list_with_overflow(named, MAX_HINT_ITEM_RANGES)))
     hints += [None] * len(designations)
     fields = [
         FormField(
@@ -180,7 +182,7 @@ def make_multipart_form(ctx: CommandContext[UnitOfWork], parent: Poll, form: For
             error=error if not index else None,
             max_length=500,
         )
-        for index, outcome in enumerate(designations if on_page else designations[: MAX_FIELDS - 1])
+        for index, outcome in enumerate(designations if on_page else designations[: MAX_FORM_FIELDS - 1])
     ]
     rationale_fields = tuple(field for field in form.fields if field.name == "rationale")
     title = Text("Declare {n} outcomes", n=len(pending))

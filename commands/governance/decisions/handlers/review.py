@@ -33,7 +33,7 @@ def add_minority_view(ctx: CommandContext[UnitOfWork], command: AddMinorityView)
     require_change(views.get(ctx.membership.number), command.text)
     seq = audit.log_event(ctx, "decision.minority_view_added", decision, text=command.text)
     appeals.set_minority_view(ctx.tx, decision.id, decision.group_id, ctx.membership.number, seq)
-    decisions.edit_decision(ctx.tx, decision, seq, ctx.now)
+    decisions.get_row_for_edit(ctx.tx, decision, seq, ctx.now)
     return Reply.from_text(Text("Saved: “{text}”", text=command.text))
 
 
@@ -47,7 +47,7 @@ def schedule_review(ctx: CommandContext[UnitOfWork], command: ScheduleReview) ->
     seq = audit.log_event(
         ctx, "decision.review_scheduled", decision, {"review": audit_chain.format_timestamp(when)}
     )
-    decisions.edit_decision(ctx.tx, decision, seq, ctx.now).review_at = when
+    decisions.get_row_for_edit(ctx.tx, decision, seq, ctx.now).review_at = when
     for membership in memberships.list_facilitators(ctx.tx, decision.group_id):
         delivery_log.wake_planner(ctx.tx, membership.person_id, when)
     return Reply.from_text(Text("Saved: review on {day}.", day=ShortDay(when)))
@@ -63,7 +63,7 @@ def supersede_decision(ctx: CommandContext[UnitOfWork], command: SupersedeDecisi
     require_undisputed(ctx, later)
     if later.number <= decision.number:
         raise invalid_argument("by", Text("Only a later decision can replace this one."))
-    if not results.get_outcome(ctx.tx, get_decision_poll(ctx.tx, later)).adopted:
+    if not results.get_outcome(ctx.tx, get_decision_poll(ctx.tx, later)).is_adopted:
         raise invalid_argument(
             "by", Text("{decision} was not adopted, so it replaces nothing.", decision=later.short_id)
         )
@@ -73,7 +73,7 @@ def supersede_decision(ctx: CommandContext[UnitOfWork], command: SupersedeDecisi
     ]
     suspend_action_items(ctx, decision, item_decisions)
     for affected in (decision, *item_decisions):  # Items are superseded together with their parent.
-        row = decisions.edit_decision(ctx.tx, affected, seq, ctx.now)
+        row = decisions.get_row_for_edit(ctx.tx, affected, seq, ctx.now)
         row.state, row.replaced_by_id = DecisionStatus.SUPERSEDED, later.id
     implementation.request_status_update(ctx.tx, decision.id, None)
     results.announce_changed_outcome(ctx, get_decision_poll(ctx.tx, decision))

@@ -51,27 +51,31 @@ def get_decision_details(ctx: CommandContext[UnitOfWork], poll: Poll) -> Related
     follow_up = (
         button
         for button in implementation.list_implementation_buttons(ctx, decision)
-        if ctx.is_page or button.path == UpdateImplementationStatus.path
+        if ctx.is_web_page_request or button.path == UpdateImplementationStatus.path
     )
     buttons = *determine, *follow_up, *_list_member_buttons(ctx, decision)
     manage, progress = (
         tuple(_list_facilitator_buttons(ctx, decision)),
-        implementation.render_implementation(ctx, decision),
+        implementation.render_implementation_section(ctx, decision),
     )
-    if ctx.is_page and not decision.item_number:
-        return RelatedDetails(_render_aftermath(ctx, decision), buttons, manage, leading_blocks=progress)
-    return RelatedDetails((*progress, *_render_aftermath(ctx, decision)), buttons, manage)
+    if ctx.is_web_page_request and not decision.item_number:
+        return RelatedDetails(
+            _render_appeals_and_minority_views(ctx, decision), buttons, manage, leading_blocks=progress
+        )
+    return RelatedDetails((*progress, *_render_appeals_and_minority_views(ctx, decision)), buttons, manage)
 
 
-def _render_aftermath(ctx: CommandContext[UnitOfWork], decision: Decision) -> tuple[Block, ...]:
+def _render_appeals_and_minority_views(
+    ctx: CommandContext[UnitOfWork], decision: Decision
+) -> tuple[Block, ...]:
     cases, minority = (
         appeals.list_for_decision(ctx.tx, decision.id),
         appeals.list_minority_views(ctx.tx, decision.id),
     )
     return (
-        cards.render_aftermath_page(cases, minority)
-        if ctx.is_page
-        else cards.render_aftermath(decision, cases, minority)
+        cards.render_appeals_page_section(cases, minority)
+        if ctx.is_web_page_request
+        else cards.render_appeals_and_minority_views(decision, cases, minority)
     )
 
 
@@ -83,7 +87,7 @@ def _list_member_buttons(ctx: CommandContext[UnitOfWork], decision: Decision) ->
     if not _has_role(ctx, Role.MEMBER) or not decision.is_in_force:
         return
     offers = (
-        (permissions.require_can_respond_to_challenge, cards.make_response_buttons(decision)),
+        (permissions.require_can_respond_to_challenge, cards.make_challenge_response_buttons(decision)),
         (
             permissions.require_can_accept_response,
             (cards.make_decision_button(decision, Text("Accept"), "decision accept"),),
@@ -122,11 +126,14 @@ def _list_facilitator_buttons(ctx: CommandContext[UnitOfWork], decision: Decisio
 def show_decision(ctx: CommandContext[UnitOfWork], command: ShowDecision) -> Reply:
     """Show a decision with its outcome, progress, disputes and the caller's buttons."""
     decision = command.decision
-    if ctx.is_page:
+    if ctx.is_web_page_request:
         return web_pages.show_decision_page(ctx, decision)
     outcome = results.get_outcome(ctx.tx, get_decision_poll(ctx.tx, decision), public=ctx.is_outsider)
     buttons = *implementation.list_implementation_buttons(ctx, decision), *_list_member_buttons(ctx, decision)
-    details = *implementation.render_implementation(ctx, decision), *_render_aftermath(ctx, decision)
+    details = (
+        *implementation.render_implementation_section(ctx, decision),
+        *_render_appeals_and_minority_views(ctx, decision),
+    )
     return Reply(cards.render_decision(decision, outcome, details, buttons))
 
 
@@ -136,14 +143,18 @@ def list_decisions(ctx: CommandContext[UnitOfWork], command: ListDecisions) -> R
     Without a status filter, the web page also lists polls that ended without a decision.
     """
     limit, status, query = (
-        WEB_PAGE_SIZE if ctx.is_page else CHAT_PAGE_SIZE,
+        WEB_PAGE_SIZE if ctx.is_web_page_request else CHAT_PAGE_SIZE,
         command.state or "",
         normalize_name(command.search),
     )
     offset = (command.page - 1) * limit
     end = offset + limit + 1
     candidates = closed.list_decided(
-        ctx.tx, ctx.group.id, status, web_pages.MAX_SEARCHED if query else end, since=ctx.visible_since
+        ctx.tx,
+        ctx.group.id,
+        status,
+        web_pages.MAX_DECISIONS_SEARCHED if query else end,
+        since=ctx.visible_since,
     )
     matches = [
         row for row in candidates if row.decision and contains_words(_make_search_text(row.decision), query)
@@ -151,13 +162,13 @@ def list_decisions(ctx: CommandContext[UnitOfWork], command: ListDecisions) -> R
     next_page = make_next_page_button(
         Text("Older"), ListDecisions.path, ctx.group.id, command.page, state=status, search=command.search
     )
-    if not ctx.is_page:
+    if not ctx.is_web_page_request:
         page_rows = matches[offset:end]
         lines = [
             (
                 row.decision,
                 results.get_outcome(ctx.tx, row, public=ctx.is_outsider),
-                implementation.describe_implementation(ctx.tx, row.decision, ctx.now),
+                implementation.describe_implementation_status(ctx.tx, row.decision, ctx.now),
             )
             for row in page_rows[:limit]
             if row.decision

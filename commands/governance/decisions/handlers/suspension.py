@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from bot.framework.context import CommandContext
-from bot.framework.events import SuspensionEnded
+from bot.framework.events import DecisionSuspensionEnded
 from bot.i18n import Plural
 from bot.models.interactions import Reply
 from commands.governance.decisions.commands import ReviewSuspendedItems, SuspendedItemChoice
@@ -40,7 +40,7 @@ def review_suspended_items(ctx: CommandContext[UnitOfWork], command: ReviewSuspe
     decision, cancel = command.decision, command.choice is SuspendedItemChoice.CANCEL
     require_suspended_items(ctx, decision)
     count = len(action_items.list_suspended(ctx.tx, decision.group_id, decision.key))
-    ctx.emit(SuspensionEnded(decision.key, cancel))
+    ctx.emit(DecisionSuspensionEnded(decision.key, cancel))
     if cancel:
         return Reply.from_text(
             Plural("{n} action item is cancelled.", "{n} action items are cancelled.", n=count)

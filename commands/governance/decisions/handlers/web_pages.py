@@ -22,9 +22,9 @@ from storage.polls import closed
 from storage.polls.closed import EndedPoll
 from storage.session import UnitOfWork
 
-GROUP_PAGE_LIMIT = 5
+MAX_DECISIONS_ON_GROUP_PAGE = 5
 """Number of decisions on the group's page."""
-MAX_SEARCHED = 1000
+MAX_DECISIONS_SEARCHED = 1000
 """Maximum number of decisions that a search covers, and likewise of polls without a decision."""
 
 
@@ -49,7 +49,9 @@ def make_decision_list_item(
     """Return the list entry for an ended poll, with its outcome and implementation status."""
     poll = row.poll
     ended_at = _get_end_time(row)
-    status = implementation.describe_implementation(ctx.tx, row.decision, ctx.now) if row.decision else None
+    status = (
+        implementation.describe_implementation_status(ctx.tx, row.decision, ctx.now) if row.decision else None
+    )
     text = (
         Text("{word} {text}", word=outcome.status_line.line, text=status)
         if status
@@ -82,7 +84,7 @@ def merge_undecided_polls(
         else max(ctx.visible_since, min(map(_get_end_time, decided)))
     )
     undecided = closed.list_undecided(
-        ctx.tx, ctx.group.id, ctx.visible_since, after, MAX_SEARCHED if search else limit
+        ctx.tx, ctx.group.id, ctx.visible_since, after, MAX_DECISIONS_SEARCHED if search else limit
     )
     matches = (row for row in undecided if contains_words(f"{row.poll.short_id} {row.poll.question}", search))
     return sorted((*decided, *matches), key=_get_end_time, reverse=True)[:limit]
@@ -96,18 +98,20 @@ def render_recent_decisions(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """Yield the section of the group's page that lists its most recent decisions and results."""
     rows = merge_undecided_polls(
         ctx,
-        closed.list_decided(ctx.tx, ctx.group.id, "", GROUP_PAGE_LIMIT + 1, since=ctx.visible_since),
-        GROUP_PAGE_LIMIT + 1,
+        closed.list_decided(
+            ctx.tx, ctx.group.id, "", MAX_DECISIONS_ON_GROUP_PAGE + 1, since=ctx.visible_since
+        ),
+        MAX_DECISIONS_ON_GROUP_PAGE + 1,
     )
-    yield Heading(Text("Decisions") if ctx.is_public else Text("New results"))
+    yield Heading(Text("Decisions") if ctx.is_public_visitor else Text("New results"))
     if not rows:
         created_at = groups.get_group_row(ctx.tx, ctx.group.id).created_at
         yield Paragraph(
             Text("This group has not decided anything yet. It began on {day}.", day=ShortDay(created_at))
         )
         return
-    if ctx.is_public:
+    if ctx.is_public_visitor:
         yield render_search_field("decision list")
-    yield from make_decision_list_items(ctx, rows[:GROUP_PAGE_LIMIT])
-    if len(rows) > GROUP_PAGE_LIMIT:
+    yield from make_decision_list_items(ctx, rows[:MAX_DECISIONS_ON_GROUP_PAGE])
+    if len(rows) > MAX_DECISIONS_ON_GROUP_PAGE:
         yield ButtonRow((Button(Text("All decisions"), "decision list"),))

@@ -11,7 +11,7 @@ from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Plural, ShortDateTime, ShortDay, Text, join_and, verbatim_text
 from bot.models.charter_values import AppealStage
 from bot.rendering.phrases import (
-    end_sentence,
+    ensure_full_stop,
     format_appeal_body,
     join_lines,
     name_or_erased,
@@ -38,7 +38,7 @@ def _make_details_button(group_id: int, poll_key: str) -> Button:
 # Details and lists
 
 
-def render_aftermath(
+def render_appeals_and_minority_views(
     decision: Decision, cases: Iterable[AppealCase], minority_views: Iterable[MinorityView]
 ) -> tuple[Block, ...]:
     """Render a decision's challenges, appeals, minority views and review date for a chat."""
@@ -52,7 +52,7 @@ def render_aftermath(
     return tuple(map(Paragraph, (*_format_cases(cases), *minority, *review)))
 
 
-def render_aftermath_page(
+def render_appeals_page_section(
     cases: Iterable[AppealCase], minority_views: Sequence[MinorityView]
 ) -> tuple[Block, ...]:
     """Render a decision's challenges, appeals and minority views for a web page."""
@@ -66,7 +66,7 @@ def render_aftermath_page(
 
 def _format_cases(cases: Iterable[AppealCase]) -> Iterable[LazyText]:
     for case in cases:
-        name = name_or_erased(case.name)
+        name = name_or_erased(case.appellant_name)
         label = (
             Text("Appeal from {name}:", name=name)
             if case.level
@@ -115,7 +115,7 @@ def format_decision_line(
     decision: Decision, outcome: PollOutcome, progress: LazyText | None = None
 ) -> LazyText:
     """Format a decision's id, question, outcome and optional progress as one line."""
-    question = end_sentence(decision.question)
+    question = ensure_full_stop(decision.question)
     result = Text("{word} {text}", word=outcome.short_text, text=progress) if progress else outcome.short_text
     return Text("{id} {question} {result}", id=decision.short_id, question=question, result=result)
 
@@ -137,7 +137,9 @@ def render_outcome_overview(
 # Replies
 
 
-def format_determined(poll: Poll, outcome: LazyText, challenge_until: datetime | None) -> LazyText:
+def format_determination_confirmation(
+    poll: Poll, outcome: LazyText, challenge_until: datetime | None
+) -> LazyText:
     """Format the confirmation of a determination, with the deadline for challenges if there is one."""
     saved = Text("Declared: {outcome} on “{question}”.", outcome=outcome, question=poll.question)
     if challenge_until is None:
@@ -145,7 +147,7 @@ def format_determined(poll: Poll, outcome: LazyText, challenge_until: datetime |
     return join_lines(saved, Text("Members can challenge it until {until}.", until=ShortDay(challenge_until)))
 
 
-def format_challenged(decision: Decision, due_at: datetime) -> LazyText:
+def format_challenge_confirmation(decision: Decision, due_at: datetime) -> LazyText:
     """Format the confirmation of a challenge, naming who must respond and by when."""
     return Text(
         "Challenged. {name} is asked to answer by {due}.",
@@ -162,7 +164,7 @@ def format_response_sent(outcome: LazyText, challengers: Iterable[str], *, chang
     return Text("Kept: {outcome}. {names} can accept or appeal.", outcome=outcome, names=names)
 
 
-def format_appealed(
+def format_appeal_confirmation(
     stage: AppealStage, due_at: datetime | None, coordinators: Sequence[str] = ()
 ) -> LazyText:
     """Format the confirmation of an appeal.
@@ -180,7 +182,9 @@ def format_appealed(
         )
         return Text("Appealed. {more}", more=more)
     decides = Text(
-        "Appealed. {body} decides by {due}.", body=format_appeal_body(stage.body), due=ShortDateTime(due_at)
+        "Appealed. {body} decides by {due}.",
+        body=format_appeal_body(stage.deciding_body),
+        due=ShortDateTime(due_at),
     )
     if not coordinators:
         return decides
@@ -214,7 +218,10 @@ def render_determination_request(
     determine = make_poll_button(poll, Text("Declare outcome"), "decision determine")
     text = join_lines(with_label(Text("Declare the outcome:"), poll.question), votes)
     return InboxItem(
-        text, (determine, _make_details_button(poll.group_id, poll.key)), due_at=due_at, page=poll.short_id
+        text,
+        (determine, _make_details_button(poll.group_id, poll.key)),
+        due_at=due_at,
+        web_link_target=poll.short_id,
     )
 
 
@@ -223,20 +230,22 @@ def render_pending_determination(poll: Poll, names: Sequence[str]) -> InboxItem:
     heading = Text("{proposal} waits for its outcome.", proposal=Bold(poll.question))
     eligible = Text("{names} can declare it.", names=join_and(*names)) if names else _NO_NEUTRAL_FACILITATOR
     return InboxItem(
-        join_lines(heading, eligible), (_make_details_button(poll.group_id, poll.key),), page=poll.short_id
+        join_lines(heading, eligible),
+        (_make_details_button(poll.group_id, poll.key),),
+        web_link_target=poll.short_id,
     )
 
 
 def _format_vote_summary(evidence: determination.ConsensusEvidence) -> LazyText:
-    if evidence.in_favor is None:
-        return Text("{voted} of {seats} voted.", voted=evidence.voted, seats=evidence.eligible)
-    if not evidence.open_objections:
-        return Text("{agreed} agreed, no objection is open.", agreed=evidence.in_favor)
+    if evidence.in_favor_count is None:
+        return Text("{voted} of {seats} voted.", voted=evidence.voted_count, seats=evidence.eligible_count)
+    if not evidence.open_objection_count:
+        return Text("{agreed} agreed, no objection is open.", agreed=evidence.in_favor_count)
     return Plural(
         "{agreed} agreed, {n} objection is open.",
         "{agreed} agreed, {n} objections are open.",
-        n=evidence.open_objections,
-        agreed=evidence.in_favor,
+        n=evidence.open_objection_count,
+        agreed=evidence.in_favor_count,
     )
 
 
@@ -252,11 +261,14 @@ def _render_appointment_request(
     )
     text = join_lines(with_label(label, entity.question), _NO_NEUTRAL_FACILITATOR)
     return InboxItem(
-        text, (appoint, _make_details_button(entity.group_id, poll_key)), due_at=due, page=entity.short_id
+        text,
+        (appoint, _make_details_button(entity.group_id, poll_key)),
+        due_at=due,
+        web_link_target=entity.short_id,
     )
 
 
-def render_no_declarer_notice(poll: Poll) -> InboxItem:
+def render_no_determiner_notice(poll: Poll) -> InboxItem:
     """Render the inbox item that tells coordinators that nobody can determine a poll's outcome."""
     return _render_appointment_request(Text("Nobody can declare the outcome:"), poll, poll.key, None)
 
@@ -274,7 +286,7 @@ def _make_inbox_item(
     """Return an inbox item about a decision. One with a due date may name its recipient in the channel."""
     buttons = (*buttons, _make_details_button(decision.group_id, decision.poll_key))
     return InboxItem(
-        text, buttons, due_at=due, mention_if_unreachable=due is not None, page=decision.short_id
+        text, buttons, due_at=due, mention_if_unreachable=due is not None, web_link_target=decision.short_id
     )
 
 
@@ -288,26 +300,26 @@ def render_overdue_appeal(decision: Decision, *, can_appeal: bool) -> InboxItem:
     )
 
 
-def render_challenge_request(decision: Decision, case: AppealCase) -> InboxItem:
+def render_challenge_response_request(decision: Decision, case: AppealCase) -> InboxItem:
     """Render the inbox item that asks for a response to a challenge."""
-    label = Text("{who} challenges your outcome:", who=name_or_erased(case.name))
+    label = Text("{who} challenges your outcome:", who=name_or_erased(case.appellant_name))
     text = join_lines(with_label(label, decision.question), text_or_erased(case.reason))
-    return _make_inbox_item(decision, text, make_response_buttons(decision), case.due_at)
+    return _make_inbox_item(decision, text, make_challenge_response_buttons(decision), case.due_at)
 
 
-UNCHANGED_DESIGNATION = "="
+UNCHANGED_DESIGNATION_MARKER = "="
 """Stands for the current designation in a button's payload, for which some names are too long."""
 
 
-def make_response_buttons(decision: Decision) -> tuple[Button, ...]:
+def make_challenge_response_buttons(decision: Decision) -> tuple[Button, ...]:
     """Return the buttons that maintain or change a challenged outcome. Both open a form for the reasons."""
     keep = make_decision_button(
-        decision, Text("Keep outcome"), "decision answer", designation=UNCHANGED_DESIGNATION
+        decision, Text("Keep outcome"), "decision answer", designation=UNCHANGED_DESIGNATION_MARKER
     )
     return keep, make_decision_button(decision, Text("Change outcome"), "decision answer")
 
 
-def render_challenge_response(decision: Decision, case: AppealCase) -> InboxItem:
+def render_challenge_response_notice(decision: Decision, case: AppealCase) -> InboxItem:
     """Render the inbox item that shows a challenger the response, or tells them that it is overdue."""
     name, appeal = (
         name_or_erased(case.responder_name),
@@ -318,18 +330,22 @@ def render_challenge_response(decision: Decision, case: AppealCase) -> InboxItem
             decision, with_label(Text("Nobody answered your challenge:"), decision.question), [appeal]
         )
     label = Text("{name} kept the outcome:", name=name)
-    if case.state == AppealStatus.CHANGED:
+    if case.state == AppealStatus.OUTCOME_CHANGED:
         label = Text("{name} changed the outcome:", name=name)
     buttons = make_decision_button(decision, Text("Accept"), "decision accept"), appeal
     text = join_lines(with_label(label, decision.question), text_or_erased(case.response))
     return InboxItem(
-        text, buttons, due_at=decision.appeal_until, mention_if_unreachable=True, page=decision.short_id
+        text,
+        buttons,
+        due_at=decision.appeal_until,
+        mention_if_unreachable=True,
+        web_link_target=decision.short_id,
     )
 
 
 def render_ruling_request(decision: Decision, case: AppealCase) -> InboxItem:
     """Render the inbox item that asks a neutral facilitator to decide an appeal."""
-    label = Text("{who} appeals:", who=name_or_erased(case.name))
+    label = Text("{who} appeals:", who=name_or_erased(case.appellant_name))
     text = join_lines(with_label(label, decision.question), text_or_erased(case.reason))
     return _make_inbox_item(decision, text, make_ruling_buttons(decision), case.due_at)
 
@@ -349,5 +365,9 @@ def render_review_request(decision: Decision) -> InboxItem:
     text = with_label(Text("Review this decision:"), decision.question)
     buttons = review, supersede, _make_details_button(decision.group_id, decision.poll_key)
     return InboxItem(
-        text, buttons, due_at=decision.review_at, key=f"{decision.key} review", page=decision.short_id
+        text,
+        buttons,
+        due_at=decision.review_at,
+        entity_key_override=f"{decision.key} review",
+        web_link_target=decision.short_id,
     )

@@ -23,8 +23,8 @@ from bot.rendering.phrases import (
 )
 from commands.governance.decisions.models import (
     NO_CHANGE_KEYWORD,
-    NO_ITEM,
     STATUS_LABELS,
+    WHOLE_DECISION_ITEM_NUMBER,
     ImplementationHistory,
     ImplementationProgress,
     ImplementationStatus,
@@ -35,14 +35,14 @@ from commands.polls.api.results import item_lists
 from storage.action_items import ActionItemView
 from storage.decisions.decisions import Decision
 
-MAX_OVERDUE_SHOWN: Final = 5
+MAX_OVERDUE_ACTION_ITEMS_SHOWN: Final = 5
 """Maximum number of overdue action items that a summary lists."""
-MAX_HINT_NUMBERS_LENGTH: Final = 45
+MAX_HINT_ITEM_LIST_LENGTH: Final = 45
 """Maximum length, in characters, of the list of item numbers in a form field's hint."""
 _EMPTY_CELL: Final = verbatim_text("")
 
 
-def make_status_button(decision: Decision) -> Button:
+def make_status_update_button(decision: Decision) -> Button:
     """Return the button that opens the form for a status update."""
     return make_decision_button(decision, Text("Follow-up"), "decision status")
 
@@ -87,22 +87,26 @@ def format_brief_progress(progress: ImplementationProgress) -> Text | None:
     """Format a decision's progress for the end of a list line, or return None if it is not tracked."""
     if not progress.is_tracked:
         return None
-    if len(progress.items) > 1:
+    if len(progress.progress_by_item) > 1:
         counts = format_status_counts(
-            Counter(item.status for item in progress.items.values()),
-            len({number for number, _ in progress.overdue}),
+            Counter(item.status for item in progress.progress_by_item.values()),
+            len({number for number, _ in progress.overdue_action_items}),
         )
         is_partial = progress.status is ImplementationStatus.PARTLY_IMPLEMENTED
         return Text("Partly implemented: {counts}", counts=counts) if is_partial else counts
     status = STATUS_LABELS[progress.status]
-    return Text("{state}, late.", state=status) if progress.overdue else Text("{state}.", state=status)
+    return (
+        Text("{state}, late.", state=status)
+        if progress.overdue_action_items
+        else Text("{state}.", state=status)
+    )
 
 
 def format_combined_progress(snapshots: Sequence[ImplementationProgress]) -> Text:
     """Format how many of several decisions have each overall status, and how many are overdue."""
     return format_status_counts(
         Counter(progress.status for progress in snapshots),
-        sum(bool(progress.overdue) for progress in snapshots),
+        sum(bool(progress.overdue_action_items) for progress in snapshots),
     )
 
 
@@ -148,20 +152,24 @@ def _format_items_by_status(history: ImplementationHistory, progress: Implementa
 
 def render_progress_summary(history: ImplementationHistory, progress: ImplementationProgress) -> Paragraph:
     """Render a decision's status, its overdue action items and the latest note."""
-    if len(progress.items) > 1:
-        texts, note = [_format_items_by_status(history, progress)], progress.note
+    if len(progress.progress_by_item) > 1:
+        texts, note = [_format_items_by_status(history, progress)], progress.latest_note
         if progress.status is ImplementationStatus.PARTLY_IMPLEMENTED:
             texts.insert(0, with_label(Text("Follow-up:"), STATUS_LABELS[progress.status]))
     else:
-        texts, note = [with_label(Text("Follow-up:"), STATUS_LABELS[progress.status])], progress.note
-        if NO_ITEM not in progress.items:  # The summary is about one item of a multipart decision.
-            note = next(iter(progress.items.values())).note
+        texts, note = [with_label(Text("Follow-up:"), STATUS_LABELS[progress.status])], progress.latest_note
+        if (
+            WHOLE_DECISION_ITEM_NUMBER not in progress.progress_by_item
+        ):  # The summary is about one item of a multipart decision.
+            note = next(iter(progress.progress_by_item.values())).note
     texts += (
         with_label(Text("Late:"), _format_overdue(*overdue))
-        for overdue in progress.overdue[:MAX_OVERDUE_SHOWN]
+        for overdue in progress.overdue_action_items[:MAX_OVERDUE_ACTION_ITEMS_SHOWN]
     )
-    if len(progress.overdue) > MAX_OVERDUE_SHOWN:
-        texts.append(Text("and {k} more", k=len(progress.overdue) - MAX_OVERDUE_SHOWN))
+    if len(progress.overdue_action_items) > MAX_OVERDUE_ACTION_ITEMS_SHOWN:
+        texts.append(
+            Text("and {k} more", k=len(progress.overdue_action_items) - MAX_OVERDUE_ACTION_ITEMS_SHOWN)
+        )
     return Paragraph(join_lines(*texts, *((text_or_erased(note),) if note else ())))
 
 
@@ -186,7 +194,7 @@ def format_status_hint(
     if (
         numbers
         and len(", ".join(item_lists.format_item_ranges(numbers, [*history.item_titles])))
-        <= MAX_HINT_NUMBERS_LENGTH
+        <= MAX_HINT_ITEM_LIST_LENGTH
     ):
         return Text(
             "So far: {parts}. Write only what has changed.", parts=_format_item_numbers(history, numbers)
@@ -218,12 +226,12 @@ def render_progress_page(
     With several items, it has a row for each item and the counts by status at the end of each quarter.
     """
     blocks: list[Block] = [Heading(Text("What follows")), render_progress_summary(history, progress)]
-    if len(progress.items) < 2:
+    if len(progress.progress_by_item) < 2:
         return tuple(blocks)
     head = Text("Part"), Text("State"), Text("Owner"), Text("Date"), Text("Note")
     rows = (
         _make_item_row(history.item_titles[number], number, item, progress)
-        for number, item in progress.items.items()
+        for number, item in progress.progress_by_item.items()
     )
     blocks.append(Table(head, tuple(rows), is_stackable=True))
     first, last = (
@@ -254,9 +262,9 @@ def _make_item_row(
     title: str, number: str, item: ItemProgress, progress: ImplementationProgress
 ) -> tuple[LazyText, ...]:
     status: LazyText = STATUS_LABELS[item.status]
-    if any(overdue_number == number for overdue_number, _ in progress.overdue):
+    if any(overdue_number == number for overdue_number, _ in progress.overdue_action_items):
         status = Text("{state}, late.", state=status)
-    action_items = item.action_items if item.status.is_open else ()
+    action_items = item.open_action_items if item.status.is_open else ()
     owners = Text(
         "{names}", names=join_and(*dict.fromkeys(action_item.assignee_names for action_item in action_items))
     )
@@ -289,9 +297,11 @@ def render_status_request(
     If an item's action items are complete, it asks whether the item is implemented. Otherwise it asks what
     has changed. `group_name` is shown if it is not empty.
     """
-    finished = [number for number, item in progress.items.items() if item.needs_confirmation]
+    finished = [
+        number for number, item in progress.progress_by_item.items() if item.needs_completion_confirmation
+    ]
     buttons = [
-        make_status_button(decision),
+        make_status_update_button(decision),
         make_decision_button(decision, Text("Nothing new"), "decision status", state=NO_CHANGE_KEYWORD),
     ]
     prompt: LazyText
@@ -305,7 +315,7 @@ def render_status_request(
                 parts=_format_item_numbers(history, finished),
             )
         not_yet = make_decision_button(decision, Text("Not yet"), "decision status", state=NO_CHANGE_KEYWORD)
-        buttons = [*_make_done_buttons(decision, finished), not_yet, make_status_button(decision)]
+        buttons = [*_make_done_buttons(decision, finished), not_yet, make_status_update_button(decision)]
     elif history.item_titles and (count := len(progress.list_item_numbers(ImplementationStatus.IN_PROGRESS))):
         prompt = Plural(
             "{n} part is under way. What changed?", "{n} parts are under way. What changed?", n=count
@@ -320,7 +330,7 @@ def render_status_request(
     return InboxItem(
         with_group_name(group_name, join_lines(Text("{title}", title=Bold(decision.question)), prompt)),
         tuple(buttons),
-        page=decision.short_id,
+        web_link_target=decision.short_id,
     )
 
 

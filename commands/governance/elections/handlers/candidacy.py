@@ -16,7 +16,7 @@ from bot.models.interactions import Reply
 from bot.models.members import GroupStatus, Role
 from commands.governance.elections import views
 from commands.governance.elections.commands import OpenElection, RepeatElection, WithdrawCandidacy
-from commands.governance.elections.lookup import find_own_candidate, get_latest_poll
+from commands.governance.elections.lookup import find_own_candidacy, get_latest_election_poll
 from commands.governance.elections.permissions import (
     require_ballot_space,
     require_can_repeat,
@@ -24,7 +24,7 @@ from commands.governance.elections.permissions import (
     require_nomination_quota,
     require_nominations_open,
 )
-from commands.governance.elections.rules import WEEK, compute_vote_deadline, is_short_period
+from commands.governance.elections.rules import WEEK, compute_vote_deadline, is_short_nomination_period
 from commands.polls.api import opening
 from storage import audit, elections
 from storage.account import delivery_log
@@ -49,7 +49,7 @@ def open_election(ctx: CommandContext[UnitOfWork], command: OpenElection) -> Rep
         key=ctx.generate_key(),
         group_id=ctx.group.id,
         role=role.value,
-        seats=command.seats,
+        seat_count=command.seats,
         term_ends_at=term_ends_at,
         affiliation_limit=command.per_organisation,
     )
@@ -70,7 +70,7 @@ def repeat_election(ctx: CommandContext[UnitOfWork], command: RepeatElection) ->
     require_can_repeat(ctx, poll)
     first_call, latest = (
         binding_polls.find_latest_by_subject(tx, elections.NOMINATION_PURPOSE, poll.subject) or poll,
-        get_latest_poll(tx, poll.subject),
+        get_latest_election_poll(tx, poll.subject),
     )
     earlier = elections.get_by_key(tx, poll.subject)
     election = Election(key=ctx.generate_key(), **earlier.model_dump(exclude={"id", "key"}))
@@ -104,14 +104,14 @@ def _open_nominations(
         election.awarded_role is Role.COORDINATOR or offices.has_mandate(member, ctx.now)
         for member in outgoing
     )
-    is_short = is_short_period(ctx.now, closes_at)
+    is_short = is_short_nomination_period(ctx.now, closes_at)
     if is_established and is_short and any(is_guarded):
         text = Text(
             "This election can end the term of a coordinator or an elected member. Give people a week to stand."
         )
         raise invalid_argument("closes", text)
     for other in elections.list_current(tx, group.id, ctx.now):
-        latest = get_latest_poll(tx, other.key)
+        latest = get_latest_election_poll(tx, other.key)
         if other.role == election.role and (
             latest.ended_at is None or binding_polls.has_unbroken_tie(tx, latest)
         ):
@@ -129,15 +129,15 @@ def _open_nominations(
     )
     tx.save(election)
     for member in outgoing:
-        elections.add_candidate(tx, election, member.number, ctx.now).at_stake = True
+        elections.add_candidate(tx, election, member.number, ctx.now).is_term_at_stake = True
     facts = {
         **terms_of_office.Office(election.awarded_role, election.term_ends_at).audit_facts,
-        "places": election.seats,
+        "places": election.seat_count,
     }
     if election.affiliation_limit:
         facts["per_organisation"] = election.affiliation_limit
     audit.log_event(ctx, "election.nominations_opened", poll, facts)
-    delivery_log.wake_email_members(tx, group.id, ctx.now)
+    delivery_log.wake_email_only_planners(tx, group.id, ctx.now)
     return views.render_election_opened(poll, election, outgoing)
 
 
@@ -163,21 +163,21 @@ def add_candidacy(ctx: CommandContext[UnitOfWork], poll: Poll, statement: str) -
     assert member is not None, "the caller is a member of the group"
     require_eligible(ctx, poll, election, member)
     candidates = elections.list_candidates(tx, election.id)
-    existing = find_own_candidate(ctx, candidates)
+    existing = find_own_candidacy(ctx, candidates)
     statement = statement or (existing.statement if existing else "")
-    organization, term = describe_candidate(member, election)
-    before = existing and (existing.status, existing.statement, existing.organization, existing.term)
+    organization, term = get_organization_and_term_number(member, election)
+    before = existing and (existing.status, existing.statement, existing.organization, existing.term_number)
     require_change(before, (CandidateStatus.STANDING, statement, organization, term))
     require_ballot_space(candidates, existing)
     require_nomination_quota(ctx)
     row = (
-        elections.edit_candidate(tx, existing)
+        elections.get_candidate_row(tx, existing)
         if existing
         else elections.add_candidate(tx, election, member.number, ctx.now)
     )
     if row.status in (CandidateStatus.NONE, CandidateStatus.DECLINED):
         row.entered_at = ctx.now
-    row.status, row.statement, row.organization, row.term = (
+    row.status, row.statement, row.organization, row.term_number = (
         CandidateStatus.STANDING,
         statement,
         organization,
@@ -190,15 +190,15 @@ def add_candidacy(ctx: CommandContext[UnitOfWork], poll: Poll, statement: str) -
     return views.render_candidacy_saved(poll, statement)
 
 
-def describe_candidate(member: memberships.Member, election: Election) -> tuple[str, int]:
+def get_organization_and_term_number(member: memberships.Member, election: Election) -> tuple[str, int]:
     """Return a candidate's organisation and which consecutive term they would serve, as shown to voters."""
     return member.affiliation, terms_of_office.get_next_term_number(member, election.awarded_role)
 
 
 def withdraw_candidate(ctx: CommandContext[UnitOfWork], named_poll: Poll, candidate: Candidate) -> Reply:
     """Withdraw a candidate. Votes for them pass to each voter's next choice."""
-    tx, poll = ctx.tx, get_latest_poll(ctx.tx, named_poll.subject)
-    elections.edit_candidate(tx, candidate).status = CandidateStatus.WITHDREW
+    tx, poll = ctx.tx, get_latest_election_poll(ctx.tx, named_poll.subject)
+    elections.get_candidate_row(tx, candidate).status = CandidateStatus.WITHDREW
     audit.log_event(ctx, "election.candidate_withdrawn", poll, {"participant": candidate.participant})
     opening.refresh_poll_card(tx, poll)
     return views.render_candidacy_withdrawn(poll, make_undo_buttons(ctx, WithdrawCandidacy, poll=poll.key))
@@ -212,12 +212,12 @@ def undo_withdrawal(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) 
     tx, poll = ctx.tx, polls.find_in_any_group(ctx.tx, before["poll"])
     assert poll is not None, "a poll is never deleted"
     candidates = elections.list_candidates_for_poll(tx, poll)
-    candidate = find_own_candidate(ctx, candidates)
+    candidate = find_own_candidacy(ctx, candidates)
     if candidate is None or candidate.status != CandidateStatus.WITHDREW:
         raise undo_conflict_error()
-    opening.require_open(poll, ctx.now)
+    opening.require_poll_open(poll, ctx.now)
     require_ballot_space(candidates, candidate)
-    elections.edit_candidate(tx, candidate).status = CandidateStatus.STANDING
+    elections.get_candidate_row(tx, candidate).status = CandidateStatus.STANDING
     audit.log_event(ctx, "election.candidate_added", poll, {"participant": candidate.participant})
     opening.refresh_poll_card(tx, poll)
     return Reply.from_text(Text("You stand again."))

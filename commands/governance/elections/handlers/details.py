@@ -22,24 +22,27 @@ def render_election_details(ctx: CommandContext[UnitOfWork], poll: Poll) -> Rela
     if poll.purpose not in (elections.NOMINATION_PURPOSE, elections.ELECTION_PURPOSE):
         return RelatedDetails()
     tx, election = ctx.tx, elections.get_by_key(ctx.tx, poll.subject)
-    candidates, latest = elections.list_candidates(tx, election.id), lookup.get_latest_poll(tx, election.key)
+    candidates, latest = (
+        elections.list_candidates(tx, election.id),
+        lookup.get_latest_election_poll(tx, election.key),
+    )
     is_member, buttons = ctx.membership_or_none is not None, list[Button]()
     outgoing = lookup.list_outgoing_holders(tx, election) if poll.ended_at is None else []
     if is_member and passes_guard(permissions.require_nominations_open, ctx, poll):
-        own_candidate = lookup.find_own_candidate(ctx, candidates)
+        own_candidate = lookup.find_own_candidacy(ctx, candidates)
         buttons.append(
             views.make_stand_button(poll, has_stood=own_candidate is not None and own_candidate.is_standing)
         )
         buttons.append(views.make_nominate_button(poll))
-    if is_member and lookup.find_offer(ctx, poll):
-        buttons += views.make_response_buttons(poll)
+    if is_member and lookup.find_own_seat_offer(ctx, poll):
+        buttons += views.make_accept_and_decline_buttons(poll)
     elif is_member and passes_guard(permissions.get_withdrawable_candidate, ctx, poll):
         is_nominated = permissions.get_withdrawable_candidate(ctx, poll).is_nominated
         buttons.append(
             views.make_decline_button(latest) if is_nominated else views.make_withdraw_button(latest)
         )
     if latest.id != poll.id:
-        buttons.append(views.make_vote_button(latest))
+        buttons.append(views.make_show_vote_button(latest))
     if can_use_command(ctx, get_signature(RepeatElection)) and passes_guard(
         permissions.require_can_repeat, ctx, poll
     ):

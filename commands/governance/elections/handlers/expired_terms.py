@@ -44,7 +44,7 @@ def expire_terms(ctx: CommandContext[UnitOfWork], command: ExpireTerms) -> Reply
     ]
     if not outgoing and coordinators:
         raise CommandError(
-            views.format_coordinators_remain(coordinators),
+            views.format_coordinators_remain_notice(coordinators),
             buttons=(views.make_new_election_button(group.id),),
         )
     if not outgoing:
@@ -52,7 +52,7 @@ def expire_terms(ctx: CommandContext[UnitOfWork], command: ExpireTerms) -> Reply
     # Terms that are up for election end with its result. If there are no others, changing the first one
     # raises the error that explains this.
     outgoing = [
-        member for member in outgoing if passes_guard(offices.require_not_party, ctx, member)
+        member for member in outgoing if passes_guard(offices.require_not_subject_of_vote, ctx, member)
     ] or outgoing
     before = []
     for member in outgoing:

@@ -35,7 +35,7 @@ def stand_for_election(ctx: CommandContext[UnitOfWork], command: StandForElectio
     poll = command.poll
     if command.who is not None and command.who.membership_id != ctx.membership.id:
         return _nominate_other(ctx, poll, command.who, command.statement)
-    if offer := lookup.find_offer(ctx, poll):
+    if offer := lookup.find_own_seat_offer(ctx, poll):
         return vacancies.accept_vacancy(ctx, poll, offer)
     return candidacy.add_candidacy(ctx, poll, command.statement)
 
@@ -57,7 +57,7 @@ def fill_candidacy_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str,
         return replace(form, title=views.NOMINATE_LABEL, submit_label=views.NOMINATE_LABEL).map_fields(
             lambda field: replace(field, label=label, hint=hint) if field.name == "statement" else field
         )
-    candidate = lookup.find_own_candidate(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
+    candidate = lookup.find_own_candidacy(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
     return form.with_initial_values({"statement": candidate.statement if candidate else ""})
 
 
@@ -96,7 +96,7 @@ def _nominate_other(ctx: CommandContext[UnitOfWork], poll: Poll, person: PersonR
     # The entry does not name the nominee, who is not listed anywhere unless they accept.
     entry = audit.log_event(ctx, "election.nominated", poll, reason=reason)
     row = (
-        elections.edit_candidate(tx, nominee)
+        elections.get_candidate_row(tx, nominee)
         if nominee
         else elections.add_candidate(tx, election, member.number, ctx.now)
     )
@@ -121,12 +121,12 @@ def _nominate_other(ctx: CommandContext[UnitOfWork], poll: Poll, person: PersonR
 def withdraw_candidacy(ctx: CommandContext[UnitOfWork], command: WithdrawCandidacy) -> Reply:
     """Withdraw from an election, or decline a nomination or a vacant seat."""
     poll = command.poll
-    if offer := lookup.find_offer(ctx, poll):
+    if offer := lookup.find_own_seat_offer(ctx, poll):
         return vacancies.decline_vacancy(ctx, poll, offer)
     candidate = permissions.get_withdrawable_candidate(ctx, poll)
     if not candidate.is_nominated:
         return candidacy.withdraw_candidate(ctx, poll, candidate)
-    elections.edit_candidate(ctx.tx, candidate).status = CandidateStatus.DECLINED
+    elections.get_candidate_row(ctx.tx, candidate).status = CandidateStatus.DECLINED
     audit.log_event(ctx, "election.nomination_declined", poll)
     return Reply.from_text(
         Text("You have declined the nomination. You can still stand until nominations close.")

@@ -15,11 +15,11 @@ from bot.models.members import Role
 from bot.rendering.formatter import PlainMarkup, format_text
 from commands.governance.elections import lookup, rules, views
 from commands.governance.elections.handlers import candidacy
-from commands.governance.elections.rules import get_seat_count_time
+from commands.governance.elections.rules import get_free_seat_reference_time
 from commands.polls.api import opening
 from storage import audit, elections
 from storage.account import change_notices, delivery_log
-from storage.db.normalize import confusable_skeleton
+from storage.db.normalize import make_confusable_skeleton
 from storage.elections import Candidate, CandidateStatus, Election, SeatLimitKind
 from storage.groups import seat_limits
 from storage.members import memberships, offices
@@ -62,8 +62,8 @@ def _disqualify_rejected(ctx: CommandContext[UnitOfWork], election: Election) ->
     """
     for candidate in elections.list_candidates(ctx.tx, election.id) if _is_for_officers(election) else ():
         if (
-            candidate.at_stake
-            and candidate.option
+            candidate.is_term_at_stake
+            and candidate.option_number
             and (
                 member := memberships.find_latest_by_number(ctx.tx, election.group_id, candidate.participant)
             )
@@ -92,19 +92,21 @@ def _open_vote(ctx: CommandContext[UnitOfWork], call: PollBase, election: Electi
     ]
     shortest = opening.get_min_poll_duration(tx, election.group_id, call)
     closes_at = rules.compute_vote_deadline(ctx.group, call.opens_at, call.closes_at, shortest, ctx.now)
-    continuing = lookup.list_counted_holders(
+    continuing = lookup.list_affiliation_limited_holders(
         tx, election, excluding=lookup.list_outgoing_holders(tx, election)
     )
     by_affiliation = [*_list_affiliation_limits(election, members, continuing)]
-    to_fill = _count_fillable(election.seats, members, by_affiliation)
+    to_fill = _count_fillable(election.seat_count, members, by_affiliation)
     by_stakeholder = _list_stakeholder_limits(ctx, election, members, closes_at, to_fill)
     if not (to_fill := _count_fillable(to_fill, members, by_stakeholder)):
         text = Text("No candidate fits the seat limits. You can ask again.")
         raise CommandError(text, buttons=(views.make_repeat_button(call),))
     is_single = len(members) == 1
-    question = views.format_confirmation_question([personnel.format_placeholder(members[0].number)], election)
+    question = views.format_single_candidate_question(
+        [personnel.format_placeholder(members[0].number)], election
+    )
     try:
-        opening.open_office_vote(
+        opening.open_election_or_recall(
             ctx,
             format_text(question, ctx.group.locale, PlainMarkup()) if is_single else call.question,
             purpose=elections.ELECTION_PURPOSE,
@@ -120,9 +122,9 @@ def _open_vote(ctx: CommandContext[UnitOfWork], call: PollBase, election: Electi
         text = Text("The vote could not open. {why} Then ask again.", why=error.text)
         raise CommandError(text, buttons=(views.make_repeat_button(call),)) from error
     for option, (candidate, member) in enumerate(zip(standing, members, strict=True), 1):
-        row = elections.edit_candidate(tx, candidate)
-        row.option = option
-        row.organization, row.term = candidacy.describe_candidate(member, election)
+        row = elections.get_candidate_row(tx, candidate)
+        row.option_number = option
+        row.organization, row.term_number = candidacy.get_organization_and_term_number(member, election)
 
 
 def _count_fillable(seats: int, members: Sequence[Member], limits: Iterable[tuple[list[int], int]]) -> int:
@@ -144,7 +146,11 @@ def _list_stakeholder_limits(
     def list_limits(candidates: Sequence[Member]) -> list[tuple[list[int], int]]:
         return [
             *seat_limits.iter_seat_shortages(
-                ctx.tx, election.group_id, get_seat_count_time(election, closes_at), candidates, to_fill
+                ctx.tx,
+                election.group_id,
+                get_free_seat_reference_time(election, closes_at),
+                candidates,
+                to_fill,
             )
         ]
 
@@ -154,7 +160,7 @@ def _list_stakeholder_limits(
     roll = office_votes.make_office_roll(ctx.tx, election.group_id, ctx.now, closes_at)
     return list_limits(
         [
-            replace(member, stakeholder_id=None) if roll.includes(member.number) else member
+            replace(member, stakeholder_id=None) if roll.has_participant(member.number) else member
             for member in members
         ]
     )
@@ -168,12 +174,12 @@ def _list_affiliation_limits(
     The `continuing` members hold a seat whatever the result.
     """
     count_available, by_name = (
-        lookup.make_affiliation_allowance(election, continuing),
+        lookup.make_affiliation_seat_counter(election, continuing),
         defaultdict[str, list[int]](list),
     )
     for index, member in enumerate(members):
         if member not in continuing:
-            by_name[confusable_skeleton(member.affiliation)].append(index)
+            by_name[make_confusable_skeleton(member.affiliation)].append(index)
     for name, indexes in by_name.items():
         if (available := count_available(name)) < len(indexes):
             yield indexes, available
@@ -188,9 +194,9 @@ def _seat_winners(
     """
     tx, poll = ctx.tx, event.poll
     candidates = elections.list_candidates(tx, election.id)
-    by_option = {candidate.option - 1: candidate for candidate in candidates}
-    standing = [candidate for candidate in candidates if candidate.option and candidate.is_standing]
-    winners = [by_option[index] for index in event.winners] if poll.options else standing
+    by_option = {candidate.option_number - 1: candidate for candidate in candidates}
+    standing = [candidate for candidate in candidates if candidate.option_number and candidate.is_standing]
+    winners = [by_option[index] for index in event.winner_indexes] if poll.options else standing
     if standing and not winners:
         text = Text("No place is left for those who still stand. You can ask again.")
         raise CommandError(text, buttons=(views.make_repeat_button(poll),))
@@ -202,26 +208,30 @@ def _seat_winners(
             Text("The term is over already. Begin a new election."),
             buttons=(views.make_new_election_button(poll.group_id),),
         )
-    outgoing = [candidate for candidate in candidates if candidate.at_stake and candidate not in winners]
+    outgoing = [
+        candidate for candidate in candidates if candidate.is_term_at_stake and candidate not in winners
+    ]
     for candidate in outgoing:  # Before this election has runners-up, so that only earlier ones are affected.
         elections.forfeit_vacancies(tx, election.group_id, candidate.participant, election.role)
-    for rank, tied in enumerate(event.runners_up, len(winners) + 1):
+    for rank, tied in enumerate(event.runner_up_tiers, len(winners) + 1):
         for index in tied:
-            elections.edit_candidate(tx, by_option[index]).rank = rank
+            elections.get_candidate_row(tx, by_option[index]).rank = rank
     for rank, candidate in enumerate(winners, 1):
         award_seat(ctx, poll, election, candidate, "election.seat_assigned")
-        row = elections.edit_candidate(tx, candidate)
+        row = elections.get_candidate_row(tx, candidate)
         row.status, row.rank, row.has_seat = CandidateStatus.ELECTED, rank, True
     for candidate in outgoing:
         _end_term(ctx, poll, election, candidate)
-    count_available = lookup.make_affiliation_allowance(election, lookup.list_counted_holders(tx, election))
-    for candidate in (by_option[index] for index in event.passed_over):
+    count_available = lookup.make_affiliation_seat_counter(
+        election, lookup.list_affiliation_limited_holders(tx, election)
+    )
+    for candidate in (by_option[index] for index in event.passed_over_indexes):
         limit = (
             SeatLimitKind.STAKEHOLDER_GROUP
             if count_available(candidate.organization)
             else SeatLimitKind.AFFILIATION
         )
-        elections.edit_candidate(tx, candidate).passed_over = limit.value
+        elections.get_candidate_row(tx, candidate).blocking_seat_limit = limit.value
     ctx.emit(MembersChanged(tuple(candidate.participant for candidate in (*winners, *outgoing))))
 
 
@@ -260,7 +270,7 @@ def _end_term(
     if _is_for_officers(election):
         offices.disqualify_member(ctx, member, election.awarded_role, election.term_ends_at)
     if offices.end_term(ctx, member, election.awarded_role):
-        elections.edit_candidate(tx, candidate).term_ended = True
+        elections.get_candidate_row(tx, candidate).has_term_ended = True
         facts = {"participant": member.number, **Office.after_term(member).audit_facts}
         seq = audit.log_event(ctx, "election.term_ended", poll, facts, actor=None)
         change_notices.add_change_notice(ctx, seq, member.name, [member.person_id])

@@ -13,10 +13,10 @@ from bot.framework.events import MemberLeft, MembersChanged, MembersRemoved
 from bot.i18n import Text
 from bot.models.interactions import Reply
 from commands.governance.elections import lookup, rules, views
-from commands.governance.elections.commands import EXPIRE_OFFERS_JOB
+from commands.governance.elections.commands import EXPIRE_SEAT_OFFERS_JOB_KIND
 from commands.governance.elections.handlers import results
 from commands.governance.elections.lookup import list_vacating_winners
-from commands.governance.elections.rules import OFFER_PERIOD
+from commands.governance.elections.rules import SEAT_OFFER_ACCEPTANCE_PERIOD
 from commands.polls.api import opening
 from storage import audit, elections
 from storage.account import delivery_log
@@ -39,11 +39,11 @@ def _list_successors(
     runners_up = (
         entry
         for entry in candidates
-        if entry.rank and entry.status in (CandidateStatus.STANDING, CandidateStatus.OFFERED)
+        if entry.rank and entry.status in (CandidateStatus.STANDING, CandidateStatus.OFFERED_VACANCY)
     )
     chosen: list[tuple[Candidate, Member]] = []
     for candidate in sorted(
-        runners_up, key=lambda entry: (entry.status != CandidateStatus.OFFERED, entry.rank)
+        runners_up, key=lambda entry: (entry.status != CandidateStatus.OFFERED_VACANCY, entry.rank)
     ):
         if len(chosen) == limit:
             break
@@ -60,20 +60,23 @@ def _is_eligible(
     has_seat = member.role is election.awarded_role and offices.has_mandate(member, ctx.now)
     if not member.is_active or has_seat or member.role.rank > election.awarded_role.rank:
         return False
-    holders = (*lookup.list_counted_holders(ctx.tx, election, excluding=(member, *others)), *others)
-    if not lookup.make_affiliation_allowance(election, holders)(member.affiliation):
+    holders = (
+        *lookup.list_affiliation_limited_holders(ctx.tx, election, excluding=(member, *others)),
+        *others,
+    )
+    if not lookup.make_affiliation_seat_counter(election, holders)(member.affiliation):
         return False
     voting = [(voter, voter.stakeholder_id) for voter in (*others, member) if voter.can_vote]
     try:
         seat_limits.require_free_seats(
-            ctx.tx, election.group_id, rules.get_seat_count_time(election, ctx.now), voting
+            ctx.tx, election.group_id, rules.get_free_seat_reference_time(election, ctx.now), voting
         )
     except CommandError:
         return False
     return True
 
 
-def update_offers(ctx: CommandContext[UnitOfWork], election: Election) -> None:
+def update_seat_offers(ctx: CommandContext[UnitOfWork], election: Election) -> None:
     """Offer each vacant seat to a runner-up, and withdraw offers that no longer apply.
 
     Each new offer is logged, announced to the runner-up and the coordinators, and scheduled to expire.
@@ -83,19 +86,24 @@ def update_offers(ctx: CommandContext[UnitOfWork], election: Election) -> None:
         ctx, election, candidates, len(list_vacating_winners(tx, election, candidates))
     )
     for candidate in candidates:
-        if candidate.status == CandidateStatus.OFFERED and candidate not in successors:
-            row = elections.edit_candidate(tx, candidate)
+        if candidate.status == CandidateStatus.OFFERED_VACANCY and candidate not in successors:
+            row = elections.get_candidate_row(tx, candidate)
             row.status, row.offered_at = CandidateStatus.STANDING, None
-        elif candidate.status != CandidateStatus.OFFERED and candidate in successors:
-            row = elections.edit_candidate(tx, candidate)
-            row.status, row.offered_at = CandidateStatus.OFFERED, ctx.now
-            poll = lookup.get_latest_poll(tx, election.key)
+        elif candidate.status != CandidateStatus.OFFERED_VACANCY and candidate in successors:
+            row = elections.get_candidate_row(tx, candidate)
+            row.status, row.offered_at = CandidateStatus.OFFERED_VACANCY, ctx.now
+            poll = lookup.get_latest_election_poll(tx, election.key)
             audit.log_event(
                 ctx, "election.vacancy_offered", poll, {"participant": candidate.participant}, actor=None
             )
-            outbox.schedule_job(tx, EXPIRE_OFFERS_JOB, str(election.group_id), ctx.now + OFFER_PERIOD)
-            delivery_log.wake_participants(tx, election.group_id, [candidate.participant], ctx.now)
-            delivery_log.wake_coordinators(tx, election.group_id, ctx.now)
+            outbox.schedule_job(
+                tx,
+                EXPIRE_SEAT_OFFERS_JOB_KIND,
+                str(election.group_id),
+                ctx.now + SEAT_OFFER_ACCEPTANCE_PERIOD,
+            )
+            delivery_log.wake_participant_planners(tx, election.group_id, [candidate.participant], ctx.now)
+            delivery_log.wake_coordinator_planners(tx, election.group_id, ctx.now)
 
 
 def accept_vacancy(ctx: CommandContext[UnitOfWork], poll: Poll, candidate: Candidate) -> Reply:
@@ -113,20 +121,20 @@ def accept_vacancy(ctx: CommandContext[UnitOfWork], poll: Poll, candidate: Candi
     leaver = memberships.find_latest_by_number(tx, election.group_id, leavers[0].participant)
     if leaver is not None and leaver.ended_at is not None:
         offices.end_term(ctx, leaver, election.awarded_role)
-    elections.edit_candidate(tx, leavers[0]).has_seat = False
+    elections.get_candidate_row(tx, leavers[0]).has_seat = False
     if entry := results.award_seat(ctx, poll, election, candidate, "election.vacancy_filled"):
         offices.announce_change(ctx, entry)
-    row = elections.edit_candidate(tx, candidate)
-    row.status, row.has_seat = CandidateStatus.SUCCEEDED, True
+    row = elections.get_candidate_row(tx, candidate)
+    row.status, row.has_seat = CandidateStatus.FILLED_VACANCY, True
     ctx.emit(MembersChanged((candidate.participant,)))
     return Reply.from_text(Text("Your role: {role}.", role=views.format_office(election)))
 
 
 def decline_vacancy(ctx: CommandContext[UnitOfWork], poll: Poll, candidate: Candidate) -> Reply:
     """Decline a vacant seat, which is then offered to the next runner-up."""
-    elections.edit_candidate(ctx.tx, candidate).status = CandidateStatus.DECLINED
+    elections.get_candidate_row(ctx.tx, candidate).status = CandidateStatus.DECLINED
     audit.log_event(ctx, "election.vacancy_declined", poll, {"participant": candidate.participant})
-    update_offers(ctx, elections.get_by_key(ctx.tx, poll.subject))
+    update_seat_offers(ctx, elections.get_by_key(ctx.tx, poll.subject))
     return Reply.from_text(Text("Thank you. You do not take this place."))
 
 
@@ -136,9 +144,9 @@ def handle_membership_change(
     """Update the cards that name these members, and the offers of vacant seats."""
     changed: Sequence[int] = (event.participant,) if isinstance(event, MemberLeft) else event.participants
     for election in elections.list_current(ctx.tx, ctx.group.id, ctx.now):
-        poll = lookup.get_latest_poll(ctx.tx, election.key)
+        poll = lookup.get_latest_election_poll(ctx.tx, election.key)
         if poll.ended_at is not None:
-            update_offers(ctx, election)
+            update_seat_offers(ctx, election)
         elif any(
             candidate.participant in changed for candidate in elections.list_candidates(ctx.tx, election.id)
         ):

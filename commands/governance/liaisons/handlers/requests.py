@@ -9,7 +9,7 @@ from typing import Any, Unpack
 
 from bot.blocks import Button, Footnote, StatusLine
 from bot.errors import CommandError, invalid_argument, require_change
-from bot.framework.buttons import make_inverse_buttons
+from bot.framework.buttons import make_inverse_command_buttons
 from bot.framework.commands import Command
 from bot.framework.context import CommandContext
 from bot.framework.events import GroupClosing, PollEnding
@@ -17,7 +17,7 @@ from bot.i18n import LazyText, Text, verbatim_text
 from bot.models.interactions import FieldType, Form, FormField, Reply
 from bot.parse.due_dates import resolve_due_date
 from bot.rendering.formatter import PlainMarkup, format_text
-from bot.rendering.phrases import end_sentence
+from bot.rendering.phrases import ensure_full_stop
 from commands.governance.liaisons import permissions, views
 from commands.governance.liaisons.commands import (
     AcceptResponse,
@@ -33,7 +33,7 @@ from commands.governance.liaisons.commands import (
 )
 from commands.governance.liaisons.handlers import transitions
 from commands.governance.liaisons.handlers.transitions import LiaisonChanges
-from commands.governance.liaisons.lookup import make_caller_view
+from commands.governance.liaisons.lookup import make_liaison_view_for_caller
 from commands.governance.liaisons.rules import DEFAULT_RESPONSE_PERIOD, WEEK, LiaisonEventKind
 from commands.polls.api import opening
 from storage import liaisons
@@ -54,7 +54,7 @@ def _add_recipient(
 ) -> None:
     link = subgroups.find_parent_link(ctx.tx, ctx.group.id)
     is_from_subgroup = link is not None and link.parent_id == other.group.id
-    transitions.add_party(
+    transitions.add_request_party(
         ctx,
         request_id,
         other.group.id,
@@ -71,7 +71,9 @@ def _render_confirmation(
     *buttons: Button,
     text: str = "",
 ) -> Reply:
-    return Reply(views.render_confirmation(label, make_caller_view(ctx, request), *buttons, text=text))
+    return Reply(
+        views.render_confirmation(label, make_liaison_view_for_caller(ctx, request), *buttons, text=text)
+    )
 
 
 def _apply_and_confirm(
@@ -87,8 +89,8 @@ def _apply_and_confirm(
     **changes: Unpack[LiaisonChanges],
 ) -> Reply:
     """Apply an event and confirm it with an Undo button. `before` is the snapshot, if one was taken already."""
-    before = before or transitions.make_snapshot(ctx.tx, request)
-    updated = transitions.apply_event(ctx, request, kind, text=text, leaving=leaving, **changes)
+    before = before or transitions.make_undo_snapshot(ctx.tx, request)
+    updated = transitions.apply_request_event(ctx, request, kind, text=text, leaving=leaving, **changes)
     buttons = {
         LiaisonEventKind.DISPUTED: [views.make_mediation_button(updated)],
         LiaisonEventKind.CLAIMED: [views.make_respond_button(updated)],
@@ -105,10 +107,10 @@ def _apply_and_confirm(
 
 def undo_last_event(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """Undo the latest event of a request, and show its restored status."""
-    view = make_caller_view(ctx, transitions.restore_snapshot(ctx, before))
+    view = make_liaison_view_for_caller(ctx, transitions.restore_snapshot(ctx, before))
     return Reply(
         (
-            StatusLine(Text("Undone:"), verbatim_text(end_sentence(view.excerpt))),
+            StatusLine(Text("Undone:"), verbatim_text(ensure_full_stop(view.excerpt))),
             Footnote(views.format_status(view)),
         )
     )
@@ -119,7 +121,7 @@ def undo_last_event(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) 
 
 def send_request(ctx: CommandContext[UnitOfWork], command: SendLiaison) -> Reply:
     """Send a request to another group, or offer it to all related groups."""
-    tx, group, other = ctx.tx, ctx.group, command.who.other
+    tx, group, other = ctx.tx, ctx.group, command.who.target_group
     due_at = (
         resolve_due_date(ctx, "due", command.due, group.timezone)
         if command.due
@@ -132,11 +134,11 @@ def send_request(ctx: CommandContext[UnitOfWork], command: SendLiaison) -> Reply
         permissions.require_can_send(ctx, other)
     key, is_unsolicited = (
         ctx.generate_key(),
-        other is not None and permissions.is_unsolicited_sender(ctx, other),
+        other is not None and permissions.would_be_unsolicited(ctx, other),
     )
     row = LiaisonRequestRow(
         key=key,
-        sender_id=group.id,
+        sender_group_id=group.id,
         text=command.text,
         sent_at=ctx.now,
         is_offer=other is None,
@@ -145,21 +147,21 @@ def send_request(ctx: CommandContext[UnitOfWork], command: SendLiaison) -> Reply
         assigned_group_id=other.group.id if other else 0,
     )
     request_id = tx.save(row).id
-    transitions.add_party(ctx, request_id, group.id, 0)
+    transitions.add_request_party(ctx, request_id, group.id, 0)
     request = liaisons.find_by_key(tx, group.id, key)
     assert request is not None, "the row was just saved"
     if other is None:
         transitions.offer_to_related_groups(ctx, request)
     else:
         _add_recipient(ctx, request_id, other, is_unsolicited=is_unsolicited)
-    request = transitions.apply_event(
+    request = transitions.apply_request_event(
         ctx, request, LiaisonEventKind.SENT if other else LiaisonEventKind.OFFERED
     )
     reply = _render_confirmation(
         ctx,
         Text("Asked:"),
         request,
-        *make_inverse_buttons(WithdrawLiaison.path, *views.make_details_button(request).values),
+        *make_inverse_command_buttons(WithdrawLiaison.path, *views.make_details_button(request).values),
     )
     if other is None or other.group.public_from is None or group.public_from is not None:
         return reply
@@ -237,7 +239,7 @@ def claim_request(ctx: CommandContext[UnitOfWork], command: ClaimLiaison) -> Rep
     permissions.require_can_claim(ctx, request)
     others = {side.group_id for side in liaisons.list_sides(ctx.tx, request.id)} - {
         group_id,
-        request.sender_id,
+        request.sender_group_id,
     }
     changes: LiaisonChanges = {
         "state": LiaisonStatus.IN_PROGRESS,
@@ -270,7 +272,7 @@ def reschedule_request(ctx: CommandContext[UnitOfWork], command: RescheduleLiais
     require_change(
         {name: getattr(request, name) for name in changes},
         changes,
-        views.format_status(make_caller_view(ctx, request)),
+        views.format_status(make_liaison_view_for_caller(ctx, request)),
     )
     return _apply_and_confirm(
         ctx,
@@ -293,7 +295,7 @@ def respond_to_request(ctx: CommandContext[UnitOfWork], command: RespondToLiaiso
         if request.assigned_group_id == group_id and request.state != LiaisonStatus.CONSULTING:
             changes = {"state": LiaisonStatus.IN_PROGRESS}
     else:
-        claimed_by = request.claimed_by if request.assigned_group_id == group_id else 0
+        claimed_by = request.claimant_number if request.assigned_group_id == group_id else 0
         changes = {
             "state": LiaisonStatus.ANSWERED,
             "assigned_group_id": group_id,
@@ -314,16 +316,16 @@ def refer_request(ctx: CommandContext[UnitOfWork], command: ReferLiaison) -> Rep
     permissions.require_can_refer(ctx, request)
     sides = {side.group_id: side for side in liaisons.list_sides(ctx.tx, request.id)}
     earlier, name = sides.get(other.group.id), other.group.name
-    if earlier is not None and not earlier.last_visible_event and earlier.from_group_id != ctx.group.id:
+    if earlier is not None and not earlier.last_visible_event_id and earlier.from_group_id != ctx.group.id:
         raise invalid_argument(
             "to", Text("This request came by way of {group}. Answer it, or give it back.", group=name)
         )
-    if permissions.is_unsolicited_sender(ctx, other):
+    if permissions.would_be_unsolicited(ctx, other):
         raise invalid_argument(
             "to", Text("{group} does not know your group yet. Send it a request of your own.", group=name)
         )
     permissions.require_can_send(ctx, other)
-    before = transitions.make_snapshot(ctx.tx, request)
+    before = transitions.make_undo_snapshot(ctx.tx, request)
     _add_recipient(ctx, request.id, other)
     changes: LiaisonChanges = {
         "state": LiaisonStatus.WAITING,
@@ -347,7 +349,7 @@ def decline_request(ctx: CommandContext[UnitOfWork], command: DeclineLiaison) ->
     """Decline a request, which returns it the way it came."""
     request, label = command.request, Text("Given back:")
     permissions.require_can_decline(ctx, request)
-    before = transitions.make_snapshot(ctx.tx, request)
+    before = transitions.make_undo_snapshot(ctx.tx, request)
     changes, leaving = _return_request(ctx, request)
     return _apply_and_confirm(
         ctx,
@@ -374,9 +376,9 @@ def _return_request(
     """
     sides = {side.group_id: side for side in liaisons.list_sides(ctx.tx, request.id)}
     previous_id = request.from_group_id
-    while previous_id and sides[previous_id].is_closed:
+    while previous_id and sides[previous_id].is_group_closed:
         previous_id = sides[previous_id].from_group_id
-    if previous_id not in (request.sender_id, 0):
+    if previous_id not in (request.sender_group_id, 0):
         return {"state": LiaisonStatus.WAITING, "assigned_group_id": previous_id, "claimant_number": 0}, (
             ctx.group.id,
         )
@@ -399,13 +401,13 @@ def settle_requests_on_close(ctx: CommandContext[UnitOfWork], event: GroupClosin
         format_text(Text("That group is closed."), ctx.group.locale, PlainMarkup()),
     )
     for request in liaisons.list_requests(ctx.tx, group_id, True, _NO_LIMIT):
-        if request.sender_id == group_id:
-            transitions.apply_event(
+        if request.sender_group_id == group_id:
+            transitions.apply_request_event(
                 ctx, request, LiaisonEventKind.WITHDRAWN, text=reason, state=LiaisonStatus.WITHDRAWN
             )
         elif request.assigned_group_id == group_id and request.needs_response:
             changes, leaving = _return_request(ctx, request)
-            transitions.apply_event(
+            transitions.apply_request_event(
                 ctx, request, LiaisonEventKind.DECLINED, text=reason, leaving=leaving, **changes
             )
 
@@ -424,14 +426,16 @@ def consult_members(ctx: CommandContext[UnitOfWork], command: ConsultOnLiaison) 
         )
         raise invalid_argument("question", text)
     duration = max(min(WEEK, request.due_at - ctx.now), _MIN_CONSULTATION)
-    posted = opening.open_call_with_purpose(
+    posted = opening.open_binding_consensus_call(
         ctx,
         command.question or request.text,
         duration,
-        purpose=binding_polls.REQUEST_PURPOSE,
+        purpose=binding_polls.LIAISON_REQUEST_PURPOSE,
         subject=request.key,
     )
-    transitions.apply_event(ctx, request, LiaisonEventKind.CONSULTED, state=LiaisonStatus.CONSULTING)
+    transitions.apply_request_event(
+        ctx, request, LiaisonEventKind.CONSULTATION_OPENED, state=LiaisonStatus.CONSULTING
+    )
     return Reply(
         (*posted.blocks, Footnote(Text("The result goes back by itself, as your answer."), request.short_id))
     )
@@ -441,7 +445,7 @@ def _find_consulted_request(ctx: CommandContext[UnitOfWork], poll: Poll) -> Liai
     """Return the request that a consensus call is about, if the group still has to respond."""
     request = (
         liaisons.find_by_key(ctx.tx, ctx.group.id, poll.subject)
-        if poll.purpose == binding_polls.REQUEST_PURPOSE
+        if poll.purpose == binding_polls.LIAISON_REQUEST_PURPOSE
         else None
     )
     return (
@@ -457,16 +461,16 @@ def respond_with_outcome(ctx: CommandContext[UnitOfWork], event: opening.Binding
     Raises:
         CommandError: The request no longer needs this group's response.
     """
-    if event.poll.purpose != binding_polls.REQUEST_PURPOSE:
+    if event.poll.purpose != binding_polls.LIAISON_REQUEST_PURPOSE:
         return
     request, system_ctx = _find_consulted_request(ctx, event.poll), replace(ctx, membership_or_none=None)
     if event.ending is PollEnding.WITHDRAWN:
         if request is not None and request.state == LiaisonStatus.CONSULTING:
-            transitions.apply_event(
+            transitions.apply_request_event(
                 system_ctx, request, LiaisonEventKind.CONSULTATION_CANCELED, state=LiaisonStatus.WAITING
             )
     elif request is not None:
-        transitions.apply_event(
+        transitions.apply_request_event(
             system_ctx,
             request,
             LiaisonEventKind.RESPONDED,
@@ -474,13 +478,15 @@ def respond_with_outcome(ctx: CommandContext[UnitOfWork], event: opening.Binding
             state=LiaisonStatus.ANSWERED,
         )
     else:
-        list_button = Button(Text("Show requests"), "request list", ctx.group.button_payload)
+        list_button = Button(Text("Show requests"), "request list", ctx.group.button_values)
         text = Text("The request was no longer waiting for this group, so the result did not go back.")
         raise CommandError(text, buttons=(list_button,))
 
 
-def resume_consultation(ctx: CommandContext[UnitOfWork], event: opening.PollReopened) -> None:
+def resume_consultation(ctx: CommandContext[UnitOfWork], event: opening.PollReopening) -> None:
     """Mark a request as under consultation again when its consensus call is reopened."""
     if request := _find_consulted_request(ctx, event.poll):
         permissions.require_below_event_limit(ctx, request)
-        transitions.apply_event(ctx, request, LiaisonEventKind.CONSULTED, state=LiaisonStatus.CONSULTING)
+        transitions.apply_request_event(
+            ctx, request, LiaisonEventKind.CONSULTATION_OPENED, state=LiaisonStatus.CONSULTING
+        )

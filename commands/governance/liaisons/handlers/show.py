@@ -11,7 +11,11 @@ from bot.i18n import Text
 from bot.models.interactions import Reply
 from commands.governance.liaisons import views
 from commands.governance.liaisons.commands import ListLiaisons, SendLiaison, ShowLiaison
-from commands.governance.liaisons.lookup import MAX_COUNTED, list_visible_requests, make_caller_view
+from commands.governance.liaisons.lookup import (
+    MAX_REQUESTS_IN_TOTALS,
+    list_visible_requests,
+    make_liaison_view_for_caller,
+)
 from commands.governance.liaisons.permissions import list_allowed_buttons
 from storage.session import UnitOfWork
 
@@ -22,9 +26,9 @@ WEB_PAGE_SIZE = 50
 def show_request(ctx: CommandContext[UnitOfWork], command: ShowLiaison) -> Reply:
     """Show a request with its history and the buttons that the caller can use."""
     request = command.request
-    view = make_caller_view(ctx, request, with_events=True)
-    blocks = views.render_request(view, list_allowed_buttons(ctx, request), is_page=ctx.is_page)
-    return Reply(blocks, list_item=views.render_list_item(view) if ctx.is_page else None)
+    view = make_liaison_view_for_caller(ctx, request, with_events=True)
+    blocks = views.render_request(view, list_allowed_buttons(ctx, request), is_page=ctx.is_web_page_request)
+    return Reply(blocks, list_item=views.render_list_item(view) if ctx.is_web_page_request else None)
 
 
 def list_requests(ctx: CommandContext[UnitOfWork], command: ListLiaisons) -> Reply:
@@ -32,12 +36,12 @@ def list_requests(ctx: CommandContext[UnitOfWork], command: ListLiaisons) -> Rep
     group_id, closed, page_size = (
         ctx.group.id,
         command.closed,
-        WEB_PAGE_SIZE if ctx.is_page else CHAT_PAGE_SIZE,
+        WEB_PAGE_SIZE if ctx.is_web_page_request else CHAT_PAGE_SIZE,
     )
     requests = list_visible_requests(
         ctx, is_open=not closed, limit=page_size + 1, offset=(command.page - 1) * page_size
     )
-    open_requests = [] if closed else list_visible_requests(ctx, is_open=True, limit=MAX_COUNTED)
+    open_requests = [] if closed else list_visible_requests(ctx, is_open=True, limit=MAX_REQUESTS_IN_TOTALS)
     open_button = make_button(Text("Open requests"), ListLiaisons.path, group_id)
     buttons = [
         open_button
@@ -54,16 +58,16 @@ def list_requests(ctx: CommandContext[UnitOfWork], command: ListLiaisons) -> Rep
         )
     if can_use_command(ctx, get_signature(SendLiaison)):
         buttons.append(make_button(Text("Ask another group"), SendLiaison.path, group_id))
-    request_views = [make_caller_view(ctx, request) for request in requests[:page_size]]
+    request_views = [make_liaison_view_for_caller(ctx, request) for request in requests[:page_size]]
     return Reply(
         tuple(
             views.render_request_list(
-                request_views, open_requests, ctx.now, buttons, closed=closed, is_page=ctx.is_page
+                request_views, open_requests, ctx.now, buttons, closed=closed, is_page=ctx.is_web_page_request
             )
         )
     )
 
 
-def show_overview(ctx: CommandContext[UnitOfWork]) -> Reply | None:
+def show_request_overview(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     """Show the list when the command is typed without arguments. Otherwise return None to open the form."""
-    return list_requests(ctx, ListLiaisons()) if ctx.is_typed and ctx.group_or_none else None
+    return list_requests(ctx, ListLiaisons()) if ctx.is_typed_command and ctx.group_or_none else None

@@ -50,7 +50,7 @@ class LiaisonChanges(TypedDict, total=False):
     due_at: datetime
 
 
-def add_party(
+def add_request_party(
     ctx: CommandContext[UnitOfWork],
     request_id: int,
     group_id: int,
@@ -77,23 +77,23 @@ def add_party(
         is_from_subgroup,
         is_unsolicited,
     )
-    side.last_visible_event, side.is_open, side.changed_at = 0, True, ctx.now
+    side.last_visible_event_id, side.is_open, side.changed_at = 0, True, ctx.now
     tx.add(side)
 
 
 def offer_to_related_groups(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """Add all groups related to the sender as parties, and post the offer in their channels."""
     tx = ctx.tx
-    others = [group.id for group in subgroups.list_related_groups(tx, request.sender_id)]
+    others = [group.id for group in subgroups.list_related_groups(tx, request.sender_group_id)]
     for group_id in others:
-        add_party(ctx, request.id, group_id, request.sender_id)
-    for group_id in (request.sender_id, *others):
+        add_request_party(ctx, request.id, group_id, request.sender_group_id)
+    for group_id in (request.sender_group_id, *others):
         for channel in groups.list_channel_addresses(tx, group_id):
             outbox.enqueue_card(tx, OFFER_CARD_KIND, request.key, channel, ctx.now)
-        delivery_log.wake_email_members(tx, group_id, ctx.now)
+        delivery_log.wake_email_only_planners(tx, group_id, ctx.now)
 
 
-def apply_event(
+def apply_request_event(
     ctx: CommandContext[UnitOfWork],
     request: LiaisonRequest,
     kind: LiaisonEventKind,
@@ -137,12 +137,12 @@ def apply_event(
     if logged_text := request.text if kind in (LiaisonEventKind.SENT, LiaisonEventKind.OFFERED) else text:
         facts["text"] = logged_text
     for side in liaisons.list_sides(tx, request.id):
-        if side.last_visible_event:
+        if side.last_visible_event_id:
             continue
         is_own, leaves = side.group_id == group_id, side.group_id in leaving_ids
         row = tx.get_one(LiaisonSideRow, (request.id, side.group_id))
         row.is_unsolicited = side.is_unsolicited and not (is_own and kind is not LiaisonEventKind.DECLINED)
-        row.last_visible_event, row.is_open = (
+        row.last_visible_event_id, row.is_open = (
             event_id if leaves else 0,
             not leaves and not updated.is_finished,
         )
@@ -154,15 +154,15 @@ def apply_event(
             f"liaison.{kind}",
             facts,
         )
-        is_bystander = updated.state == LiaisonStatus.OFFERED and side.group_id != request.sender_id
+        is_bystander = updated.state == LiaisonStatus.OFFERED and side.group_id != request.sender_group_id
         is_internal = (
-            request.assigned_group_id == request.sender_id
+            request.assigned_group_id == request.sender_group_id
         )  # A member of the sending group has claimed it.
         if not ((is_own and ctx.membership_or_none and not is_internal) or leaves or is_bystander):
             _notify_party(ctx, updated, side)
-    if kind is LiaisonEventKind.RESPONDED and group_id != request.sender_id:
-        delivery_log.wake_email_members(tx, request.sender_id, ctx.now)
-        for channel in groups.list_channel_addresses(tx, request.sender_id):
+    if kind is LiaisonEventKind.RESPONDED and group_id != request.sender_group_id:
+        delivery_log.wake_email_only_planners(tx, request.sender_group_id, ctx.now)
+        for channel in groups.list_channel_addresses(tx, request.sender_group_id):
             outbox.enqueue_card(tx, RESPONSE_CARD_KIND, f"{request.key}/{event_id}", channel, ctx.now)
     return _schedule_follow_up(ctx, updated)
 
@@ -181,17 +181,17 @@ def _log_for_party(
     facts: Mapping[str, AuditValue],
 ) -> None:
     """Add an entry to one party's audit log. Only the acting group learns which member acted."""
-    if not side.is_closed:
+    if not side.is_group_closed:
         origin: dict[str, AuditValue] = (
-            {} if side.group_id == acting_group_id else {audit.BY_OTHER_GROUP: "yes"}
+            {} if side.group_id == acting_group_id else {audit.BY_OTHER_GROUP_FACT: "yes"}
         )
-        audit.log_event(ctx, kind, side, {**facts, **origin}, actor=None if origin else audit.CALLER)
+        audit.log_event(ctx, kind, side, {**facts, **origin}, actor=None if origin else audit.CALLER_AS_ACTOR)
         pinned_card.refresh_pinned_card(ctx.tx, side.group_id)
 
 
 def _list_responsible_people(tx: UnitOfWork, request: LiaisonRequest, group_id: int) -> list[int]:
     claimant = (
-        notifications.list_person_ids(tx, group_id, [request.claimed_by])
+        notifications.list_person_ids(tx, group_id, [request.claimant_number])
         if request.assigned_group_id == group_id
         else []
     )
@@ -218,16 +218,18 @@ def _schedule_follow_up(ctx: CommandContext[UnitOfWork], request: LiaisonRequest
 
 def send_request_reminder(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """Remind the assigned group of a request, or all parties once it is overdue, and schedule the next."""
-    sides = [side for side in liaisons.list_sides(ctx.tx, request.id) if not side.last_visible_event]
+    sides = [side for side in liaisons.list_sides(ctx.tx, request.id) if not side.last_visible_event_id]
     for side in sides:
-        if not side.is_closed and (side.group_id == request.assigned_group_id or request.is_overdue(ctx.now)):
+        if not side.is_group_closed and (
+            side.group_id == request.assigned_group_id or request.is_overdue(ctx.now)
+        ):
             pinned_card.refresh_pinned_card(ctx.tx, side.group_id)
             for person_id in _list_responsible_people(ctx.tx, request, side.group_id):
                 delivery_log.wake_planner(ctx.tx, person_id, ctx.now)
     _schedule_follow_up(ctx, request)
 
 
-def make_snapshot(tx: UnitOfWork, request: LiaisonRequest) -> dict[str, Any]:
+def make_undo_snapshot(tx: UnitOfWork, request: LiaisonRequest) -> dict[str, Any]:
     """Capture the state that `restore_snapshot` needs to undo the next event."""
     sides = [
         side.model_dump(include=set(LiaisonSideBase.model_fields))
@@ -261,7 +263,7 @@ def restore_snapshot(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any])
         raise undo_conflict_error()
     earlier = {saved["group_id"]: LiaisonSideRow.model_validate(saved) for saved in before["sides"]}
     for side in liaisons.list_sides(tx, request.id):
-        if side.last_visible_event in (0, before["step"]):
+        if side.last_visible_event_id in (0, before["step"]):
             _log_for_party(ctx, side, ctx.group.id, UNDONE_AUDIT_KIND, {})
         if side.group_id in earlier:
             tx.merge(earlier[side.group_id])

@@ -23,7 +23,7 @@ from bot.rendering.phrases import text_or_erased
 from commands.governance.meetings.commands import AddAgendaItem
 from commands.governance.meetings.lookup import list_facilitator_names
 from commands.governance.meetings.permissions import require_can_add_item
-from commands.governance.meetings.rules.timing import ANNOUNCEMENT_LEAD, find_next_start
+from commands.governance.meetings.rules.timing import ANNOUNCEMENT_LEAD_TIME, find_next_series_start
 from commands.governance.meetings.views import cards
 from storage import audit
 from storage.engine import outbox
@@ -34,7 +34,7 @@ from storage.session import UnitOfWork
 
 MAX_AGENDA_ITEMS: Final = 25
 """The number of items that members can add to one meeting."""
-MAX_LOOKBACK: Final = timedelta(days=30)
+MAX_OPEN_BUSINESS_LOOKBACK: Final = timedelta(days=30)
 """How far back features look for unsettled business, if there has been no meeting since."""
 
 
@@ -43,14 +43,18 @@ class AgendaEntry:
     """An entry of the agenda: a stored item, or business that another feature reports."""
 
     text: LazyText
-    item: AgendaItem | None = None
-    title: str = ""
-    short_ids: str = ""
+    stored_item: AgendaItem | None = None
+    reported_title: str = ""
+    related_short_ids: str = ""
 
     @property
-    def name(self) -> LazyText:
+    def display_title(self) -> LazyText:
         """The entry's title, without its author or status."""
-        return cards.format_item_title(self.item) if self.item else text_or_erased(self.title)
+        return (
+            cards.format_item_title(self.stored_item)
+            if self.stored_item
+            else text_or_erased(self.reported_title)
+        )
 
 
 def list_agenda_entries(
@@ -67,8 +71,14 @@ def list_agenda_entries(
         *_make_entries(agenda_items.list_for_meeting(tx, meeting.id)),
         *_list_reported_business(registry, context, SummarySection.OPEN),
     ]
-    first_entries = {entry.short_ids or index: entry for index, entry in reversed([*enumerate(entries)])}
-    return [entry for index, entry in enumerate(entries) if first_entries[entry.short_ids or index] is entry]
+    first_entries = {
+        entry.related_short_ids or index: entry for index, entry in reversed([*enumerate(entries)])
+    }
+    return [
+        entry
+        for index, entry in enumerate(entries)
+        if first_entries[entry.related_short_ids or index] is entry
+    ]
 
 
 def is_agenda_empty(
@@ -93,13 +103,17 @@ def _make_summary_context(
     registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group, meeting: Meeting, now: datetime
 ) -> SummaryContext[UnitOfWork]:
     since = max(
-        [now - MAX_LOOKBACK, *(previous.starts_at for previous in meetings.list_past(tx, group.id, 1))]
+        [
+            now - MAX_OPEN_BUSINESS_LOOKBACK,
+            *(previous.starts_at for previous in meetings.list_past(tx, group.id, 1)),
+        ]
     )
     until = (
-        find_next_start(meeting, group.timezone, meeting.starts_at) or meeting.starts_at + ANNOUNCEMENT_LEAD
+        find_next_series_start(meeting, group.timezone, meeting.starts_at)
+        or meeting.starts_at + ANNOUNCEMENT_LEAD_TIME
     )
     return SummaryContext(
-        registry=registry, tx=tx, now=now, group=group, since=since, until=until, is_coordinator=False
+        registry=registry, tx=tx, now=now, group=group, since=since, until=until, is_for_coordinator=False
     )
 
 
@@ -123,8 +137,8 @@ def redact_item(ctx: CommandContext[UnitOfWork], item: AgendaItem) -> AgendaItem
 
 def format_visible_entry(ctx: CommandContext[UnitOfWork], entry: AgendaEntry) -> LazyText:
     """Return an agenda entry's text, or a placeholder if the caller may not see it."""
-    added_at = entry.item.added_at if entry.item else None
-    return entry.text if is_item_visible(ctx, entry.short_ids, added_at) else cards.HIDDEN_ITEM_TEXT
+    added_at = entry.stored_item.added_at if entry.stored_item else None
+    return entry.text if is_item_visible(ctx, entry.related_short_ids, added_at) else cards.HIDDEN_ITEM_TEXT
 
 
 def _make_entries(items: Iterable[AgendaItem]) -> Iterator[AgendaEntry]:
@@ -137,36 +151,43 @@ def _list_reported_business(
 ) -> Iterator[AgendaEntry]:
     """Yield the business that features report, except what can wait until the following meeting."""
     for item in registry.list_summary_items(section, context):
-        if item.agenda_ids and item.timestamp <= context.until:
-            yield AgendaEntry(cards.format_reported_item(item), title=item.title, short_ids=item.agenda_ids)
+        if item.agenda_short_ids and item.timestamp <= context.until:
+            yield AgendaEntry(
+                cards.format_open_business_item(item),
+                reported_title=item.title,
+                related_short_ids=item.agenda_short_ids,
+            )
 
 
 def freeze_agenda(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meeting) -> None:
     """Store and number the agenda as the meeting begins, and take up its first item."""
     tx, position = ctx.tx, 0
     for position, entry in enumerate(list_agenda_entries(ctx.registry, tx, group, meeting, ctx.now), 1):
-        if entry.item is not None:
-            row = tx.get_one(AgendaItemRow, entry.item.id)
+        if entry.stored_item is not None:
+            row = tx.get_one(AgendaItemRow, entry.stored_item.id)
         else:
             row = AgendaItemRow(
-                group_id=group.id, meeting_id=meeting.id, title=entry.title, short_ids=entry.short_ids
+                group_id=group.id,
+                meeting_id=meeting.id,
+                title=entry.reported_title,
+                short_ids=entry.related_short_ids,
             )
         row.position, row.meeting_id = position, meeting.id
         tx.add(row)
     tx.add(AgendaItemRow(group_id=group.id, meeting_id=meeting.id, position=position + 1))
     first, *_ = agenda_items.list_for_meeting(tx, meeting.id)
-    tx.get_one(AgendaItemRow, first.id).taken_at = ctx.now
+    tx.get_one(AgendaItemRow, first.id).taken_up_at = ctx.now
 
 
-def find_current_item(items: Sequence[AgendaItem]) -> AgendaItem | None:
+def find_current_agenda_item(items: Sequence[AgendaItem]) -> AgendaItem | None:
     """Return the agenda item that was taken up last, or None if none has been."""
-    taken = [item for item in items if item.taken_at is not None]
-    return max(taken, key=lambda item: (item.taken_at, item.position), default=None)
+    taken = [item for item in items if item.taken_up_at is not None]
+    return max(taken, key=lambda item: (item.taken_up_at, item.position), default=None)
 
 
 def validate_new_item(items: Sequence[AgendaItem], text: str) -> None:
     """Check that the agenda is not full and has no item with the same text."""
-    if sum(item.raised_by != 0 for item in items) >= MAX_AGENDA_ITEMS:
+    if sum(item.author_number != 0 for item in items) >= MAX_AGENDA_ITEMS:
         raise CommandError(
             Text("The agenda is full: it has {most} topics. Plan another meeting.", most=MAX_AGENDA_ITEMS)
         )
@@ -185,7 +206,7 @@ def add_agenda_item(ctx: CommandContext[UnitOfWork], command: AddAgendaItem) -> 
     validate_new_item(items, command.text)
     position, other_business = 0, next((item for item in items if item.is_other_business), None)
     if (
-        other_business is not None and other_business.taken_at is not None
+        other_business is not None and other_business.taken_up_at is not None
     ):  # Notes on any other business keep their position.
         position = items[-1].position + 1
     elif other_business is not None:
@@ -197,9 +218,9 @@ def add_agenda_item(ctx: CommandContext[UnitOfWork], command: AddAgendaItem) -> 
             group_id=meeting.group_id,
             meeting_id=meeting.id,
             position=position,
-            raised_by=ctx.membership.number,
+            author_number=ctx.membership.number,
             text_seq=seq,
-            minutes=command.minutes,
+            duration_minutes=command.minutes,
         )
     )
     meetings.refresh_card(tx, meeting)
@@ -214,8 +235,8 @@ def make_agenda_view(
     return cards.AgendaView(
         meeting=meeting,
         group_name=group.name,
-        items=[entry.text for entry in entries],
-        allotted_minutes=sum(entry.item.minutes for entry in entries if entry.item),
+        item_texts=[entry.text for entry in entries],
+        allotted_minutes=sum(entry.stored_item.duration_minutes for entry in entries if entry.stored_item),
         facilitator_names=list_facilitator_names(tx, meeting),
         rsvps=meetings.list_attendance(tx, meeting.id),
         change_reason=agenda_items.get_change_reason(tx, meeting),

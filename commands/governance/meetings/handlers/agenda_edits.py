@@ -8,7 +8,7 @@ from typing import Any
 from bot.blocks import Paragraph
 from bot.errors import CommandError, FormRequired, invalid_argument, permission_denied, require_change
 from bot.framework.context import CommandContext
-from bot.framework.undo import make_undo_buttons, render_ended, undo_conflict_error
+from bot.framework.undo import make_undo_buttons, render_undoable_change, undo_conflict_error
 from bot.i18n import Code, Text, verbatim_text
 from bot.models.interactions import Reply
 from commands.governance.meetings.commands import (
@@ -46,11 +46,11 @@ def _find_item(ctx: CommandContext[UnitOfWork], meeting: Meeting, text: str) -> 
     entries = agenda.list_agenda_entries(ctx.registry, ctx.tx, ctx.group, meeting, ctx.now)
     for number, entry in enumerate(entries, 1):
         if (
-            entry.item
-            and entry.item.raised_by
-            and normalize_name(text) in (str(number), normalize_name(entry.item.text))
+            entry.stored_item
+            and entry.stored_item.author_number
+            and normalize_name(text) in (str(number), normalize_name(entry.stored_item.text))
         ):
-            return entry.item
+            return entry.stored_item
     return None
 
 
@@ -65,8 +65,8 @@ def _get_editable_item(ctx: CommandContext[UnitOfWork], meeting: Meeting, refere
     if item is None:
         text = Text("Nobody added a topic “{topic}” to this meeting.", topic=reference)
         raise CommandError(text, buttons=(cards.make_details_button(meeting),))
-    if item.raised_by != ctx.membership.number and not can_manage_meeting(ctx, meeting):
-        raise permission_denied(Text("Only {name} or a facilitator can change this.", name=item.name))
+    if item.author_number != ctx.membership.number and not can_manage_meeting(ctx, meeting):
+        raise permission_denied(Text("Only {name} or a facilitator can change this.", name=item.author_name))
     return item
 
 
@@ -90,18 +90,18 @@ def edit_agenda_item(ctx: CommandContext[UnitOfWork], command: EditAgendaItem) -
     order = items
     if command.place:
         entries = agenda.list_agenda_entries(ctx.registry, tx, ctx.group, meeting, ctx.now)
-        preceding = [other for other in entries if not (other.item and other.item.id == item.id)][
-            : command.place - 1
-        ]
-        position = sum(other.item in others for other in preceding)
+        preceding = [
+            other for other in entries if not (other.stored_item and other.stored_item.id == item.id)
+        ][: command.place - 1]
+        position = sum(other.stored_item in others for other in preceding)
         order = [*others[:position], item, *others[position:]]
-    minutes = command.minutes or item.minutes
-    require_change((item.text, item.minutes, items), (command.text or item.text, minutes, order))
+    minutes = command.minutes or item.duration_minutes
+    require_change((item.text, item.duration_minutes, items), (command.text or item.text, minutes, order))
     seq = audit.log_event(
         ctx, "meeting.agenda_item_edited", meeting, {"topic": item.text_seq}, text=command.text
     )
     row = tx.get_one(AgendaItemRow, item.id)
-    row.text_seq, row.minutes = seq if command.text else item.text_seq, minutes
+    row.text_seq, row.duration_minutes = seq if command.text else item.text_seq, minutes
     if command.place:
         for position, other in enumerate(order, -len(order)):  # Negative, because new items are added at 0.
             row = tx.get_one(AgendaItemRow, other.id)
@@ -123,11 +123,13 @@ def remove_agenda_item(ctx: CommandContext[UnitOfWork], command: RemoveAgendaIte
     ctx.tx.delete(ctx.tx.get_one(AgendaItemRow, item.id))
     _refresh_cards(ctx, meeting)
     change_notices.add_change_notice(
-        ctx, seq, item.text, notifications.list_person_ids(ctx.tx, meeting.group_id, [item.raised_by])
+        ctx, seq, item.text, notifications.list_person_ids(ctx.tx, meeting.group_id, [item.author_number])
     )
     saved = item.model_dump(include={"meeting_id", "author_number", "text_seq", "duration_minutes"})
     undo = make_undo_buttons(ctx, RemoveAgendaItem, meeting=meeting.key, seq=seq, topic=saved)
-    return Reply(render_ended(Text("Off the agenda:"), verbatim_text(item.text), command.reason, undo))
+    return Reply(
+        render_undoable_change(Text("Off the agenda:"), verbatim_text(item.text), command.reason, undo)
+    )
 
 
 def undo_remove_item(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:

@@ -33,13 +33,15 @@ from storage.meetings.meetings import Attendance, Meeting, MeetingStatus
 from storage.members import memberships, people
 from storage.session import UnitOfWork
 
-ATTENDED_KIND: Final = "meeting.attended"
-GUEST_QUOTA: Final = DailyQuota(
-    member=100,
-    new_member=10,
-    facilitator=500,
-    format_error=lambda n: Text("You have named {n} people today. Ask a coordinator to name more.", n=n),
-    audit_kinds=(ATTENDED_KIND,),
+ATTENDED_AUDIT_KIND: Final = "meeting.attended"
+GUEST_NAMING_QUOTA: Final = DailyQuota(
+    member_limit=100,
+    new_member_limit=10,
+    facilitator_limit=500,
+    format_limit_reached=lambda n: Text(
+        "You have named {n} people today. Ask a coordinator to name more.", n=n
+    ),
+    audit_kinds=(ATTENDED_AUDIT_KIND,),
 )
 
 
@@ -57,10 +59,10 @@ def send_rsvp(ctx: CommandContext[UnitOfWork], command: SendRsvp) -> Reply:
 def _record_response(
     ctx: CommandContext[UnitOfWork], meeting: Meeting, response: RsvpResponse, who: PersonRef | None
 ) -> Reply:
-    tx, (participant, name) = ctx.tx, resolve_attendee(ctx, meeting, who)
+    tx, (participant, name) = ctx.tx, get_or_add_attendee(ctx, meeting, who)
     if meeting.state == MeetingStatus.PLANNED:
         meetings.set_attendance(tx, meeting, participant, response.value, None)
-        delivery_log.wake_participants(tx, meeting.group_id, [participant], ctx.now)
+        delivery_log.wake_participant_planners(tx, meeting.group_id, [participant], ctx.now)
         return Reply(cards.render_rsvp_saved(meeting, response, name))
     if response is RsvpResponse.ATTENDING:
         raise CommandError(
@@ -85,10 +87,15 @@ def _mark_absent(ctx: CommandContext[UnitOfWork], meeting: Meeting, participant:
         if ctx.is_undo or (name and not is_chair(ctx, meeting)):
             return Reply(cards.render_marked_absent(name))
         meetings.set_attendance(
-            ctx.tx, meeting, participant, RsvpResponse.APOLOGIES, None, before.marked_by if before else 0
+            ctx.tx,
+            meeting,
+            participant,
+            RsvpResponse.APOLOGIES,
+            None,
+            before.marked_by_number if before else 0,
         )
         return Reply(cards.render_apologies_saved(name))
-    if caller not in (participant, before.marked_by) and not is_chair(ctx, meeting):
+    if caller not in (participant, before.marked_by_number) and not is_chair(ctx, meeting):
         raise permission_denied(Text("Only {name} or a facilitator can change this.", name=name))
     meetings.set_attendance(ctx.tx, meeting, participant, before.rsvp, None, 0 if ctx.is_undo else caller)
     audit.log_event(ctx, "meeting.missed", meeting, member_facts={"participant": participant})
@@ -102,13 +109,13 @@ def mark_present(ctx: CommandContext[UnitOfWork], meeting: Meeting, participant:
         False if the participant has declared themselves absent, which nobody else can override.
     """
     before, caller = _find_attendance(ctx, meeting, participant), _resolve_caller(ctx)
-    is_present, marked_by = (before.arrived_at is not None, before.marked_by) if before else (False, 0)
+    is_present, marked_by = (before.arrived_at is not None, before.marked_by_number) if before else (False, 0)
     if (is_present and (caller != participant or marked_by == caller)) or (
         caller != participant and marked_by == participant
     ):
         return is_present
     meetings.set_attendance(ctx.tx, meeting, participant, before.rsvp if before else "", ctx.now, caller)
-    audit.log_event(ctx, ATTENDED_KIND, meeting, member_facts={"participant": participant})
+    audit.log_event(ctx, ATTENDED_AUDIT_KIND, meeting, member_facts={"participant": participant})
     return True
 
 
@@ -125,7 +132,7 @@ def _find_attendance(
     )
 
 
-def resolve_attendee(
+def get_or_add_attendee(
     ctx: CommandContext[UnitOfWork], meeting: Meeting, who: PersonRef | None
 ) -> tuple[int, str]:
     """Return the participant number of the person named, and their name unless it is the caller.
@@ -149,8 +156,8 @@ def resolve_attendee(
     _validate_guest_names([who])
     if not normalize_name(name):
         raise invalid_argument("who", Text("A name needs letters or numbers."))
-    require_quota(ctx, GUEST_QUOTA)
-    if (participant := meetings.find_returning_guest(tx, ctx.group.id, normalize_name(name))) is None:
+    require_quota(ctx, GUEST_NAMING_QUOTA)
+    if (participant := meetings.find_returning_guest_number(tx, ctx.group.id, normalize_name(name))) is None:
         person = (
             tx.get_or_create_person(mention, name, ctx.now)
             if mention
@@ -164,12 +171,12 @@ def _resolve_caller(ctx: CommandContext[UnitOfWork]) -> int:
     """Return the caller's participant number, adding a non-member in the channel as a guest."""
     if ctx.membership_or_none is not None:
         return ctx.membership_or_none.number
-    if ctx.is_outsider or ctx.person_id.is_pending:
+    if ctx.is_outsider or ctx.person.is_pending:
         raise membership_required_error(ctx, RequestToSpeak)
-    name = ctx.request.platform_info.name or ctx.person_id.name or ctx.account.user
+    name = ctx.request.platform_info.name or ctx.person.name or ctx.account.user
     person = ctx.tx.get_or_create_person(ctx.account, name, ctx.now)
     before = memberships.find_latest(ctx.tx, ctx.group.id, person)
-    if before is not None and before.removed:
+    if before is not None and before.is_removed:
         raise membership_required_error(ctx, RequestToSpeak)
     return before.number if before else memberships.add_guest(ctx.tx, ctx.group.id, person, name, ctx.now)
 

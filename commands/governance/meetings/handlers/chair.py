@@ -12,7 +12,7 @@ from bot.models.interactions import Reply
 from commands.governance.meetings.commands import ConfirmMeeting, ProposeDecision
 from commands.governance.meetings.handlers.attendance import mark_present
 from commands.governance.meetings.handlers.in_session import get_current_meeting, render_chair_controls
-from commands.governance.meetings.permissions import require_can_change
+from commands.governance.meetings.permissions import require_can_change_planned_meeting
 from commands.governance.meetings.views.cards import format_title_and_time
 from commands.polls.api import opening
 from storage import audit
@@ -37,7 +37,7 @@ def propose_decision(ctx: CommandContext[UnitOfWork], command: ProposeDecision) 
 
 def confirm_meeting(ctx: CommandContext[UnitOfWork], command: ConfirmMeeting) -> Reply:
     """Confirm that a meeting with an empty agenda goes ahead."""
-    require_can_change(ctx, command.meeting)
+    require_can_change_planned_meeting(ctx, command.meeting)
     meeting = command.meeting
     if not meeting.is_confirmed:
         meeting.is_confirmed = True

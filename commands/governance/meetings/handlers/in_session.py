@@ -10,7 +10,7 @@ from bot.models.members import Group
 from commands.governance.meetings.handlers import agenda
 from commands.governance.meetings.permissions import make_meeting_over_error, require_in_session
 from commands.governance.meetings.rules.speaking_order import make_speaker_queue
-from commands.governance.meetings.rules.timing import ADJOURNMENT_GRACE
+from commands.governance.meetings.rules.timing import AUTO_ADJOURNMENT_DELAY
 from commands.governance.meetings.views.in_session import SessionView
 from storage.groups import groups
 from storage.meetings import agenda_items, meetings, speakers
@@ -30,7 +30,7 @@ def get_current_meeting(ctx: CommandContext[UnitOfWork], named: Meeting | None) 
     running = meetings.list_running(ctx.tx, ctx.group.id)
     if not running:
         for last in meetings.list_past(ctx.tx, ctx.group.id, 1, since=ctx.visible_since):
-            if last.ended_at is not None and ctx.now - last.ended_at < ADJOURNMENT_GRACE:
+            if last.ended_at is not None and ctx.now - last.ended_at < AUTO_ADJOURNMENT_DELAY:
                 raise make_meeting_over_error(ctx, last)
         raise CommandError(
             Text("No meeting runs now."),
@@ -46,25 +46,25 @@ def get_current_meeting(ctx: CommandContext[UnitOfWork], named: Meeting | None) 
     return running[0]
 
 
-def load_session(tx: UnitOfWork, group: Group, meeting: Meeting) -> SessionView:
+def load_session_view(tx: UnitOfWork, group: Group, meeting: Meeting) -> SessionView:
     """Load the current agenda item, attendance count and speaker queue of a meeting in progress."""
     items = agenda_items.list_for_meeting(tx, meeting.id)
-    item = agenda.find_current_item(items)
+    item = agenda.find_current_agenda_item(items)
     assert item is not None, "the first agenda item is taken up when the meeting begins"
     order = groups.get_group_row(tx, group.id).speaker_order
     return SessionView(
         meeting=meeting,
         group_name=group.name,
-        items=items,
+        agenda_items=items,
         current_item=item,
         present_count=sum(
             attendee.arrived_at is not None for attendee in meetings.list_attendance(tx, meeting.id)
         ),
-        queue=make_speaker_queue(speakers.list_speeches(tx, meeting.id), order, item.position),
+        speaker_queue=make_speaker_queue(speakers.list_speeches(tx, meeting.id), order, item.position),
     )
 
 
 def render_chair_controls(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> tuple[Block, ...]:
     """Render the current item, the speakers and the buttons that the chair sees after each action."""
-    on_web = ctx.is_page or ctx.tx.capabilities.get(ctx.request.channel).has_pages
-    return load_session(ctx.tx, ctx.group, meeting).render_controls(on_web=on_web)
+    on_web = ctx.is_web_page_request or ctx.tx.capabilities.get(ctx.request.channel).has_pages
+    return load_session_view(ctx.tx, ctx.group, meeting).render_controls(on_web=on_web)

@@ -18,12 +18,12 @@ from commands.governance.meetings.commands import RsvpResponse
 from commands.governance.meetings.handlers import agenda, approval
 from commands.governance.meetings.lookup import find_facilitator_turn
 from commands.governance.meetings.models import (
-    ADJOURNED_KIND,
-    FLOOR_GIVEN_KIND,
-    ITEM_TAKEN_UP_KIND,
-    NOTE_ADDED_KIND,
-    NOTE_RESTORED_KIND,
-    NOTE_STRUCK_KIND,
+    ADJOURNED_AUDIT_KIND,
+    FLOOR_GIVEN_AUDIT_KIND,
+    ITEM_TAKEN_UP_AUDIT_KIND,
+    NOTE_ADDED_AUDIT_KIND,
+    NOTE_RESTORED_AUDIT_KIND,
+    NOTE_STRUCK_AUDIT_KIND,
 )
 from commands.governance.meetings.views import minutes_text
 from commands.governance.meetings.views.minutes_text import MinuteEntry, MinutesView
@@ -34,7 +34,7 @@ from storage.meetings.meetings import Attendance, Meeting
 from storage.members import memberships, people
 from storage.session import UnitOfWork
 
-BATCH_SIZE: Final = 1000
+AUDIT_ENTRY_BATCH_SIZE: Final = 1000
 """Audit entries that are read in one query."""
 _MAX_SEQ: Final = 2**31 - 2
 
@@ -46,14 +46,16 @@ def compile_minutes(registry: Registry[UnitOfWork], tx: UnitOfWork, meeting: Mee
     present = [attendee for attendee in attendees if attendee.arrived_at]
     meeting_entries = [entry for entry in entries if entry.subject == meeting.short_id]
     acting_chairs = {
-        entry.actor
+        entry.actor_number
         for entry in meeting_entries
-        if entry.kind in (ITEM_TAKEN_UP_KIND, FLOOR_GIVEN_KIND, ADJOURNED_KIND) and entry.actor
+        if entry.kind in (ITEM_TAKEN_UP_AUDIT_KIND, FLOOR_GIVEN_AUDIT_KIND, ADJOURNED_AUDIT_KIND)
+        and entry.actor_number
     }
     turn = find_facilitator_turn(tx, meeting)
     chairs = acting_chairs or {assignee.participant for assignee in (turn.holders if turn else ())}
     is_chaired = any(
-        entry.kind in (ITEM_TAKEN_UP_KIND, ADJOURNED_KIND) and entry.actor for entry in meeting_entries
+        entry.kind in (ITEM_TAKEN_UP_AUDIT_KIND, ADJOURNED_AUDIT_KIND) and entry.actor_number
+        for entry in meeting_entries
     )
     # If nobody took up an item, the current one is unknown, so everything counts as any other business.
     first_position = next(item.position for item in items if is_chaired or item.is_other_business)
@@ -61,21 +63,21 @@ def compile_minutes(registry: Registry[UnitOfWork], tx: UnitOfWork, meeting: Mee
         (
             _parse_facts(entry.body).get("members")
             for entry in reversed(meeting_entries)
-            if entry.kind == ADJOURNED_KIND
+            if entry.kind == ADJOURNED_AUDIT_KIND
         ),
         None,
     )
     return MinutesView(
         meeting=meeting,
         group_name=people.get_group(tx, meeting.group_id).name,
-        items=items,
+        agenda_items=items,
         is_chaired=is_chaired,
         ended_at=meeting.ended_at
-        if any(entry.kind == ADJOURNED_KIND and entry.actor for entry in meeting_entries)
+        if any(entry.kind == ADJOURNED_AUDIT_KIND and entry.actor_number for entry in meeting_entries)
         else None,
         entries=[*_list_minute_lines(registry, tx, meeting, items, entries, first_position, present)],
         attendees=present,
-        apologies=_list_apologies(tx, meeting, attendees),
+        excused_names=_list_apologies(tx, meeting, attendees),
         member_count=members or memberships.count_members(tx, meeting.group_id),
         chairs=[attendee for attendee in present if attendee.participant in chairs],
     )
@@ -86,20 +88,22 @@ def compile_visible_minutes(ctx: CommandContext[UnitOfWork], meeting: Meeting) -
     minutes, is_member = compile_minutes(ctx.registry, ctx.tx, meeting), ctx.membership_or_none is not None
     return replace(
         minutes,
-        items=[agenda.redact_item(ctx, item) for item in minutes.items],
+        agenda_items=[agenda.redact_item(ctx, item) for item in minutes.agenda_items],
         entries=[
             line
             for line in minutes.entries
             if not line.short_id or visibility.is_id_visible(ctx, line.short_id)
         ],
-        apologies=minutes.apologies if is_member else (),
-        approved_parts=approval.load_approved_minutes(ctx.tx, meeting, is_member=is_member),
+        excused_names=minutes.excused_names if is_member else (),
+        approved_sections=approval.load_approved_minutes(ctx.tx, meeting, is_member=is_member),
     )
 
 
 def _iter_audit_entries(tx: UnitOfWork, meeting: Meeting) -> Iterator[audit.AuditEntry]:
     after, before = meeting.began_seq, (meeting.ended_seq or _MAX_SEQ) + 1
-    while batch := audit.list_between(tx, meeting.group_id, after, before, BATCH_SIZE):
+    while batch := audit.list_non_ballot_entries_between(
+        tx, meeting.group_id, after, before, AUDIT_ENTRY_BATCH_SIZE
+    ):
         yield from batch
         after = batch[-1].seq
 
@@ -140,7 +144,7 @@ def _list_minute_lines(
         for kind, make_line in by_kind.items()
     }
     positions = {
-        short_id: item.position for item in items for short_id in item.short_ids.split() if item.taken_at
+        short_id: item.position for item in items for short_id in item.short_ids.split() if item.taken_up_at
     }
     present = {attendee.participant for attendee in attendees}
     speeches = iter(
@@ -151,9 +155,9 @@ def _list_minute_lines(
     )
     notes = {note.seq: (note, text) for note, text in _format_notes(tx, meeting)}
     for entry in entries:
-        if entry.kind == ITEM_TAKEN_UP_KIND and entry.subject == meeting.short_id:
+        if entry.kind == ITEM_TAKEN_UP_AUDIT_KIND and entry.subject == meeting.short_id:
             current_position = _parse_facts(entry.body)["topic"]
-        elif entry.kind == FLOOR_GIVEN_KIND and entry.subject == meeting.short_id:
+        elif entry.kind == FLOOR_GIVEN_AUDIT_KIND and entry.subject == meeting.short_id:
             if (speech := next(speeches, None)) and speech.is_point_of_order:
                 yield MinuteEntry(current_position, minutes_text.format_point_of_order(speech.name))
         elif entry.seq in notes:
@@ -161,20 +165,20 @@ def _list_minute_lines(
                 _parse_facts(entry.body).get("topic", current_position), notes.pop(entry.seq)[1]
             )
         elif entry.kind in line_makers:
-            name = audit.find_participant_name(tx, meeting.group_id, entry.actor or 0) or ""
+            name = audit.find_participant_name(tx, meeting.group_id, entry.actor_number or 0) or ""
             line = line_makers[entry.kind](tx, meeting.group_id, entry.subject, name)
             if line is None:
                 continue
-            if entry.actor in present or not present:
+            if entry.actor_number in present or not present:
                 positions.setdefault(line.short_id, current_position)
             yield MinuteEntry(
-                positions.get(line.short_id, minutes_text.NO_AGENDA_ITEM),
+                positions.get(line.short_id, minutes_text.OUTSIDE_AGENDA_POSITION),
                 line.text,
                 line.short_id,
                 line.output,
             )
     for note, text in notes.values():
-        yield MinuteEntry(_parse_facts(note.body).get("topic", current_position), text)
+        yield MinuteEntry(_parse_facts(note.audit_body).get("topic", current_position), text)
 
 
 def _format_notes(tx: UnitOfWork, meeting: Meeting) -> Iterator[tuple[MinuteNote, LazyText]]:
@@ -189,17 +193,17 @@ def _format_notes(tx: UnitOfWork, meeting: Meeting) -> Iterator[tuple[MinuteNote
 
 def list_meeting_notes(tx: UnitOfWork, meeting: Meeting) -> list[MinuteNote]:
     """List a meeting's notes in order, including struck ones. Users refer to a note by its position."""
-    return agenda_items.list_minute_notes(tx, meeting.group_id, meeting.short_id, NOTE_ADDED_KIND)
+    return agenda_items.list_minute_notes(tx, meeting.group_id, meeting.short_id, NOTE_ADDED_AUDIT_KIND)
 
 
 def get_note_strikes(tx: UnitOfWork, meeting: Meeting) -> dict[int, MinuteNote]:
     """Map the audit sequence number of each struck note to the entry that says who struck it and why."""
     struck, restored = (
         {
-            _parse_facts(entry.body)["note"]: entry
+            _parse_facts(entry.audit_body)["note"]: entry
             for entry in agenda_items.list_minute_notes(tx, meeting.group_id, meeting.short_id, kind)
         }
-        for kind in (NOTE_STRUCK_KIND, NOTE_RESTORED_KIND)
+        for kind in (NOTE_STRUCK_AUDIT_KIND, NOTE_RESTORED_AUDIT_KIND)
     )
     return {
         seq: entry for seq, entry in struck.items() if seq not in restored or restored[seq].seq < entry.seq

@@ -13,7 +13,11 @@ from bot.models.interactions import FieldType, Form, Reply, Suggestion
 from commands.governance.meetings.commands import AddMinuteNote, StrikeMinuteNote
 from commands.governance.meetings.handlers.in_session import render_chair_controls
 from commands.governance.meetings.handlers.minutes import get_note_strikes, list_meeting_notes
-from commands.governance.meetings.models import NOTE_ADDED_KIND, NOTE_RESTORED_KIND, NOTE_STRUCK_KIND
+from commands.governance.meetings.models import (
+    NOTE_ADDED_AUDIT_KIND,
+    NOTE_RESTORED_AUDIT_KIND,
+    NOTE_STRUCK_AUDIT_KIND,
+)
 from commands.governance.meetings.permissions import is_chair, require_can_add_note
 from commands.governance.meetings.views import minutes_text
 from storage import audit
@@ -34,7 +38,7 @@ def add_note(ctx: CommandContext[UnitOfWork], command: AddMinuteNote) -> Reply:
         taken = [
             item.position
             for item in agenda_items.list_for_meeting(ctx.tx, meeting.id)
-            if item.taken_at is not None
+            if item.taken_up_at is not None
         ]
         if command.topic not in taken:
             raise CommandError(Text("The meeting has not come to topic {n}.", n=command.topic))
@@ -49,7 +53,7 @@ def add_note(ctx: CommandContext[UnitOfWork], command: AddMinuteNote) -> Reply:
         if command.replaces
         else ()
     )
-    audit.log_event(ctx, NOTE_ADDED_KIND, meeting, facts, text=command.text)
+    audit.log_event(ctx, NOTE_ADDED_AUDIT_KIND, meeting, facts, text=command.text)
     meetings.refresh_card(ctx.tx, meeting)
     controls = (
         render_chair_controls(ctx, meeting)
@@ -76,13 +80,13 @@ def strike_note(ctx: CommandContext[UnitOfWork], command: StrikeMinuteNote) -> R
         )
     target = notes[number - 1]
     struck = get_note_strikes(tx, meeting).get(target.seq)
-    if not is_chair(ctx, meeting) and (struck or target).author != ctx.membership.number:
+    if not is_chair(ctx, meeting) and (struck or target).author_number != ctx.membership.number:
         raise permission_denied(Text("Only who wrote a note or a facilitator can strike it."))
     if (struck is not None) is not command.back:
         raise CommandError(Text("This was done already."))
     audit.log_event(
         ctx,
-        NOTE_RESTORED_KIND if command.back else NOTE_STRUCK_KIND,
+        NOTE_RESTORED_AUDIT_KIND if command.back else NOTE_STRUCK_AUDIT_KIND,
         meeting,
         {"note": target.seq},
         text=command.reason,
@@ -101,7 +105,7 @@ def get_strikable_notes(
     return {
         number: note
         for number, note in enumerate(list_meeting_notes(ctx.tx, meeting), 1)
-        if note.seq not in struck and (can_strike_any or note.author == ctx.membership.number)
+        if note.seq not in struck and (can_strike_any or note.author_number == ctx.membership.number)
     }
 
 

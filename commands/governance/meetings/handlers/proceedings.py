@@ -20,7 +20,7 @@ from commands.governance.meetings.handlers import agenda, approval
 from commands.governance.meetings.handlers.attendance import mark_present
 from commands.governance.meetings.handlers.in_session import (
     get_current_meeting,
-    load_session,
+    load_session_view,
     render_chair_controls,
 )
 from commands.governance.meetings.handlers.minutes import compile_minutes, compile_visible_minutes
@@ -30,11 +30,11 @@ from commands.governance.meetings.handlers.scheduling import (
     schedule_next_in_series,
 )
 from commands.governance.meetings.handlers.speaker_queue import ALREADY_DONE_TEXT
-from commands.governance.meetings.models import ADJOURNED_KIND
+from commands.governance.meetings.models import ADJOURNED_AUDIT_KIND
 from commands.governance.meetings.rules.timing import find_automatic_end
-from commands.governance.meetings.views.cards import OTHER_BUSINESS_TEXT, make_undo_via_command
+from commands.governance.meetings.views.cards import OTHER_BUSINESS_TEXT, make_meeting_undo_buttons
 from commands.governance.meetings.views.in_session import SessionView
-from commands.governance.meetings.views.minutes_text import make_read_button
+from commands.governance.meetings.views.minutes_text import make_read_minutes_button
 from storage import audit
 from storage.account import delivery_log
 from storage.db.normalize import normalize_name
@@ -69,7 +69,7 @@ def adjourn_meeting(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     tx, items = ctx.tx, agenda_items.list_for_meeting(ctx.tx, meeting.id)
     speakers.clear_queue(tx, meeting.id)
     seq = audit.log_event(
-        ctx, ADJOURNED_KIND, meeting, {"members": memberships.count_members(tx, meeting.group_id)}
+        ctx, ADJOURNED_AUDIT_KIND, meeting, {"members": memberships.count_members(tx, meeting.group_id)}
     )
     meeting.state, meeting.ended_at, meeting.ended_seq = MeetingStatus.ENDED, ctx.now, seq
     meetings.mark_changed(tx, meeting, ctx.now)
@@ -78,11 +78,11 @@ def adjourn_meeting(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     minutes = compile_minutes(ctx.registry, tx, meeting)
     if not minutes.is_chaired:  # Its items are carried over only if it did not take place.
         for item in items:
-            tx.get_one(AgendaItemRow, item.id).taken_at = (
-                None if minutes.is_empty else item.taken_at or ctx.now
+            tx.get_one(AgendaItemRow, item.id).taken_up_at = (
+                None if minutes.is_empty else item.taken_up_at or ctx.now
             )
     if not minutes.is_empty:
-        delivery_log.wake_email_members(tx, meeting.group_id, ctx.now + MINUTES_EMAIL_DELAY)
+        delivery_log.wake_email_only_planners(tx, meeting.group_id, ctx.now + MINUTES_EMAIL_DELAY)
     schedule_next_in_series(ctx, meeting)
 
 
@@ -96,12 +96,14 @@ def approve_minutes(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meet
     if not complete.is_empty:
         public = visibility.make_public_context(ctx, group)
         is_public = group.public_from is not None and visibility.is_visible(public, "meeting", meeting)
-        redacted = compile_visible_minutes(public, meeting) if is_public else replace(complete, apologies=())
+        redacted = (
+            compile_visible_minutes(public, meeting) if is_public else replace(complete, excused_names=())
+        )
         versions = [
-            replace(version, approved_parts=approval.expand_dates(version.list_parts()))
+            replace(version, approved_sections=approval.expand_dates(version.list_sections()))
             for version in (complete, redacted)
         ]
-        approval.save_approved_minutes(ctx.tx, meeting, *(version.approved_parts for version in versions))
+        approval.save_approved_minutes(ctx.tx, meeting, *(version.approved_sections for version in versions))
         members_hash, public_hash = (
             audit_chain.hash_entry(format_text(version.format_text(), group.locale, PlainMarkup()))
             for version in versions
@@ -120,7 +122,7 @@ def approve_minutes(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meet
     schedule_meeting_jobs(ctx, meeting)
 
 
-def take_up_item(ctx: CommandContext[UnitOfWork], command: TakeUpItem) -> Reply:
+def take_up_agenda_item(ctx: CommandContext[UnitOfWork], command: TakeUpItem) -> Reply:
     """Take up the given or next agenda item, or adjourn the meeting, and mark the caller as present.
 
     The speaker queue is cleared, after a confirmation if it is not empty. If two chairs click at once, the
@@ -129,13 +131,13 @@ def take_up_item(ctx: CommandContext[UnitOfWork], command: TakeUpItem) -> Reply:
     if ctx.is_undo and command.meeting is not None:
         return _resume_meeting(ctx, command.meeting)
     tx, meeting = ctx.tx, get_current_meeting(ctx, command.meeting)
-    session = load_session(tx, ctx.group, meeting)
+    session = load_session_view(tx, ctx.group, meeting)
     if command.after not in (0, session.current_item.position):
         return Reply((Paragraph(ALREADY_DONE_TEXT), *render_chair_controls(ctx, meeting)))
     chosen = _choose_item(session, command.topic)
     if chosen == session.current_item:
         return Reply(render_chair_controls(ctx, meeting))
-    if session.queue.waiting and not command.anyway:
+    if session.speaker_queue.waiting_speeches and not command.anyway:
         return Reply(
             session.render_queue_warning(str(chosen.position) if chosen else ADJOURN_KEYWORD),
             ErrorCode.INCOMPLETE,
@@ -143,16 +145,16 @@ def take_up_item(ctx: CommandContext[UnitOfWork], command: TakeUpItem) -> Reply:
     mark_present(ctx, meeting, ctx.membership.number)
     if chosen is None:
         adjourn_meeting(ctx, meeting)
-        resume = make_undo_via_command(meeting, TakeUpItem.path, topic=str(session.current_item.position))
+        resume = make_meeting_undo_buttons(meeting, TakeUpItem.path, topic=str(session.current_item.position))
         if groups.has_chat_channel(tx, meeting.group_id):
             return Reply.from_text(Text("The meeting is over. The minutes are in the channel."), *resume)
         return Reply.from_text(
             Text("The meeting is over. Members get the minutes by e-mail."),
-            make_read_button(meeting),
+            make_read_minutes_button(meeting),
             *resume,
         )
     speakers.clear_queue(tx, meeting.id)
-    tx.get_one(AgendaItemRow, chosen.id).taken_at = ctx.now
+    tx.get_one(AgendaItemRow, chosen.id).taken_up_at = ctx.now
     audit.log_event(ctx, "meeting.agenda_item_started", meeting, {"topic": chosen.position})
     meetings.refresh_card(tx, meeting)
     return Reply(render_chair_controls(ctx, meeting))
@@ -165,7 +167,7 @@ def _resume_meeting(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Reply:
         raise undo_expired_error(Text("Its time is over."))
     meeting.state, meeting.ended_at, meeting.ended_seq = MeetingStatus.RUNNING, None, 0
     meetings.mark_changed(ctx.tx, meeting, ctx.now)
-    item = load_session(ctx.tx, ctx.group, meeting).current_item
+    item = load_session_view(ctx.tx, ctx.group, meeting).current_item
     audit.log_event(ctx, "meeting.agenda_item_started", meeting, {"topic": item.position})
     schedule_meeting_jobs(ctx, meeting)
     return Reply(render_chair_controls(ctx, meeting))
@@ -173,11 +175,11 @@ def _resume_meeting(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Reply:
 
 def _choose_item(session: SessionView, raw: str) -> AgendaItem | None:
     """Return the agenda item with the given number or name, or None to adjourn."""
-    items, wanted = session.items, normalize_name(raw)
+    items, wanted = session.agenda_items, normalize_name(raw)
     if wanted == ADJOURN_KEYWORD:
         return None
     if wanted in ("", "next"):
-        remaining = [item for item in items if item.taken_at is None]
+        remaining = [item for item in items if item.taken_up_at is None]
         if not remaining:
             text = Text("This is the last topic. To end the meeting: {line}", line=Code("/meeting take end"))
             raise CommandError(text)

@@ -22,7 +22,7 @@ from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Form, Reply
 from bot.rendering.delivery_log import render_no_email_notice
 from commands.governance.meetings.commands import (
-    ADVANCE_JOB,
+    ADVANCE_MEETING_JOB_KIND,
     DEFAULT_DURATION_MINUTES,
     CancelMeeting,
     EditMeeting,
@@ -38,14 +38,18 @@ from commands.governance.meetings.handlers.time_poll import (
 )
 from commands.governance.meetings.handlers.web_pages import add_timezone_hint
 from commands.governance.meetings.notifications import (
-    TIME_PROMPT_KIND,
+    TIME_PROMPT_MESSAGE_KIND,
     notify_schedule_change,
     post_scheduled_event,
     repost_meeting_card,
     schedule_reminders,
 )
-from commands.governance.meetings.permissions import require_can_change, require_can_edit
-from commands.governance.meetings.rules.timing import ANNOUNCEMENT_LEAD, find_next_start, find_next_transition
+from commands.governance.meetings.permissions import require_can_change_planned_meeting, require_can_edit
+from commands.governance.meetings.rules.timing import (
+    ANNOUNCEMENT_LEAD_TIME,
+    find_next_series_start,
+    find_next_transition_time,
+)
 from commands.governance.meetings.views import cards
 from commands.polls.api import opening
 from storage import audit
@@ -92,7 +96,7 @@ def schedule_meeting(ctx: CommandContext[UnitOfWork], command: ScheduleMeeting) 
     unreachable = notifications.list_unreachable_names(
         ctx.tx, group.id, bool(groups.list_channel_addresses(ctx.tx, group.id))
     )
-    confirmation = cards.render_scheduled(meeting, group.name, _find_overlap(upcoming, meeting))
+    confirmation = cards.render_scheduling_confirmation(meeting, group.name, _find_overlap(upcoming, meeting))
     return Reply((*confirmation, *render_no_email_notice(unreachable)))
 
 
@@ -114,28 +118,30 @@ def schedule_from_poll(ctx: CommandContext[UnitOfWork], event: PollEnded) -> Non
     If the poll chose only a day, ask for the time instead. Do nothing if it was cancelled, or chose no time
     in the future.
     """
-    result = opening.find_agreed_time(ctx.tx, event.key) if event.ending is not PollEnding.WITHDRAWN else None
+    result = (
+        opening.find_agreed_time(ctx.tx, event.poll_key) if event.ending is not PollEnding.WITHDRAWN else None
+    )
     if result is None or result.starts_at <= ctx.now:
         return
     if result.is_all_day:
         for channel in groups.list_channel_addresses(ctx.tx, event.group_id):
             outbox.enqueue_message(
-                ctx.tx, TIME_PROMPT_KIND, f"{event.group_id}/{event.key}", channel, ctx.now
+                ctx.tx, TIME_PROMPT_MESSAGE_KIND, f"{event.group_id}/{event.poll_key}", channel, ctx.now
             )
         return
-    scheduling_poll = meetings.find_scheduling_poll(ctx.tx, event.key)
+    scheduling_poll = meetings.find_scheduling_poll(ctx.tx, event.poll_key)
     meeting = _add_meeting(
         ctx,
         event.group_id,
         starts_at=result.starts_at,
-        title=scheduling_poll.title if scheduling_poll else derive_meeting_title(result.question),
+        title=scheduling_poll.title if scheduling_poll else derive_meeting_title(result.poll_question),
         link=scheduling_poll.link if scheduling_poll else "",
         duration_minutes=scheduling_poll.duration_minutes if scheduling_poll else DEFAULT_DURATION_MINUTES,
         recurrence="",
         anchor=result.starts_at,
-        created_by=result.proposer,
+        created_by=result.proposer_participant,
     )
-    for participant in result.participants:
+    for participant in result.available_participants:
         meetings.set_attendance(ctx.tx, meeting, participant, RsvpResponse.ATTENDING, None)
 
 
@@ -160,15 +166,15 @@ def _add_meeting(
         starts_at=starts_at,
         duration_minutes=duration_minutes,
         recurrence=recurrence,
-        anchor=anchor,
-        created_by=created_by,
+        series_starts_at=anchor,
+        creator_number=created_by,
         planned_at=ctx.now,
         changed_at=ctx.now,
     )
     ctx.tx.save(meeting)
     audit.log_event(ctx, "meeting.scheduled", meeting, _make_audit_facts(meeting))
     post_scheduled_event(ctx, meeting)
-    return announce_when_due(ctx, meeting)
+    return announce_meeting_if_due(ctx, meeting)
 
 
 def _make_audit_facts(meeting: Meeting) -> dict[str, AuditValue]:
@@ -179,12 +185,12 @@ def _make_audit_facts(meeting: Meeting) -> dict[str, AuditValue]:
     }
 
 
-def announce_when_due(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Meeting:
+def announce_meeting_if_due(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Meeting:
     """Post the meeting's card if it starts within a week, schedule its jobs, and return it."""
-    if not meeting.is_posted and meeting.starts_at - ANNOUNCEMENT_LEAD <= ctx.now:
+    if not meeting.is_agenda_posted and meeting.starts_at - ANNOUNCEMENT_LEAD_TIME <= ctx.now:
         for channel in groups.list_channel_addresses(ctx.tx, meeting.group_id):
             outbox.enqueue_card(ctx.tx, meetings.MEETING_CARD_KIND, meeting.key, channel, ctx.now)
-        meeting.is_posted = True
+        meeting.is_agenda_posted = True
         meetings.mark_changed(ctx.tx, meeting, ctx.now)
     return schedule_meeting_jobs(ctx, meeting)
 
@@ -192,16 +198,16 @@ def announce_when_due(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Meet
 def schedule_meeting_jobs(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Meeting:
     """Replace the jobs for a meeting's reminders and next automatic step, and return the meeting."""
     schedule_reminders(ctx, meeting)
-    outbox.cancel_jobs(ctx.tx, ADVANCE_JOB, meeting.key)
-    if (due_at := find_next_transition(meeting)) is not None:
-        outbox.schedule_job(ctx.tx, ADVANCE_JOB, meeting.key, due_at)
+    outbox.cancel_jobs(ctx.tx, ADVANCE_MEETING_JOB_KIND, meeting.key)
+    if (due_at := find_next_transition_time(meeting)) is not None:
+        outbox.schedule_job(ctx.tx, ADVANCE_MEETING_JOB_KIND, meeting.key, due_at)
     return meeting
 
 
 def schedule_next_in_series(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Meeting | None:
     """Schedule and return the next meeting of a series, or None if there is no further one."""
     timezone = people.get_group(ctx.tx, meeting.group_id).timezone
-    starts_at = find_next_start(meeting, timezone, ctx.now)
+    starts_at = find_next_series_start(meeting, timezone, ctx.now)
     if starts_at is None:
         return None
     for existing in meetings.list_upcoming(ctx.tx, meeting.group_id, MAX_PLANNED_MEETINGS):
@@ -215,8 +221,8 @@ def schedule_next_in_series(ctx: CommandContext[UnitOfWork], meeting: Meeting) -
         link=meeting.link,
         duration_minutes=meeting.duration_minutes,
         recurrence=meeting.recurrence,
-        anchor=meeting.anchor,
-        created_by=meeting.created_by,
+        anchor=meeting.series_starts_at,
+        created_by=meeting.creator_number,
     )
 
 
@@ -258,7 +264,7 @@ def edit_meeting(ctx: CommandContext[UnitOfWork], command: EditMeeting) -> Reply
         if schedule.due_at != meeting.starts_at:
             notified_count = notify_schedule_change(ctx, meeting, schedule.due_at)
         if schedule.recurrence is not None:
-            after.recurrence, after.anchor = schedule.recurrence.rule, schedule.due_at
+            after.recurrence, after.series_starts_at = schedule.recurrence.rule, schedule.due_at
     elif not (command.about_ or command.link or command.lasts):
         raise invalid_argument(
             "when", Text("Say what changes, such as {example}.", example=Code(Text("friday 15:00")))
@@ -267,13 +273,15 @@ def edit_meeting(ctx: CommandContext[UnitOfWork], command: EditMeeting) -> Reply
     meeting.sqlmodel_update(after)
     meetings.mark_changed(ctx.tx, meeting, ctx.now)
     audit.log_event(ctx, "meeting.edited", meeting, _make_audit_facts(meeting), reason=command.reason)
-    announce_when_due(ctx, meeting)
+    announce_meeting_if_due(ctx, meeting)
     overlap = _find_overlap(meetings.list_upcoming(ctx.tx, ctx.group.id, MAX_PLANNED_MEETINGS), meeting)
     undo = _make_undo_buttons(
         ctx, EditMeeting, before, meeting, rsvps if meeting.starts_at != before.starts_at else None
     )
     return Reply(
-        cards.render_edited(before, meeting, ctx.group.name, command.reason, notified_count, overlap, undo)
+        cards.render_edit_confirmation(
+            before, meeting, ctx.group.name, command.reason, notified_count, overlap, undo
+        )
     )
 
 
@@ -331,7 +339,7 @@ def undo_meeting_change(ctx: CommandContext[UnitOfWork], before: Mapping[str, An
         next_meeting := meetings.find_by_key(tx, before["following"])
     ) and next_meeting.state == MeetingStatus.PLANNED:
         audit.log_event(ctx, "meeting.cancelled", next_meeting)
-        next_meeting.state, next_meeting.is_posted = MeetingStatus.CANCELLED, False
+        next_meeting.state, next_meeting.is_agenda_posted = MeetingStatus.CANCELLED, False
         meetings.mark_changed(tx, next_meeting, ctx.now)
         schedule_meeting_jobs(ctx, next_meeting)
     meeting.sqlmodel_update(original)
@@ -351,7 +359,9 @@ def undo_meeting_change(ctx: CommandContext[UnitOfWork], before: Mapping[str, An
         for participant, response in before["answers"]:
             meetings.set_attendance(tx, meeting, participant, response, None)
         repost_meeting_card(ctx, meeting)
-    return Reply((Paragraph(cards.format_title_and_time(announce_when_due(ctx, meeting), ctx.group.name)),))
+    return Reply(
+        (Paragraph(cards.format_title_and_time(announce_meeting_if_due(ctx, meeting), ctx.group.name)),)
+    )
 
 
 def customize_cancel_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form) -> Form:
@@ -368,13 +378,13 @@ def cancel_meeting(ctx: CommandContext[UnitOfWork], command: CancelMeeting) -> R
 
     A typed command without a reason asks for confirmation. If this undoes the scheduling, the card is deleted.
     """
-    require_can_change(ctx, command.meeting)
-    if ctx.is_typed and not (command.reason or command.series or command.sure):
+    require_can_change_planned_meeting(ctx, command.meeting)
+    if ctx.is_typed_command and not (command.reason or command.series or command.sure):
         raise FormRequired(CancelMeeting.path, {INEXACT_FLAG: "yes"})
     meeting = command.meeting
     before, rsvps = MeetingSnapshot.model_validate(meeting), meetings.list_rsvps(ctx.tx, meeting.id)
     if ctx.is_undo:
-        meeting.is_posted = False
+        meeting.is_agenda_posted = False
     else:
         notify_schedule_change(ctx, meeting)
     meeting.state = MeetingStatus.CANCELLED
@@ -383,11 +393,15 @@ def cancel_meeting(ctx: CommandContext[UnitOfWork], command: CancelMeeting) -> R
     schedule_meeting_jobs(ctx, meeting)
     upcoming = None if command.series else schedule_next_in_series(ctx, meeting)
     undo = _make_undo_buttons(ctx, CancelMeeting, before, meeting, rsvps, upcoming)
-    return Reply(cards.render_canceled(meeting, ctx.group.name, upcoming, command.reason, undo))
+    return Reply(
+        cards.render_cancellation_confirmation(meeting, ctx.group.name, upcoming, command.reason, undo)
+    )
 
 
 def post_cards_to_new_channel(ctx: CommandContext[UnitOfWork], event: ChannelAdded) -> None:
     """Post the cards of announced meetings in a channel that has been added to the group."""
     for meeting in meetings.list_upcoming(ctx.tx, ctx.group.id, MAX_PLANNED_MEETINGS):
-        if meeting.is_posted:
-            outbox.enqueue_card(ctx.tx, meetings.MEETING_CARD_KIND, meeting.key, event.channel, ctx.now)
+        if meeting.is_agenda_posted:
+            outbox.enqueue_card(
+                ctx.tx, meetings.MEETING_CARD_KIND, meeting.key, event.channel_address, ctx.now
+            )

@@ -14,7 +14,7 @@ from bot.i18n import Bold, Text
 from bot.models.interactions import Reply
 from bot.rendering.phrases import join_lines
 from commands.governance.meetings.commands import (
-    MAX_ITEM_LENGTH,
+    MAX_AGENDA_ITEM_LENGTH,
     ListMeetings,
     MinutesFormat,
     ShowLatestMinutes,
@@ -22,7 +22,7 @@ from commands.governance.meetings.commands import (
 )
 from commands.governance.meetings.handlers import agenda, web_pages
 from commands.governance.meetings.handlers.agenda import make_agenda_view
-from commands.governance.meetings.handlers.in_session import load_session, render_chair_controls
+from commands.governance.meetings.handlers.in_session import load_session_view, render_chair_controls
 from commands.governance.meetings.handlers.minutes import (
     compile_visible_minutes,
     get_note_strikes,
@@ -35,7 +35,7 @@ from storage.meetings import agenda_items, meetings
 from storage.meetings.meetings import Meeting, MeetingStatus
 from storage.session import UnitOfWork
 
-PAGE_SIZE = 20
+MEETINGS_PER_PAGE = 20
 MAX_RECENT_NOTES = 5
 MODAL_TITLE = Text("Meeting")
 """The title of the modal on Slack. The chair gets a message instead, so as to see the channel beside it."""
@@ -59,9 +59,11 @@ def show_latest_minutes(ctx: CommandContext[UnitOfWork], command: ShowLatestMinu
 def show_meeting(ctx: CommandContext[UnitOfWork], command: ShowMeeting) -> Reply:
     """Show a meeting's agenda, current state, minutes or cancellation, depending on its status."""
     reply = _render_meeting(ctx, command)
-    is_its_page = ctx.is_page and command.part is not MinutesFormat.TEXT
+    is_its_page = ctx.is_web_page_request and command.part is not MinutesFormat.TEXT
     return (
-        replace(reply, list_item=web_pages.render_page_item(ctx, command.meeting)) if is_its_page else reply
+        replace(reply, list_item=web_pages.render_meeting_web_list_item(ctx, command.meeting))
+        if is_its_page
+        else reply
     )
 
 
@@ -78,7 +80,7 @@ def _render_meeting(ctx: CommandContext[UnitOfWork], command: ShowMeeting) -> Re
             edit_buttons = minutes_text.make_correction_buttons(
                 meeting, was_present=was_present, can_strike=bool(get_strikable_notes(ctx, meeting))
             )
-        if ctx.is_page:
+        if ctx.is_web_page_request:
             return Reply(web_pages.render_minutes_page(ctx, minutes, edit_buttons))
         return Reply(
             minutes.render_details(is_member=is_member, edit_buttons=edit_buttons), modal_title=MODAL_TITLE
@@ -93,9 +95,11 @@ def _render_meeting(ctx: CommandContext[UnitOfWork], command: ShowMeeting) -> Re
     if meeting.state == MeetingStatus.RUNNING and is_chair(ctx, meeting):
         return Reply((*render_chair_controls(ctx, meeting), *_render_recent_notes(ctx, meeting)))
     if meeting.state == MeetingStatus.RUNNING:
-        session = load_session(tx, group, meeting)
-        items = [agenda.redact_item(ctx, item) for item in session.items]
-        session = replace(session, items=items, current_item=agenda.redact_item(ctx, session.current_item))
+        session = load_session_view(tx, group, meeting)
+        items = [agenda.redact_item(ctx, item) for item in session.agenda_items]
+        session = replace(
+            session, agenda_items=items, current_item=agenda.redact_item(ctx, session.current_item)
+        )
         return Reply(
             (*session.render_details(is_member=is_member), *_render_recent_notes(ctx, meeting)),
             modal_title=MODAL_TITLE,
@@ -103,7 +107,10 @@ def _render_meeting(ctx: CommandContext[UnitOfWork], command: ShowMeeting) -> Re
     entries = agenda.list_agenda_entries(ctx.registry, tx, group, meeting, ctx.now)
     entries = [replace(entry, text=agenda.format_visible_entry(ctx, entry)) for entry in entries]
     can_manage, own_number = can_manage_meeting(ctx, meeting), ctx.membership.number if is_member else None
-    can_remove = any(entry.item and (can_manage or entry.item.raised_by == own_number) for entry in entries)
+    can_remove = any(
+        entry.stored_item and (can_manage or entry.stored_item.author_number == own_number)
+        for entry in entries
+    )
     blocks = make_agenda_view(tx, group, meeting, entries).render_details(
         is_member=is_member, can_manage=can_manage, can_remove=can_remove
     )
@@ -119,7 +126,8 @@ def _render_recent_notes(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> t
         (n, note) for n, note in enumerate(list_meeting_notes(ctx.tx, meeting), 1) if note.seq not in struck
     ]
     lines = [
-        Text("{n}. {topic}", n=n, topic=note.text[:MAX_ITEM_LENGTH]) for n, note in notes[-MAX_RECENT_NOTES:]
+        Text("{n}. {topic}", n=n, topic=note.text[:MAX_AGENDA_ITEM_LENGTH])
+        for n, note in notes[-MAX_RECENT_NOTES:]
     ]
     if not lines:
         return ()
@@ -130,21 +138,23 @@ def _render_recent_notes(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> t
 
 def list_meetings(ctx: CommandContext[UnitOfWork], command: ListMeetings) -> Reply:
     """Show a page of the group's upcoming, past and cancelled meetings."""
-    tx, group, offset = ctx.tx, ctx.group, (command.page - 1) * PAGE_SIZE
-    upcoming = meetings.list_upcoming(tx, group.id, PAGE_SIZE) if command.page == 1 else []
+    tx, group, offset = ctx.tx, ctx.group, (command.page - 1) * MEETINGS_PER_PAGE
+    upcoming = meetings.list_upcoming(tx, group.id, MEETINGS_PER_PAGE) if command.page == 1 else []
     upcoming = [meeting for meeting in upcoming if meeting.planned_at >= ctx.visible_since]
-    past = meetings.list_past(tx, group.id, PAGE_SIZE + 1, offset, ctx.visible_since)
-    cancelled = meetings.list_cancelled(tx, group.id, PAGE_SIZE + 1, offset, ctx.visible_since)
+    past = meetings.list_past(tx, group.id, MEETINGS_PER_PAGE + 1, offset, ctx.visible_since)
+    cancelled = meetings.list_cancelled(tx, group.id, MEETINGS_PER_PAGE + 1, offset, ctx.visible_since)
     next_page = None
-    if max(len(past), len(cancelled)) > PAGE_SIZE:
+    if max(len(past), len(cancelled)) > MEETINGS_PER_PAGE:
         next_page = make_next_page_button(Text("Earlier meetings"), ListMeetings.path, group.id, command.page)
     return Reply(
         cards.render_meeting_list(
             group,
             upcoming,
-            past[:PAGE_SIZE],
-            cancelled[:PAGE_SIZE],
-            render_page_item=partial(web_pages.render_page_item, ctx) if ctx.is_page else None,
+            past[:MEETINGS_PER_PAGE],
+            cancelled[:MEETINGS_PER_PAGE],
+            render_page_item=partial(web_pages.render_meeting_web_list_item, ctx)
+            if ctx.is_web_page_request
+            else None,
             next_page=next_page,
         )
     )

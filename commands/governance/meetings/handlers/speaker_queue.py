@@ -8,15 +8,15 @@ from bot.framework.params import PersonRef
 from bot.i18n import Text
 from bot.models.interactions import Reply, RequestSource
 from commands.governance.meetings.commands import (
-    MAX_ITEM_LENGTH,
+    MAX_AGENDA_ITEM_LENGTH,
     GiveFloor,
     RaisePointOfOrder,
     RequestToSpeak,
 )
-from commands.governance.meetings.handlers.attendance import mark_present, resolve_attendee
+from commands.governance.meetings.handlers.attendance import get_or_add_attendee, mark_present
 from commands.governance.meetings.handlers.in_session import (
     get_current_meeting,
-    load_session,
+    load_session_view,
     render_chair_controls,
 )
 from commands.governance.meetings.views import in_session
@@ -53,15 +53,15 @@ def _join_queue(
 
     A second click withdraws the request. Typing the command again keeps their position.
     """
-    tx, meeting, subject = ctx.tx, get_current_meeting(ctx, named), subject[:MAX_ITEM_LENGTH]
-    participant, name = resolve_attendee(ctx, meeting, who)
-    session = load_session(tx, ctx.group, meeting)
+    tx, meeting, subject = ctx.tx, get_current_meeting(ctx, named), subject[:MAX_AGENDA_ITEM_LENGTH]
+    participant, name = get_or_add_attendee(ctx, meeting, who)
+    session = load_session_view(tx, ctx.group, meeting)
     queued = _find_queued(session, participant, is_point_of_order=is_point_of_order)
     clicked_again = queued is not None and not name and ctx.request.source is RequestSource.CLICK
     if ctx.is_undo or clicked_again:
         if queued is not None:
             tx.delete(tx.get_one(SpeechRow, queued.id))
-            _fix_next_speaker(ctx, meeting)
+            _lock_in_next_speaker(ctx, meeting)
         return Reply(in_session.render_queue_left(name))
     if queued is None:
         position = session.current_item.position
@@ -77,7 +77,7 @@ def _join_queue(
         mark_present(ctx, meeting, participant)
     elif subject:
         tx.get_one(SpeechRow, queued.id).subject = subject
-    session = _fix_next_speaker(ctx, meeting)
+    session = _lock_in_next_speaker(ctx, meeting)
     speech = _find_queued(session, participant, is_point_of_order=is_point_of_order)
     assert speech is not None, "the row was just saved"
     return Reply(
@@ -85,7 +85,7 @@ def _join_queue(
             meeting,
             speech,
             name,
-            is_next=session.queue.waiting[0] is speech,
+            is_next=session.speaker_queue.waiting_speeches[0] is speech,
             is_public=ctx.group.public_from is not None,
             was_queued=queued is not None,
         )
@@ -96,21 +96,23 @@ def _find_queued(session: SessionView, participant: int, *, is_point_of_order: b
     """Find a participant's queued request of one kind. They can have a point of order as well."""
     matches = (
         speech
-        for speech in session.queue.waiting
+        for speech in session.speaker_queue.waiting_speeches
         if (speech.participant, speech.is_point_of_order) == (participant, is_point_of_order)
     )
     return next(matches, None)
 
 
-def _fix_next_speaker(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> SessionView:
+def _lock_in_next_speaker(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> SessionView:
     """Mark the next speaker, refresh the meeting's card, and return the session view.
 
     From now on, only a point of order can overtake that speaker.
     """
-    session = load_session(ctx.tx, ctx.group, meeting)
-    first = next((speech for speech in session.queue.waiting if not speech.is_point_of_order), None)
-    if first is not None and not first.is_next:
-        ctx.tx.get_one(SpeechRow, first.id).is_next = True
+    session = load_session_view(ctx.tx, ctx.group, meeting)
+    first = next(
+        (speech for speech in session.speaker_queue.waiting_speeches if not speech.is_point_of_order), None
+    )
+    if first is not None and not first.is_next_speaker:
+        ctx.tx.get_one(SpeechRow, first.id).is_next_speaker = True
     meetings.refresh_card(ctx.tx, meeting)
     return session
 
@@ -121,20 +123,22 @@ def give_floor(ctx: CommandContext[UnitOfWork], command: GiveFloor) -> Reply:
     Everyone else keeps their position in the queue.
     """
     tx, meeting = ctx.tx, get_current_meeting(ctx, command.meeting)
-    session = load_session(tx, ctx.group, meeting)
-    floor, speaking_order = session.queue, session.queue.speech_count + 1
+    session = load_session_view(tx, ctx.group, meeting)
+    floor, speaking_order = session.speaker_queue, session.speaker_queue.speech_count + 1
     if command.after not in (-1, floor.speech_count):
         return Reply((Paragraph(ALREADY_DONE_TEXT), *render_chair_controls(ctx, meeting)))
-    if not command.who and not floor.waiting:
+    if not command.who and not floor.waiting_speeches:
         return Reply(render_chair_controls(ctx, meeting))  # The controls say that the queue is empty.
     participant = (
-        resolve_attendee(ctx, meeting, command.who)[0] if command.who else floor.waiting[0].participant
+        get_or_add_attendee(ctx, meeting, command.who)[0]
+        if command.who
+        else floor.waiting_speeches[0].participant
     )
-    queued = next((speech for speech in floor.waiting if speech.participant == participant), None)
+    queued = next((speech for speech in floor.waiting_speeches if speech.participant == participant), None)
     if queued is not None:
         row = tx.get_one(SpeechRow, queued.id)
-        row.speaking_order, row.is_next = speaking_order, False
-    elif floor.current is not None and floor.current.participant == participant:
+        row.speaking_order, row.is_next_speaker = speaking_order, False
+    elif floor.current_speech is not None and floor.current_speech.participant == participant:
         return Reply(render_chair_controls(ctx, meeting))  # The controls say that they have the floor.
     else:
         tx.add(
@@ -148,5 +152,5 @@ def give_floor(ctx: CommandContext[UnitOfWork], command: GiveFloor) -> Reply:
     mark_present(ctx, meeting, participant)
     mark_present(ctx, meeting, ctx.membership.number)
     audit.log_event(ctx, "meeting.speaker_called", meeting, member_facts={"participant": participant})
-    _fix_next_speaker(ctx, meeting)
+    _lock_in_next_speaker(ctx, meeting)
     return Reply(render_chair_controls(ctx, meeting))

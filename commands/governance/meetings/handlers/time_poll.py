@@ -18,7 +18,7 @@ from bot.i18n import Code, ShortDateTime, Text
 from bot.i18n.catalog import translate_text
 from bot.models.interactions import Reply
 from bot.parse.schedule import ParsedSchedule
-from bot.parse.urls import format_invalid_url, is_public_url
+from bot.parse.urls import format_invalid_url, is_http_url
 from commands.governance.meetings.commands import ScheduleMeeting
 from commands.polls.api import opening
 from storage.meetings.meetings import SchedulingPoll
@@ -26,7 +26,7 @@ from storage.session import UnitOfWork
 
 MAX_TIME_OPTIONS: Final = 25
 """The number of times that a scheduling poll can offer."""
-DEFAULT_QUESTION = Text("When do we meet?")
+DEFAULT_SCHEDULING_QUESTION = Text("When do we meet?")
 
 
 def validate_start_time(ctx: CommandContext[UnitOfWork], schedule: ParsedSchedule) -> None:
@@ -109,7 +109,7 @@ def open_scheduling_poll(
     ctx: CommandContext[UnitOfWork], command: ScheduleMeeting, times: Sequence[date]
 ) -> Reply:
     """Open a poll to choose the time, and store the meeting's other details until it ends."""
-    question = command.about_ or translate_text(DEFAULT_QUESTION.source, ctx.group.language)
+    question = command.about_ or translate_text(DEFAULT_SCHEDULING_QUESTION.source, ctx.group.language)
     poll_key, reply = opening.open_availability_poll(ctx, question, times)
     scheduling_poll = SchedulingPoll(
         poll_key=poll_key,
@@ -129,5 +129,5 @@ def derive_meeting_title(question: str) -> str:
 
 def validate_meeting_link(link: str) -> None:
     """Check that a link is a public URL. Text that does not look like a URL is accepted as a room."""
-    if ("://" in link or link.casefold().startswith(("http", "www."))) and not is_public_url(link):
+    if ("://" in link or link.casefold().startswith(("http", "www."))) and not is_http_url(link):
         raise invalid_argument("link", format_invalid_url())

@@ -21,7 +21,7 @@ from storage.members import memberships
 from storage.session import UnitOfWork
 
 
-def render_page_item(
+def render_meeting_web_list_item(
     ctx: CommandContext[UnitOfWork], meeting: Meeting, *, with_results: bool = False
 ) -> ListItem:
     """Render a meeting as a list item for a page. An adjourned meeting is listed as its minutes.
@@ -57,9 +57,9 @@ def render_minutes_page(
     if minutes.is_empty:
         return blocks
     *_, buttons, approved = blocks
-    _, *parts, attendance = minutes.list_parts()
+    _, *parts, attendance = minutes.list_sections()
     return (
-        Heading(render_page_item(ctx, minutes.meeting).title),
+        Heading(render_meeting_web_list_item(ctx, minutes.meeting).title),
         approved,
         *(block for part in parts for block in _render_section(part)),
         Heading(Text("Who was there")),

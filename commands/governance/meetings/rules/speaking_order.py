@@ -16,7 +16,7 @@ from bot.models.members import SpeakerOrder
 from storage.meetings.speakers import Speech
 
 
-class PriorityReason(Enum):
+class SpeakerPriorityReason(Enum):
     """Why a speaker is next although others are waiting."""
 
     POINT_OF_ORDER = "they raise a point of order"
@@ -31,10 +31,10 @@ class PriorityReason(Enum):
 class SpeakerQueue:
     """The current speaker, and those who are waiting in speaking order."""
 
-    current: Speech | None
+    current_speech: Speech | None
     """The last person who was given the floor on the current agenda item."""
-    waiting: Sequence[Speech]
-    reason: PriorityReason | None
+    waiting_speeches: Sequence[Speech]
+    priority_reason: SpeakerPriorityReason | None
     """Why the first in the queue is next. None if fewer than two are waiting."""
     speech_count: int
     """How often the floor has been given in this meeting."""
@@ -58,7 +58,9 @@ def make_speaker_queue(speeches: Sequence[Speech], order: SpeakerOrder, item_pos
     def sort_key(speech: Speech) -> tuple[object, ...]:
         fair = priority(speech) if order is SpeakerOrder.FAIR else ()
         return (
-            (False, speech.id) if speech.is_point_of_order else (True, not speech.is_next, *fair, speech.id)
+            (False, speech.id)
+            if speech.is_point_of_order
+            else (True, not speech.is_next_speaker, *fair, speech.id)
         )
 
     pending, waiting = [speech for speech in speeches if not speech.speaking_order], list[Speech]()
@@ -84,15 +86,15 @@ def _list_counter_keys(speeches: Sequence[Speech]) -> list[int | str]:
 
 def _explain_priority(
     first: Speech, asked_first: Speech, priority: Callable[[Speech], tuple[bool, int]]
-) -> PriorityReason:
+) -> SpeakerPriorityReason:
     """Return the reason to give to the person who asked first."""
     own, other = priority(first), priority(asked_first)
     if first.is_point_of_order:
-        return PriorityReason.POINT_OF_ORDER
+        return SpeakerPriorityReason.POINT_OF_ORDER
     if first is asked_first:
-        return PriorityReason.ASKED_FIRST
+        return SpeakerPriorityReason.ASKED_FIRST
     if own >= other:
-        return PriorityReason.ALREADY_ANNOUNCED
+        return SpeakerPriorityReason.ALREADY_ANNOUNCED
     if own[0] < other[0]:
-        return PriorityReason.NOT_YET_HEARD
-    return PriorityReason.GROUP_HEARD_LESS if own[1] else PriorityReason.GROUP_NOT_YET_HEARD
+        return SpeakerPriorityReason.NOT_YET_HEARD
+    return SpeakerPriorityReason.GROUP_HEARD_LESS if own[1] else SpeakerPriorityReason.GROUP_NOT_YET_HEARD

@@ -20,10 +20,10 @@ from bot.blocks import (
     make_select,
 )
 from bot.dates.recurrence import Recurrence
-from bot.framework.buttons import make_inverse_buttons
+from bot.framework.buttons import make_inverse_command_buttons
 from bot.framework.inbox import InboxItem
 from bot.framework.summaries import SummaryItem
-from bot.framework.undo import render_ended
+from bot.framework.undo import render_undoable_change
 from bot.frozen import frozen
 from bot.i18n import (
     Bold,
@@ -40,7 +40,7 @@ from bot.models.calendar_event import CalendarEvent
 from bot.models.members import Group
 from bot.rendering.phrases import (
     append_facilitators,
-    end_sentence,
+    ensure_full_stop,
     join_lines,
     name_or_erased,
     text_or_erased,
@@ -49,9 +49,9 @@ from bot.rendering.phrases import (
 )
 from commands.governance.meetings.commands import DEFAULT_DURATION_MINUTES, RsvpResponse
 from storage.meetings.agenda_items import AgendaItem
-from storage.meetings.meetings import Attendance, Meeting, MeetingSnapshot, MeetingStatus, OwnMeeting
+from storage.meetings.meetings import Attendance, Meeting, MeetingSnapshot, MeetingStatus, MeetingWithRsvp
 
-MAX_CARD_ITEMS = 4
+MAX_AGENDA_ITEMS_ON_CARD = 4
 """Agenda items that are shown on the card."""
 MAX_MENU_MEETINGS = 24
 """Meetings that a menu offers."""
@@ -85,9 +85,9 @@ def _make_edit_button(meeting: Meeting) -> Button:
     return make_meeting_button(meeting, Text("Edit"), "meeting edit", window="yes")
 
 
-def make_undo_via_command(meeting: Meeting, path: str, **values: str) -> tuple[Button, ...]:
+def make_meeting_undo_buttons(meeting: Meeting, path: str, **values: str) -> tuple[Button, ...]:
     """Make an Undo button that runs the inverse command on this meeting."""
-    return make_inverse_buttons(path, *make_meeting_button(meeting, Text(""), path, **values).values)
+    return make_inverse_command_buttons(path, *make_meeting_button(meeting, Text(""), path, **values).values)
 
 
 def make_schedule_again_button(meeting: Meeting, earlier: MeetingSnapshot | None = None) -> Button:
@@ -141,16 +141,18 @@ def _render_overlap_warning(overlap: Meeting | None) -> Iterator[Block]:
         yield Paragraph(Text("{other} is at the same time.", other=overlap.title or overlap.short_id))
 
 
-def render_scheduled(meeting: Meeting, group_name: str, overlap: Meeting | None) -> tuple[Block, ...]:
+def render_scheduling_confirmation(
+    meeting: Meeting, group_name: str, overlap: Meeting | None
+) -> tuple[Block, ...]:
     """Render the confirmation that a meeting is scheduled, with a warning if it overlaps another."""
     note: LazyText = Text("It is in the calendar.")
-    if not meeting.is_posted:
+    if not meeting.is_agenda_posted:
         note = Text("It is in the calendar. The agenda comes a week before.")
     if meeting.recurrence:
         note = Text("It comes {rhythm}. {more}", rhythm=Recurrence(meeting.recurrence).describe(), more=note)
     cancel = make_meeting_button(meeting, Text(""), "meeting cancel", series="yes")
     buttons = (
-        *make_inverse_buttons(cancel.path, *cancel.values),
+        *make_inverse_command_buttons(cancel.path, *cancel.values),
         _make_edit_button(meeting),
         make_add_item_button(meeting),
     )
@@ -163,7 +165,7 @@ def render_scheduled(meeting: Meeting, group_name: str, overlap: Meeting | None)
     return state, *length, *_render_overlap_warning(overlap), Paragraph(note), ButtonRow(buttons)
 
 
-def render_edited(
+def render_edit_confirmation(
     before: MeetingSnapshot,
     meeting: Meeting,
     group_name: str,
@@ -185,7 +187,9 @@ def render_edited(
         )
     if notified_count:
         notes.append(Plural("{n} person is asked again.", "{n} people are asked again.", n=notified_count))
-    confirmation = render_ended(Text("Changed:"), format_title_and_time(meeting, group_name), reason)
+    confirmation = render_undoable_change(
+        Text("Changed:"), format_title_and_time(meeting, group_name), reason
+    )
     return *confirmation, *_render_overlap_warning(overlap), *map(Paragraph, notes), ButtonRow(tuple(undo))
 
 
@@ -198,11 +202,11 @@ def format_cancel_question(meeting: Meeting, group_name: str) -> LazyText:
     return Text("Cancel this meeting? {meeting}", meeting=format_title_and_time(meeting, group_name))
 
 
-def render_canceled(
+def render_cancellation_confirmation(
     meeting: Meeting, group_name: str, next_meeting: Meeting | None, reason: str, undo: Sequence[Button]
 ) -> tuple[Block, ...]:
     """Render the confirmation of a cancellation, with the next meeting of the series if there is one."""
-    confirmed = render_ended(Text("Cancelled:"), format_title_and_time(meeting, group_name), reason)
+    confirmed = render_undoable_change(Text("Cancelled:"), format_title_and_time(meeting, group_name), reason)
     if next_meeting is None:
         return *confirmed, ButtonRow((*undo, make_schedule_again_button(meeting)))
     stop = make_meeting_button(next_meeting, Text("Cancel that, too"), "meeting cancel", series="yes")
@@ -213,9 +217,13 @@ def render_canceled(
 # The agenda
 
 
-def format_reported_item(item: SummaryItem) -> LazyText:
+def format_open_business_item(item: SummaryItem) -> LazyText:
     """Format business that another feature reports as an agenda item."""
-    return Text("{title} {text}", title=end_sentence(item.title), text=item.text) if item.title else item.text
+    return (
+        Text("{title} {text}", title=ensure_full_stop(item.title), text=item.text)
+        if item.title
+        else item.text
+    )
 
 
 def format_item_title(item: AgendaItem) -> LazyText:
@@ -227,11 +235,11 @@ def format_item_title(item: AgendaItem) -> LazyText:
 
 def format_agenda_item(item: AgendaItem) -> LazyText:
     """Format an agenda item with its author and duration, if it has them."""
-    if not item.raised_by:
+    if not item.author_number:
         return format_item_title(item)
-    text, name = end_sentence(item.text) or text_or_erased(""), name_or_erased(item.name)
-    if item.minutes:
-        return Text("{text} From {name}, {n} minutes", text=text, name=name, n=item.minutes)
+    text, name = ensure_full_stop(item.text) or text_or_erased(""), name_or_erased(item.author_name)
+    if item.duration_minutes:
+        return Text("{text} From {name}, {n} minutes", text=text, name=name, n=item.duration_minutes)
     return Text("{text} From {name}", text=text, name=name)
 
 
@@ -258,7 +266,7 @@ class AgendaView:
 
     meeting: Meeting
     group_name: str
-    items: Sequence[LazyText]
+    item_texts: Sequence[LazyText]
     allotted_minutes: int
     """The total duration of the items that have one."""
     facilitator_names: Sequence[str]
@@ -269,14 +277,14 @@ class AgendaView:
         return [attendee.name for attendee in self.rsvps if attendee.rsvp == response]
 
     @property
-    def has_moved(self) -> bool:
+    def is_awaiting_new_rsvps(self) -> bool:
         """Whether anyone has yet to respond since the meeting was moved."""
         return bool(self._list_names(""))
 
     def _format_time(self, *facilitator_names: str) -> LazyText:
         starts, minutes = RelativeTime(self.meeting.starts_at), self.meeting.duration_minutes
         when: LazyText = Text("Begins {starts}, {n} minutes.", starts=starts, n=minutes)
-        if self.has_moved:
+        if self.is_awaiting_new_rsvps:
             when = with_label(Text("New time:"), Text("{starts}, {n} minutes.", starts=starts, n=minutes))
         when = append_facilitators(when, facilitator_names)
         return (
@@ -310,8 +318,8 @@ class AgendaView:
         return (
             Heading(format_meeting_title(self.meeting, self.group_name)),
             StatusLine(None, self._format_time(), Tone.OPEN),
-            *render_numbered_items(titles, MAX_CARD_ITEMS),
-            *(render_link(self.meeting) if is_soon else ()),
+            *render_numbered_items(titles, MAX_AGENDA_ITEMS_ON_CARD),
+            *(render_meeting_link(self.meeting) if is_soon else ()),
             ButtonRow((*self._make_rsvp_buttons(), make_details_button(self.meeting))),
             self._render_footnote(),
         )
@@ -345,7 +353,7 @@ class AgendaView:
         return (
             Heading(format_meeting_title(meeting, self.group_name)),
             Paragraph(join_lines(*text)),
-            *render_numbered_items((*self.items, OTHER_BUSINESS_TEXT), len(self.items) + 1),
+            *render_numbered_items((*self.item_texts, OTHER_BUSINESS_TEXT), len(self.item_texts) + 1),
             ButtonRow((*buttons, make_list_button(meeting))),
             self._render_footnote(),
         )
@@ -385,7 +393,11 @@ def append_reason(text: LazyText, reason: str) -> LazyText:
 
 
 def render_reminder_item(
-    own_meeting: OwnMeeting, group_name: str, other_group: str, calendar_event: CalendarEvent, reason: str
+    own_meeting: MeetingWithRsvp,
+    group_name: str,
+    other_group: str,
+    calendar_event: CalendarEvent,
+    reason: str,
 ) -> InboxItem:
     """Render a meeting for the inbox and the daily message. `reason` is why it was moved or cancelled."""
     meeting, has_changed = own_meeting.meeting, own_meeting.rsvp == ""
@@ -417,36 +429,40 @@ def render_reminder_item(
         text,
         (make_details_button(meeting),) if calendar_event.is_canceled else buttons,
         due_at=meeting.starts_at,
-        push_text=push,
+        push_notification_text=push,
         notify_immediately=has_changed,
         has_reminder=not calendar_event.is_canceled,
         has_card=True,
-        is_minor=not has_changed,
+        never_triggers_email=not has_changed,
         calendar_event=calendar_event,
-        page=replace(list_item, text=with_group_name(other_group if meeting.title else "", state)),
+        web_link_target=replace(list_item, text=with_group_name(other_group if meeting.title else "", state)),
     )
 
 
-def render_empty_agenda_item(meeting: Meeting, reminder: InboxItem) -> InboxItem:
+def render_empty_agenda_prompt(meeting: Meeting, reminder: InboxItem) -> InboxItem:
     """Extend the chair's reminder with the question whether a meeting with an empty agenda goes ahead."""
     question = Text("It has no topics. Shall it take place?")
     confirm = make_meeting_button(meeting, Text("Keep meeting"), "meeting keep")
     cancel = make_meeting_button(meeting, Text("Cancel meeting"), "meeting cancel", window="yes")
-    push = Text("{meeting} {asked}", meeting=reminder.push_text or reminder.text, asked=question)
-    assert isinstance(reminder.page, ListItem), "render_reminder_item sets the page to a ListItem"
-    list_item = replace(reminder.page, text=join_lines(reminder.page.text, question))
+    push = Text("{meeting} {asked}", meeting=reminder.push_notification_text or reminder.text, asked=question)
+    assert isinstance(reminder.web_link_target, ListItem), "render_reminder_item sets the page to a ListItem"
+    list_item = replace(reminder.web_link_target, text=join_lines(reminder.web_link_target.text, question))
     buttons = confirm, make_add_item_button(meeting), cancel
     return replace(
-        reminder, text=join_lines(reminder.text, question), buttons=buttons, push_text=push, page=list_item
+        reminder,
+        text=join_lines(reminder.text, question),
+        buttons=buttons,
+        push_notification_text=push,
+        web_link_target=list_item,
     )
 
 
 def render_event_description(meeting: Meeting, items: Sequence[LazyText]) -> tuple[Block, ...]:
     """Render a scheduled event's description. It includes the link, which may be too long for the location."""
-    return *render_numbered_items(items, MAX_CARD_ITEMS), *render_link(meeting)
+    return *render_numbered_items(items, MAX_AGENDA_ITEMS_ON_CARD), *render_meeting_link(meeting)
 
 
-def render_link(meeting: Meeting) -> tuple[Block, ...]:
+def render_meeting_link(meeting: Meeting) -> tuple[Block, ...]:
     """Render the meeting's link or room, if it has one."""
     return (Paragraph(verbatim_text(meeting.link)),) if meeting.link else ()
 
@@ -491,7 +507,7 @@ def render_marked_present(
     """Render the confirmation that someone is listed as present. `name` is empty for the caller."""
     others = {"who": f"#{participant}"} if name else {}
     undo = ButtonRow(
-        make_undo_via_command(meeting, "meeting come", answer=RsvpResponse.APOLOGIES.value, **others)
+        make_meeting_undo_buttons(meeting, "meeting come", answer=RsvpResponse.APOLOGIES.value, **others)
     )
     match bool(name), public:
         case True, True:

@@ -15,14 +15,14 @@ from bot.i18n import Bold, LazyText, Plural, StakeholderName, Text, join_and, ve
 from bot.rendering.phrases import join_lines, name_or_erased, with_badge, with_label
 from bot.rendering.role_labels import capitalize_first
 from commands.governance.meetings.commands import ADJOURN_KEYWORD, RsvpResponse
-from commands.governance.meetings.rules.speaking_order import PriorityReason, SpeakerQueue
+from commands.governance.meetings.rules.speaking_order import SpeakerPriorityReason, SpeakerQueue
 from commands.governance.meetings.views import cards
 from commands.governance.meetings.views.cards import format_item_title, make_meeting_button
 from storage.meetings.agenda_items import AgendaItem
 from storage.meetings.meetings import Meeting
 from storage.meetings.speakers import Speech
 
-MAX_MENU_ITEMS: Final = 24
+MAX_AGENDA_ITEMS_IN_MENU: Final = 24
 """Agenda items that the menu offers. One more option adjourns the meeting."""
 MAX_NAMED_SPEAKERS: Final = 2
 """The number of later speakers who are named on the card."""
@@ -36,10 +36,10 @@ class SessionView:
 
     meeting: Meeting
     group_name: str
-    items: Sequence[AgendaItem]
+    agenda_items: Sequence[AgendaItem]
     current_item: AgendaItem
     present_count: int
-    queue: SpeakerQueue
+    speaker_queue: SpeakerQueue
 
     def _render_heading(self) -> Heading:
         return Heading(
@@ -51,11 +51,13 @@ class SessionView:
         )
 
     def _get_item_number(self, item: AgendaItem) -> int:
-        return self.items.index(item) + 1
+        return self.agenda_items.index(item) + 1
 
     def _render_footnote(self) -> Footnote:
         text = Text(
-            "Topic {number} of {all}.", number=self._get_item_number(self.current_item), all=len(self.items)
+            "Topic {number} of {all}.",
+            number=self._get_item_number(self.current_item),
+            all=len(self.agenda_items),
         )
         if self.present_count:
             attendance = Plural("{n} is here.", "{n} are here.", n=self.present_count)
@@ -73,7 +75,7 @@ class SessionView:
             heading,
             status,
             *self._render_speakers(),
-            *cards.render_link(self.meeting),
+            *cards.render_meeting_link(self.meeting),
             buttons,
             self._render_footnote(),
         )
@@ -82,7 +84,7 @@ class SessionView:
         """Render the current item and speakers, with the link and buttons for members or the agenda for others."""
         if not is_member:
             agenda = cards.render_numbered_items(
-                [*map(cards.format_agenda_item, self.items)], len(self.items)
+                [*map(cards.format_agenda_item, self.agenda_items)], len(self.agenda_items)
             )
             return self._render_heading(), *self._render_speakers(), *agenda
         note = make_meeting_button(self.meeting, Text("Add note"), "meeting note")
@@ -105,7 +107,10 @@ class SessionView:
         )
 
     def _render_speakers(self) -> tuple[Block, ...]:
-        current, waiting = self.queue.current, [*map(_format_speaker, self.queue.waiting)]
+        current, waiting = (
+            self.speaker_queue.current_speech,
+            [*map(_format_speaker, self.speaker_queue.waiting_speeches)],
+        )
         if current is not None:
             lead = Text("{name} speaks.", name=_format_speaker(current))
         elif waiting:
@@ -170,7 +175,7 @@ class SessionView:
         )
 
     def _make_next_speaker_button(self) -> blocks.Button:
-        values = {"after": str(self.queue.speech_count)}
+        values = {"after": str(self.speaker_queue.speech_count)}
         return replace(
             make_meeting_button(self.meeting, Text("Next speaker"), "meeting next", **values),
             style=ButtonStyle.PRIMARY,
@@ -181,11 +186,11 @@ class SessionView:
 
         `target` is the number of the chosen agenda item, or the keyword that adjourns.
         """
-        names = join_and(*(name_or_erased(speech.name) for speech in self.queue.waiting))
+        names = join_and(*(name_or_erased(speech.name) for speech in self.speaker_queue.waiting_speeches))
         text = Plural(
             "{names} still waits to speak. Close this topic?",
             "{names} still wait to speak. Close this topic?",
-            n=len(self.queue.waiting),
+            n=len(self.speaker_queue.waiting_speeches),
             names=names,
         )
         label = Text("End meeting") if target == ADJOURN_KEYWORD else Text("Next topic")
@@ -194,24 +199,26 @@ class SessionView:
         )
 
     def _format_queue(self) -> Iterator[LazyText]:
-        queue = self.queue
-        if queue.current is not None:
-            yield Text("{name} speaks.", name=_format_speaker(queue.current))
-        if not queue.waiting:
+        queue = self.speaker_queue
+        if queue.current_speech is not None:
+            yield Text("{name} speaks.", name=_format_speaker(queue.current_speech))
+        if not queue.waiting_speeches:
             yield Text("{nobody}", nobody=Bold(Text("Nobody waits to speak.")))
             return
-        first = queue.waiting[0]
+        first = queue.waiting_speeches[0]
         named = Bold(Text("{name} is next.", name=_format_speaker(first)))
-        if queue.reason is None:
+        if queue.priority_reason is None:
             yield Text("{next}", next=named)
         else:
-            yield Text("{next} {why}", next=named, why=_format_priority_reason(first, queue.reason))
+            yield Text("{next} {why}", next=named, why=_format_priority_reason(first, queue.priority_reason))
         if first.subject:
             yield Text("About: {text}", text=first.subject)
 
     def _make_item_menu(self) -> Select:
         """Make the menu of remaining items and adjournment. Each takes one click, on a page too."""
-        remaining = [item for item in self.items if item.taken_at is None][:MAX_MENU_ITEMS]
+        remaining = [item for item in self.agenda_items if item.taken_up_at is None][
+            :MAX_AGENDA_ITEMS_IN_MENU
+        ]
         options = [
             self._make_take_up_button(
                 Text(
@@ -245,21 +252,21 @@ def _truncate(name: LazyText, text: str) -> LazyText:
     return verbatim_text(f"{text[:_MAX_LABEL_LENGTH].rstrip()}…") if len(text) > _MAX_LABEL_LENGTH else name
 
 
-def _format_priority_reason(first: Speech, reason: PriorityReason) -> LazyText:
+def _format_priority_reason(first: Speech, reason: SpeakerPriorityReason) -> LazyText:
     """Format why a speaker is next, for the chair to read aloud after their name."""
     group = first.stakeholder
     match reason:
-        case PriorityReason.POINT_OF_ORDER:
+        case SpeakerPriorityReason.POINT_OF_ORDER:
             return Text("A point of order goes first.")
-        case PriorityReason.ASKED_FIRST:
+        case SpeakerPriorityReason.ASKED_FIRST:
             return Text("Nobody asked earlier.")
-        case PriorityReason.NOT_YET_HEARD:
+        case SpeakerPriorityReason.NOT_YET_HEARD:
             return Text("Who asked earlier has spoken already.")
-        case PriorityReason.GROUP_NOT_YET_HEARD if group:
+        case SpeakerPriorityReason.GROUP_NOT_YET_HEARD if group:
             return Text("{group} has not spoken yet.", group=StakeholderName(capitalize_first(group)))
-        case PriorityReason.GROUP_HEARD_LESS if group:
+        case SpeakerPriorityReason.GROUP_HEARD_LESS if group:
             return Text("{group} has spoken less often.", group=StakeholderName(capitalize_first(group)))
-        case PriorityReason.ALREADY_ANNOUNCED:
+        case SpeakerPriorityReason.ALREADY_ANNOUNCED:
             return Text("This was announced before.")
         case _:
             return Text("People without a stakeholder group have spoken less often.")
@@ -286,7 +293,7 @@ def render_queue_joined(
         notice = Text("Who asks to speak is in the minutes, also on the web.")
     subject = (Text("About: {text}", text=speech.subject),) if speech.subject else ()
     others = {"who": f"#{speech.participant}"} if name else {}
-    undo = cards.make_undo_via_command(
+    undo = cards.make_meeting_undo_buttons(
         meeting, "meeting order" if speech.is_point_of_order else "meeting speak", **others
     )
     return Paragraph(join_lines(status, *subject, notice)), ButtonRow(undo)
@@ -299,7 +306,7 @@ def render_queue_left(name: str) -> tuple[Block, ...]:
     return (Paragraph(Text("You are not on the list any more.")),)
 
 
-def render_chair_item(meeting: Meeting) -> InboxItem:
+def render_chair_inbox_item(meeting: Meeting) -> InboxItem:
     """Render the inbox item that tells the caller that they chair a meeting in progress."""
     text = Text("A meeting runs, and you facilitate.")
     if meeting.title:
@@ -310,6 +317,6 @@ def render_chair_item(meeting: Meeting) -> InboxItem:
         due_at=meeting.ends_at,
         expires_at=meeting.ends_at,
         notify_immediately=False,
-        key=f"{meeting.key} chair",
-        page=meeting.short_id,
+        entity_key_override=f"{meeting.key} chair",
+        web_link_target=meeting.short_id,
     )

@@ -33,7 +33,7 @@ from commands.governance.meetings.views.cards import make_meeting_button
 from storage.meetings.agenda_items import AgendaItem, MinuteNote
 from storage.meetings.meetings import Attendance, Meeting
 
-NO_AGENDA_ITEM: Final = 0
+OUTSIDE_AGENDA_POSITION: Final = 0
 """The position of lines about what absent members did during the meeting."""
 
 
@@ -41,12 +41,12 @@ NO_AGENDA_ITEM: Final = 0
 class MinuteEntry:
     """One line of the minutes: a note, or something that was done during the meeting."""
 
-    position: int
+    agenda_position: int
     """The position of its agenda item, or `OUTSIDE_AGENDA_POSITION`."""
     text: LazyText
     short_id: str = ""
     """The short id of the entity that it concerns, if any."""
-    result: MeetingOutput | None = None
+    output_type: MeetingOutput | None = None
 
 
 @frozen(kw_only=True)
@@ -55,18 +55,18 @@ class MinutesView:
 
     meeting: Meeting
     group_name: str
-    items: Sequence[AgendaItem]
+    agenda_items: Sequence[AgendaItem]
     is_chaired: bool
     """Whether anyone took up the agenda items. Otherwise it is unknown which were reached."""
     ended_at: datetime | None
     """When a person adjourned the meeting. None if it ended automatically, since the real end is unknown."""
     entries: Sequence[MinuteEntry]
     attendees: Sequence[Attendance]
-    apologies: Sequence[str]
+    excused_names: Sequence[str]
     member_count: int
     """The number of members at the time of the meeting."""
     chairs: Sequence[Attendance]
-    approved_parts: Sequence[LazyText] = ()
+    approved_sections: Sequence[LazyText] = ()
     """The sections as they were approved. Empty until then."""
 
     @property
@@ -79,7 +79,7 @@ class MinutesView:
         latest = {
             line.short_id: line.text
             for line in self.entries
-            if line.result is result and line.position != NO_AGENDA_ITEM
+            if line.output_type is result and line.agenda_position != OUTSIDE_AGENDA_POSITION
         }
         return [*latest.values()]
 
@@ -88,12 +88,12 @@ class MinutesView:
         for short_id in dict.fromkeys(
             line.short_id
             for line in self.entries
-            if line.result is MeetingOutput.PROPOSAL and line.position != NO_AGENDA_ITEM
+            if line.output_type is MeetingOutput.PROPOSAL and line.agenda_position != OUTSIDE_AGENDA_POSITION
         ):
             yield from (
                 line.text
                 for line in self.entries
-                if line.short_id == short_id and line.result in (MeetingOutput.PROPOSAL, None)
+                if line.short_id == short_id and line.output_type in (MeetingOutput.PROPOSAL, None)
             )
 
     def _format_attendance_count(self) -> LazyText:
@@ -136,7 +136,7 @@ class MinutesView:
         return (
             heading,
             StatusLine(Text("Ended."), self.format_summary(), Tone.SUCCESS),
-            ButtonRow((make_read_button(self.meeting),)),
+            ButtonRow((make_read_minutes_button(self.meeting),)),
             footnote,
         )
 
@@ -150,23 +150,25 @@ class MinutesView:
         return Text("{group} met {day}", group=self.group_name, day=day)
 
     def _list_item_lines(self, position: int) -> list[LazyText]:
-        return [line.text for line in self.entries if line.position == position]
+        return [line.text for line in self.entries if line.agenda_position == position]
 
     def _format_item_heading(self, item: AgendaItem) -> LazyText:
         """Format an item's heading with its source, since anyone can put text on the agenda."""
-        name = Bold(Text("{n}. {topic}", n=self.items.index(item) + 1, topic=cards.format_item_title(item)))
+        name = Bold(
+            Text("{n}. {topic}", n=self.agenda_items.index(item) + 1, topic=cards.format_item_title(item))
+        )
         if item.short_ids:
             return with_badge(name, Text("{id}", id=join_and(*map(Code, item.short_ids.split()))))
-        if item.raised_by and all(chair.participant != item.raised_by for chair in self.chairs):
-            return with_badge(name, Text("from {name}", name=name_or_erased(item.name)))
+        if item.author_number and all(chair.participant != item.author_number for chair in self.chairs):
+            return with_badge(name, Text("from {name}", name=name_or_erased(item.author_name)))
         return Text("{title}", title=name)
 
     def _format_items(self) -> Iterator[LazyText]:
-        if not self.is_chaired and len(self.items) > 1:
+        if not self.is_chaired and len(self.agenda_items) > 1:
             yield Text("Nobody noted which topics were reached.")
         not_reached = []
-        for item in self.items:
-            if self._list_item_lines(item.position) or item.taken_at or not self.is_chaired:
+        for item in self.agenda_items:
+            if self._list_item_lines(item.position) or item.taken_up_at or not self.is_chaired:
                 yield join_lines(self._format_item_heading(item), *self._list_item_lines(item.position))
             elif not item.is_other_business:
                 not_reached.append(self._format_item_heading(item))
@@ -188,8 +190,8 @@ class MinutesView:
             yield _format_name_list(label, [*map(_format_attendee, attendees)])
         if guests := [_format_attendee(attendee) for attendee in self.attendees if attendee.is_guest]:
             yield _format_name_list(Text("Guests:"), guests)
-        if self.apologies:
-            yield _format_name_list(Text("Excused:"), [*map(name_or_erased, self.apologies)])
+        if self.excused_names:
+            yield _format_name_list(Text("Excused:"), [*map(name_or_erased, self.excused_names)])
 
     def _format_times(self) -> LazyText:
         began = Deadline(self.meeting.starts_at)
@@ -204,24 +206,24 @@ class MinutesView:
         )
         yield from _format_section(Text("Actions"), self._list_results(MeetingOutput.ACTION_ITEM))
 
-    def list_parts(self) -> Sequence[LazyText]:
+    def list_sections(self) -> Sequence[LazyText]:
         """List the sections of the minutes: title, results, each agenda item, then times and attendance.
 
         Once the minutes are approved, these are the stored sections.
         """
         if self.is_empty:
             return cards.format_meeting_title(self.meeting, self.group_name), Text("Did not take place.")
-        return self.approved_parts or (
+        return self.approved_sections or (
             self.format_title(),
             *self.format_results(),
             *self._format_items(),
-            *_format_section(Text("Also during that time"), self._list_item_lines(NO_AGENDA_ITEM)),
+            *_format_section(Text("Also during that time"), self._list_item_lines(OUTSIDE_AGENDA_POSITION)),
             join_lines(self._format_times(), *self._format_attendance()),
         )
 
     def format_text(self) -> LazyText:
         """Format the complete minutes as one text, for copying."""
-        first, *others = self.list_parts()
+        first, *others = self.list_sections()
         return join_lines(first, *(Text("\n{part}", part=part) for part in others))
 
     def render_details(self, *, is_member: bool, edit_buttons: Sequence[Button] = ()) -> tuple[Block, ...]:
@@ -235,7 +237,7 @@ class MinutesView:
             if is_member
             else ()
         )
-        first, *others = self.list_parts()
+        first, *others = self.list_sections()
         buttons = ButtonRow((*edit_buttons, *copy, cards.make_list_button(meeting)))
         return Heading(first), *map(Paragraph, others), buttons, Footnote(approved, meeting.short_id)
 
@@ -255,7 +257,7 @@ def _format_name_list(label: LazyText, names: Sequence[LazyText]) -> LazyText:
 
 def _format_attendee(person: Attendance) -> LazyText:
     """Format an attendee's name, adding who named them if they did not say so themselves."""
-    if person.marked_by not in (0, person.participant):
+    if person.marked_by_number not in (0, person.participant):
         return with_badge(
             name_or_erased(person.name), Text("named by {name}", name=name_or_erased(person.marked_by_name))
         )
@@ -266,7 +268,7 @@ def _format_attendee(person: Attendance) -> LazyText:
     )
 
 
-def make_read_button(meeting: Meeting) -> Button:
+def make_read_minutes_button(meeting: Meeting) -> Button:
     """Make the button that shows the minutes."""
     return make_meeting_button(meeting, Text("Read minutes"), "meeting show")
 
@@ -290,7 +292,7 @@ def format_point_of_order(name: str) -> LazyText:
 
 def format_note(number: int, note: MinuteNote, *, is_correction: bool) -> LazyText:
     """Format a note or correction with its number and author."""
-    name, text = name_or_erased(note.name), text_or_erased(note.text)
+    name, text = name_or_erased(note.author_name), text_or_erased(note.text)
     if is_correction:
         return Text(
             "Correction {n} by {name}, {day}: {text}",
@@ -304,8 +306,8 @@ def format_note(number: int, note: MinuteNote, *, is_correction: bool) -> LazyTe
 
 def format_struck_note(number: int, note: MinuteNote, strike: MinuteNote) -> LazyText:
     """Format the line that replaces a struck note, saying who struck it and why."""
-    mark = Text("struck by {name}", name=name_or_erased(strike.name))
-    text = with_badge(Text("Note {n} by {name}", n=number, name=name_or_erased(note.name)), mark)
+    mark = Text("struck by {name}", name=name_or_erased(strike.author_name))
+    text = with_badge(Text("Note {n} by {name}", n=number, name=name_or_erased(note.author_name)), mark)
     return (
         Text("{struck} Reason: {why}", struck=text, why=text_or_erased(strike.text)) if strike.text else text
     )
@@ -313,7 +315,7 @@ def format_struck_note(number: int, note: MinuteNote, strike: MinuteNote) -> Laz
 
 def render_note_added(meeting: Meeting, number: int, text: str) -> tuple[Block, ...]:
     """Render the confirmation that a note is in the minutes, with an Undo button."""
-    undo = cards.make_undo_via_command(meeting, "meeting strike", note=str(number))
+    undo = cards.make_meeting_undo_buttons(meeting, "meeting strike", note=str(number))
     return StatusLine(Text("In the minutes:"), verbatim_text(text)), ButtonRow(undo)
 
 
@@ -322,7 +324,7 @@ def render_note_struck(
 ) -> tuple[Block, ...]:
     """Render the confirmation that a note has been struck from the minutes."""
     undo = (
-        (ButtonRow(cards.make_undo_via_command(meeting, "meeting strike", note=str(number), back="yes")),)
+        (ButtonRow(cards.make_meeting_undo_buttons(meeting, "meeting strike", note=str(number), back="yes")),)
         if can_undo
         else ()
     )

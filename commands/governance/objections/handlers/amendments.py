@@ -10,7 +10,7 @@ from string import ascii_uppercase
 
 from bot.blocks import Button, ButtonRow, Paragraph, StatusLine, make_button
 from bot.errors import CommandError, invalid_argument, past_date_error
-from bot.framework.buttons import make_inverse_buttons
+from bot.framework.buttons import make_inverse_command_buttons
 from bot.framework.context import CommandContext
 from bot.framework.events import PollEnding
 from bot.framework.feature import passes_guard
@@ -25,7 +25,7 @@ from commands.governance.objections.commands import (
     ResponseDisposition,
     VoteOnAmendments,
 )
-from commands.governance.objections.lookup import get_objection_item, list_amendments
+from commands.governance.objections.lookup import get_objected_poll_item, list_amendments
 from commands.governance.objections.permissions import (
     require_can_accept_amendment,
     require_can_vote_on_amendments,
@@ -59,7 +59,7 @@ def require_new_wording(ctx: CommandContext[UnitOfWork], item: Poll, wording: st
     for amendment in list_amendments(ctx.tx, item):
         if (
             collapse_whitespace(amendment.remedy) == collapse_whitespace(wording)
-            and lookup.find_author_number(ctx, amendment) != participant
+            and lookup.find_author_participant_number(ctx, amendment) != participant
         ):
             support = cards.make_objection_button(amendment, Text("Support"), "objection sign")
             raise CommandError(
@@ -80,7 +80,7 @@ def list_amendment_buttons(ctx: CommandContext[UnitOfWork], objection: Objection
         buttons.append(
             make_button(Text("Use this wording"), AcceptAmendment.path, objection.group_id, **payload)
         )
-    if passes_guard(require_can_vote_on_amendments, ctx, get_objection_item(ctx, objection)):
+    if passes_guard(require_can_vote_on_amendments, ctx, get_objected_poll_item(ctx, objection)):
         buttons.append(
             make_button(
                 Text("Let members choose"), VoteOnAmendments.path, objection.group_id, part=objection.poll_key
@@ -105,8 +105,8 @@ def _record_response(
     seq = audit.log_event(ctx, "objection.responded", objection, facts, answer=_format_for_group(ctx, text))
     objections.record_response(ctx.tx, objection.id, resolution, ctx.membership.number, seq)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
-    author = {lookup.find_author_number(ctx, objection)}
-    delivery_log.wake_participants(ctx.tx, objection.group_id, author, ctx.now)
+    author = {lookup.find_author_participant_number(ctx, objection)}
+    delivery_log.wake_participant_planners(ctx.tx, objection.group_id, author, ctx.now)
 
 
 def accept_amendment(ctx: CommandContext[UnitOfWork], command: AcceptAmendment) -> Reply:
@@ -122,8 +122,8 @@ def accept_amendment(ctx: CommandContext[UnitOfWork], command: AcceptAmendment) 
         raise CommandError(
             text, buttons=(cards.make_objection_button(objection, Text("Details"), "objection show"),)
         )
-    item = get_objection_item(ctx, objection)
-    opening.require_time_to_read(ctx.tx, ctx.now, item)
+    item = get_objected_poll_item(ctx, objection)
+    opening.require_time_to_read_edit(ctx.tx, ctx.now, item)
     _record_response(ctx, objection, Text("The part has this wording now."), ResponseDisposition.CHANGES)
     return _reword_item(ctx, item, objection.remedy, objection.short_id)
 
@@ -191,7 +191,7 @@ def open_amendment_vote(ctx: CommandContext[UnitOfWork], command: VoteOnAmendmen
     ]
     if until is not None:
         lines.append(Text("{poll} now closes {closes}.", poll=parent.short_id, closes=ShortDateTime(until)))
-    undo = make_inverse_buttons(
+    undo = make_inverse_command_buttons(
         "poll withdraw", *voting.make_poll_button(ranking, Text("Undo"), "poll withdraw").values
     )
     return Reply(
@@ -229,7 +229,7 @@ def apply_amendment_vote(ctx: CommandContext[UnitOfWork], event: opening.Binding
         return
     key, version, *pairs = ranking.subject.split()
     entries = [(int(number), int(seq)) for number, _, seq in (pair.partition(":") for pair in pairs)]
-    item, (winner,) = polls.find_in_any_group(tx, key), event.winners
+    item, (winner,) = polls.find_in_any_group(tx, key), event.winner_indexes
     assert item is not None, "a poll is never deleted"
     wording = ""
     if winner < len(entries):

@@ -23,8 +23,8 @@ from commands.governance.objections.commands import (
     ResolveObjection,
     WithdrawObjection,
 )
-from commands.governance.objections.handlers.items import get_named_item
-from commands.governance.objections.lookup import find_author_number
+from commands.governance.objections.handlers.items import get_poll_item_by_name
+from commands.governance.objections.lookup import find_author_participant_number
 from commands.polls.api.results import determination
 from storage.account import notifications
 from storage.members import memberships, people
@@ -34,7 +34,7 @@ from storage.polls import voter_rolls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-MIN_REGION_VOTERS = 5
+MIN_VOTERS_TO_NAME_REGION = 5
 """Fewest voters that a region needs before it can be named, since a smaller one could identify the author."""
 
 
@@ -43,9 +43,14 @@ def list_attribution_choices(ctx: CommandContext[UnitOfWork], poll: Poll) -> tup
 
     The list is empty if the poll's procedure needs names or the author cannot be kept secret.
     """
-    if ctx.web is None or not ctx.web.can_store_secrets or not _allows_anonymity(poll) or poll.voter is None:
+    if (
+        ctx.web_links is None
+        or not ctx.web_links.can_store_secrets
+        or not _allows_anonymity(poll)
+        or poll.voter is None
+    ):
         return ()
-    if ctx.auth is AuthLevel.DELEGATED:  # The coordinator could open the link and see who objected.
+    if ctx.auth_level is AuthLevel.DELEGATED:  # The coordinator could open the link and see who objected.
         return ()
     region = _get_shared_region(ctx, poll)
     regional = (Suggestion(Attribution.REGION, _format_regional_name(region)),) if region else ()
@@ -60,7 +65,7 @@ def _get_shared_region(ctx: CommandContext[UnitOfWork], poll: Poll) -> str:
     """Return the caller's region if enough voters share it, and "" otherwise."""
     membership = ctx.membership_or_none
     return (
-        voter_rolls.find_shared_region(ctx.tx, poll.id, membership.number, MIN_REGION_VOTERS)
+        voter_rolls.find_shared_region(ctx.tx, poll.id, membership.number, MIN_VOTERS_TO_NAME_REGION)
         if membership
         else None
     ) or ""
@@ -78,7 +83,9 @@ def require_attribution_allowed(
         raise CommandError(Text("Here an objection needs your name."))
 
 
-def add_pseudonym(ctx: CommandContext[UnitOfWork], poll: Poll, attribution: Attribution) -> int:
+def add_pseudonymous_participant(
+    ctx: CommandContext[UnitOfWork], poll: Poll, attribution: Attribution
+) -> int:
     """Add a guest participant that cannot be traced to the caller, and return its number."""
     label = (
         _format_regional_name(_get_shared_region(ctx, poll))
@@ -91,19 +98,19 @@ def add_pseudonym(ctx: CommandContext[UnitOfWork], poll: Poll, attribution: Attr
     )
 
 
-def store_author(ctx: CommandContext[UnitOfWork], key: str, participant: int) -> None:
+def store_anonymous_author(ctx: CommandContext[UnitOfWork], key: str, participant: int) -> None:
     """Store the real author of the anonymous objection `key` in the vault.
 
     If the author is an invitee, their notifications are enabled so that they can receive the response.
     """
-    assert ctx.web is not None, "anonymity is offered only if the web application is configured"
+    assert ctx.web_links is not None, "anonymity is offered only if the web application is configured"
     # A coordinator can reassign an unaccepted invitation to another address. The objection must not
     # move with it.
     membership = memberships.find_by_number(ctx.tx, ctx.group.id, participant)
-    account = ctx.account if membership and membership.is_expected else ""
-    ctx.web.save_secret(ctx.tx, key, f"{participant} {account}")
+    account = ctx.account if membership and membership.is_yet_to_join else ""
+    ctx.web_links.save_secret(ctx.tx, key, f"{participant} {account}")
     # The author must be able to receive the response.
-    notifications.enable_for_invitee(ctx.tx, ctx.person_id.id or 0)
+    notifications.enable_for_invitee(ctx.tx, ctx.person.id or 0)
 
 
 def find_anonymous_objection(
@@ -114,7 +121,8 @@ def find_anonymous_objection(
         objection for objection in objections.list_for_poll(ctx.tx, poll.id) if objection.is_anonymous
     )
     return next(
-        (objection for objection in raised if find_author_number(ctx, objection) == participant), None
+        (objection for objection in raised if find_author_participant_number(ctx, objection) == participant),
+        None,
     )
 
 
@@ -127,7 +135,9 @@ def is_anonymous_submission(ctx: CommandContext[UnitOfWork], command: RaiseObjec
         return command.shown is not Attribution.NAME
     return (
         find_anonymous_objection(
-            ctx, get_named_item(ctx, poll, command.part) if poll.item_count else poll, ctx.membership.number
+            ctx,
+            get_poll_item_by_name(ctx, poll, command.part) if poll.item_count else poll,
+            ctx.membership.number,
         )
         is not None
     )
@@ -138,7 +148,8 @@ def is_anonymous_author(
 ) -> bool:
     """Return whether the command acts on the caller's own anonymous objection."""
     return (
-        command.objection.is_anonymous and find_author_number(ctx, command.objection) == ctx.membership.number
+        command.objection.is_anonymous
+        and find_author_participant_number(ctx, command.objection) == ctx.membership.number
     )
 
 

@@ -43,12 +43,12 @@ def list_objection_buttons(ctx: CommandContext[UnitOfWork], objection: Objection
         yield cards.make_objection_button(objection, Text("Treat as objection"), "objection treat")
     if rank >= Role.FACILITATOR.rank and passes_guard(permissions.require_can_hide, ctx, objection):
         yield cards.make_objection_button(objection, Text("Hide"), "objection hide")
-    if objection.unconfirmed and passes_guard(permissions.require_can_confirm, ctx, objection):
+    if objection.is_unconfirmed and passes_guard(permissions.require_can_confirm, ctx, objection):
         payload = {"objection": objection.key, "seen": str(objection.text_seq)}
         yield make_button(Text("I wrote this"), "objection confirm", objection.group_id, **payload)
     is_party = ctx.membership_or_none is not None and ctx.membership.number in (
-        objection.raised_by,
-        objection.proposer,
+        objection.author_number,
+        objection.proposer_number,
     )
     if objection.is_maintained and rank >= Role.MEMBER.rank and (is_party or rank >= Role.FACILITATOR.rank):
         yield cards.make_mediator_button(objection)

@@ -39,7 +39,7 @@ def render_changes_since_comments(ctx: CommandContext[UnitOfWork], poll: Poll) -
     ]
     if not changes:
         return (Paragraph(Text("The text is the same as in {poll}.", poll=earlier.short_id)),)
-    shown = changes if ctx.is_page else changes[:MAX_CHANGES_IN_CHAT]
+    shown = changes if ctx.is_web_page_request else changes[:MAX_CHANGES_IN_CHAT]
     more = len(changes) - len(shown)
     title = Heading(Text("What changed since {poll}", poll=earlier.short_id))
     overflow = (Paragraph(Text("And {k} more.", k=more)),) if more else ()

@@ -28,7 +28,7 @@ from commands.governance.objections.commands import (
     RespondToObjection,
 )
 from commands.governance.objections.handlers import available_buttons
-from commands.governance.objections.handlers.items import make_item_field
+from commands.governance.objections.handlers.items import make_poll_item_field
 from commands.governance.objections.views import public_comments
 from commands.polls.api import voting
 from storage import audit
@@ -42,14 +42,16 @@ from storage.session import UnitOfWork
 
 MAX_COMMENTS_IN_DETAILS, CHAT_PAGE_SIZE, WEB_PAGE_SIZE = 3, 10, 50
 """Comments in a poll's details, per page in a chat, and per page on the web."""
-MAX_BULK_CHOICES = 25
+MAX_BULK_RESPONSE_CHOICES = 25
 """Maximum number of other comments offered for the same response, which is Discord's menu limit."""
 
 UNANSWERED_COMMENT_QUOTA = DailyQuota(
-    member=2000,
-    new_member=500,
-    facilitator=10_000,
-    format_error=lambda n: Text("{n} comments wait for an answer here. Try again when some have one.", n=n),
+    member_limit=2000,
+    new_member_limit=500,
+    facilitator_limit=10_000,
+    format_limit_reached=lambda n: Text(
+        "{n} comments wait for an answer here. Try again when some have one.", n=n
+    ),
 )
 """Limit per poll, so that a flood from many networks cannot hold up the steps that follow."""
 
@@ -83,8 +85,8 @@ def make_comment_form(
     if poll.is_open_call:
         shown_fields.insert(0, _make_opinion_field(earlier.opinion if earlier else ""))
     if poll.item_count:
-        shown_fields.insert(0, replace(make_item_field(ctx, poll, fields["part"]), required=False))
-    if ctx.person_id.id is None and ctx.tx.capabilities.get(ctx.request.channel).has_pages:
+        shown_fields.insert(0, replace(make_poll_item_field(ctx, poll, fields["part"]), required=False))
+    if ctx.person.id is None and ctx.tx.capabilities.get(ctx.request.channel).has_pages:
         organization = earlier.organization if earlier else ""
         shown_fields.append(
             FormField(
@@ -116,21 +118,26 @@ def get_comment_details(ctx: CommandContext[UnitOfWork], poll: Poll, *, has_form
 
     `has_form` adds the comment form that anyone can use on the web page.
     """
-    limit = WEB_PAGE_SIZE if ctx.is_page else MAX_COMMENTS_IN_DETAILS
+    limit = WEB_PAGE_SIZE if ctx.is_web_page_request else MAX_COMMENTS_IN_DETAILS
     newest = comments.list_newest(ctx.tx, poll.id, limit + 1)
-    title = (Heading(Text("Comments")),) if ctx.is_page and newest else ()
-    more = public_comments.render_more_comments(ctx.group, poll, 2 if ctx.is_page else 1, is_page=ctx.is_page)
+    title = (Heading(Text("Comments")),) if ctx.is_web_page_request and newest else ()
+    more = public_comments.render_more_comments_link(
+        ctx.group, poll, 2 if ctx.is_web_page_request else 1, is_page=ctx.is_web_page_request
+    )
     blocks = (*title, *_render_comments(ctx, newest[:limit]), *((more,) if len(newest) > limit else ()))
     blocks = (*blocks, *public_comments.render_hidden_counts(comments.list_hidden(ctx.tx, poll.id)))
     if (
         poll.is_open_call
-        and (counts := comments.count_comments(ctx.tx, poll.id)).comments
-        and counts.answered
+        and (counts := comments.count_comments(ctx.tx, poll.id)).comment_count
+        and counts.answered_count
     ):
-        blocks = (public_comments.render_disposition_link(ctx.group, poll, is_page=ctx.is_page), *blocks)
+        blocks = (
+            public_comments.render_disposition_link(ctx.group, poll, is_page=ctx.is_web_page_request),
+            *blocks,
+        )
     if has_form:
         return RelatedDetails((*public_comments.render_comment_form(poll), *blocks))
-    can_comment = passes_guard(permissions.require_open_for_comments, ctx, poll) and not ctx.is_public
+    can_comment = passes_guard(permissions.require_open_for_comments, ctx, poll) and not ctx.is_public_visitor
     return RelatedDetails(blocks, (public_comments.make_comment_button(poll),) if can_comment else ())
 
 
@@ -139,11 +146,13 @@ def list_comments(ctx: CommandContext[UnitOfWork], command: ListComments) -> Rep
 
     In a chat, an ordinary poll that has objections shows those instead.
     """
-    if not (ctx.is_page or command.poll.is_open_call) and objections.list_for_poll(ctx.tx, command.poll.id):
+    if not (ctx.is_web_page_request or command.poll.is_open_call) and objections.list_for_poll(
+        ctx.tx, command.poll.id
+    ):
         return ctx.invoke_button(
             voting.make_poll_button(command.poll, Text("Details"), "poll show", part="objections")
         )
-    poll, limit = command.poll, WEB_PAGE_SIZE if ctx.is_page else CHAT_PAGE_SIZE
+    poll, limit = command.poll, WEB_PAGE_SIZE if ctx.is_web_page_request else CHAT_PAGE_SIZE
     page_comments = comments.list_newest(ctx.tx, poll.id, limit + 1, (command.page - 1) * limit)
     blocks: list[Block] = [
         Heading(Text("Comments on {poll}", poll=poll.short_id)),
@@ -153,7 +162,9 @@ def list_comments(ctx: CommandContext[UnitOfWork], command: ListComments) -> Rep
         blocks.append(Paragraph(Text("Nobody has commented.")))
     if len(page_comments) > limit:
         blocks.append(
-            public_comments.render_more_comments(ctx.group, poll, command.page + 1, is_page=ctx.is_page)
+            public_comments.render_more_comments_link(
+                ctx.group, poll, command.page + 1, is_page=ctx.is_web_page_request
+            )
         )
     return Reply(tuple(blocks), modal_title=verbatim_text(poll.question))
 
@@ -165,10 +176,10 @@ def make_bulk_response_form(ctx: CommandContext[UnitOfWork], comment: Objection,
     """Adapt the response form to quote a comment and offer others that the same response may suit."""
     parent = polls.find_by_number(ctx.tx, comment.group_id, comment.poll_number, None)
     unanswered = comments.list_unanswered(
-        ctx.tx, parent.id if parent else comment.poll_id, MAX_BULK_CHOICES + 1
+        ctx.tx, parent.id if parent else comment.poll_id, MAX_BULK_RESPONSE_CHOICES + 1
     )
     others = [other for other in unanswered if other.id != comment.id and other.text != comment.text][
-        :MAX_BULK_CHOICES
+        :MAX_BULK_RESPONSE_CHOICES
     ]
     choices = tuple(
         Suggestion(other.short_id, public_comments.format_comment_label(other)) for other in others
@@ -209,7 +220,9 @@ def respond_to_comments(ctx: CommandContext[UnitOfWork], command: RespondToObjec
     if others:
         facts["others"] = [comment.short_id for comment in others]
     seq = audit.log_event(ctx, "objection.responded", first, facts, answer=command.text)
-    status = ObjectionStatus.HELD if poll.publishes_together else ObjectionStatus.ANSWERED
+    status = (
+        ObjectionStatus.RESPONSE_WITHHELD if poll.publishes_responses_together else ObjectionStatus.ANSWERED
+    )
     answered = sum(
         comments.respond_to_identical(
             tx, comment.poll_id, comment.id, comment.text, status, command.resolution, responder, seq
@@ -217,15 +230,15 @@ def respond_to_comments(ctx: CommandContext[UnitOfWork], command: RespondToObjec
         for comment in (first, *others)
     )
     unanswered = comments.list_unanswered(tx, poll.id, 1)
-    recipients = () if poll.publishes_together else comments.list_answered_author_ids(tx, poll.id, seq)
-    if poll.publishes_together and not comments.count_unanswered(tx, poll.id):
+    recipients = (
+        () if poll.publishes_responses_together else comments.list_answered_author_ids(tx, poll.id, seq)
+    )
+    if poll.publishes_responses_together and not comments.count_unanswered(tx, poll.id):
         recipients = comments.list_withheld_author_ids(tx, poll.id)
         comments.publish_responses(tx, poll.id)
-    delivery_log.wake_planners(
-        tx, (comment for comment in recipients if comment != ctx.person_id.id), ctx.now
-    )
+    delivery_log.wake_planners(tx, (comment for comment in recipients if comment != ctx.person.id), ctx.now)
     outbox.refresh_cards(tx, "poll card", poll.key)
-    remaining = comments.count_comments(tx, poll.id).unanswered
+    remaining = comments.count_comments(tx, poll.id).unanswered_count
     return Reply(
         public_comments.render_response_sent(
             poll, command.text, answered, remaining, unanswered[0] if unanswered else None
@@ -242,10 +255,13 @@ def hide_comment(ctx: CommandContext[UnitOfWork], command: HideComment) -> Reply
     count = comments.hide_identical(tx, comment.poll_id, comment.id, comment.text, ctx.membership.number, seq)
     outbox.refresh_cards(tx, "poll card", comment.poll_key.partition(".")[0])
     change_notices.add_change_notice(
-        ctx, seq, comment.question, notifications.list_person_ids(tx, comment.group_id, [comment.raised_by])
+        ctx,
+        seq,
+        comment.question,
+        notifications.list_person_ids(tx, comment.group_id, [comment.author_number]),
     )
     undo = make_undo_buttons(ctx, HideComment, comment=comment.key, seq=seq, states=statuses)
-    byline = Paragraph(Text("{id} by {name}", id=comment.short_id, name=name_or_erased(comment.name)))
+    byline = Paragraph(Text("{id} by {name}", id=comment.short_id, name=name_or_erased(comment.author_name)))
     return Reply(
         (Paragraph(public_comments.format_comments_hidden(count, command.text)), byline, ButtonRow(undo))
     )

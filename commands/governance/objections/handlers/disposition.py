@@ -8,7 +8,7 @@ from bot.framework.context import CommandContext
 from bot.i18n import Code, Text
 from bot.models.interactions import Reply
 from bot.rendering.phrases import (
-    end_sentence,
+    ensure_full_stop,
     format_comment_count,
     format_response_counts,
     join_lines,
@@ -26,7 +26,7 @@ CHAT_PAGE_SIZE, WEB_PAGE_SIZE = 10, 200
 
 def show_comment_disposition(ctx: CommandContext[UnitOfWork], command: ShowCommentDisposition) -> Reply:
     """Show a summary of a poll's public comments, and a page of comments with their responses."""
-    tx, poll, limit = ctx.tx, command.poll, WEB_PAGE_SIZE if ctx.is_page else CHAT_PAGE_SIZE
+    tx, poll, limit = ctx.tx, command.poll, WEB_PAGE_SIZE if ctx.is_web_page_request else CHAT_PAGE_SIZE
     require_public_comment_poll(ctx, poll)
     page_comments, counts = (
         comments.list_by_item(tx, poll.id, limit + 1, (command.sheet - 1) * limit),
@@ -34,9 +34,11 @@ def show_comment_disposition(ctx: CommandContext[UnitOfWork], command: ShowComme
     )
     if not page_comments and command.sheet > 1:
         raise not_found(Text("There is no page {page}.", page=command.sheet))
-    asked = Text("{question} {poll}", question=end_sentence(poll.question), poll=Code(poll.short_id))
-    said = format_comment_count(counts.comments)
-    done = format_response_counts(counts.answered, comments.count_accepted(tx, poll.id), counts.unanswered)
+    asked = Text("{question} {poll}", question=ensure_full_stop(poll.question), poll=Code(poll.short_id))
+    said = format_comment_count(counts.comment_count)
+    done = format_response_counts(
+        counts.answered_count, comments.count_accepted(tx, poll.id), counts.unanswered_count
+    )
     summary = [with_label(Text("We asked:"), asked), with_label(Text("You said:"), said)]
     blocks: list[Block] = [
         Heading(public_comments.DISPOSITION_TITLE),
@@ -46,7 +48,7 @@ def show_comment_disposition(ctx: CommandContext[UnitOfWork], command: ShowComme
     rows = tuple(
         public_comments.make_disposition_row(comment)[first_column:] for comment in page_comments[:limit]
     )
-    if rows and ctx.is_page:
+    if rows and ctx.is_web_page_request:
         blocks.append(
             Table(
                 (Text("We asked"), Text("You said"), Text("We did"))[first_column:], rows, is_stackable=True
@@ -57,6 +59,8 @@ def show_comment_disposition(ctx: CommandContext[UnitOfWork], command: ShowComme
     blocks += public_comments.render_hidden_counts(comments.list_hidden(tx, poll.id))
     if len(page_comments) > limit:
         blocks.append(
-            public_comments.render_disposition_link(ctx.group, poll, command.sheet + 1, is_page=ctx.is_page)
+            public_comments.render_disposition_link(
+                ctx.group, poll, command.sheet + 1, is_page=ctx.is_web_page_request
+            )
         )
     return Reply(tuple(blocks))

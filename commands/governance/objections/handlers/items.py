@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument
 from bot.framework.context import CommandContext
-from bot.framework.form_limits import MAX_SUGGESTIONS
+from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Text
 from bot.i18n.input_words import normalize_input
 from bot.models.interactions import FieldType, FormField, RequestSource, Suggestion
@@ -23,13 +23,13 @@ _MAX_ITEM_BUTTONS, _MAX_LABEL_LENGTH, _MAX_QUOTE_LENGTH = 4, 40, 300
 """Number of items offered as buttons, and characters of a button's label and of the quoted objection."""
 
 
-def get_named_item(ctx: CommandContext[UnitOfWork], parent: Poll, raw: str) -> Poll:
+def get_poll_item_by_name(ctx: CommandContext[UnitOfWork], parent: Poll, raw: str) -> Poll:
     """Return the item with the given number or title, as the caller sees it.
 
     Raises:
         CommandError: No item matches. The error asks for the item.
     """
-    items = polls.list_items(ctx.tx, parent.id, ctx.person_id.id)
+    items = polls.list_items(ctx.tx, parent.id, ctx.person.id)
     number = raw.strip().casefold().removeprefix(f"{parent.short_id.casefold()}.")
     match = next((item for item in items if number in (item.item_number, item.question.casefold())), None)
     if match is None:
@@ -38,10 +38,10 @@ def get_named_item(ctx: CommandContext[UnitOfWork], parent: Poll, raw: str) -> P
     return match
 
 
-def make_item_field(ctx: CommandContext[UnitOfWork], parent: Poll, field: FormField) -> FormField:
+def make_poll_item_field(ctx: CommandContext[UnitOfWork], parent: Poll, field: FormField) -> FormField:
     """Turn a form field into a required choice of item: a menu if the items fit, or else a number."""
     items = polls.list_items(ctx.tx, parent.id)
-    if len(items) >= MAX_SUGGESTIONS:
+    if len(items) >= MAX_MENU_OPTIONS:
         hint = Text(
             "Its number, from {first} to {last}.", first=items[0].item_number, last=items[-1].item_number
         )
@@ -86,5 +86,8 @@ def _make_item_prompt(ctx: CommandContext[UnitOfWork], command: RaiseObjection) 
         command.poll, Text("Post as comment"), RaiseObjection.path, kind=ObjectionKind.COMMENT.value
     )
     return CommandError(
-        text, ErrorCode.MALFORMED, (FieldError("part", text, tuple(labels), offers_edit=True),), (comment,)
+        text,
+        ErrorCode.MALFORMED,
+        (FieldError("part", text, tuple(labels), has_edit_button=True),),
+        (comment,),
     )

@@ -9,13 +9,13 @@ from typing import Any
 from bot.addresses import MessageRef
 from bot.blocks import Button, ButtonRow, Paragraph, make_button
 from bot.errors import CommandError, permission_denied, require_change
-from bot.framework.buttons import make_command_menu, make_inverse_buttons
+from bot.framework.buttons import make_command_menu, make_inverse_command_buttons
 from bot.framework.commands import Command
 from bot.framework.context import CommandContext
 from bot.framework.events import MembersRemoved
 from bot.framework.permissions import membership_required_error
-from bot.framework.quotas import DailyQuota, get_quota_start, require_quota
-from bot.framework.undo import make_undo_buttons, render_ended, undo_conflict_error
+from bot.framework.quotas import DailyQuota, get_quota_day_start, require_quota
+from bot.framework.undo import make_undo_buttons, render_undoable_change, undo_conflict_error
 from bot.i18n import LazyText, Plural, Text, verbatim_text
 from bot.models.interactions import Form, Reply
 from bot.models.members import GroupStatus, Role
@@ -35,8 +35,8 @@ from commands.governance.objections.commands import (
     WithdrawObjection,
 )
 from commands.governance.objections.handlers import amendments, anonymous, comments, items
-from commands.governance.objections.handlers.items import get_named_item, make_item_field
-from commands.governance.objections.notifications import LIST_RESPONSE_MESSAGE
+from commands.governance.objections.handlers.items import get_poll_item_by_name, make_poll_item_field
+from commands.governance.objections.notifications import MAILING_LIST_RESPONSE_MESSAGE_KIND
 from commands.governance.objections.views import cards
 from commands.polls.api import voting
 from commands.polls.api.voting import VoteChanged, guests
@@ -51,12 +51,12 @@ from storage.polls import alternates, polls, voter_rolls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-REWORDED_KIND = "objection.edited"
+REWORDED_AUDIT_KIND = "objection.edited"
 DAILY_COMMENT_QUOTA = DailyQuota(
-    member=10,
-    new_member=3,
-    facilitator=50,
-    format_error=lambda n: Plural(
+    member_limit=10,
+    new_member_limit=3,
+    facilitator_limit=50,
+    format_limit_reached=lambda n: Plural(
         "You posted {n} comment today. You can post more tomorrow.",
         "You posted {n} comments today. You can post more tomorrow.",
         n=n,
@@ -74,14 +74,14 @@ def raise_objection(ctx: CommandContext[UnitOfWork], command: RaiseObjection) ->
     poll, kind = command.poll, command.kind
     if poll.item_count and (kind is ObjectionKind.OBJECTION or command.part):
         command = items.require_item_named(ctx, command)
-        poll = get_named_item(ctx, poll, command.part)
+        poll = get_poll_item_by_name(ctx, poll, command.part)
         command = replace(command, poll=poll)
     permissions.require_can_raise(ctx, poll, kind)
     if kind is ObjectionKind.OBJECTION and command.shown is not Attribution.NAME and poll.voter is None:
         # Joining, or reclaiming the vote from an alternate, in the same second would reveal the author.
         anonymous.require_attribution_allowed(ctx, poll, command.shown)
     reclaims_vote = kind is ObjectionKind.OBJECTION and alternates.is_replaced_by_alternate(
-        ctx.tx, poll, ctx.person_id.id
+        ctx.tx, poll, ctx.person.id
     )
     if reclaims_vote:
         poll = voting.reclaim_own_vote(ctx, poll)
@@ -119,8 +119,8 @@ def raise_objection(ctx: CommandContext[UnitOfWork], command: RaiseObjection) ->
         voting.cast_objection(ctx, poll, command.text)
     responder = _get_responder_name(ctx, poll, participant)
     # Someone who used the form has just seen the remedy there.
-    remedy = command.resolve if ctx.is_typed else ""
-    posted = cards.render_posted(
+    remedy = command.resolve if ctx.is_typed_command else ""
+    posted = cards.render_posting_confirmation(
         poll, kind, key, command.text, remedy, responder, counts_as_no=voting.does_objection_count_as_no(poll)
     )
     return Reply(posted, undo_button=cards.make_withdraw_button(poll, key))
@@ -138,13 +138,15 @@ def _raise_anonymously(ctx: CommandContext[UnitOfWork], command: RaiseObjection,
         )
     if reply := _maintain_if_repeated(ctx, earlier, command.text, command.resolve):
         return reply
-    number = earlier.raised_by if earlier else anonymous.add_pseudonym(ctx, poll, command.shown)
+    number = (
+        earlier.author_number if earlier else anonymous.add_pseudonymous_participant(ctx, poll, command.shown)
+    )
     key = _store_objection(
         ctx, poll, number, ObjectionKind.OBJECTION, earlier, command.text, command.resolve, has_name=False
     )
     if earlier is None:
-        anonymous.store_author(ctx, key, participant)
-    return Reply(cards.render_posted_anonymously(poll, key, command.text))
+        anonymous.store_anonymous_author(ctx, key, participant)
+    return Reply(cards.render_anonymous_posting_confirmation(poll, key, command.text))
 
 
 def _maintain_if_repeated(
@@ -198,12 +200,12 @@ def _find_earlier_submission(
         )
         # Rewording counts towards the quota, because every version stays in the audit log.
         if membership is not None:
-            written, *_ = ctx.tx.count_recent_entries(
-                poll.group_id, membership, (REWORDED_KIND,), get_quota_start(ctx), ctx.now
+            written, *_ = ctx.tx.count_recent_audit_entries(
+                poll.group_id, membership, (REWORDED_AUDIT_KIND,), get_quota_day_start(ctx), ctx.now
             )
         else:
             written = objections.count_comments_since(
-                ctx.tx, poll.group_id, participant, get_quota_start(ctx)
+                ctx.tx, poll.group_id, participant, get_quota_day_start(ctx)
             )
         require_quota(ctx, DAILY_COMMENT_QUOTA, used=written)
         if earlier is None:
@@ -224,14 +226,14 @@ def _get_author_number(ctx: CommandContext[UnitOfWork], poll: Poll, kind: Object
         return guests.find_caller_participant(ctx) or 0
     if ctx.membership_or_none is None:
         if (
-            ctx.person_id.is_pending or ctx.group.status is GroupStatus.FORMING
+            ctx.person.is_pending or ctx.group.status is GroupStatus.FORMING
         ):  # Once admitted, they will be able to object to this poll too.
             raise membership_required_error(ctx, RaiseObjection)
         join = make_button(Text("Join"), "member join", poll.group_id)
         raise permission_denied(
             Text("Only members can object. You can add a comment."), _make_comment_button(poll), join
         )
-    if not alternates.is_replaced_by_alternate(ctx.tx, poll, ctx.person_id.id):
+    if not alternates.is_replaced_by_alternate(ctx.tx, poll, ctx.person.id):
         raise permission_denied(
             Text("You cannot vote on this poll, but you can add a comment."), _make_comment_button(poll)
         )
@@ -265,7 +267,7 @@ def _store_objection(
     number = earlier.number if earlier else short_ids.allocate_number(tx, poll.group_id, "objection")
     seq = audit.log_event(
         ctx,
-        REWORDED_KIND if earlier else "objection.raised",
+        REWORDED_AUDIT_KIND if earlier else "objection.raised",
         audit.AuditSubject(poll.group_id, f"O-{number}"),
         {"poll": poll.short_id, "kind": kind.value},
         actor=participant,
@@ -274,7 +276,7 @@ def _store_objection(
         organisation=organization,
     )
     if earlier is not None:
-        objections.update_text(tx, earlier.id, seq, opinion)
+        objections.reopen_with_text(tx, earlier.id, seq, opinion)
     else:
         row = ObjectionRow(
             key=key,
@@ -282,7 +284,7 @@ def _store_objection(
             poll_id=poll.id,
             number=number,
             kind=kind,
-            raised_by=participant,
+            author_number=participant,
             raised_at=ctx.now,
             text_seq=seq,
             stakeholder=_get_stakeholder(ctx, poll) if has_name else "",
@@ -299,7 +301,7 @@ def _store_objection(
         outbox.enqueue_card_edits(tx, "poll card", poll.key, ctx.now)
     if kind is ObjectionKind.OBJECTION:
         voting.postpone_for_objection(ctx, poll)
-    delivery_log.wake_participants(tx, poll.group_id, {poll.proposer} - {participant}, ctx.now)
+    delivery_log.wake_participant_planners(tx, poll.group_id, {poll.proposer_number} - {participant}, ctx.now)
     return key
 
 
@@ -312,7 +314,7 @@ def _get_stakeholder(ctx: CommandContext[UnitOfWork], poll: Poll) -> str:
 
 def _get_responder_name(ctx: CommandContext[UnitOfWork], poll: Poll, participant: int) -> str:
     """Return the proposer's name, or "" if the proposer has left or is the objector."""
-    proposer = memberships.find_by_number(ctx.tx, poll.group_id, poll.proposer)
+    proposer = memberships.find_by_number(ctx.tx, poll.group_id, poll.proposer_number)
     return proposer.name if proposer is not None and proposer.number != participant else ""
 
 
@@ -322,10 +324,14 @@ def sync_objection_with_vote(ctx: CommandContext[UnitOfWork], event: VoteChanged
     Returns:
         A notice for the voter, or None if there is nothing to tell them.
     """
-    poll, participant, reason = event.poll, event.participant, event.new_objection
+    poll, participant, reason = event.poll, event.participant, event.new_objection_reason
     objection = objections.find_by_author(ctx.tx, poll.id, participant, ObjectionKind.OBJECTION)
     if reason is None:
-        if event.old_objection is None or objection is None or objection.state not in UNRESOLVED_STATUSES:
+        if (
+            event.old_objection_reason is None
+            or objection is None
+            or objection.state not in UNRESOLVED_STATUSES
+        ):
             return None
         _settle_objection(ctx, objection, "objection.withdrawn", ObjectionStatus.WITHDRAWN)
         return Text("Your objection is withdrawn.")
@@ -346,7 +352,7 @@ def sync_objection_with_vote(ctx: CommandContext[UnitOfWork], event: VoteChanged
         reason,
         objection.remedy if objection else "",
     )
-    return cards.format_posted(reason, _get_responder_name(ctx, poll, participant))
+    return cards.format_posting_confirmation(reason, _get_responder_name(ctx, poll, participant))
 
 
 # Acting on an objection
@@ -354,7 +360,7 @@ def sync_objection_with_vote(ctx: CommandContext[UnitOfWork], event: VoteChanged
 
 def _notify(ctx: CommandContext[UnitOfWork], objection: Objection, participant: int, actor: int) -> None:
     """Notify a participant, unless they are the actor."""
-    delivery_log.wake_participants(ctx.tx, objection.group_id, {participant} - {actor}, ctx.now)
+    delivery_log.wake_participant_planners(ctx.tx, objection.group_id, {participant} - {actor}, ctx.now)
 
 
 def support_objection(ctx: CommandContext[UnitOfWork], command: SupportObjection) -> Reply:
@@ -382,12 +388,16 @@ def respond_to_objection(ctx: CommandContext[UnitOfWork], command: RespondToObje
     seq = audit.log_event(ctx, "objection.responded", objection, facts, answer=command.text)
     objections.record_response(ctx.tx, objection.id, resolution, actor, seq)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
-    if objection.list_post:
-        list_address = str(MessageRef.parse(objection.list_post).channel)
+    if objection.mailing_list_post:
+        list_address = str(MessageRef.parse(objection.mailing_list_post).channel)
         outbox.enqueue_message(
-            ctx.tx, LIST_RESPONSE_MESSAGE, f"{objection.group_id}/{objection.key}", list_address, ctx.now
+            ctx.tx,
+            MAILING_LIST_RESPONSE_MESSAGE_KIND,
+            f"{objection.group_id}/{objection.key}",
+            list_address,
+            ctx.now,
         )
-    _notify(ctx, objection, lookup.find_author_number(ctx, objection), actor)
+    _notify(ctx, objection, lookup.find_author_participant_number(ctx, objection), actor)
     return Reply(cards.render_response_sent(objection, resolution, command.text))
 
 
@@ -396,9 +406,9 @@ def resolve_objection(ctx: CommandContext[UnitOfWork], command: ResolveObjection
     objection = command.objection
     permissions.require_can_resolve(ctx, objection)
     _settle_objection(ctx, objection, "objection.resolved", ObjectionStatus.RESOLVED)
-    _notify(ctx, objection, objection.responded_by, objection.raised_by)
+    _notify(ctx, objection, objection.responder_number, objection.author_number)
     return Reply(
-        cards.render_resolved(
+        cards.render_resolution_confirmation(
             objection,
             (
                 *_release_objection_vote(ctx, objection),
@@ -421,10 +431,10 @@ def maintain_objection(ctx: CommandContext[UnitOfWork], command: MaintainObjecti
     """Reopen the caller's objection after a response, so that it needs another response."""
     objection = command.objection
     permissions.require_can_maintain(ctx, objection)
-    audit.log_event(ctx, "objection.maintained", objection, actor=objection.raised_by)
+    audit.log_event(ctx, "objection.maintained", objection, actor=objection.author_number)
     objections.set_status(ctx.tx, objection.id, ObjectionStatus.OPEN)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
-    _notify(ctx, objection, objection.proposer, objection.raised_by)
+    _notify(ctx, objection, objection.proposer_number, objection.author_number)
     stays = Paragraph(Text("Your objection stays open."))
     is_named_member = (
         not objection.is_anonymous
@@ -443,15 +453,17 @@ def overrule_objection(ctx: CommandContext[UnitOfWork], command: OverruleObjecti
     seq = audit.log_event(ctx, "objection.overruled", objection, ruling=command.text)
     objections.overrule_objection(ctx.tx, objection.id, actor, seq)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
-    _notify(ctx, objection, lookup.find_author_number(ctx, objection), actor)
+    _notify(ctx, objection, lookup.find_author_participant_number(ctx, objection), actor)
     confirmation = Text(
-        "Overruled. {name} is told, with your reason.", name=phrases.name_or_erased(objection.name)
+        "Overruled. {name} is told, with your reason.", name=phrases.name_or_erased(objection.author_name)
     )
     undo = _make_restore_buttons(ctx, OverruleObjection, objection)
     return Reply(
         (
             Paragraph(confirmation),
-            *render_ended(Text("Objection:"), phrases.text_or_erased(objection.text), command.text, undo),
+            *render_undoable_change(
+                Text("Objection:"), phrases.text_or_erased(objection.text), command.text, undo
+            ),
         )
     )
 
@@ -466,9 +478,9 @@ def escalate_comment(ctx: CommandContext[UnitOfWork], command: EscalateComment) 
     poll = polls.find_in_any_group(ctx.tx, objection.poll_key)
     if poll is not None and poll.state == "open":
         voting.postpone_for_objection(ctx, poll)
-    _notify(ctx, objection, objection.raised_by, ctx.membership.number)
+    _notify(ctx, objection, objection.author_number, ctx.membership.number)
     return Reply.from_text(
-        Text("This is an objection of {name} now.", name=phrases.name_or_erased(objection.name))
+        Text("This is an objection of {name} now.", name=phrases.name_or_erased(objection.author_name))
     )
 
 
@@ -479,7 +491,7 @@ def withdraw_objection(ctx: CommandContext[UnitOfWork], command: WithdrawObjecti
     if permissions.is_author(ctx, objection):
         _settle_objection(ctx, objection, "objection.withdrawn", ObjectionStatus.WITHDRAWN)
         return Reply(
-            cards.render_withdrawn(
+            cards.render_withdrawal_confirmation(
                 objection,
                 (
                     *_release_objection_vote(ctx, objection),
@@ -491,12 +503,12 @@ def withdraw_objection(ctx: CommandContext[UnitOfWork], command: WithdrawObjecti
     audit.log_event(ctx, "objection.support_withdrawn", objection, actor=participant)
     objections.set_support(ctx.tx, objection.id, participant, is_withdrawn=True)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
-    undo = make_inverse_buttons(
+    undo = make_inverse_command_buttons(
         SupportObjection.path,
         *cards.make_objection_button(objection, Text("Undo"), SupportObjection.path).values,
     )
     return Reply(
-        render_ended(
+        render_undoable_change(
             Text("You no longer support this objection."),
             phrases.text_or_erased(objection.text),
             buttons=undo,
@@ -533,7 +545,7 @@ def restore_objection(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, A
     )
     if objection is None or objection.state not in ended_as:
         raise undo_conflict_error()
-    poll = polls.find_in_any_group(tx, objection.poll_key, ctx.person_id.id)
+    poll = polls.find_in_any_group(tx, objection.poll_key, ctx.person.id)
     assert poll is not None, "a poll is never deleted"
     is_objection = objection.kind == ObjectionKind.OBJECTION
     if is_objection and undo_data["poll_state"] == "open":
@@ -544,7 +556,7 @@ def restore_objection(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, A
         ctx, objection.model_copy(update={"state": ObjectionStatus(undo_data["state"])})
     )
     if undo_data["by_author"] and is_objection and poll.state == "open":
-        if alternates.is_replaced_by_alternate(tx, poll, ctx.person_id.id):
+        if alternates.is_replaced_by_alternate(tx, poll, ctx.person.id):
             poll = voting.reclaim_own_vote(ctx, poll)
         anonymous.require_no_anonymous_objection(
             ctx, poll, _get_author_number(ctx, poll, ObjectionKind.OBJECTION)
@@ -552,10 +564,10 @@ def restore_objection(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, A
         if voting.is_objection_a_vote(poll):
             voting.cast_objection(ctx, poll, objection.text)
     if not undo_data["by_author"] and voting.is_objection_a_vote(poll):
-        voter = polls.find_voter(tx, poll.id, objection.raised_by)
+        voter = polls.find_voter(tx, poll.id, objection.author_number)
         if voter is not None and voter.choice not in (None, "", "object"):
             raise undo_conflict_error()  # The author has since cast a different vote.
-    actor = objection.raised_by if undo_data["by_author"] else ctx.membership.number
+    actor = objection.author_number if undo_data["by_author"] else ctx.membership.number
     seq = audit.log_event(ctx, "objection.restored", objection, actor=actor)
     objections.restore_status(tx, objection.id, ObjectionStatus(undo_data["state"]))
     if is_objection and poll.state == "open":
@@ -566,16 +578,16 @@ def restore_objection(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, A
             ctx,
             seq,
             objection.text,
-            notifications.list_person_ids(tx, objection.group_id, [objection.raised_by]),
+            notifications.list_person_ids(tx, objection.group_id, [objection.author_number]),
         )
     return Reply.from_text(Text("It stands again: {text}", text=phrases.text_or_erased(objection.text)))
 
 
-def void_outsider_objections(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
+def void_ineligible_members_objections(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
     """Withdraw the objections and support of removed members who were never entitled to join."""
-    for participant in event.participants if event.never_eligible else ():
+    for participant in event.participants if event.were_never_eligible else ():
         for objection in objections.list_unresolved_for_participant(ctx.tx, ctx.group.id, participant):
-            if objection.raised_by == participant:
+            if objection.author_number == participant:
                 _settle_objection(
                     ctx, objection, "objection.voided", ObjectionStatus.WITHDRAWN, actor=ctx.membership.number
                 )
@@ -593,14 +605,14 @@ def _settle_objection(
     actor: int = 0,
 ) -> None:
     """End an objection and notify its supporters, who may now want to raise their own."""
-    audit.log_event(ctx, audit_kind, objection, actor=actor or objection.raised_by)
+    audit.log_event(ctx, audit_kind, objection, actor=actor or objection.author_number)
     objections.set_status(ctx.tx, objection.id, status)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
     # The author may need to be reminded to vote again.
-    delivery_log.wake_participants(ctx.tx, objection.group_id, [objection.raised_by], ctx.now)
+    delivery_log.wake_participant_planners(ctx.tx, objection.group_id, [objection.author_number], ctx.now)
     for supporter in objections.list_supporters(ctx.tx, objection.poll_id):
         if supporter.objection_id == objection.id and not supporter.is_withdrawn:
-            _notify(ctx, objection, supporter.participant, objection.raised_by)
+            _notify(ctx, objection, supporter.participant, objection.author_number)
 
 
 # Forms, and the bare command
@@ -629,7 +641,7 @@ def customize_objection_form(
     is_shown = {"part": poll.item_count > 0, "shown": bool(attributions)}
     fields = [field for field in form.fields if is_shown.get(field.name, True)]
     fields = [replace(field, choices=attributions) if field.name == "shown" else field for field in fields]
-    fields = [make_item_field(ctx, poll, field) if field.name == "part" else field for field in fields]
+    fields = [make_poll_item_field(ctx, poll, field) if field.name == "part" else field for field in fields]
     if poll.item_count or poll.item_number:
         label, hint = Text("What should it say?"), Text("The whole new text of the part.")
         fields = [
@@ -659,14 +671,14 @@ def customize_response_form(
     form = replace(form, fields=tuple(field for field in form.fields if field.name != "others"))
     if objection is None:
         return form
-    return replace(form, title=Text("Answer {name}", name=phrases.name_or_erased(objection.name)))
+    return replace(form, title=Text("Answer {name}", name=phrases.name_or_erased(objection.author_name)))
 
 
 def show_open_proposals(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     """Reply to a bare `/object` with a menu of the caller's open polls, or None for an unknown caller."""
-    if ctx.person_id.id is None:
+    if ctx.person.id is None:
         return None
-    on_roll, _ = polls.list_open_for_person(ctx.tx, ctx.person_id.id)
+    on_roll, _ = polls.list_open_for_person(ctx.tx, ctx.person.id)
     proposals = [poll for poll in on_roll if ctx.now < poll.closes_at]
     if not proposals:
         return Reply.from_text(Text("No proposal is open."))

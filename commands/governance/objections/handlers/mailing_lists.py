@@ -16,7 +16,7 @@ from bot.models.interactions import Reply
 from commands.governance.objections import permissions
 from commands.governance.objections.commands import MAX_OBJECTION_LENGTH, ConfirmComment, ObjectionKind
 from commands.governance.objections.handlers import comments
-from commands.polls.api.voting import ListCommentReceived, guests
+from commands.polls.api.voting import MailingListCommentReceived, guests
 from storage import audit
 from storage.account import delivery_log
 from storage.db import short_ids
@@ -25,12 +25,12 @@ from storage.objections import objections
 from storage.objections.objections import ObjectionRow, ObjectionStatus
 from storage.session import UnitOfWork
 
-EMAILED_KIND: Final = "objection.received_by_email"
+EMAILED_COMMENT_AUDIT_KIND: Final = "objection.received_by_email"
 _MAX_PARAGRAPHS: Final = 20
 """Limit for appending to a comment, because every longer version stays in the audit log."""
 
 
-def add_emailed_comment(ctx: CommandContext[UnitOfWork], event: ListCommentReceived) -> None:
+def add_emailed_comment(ctx: CommandContext[UnitOfWork], event: MailingListCommentReceived) -> None:
     """Add an unconfirmed comment, or append to the sender's unanswered one if there is room.
 
     Raises:
@@ -44,8 +44,10 @@ def add_emailed_comment(ctx: CommandContext[UnitOfWork], event: ListCommentRecei
     combined = f"{earlier.text}\n{text}" if earlier and earlier.state == ObjectionStatus.OPEN else ""
     facts = {"poll": poll.short_id, "kind": ObjectionKind.COMMENT.value}
     if earlier and 0 < len(combined) <= MAX_OBJECTION_LENGTH and combined.count("\n") < _MAX_PARAGRAPHS:
-        seq = audit.log_event(ctx, EMAILED_KIND, earlier, facts, actor=participant, text=combined)
-        objections.update_text(tx, earlier.id, seq, "")
+        seq = audit.log_event(
+            ctx, EMAILED_COMMENT_AUDIT_KIND, earlier, facts, actor=participant, text=combined
+        )
+        objections.reopen_with_text(tx, earlier.id, seq, "")
     else:
         # The sender is unverified, so their role must not raise the quota.
         as_guest = replace(ctx, membership_or_none=None)
@@ -54,7 +56,7 @@ def add_emailed_comment(ctx: CommandContext[UnitOfWork], event: ListCommentRecei
         number = short_ids.allocate_number(tx, poll.group_id, "objection")
         seq = audit.log_event(
             ctx,
-            EMAILED_KIND,
+            EMAILED_COMMENT_AUDIT_KIND,
             audit.AuditSubject(poll.group_id, f"O-{number}"),
             facts,
             actor=participant,
@@ -66,17 +68,17 @@ def add_emailed_comment(ctx: CommandContext[UnitOfWork], event: ListCommentRecei
             poll_id=poll.id,
             number=number,
             kind=ObjectionKind.COMMENT,
-            raised_by=participant,
+            author_number=participant,
             raised_at=ctx.now,
             text_seq=seq,
             stakeholder="",
-            list_post=event.replies_to,
-            unconfirmed=True,
+            mailing_list_post=event.parent_message_ref,
+            is_unconfirmed=True,
             is_public_comment=poll.is_open_call,
         )
         tx.add(row)
     outbox.refresh_cards(tx, "poll card", poll.key)
-    delivery_log.wake_participants(tx, poll.group_id, {poll.proposer}, ctx.now)
+    delivery_log.wake_participant_planners(tx, poll.group_id, {poll.proposer_number}, ctx.now)
 
 
 def confirm_comment(ctx: CommandContext[UnitOfWork], command: ConfirmComment) -> Reply:
@@ -85,7 +87,7 @@ def confirm_comment(ctx: CommandContext[UnitOfWork], command: ConfirmComment) ->
     permissions.require_can_confirm(ctx, comment)
     if command.seen not in ("", str(comment.text_seq)):
         raise CommandError(Text("More was added to it since. Please read it again."))
-    audit.log_event(ctx, "objection.confirmed", comment, actor=comment.raised_by)
+    audit.log_event(ctx, "objection.confirmed", comment, actor=comment.author_number)
     objections.confirm_comment(ctx.tx, comment.id)
     outbox.refresh_cards(ctx.tx, "poll card", comment.poll_key)
     return Reply.from_text(Text("It is yours now: “{reason}”", reason=comment.text))

@@ -41,7 +41,7 @@ def _get_details_with_changes(ctx: CommandContext[UnitOfWork], poll: Poll) -> Re
 
 def _get_standard_details(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
     raised = list_objections_and_comments(ctx.tx, poll)
-    if ctx.is_page:  # On the web, each item lists its own objections.
+    if ctx.is_web_page_request:  # On the web, each item lists its own objections.
         raised = [objection for objection in raised if objection.poll_id == poll.id]
     comment_form = public_comments.render_comment_form(poll) if _has_comment_form(ctx, poll) else ()
     if not raised:
@@ -49,13 +49,13 @@ def _get_standard_details(ctx: CommandContext[UnitOfWork], poll: Poll) -> Relate
     supporters = objections.list_supporters(ctx.tx, poll.id)
     raised.sort(key=lambda objection: (not objection.is_open, -objection.number))
     # The web page shows every objection, so that none is out of reach.
-    visible = raised if ctx.is_page else raised[: cards.MAX_OBJECTIONS_SHOWN]
+    visible = raised if ctx.is_web_page_request else raised[: cards.MAX_OBJECTIONS_SHOWN]
     blocks = [
         block
         for objection in visible
         for block in _render_with_buttons(ctx, objection, supporters, show_item_number=poll.item_count > 0)
     ]
-    if ctx.is_page:
+    if ctx.is_web_page_request:
         return RelatedDetails((Heading(Text("What people say")), *blocks, *comment_form))
     return RelatedDetails(
         (*blocks, *((cards.make_objection_menu(raised),) if len(raised) > cards.MAX_OBJECTIONS_SHOWN else ()))
@@ -64,10 +64,12 @@ def _get_standard_details(ctx: CommandContext[UnitOfWork], poll: Poll) -> Relate
 
 def _has_comment_form(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Return whether this is a top-level poll's web page from which the caller can submit a comment."""
-    can_submit = ctx.membership_or_none is not None or (ctx.web is not None and ctx.web.can_send_email)
+    can_submit = ctx.membership_or_none is not None or (
+        ctx.web_links is not None and ctx.web_links.can_send_email
+    )
     is_top_level = poll.parent_id is None
     return (
-        ctx.is_page
+        ctx.is_web_page_request
         and can_submit
         and is_top_level
         and passes_guard(permissions.require_open_for_comments, ctx, poll)
@@ -78,7 +80,7 @@ def show_objection(ctx: CommandContext[UnitOfWork], command: ShowObjection) -> R
     """Show an objection or comment with its supporters, its response and the caller's buttons."""
     supporters = objections.list_supporters(ctx.tx, command.objection.poll_id)
     blocks = _render_with_buttons(ctx, command.objection, supporters, is_standalone=True)
-    if not ctx.is_page:
+    if not ctx.is_web_page_request:
         return Reply(tuple(blocks))
     list_item = cards.make_objection_list_item(command.objection)
     return Reply((Heading(list_item.title), *blocks), list_item=list_item)
@@ -104,7 +106,7 @@ def _render_with_buttons(
         if supporter.objection_id == objection.id and not supporter.is_withdrawn
     ]
     buttons = list(available_buttons.list_objection_buttons(ctx, objection))
-    is_own = ctx.membership_or_none is not None and ctx.membership.number == objection.raised_by
+    is_own = ctx.membership_or_none is not None and ctx.membership.number == objection.author_number
     if is_standalone and is_own and buttons and objection.poll_state == "open":
         buttons.append(cards.make_edit_objection_button(objection))
     return cards.render_objection(objection, names, buttons, show_item_number=show_item_number)

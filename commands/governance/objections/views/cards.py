@@ -21,7 +21,7 @@ MAX_OBJECTIONS_SHOWN = 3
 STATUS_LABELS: Mapping[ObjectionStatus, Text] = {
     ObjectionStatus.OPEN: Text("open", context="objection"),
     ObjectionStatus.ANSWERED: Text("answered"),
-    ObjectionStatus.HELD: Text("answered"),
+    ObjectionStatus.RESPONSE_WITHHELD: Text("answered"),
     ObjectionStatus.RESOLVED: Text("resolved"),
     ObjectionStatus.OVERRULED: Text("overruled"),
     ObjectionStatus.WITHDRAWN: Text("withdrawn", context="objection"),
@@ -156,7 +156,7 @@ def format_objection_label(objection: Objection) -> LazyText:
 # Replies
 
 
-def render_posted(
+def render_posting_confirmation(
     poll: Poll, kind: ObjectionKind, key: str, reason: str, remedy: str, responder: str, *, counts_as_no: bool
 ) -> tuple[Block, ...]:
     """Render the confirmation of an objection or comment, with buttons to edit and withdraw it.
@@ -164,7 +164,7 @@ def render_posted(
     `responder` is the name of the person who should respond, or "" for any facilitator. `counts_as_no` adds
     that the objection counts as a vote against the proposal.
     """
-    text = format_posted(reason, responder, kind)
+    text = format_posting_confirmation(reason, responder, kind)
     if kind is ObjectionKind.COMMENT:
         text = text if poll.is_open_call else join_lines(text, Text("It does not block."))
     elif counts_as_no:
@@ -175,7 +175,7 @@ def render_posted(
     return Paragraph(text), ButtonRow((edit, make_withdraw_button(poll, key)))
 
 
-def render_posted_anonymously(poll: Poll, key: str, reason: str) -> tuple[Block, ...]:
+def render_anonymous_posting_confirmation(poll: Poll, key: str, reason: str) -> tuple[Block, ...]:
     """Render the confirmation of an anonymous objection, with the advice to vote as well."""
     saved = Text("Objection posted, without your name: “{reason}”", reason=reason)
     vote = Text("It is no vote. Vote, too: then nobody can guess who it was.")
@@ -187,7 +187,9 @@ def make_withdraw_button(poll: Poll, key: str) -> Button:
     return blocks.make_button(Text("Withdraw"), "objection withdraw", poll.group_id, objection=key)
 
 
-def format_posted(reason: str, responder: str, kind: ObjectionKind = ObjectionKind.OBJECTION) -> LazyText:
+def format_posting_confirmation(
+    reason: str, responder: str, kind: ObjectionKind = ObjectionKind.OBJECTION
+) -> LazyText:
     """Format the confirmation of an objection or comment. An empty `responder` means any facilitator."""
     saved = Text("Objection posted: “{reason}”", reason=reason)
     if kind is ObjectionKind.COMMENT:
@@ -212,14 +214,14 @@ def _make_edit_poll_button(objection: Objection) -> Button:
     return _make_poll_button(objection, Text("Edit question"), "poll amend", window="yes")
 
 
-def render_resolved(objection: Objection, buttons: tuple[Button, ...]) -> tuple[Block, ...]:
+def render_resolution_confirmation(objection: Objection, buttons: tuple[Button, ...]) -> tuple[Block, ...]:
     """Render the confirmation that an objection is resolved, with any vote and undo buttons."""
     can_vote = any(offered.path == VOTE_PATH for offered in buttons)
     prompt = Text("Resolved. Thank you. Do you agree now?") if can_vote else Text("Resolved. Thank you.")
     return Paragraph(prompt), Paragraph(text_or_erased(objection.text)), *_render_button_row(buttons)
 
 
-def render_withdrawn(objection: Objection, buttons: tuple[Button, ...]) -> tuple[Block, ...]:
+def render_withdrawal_confirmation(objection: Objection, buttons: tuple[Button, ...]) -> tuple[Block, ...]:
     """Render the confirmation that an objection is withdrawn, with any vote and undo buttons."""
     return (
         Paragraph(Text("Withdrawn.")),
@@ -242,8 +244,8 @@ def _make_inbox_item(objection: Objection, text: LazyText, *buttons: Button) -> 
         buttons,
         due_at=objection.closes_at,
         mention_if_unreachable=True,
-        key=objection.key,
-        page=list_item,
+        entity_key_override=objection.key,
+        web_link_target=list_item,
     )
 
 
@@ -259,8 +261,8 @@ def render_grouped_response_request(parent: Poll, count: int) -> InboxItem:
         with_label(text, parent.question),
         (show,),
         due_at=parent.closes_at,
-        key=f"{parent.key} objections",
-        page=parent.short_id,
+        entity_key_override=f"{parent.key} objections",
+        web_link_target=parent.short_id,
     )
 
 
@@ -283,7 +285,7 @@ def render_emailed_comment_request(comment: Objection, *, can_escalate: bool) ->
 
     The poll's outcome cannot be determined until the comment has a response.
     """
-    list_name = MessageRef.parse(comment.list_post).channel.channel.partition("@")[0]
+    list_name = MessageRef.parse(comment.mailing_list_post).channel.channel.partition("@")[0]
     label = Text("{who}, on {list}:", who=format_objection_author(comment), list=list_name)
     text = join_lines(with_label(label, text_or_erased(comment.text)), verbatim_text(comment.question))
     escalate = make_objection_button(comment, Text("Treat as objection"), "objection treat")
@@ -296,7 +298,7 @@ def render_resolution_request(objection: Objection) -> InboxItem:
     label = Text("{name} answered your objection:", name=name_or_erased(objection.responder_name))
     if objection.kind == ObjectionKind.COMMENT:
         label = Text("{name} answered your comment:", name=name_or_erased(objection.responder_name))
-    if objection.unconfirmed:
+    if objection.is_unconfirmed:
         label = Text(
             "{name} answered what came by e-mail in your name:", name=name_or_erased(objection.responder_name)
         )
@@ -310,7 +312,7 @@ def render_resolution_request(objection: Objection) -> InboxItem:
     )
 
 
-def render_edit_request(objection: Objection) -> InboxItem:
+def render_promised_edit_reminder(objection: Objection) -> InboxItem:
     """Render the inbox item that reminds a responder to make the change that they promised."""
     label = Bold(Text("{name} agrees to your change.", name=format_objection_author(objection)))
     text = Text("{word} Please edit the proposal: “{proposal}”", word=label, proposal=objection.question)
@@ -358,7 +360,7 @@ def format_unanswered_count(count: int) -> LazyText:
     return Plural("{n} objection waits for an answer.", "{n} objections wait for an answer.", n=count)
 
 
-def format_raised_line(objection: Objection) -> LazyText:
+def format_objection_minutes_line(objection: Objection) -> LazyText:
     """Format the line in the minutes for a new objection."""
     return Text(
         "{name} objects: {reason}",
@@ -367,18 +369,18 @@ def format_raised_line(objection: Objection) -> LazyText:
     )
 
 
-def format_response_line(objection: Objection) -> LazyText:
+def format_response_minutes_line(objection: Objection) -> LazyText:
     """Format the line in the minutes for a response to an objection."""
     name, reply = name_or_erased(objection.responder_name), text_or_erased(objection.response)
     return Text("{name} answered an objection: {reply}", name=name, reply=reply)
 
 
-def format_resolved_line(objection: Objection) -> LazyText:
+def format_resolution_minutes_line(objection: Objection) -> LazyText:
     """Format the line in the minutes for a resolved objection."""
     return Text("For {name}, that resolves it.", name=format_objection_author(objection))
 
 
-def format_overruled_line(objection: Objection) -> LazyText:
+def format_overruling_minutes_line(objection: Objection) -> LazyText:
     """Format the line in the minutes for an overruled objection."""
     return Text(
         "Overruled by {name}: {why}",

@@ -14,8 +14,8 @@ from bot.models.members import Group
 from bot.rendering.phrases import join_lines, name_or_erased, text_or_erased, with_badge, with_label
 from commands.governance.objections.commands import CommentOpinion, ObjectionKind, ResponseDisposition
 from commands.governance.objections.views.cards import make_resolution_buttons
-from commands.polls.api.voting import format_objection_author, make_ask_members_button, make_poll_button
-from storage.objections.comments import HiddenComments, UnansweredPoll
+from commands.polls.api.voting import format_objection_author, make_consensus_call_button, make_poll_button
+from storage.objections.comments import HiddenComments, PollWithUnansweredComments
 from storage.objections.objections import Objection, ObjectionStatus
 from storage.polls.polls import Poll
 
@@ -39,7 +39,7 @@ def make_comment_button(poll: Poll) -> Button:
 def render_comment(comment: Objection, buttons: Iterable[Button]) -> tuple[Block, ...]:
     """Render a comment with its buttons and its response, unless the response is being withheld."""
     texts = [format_comment(comment)]
-    if comment.response_seq and comment.state != ObjectionStatus.HELD:
+    if comment.response_seq and comment.state != ObjectionStatus.RESPONSE_WITHHELD:
         name, reply = name_or_erased(comment.responder_name), text_or_erased(comment.response)
         texts.append(Text("Answer from {name}: {reply}", name=name, reply=reply))
     if comment.state == ObjectionStatus.RESOLVED:
@@ -86,14 +86,14 @@ def render_hidden_counts(batches: Iterable[HiddenComments]) -> Iterable[Block]:
         text = Plural(
             "{n} comment is hidden, by {name}: {why}",
             "{n} comments are hidden, by {name}: {why}",
-            n=batch.comments,
-            name=name_or_erased(batch.name),
+            n=batch.comment_count,
+            name=name_or_erased(batch.hidden_by_name),
             why=text_or_erased(batch.reason),
         )
         yield Paragraph(text)
 
 
-def render_more_comments(group: Group, poll: Poll, page: int, *, is_page: bool) -> Block:
+def render_more_comments_link(group: Group, poll: Poll, page: int, *, is_page: bool) -> Block:
     """Render the way to a further page of comments: a link on the web, or a button in a chat."""
     if not is_page:
         return ButtonRow((make_poll_button(poll, Text("More comments"), "objection list", page=str(page)),))
@@ -122,7 +122,7 @@ def make_disposition_row(comment: Objection) -> tuple[LazyText, LazyText, LazyTe
     if comment.poll_item_number:
         asked = Text("{number} {title}", number=comment.poll_item_number, title=comment.question)
     disposition: LazyText = Text("No answer yet.")
-    if comment.state == ObjectionStatus.HELD:
+    if comment.state == ObjectionStatus.RESPONSE_WITHHELD:
         disposition = Text("The answer is shown when all comments have one.")
     elif comment.response_seq:
         changes = comment.resolution == ResponseDisposition.CHANGES
@@ -141,10 +141,10 @@ def format_unanswered_count(count: int) -> LazyText:
     return Plural("{n} comment waits for an answer.", "{n} comments wait for an answer.", n=count)
 
 
-def render_response_request(poll: UnansweredPoll, first: Objection) -> InboxItem:
+def render_response_request(poll: PollWithUnansweredComments, first: Objection) -> InboxItem:
     """Render a single inbox item for all unanswered comments on a poll, offering to respond to `first`."""
     heading = Plural(
-        "{n} comment waits for an answer:", "{n} comments wait for an answer:", n=poll.unanswered
+        "{n} comment waits for an answer:", "{n} comments wait for an answer:", n=poll.unanswered_count
     )
     message = Text("{waits} {question}", waits=Bold(heading), question=poll.question)
     read = blocks.make_button(Text("Read comments"), "objection list", poll.group_id, poll=poll.poll_key)
@@ -153,8 +153,8 @@ def render_response_request(poll: UnansweredPoll, first: Objection) -> InboxItem
         (_make_respond_button(first, Text("Answer")), read),
         due_at=poll.closes_at,
         mention_if_unreachable=True,
-        key=f"{poll.poll_key} comments",
-        page=f"P-{poll.number}",
+        entity_key_override=f"{poll.poll_key} comments",
+        web_link_target=f"P-{poll.poll_number}",
     )
 
 
@@ -176,16 +176,16 @@ def render_resolution_request(comment: Objection) -> InboxItem:
     )
     text = join_lines(with_label(label, text_or_erased(comment.response)), prompt, wrote)
     push = Text("Your comment has an answer: {question}", question=comment.question)
-    if comment.unconfirmed:
+    if comment.is_unconfirmed:
         text = join_lines(Text("This came by e-mail in your name. If it is not yours, withdraw it."), text)
     list_item = ListItem(comment.short_id, verbatim_text(comment.question), text, comment.closes_at)
     return InboxItem(
         text,
         make_resolution_buttons(comment),
         mention_if_unreachable=True,
-        key=comment.key,
-        push_text=push,
-        page=list_item,
+        entity_key_override=comment.key,
+        push_notification_text=push,
+        web_link_target=list_item,
     )
 
 
@@ -204,7 +204,7 @@ def render_response_sent(
             (_make_respond_button(next_comment, Text("Answer next")),)
         )
     texts.append(Text("All comments have an answer."))
-    buttons = (make_ask_members_button(poll),) if poll.state == "closed" else ()
+    buttons = (make_consensus_call_button(poll),) if poll.state == "closed" else ()
     return Paragraph(join_lines(*texts)), *((ButtonRow(buttons),) if buttons else ())
 
 

@@ -25,7 +25,7 @@ from bot.framework.signature import get_signature
 from bot.framework.summaries import SummaryContext, SummarySection
 from bot.i18n import Code, LazyText, Plural, ShortDay, Text
 from bot.models.interactions import Reply
-from bot.rendering.phrases import end_sentence, join_lines, name_or_erased
+from bot.rendering.phrases import ensure_full_stop, join_lines, name_or_erased
 from commands.governance.reports import views
 from commands.governance.reports.commands import ShowReport, ShowStakeholderBalance, SubmitReport
 from commands.governance.reports.handlers import statistics
@@ -39,13 +39,13 @@ from storage.session import UnitOfWork
 
 DEFAULT_BALANCE_PERIOD: Final = timedelta(days=91)
 """The period that the stakeholder balance covers unless one is given."""
-MAX_LABELS: Final = 100
+MAX_ACTION_ITEM_LABELS: Final = 100
 """Maximum number of labels on the web page and in the text to copy."""
-LINES_PER_QUOTE: Final = 30
+LINES_PER_COPYABLE_BLOCK: Final = 30
 """Lines in each block of the text to copy."""
 MAX_COPIED_LINES: Final = 40
 """Maximum number of decisions and consultations in the text to copy, in a chat."""
-MAX_PRIVILEGED_ACTS = 10
+MAX_PRIVILEGED_ACTS_IN_CHAT = 10
 MAX_SUBMISSIONS_READ: Final = 200
 """Number of recent submissions that are searched for the one on a given period."""
 
@@ -73,31 +73,38 @@ def show_report(ctx: CommandContext[UnitOfWork], command: ShowReport) -> Reply:
     )
     answers = tuple(views.render_report_answers(submission)) if submission else ()
     if command.plain:
-        sections = (numbers, *answers, *views.render_label_progress(by_label, context.until, MAX_LABELS))
+        sections = (
+            numbers,
+            *answers,
+            *views.render_action_item_progress_by_label(by_label, context.until, MAX_ACTION_ITEM_LABELS),
+        )
         texts = [block.text for block in sections if isinstance(block, Paragraph)]
         lines = [*_list_result_lines(context)]
-        if not ctx.is_page and (more := len(lines[MAX_COPIED_LINES:])):
+        if not ctx.is_web_page_request and (more := len(lines[MAX_COPIED_LINES:])):
             lines[MAX_COPIED_LINES:] = (Text("and {k} more", k=more),)
             notes.append(Text("To copy all, choose a shorter time, or open the report on the web."))
         copied = [views.format_report_title(group, period), *texts, *lines, *notes]
-        pieces = (copied[start : start + LINES_PER_QUOTE] for start in range(0, len(copied), LINES_PER_QUOTE))
+        pieces = (
+            copied[start : start + LINES_PER_COPYABLE_BLOCK]
+            for start in range(0, len(copied), LINES_PER_COPYABLE_BLOCK)
+        )
         return Reply(tuple(Quote(join_lines(*piece), is_copyable=True) for piece in pieces))
     blocks: list[Block] = [Heading(views.format_report_title(group, period)), numbers, *answers]
-    if ctx.is_page:
+    if ctx.is_web_page_request:
         blocks += _render_page_sections(ctx, context, by_label)
     else:
-        blocks += views.render_label_progress(by_label, context.until)
+        blocks += views.render_action_item_progress_by_label(by_label, context.until)
     if ctx.membership_or_none is not None:
         blocks += _render_privileged_acts(ctx, context)
     blocks.append(ButtonRow(tuple(_list_report_buttons(ctx, period))))
     if (
         others := _list_other_report_buttons(ctx, period, submissions)
-        if ctx.is_page or not command.period
+        if ctx.is_web_page_request or not command.period
         else ()
     ):
         blocks += Heading(Text("Other reports")), ButtonRow(others)
     blocks += (Footnote(join_lines(*notes)),) if notes else ()
-    if not ctx.is_page or ".." in str(period):  # An arbitrary date range has no URL of its own.
+    if not ctx.is_web_page_request or ".." in str(period):  # An arbitrary date range has no URL of its own.
         return Reply(tuple(blocks))
     day = min(period.get_end(group.timezone) - timedelta(seconds=1), ctx.now)
     list_item = ListItem(
@@ -115,7 +122,7 @@ def _render_privileged_acts(
         return
     names, shown = (
         audit.get_participant_names(ctx.tx, ctx.group.id),
-        acts if ctx.is_page else acts[-MAX_PRIVILEGED_ACTS:],
+        acts if ctx.is_web_page_request else acts[-MAX_PRIVILEGED_ACTS_IN_CHAT:],
     )
     yield Heading(Text("Use of powers"))
     yield Table(
@@ -124,7 +131,7 @@ def _render_privileged_acts(
             (
                 Text("{day}", day=ShortDay(act.created_at)),
                 ctx.registry.audit_texts[act.kind],
-                name_or_erased(names.get(act.actor, "")),
+                name_or_erased(names.get(act.actor_number, "")),
                 name_or_erased(names.get(int(act.subject[1:]), "")),
             )
             for act in shown
@@ -158,8 +165,8 @@ def _list_result_lines(context: SummaryContext[UnitOfWork]) -> Iterable[LazyText
     for item in statistics.list_section_items(context, SummarySection.IMPLEMENTATION):
         yield Text(
             "{id} {question} {result}",
-            id=item.agenda_ids,
-            question=end_sentence(item.title),
+            id=item.agenda_short_ids,
+            question=ensure_full_stop(item.title),
             result=item.text,
         )
     for consultation in statistics.list_consultations(context):
@@ -167,7 +174,7 @@ def _list_result_lines(context: SummaryContext[UnitOfWork]) -> Iterable[LazyText
         yield Text(
             "{id} {question} {result}",
             id=consultation.short_id,
-            question=end_sentence(consultation.question),
+            question=ensure_full_stop(consultation.question),
             result=result,
         )
 
@@ -179,7 +186,7 @@ def _render_page_sections(
         statistics.list_section_items(context, SummarySection.IMPLEMENTATION), context.since
     )
     yield from views.render_consultation_table(ctx.group, statistics.list_consultations(context))
-    yield from views.render_label_progress(by_label, context.until, MAX_LABELS)
+    yield from views.render_action_item_progress_by_label(by_label, context.until, MAX_ACTION_ITEM_LABELS)
     yield from views.render_labeled_action_items(by_label, context.until)
     if not ctx.is_outsider and (shares := statistics.list_stakeholder_shares(context)):
         yield from (
@@ -192,7 +199,7 @@ def _list_report_buttons(ctx: CommandContext[UnitOfWork], period: ReportingPerio
     group_id, named = ctx.group.id, str(period)
     yield make_button(Text("All decisions"), "decision list", group_id)
     yield make_button(Text("Copy as text"), ShowReport.path, group_id, period=named, plain="yes")
-    if not ctx.is_page and can_use_command(ctx, get_signature(ShowStakeholderBalance)):
+    if not ctx.is_web_page_request and can_use_command(ctx, get_signature(ShowStakeholderBalance)):
         yield make_button(Text("Balance"), ShowStakeholderBalance.path, group_id, period=named)
     if ctx.membership_or_none is not None and can_use_command(ctx, get_signature(SubmitReport)):
         yield make_button(Text("Write report"), SubmitReport.path, group_id, period=named)
@@ -217,7 +224,8 @@ def _list_other_report_buttons(
         if candidate != period and candidate.get_end(group.timezone) > created_at
     ]
     return tuple(
-        views.make_report_button(group, candidate) for candidate in available[: 40 if ctx.is_page else 5]
+        views.make_report_button(group, candidate)
+        for candidate in available[: 40 if ctx.is_web_page_request else 5]
     )
 
 

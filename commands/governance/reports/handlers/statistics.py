@@ -28,14 +28,14 @@ from commands.governance.reports.rules import ReportingPeriod
 from commands.governance.reports.views import ConsultationSummary, StakeholderTurnout
 from commands.polls.api import results
 from storage import audit, reports
-from storage.action_items import ActionItemEvent, ActionItemView, get_past_state
+from storage.action_items import ActionItemEvent, ActionItemView, get_view_as_of
 from storage.members import memberships
 from storage.objections import comments
 from storage.polls import closed
 from storage.session import UnitOfWork
 
 ReportContext = SummaryContext[UnitOfWork]
-TERM_END_HORIZON: Final = timedelta(days=93)
+TERM_END_LOOKAHEAD: Final = timedelta(days=93)
 """A report mentions the terms of office that end within a quarter after its period."""
 
 
@@ -64,8 +64,8 @@ def make_report_context(
         group=group,
         since=since,
         until=min(until, now),
-        is_coordinator=False,
-        is_outsider=is_outside,
+        is_for_coordinator=False,
+        is_for_outsider=is_outside,
         visible_since=visible_from,
     )
 
@@ -106,7 +106,9 @@ def _list_next_term_ends(context: ReportContext) -> list[datetime]:
     ends = (
         membership.term_ends_at for membership in memberships.list_with_term(context.tx, context.group.id)
     )
-    soon = [end for end in ends if end is not None and context.now < end <= context.until + TERM_END_HORIZON]
+    soon = [
+        end for end in ends if end is not None and context.now < end <= context.until + TERM_END_LOOKAHEAD
+    ]
     return [end for end in soon if end == soon[0]]
 
 
@@ -117,15 +119,15 @@ def _compute_turnout(context: ReportContext) -> list[StakeholderTurnout]:
     """
     voted, eligible, min_size = Counter[str](), Counter[str](), Counter[str]()
     for row in closed.list_closed_between(*_get_query_args(context)):
-        result = results.get_outcome(context.tx, row, public=context.is_outsider).result
-        for line in (result.lines or (result.overall,)) if result else ():
-            name = line.stakeholder or ""
-            voted[name] += line.voted
-            eligible[name] += line.voters
-            min_size[name] = min(min_size[name] or line.voters, line.voters or min_size[name])
+        result = results.get_outcome(context.tx, row, public=context.is_for_outsider).result
+        for line in (result.stakeholder_rows or (result.overall_row,)) if result else ():
+            name = line.stakeholder_name or ""
+            voted[name] += line.voted_count
+            eligible[name] += line.eligible_count
+            min_size[name] = min(min_size[name] or line.eligible_count, line.eligible_count or min_size[name])
     names = [name for name in eligible if eligible[name]]
     merged: list[str] = [name for name in names if not name]
-    if context.is_outsider:
+    if context.is_for_outsider:
         by_size = sorted(names, key=min_size.__getitem__)
         merged += by_size[: results.count_groups_to_merge([min_size[name] for name in by_size])]
     separate = [StakeholderTurnout(name, voted[name], eligible[name]) for name in names if name not in merged]
@@ -148,7 +150,7 @@ def list_privileged_acts(context: ReportContext) -> list[reports.MemberActivity]
         elif undone := [
             earlier
             for earlier in acts
-            if earlier.subject == act.subject and definitions[earlier.kind].undone_by == act.kind
+            if earlier.subject == act.subject and definitions[earlier.kind].reversing_audit_kind == act.kind
         ]:
             acts.remove(undone[-1])
     return acts
@@ -195,10 +197,10 @@ def group_action_items_by_label(context: ReportContext) -> list[list[ActionItemV
     """
     events: dict[int, list[ActionItemEvent]] = {}
     for event in reports.list_labeled_events(*_get_query_args(context)):
-        events.setdefault(event.number, []).append(event)
+        events.setdefault(event.action_item_number, []).append(event)
     by_label: dict[str, list[ActionItemView]] = {}
     for current in reports.list_labeled_action_items(*_get_query_args(context)):
-        action_item = get_past_state(current, events.get(current.number, ()), context.until)
+        action_item = get_view_as_of(current, events.get(current.number, ()), context.until)
         if action_item.ended_at is None or (
             action_item.state == "done" and action_item.ended_at > context.since
         ):
@@ -212,4 +214,9 @@ def group_action_items_by_label(context: ReportContext) -> list[list[ActionItemV
 def list_stakeholder_shares(context: ReportContext) -> list[StakeholderShare]:
     """List how each activity was divided among the stakeholder groups. This is for members only."""
     providers = context.registry.get_hooks(hooks.stakeholder_shares)
-    return [share for provider in providers for share in provider(context) if any(share.counts.values())]
+    return [
+        share
+        for provider in providers
+        for share in provider(context)
+        if any(share.counts_by_stakeholder.values())
+    ]

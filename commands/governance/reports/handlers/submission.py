@@ -14,7 +14,7 @@ from bot.addresses import ChannelRef, parse_email_address
 from bot.blocks import ButtonRow, Paragraph, StatusLine, make_button
 from bot.errors import CommandError, FormRequired, invalid_argument, require_change
 from bot.framework.context import CommandContext
-from bot.framework.quotas import get_quota_start
+from bot.framework.quotas import get_quota_day_start
 from bot.i18n import LazyText, Plural, Text, verbatim_text
 from bot.i18n.input_words import keyword_set
 from bot.models.arguments import split_list
@@ -23,15 +23,15 @@ from bot.ports import EmailQuota
 from bot.rendering.phrases import join_lines
 from commands.governance.reports import views
 from commands.governance.reports.commands import (
-    ANSWER_FIELDS,
-    REPORT_DUE_JOB,
+    ANSWER_PARAMETER_NAMES,
+    REPORT_DUE_JOB_KIND,
     ReportFrequency,
     ScheduleReports,
     SubmitReport,
 )
 from commands.governance.reports.lookup import (
-    RECURRENCE_RULES,
-    REPORT_AUDIENCE,
+    RECURRENCE_RULE_BY_FREQUENCY,
+    REPORT_SCHEDULE_AUDIENCE,
     find_recipient_group,
     find_report_schedule,
     find_unreported_period,
@@ -40,8 +40,8 @@ from commands.governance.reports.lookup import (
     get_reporting_period,
 )
 from commands.governance.reports.notifications import (
-    GROUP_REPORT_MESSAGE,
-    RECIPIENT_REPORT_MESSAGE,
+    GROUP_REPORT_MESSAGE_KIND,
+    RECIPIENT_REPORT_MESSAGE_KIND,
     enqueue_report,
 )
 from commands.governance.reports.rules import ReportingPeriod
@@ -58,7 +58,7 @@ OVERDUE_REMINDER_INTERVAL: Final = timedelta(days=7)
 """Time between reminders about an overdue report."""
 MAX_REPORTS_PER_DAY: Final = 3
 """Limit per group, because reports reach people outside it."""
-MAX_QUESTION_LENGTH, MAX_LABEL_LENGTH = 140, 45
+MAX_QUESTION_LENGTH, MAX_FIELD_LABEL_LENGTH = 140, 45
 """Limits in characters. On Discord, a long question continues in its field's hint, which holds 100 more."""
 _CLEAR_KEYWORDS: Final = keyword_set("nobody, none, no one, no, nothing")
 
@@ -71,31 +71,35 @@ def schedule_reports(ctx: CommandContext[UnitOfWork], command: ScheduleReports) 
     tx, group, rule, before = (
         ctx.tx,
         ctx.group,
-        RECURRENCE_RULES[command.every],
+        RECURRENCE_RULE_BY_FREQUENCY[command.every],
         find_report_schedule(ctx.tx, ctx.group.id),
     )
     # The form is prefilled, so an empty field removes the value. A typed command keeps the values that it
     # omits.
     kept = None if ctx.request.source is RequestSource.FORM else before
-    recipient = kept.recipient if kept else ""
+    recipient = kept.report_recipient if kept else ""
     if command.receiver is not None:
-        recipient = _parse_recipient(ctx, command.receiver, before.recipient if before else "")
+        recipient = _parse_recipient(ctx, command.receiver, before.report_recipient if before else "")
     questions = (
-        (kept.questions if kept else "") if command.questions is None else _parse_questions(command.questions)
+        (kept.report_questions if kept else "")
+        if command.questions is None
+        else _parse_questions(command.questions)
     )
     require_change(
-        (before.rule, before.recipient, before.questions) if before else ("", "", ""),
+        (before.recurrence, before.report_recipient, before.report_questions) if before else ("", "", ""),
         (rule, recipient, questions),
     )
     current_period = get_current_period(rule, ctx.now, group.timezone)
     due_at = current_period.get_end(group.timezone) if rule else None
-    was_active = before is not None and before.rule and rule  # A period that still needs a report stays due.
-    is_new_recipient = before is None or before.recipient != recipient
+    was_active = (
+        before is not None and before.recurrence and rule
+    )  # A period that still needs a report stays due.
+    is_new_recipient = before is None or before.report_recipient != recipient
     schedule = before or schedules.add_schedule(
-        tx, ctx.generate_key(), group.id, REPORT_AUDIENCE, rule, ctx.now, due_at
+        tx, ctx.generate_key(), group.id, REPORT_SCHEDULE_AUDIENCE, rule, ctx.now, due_at
     )
-    schedule.rule, schedule.starts_at, schedule.due_at = rule, ctx.now, due_at
-    schedule.recipient, schedule.questions = recipient, questions
+    schedule.recurrence, schedule.starts_at, schedule.due_at = rule, ctx.now, due_at
+    schedule.report_recipient, schedule.report_questions = recipient, questions
     if not was_active:
         schedule.period_start = schedule.period_end = current_period.get_start(group.timezone)
     if is_new_recipient:
@@ -138,13 +142,13 @@ def _parse_recipient(ctx: CommandContext[UnitOfWork], raw: str, before: str) -> 
         except CommandError as error:
             raise invalid_argument("receiver", error.text) from None
         # Reports are posted in the other group's channel, which unrelated groups must not reach.
-        if not other.is_close:
+        if not other.is_related_or_joined:
             text = Text(
                 "{group} does not know your group. Join it, or become a part of it.", group=other.group.name
             )
             raise invalid_argument("receiver", text)
         return other.group.key
-    if ctx.web is None or not ctx.web.can_send_email:
+    if ctx.web_links is None or not ctx.web_links.can_send_email:
         raise invalid_argument(
             "receiver", Text("This server cannot send e-mail yet. Ask the person who runs it.")
         )
@@ -166,8 +170,10 @@ def _parse_questions(raw: str) -> str:
     questions = [
         text for line in lines if (text := re.sub(r"^(?:[-*•]|\d[.)])\s+", "", " ".join(line.split())))
     ]
-    if len(questions) > len(ANSWER_FIELDS):
-        raise invalid_argument("questions", Text("There is room for {n} questions.", n=len(ANSWER_FIELDS)))
+    if len(questions) > len(ANSWER_PARAMETER_NAMES):
+        raise invalid_argument(
+            "questions", Text("There is room for {n} questions.", n=len(ANSWER_PARAMETER_NAMES))
+        )
     if any(len(question) > MAX_QUESTION_LENGTH for question in questions):
         raise invalid_argument(
             "questions", Text("A question can have {n} characters.", n=MAX_QUESTION_LENGTH)
@@ -182,18 +188,20 @@ def customize_schedule_form(
     schedule = find_report_schedule(ctx.tx, ctx.group.id)
     if schedule is None:
         return form.with_initial_values({"every": ReportFrequency.NEVER})
-    frequency = next(frequency for frequency, rule in RECURRENCE_RULES.items() if rule == schedule.rule)
-    recipient = get_recipient_name(ctx.tx, schedule.recipient)
+    frequency = next(
+        frequency for frequency, rule in RECURRENCE_RULE_BY_FREQUENCY.items() if rule == schedule.recurrence
+    )
+    recipient = get_recipient_name(ctx.tx, schedule.report_recipient)
     return form.with_initial_values(
-        {"every": frequency, "receiver": recipient, "questions": schedule.questions}
+        {"every": frequency, "receiver": recipient, "questions": schedule.report_questions}
     )
 
 
 def schedule_report_job(tx: UnitOfWork, key: str, *due_times: datetime | None) -> None:
     """Replace a schedule's pending job with one at the earliest of the given times, ignoring None."""
-    outbox.cancel_jobs(tx, REPORT_DUE_JOB, key)
+    outbox.cancel_jobs(tx, REPORT_DUE_JOB_KIND, key)
     if first := min(filter(None, due_times), default=None):
-        outbox.schedule_job(tx, REPORT_DUE_JOB, key, first)
+        outbox.schedule_job(tx, REPORT_DUE_JOB_KIND, key, first)
 
 
 # Submitting
@@ -206,7 +214,7 @@ def _choose_period(
     if raw:
         return get_reporting_period(ctx, raw)
     return find_unreported_period(schedule, ctx.group.timezone) or get_current_period(
-        schedule.rule if schedule else "", ctx.now, ctx.group.timezone
+        schedule.recurrence if schedule else "", ctx.now, ctx.group.timezone
     )
 
 
@@ -216,9 +224,9 @@ def _hash_questions(questions: str) -> str:
 
 def _split_question(question: str, *, is_page: bool) -> tuple[LazyText, LazyText | None]:
     """Split a question into a field label and, if it is too long for a chat form, a hint with the rest."""
-    if is_page or len(question) <= MAX_LABEL_LENGTH:
+    if is_page or len(question) <= MAX_FIELD_LABEL_LENGTH:
         return verbatim_text(question), None
-    end = max(question.rfind(" ", 0, MAX_LABEL_LENGTH), len(question) - 99, 1)
+    end = max(question.rfind(" ", 0, MAX_FIELD_LABEL_LENGTH), len(question) - 99, 1)
     return verbatim_text(f"{question[:end]}…"), verbatim_text(f"…{question[end:].lstrip()}")
 
 
@@ -230,12 +238,14 @@ def customize_submission_form(
     _require_not_paused(ctx, schedule)
     period = _choose_period(ctx, arguments.get("period", ""), schedule)
     question_text, recipient = (
-        (schedule.questions, get_recipient_name(ctx.tx, schedule.recipient)) if schedule else ("", "")
+        (schedule.report_questions, get_recipient_name(ctx.tx, schedule.report_recipient))
+        if schedule
+        else ("", "")
     )
     questions, shown = question_text.splitlines(), {field.name: field for field in form.fields}
     texts = [
         views.format_report_title(ctx.group, period),
-        views.format_audience_note(recipient, is_public=ctx.group.public_from is not None),
+        views.format_readership_note(recipient, is_public=ctx.group.public_from is not None),
     ]
     labels = [
         _split_question(question, is_page=ctx.tx.capabilities.get(ctx.account).has_pages)
@@ -253,7 +263,7 @@ def customize_submission_form(
             error=shown[name].error if name in shown else None,
         )
         for name, (label, hint) in zip(
-            ANSWER_FIELDS, labels or [(Text("What do you want to add?"), None)], strict=False
+            ANSWER_PARAMETER_NAMES, labels or [(Text("What do you want to add?"), None)], strict=False
         )
     )
     return replace(
@@ -273,12 +283,14 @@ def submit_report(ctx: CommandContext[UnitOfWork], command: SubmitReport) -> Rep
     """
     tx, group, schedule = ctx.tx, ctx.group, find_report_schedule(ctx.tx, ctx.group.id)
     _require_not_paused(ctx, schedule)
-    question_text, recipient = (schedule.questions, schedule.recipient) if schedule else ("", "")
+    question_text, recipient = (
+        (schedule.report_questions, schedule.report_recipient) if schedule else ("", "")
+    )
     shown_period, _, shown_questions = command.asked.partition(" ")
     period = _choose_period(ctx, command.period or shown_period, schedule)
     questions, answers = (
         question_text.splitlines() or [""],
-        [answer for name in ANSWER_FIELDS if (answer := getattr(command, name))],
+        [answer for name in ANSWER_PARAMETER_NAMES if (answer := getattr(command, name))],
     )
     if shown_questions not in ("", _hash_questions(question_text)):
         raise invalid_argument("first", Text("The questions have changed. Look at your answers again."))
@@ -288,8 +300,8 @@ def submit_report(ctx: CommandContext[UnitOfWork], command: SubmitReport) -> Rep
     facts = {"period": str(period)}
     seq = audit.log_event(
         ctx,
-        reports.REPORT_SENT_KIND,
-        audit.AuditSubject(group.id, reports.REPORT_SUBJECT),
+        reports.REPORT_SENT_AUDIT_KIND,
+        audit.AuditSubject(group.id, reports.REPORT_AUDIT_SUBJECT),
         facts,
         member_facts={"receiver": name} if (name := get_recipient_name(tx, recipient)) else None,
         answer=json.dumps([*zip(questions, answers, strict=True)], ensure_ascii=False),
@@ -303,14 +315,18 @@ def submit_report(ctx: CommandContext[UnitOfWork], command: SubmitReport) -> Rep
     ):
         reported_until = period.get_end(group.timezone)
         schedule.period_start, schedule.period_end = reported_until, max(reported_until, schedule.period_end)
-    enqueue_report(ctx, GROUP_REPORT_MESSAGE, group, seq)
+    enqueue_report(ctx, GROUP_REPORT_MESSAGE_KIND, group, seq)
     pinned_card.refresh_pinned_card(tx, group.id)
     if "@" in recipient:
         outbox.enqueue_message(
-            tx, RECIPIENT_REPORT_MESSAGE, f"{group.id}/{seq}", str(ChannelRef.for_email(recipient)), ctx.now
+            tx,
+            RECIPIENT_REPORT_MESSAGE_KIND,
+            f"{group.id}/{seq}",
+            str(ChannelRef.for_email_recipient(recipient)),
+            ctx.now,
         )
     elif other := find_recipient_group(tx, recipient):
-        enqueue_report(ctx, RECIPIENT_REPORT_MESSAGE, other, seq)
+        enqueue_report(ctx, RECIPIENT_REPORT_MESSAGE_KIND, other, seq)
     recipient_note = (Paragraph(Text("It goes to {receiver}, too.", receiver=name)),) if name else ()
     read = views.make_report_button(group, period, Text("Read report"))
     return Reply(
@@ -326,7 +342,7 @@ def _require_not_paused(ctx: CommandContext[UnitOfWork], schedule: DigestSchedul
     if schedule and recipients.is_paused(ctx.tx, ctx.group, schedule.key, ctx.now):
         text = Text(
             "Reports to {receiver} are paused. Ask a coordinator to resume them or to change the receiver.",
-            receiver=get_recipient_name(ctx.tx, schedule.recipient),
+            receiver=get_recipient_name(ctx.tx, schedule.report_recipient),
         )
         details = make_button(Text("Details"), "recipient list", ctx.group.id)
         raise CommandError(text, buttons=(details,) if ctx.is_coordinator else ())
@@ -338,7 +354,11 @@ def _require_report_quota(ctx: CommandContext[UnitOfWork], recipient: str) -> No
     The limits bind coordinators too, because the recipient has not opted in.
     """
     if (
-        len(reports.list_submitted_reports(ctx.tx, ctx.group.id, get_quota_start(ctx), MAX_REPORTS_PER_DAY))
+        len(
+            reports.list_submitted_reports(
+                ctx.tx, ctx.group.id, get_quota_day_start(ctx), MAX_REPORTS_PER_DAY
+            )
+        )
         == MAX_REPORTS_PER_DAY
     ):
         raise CommandError(
@@ -348,6 +368,8 @@ def _require_report_quota(ctx: CommandContext[UnitOfWork], recipient: str) -> No
                 n=MAX_REPORTS_PER_DAY,
             )
         )
-    is_stranger = "@" in recipient and ctx.web is not None and ctx.web.has_open_signup
-    if is_stranger and not ctx.tx.spend_email_quota(EmailQuota.NEW_GROUPS, ctx.now, 1, ctx.person_id.id):
+    is_stranger = "@" in recipient and ctx.web_links is not None and ctx.web_links.has_open_signup
+    if is_stranger and not ctx.tx.spend_email_quota(
+        EmailQuota.NEW_GROUP_INVITATIONS, ctx.now, 1, ctx.person.id
+    ):
         raise CommandError(Text("This server writes to no more new addresses today. Try again tomorrow."))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 
 from bot.framework.context import CommandContext
-from commands.polls.models import CARD_MESSAGE, RESULT_MESSAGE
+from commands.polls.models import POLL_CARD_KIND, RESULT_MESSAGE_KIND
 from storage.account import delivery_log
 from storage.engine import outbox
 from storage.groups import groups
@@ -26,7 +26,7 @@ def announce_result(tx: UnitOfWork, poll: Poll, now: datetime) -> None:
     """
     channels = list(groups.list_channel_addresses(tx, poll.group_id))
     last_deadline = polls.find_latest_deadline(tx, poll.group_id, now + RESULT_BATCH_PERIOD)
-    delivery_log.wake_email_members(tx, poll.group_id, max(now, last_deadline or now))
+    delivery_log.wake_email_only_planners(tx, poll.group_id, max(now, last_deadline or now))
     for key in polls.list_result_keys_since(tx, poll.group_id, now - RESULT_BATCH_PERIOD):
         if any(
             get_card_thread(tx, key, channel) != get_card_thread(tx, poll.key, channel)
@@ -35,19 +35,19 @@ def announce_result(tx: UnitOfWork, poll: Poll, now: datetime) -> None:
             continue
         if len(
             polls.list_by_result_subject(tx, key)
-        ) < MAX_RESULTS_PER_MESSAGE and outbox.lock_untried_messages(tx, RESULT_MESSAGE, key) == len(
+        ) < MAX_RESULTS_PER_MESSAGE and outbox.lock_untried_messages(tx, RESULT_MESSAGE_KIND, key) == len(
             channels
         ):
-            polls.get_poll_row(tx, poll.id).result_subject = key
+            polls.get_poll_row(tx, poll.id).result_message_subject = key
             return
-    polls.get_poll_row(tx, poll.id).result_subject = poll.key
+    polls.get_poll_row(tx, poll.id).result_message_subject = poll.key
     for channel in channels:
-        outbox.enqueue_message(tx, RESULT_MESSAGE, poll.key, channel, max(now, last_deadline or now))
+        outbox.enqueue_message(tx, RESULT_MESSAGE_KIND, poll.key, channel, max(now, last_deadline or now))
 
 
 def get_card_thread(tx: UnitOfWork, key: str, channel: str) -> str:
     """Return the thread or forum post that holds a poll's card, or "" if there is none."""
-    card = outbox.find_posted_card(tx, CARD_MESSAGE, key, channel)
+    card = outbox.find_posted_card(tx, POLL_CARD_KIND, key, channel)
     return card.channel.thread if card else ""
 
 
@@ -61,7 +61,7 @@ def announce_changed_outcome(ctx: CommandContext[UnitOfWork], poll: Poll) -> Non
         poll: The poll whose outcome changed.
     """
     subject = ctx.generate_key()
-    polls.get_poll_row(ctx.tx, poll.id).result_subject = subject
-    delivery_log.wake_email_members(ctx.tx, poll.group_id, ctx.now)
+    polls.get_poll_row(ctx.tx, poll.id).result_message_subject = subject
+    delivery_log.wake_email_only_planners(ctx.tx, poll.group_id, ctx.now)
     for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
-        outbox.enqueue_message(ctx.tx, RESULT_MESSAGE, subject, channel, ctx.now)
+        outbox.enqueue_message(ctx.tx, RESULT_MESSAGE_KIND, subject, channel, ctx.now)

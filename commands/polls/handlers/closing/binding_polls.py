@@ -32,13 +32,15 @@ def exclude_withdrawn_candidates(ctx: CommandContext[UnitOfWork], poll: Poll) ->
     If all of them did, nothing is changed, because the count then elects nobody anyway.
     """
     withdrawn = [
-        candidate.option
+        candidate.option_number
         for candidate in elections.list_candidates_for_poll(ctx.tx, poll)
-        if candidate.option and not candidate.is_standing
+        if candidate.option_number and not candidate.is_standing
     ]
     if not 0 < len(withdrawn) < len(poll.options):
         return poll
-    rules = replace(load_rules(poll.rules), withdrawn=" ".join(map(str, sorted(withdrawn)))).to_json()
+    rules = replace(
+        load_rules(poll.rules), withdrawn_option_numbers=" ".join(map(str, sorted(withdrawn)))
+    ).to_json()
     polls.get_poll_row(ctx.tx, poll.id).rules = json.dumps(rules)
     log_poll_event(ctx, poll, "poll.candidates_excluded", None, {"rules": rules})
     return poll.model_copy(update={"rules": json.dumps(rules)})
@@ -55,7 +57,7 @@ def carry_out_result(ctx: CommandContext[UnitOfWork], poll_key: str, ending: Pol
         for membership in memberships.list_facilitators(tx, poll.group_id):
             delivery_log.wake_planner(tx, membership.person_id, ctx.now)
         return
-    proposer = memberships.find_latest_by_number(tx, poll.group_id, poll.proposer)
+    proposer = memberships.find_latest_by_number(tx, poll.group_id, poll.proposer_number)
     proposer_ctx = replace(
         ctx, group_or_none=people.get_group(tx, poll.group_id), membership_or_none=proposer
     )
@@ -66,7 +68,7 @@ def carry_out_result(ctx: CommandContext[UnitOfWork], poll_key: str, ending: Pol
         row = polls.get_poll_row(tx, poll.id)
         row.failure, row.failed_at = failure, ctx.now
         log_poll_event(proposer_ctx, poll, "poll.execution_failed", None)
-        for person_id in list_failure_recipients(tx, poll):
+        for person_id in list_failure_recipient_ids(tx, poll):
             delivery_log.wake_planner(tx, person_id, ctx.now, urgent=True)
 
 
@@ -81,19 +83,28 @@ def _make_event(poll: Poll, ending: PollEnding) -> BindingPollEnded:
     if ending is not PollEnding.PASSED or not poll.options:
         return event
     runners_up: list[tuple[int, ...]] = []
-    for pick, _ in verdict.answers[verdict.winners :] if result.method is VotingMethod.RANKED else ():
-        runners_up.append((*(runners_up.pop() if pick in verdict.equal else ()), get_option_number(pick) - 1))
+    for pick, _ in (
+        verdict.option_totals[verdict.winner_count :] if result.method is VotingMethod.RANKED else ()
+    ):
+        runners_up.append(
+            (
+                *(runners_up.pop() if pick in verdict.keys_tied_with_previous else ()),
+                get_option_number(pick) - 1,
+            )
+        )
     return replace(
         event,
-        winners=tuple(get_option_number(pick) - 1 for pick, _ in verdict.answers[: verdict.winners]),
-        passed_over=tuple(get_option_number(pick) - 1 for pick in verdict.passed_over),
-        runners_up=tuple(runners_up),
+        winner_indexes=tuple(
+            get_option_number(pick) - 1 for pick, _ in verdict.option_totals[: verdict.winner_count]
+        ),
+        passed_over_indexes=tuple(get_option_number(pick) - 1 for pick in verdict.passed_over_keys),
+        runner_up_tiers=tuple(runners_up),
     )
 
 
-def list_failure_recipients(tx: UnitOfWork, poll: PollBase) -> list[int]:
+def list_failure_recipient_ids(tx: UnitOfWork, poll: PollBase) -> list[int]:
     """List the ids of the people to tell about a failure: the proposer or, if they left, the coordinators."""
-    proposer_ids = notifications.list_person_ids(tx, poll.group_id, [poll.proposer])
+    proposer_ids = notifications.list_person_ids(tx, poll.group_id, [poll.proposer_number])
     return proposer_ids or [
         membership.person_id
         for membership in memberships.list_facilitators(tx, poll.group_id)

@@ -15,12 +15,12 @@ from commands.polls.commands import ClosePoll
 from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.closing import binding_polls, result_json
 from commands.polls.handlers.closing.announcing import announce_result
-from commands.polls.handlers.closing.ties import store_tie
+from commands.polls.handlers.closing.ties import store_tie_if_any
 from commands.polls.handlers.details import build_details, compute_result
 from commands.polls.handlers.opening import multipart
 from commands.polls.handlers.opening.create import cancel_closing_jobs
 from commands.polls.handlers.opening.scheduled import finish_check_in_round
-from commands.polls.models import CLOSE_JOB
+from commands.polls.models import CLOSE_POLL_JOB
 from commands.polls.permissions import require_can_close
 from commands.polls.views import confirmations
 from storage.engine import outbox
@@ -41,7 +41,7 @@ def close_poll_now(ctx: CommandContext[UnitOfWork], command: ClosePoll) -> Reply
     """
     poll, tx = command.poll, ctx.tx
     require_can_close(ctx, poll)
-    if multipart.is_large(poll):
+    if multipart.needs_batched_count(poll):
         return _stop_voting(ctx, poll)
     close_poll(ctx, poll, ctx.membership.number)
     closed_poll = polls.find_by_key(tx, poll.group_id, poll.key)
@@ -53,17 +53,17 @@ def _stop_voting(ctx: CommandContext[UnitOfWork], parent: Poll) -> Reply:
     """End voting in a large multipart poll now, and leave the count to the closing job."""
     if ctx.now < parent.closes_at:
         polls.get_poll_row(ctx.tx, parent.id).closes_at = ctx.now
-        multipart.sync_items(ctx.tx, parent.id)
+        multipart.sync_items_with_parent(ctx.tx, parent.id)
         facts = {
             "from": audit_chain.format_timestamp(parent.closes_at),
             "closes": audit_chain.format_timestamp(ctx.now),
         }
         log_poll_event(ctx, parent, "poll.closed_early", ctx.membership.number, facts)
-        outbox.schedule_job(ctx.tx, CLOSE_JOB, parent.key, ctx.now)
+        outbox.schedule_job(ctx.tx, CLOSE_POLL_JOB, parent.key, ctx.now)
     return Reply.from_text(Text("Voting has ended. The result comes in a moment."))
 
 
-def explain_close_refusal(ctx: CommandContext[UnitOfWork]) -> None:
+def require_only_open_poll_closable(ctx: CommandContext[UnitOfWork]) -> None:
     """Check, for `/poll close` without arguments, that the caller can close the group's only open poll.
 
     Nothing is checked unless the caller is a member and exactly one poll is open.
@@ -73,7 +73,7 @@ def explain_close_refusal(ctx: CommandContext[UnitOfWork]) -> None:
     """
     if ctx.group_or_none is None or ctx.membership_or_none is None:
         return
-    open_polls = polls.list_polls(ctx.tx, ctx.group.id, PollStatus.OPEN, ctx.person_id.id, 2)
+    open_polls = polls.list_polls(ctx.tx, ctx.group.id, PollStatus.OPEN, ctx.person.id, 2)
     if len(open_polls) == 1:
         require_can_close(ctx, open_polls[0])
 
@@ -96,19 +96,19 @@ def close_poll(ctx: CommandContext[UnitOfWork], poll: Poll, actor: int | None) -
         end_poll(ctx, poll, PollStatus.CLOSED, "", PollEnding.COMMENTS_CLOSED)
         return
     tx, objection_summary = ctx.tx, objections.summarize_objections(ctx.tx, poll.id)
-    if poll.item_count and not multipart.is_large(poll):
-        count_next_items(tx, poll)
+    if poll.item_count and not multipart.needs_batched_count(poll):
+        tally_next_item_batch(tx, poll)
     poll = binding_polls.exclude_withdrawn_candidates(ctx, poll)
     result = (
         result_json.load_result(poll.result) if poll.result else compute_result(tx, poll, objection_summary)
     )
     if any(change.kind == PollChangeKind.RENEWED for change in polls.list_changes(tx, poll.id)):
-        result = replace(result, renewed=True)
+        result = replace(result, was_vote_restarted=True)
     facts: dict[str, AuditValue] = {"outcome": result_json.to_public_facts(result)}
-    if objection_summary.open_ids or objection_summary.settled_ids:
+    if objection_summary.open_short_ids or objection_summary.settled_short_ids:
         facts["objections"] = {
-            "standing": list(objection_summary.open_ids),
-            "settled": list(objection_summary.settled_ids),
+            "standing": list(objection_summary.open_short_ids),
+            "settled": list(objection_summary.settled_short_ids),
         }
     member_facts: dict[str, AuditValue] = {"result": result_json.to_audit_facts(result)}
     if poll.item_count:
@@ -121,9 +121,9 @@ def close_poll(ctx: CommandContext[UnitOfWork], poll: Poll, actor: int | None) -
     if poll.is_check_in:
         finish_check_in_round(ctx, poll, result)
     else:
-        store_tie(tx, poll, result)
+        store_tie_if_any(tx, poll, result)
         announce_result(tx, poll, ctx.now)
-    ending = PollEnding.PASSED if result.passed else PollEnding.FAILED
+    ending = PollEnding.PASSED if result.has_passed else PollEnding.FAILED
     end_poll(ctx, poll, PollStatus.CLOSED, result_json.dump_result(result), ending)
 
 
@@ -132,7 +132,7 @@ def _end_forming(tx: UnitOfWork, poll: Poll) -> None:
         groups.get_group_row(tx, poll.group_id).status = GroupStatus.ACTIVE
 
 
-def count_next_items(tx: UnitOfWork, parent: Poll) -> bool:
+def tally_next_item_batch(tx: UnitOfWork, parent: Poll) -> bool:
     """Count and store the next batch of items, and return whether there were any.
 
     The items stay open until their parent closes.
@@ -148,7 +148,7 @@ def count_next_items(tx: UnitOfWork, parent: Poll) -> bool:
     return bool(uncounted)
 
 
-def count_parent_poll(tx: UnitOfWork, parent: Poll) -> bool:
+def tally_parent_poll(tx: UnitOfWork, parent: Poll) -> bool:
     """Store the overall result of a large multipart poll. Return False if it already had one."""
     if not parent.result:
         polls.get_poll_row(tx, parent.id).result = result_json.dump_result(
@@ -173,6 +173,6 @@ def end_poll(
     if poll.visibility == VoteVisibility.SECRET and state is not PollStatus.WITHDRAWN:
         secret_ballots.destroy_secret(tx, poll.id)
     cancel_closing_jobs(tx, poll)
-    ctx.emit(PollEnded(key=poll.key, short_id=poll.short_id, group_id=poll.group_id, ending=ending))
+    ctx.emit(PollEnded(poll_key=poll.key, short_id=poll.short_id, group_id=poll.group_id, ending=ending))
     if poll.purpose:
         binding_polls.carry_out_result(ctx, poll.key, ending)

@@ -28,23 +28,23 @@ class ConsensusEvidence:
     `in_favor_count` and `against_count` are None for a multipart poll, and if the result does not give them.
     """
 
-    eligible: int
+    eligible_count: int
     """The number of people who could vote."""
-    voted: int
-    silent: int
+    voted_count: int
+    silent_count: int
     """The number who neither voted nor support an open objection."""
-    in_favor: int | None
-    against: int | None
+    in_favor_count: int | None
+    against_count: int | None
     """The number against, without those who gave up their objection."""
     silence_is_consent: bool
     has_too_few_votes: bool = False
     """Whether too few voted for any result."""
-    open_objections: int = 0
-    unanswered_objections: int = 0
+    open_objection_count: int = 0
+    unanswered_objection_count: int = 0
     """The number of open objections without a response."""
-    unanswered_comments: int = 0
+    unanswered_comment_count: int = 0
     """The number of comments without a response, except those that anyone could have forged."""
-    overruled_objections: int = 0
+    overruled_objection_count: int = 0
     """The number of objections that were overruled, which their authors have not given up."""
 
 
@@ -57,29 +57,30 @@ def collect_evidence(tx: UnitOfWork, poll: PollBase) -> ConsensusEvidence:
         result_json.load_result(poll.result),
         objections.summarize_objections(tx, poll.id),
     )
-    overall, verdict = result.overall, result.verdict
-    is_known = bool(result.method.traits.in_favor) and not overall.withheld and not poll.item_count
+    overall, verdict = result.overall_row, result.verdict
+    is_known = bool(result.method.traits.choices_in_favor) and not overall.is_withheld and not poll.item_count
     given_up = sum(
-        ballots.find_choice(tx, poll.id, number) == OBJECT for number in objection_summary.satisfied_authors
+        ballots.find_choice(tx, poll.id, number) == OBJECT
+        for number in objection_summary.satisfied_author_numbers
     )
     return ConsensusEvidence(
-        eligible=overall.voters,
-        voted=overall.voted,
-        silent=overall.voters - overall.voted,
-        in_favor=verdict.yes if is_known else None,
-        against=max(0, verdict.no - given_up) if is_known else None,
+        eligible_count=overall.eligible_count,
+        voted_count=overall.voted_count,
+        silent_count=overall.eligible_count - overall.voted_count,
+        in_favor_count=verdict.in_favor_count if is_known else None,
+        against_count=max(0, verdict.against_count - given_up) if is_known else None,
         silence_is_consent=load_rules(poll.rules).silence_is_assent,
         has_too_few_votes=verdict.has_no_result,
-        open_objections=len(objection_summary.open_ids),
-        unanswered_objections=len(objection_summary.unanswered_ids),
-        unanswered_comments=comments.count_unanswered(tx, poll.id),
-        overruled_objections=len(objection_summary.overruled_ids),
+        open_objection_count=len(objection_summary.open_short_ids),
+        unanswered_objection_count=len(objection_summary.unanswered_short_ids),
+        unanswered_comment_count=comments.count_unanswered(tx, poll.id),
+        overruled_objection_count=len(objection_summary.overruled_short_ids),
     )
 
 
 def list_winning_options(poll: PollBase) -> tuple[str, ...]:
     """List the winning options of a closed poll as the audit log names them. Empty if it has no options."""
-    winners, options = result_json.load_result(poll.result).winners, personnel.get_audit_options(poll)
+    winners, options = result_json.load_result(poll.result).winner_keys, personnel.get_audit_options(poll)
     return tuple(options[int(pick[1:]) - 1] for pick in winners if pick.startswith("#"))
 
 
@@ -91,8 +92,11 @@ def is_determined_by_person(poll: PollBase) -> bool:
     if poll.is_check_in:
         return False
     rules = load_rules(poll.rules)
-    if rules.declared or not poll.result:
-        return rules.declared or poll.method in (VotingMethod.HUM, VotingMethod.ROUGH_CONSENSUS)
+    if rules.is_determined_by_facilitator or not poll.result:
+        return rules.is_determined_by_facilitator or poll.method in (
+            VotingMethod.HUM,
+            VotingMethod.ROUGH_CONSENSUS,
+        )
     return needs_determination(rules, result_json.load_result(poll.result))
 
 
@@ -101,11 +105,11 @@ def list_casting_vote_options(poll: PollBase) -> tuple[str, ...]:
     if not poll.result or not is_determined_by_person(poll):
         return ()
     verdict = result_json.load_result(poll.result).verdict
-    tied = verdict.answers if verdict.case is ResultReason.TIE else ()
+    tied = verdict.option_totals if verdict.reason is ResultReason.TIE else ()
     return tuple(poll.options[int(pick[1:]) - 1] for pick, _ in tied if pick.startswith("#"))
 
 
-def list_possible_meanings(poll: PollBase, outcome: str) -> tuple[str, ...]:
+def list_designation_meanings(poll: PollBase, outcome: str) -> tuple[str, ...]:
     """List what a consensus designation could mean for a poll: "adopted", "not adopted", or one of its options.
 
     The list is empty if the designation is unambiguous.
@@ -126,7 +130,9 @@ def find_neutrality_conflict(
 
     With `is_determining`, the proposer counts as neutral if the charter lets them determine the outcome.
     """
-    if poll.proposer == participant and not (is_determining and get_poll_policy(tx, poll).asker_declares):
+    if poll.proposer_number == participant and not (
+        is_determining and get_poll_policy(tx, poll).asker_declares
+    ):
         return Text("You asked the question.")
     if participant in poll.participants:
         return Text("The vote is about you.")
@@ -134,7 +140,7 @@ def find_neutrality_conflict(
         return Text("You declared an interest.")
     if any(recusal.number == participant for recusal in alternates.list_recusals(tx, poll.id)):
         return Text("You stepped aside.")
-    if participant in objections.summarize_objections(tx, poll.id).authors:
+    if participant in objections.summarize_objections(tx, poll.id).author_numbers:
         return Text("You objected.")
     if any(supporter.participant == participant for supporter in objections.list_supporters(tx, poll.id)):
         return Text("You supported an objection.")
@@ -167,7 +173,7 @@ def list_determiners(tx: UnitOfWork, poll: PollBase) -> list[Member]:
     eligible = [
         membership for membership in facilitators if find_determiner_conflict(tx, poll, membership) is None
     ]
-    proposer = [membership for membership in eligible if membership.number == poll.proposer]
+    proposer = [membership for membership in eligible if membership.number == poll.proposer_number]
     return (
         proposer
         or [membership for membership in eligible if membership.effective_role is Role.FACILITATOR]

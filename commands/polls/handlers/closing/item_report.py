@@ -29,12 +29,12 @@ def render_item_report(ctx: CommandContext[UnitOfWork], details: PollDetails) ->
         ItemReport(
             item,
             outcomes.get(item.item_number),
-            details.objections.filter_by_item(item.id),
+            details.objection_summary.filter_by_item(item.id),
             ctx.registry.collect_related_details(ctx, "poll", item).blocks
             if item.id in discussed_ids
             else (),
         )
-        for item in polls.list_items(tx, parent.id, ctx.person_id.id)
+        for item in polls.list_items(tx, parent.id, ctx.person.id)
     ]
     if not details.has_ended:  # While the poll is open, voters need to read every item.
         return report.render_item_sections(reports, None)
@@ -52,7 +52,7 @@ def _render_scores(ctx: CommandContext[UnitOfWork], parent: Poll) -> tuple[Block
     for item in items:
         for vote in ballots.count_votes(ctx.tx, item.id):
             score, group_scores = (
-                make_score_total(vote.choice, vote.ballots),
+                make_score_total(vote.choice, vote.ballot_count),
                 by_group.setdefault(vote.stakeholder, {}),
             )
             overall[item.item_number] = overall.get(item.item_number, ScoreTotal()) + score
@@ -69,7 +69,7 @@ def _render_scores(ctx: CommandContext[UnitOfWork], parent: Poll) -> tuple[Block
 def render_item_list(ctx: CommandContext[UnitOfWork], parent: Poll, page: int) -> tuple[Block, ...]:
     """Render one page of a poll's items for a chat. The result is empty beyond the last page."""
     tx, start = ctx.tx, (page - 1) * views.ITEMS_PER_PAGE
-    items = polls.list_items(tx, parent.id, ctx.person_id.id)
+    items = polls.list_items(tx, parent.id, ctx.person.id)
     labels = {number: outcome.label for number, outcome in get_item_outcomes(tx, parent).items()}
     page_items = [
         (item, labels.get(item.item_number)) for item in items[start : start + views.ITEMS_PER_PAGE]

@@ -20,7 +20,7 @@ from commands.polls.handlers.closing.determination import (
 from commands.polls.handlers.details import get_rules
 from commands.polls.handlers.opening.charter_limits import get_poll_policy
 from commands.polls.handlers.voting.quorum import compute_group_quorum
-from commands.polls.models import CARD_MESSAGE
+from commands.polls.models import POLL_CARD_KIND
 from commands.polls.rules.methods import VotingMethod
 from storage.engine import outbox
 from storage.groups import groups
@@ -57,31 +57,31 @@ def find_unopposed_evidence(tx: UnitOfWork, poll: Poll, closed_at: datetime) -> 
     turnout = get_poll_policy(tx, poll).turnout or DEFAULT_QUORUM
     quorum = compute_group_quorum(
         tx, poll.group_id, turnout, poll.method, poll.opens_at, poll.closes_at
-    ).reduced
+    ).reduced_votes
     rules = get_rules(poll)
     # Attendance does not count towards these quorums.
-    has_quorum = rules.quorum or rules.group_quorum or rules.groups
-    is_cut_short = closed_at < poll.closes_at and counts.silent
-    if counts.against or is_cut_short or (has_quorum and counts.has_too_few_votes):
+    has_quorum = rules.quorum_share or rules.stakeholder_quorum_share or rules.min_stakeholder_groups
+    is_cut_short = closed_at < poll.closes_at and counts.silent_count
+    if counts.against_count or is_cut_short or (has_quorum and counts.has_too_few_votes):
         return None
-    if not backers - {poll.proposer} or len(backers) < max(quorum, rules.least):
+    if not backers - {poll.proposer_number} or len(backers) < max(quorum, rules.min_votes_in_favor):
         # Few meetings take attendance. Where silence is consent, the word of someone who could determine the
         # outcome is enough.
-        return counts if counts.silence_is_consent and poll.proposer in trusted else None
-    in_favor = max(counts.in_favor or 0, len(backers))
-    silent = min(counts.silent, counts.eligible - in_favor)
-    return replace(counts, in_favor=in_favor, silent=silent, has_too_few_votes=False)
+        return counts if counts.silence_is_consent and poll.proposer_number in trusted else None
+    in_favor = max(counts.in_favor_count or 0, len(backers))
+    silent = min(counts.silent_count, counts.eligible_count - in_favor)
+    return replace(counts, in_favor_count=in_favor, silent_count=silent, has_too_few_votes=False)
 
 
 def _could_be_opposed(tx: UnitOfWork, poll: Poll, closed_at: datetime) -> bool:
     """Return whether all members could see the agreed wording, and object to it, for the whole period."""
-    was_posted = outbox.count_posted_cards(tx, CARD_MESSAGE, poll.key) >= len(
+    was_posted = outbox.count_posted_cards(tx, POLL_CARD_KIND, poll.key) >= len(
         groups.list_channel_addresses(tx, poll.group_id)
     )
     is_unchanged = poll.edited_at is None and all(
         change.kind in _HARMLESS_CHANGES for change in polls.list_changes(tx, poll.id)
     )
-    was_running = not poll.posted_late and closed_at - poll.closes_at < _OUTAGE
+    was_running = not poll.was_posted_late and closed_at - poll.closes_at < _OUTAGE
     return was_posted and is_unchanged and was_running and not voter_rolls.count_removed(tx, poll.id)
 
 
@@ -95,9 +95,12 @@ def _list_backers(tx: UnitOfWork, poll: Poll, trusted: set[int]) -> set[int]:
     present = {
         attendee.participant
         for attendee in meetings.list_attendance(tx, meeting.id)
-        if attendee.arrived_at is not None and attendee.marked_by in (attendee.participant, *trusted)
+        if attendee.arrived_at is not None and attendee.marked_by_number in (attendee.participant, *trusted)
     }
-    votes, favorable = ballots.list_own_choices(tx, poll.id), VotingMethod(poll.method).traits.in_favor
+    votes, favorable = (
+        ballots.list_self_cast_choices(tx, poll.id),
+        VotingMethod(poll.method).traits.choices_in_favor,
+    )
     agreeing = {number for number, choice in votes if choice in favorable}
     silent = present - {number for number, _ in votes}
     return (agreeing | silent).intersection(

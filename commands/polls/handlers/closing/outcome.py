@@ -46,13 +46,13 @@ def get_outcome(tx: UnitOfWork, poll: PollBase | EndedPoll, *, public: bool = Fa
     row = poll if isinstance(poll, EndedPoll) else closed.get_ended_poll(tx, poll.id)
     outcome, decision = _get_original_outcome(tx, row, public=public), row.decision
     if row.poll.failure:
-        outcome = result.mark_not_carried_out(outcome, load_failure(row.poll)[0])
+        outcome = result.mark_not_carried_out(outcome, load_execution_failure(row.poll)[0])
     if decision is not None and decision.state == DecisionStatus.SUPERSEDED:
         outcome = status.make_replaced_outcome(outcome, decision)
     return outcome
 
 
-def load_failure(poll: PollBase) -> tuple[LazyText, tuple[Button, ...]]:
+def load_execution_failure(poll: PollBase) -> tuple[LazyText, tuple[Button, ...]]:
     """Return why a poll's result could not be carried out, and the buttons for its proposer."""
     paragraph, button_row = deserialize_reply(poll.failure).blocks
     assert isinstance(paragraph, Paragraph)
@@ -111,7 +111,7 @@ def _get_original_outcome(tx: UnitOfWork, row: EndedPoll, *, public: bool) -> Po
             if list_casting_vote_options(poll)
             else None
         )
-        outcome = status.make_pending_outcome(
+        outcome = status.make_awaiting_determination_outcome(
             determiners[0].name if len(determiners) == 1 else "", due_at, tie
         )
     elif poll.item_count and (not poll.is_scored or (decision is not None and decision.is_declared)):
@@ -150,6 +150,8 @@ def _get_determined_outcome(tx: UnitOfWork, decision: Decision) -> PollOutcome:
         decision.state == DecisionStatus.IN_FORCE and decision.changed_seq == decision.rationale_seq
     )
     rows = [] if is_untouched else appeals.filter_current_cases(appeals.list_for_decision(tx, decision.id))
-    gathering = next((appeal for appeal in reversed(rows) if appeal.state == AppealStatus.GATHERING), None)
+    gathering = next(
+        (appeal for appeal in reversed(rows) if appeal.state == AppealStatus.GATHERING_SUPPORT), None
+    )
     supporters = 1 + len(appeals.list_supporters(tx, gathering.id)) if gathering else 0
     return status.make_determined_outcome(decision, rows, supporters)

@@ -51,13 +51,13 @@ def _to_tuple(values: list[Any]) -> tuple[Any, ...]:
 
 def to_public_facts(result: PollResult) -> dict[str, AuditValue]:
     """Return the audit facts of a result that anyone may see, however few voted."""
-    decides = result.method.traits.is_decisive
+    decides = result.method.traits.is_decided_by_count
     return {
-        "passed": ("yes" if result.passed else "no") if decides else "undecided",
-        "reason": result.verdict.case.value,
-        "winners": list(result.winners),
-        "seats": result.overall.voters,
-        "voted": result.overall.voted,
+        "passed": ("yes" if result.has_passed else "no") if decides else "undecided",
+        "reason": result.verdict.reason.value,
+        "winners": list(result.winner_keys),
+        "seats": result.overall_row.eligible_count,
+        "voted": result.overall_row.voted_count,
     }
 
 
@@ -65,26 +65,32 @@ def to_audit_facts(result: PollResult) -> dict[str, AuditValue]:
     """Return the full result as audit facts. Stakeholder groups form a list, which keeps their order."""
     values: dict[str, AuditValue] = {
         **to_public_facts(result),
-        "overall": _row_to_facts(result.overall),
-        "lines": [_row_to_facts(row) for row in result.lines],
+        "overall": _row_to_facts(result.overall_row),
+        "lines": [_row_to_facts(row) for row in result.stakeholder_rows],
     }
-    if result.merged:
-        values["merged"] = _row_to_facts(result.merged)
-    if result.slots and result.verdict.answers:
-        values["suggested"] = result.verdict.answers[0][0]
+    if result.merged_small_groups_row:
+        values["merged"] = _row_to_facts(result.merged_small_groups_row)
+    if result.slot_availabilities and result.verdict.option_totals:
+        values["suggested"] = result.verdict.option_totals[0][0]
     return values
 
 
 def _row_to_facts(row: ResultRow) -> dict[str, AuditValue]:
-    values: dict[str, AuditValue] = {"seats": row.voters, "available": row.available, "voted": row.voted}
-    if row.stakeholder:
-        values["stakeholder"] = row.stakeholder
-    if row.enough is not None:
-        values["enough"] = "yes" if row.enough else "no"
-    if row.uncounted:
-        values["uncounted"] = row.uncounted
-    if row.withheld:
+    values: dict[str, AuditValue] = {
+        "seats": row.eligible_count,
+        "available": row.available_count,
+        "voted": row.voted_count,
+    }
+    if row.stakeholder_name:
+        values["stakeholder"] = row.stakeholder_name
+    if row.meets_threshold is not None:
+        values["enough"] = "yes" if row.meets_threshold else "no"
+    if row.votes_over_affiliation_cap:
+        values["uncounted"] = row.votes_over_affiliation_cap
+    if row.is_withheld:
         values["counts"] = "withheld"
     else:
-        values["counts"] = [{"choice": choice, "ballots": count} for choice, count in row.counts if count]
+        values["counts"] = [
+            {"choice": choice, "ballots": count} for choice, count in row.totals_by_choice if count
+        ]
     return values

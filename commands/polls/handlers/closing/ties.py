@@ -19,9 +19,9 @@ from commands.polls.commands import BreakTie
 from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.closing import binding_polls, result_json
 from commands.polls.handlers.details import build_details, get_rules, iter_ballot_counts
-from commands.polls.models import BREAK_TIE_JOB, DRAW_MESSAGE
+from commands.polls.models import BREAK_TIE_JOB, DRAW_MESSAGE_KIND
 from commands.polls.permissions import get_unbroken_tie
-from commands.polls.rules.draws import apply_draw, list_draw_pool
+from commands.polls.rules.draws import apply_draw, list_draw_option_keys
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.results import PollResult
 from commands.polls.rules.totals import count_rankings
@@ -33,35 +33,35 @@ from storage.polls.polls import Poll
 from storage.polls.ties import PollTie
 from storage.session import UnitOfWork
 
-TIEBREAK_PERIOD = timedelta(days=14)
+DELAY_BEFORE_AUTOMATIC_DRAW = timedelta(days=14)
 """How long facilitators have to break the tie of an election. After that, the bot draws."""
-AUTOMATIC_DRAW = Text("a random number from Convenor")
+AUTOMATIC_DRAW_SOURCE_LABEL = Text("a random number from Convenor")
 
 
-def store_tie(tx: UnitOfWork, poll: Poll, result: PollResult) -> None:
+def store_tie_if_any(tx: UnitOfWork, poll: Poll, result: PollResult) -> None:
     """Store what a draw needs if a poll has just ended in a tie. An election also gets a deadline for the draw."""
     rules = get_rules(poll)
-    pool = list_draw_pool(rules, poll.options, result)
+    pool = list_draw_option_keys(rules, poll.options, result)
     if pool:
         is_ranked = rules.method is VotingMethod.RANKED
         ties.add_tie(
             tx, poll, pool, count_rankings(rules, iter_ballot_counts(tx, poll, rules)) if is_ranked else ()
         )
         if poll.participant_numbers:
-            outbox.schedule_job(tx, BREAK_TIE_JOB, poll.key, poll.closes_at + TIEBREAK_PERIOD)
+            outbox.schedule_job(tx, BREAK_TIE_JOB, poll.key, poll.closes_at + DELAY_BEFORE_AUTOMATIC_DRAW)
 
 
 def customize_draw_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form) -> Form:
     """Make the form ask for the sources' numbers once the sources have been announced."""
     poll: Poll | None = arguments.get("poll")
     tie = ties.find_tie(ctx.tx, poll.id) if poll is not None else None
-    if tie is None or not tie.sources:
+    if tie is None or not tie.draw_sources:
         return form
-    hint = Text("{sources}", sources=join_and(*tie.sources))
+    hint = Text("{sources}", sources=join_and(*tie.draw_sources))
     return form.map_fields(lambda field: replace(field, label=Text("Their numbers"), hint=hint))
 
 
-def announce_or_draw(ctx: CommandContext[UnitOfWork], command: BreakTie) -> Reply:
+def announce_sources_or_break_tie(ctx: CommandContext[UnitOfWork], command: BreakTie) -> Reply:
     """Announce the sources of a draw or, if the caller gives their numbers, break the tie."""
     poll = command.poll
     tie, sources = get_unbroken_tie(ctx, poll), parse_sources(command.sources)
@@ -70,7 +70,9 @@ def announce_or_draw(ctx: CommandContext[UnitOfWork], command: BreakTie) -> Repl
         raise invalid_argument(
             "sources", Text("Name at least one source, such as {example}.", example=example)
         )
-    if are_source_numbers(sources, tie.sources, make_announcement_example(f"/poll {poll.short_id} draw")):
+    if are_source_numbers(
+        sources, tie.draw_sources, make_announcement_example(f"/poll {poll.short_id} draw")
+    ):
         break_tie(ctx, poll, tie, sources, ctx.membership.number)
         decided_poll = polls.find_by_key(ctx.tx, poll.group_id, poll.key)
         assert decided_poll is not None, "a poll is never deleted"
@@ -81,7 +83,7 @@ def announce_or_draw(ctx: CommandContext[UnitOfWork], command: BreakTie) -> Repl
 def post_draw_card(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Queue the message about a poll's draw for every channel of its group."""
     for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
-        outbox.enqueue_card(ctx.tx, DRAW_MESSAGE, poll.key, channel, ctx.now)
+        outbox.enqueue_card(ctx.tx, DRAW_MESSAGE_KIND, poll.key, channel, ctx.now)
 
 
 def _announce_sources(
@@ -92,15 +94,15 @@ def _announce_sources(
     Earlier sources are named too, so that nobody can quietly wait for numbers that suit them.
     """
     tx = ctx.tx
-    previous = tuple(dict.fromkeys((*tie.sources, *tie.previous_sources)))
+    previous = tuple(dict.fromkeys((*tie.draw_sources, *tie.previous_draw_sources)))
     facts: dict[str, AuditValue] = {"pool": _list_pool_labels(poll, tie), "sources": list(sources)}
     if previous:
         facts["instead_of"] = list(previous)
     log_poll_event(ctx, poll, "poll.draw_announced", ctx.membership.number, facts)
-    outbox.refresh_cards(tx, DRAW_MESSAGE, poll.key)
-    if not tie.sources:
+    outbox.refresh_cards(tx, DRAW_MESSAGE_KIND, poll.key)
+    if not tie.draw_sources:
         post_draw_card(ctx, poll)
-    tie.sources, tie.previous_sources = sources, previous
+    tie.draw_sources, tie.previous_draw_sources = sources, previous
     return Reply(draws.render_draw_announcement(build_details(tx, poll, ctx.group)))
 
 
@@ -111,10 +113,10 @@ def break_tie(
 
     `actor` is None for an automatic draw.
     """
-    tx, picks = ctx.tx, draw_order(numbers, len(tie.options))
-    drawn_order = tuple(tie.options[pick - 1] for pick in picks)
+    tx, picks = ctx.tx, draw_order(numbers, len(tie.tied_options))
+    drawn_order = tuple(tie.tied_options[pick - 1] for pick in picks)
     result = apply_draw(
-        get_rules(poll), poll.options, result_json.load_result(poll.result), tie.ballots, drawn_order
+        get_rules(poll), poll.options, result_json.load_result(poll.result), tie.ranking_counts, drawn_order
     )
     facts: dict[str, AuditValue] = {
         "pool": _list_pool_labels(poll, tie),
@@ -124,16 +126,16 @@ def break_tie(
         "result": result_json.to_audit_facts(result),
     }
     log_poll_event(ctx, poll, "poll.drawn", actor, facts)
-    tie.numbers, tie.drawn_order = numbers, drawn_order
-    tie.rankings = "[]"  # The rankings of a secret poll must not outlive the count.
+    tie.draw_values, tie.drawn_order = numbers, drawn_order
+    tie.rankings_json = "[]"  # The rankings of a secret poll must not outlive the count.
     polls.get_poll_row(tx, poll.id).result = result_json.dump_result(result)
-    outbox.refresh_cards(tx, DRAW_MESSAGE, poll.key)
-    ending = PollEnding.PASSED if result.passed else PollEnding.FAILED
-    if result.passed:
-        ctx.emit(PollEnded(key=poll.key, short_id=poll.short_id, group_id=poll.group_id, ending=ending))
+    outbox.refresh_cards(tx, DRAW_MESSAGE_KIND, poll.key)
+    ending = PollEnding.PASSED if result.has_passed else PollEnding.FAILED
+    if result.has_passed:
+        ctx.emit(PollEnded(poll_key=poll.key, short_id=poll.short_id, group_id=poll.group_id, ending=ending))
     if poll.purpose:
         binding_polls.carry_out_result(ctx, poll.key, ending)
 
 
 def _list_pool_labels(poll: Poll, tie: PollTie) -> list[AuditValue]:
-    return [personnel.get_audit_options(poll)[int(pick[1:]) - 1] for pick in tie.options]
+    return [personnel.get_audit_options(poll)[int(pick[1:]) - 1] for pick in tie.tied_options]

@@ -18,7 +18,7 @@ from commands.polls.handlers.details import compute_result
 from commands.polls.handlers.opening import multipart, vote_invalidation
 from commands.polls.handlers.opening.create import schedule_closing_jobs
 from commands.polls.handlers.opening.recurring import render_next_round_notice
-from commands.polls.models import FINALIZE_CANCELLATION_JOB, OPEN_JOB, PollReopened
+from commands.polls.models import FINALIZE_CANCELLATION_JOB, OPEN_POLL_JOB, PollReopening
 from commands.polls.permissions import require_can_cancel, require_can_reopen
 from commands.polls.views import confirmations
 from commands.polls.views.labels import make_poll_button, make_repeat_button
@@ -47,13 +47,11 @@ def cancel_poll(ctx: CommandContext[UnitOfWork], command: CancelPoll) -> Reply:
             raise undo_expired_error(Text("It has changed since."), form_button)
     if poll.parent_id is not None:
         return _cancel_item(ctx, poll, command.reason)
-    end_as_cancelled(
-        ctx, poll, PollChangeKind.UNDONE if is_undo else PollChangeKind.WITHDRAWN, command.reason
-    )
+    end_as_canceled(ctx, poll, PollChangeKind.UNDONE if is_undo else PollChangeKind.WITHDRAWN, command.reason)
     if is_undo and (scheduled := poll_series.find_scheduled_poll(ctx.tx, poll.id)) is not None:
         next_poll = polls.find_by_key(ctx.tx, scheduled.group_id, scheduled.key)
         assert next_poll is not None, "a poll is never deleted"
-        end_as_cancelled(
+        end_as_canceled(
             ctx, next_poll, PollChangeKind.UNDONE
         )  # Undoing the first poll of a series undoes the series.
     next_round_notice = render_next_round_notice(ctx.tx, poll, was_edited=False)
@@ -75,11 +73,11 @@ def _cancel_item(ctx: CommandContext[UnitOfWork], item: Poll, reason: str) -> Re
         raise CommandError(
             Text("This is the last part. Cancel the whole poll instead."), buttons=(form_button,)
         )
-    end_as_cancelled(ctx, item, PollChangeKind.WITHDRAWN, reason)
+    end_as_canceled(ctx, item, PollChangeKind.WITHDRAWN, reason)
     if parent.state == PollStatus.OPEN:
         _update_parent_versions(ctx, item.model_copy(update={"state": PollStatus.WITHDRAWN}), None)
         multipart.update_finished_voters(ctx, parent)
-    open_objections = len(objections.summarize_objections(tx, item.id).open_ids)
+    open_objections = len(objections.summarize_objections(tx, item.id).open_short_ids)
     return Reply(
         confirmations.render_poll_canceled(item, reason, is_undone=False, open_objections=open_objections)
     )
@@ -97,7 +95,7 @@ def _update_parent_versions(
     polls.get_poll_row(ctx.tx, item.parent_id).text_versions = versions[item.parent_id]
 
 
-def end_as_cancelled(
+def end_as_canceled(
     ctx: CommandContext[UnitOfWork], poll: Poll, kind: PollChangeKind, reason: str = ""
 ) -> None:
     """End a poll without an outcome, and notify its proposer and voters.
@@ -109,7 +107,7 @@ def end_as_cancelled(
     if (
         poll.visibility == VoteVisibility.OPEN
         and ballots.has_ballots(tx, poll.id)
-        and not multipart.is_large(poll)
+        and not multipart.needs_batched_count(poll)
     ):
         interim = compute_result(tx, poll, objections.summarize_objections(tx, poll.id))
         member_facts["tally"], result = result_json.to_audit_facts(interim), result_json.dump_result(interim)
@@ -122,11 +120,11 @@ def end_as_cancelled(
         reason=reason,
         change=kind,
     )
-    proposer_ids = notifications.list_person_ids(tx, poll.group_id, [poll.proposer])
+    proposer_ids = notifications.list_person_ids(tx, poll.group_id, [poll.proposer_number])
     change_notices.add_change_notice(
         ctx, seq, poll.question, (*proposer_ids, *ballots.list_voter_person_ids(tx, poll.id))
     )
-    outbox.cancel_jobs(tx, OPEN_JOB, poll.key)
+    outbox.cancel_jobs(tx, OPEN_POLL_JOB, poll.key)
     end_poll(ctx, poll, PollStatus.WITHDRAWN, result, PollEnding.WITHDRAWN)
     if poll.visibility == VoteVisibility.SECRET or _is_counted_later(tx, poll):
         outbox.schedule_job(tx, FINALIZE_CANCELLATION_JOB, poll.key, ctx.now + UNDO_PERIOD)
@@ -138,7 +136,7 @@ def _is_counted_later(tx: UnitOfWork, poll: Poll) -> bool:
     Multipart polls are excluded, because the votes on one item would reveal those on the others.
     """
     is_single = not poll.item_count and poll.parent_id is None
-    return poll.visibility == VoteVisibility.AFTER and is_single and ballots.has_ballots(tx, poll.id)
+    return poll.visibility == VoteVisibility.AFTER_CLOSE and is_single and ballots.has_ballots(tx, poll.id)
 
 
 def _get_cancellation_kind(poll: Poll) -> str:
@@ -153,7 +151,7 @@ def reopen_poll(ctx: CommandContext[UnitOfWork], command: ReopenPoll) -> Reply:
     """
     poll, tx = command.poll, ctx.tx
     require_can_reopen(ctx, poll)
-    ctx.emit(PollReopened(poll))
+    ctx.emit(PollReopening(poll))
     if cancellation := audit.find_latest_of_kind(
         tx, poll.group_id, poll.short_id, _get_cancellation_kind(poll)
     ):
@@ -171,7 +169,7 @@ def reopen_poll(ctx: CommandContext[UnitOfWork], command: ReopenPoll) -> Reply:
     if had_begun:
         schedule_closing_jobs(ctx, poll, poll.closes_at)
     else:
-        outbox.schedule_job(tx, OPEN_JOB, poll.key, max(poll.opens_at, ctx.now))
+        outbox.schedule_job(tx, OPEN_POLL_JOB, poll.key, max(poll.opens_at, ctx.now))
     log_poll_event(ctx, poll, "poll.reopened", ctx.membership.number, change=PollChangeKind.REOPENED)
     return Reply(confirmations.render_poll_reopened(poll))
 

@@ -16,7 +16,7 @@ from bot.errors import CommandError, FieldError
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Text, join_and, verbatim_text
 from bot.models.charter_values import format_duration
-from bot.models.charters import OVERRIDE_SOURCE, Charter, PollPolicy, RuleValues, load_charter
+from bot.models.charters import OVERRIDE_CITATION, Charter, PollPolicy, PollRuleValues, load_charter
 from commands.polls.commands import OpenPoll
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.poll_rules import PollRules, RollSize, TallyMethod, get_rule_key, load_rules
@@ -35,16 +35,16 @@ _METHOD_SPECIFIC_RULES: Mapping[str, Callable[[VotingMethod], bool]] = {
     "threshold": lambda method: method.supports_threshold,
     "group_threshold": lambda method: method.supports_threshold,
     "least": lambda method: method.supports_threshold,
-    "cap": lambda method: method.traits.is_decisive,
-    "groups": lambda method: method.traits.is_decisive,
-    "most_against": lambda method: bool(method.traits.against),
+    "cap": lambda method: method.traits.is_decided_by_count,
+    "groups": lambda method: method.traits.is_decided_by_count,
+    "most_against": lambda method: bool(method.traits.choices_against),
 }
 """The rules that only some methods support, each with the test for such a method."""
-TIME_TO_READ = timedelta(hours=24)
-"""The usual minimum time between an edit and the deadline. See `get_time_to_read`."""
+DEFAULT_TIME_TO_READ_EDIT = timedelta(hours=24)
+"""The usual minimum time between an edit and the deadline. See `get_time_to_read_edit`."""
 
 
-def list_unsupported_rules(rule_values: RuleValues) -> tuple[str, ...]:
+def list_unsupported_rules(rule_values: PollRuleValues) -> tuple[str, ...]:
     """List the method and rules of a charter that polls cannot apply.
 
     Args:
@@ -67,9 +67,9 @@ def list_unsupported_rules(rule_values: RuleValues) -> tuple[str, ...]:
 class CharterLimits:
     """A charter, with its policy for one kind of poll."""
 
-    stored: StoredCharter
+    stored_charter: StoredCharter
     charter: Charter
-    kind: str
+    poll_kind: str
     policy: PollPolicy
 
     def get_default_duration(self, fallback: timedelta) -> timedelta:
@@ -83,11 +83,15 @@ class CharterLimits:
 
         With `must_decide`, methods whose result needs interpretation are skipped.
         """
-        candidates = [method for method in self.methods if method.has_options == bool(options)]
-        return next((method for method in candidates if method.traits.is_decisive or not must_decide), None)
+        candidates = [
+            method for method in self.supported_methods if method.has_custom_options == bool(options)
+        ]
+        return next(
+            (method for method in candidates if method.traits.is_decided_by_count or not must_decide), None
+        )
 
     @property
-    def methods(self) -> tuple[VotingMethod, ...]:
+    def supported_methods(self) -> tuple[VotingMethod, ...]:
         """The charter's methods under which polls can be held."""
         return tuple(
             VotingMethod(name)
@@ -103,9 +107,9 @@ class CharterLimits:
             return None
         return PollRules.from_json(rule_values)
 
-    def format_source(self, name: str) -> LazyText:
+    def format_rule_citation(self, name: str) -> LazyText:
         """Format the source of the named rule, for citing in a message."""
-        return format_rule_source(self.charter, name, self.kind)
+        return format_rule_source(self.charter, name, self.poll_kind)
 
 
 def format_rule_source(charter: Charter, name: str, kind: str) -> LazyText:
@@ -115,7 +119,7 @@ def format_rule_source(charter: Charter, name: str, kind: str) -> LazyText:
         return Text("a majority")
     if text.startswith("our choice"):
         return Text("our choice")
-    return Text("chosen by the group") if text == OVERRIDE_SOURCE else verbatim_text(text)
+    return Text("chosen by the group") if text == OVERRIDE_CITATION else verbatim_text(text)
 
 
 def get_poll_policy(tx: UnitOfWork, poll: PollBase) -> PollPolicy:
@@ -126,7 +130,7 @@ def get_poll_policy(tx: UnitOfWork, poll: PollBase) -> PollPolicy:
         poll: The poll. Its own charter applies, even if the group has adopted another since.
     """
     poll_charter = charters.get_poll_charter(tx, poll.id)
-    return load_charter(poll_charter.rules).get_policy(poll_charter.kind)
+    return load_charter(poll_charter.rules_json).get_policy(poll_charter.poll_kind)
 
 
 def get_charter_limits(
@@ -138,10 +142,10 @@ def get_charter_limits(
     """
     stored = stored or charters.get_current(tx, group_id)
     charter = load_charter(stored.rules)
-    if kind and kind not in charter.kinds:
+    if kind and kind not in charter.policies_by_poll_kind:
         text = Text("Your rules know no kinds of polls. Leave it out.")
-        if charter.kinds:
-            kinds = join_and(*map(Code, charter.kinds))
+        if charter.policies_by_poll_kind:
+            kinds = join_and(*map(Code, charter.policies_by_poll_kind))
             text = Text("Your rules know no kind “{kind}”. Choose one of {kinds}.", kind=kind, kinds=kinds)
         errors.append(FieldError("kind", text))
         kind = ""
@@ -153,13 +157,13 @@ def is_binding(
 ) -> bool:
     """Return whether a poll by this method would bind the group. Conflicts with the charter add to `errors`."""
     policy = limits.policy
-    is_charter_method = method in limits.methods
-    if not is_charter_method and (command.binding or limits.kind):
+    is_charter_method = method in limits.supported_methods
+    if not is_charter_method and (command.binding or limits.poll_kind):
         errors.append(FieldError("method", _explain_required_method(limits)))
     elif is_charter_method and command.binding and policy.binding is False:
         text = Text(
             "Under your rules polls only advise ({source}). Leave out {binding}.",
-            source=limits.format_source("binding"),
+            source=limits.format_rule_citation("binding"),
             binding=Code("binding:yes"),
         )
         errors.append(FieldError("binding", text))
@@ -168,12 +172,12 @@ def is_binding(
 
 def _explain_required_method(limits: CharterLimits) -> LazyText:
     methods = join_and(*map(Code, limits.policy.methods))
-    if not limits.methods:
+    if not limits.supported_methods:
         return Text("Your rules ask for {methods}, which Convenor cannot do yet.", methods=methods)
     return Text(
         "Your rules decide this by {methods} ({source}). To ask for advice only, add {binding}.",
         methods=methods,
-        source=limits.format_source("methods"),
+        source=limits.format_rule_citation("methods"),
         binding=Code("binding:no"),
     )
 
@@ -192,7 +196,7 @@ def check_min_duration(
         hours = int(minimum / timedelta(hours=1))
         suggestion = f"in {hours} hours" if opens_at == now else f"{opens_at + minimum:%Y-%m-%dT%H:%MZ}"
         yield FieldError(
-            "closes", text, ((Text("Use {needed}", needed=needed), suggestion),), offers_edit=True
+            "closes", text, ((Text("Use {needed}", needed=needed), suggestion),), has_edit_button=True
         )
 
 
@@ -203,7 +207,7 @@ def check_visibility(limits: CharterLimits, visibility: VoteVisibility) -> Itera
         text = Text(
             "Your rules limit the votes of each organisation ({source}). That cannot be"
             " counted in secret. Leave out {secret}.",
-            source=limits.format_source("cap"),
+            source=limits.format_rule_citation("cap"),
             secret=Code("secret:yes"),
         )
         yield FieldError("secret", text)
@@ -211,7 +215,7 @@ def check_visibility(limits: CharterLimits, visibility: VoteVisibility) -> Itera
         text = Text(
             "Your rules ask for {visibility} ({source}). Leave it out.",
             visibility=Code(f"visibility:{required}"),
-            source=limits.format_source("visibility"),
+            source=limits.format_rule_citation("visibility"),
         )
         yield FieldError("visibility", text)
 
@@ -242,9 +246,9 @@ def _list_weakened_rules(limits: CharterLimits, rules: PollRules, base: PollRule
     The tally method and the thresholds of houses are free unless the charter sets them.
     """
     if not limits.policy.counting:
-        base = replace(base, counting=rules.counting, places=rules.places)
+        base = replace(base, tally_method=rules.tally_method, seat_count=rules.seat_count)
     if not limits.policy.houses:
-        base = replace(base, houses=rules.houses)
+        base = replace(base, house_thresholds=rules.house_thresholds)
     return list_weaker_rules(rules, base)
 
 
@@ -259,11 +263,11 @@ def _explain_minimum(limits: CharterLimits, base: PollRules, name: str) -> LazyT
     return Text(
         "Your rules ask for {asked} ({source}). A poll can ask for more, not for less.",
         asked=required,
-        source=limits.format_source(rule_key),
+        source=limits.format_rule_citation(rule_key),
     )
 
 
-def require_representation(limits: CharterLimits, roll: Sequence[RollSize]) -> None:
+def require_stakeholder_representation(limits: CharterLimits, roll: Sequence[RollSize]) -> None:
     """Check that a roll has members from as many stakeholder groups as the charter requires."""
     present, needed = _count_stakeholder_groups(roll), limits.policy.represented or 0
     if present < needed:
@@ -271,7 +275,7 @@ def require_representation(limits: CharterLimits, roll: Sequence[RollSize]) -> N
             "Your rules need members from {needed} stakeholder groups ({source}). You have"
             " {present}. Ask others to join: {join}",
             needed=needed,
-            source=limits.format_source("represented"),
+            source=limits.format_rule_citation("represented"),
             present=present,
             join=Code("/member join"),
         )
@@ -279,36 +283,36 @@ def require_representation(limits: CharterLimits, roll: Sequence[RollSize]) -> N
 
 
 def _count_stakeholder_groups(roll: Sequence[RollSize]) -> int:
-    return sum(1 for size in roll if size.stakeholder and size.seats)
+    return sum(1 for size in roll if size.stakeholder_name and size.eligible_count)
 
 
-def get_opening_limits(tx: UnitOfWork, poll: Poll) -> CharterLimits:
+def get_scheduled_poll_limits(tx: UnitOfWork, poll: Poll) -> CharterLimits:
     """Return the limits under which a scheduled poll opens, which are those of the charter now in force."""
     stored = charters.get_current(tx, poll.group_id)
-    charter, kind = load_charter(stored.rules), charters.get_poll_charter(tx, poll.id).kind
-    is_governed = kind in ("", *charter.kinds) and not poll.is_check_in
+    charter, kind = load_charter(stored.rules), charters.get_poll_charter(tx, poll.id).poll_kind
+    is_governed = kind in ("", *charter.policies_by_poll_kind) and not poll.is_check_in
     return CharterLimits(stored, charter, kind, charter.get_policy(kind) if is_governed else PollPolicy())
 
 
-def is_still_allowed(
+def is_scheduled_poll_allowed(
     limits: CharterLimits, poll: Poll, rules: PollRules, duration: timedelta, roll: Sequence[RollSize]
 ) -> bool:
     """Return whether a poll that was scheduled under an earlier charter may open under these limits."""
     policy = limits.policy
     base = limits.find_rules(rules.method)
     if base is None:
-        return not poll.binding and not limits.kind
+        return not poll.is_binding and not limits.poll_kind
     return (
         not _list_weakened_rules(limits, rules, base)
         and duration >= (policy.minimum or timedelta(0))
         and policy.visibility in ("", poll.visibility)
-        and (policy.reasons != ReasonPolicy.REQUIRED or poll.reasons == ReasonPolicy.REQUIRED)
-        and not (poll.binding and policy.binding is False)
+        and (policy.reasons != ReasonPolicy.REQUIRED or poll.reason_policy == ReasonPolicy.REQUIRED)
+        and not (poll.is_binding and policy.binding is False)
         and _count_stakeholder_groups(roll) >= (policy.represented or 0)
     )
 
 
-def get_time_to_read(tx: UnitOfWork, poll: Poll) -> timedelta:
+def get_time_to_read_edit(tx: UnitOfWork, poll: Poll) -> timedelta:
     """Return how long a poll must stay open after an edit.
 
     It is a day or the charter's minimum, whichever is longer, but at most half of the poll's duration.
@@ -319,5 +323,5 @@ def get_time_to_read(tx: UnitOfWork, poll: Poll) -> timedelta:
     return (
         duration / 2
         if load_rules(poll.rules).silence_is_assent
-        else min(max(TIME_TO_READ, minimum), duration / 2)
+        else min(max(DEFAULT_TIME_TO_READ_EDIT, minimum), duration / 2)
     )

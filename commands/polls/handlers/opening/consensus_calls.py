@@ -19,7 +19,7 @@ from commands.polls.commands import CallType, NewPollCommand, OpenPoll
 from commands.polls.handlers.opening.create import get_consensus_rules, normalize_for_comparison, open_poll
 from commands.polls.public_comment.lookup import list_unanswered_periods, make_respond_buttons
 from commands.polls.rules.methods import VotingMethod
-from storage.objections.comments import UnansweredPoll
+from storage.objections.comments import PollWithUnansweredComments
 from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
@@ -29,7 +29,7 @@ _MIN_SHARED_TRIGRAMS = 8
 """Without this minimum, short questions would too easily count as similar."""
 
 
-def open_call(
+def open_consensus_or_public_call(
     ctx: CommandContext[UnitOfWork], command: commands.OpenCall, *, meeting_short_id: str = ""
 ) -> Reply:
     """Open a call for consensus, comments or signatures.
@@ -37,7 +37,7 @@ def open_call(
     Consensus is found by the charter's method, if it has one. `meeting_short_id` names the meeting whose
     agreement is put to the absent members.
     """
-    comment_period = _find_comment_period(ctx, command)
+    comment_period = _validate_preceding_comment_period(ctx, command)
     method = VotingMethod(command.asks_) if command.asks_ is not CallType.CONSENSUS else None
     method = method or get_consensus_rules(ctx, command.kind).method
     values = {
@@ -45,7 +45,7 @@ def open_call(
     }
     if comment_period is not None:
         values["text"] = command.text or comment_period.text
-    publishes_together = command.answers is commands.ResponseTiming.TOGETHER
+    publishes_together = command.answers is commands.CommentResponseTiming.PUBLISH_TOGETHER
     previous_poll_id = comment_period.id if comment_period else 0
     reply = open_poll(
         ctx,
@@ -62,13 +62,13 @@ def open_call(
     return reply
 
 
-def open_question(ctx: CommandContext[UnitOfWork], command: OpenPoll) -> Reply:
+def open_poll_checking_comments(ctx: CommandContext[UnitOfWork], command: OpenPoll) -> Reply:
     """Open a poll for `/poll open`, linking it to the public comment period that it follows, if any.
 
     Raises:
         CommandError: The poll is invalid, that period is still open, or comments on the text have no response.
     """
-    comment_period = _find_comment_period(ctx, command)
+    comment_period = _validate_preceding_comment_period(ctx, command)
     if comment_period is None:
         return open_poll(ctx, command)
     return open_poll(
@@ -76,7 +76,9 @@ def open_question(ctx: CommandContext[UnitOfWork], command: OpenPoll) -> Reply:
     )
 
 
-def _find_comment_period(ctx: CommandContext[UnitOfWork], command: NewPollCommand) -> Poll | None:
+def _validate_preceding_comment_period(
+    ctx: CommandContext[UnitOfWork], command: NewPollCommand
+) -> Poll | None:
     """Check that no public comments hold up a new poll, and return the comment period that it follows, if any.
 
     Raises:
@@ -99,7 +101,9 @@ def _find_comment_period(ctx: CommandContext[UnitOfWork], command: NewPollComman
             or normalize_for_comparison(period.question) == question
         ):
             message = Plural(
-                "{n} comment has no answer yet.", "{n} comments have no answer yet.", n=period.unanswered
+                "{n} comment has no answer yet.",
+                "{n} comments have no answer yet.",
+                n=period.unanswered_count,
             )
             raise CommandError(message, buttons=make_respond_buttons(ctx.tx, period.group_id, period.poll_id))
     for period in () if command.again else periods:
@@ -128,10 +132,10 @@ def _is_similar(command: NewPollCommand, earlier: Poll | None) -> bool:
     return 2 * len(new & old) >= max(min(len(new), len(old)), _MIN_SHARED_TRIGRAMS)
 
 
-def _format_unanswered(period: UnansweredPoll) -> LazyText:
+def _format_unanswered(period: PollWithUnansweredComments) -> LazyText:
     return Plural(
         "{n} comment on “{question}” has no answer yet.",
         "{n} comments on “{question}” have no answer yet.",
-        n=period.unanswered,
+        n=period.unanswered_count,
         question=period.question,
     )

@@ -19,14 +19,20 @@ from bot.i18n.catalog import translate_text
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.charters import load_charter
-from bot.models.delivery_log import REMINDER_WINDOW
+from bot.models.delivery_log import MAX_REMINDER_LEAD_TIME
 from bot.models.interactions import FieldType, Form, FormField, Reply
 from bot.models.notifications import get_evening_in_a_week
 from bot.rendering.delivery_log import render_no_email_notice
 from commands.polls import commands
 from commands.polls.commands import OpenPoll
 from commands.polls.handlers.audit_log import log_poll_event
-from commands.polls.handlers.details import MAX_OPEN_POLLS, count_eligible, dump_roll, get_roll, get_rules
+from commands.polls.handlers.details import (
+    MAX_OPEN_POLLS,
+    count_eligible,
+    dump_roll_sizes,
+    get_roll_sizes,
+    get_rules,
+)
 from commands.polls.handlers.opening import charter_limits, mentions, vote_invalidation, web_forms
 from commands.polls.handlers.opening.quotas import require_poll_quota
 from commands.polls.handlers.opening.recurring import (
@@ -36,19 +42,19 @@ from commands.polls.handlers.opening.recurring import (
 )
 from commands.polls.handlers.opening.validation import PollDraft, make_poll_draft
 from commands.polls.handlers.voting.eligibility import add_alternates
-from commands.polls.handlers.voting.quorum import apply_quorum, get_reduced_quorum_deadline
+from commands.polls.handlers.voting.quorum import apply_decision_quorum, get_reduced_quorum_deadline
 from commands.polls.models import (
-    CARD_MESSAGE,
-    CLOSE_JOB,
-    LATE_CARD_JOB,
+    CLOSE_POLL_JOB,
     MIN_DURATION_FOR_REMINDER,
-    OPEN_JOB,
+    OPEN_POLL_JOB,
     PLAN_REMINDERS_JOB,
-    REMINDER_MESSAGE,
+    POLL_CARD_KIND,
+    REMINDER_MESSAGE_KIND,
+    REPORT_LATE_CARD_JOB,
 )
 from commands.polls.public_comment import permissions
 from commands.polls.rules.methods import VotingMethod
-from commands.polls.rules.poll_rules import PollRules, ReservedVotes, RollSize, sum_roll
+from commands.polls.rules.poll_rules import PollRules, ReservedVotes, RollSize, sum_roll_sizes
 from commands.polls.views import card, consultation, page
 from commands.polls.views.labels import make_poll_button
 from storage.account import delivery_log, notifications
@@ -74,7 +80,7 @@ from storage.polls.states import PollStatus, VoteVisibility
 from storage.polls.text_versions import ExtraPollTexts
 from storage.session import UnitOfWork
 
-EXTENSION_REASON = Text("More time to vote")
+SHORT_POLL_EXTENSION_REASON = Text("More time to vote")
 """The reason in the audit log when a proposer extends a short poll right after posting it."""
 
 
@@ -115,23 +121,23 @@ def open_poll(
         require_not_duplicate(tx, prepared.poll, can_override=True)
     poll = store_draft(ctx, prepared)
     row = polls.get_poll_row(tx, poll.id)
-    row.previous_poll_id, row.publishes_together, row.meeting_short_id, row.mentions_roles = (
+    row.previous_poll_id, row.publishes_responses_together, row.meeting_short_id, row.mentions_roles = (
         previous_poll_id,
         publishes_together,
         meeting_short_id,
         command.mention,
     )
     if series is not None:
-        tx.add(series.make_row(poll.id))
+        tx.add(series.make_recurrence_row(poll.id))
     if poll.opens_at > ctx.now:
-        outbox.schedule_job(tx, OPEN_JOB, poll.key, poll.opens_at)
-        log_poll_event(ctx, poll, "poll.scheduled", ctx.membership.number, make_poll_facts(tx, poll))
+        outbox.schedule_job(tx, OPEN_POLL_JOB, poll.key, poll.opens_at)
+        log_poll_event(ctx, poll, "poll.scheduled", ctx.membership.number, make_poll_audit_facts(tx, poll))
     else:
-        poll = start_voting(ctx, poll, prepared.roll, ctx.membership.number)
+        poll = start_voting(ctx, poll, prepared.roll_sizes, ctx.membership.number)
     if poll.is_open_call:
         blocks = consultation.render_consultation_posted(poll)
-    elif get_rules(poll).few:
-        reason = translate_text(EXTENSION_REASON.source, group.language)
+    elif get_rules(poll).reduced_decision_quorum:
+        reason = translate_text(SHORT_POLL_EXTENSION_REASON.source, group.language)
         blocks = card.render_poll_posted(
             poll, count_eligible(poll), get_reduced_quorum_deadline(tx, poll, poll.opens_at), reason
         )
@@ -185,8 +191,14 @@ def get_consensus_rules(ctx: CommandContext[UnitOfWork], kind: str = "") -> Poll
         VotingMethod.LAZY_CONSENSUS,
         VotingMethod.ROUGH_CONSENSUS,
     )
-    fallback = VotingMethod.CONSENT if VotingMethod.CONSENT in limits.methods else VotingMethod.CONSENSUS_CALL
-    method = next((candidate for candidate in limits.methods if candidate in consensus_methods), fallback)
+    fallback = (
+        VotingMethod.CONSENT
+        if VotingMethod.CONSENT in limits.supported_methods
+        else VotingMethod.CONSENSUS_CALL
+    )
+    method = next(
+        (candidate for candidate in limits.supported_methods if candidate in consensus_methods), fallback
+    )
     return limits.find_rules(method) or PollRules(method)
 
 
@@ -241,7 +253,7 @@ def customize_new_poll_form(
 def _add_items_field(ctx: CommandContext[UnitOfWork], form: Form, like: Poll | None) -> Form:
     """Add the field for items. When a multipart poll is repeated, it replaces the options and the method."""
     text = _format_items(ctx.tx, like) if like is not None and like.item_count else ""
-    param = get_signature(OpenPoll).by_name["parts"]
+    param = get_signature(OpenPoll).params_by_name["parts"]
     assert isinstance(param.type, LongTextParam)
     hint = Text("One per line. An empty line ends a longer one.")
     field = FormField(
@@ -268,22 +280,24 @@ def _format_items(tx: UnitOfWork, like: Poll) -> str:
 def open_draft(ctx: CommandContext[UnitOfWork], prepared: PollDraft) -> Poll:
     """Store a draft and open it at once, on behalf of another feature."""
     return start_voting(
-        ctx, store_draft(ctx, prepared), prepared.roll, ctx.membership.number, prepared.office_roll
+        ctx, store_draft(ctx, prepared), prepared.roll_sizes, ctx.membership.number, prepared.office_roll
     )
 
 
 def post_cards_in_new_channel(ctx: CommandContext[UnitOfWork], event: ChannelAdded) -> None:
     """Post the cards of the open polls in a channel that was added to the group."""
     for poll in polls.list_polls(ctx.tx, ctx.group.id, PollStatus.OPEN, None, MAX_OPEN_POLLS):
-        outbox.enqueue_card(ctx.tx, CARD_MESSAGE, poll.key, event.channel, ctx.now)
+        outbox.enqueue_card(ctx.tx, POLL_CARD_KIND, poll.key, event.channel_address, ctx.now)
 
 
 def store_draft(ctx: CommandContext[UnitOfWork], prepared: PollDraft) -> Poll:
     """Store a draft as a numbered poll that is not yet open, with its items and its charter."""
-    tx, limits = ctx.tx, prepared.limits
+    tx, limits = ctx.tx, prepared.charter_limits
     number = short_ids.allocate_number(tx, ctx.group.id, "poll")
     poll = polls.add_poll(tx, prepared.poll.model_copy(update={"number": number}))
-    charters.set_poll_charter(tx, poll.id, limits.stored.id, limits.kind, applies=prepared.is_under_charter)
+    charters.set_poll_charter(
+        tx, poll.id, limits.stored_charter.id, limits.poll_kind, applies=prepared.is_under_charter
+    )
     poll_items.add_items(
         tx, poll, [poll_items.NewPollItem(item.number, item.title, item.text) for item in prepared.items]
     )
@@ -311,13 +325,19 @@ def start_voting(
     """
     tx, opened_at, group_id, closes_at = ctx.tx, ctx.now, poll.group_id, poll.closes_at
     roll = () if poll.is_open_call else roll
-    rules = apply_quorum(tx, poll, opened_at, closes_at, office_roll=office_roll)
-    reserved = office_roll.reserved if office_roll else role_mappings.count_unseen_voters(tx, group_id)
+    rules = apply_decision_quorum(tx, poll, opened_at, closes_at, office_roll=office_roll)
+    reserved = (
+        office_roll.reserved_vote_counts
+        if office_roll
+        else role_mappings.count_unidentified_voters(tx, group_id)
+    )
     row = polls.get_poll_row(tx, poll.id)
-    if rules.turnout > sum_roll(roll).seats:  # A poll cannot be made binding by removing the other voters.
-        row.binding = False
+    if (
+        rules.decision_quorum > sum_roll_sizes(roll).eligible_count
+    ):  # A poll cannot be made binding by removing the other voters.
+        row.is_binding = False
     row.state, row.opens_at, row.closes_at = PollStatus.OPEN, opened_at, closes_at
-    row.rules, row.roll_sizes = json.dumps(rules.to_json()), dump_roll(roll)
+    row.rules, row.roll_sizes = json.dumps(rules.to_json()), dump_roll_sizes(roll)
     row.reserved_votes = str(ReservedVotes(reserved)) if roll else ""
     if office_roll:
         office_votes.freeze_office_roll(tx, poll.id, office_roll)
@@ -331,12 +351,12 @@ def start_voting(
         ctx, poll
     )  # Scheduled second, so that this poll closes first if both jobs are due together.
     for previous in poll_series.list_earlier_polls(tx, poll.id, 1) if poll.is_check_in else ():
-        outbox.refresh_cards(tx, CARD_MESSAGE, previous.key)  # The previous round's card is deleted.
+        outbox.refresh_cards(tx, POLL_CARD_KIND, previous.key)  # The previous round's card is deleted.
     sync_requests.request_group_sync(tx, group_id, opened_at)
     for channel in groups.list_channel_addresses(tx, group_id):
-        outbox.enqueue_card(tx, CARD_MESSAGE, poll.key, channel, opened_at)
+        outbox.enqueue_card(tx, POLL_CARD_KIND, poll.key, channel, opened_at)
     if roll:
-        delivery_log.wake_email_members(tx, group_id, opened_at)
+        delivery_log.wake_email_only_planners(tx, group_id, opened_at)
     for voter in office_roll.voters if office_roll else ():
         if not voter.has_vote_now:  # Former voters have no other reason to look.
             delivery_log.wake_planner(tx, voter.person_id, opened_at, urgent=True, repeat=poll.key)
@@ -351,10 +371,12 @@ def start_voting(
     member_facts: dict[str, AuditValue] = {"roll": _make_roll_facts(tx, opened)}
     if alternates:
         member_facts["substitutes"] = [
-            {"participant": alternate.number, "for": alternate.alternate_for}
+            {"participant": alternate.number, "for": alternate.represented_participant}
             for alternate in sorted(alternates, key=lambda alternate: alternate.number)
         ]
-    log_poll_event(ctx, opened, "poll.opened", actor, make_poll_facts(tx, opened), member_facts=member_facts)
+    log_poll_event(
+        ctx, opened, "poll.opened", actor, make_poll_audit_facts(tx, opened), member_facts=member_facts
+    )
     return opened
 
 
@@ -366,7 +388,7 @@ def schedule_next_round(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     tx, recurrence = ctx.tx, poll_series.find_recurrence(ctx.tx, poll.id)
     if (
         recurrence is None
-        or notifications.find_participant_person_id(tx, poll.group_id, poll.proposer) is None
+        or notifications.find_participant_person_id(tx, poll.group_id, poll.proposer_number) is None
     ):
         return
     times = find_next_round_times(recurrence, poll, ctx.now)
@@ -381,7 +403,9 @@ def schedule_next_round(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     )
     poll_charter = charters.get_poll_charter(tx, poll.id)
     charter_id = charters.get_current(tx, poll.group_id).id
-    charters.set_poll_charter(tx, next_poll.id, charter_id, poll_charter.kind, applies=poll_charter.applies)
+    charters.set_poll_charter(
+        tx, next_poll.id, charter_id, poll_charter.poll_kind, applies=poll_charter.is_binding_on_poll
+    )
     poll_items.add_items(
         tx,
         next_poll,
@@ -391,17 +415,17 @@ def schedule_next_round(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
         ],
     )
     tx.add(poll_series.PollRecurrence.model_validate(recurrence, update={"poll_id": next_poll.id}))
-    outbox.schedule_job(tx, OPEN_JOB, next_poll.key, opens_at)
-    log_poll_event(ctx, next_poll, "poll.scheduled", None, make_poll_facts(tx, next_poll))
+    outbox.schedule_job(tx, OPEN_POLL_JOB, next_poll.key, opens_at)
+    log_poll_event(ctx, next_poll, "poll.scheduled", None, make_poll_audit_facts(tx, next_poll))
 
 
 def schedule_closing_jobs(ctx: CommandContext[UnitOfWork], poll: Poll, closes_at: datetime) -> None:
     """Schedule the job that closes a poll and, for a vote lasting over a day, the one that plans reminders."""
     tx, now = ctx.tx, ctx.now
-    outbox.schedule_job(tx, CLOSE_JOB, poll.key, closes_at)
+    outbox.schedule_job(tx, CLOSE_POLL_JOB, poll.key, closes_at)
     has_reminder = closes_at - poll.opens_at > MIN_DURATION_FOR_REMINDER
     if has_reminder and not poll.is_open_call:  # In a call to the public, no votes are missing.
-        outbox.schedule_job(tx, PLAN_REMINDERS_JOB, poll.key, max(now, closes_at - REMINDER_WINDOW))
+        outbox.schedule_job(tx, PLAN_REMINDERS_JOB, poll.key, max(now, closes_at - MAX_REMINDER_LEAD_TIME))
 
 
 def cancel_closing_jobs(tx: UnitOfWork, poll: Poll) -> None:
@@ -409,18 +433,18 @@ def cancel_closing_jobs(tx: UnitOfWork, poll: Poll) -> None:
 
     The reminder in the channel is refreshed, so that it shows the new deadline or is deleted.
     """
-    outbox.cancel_jobs(tx, CLOSE_JOB, poll.key)
+    outbox.cancel_jobs(tx, CLOSE_POLL_JOB, poll.key)
     outbox.cancel_jobs(tx, PLAN_REMINDERS_JOB, poll.key)
-    outbox.cancel_jobs(tx, LATE_CARD_JOB, poll.key)
+    outbox.cancel_jobs(tx, REPORT_LATE_CARD_JOB, poll.key)
     if poll.reminded_at is not None:
-        outbox.refresh_cards(tx, REMINDER_MESSAGE, poll.key)
+        outbox.refresh_cards(tx, REMINDER_MESSAGE_KIND, poll.key)
 
 
-def make_poll_facts(tx: UnitOfWork, poll: Poll) -> dict[str, AuditValue]:
+def make_poll_audit_facts(tx: UnitOfWork, poll: Poll) -> dict[str, AuditValue]:
     """Return a poll's texts, rules and schedule as audit facts."""
     options = personnel.get_audit_options(poll) if poll.participant_numbers else poll.options
     optional: dict[str, AuditValue] = {**ExtraPollTexts.extract(poll), "options": list(options)}
-    optional["digest"] = poll.digest
+    optional["digest"] = poll.current_text_digest
     optional["translations"] = json.loads(poll.translations or "{}")
     if poll.item_count:
         optional["parts"] = [
@@ -435,21 +459,21 @@ def make_poll_facts(tx: UnitOfWork, poll: Poll) -> dict[str, AuditValue]:
         "question": poll.audit_question or poll.question,
         **{name: value for name, value in optional.items() if value},
         "method": poll.method,
-        "binding": "yes" if poll.binding else "no",
+        "binding": "yes" if poll.is_binding else "no",
         "rules": get_rules(poll).to_json(),
         "visibility": poll.visibility,
-        "reasons": poll.reasons,
+        "reasons": poll.reason_policy,
         "opens": audit_chain.format_timestamp(poll.opens_at),
         "closes": audit_chain.format_timestamp(poll.closes_at),
     }
     poll_charter = charters.get_poll_charter(tx, poll.id)
     if poll.meeting_short_id:
         facts["meeting"] = poll.meeting_short_id
-    if poll_charter.applies:
-        preset = load_charter(poll_charter.rules).preset
+    if poll_charter.is_binding_on_poll:
+        preset = load_charter(poll_charter.rules_json).preset
         facts["charter"] = {"preset": preset, "version": poll_charter.version}
-        if poll_charter.kind:
-            facts["kind"] = poll_charter.kind
+        if poll_charter.poll_kind:
+            facts["kind"] = poll_charter.poll_kind
     return facts
 
 
@@ -460,10 +484,10 @@ def _make_roll_facts(tx: UnitOfWork, poll: Poll) -> list[AuditValue]:
         for name, is_available, numbers in voter_rolls.list_roll_sections(tx, poll.id)
     }
     facts: list[AuditValue] = []
-    for size in get_roll(poll):
-        present, away = (sections.get((size.stakeholder, available), []) for available in (True, False))
+    for size in get_roll_sizes(poll):
+        present, away = (sections.get((size.stakeholder_name, available), []) for available in (True, False))
         group: dict[str, AuditValue] = {
-            "stakeholder": size.stakeholder,
+            "stakeholder": size.stakeholder_name,
             "participants": [*sorted(present + away)],
         }
         facts.append({**group, "away": [*sorted(away)]} if away else group)

@@ -21,12 +21,16 @@ from bot.models import audit_chain
 from bot.models.arguments import join_list
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Form, Reply
-from bot.parse.urls import format_invalid_url, is_public_url
+from bot.parse.urls import format_invalid_url, is_http_url
 from commands.polls.commands import EditPoll, ExtendPoll
 from commands.polls.handlers.audit_log import log_poll_event
-from commands.polls.handlers.details import get_roll, get_rules
+from commands.polls.handlers.details import get_roll_sizes, get_rules
 from commands.polls.handlers.opening import vote_invalidation
-from commands.polls.handlers.opening.charter_limits import TIME_TO_READ, get_poll_policy, get_time_to_read
+from commands.polls.handlers.opening.charter_limits import (
+    DEFAULT_TIME_TO_READ_EDIT,
+    get_poll_policy,
+    get_time_to_read_edit,
+)
 from commands.polls.handlers.opening.create import cancel_closing_jobs, schedule_closing_jobs
 from commands.polls.handlers.opening.recurring import render_next_round_notice
 from commands.polls.handlers.opening.validation import (
@@ -36,12 +40,16 @@ from commands.polls.handlers.opening.validation import (
     prepare_options,
 )
 from commands.polls.handlers.voting.eligibility import restore_replaced_members
-from commands.polls.handlers.voting.quorum import apply_quorum, apply_reduced_quorum, get_asked_at
+from commands.polls.handlers.voting.quorum import (
+    apply_decision_quorum,
+    apply_reduced_quorum,
+    get_current_question_start,
+)
 from commands.polls.models import PollEdit
 from commands.polls.permissions import require_can_extend, require_can_reword
 from commands.polls.rules.item_lists import ItemText, make_item_text
 from commands.polls.rules.methods import VotingMethod
-from commands.polls.rules.poll_rules import PollRules, sum_roll
+from commands.polls.rules.poll_rules import PollRules, sum_roll_sizes
 from commands.polls.rules.spelling import find_option_corrections, find_spelling_corrections
 from commands.polls.rules.thresholds import Threshold
 from commands.polls.rules.time_slots import is_all_day_slot, parse_slot
@@ -61,13 +69,13 @@ from storage.session import UnitOfWork
 
 LATE_OBJECTION_PERIOD = timedelta(hours=24)
 """An objection this close to the deadline postpones it."""
-TIME_TO_RESPOND = timedelta(hours=48)
+TIME_OPEN_AFTER_LATE_OBJECTION = timedelta(hours=48)
 """How long a poll stays open after a late objection."""
 _JOB_DELAY_MARGIN = timedelta(hours=1)
 """The margin for a job that runs late."""
 MAX_CORRECTED_WORDS = 5
 """The limit for one spelling correction, because voters are told every word."""
-CLEAR_VALUE = "-"
+CLEAR_FIELD_INPUT = "-"
 """What a user types to remove a text or a link."""
 
 
@@ -98,9 +106,9 @@ def edit_poll(ctx: CommandContext[UnitOfWork], command: EditPoll) -> Reply:
     """
     poll = command.poll
     require_can_reword(ctx, poll)
-    if ctx.is_typed and is_date(command.question) and not split_date_alternatives(command.question):
+    if ctx.is_typed_command and is_date(command.question) and not split_date_alternatives(command.question):
         raise _date_as_question_error(poll, command.question)
-    if command.options not in ((), poll.options) and ctx.is_typed and not command.spelling:
+    if command.options not in ((), poll.options) and ctx.is_typed_command and not command.spelling:
         text = Text("Who has voted is asked to vote again. Change the answers?")
         raise invalid_argument("options", text, (Text("Change answers"), join_list(command.options)))
     return _apply_edit(ctx, command, {})
@@ -133,7 +141,9 @@ def reword_item(
     )
     return _apply_edit(
         ctx,
-        EditPoll(poll=item, question=item_text.title, text=item_text.text or CLEAR_VALUE, reason=reason),
+        EditPoll(
+            poll=item, question=item_text.title, text=item_text.text or CLEAR_FIELD_INPUT, reason=reason
+        ),
         facts,
     )
 
@@ -153,28 +163,28 @@ def _apply_edit(
         # In a scored poll without items, the only option is the proposal itself.
         "options": (question,) if is_proposal else _validate_new_options(ctx, poll, command.options),
     }
-    if texts["link"] and not is_public_url(texts["link"]):
+    if texts["link"] and not is_http_url(texts["link"]):
         raise invalid_argument("link", format_invalid_url())
     old_values = {name: value for name, value in before.items() if value != texts[name]}
     if not old_values and command.quorum is None:
         raise CommandError(Text("This changes nothing. Write the new question."))
-    has_votes = vote_invalidation.has_responses(tx, poll)
+    has_votes = vote_invalidation.has_votes_or_signatures(tx, poll)
     if has_votes and command.quorum is not None:
         raise invalid_argument("quorum", Text("People have voted already. The rules stay as they are."))
     rules = get_rules(poll) if command.quorum is None else _raise_quorum(poll, command.quorum)
     if not old_values:
-        require_change(get_rules(poll), rules, join_sentences(*describe_quorum(rules, get_roll(poll))))
+        require_change(get_rules(poll), rules, join_sentences(*describe_quorum(rules, get_roll_sizes(poll))))
     keeps_votes = command.spelling and bool(old_values) and has_votes
     words = _list_corrected_words(tx, poll, texts) if keeps_votes else ()
     if poll.state == PollStatus.OPEN:
-        require_time_to_read(tx, ctx.now, poll)
+        require_time_to_read_edit(tx, ctx.now, poll)
     translations = poll.translations if keeps_votes or old_values.keys() <= {"link"} else ""
     edited = poll.model_copy(
         update={**texts, "translations": translations, "rules": json.dumps(rules.to_json())}
     )
     is_new_question = not keeps_votes and poll.state == PollStatus.OPEN
     if is_new_question:  # The reduced quorum applies only to a text that people had time to read.
-        rules = apply_quorum(tx, edited, poll.opens_at, poll.closes_at, ctx.now)
+        rules = apply_decision_quorum(tx, edited, poll.opens_at, poll.closes_at, ctx.now)
     effect = vote_invalidation.compute_edit_effect(
         ctx,
         edited,
@@ -195,15 +205,18 @@ def _apply_edit(
         row.edited_at = ctx.now
     if keeps_votes and poll.parent_id is not None:
         polls.get_poll_row(tx, poll.parent_id).corrected_at = ctx.now
-    still_counted = len(effect.affected) - effect.invalidated_count
+    still_counted = len(effect.is_counted_by_person_id) - effect.invalidated_count
     edit = PollEdit(
-        was=old_values, words=words, part=poll.item_number, returns=still_counted > 0 and not keeps_votes
+        previous_values=old_values,
+        corrected_words=words,
+        item_number=poll.item_number,
+        restores_earlier_text=still_counted > 0 and not keeps_votes,
     )
     kind = PollChangeKind.CORRECTED if keeps_votes else PollChangeKind.AMENDED
     vote_invalidation.record_edit(ctx, poll, effect, kind, edit, facts, command.reason)
     summary: LazyText = verbatim_text(texts["question"])
     if command.quorum is not None:
-        summary = join_sentences(*describe_quorum(rules, get_roll(poll)))
+        summary = join_sentences(*describe_quorum(rules, get_roll_sizes(poll)))
     notices = confirmations.render_edit_effect(
         poll, effect.invalidated_count, still_counted, were_kept=keeps_votes
     )
@@ -230,11 +243,11 @@ def _raise_quorum(poll: Poll, quorum: Fraction | int | Threshold) -> PollRules:
             "quorum", Text("All parts have the same rules. Use {whole}.", whole=parent_code)
         )
     errors: list[FieldError] = []
-    share = convert_quorum_to_share(quorum, sum_roll(get_roll(poll)).available, errors)
+    share = convert_quorum_to_share(quorum, sum_roll_sizes(get_roll_sizes(poll)).available_count, errors)
     if errors:
         raise CommandError(errors[0].text, ErrorCode.MALFORMED, tuple(errors))
     old = get_rules(poll)
-    return replace(old, quorum=max(share or old.quorum, old.quorum))
+    return replace(old, quorum_share=max(share or old.quorum_share, old.quorum_share))
 
 
 def _list_corrected_words(tx: UnitOfWork, poll: Poll, texts: Mapping[str, Any]) -> list[tuple[str, str]]:
@@ -246,11 +259,11 @@ def _list_corrected_words(tx: UnitOfWork, poll: Poll, texts: Mapping[str, Any]) 
     earlier = _get_texts(poll)
     corrections_by_version = [_find_corrections(earlier, texts)]
     for change in reversed(polls.list_changes(tx, poll.id)):
-        edit = PollEdit.from_json(change.edit)
-        if edit.part == poll.item_number and change.kind == PollChangeKind.AMENDED:
+        edit = PollEdit.from_json(change.edit_json)
+        if edit.item_number == poll.item_number and change.kind == PollChangeKind.AMENDED:
             break
-        if edit.part == poll.item_number and change.kind == PollChangeKind.CORRECTED:
-            earlier |= edit.was
+        if edit.item_number == poll.item_number and change.kind == PollChangeKind.CORRECTED:
+            earlier |= edit.previous_values
             corrections_by_version.append(_find_corrections(earlier, texts))
     if (
         corrections_by_version[0] is None
@@ -285,7 +298,7 @@ def _validate_new_options(
     method = VotingMethod(poll.method)
     options = prepare_options(ctx, method, requested, ctx.now, errors)
     errors += check_poll_options(method, options)
-    if len(options) <= (seats := get_rules(poll).places):
+    if len(options) <= (seats := get_rules(poll).seat_count):
         errors.append(
             FieldError("options", Text("To elect {seats}, write more answers than that.", seats=seats))
         )
@@ -303,10 +316,10 @@ def _date_as_question_error(poll: Poll, raw: str) -> CommandError:
 
 
 def _resolve_edited_text(raw: str, before: str) -> str:
-    return "" if raw == CLEAR_VALUE else raw or before
+    return "" if raw == CLEAR_FIELD_INPUT else raw or before
 
 
-def require_time_to_read(tx: UnitOfWork, edited_at: datetime, poll: Poll) -> None:
+def require_time_to_read_edit(tx: UnitOfWork, edited_at: datetime, poll: Poll) -> None:
     """Check that voters would have enough time to read an edit before the deadline.
 
     Args:
@@ -317,9 +330,9 @@ def require_time_to_read(tx: UnitOfWork, edited_at: datetime, poll: Poll) -> Non
     Raises:
         CommandError: The deadline is too close. The error offers an extension if one is possible.
     """
-    if poll.closes_at - edited_at < get_time_to_read(tx, poll):
+    if poll.closes_at - edited_at < get_time_to_read_edit(tx, poll):
         parent = polls.get_parent_poll(tx, poll)
-        buttons = () if parent.extended else (make_poll_button(parent, Text("More time"), "poll extend"),)
+        buttons = () if parent.is_extended else (make_poll_button(parent, Text("More time"), "poll extend"),)
         raise CommandError(
             Text(
                 "This poll closes {closes}. That is too soon for a new question.",
@@ -347,13 +360,13 @@ def extend_for_edit(
         CommandError: The charter fixes the deadline, or the poll would be open for too long.
     """
     tx, parent = ctx.tx, polls.get_parent_poll(ctx.tx, item)
-    if parent.closes_at - edited_at >= get_time_to_read(tx, parent):
+    if parent.closes_at - edited_at >= get_time_to_read_edit(tx, parent):
         return None
     policy, edited_at = get_poll_policy(tx, parent), edited_at + _JOB_DELAY_MARGIN
     until = edited_at + (
         edited_at - parent.opens_at
         if get_rules(parent).silence_is_assent
-        else max(TIME_TO_READ, policy.minimum or TIME_TO_READ)
+        else max(DEFAULT_TIME_TO_READ_EDIT, policy.minimum or DEFAULT_TIME_TO_READ_EDIT)
     )
     if policy.fixed_close or until - parent.opens_at > MAX_POLL_DURATION:
         raise CommandError(
@@ -401,10 +414,16 @@ def extend_poll(ctx: CommandContext[UnitOfWork], command: ExtendPoll) -> Reply:
         change=PollChangeKind.EXTENDED,
     )
     change_notices.add_change_notice(
-        ctx, seq, poll.question, notifications.list_person_ids(ctx.tx, poll.group_id, [poll.proposer])
+        ctx, seq, poll.question, notifications.list_person_ids(ctx.tx, poll.group_id, [poll.proposer_number])
     )
     undo = make_undo_buttons(
-        ctx, ExtendPoll, poll=poll.key, closes=poll.closes_at, until=until, seq=seq, digest=poll.digest
+        ctx,
+        ExtendPoll,
+        poll=poll.key,
+        closes=poll.closes_at,
+        until=until,
+        seq=seq,
+        digest=poll.current_text_digest,
     )
     return Reply((*confirmations.render_poll_extended(poll, until, command.reason), ButtonRow(undo)))
 
@@ -424,7 +443,7 @@ def undo_extension(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]
     ):
         raise undo_conflict_error()
     affected = (poll, *polls.list_items(tx, poll.id))
-    if poll.digest != undo_data["digest"] or any(
+    if poll.current_text_digest != undo_data["digest"] or any(
         change.seq > undo_data["seq"]
         for affected_poll in affected
         for change in polls.list_changes(tx, affected_poll.id)
@@ -444,10 +463,14 @@ def undo_extension(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]
     facts = move_deadline(ctx, poll.model_copy(update={"is_extended": False}), closes_at)
     for affected_poll in affected:
         if affected_poll.ended_at is None and (affected_poll is poll or affected_poll.edited_at is not None):
-            rules = apply_quorum(
-                tx, affected_poll, affected_poll.opens_at, closes_at, get_asked_at(affected_poll)
+            rules = apply_decision_quorum(
+                tx,
+                affected_poll,
+                affected_poll.opens_at,
+                closes_at,
+                get_current_question_start(affected_poll),
             )
-            if rules.turnout > get_rules(affected_poll).turnout:
+            if rules.decision_quorum > get_rules(affected_poll).decision_quorum:
                 polls.get_poll_row(tx, affected_poll.id).rules = json.dumps(rules.to_json())
                 facts = {**facts, "rules": rules.to_json()} if affected_poll is poll else facts
     polls.delete_change(tx, poll.id, undo_data["seq"])
@@ -475,7 +498,7 @@ def postpone_for_objection(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
         return
     if any(change.kind == PollChangeKind.POSTPONED for change in polls.list_changes(ctx.tx, poll.id)):
         return
-    until = ctx.now.replace(second=0, microsecond=0) + TIME_TO_RESPOND
+    until = ctx.now.replace(second=0, microsecond=0) + TIME_OPEN_AFTER_LATE_OBJECTION
     facts = move_deadline(ctx, poll, until)
     log_poll_event(ctx, poll, "poll.postponed", None, facts, change=PollChangeKind.POSTPONED)
 
@@ -490,10 +513,10 @@ def move_deadline(
     request.
     """
     old_rules = get_rules(poll)
-    rules = apply_reduced_quorum(ctx.tx, poll, old_rules, get_asked_at(poll), until)
+    rules = apply_reduced_quorum(ctx.tx, poll, old_rules, get_current_question_start(poll), until)
     rules_json = json.dumps(rules.to_json())
     row = polls.get_poll_row(ctx.tx, poll.id)
-    row.closes_at, row.extended, row.rules = until, extended or poll.extended, rules_json
+    row.closes_at, row.is_extended, row.rules = until, extended or poll.is_extended, rules_json
     cancel_closing_jobs(ctx.tx, poll)
     schedule_closing_jobs(ctx, poll, until)
     restore_replaced_members(ctx, poll.group_id)  # An absent member may be back before the new deadline.

@@ -1,4 +1,4 @@
-"""Poll rules as other features see them: a mapping of names to strings and integers (`RuleValues`).
+"""Poll rules as other features see them: a mapping of names to strings and integers (`PollRuleValues`).
 
 Other features import this module from `commands.polls.api.opening`.
 """
@@ -8,7 +8,7 @@ from __future__ import annotations
 from types import MappingProxyType
 
 from bot.i18n import LazyText
-from bot.models.charters import RuleValues, load_charter
+from bot.models.charters import PollRuleValues, load_charter
 from commands.polls.handlers.opening.charter_limits import get_poll_policy, list_unsupported_rules
 from commands.polls.handlers.voting.quorum import compute_group_quorum
 from commands.polls.rules import strictness
@@ -55,27 +55,27 @@ def get_rule_source(tx: UnitOfWork, poll: Poll, rule_name: str) -> str:
         A citation such as "RFC 2026 section 6.5.4", or "" if the charter gives none.
     """
     poll_charter = charters.get_poll_charter(tx, poll.id)
-    return load_charter(poll_charter.rules).get_source(rule_name, poll_charter.kind)
+    return load_charter(poll_charter.rules_json).get_source(rule_name, poll_charter.poll_kind)
 
 
-def normalize_rules(rule_values: RuleValues) -> RuleValues:
+def normalize_rules(rule_values: PollRuleValues) -> PollRuleValues:
     """Return rules in the canonical form in which polls store them, as a read-only mapping."""
     return MappingProxyType(PollRules.from_json(rule_values).to_json())
 
 
-def list_loosened_rules(rules: RuleValues, baseline: RuleValues) -> tuple[str, ...]:
+def list_loosened_rules(rules: PollRuleValues, baseline: PollRuleValues) -> tuple[str, ...]:
     """List the charter keys of the rules that are weaker than in `baseline`."""
     weaker = strictness.list_weaker_rules(PollRules.from_json(rules), PollRules.from_json(baseline))
     return tuple(map(get_rule_key, weaker))
 
 
-def can_be_secret(rule_values: RuleValues) -> bool:
+def can_be_secret(rule_values: PollRuleValues) -> bool:
     """Return whether a poll under these rules can be held by secret ballot."""
     rules = PollRules.from_json(rule_values)
-    return rules.method.traits.secrecy is not SecrecyPolicy.NEVER and not rules.cap
+    return rules.method.traits.secrecy is not SecrecyPolicy.NEVER and not rules.max_votes_per_affiliation
 
 
-def explain_rules(rule_values: RuleValues) -> LazyText:
+def explain_rules(rule_values: PollRuleValues) -> LazyText:
     """Describe what a poll under these rules needs in order to pass, apart from a quorum."""
     rules = PollRules.from_json(rule_values)
     return labels.join_sentences(*describe_decision_rule(rules), *describe_abstentions(rules))

@@ -50,7 +50,7 @@ def hide_unusable_mention(ctx: CommandContext[UnitOfWork], form: Form) -> Form:
     )
 
 
-def list_mentioned_roles(tx: UnitOfWork, poll: PollBase, address: str) -> tuple[str, ...]:
+def list_mentioned_role_ids(tx: UnitOfWork, poll: PollBase, address: str) -> tuple[str, ...]:
     """List the platform roles that a poll's card mentions in a channel."""
     if not poll.mentions_roles:
         return ()

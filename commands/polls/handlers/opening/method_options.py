@@ -20,12 +20,12 @@ from commands.polls.handlers.opening.charter_limits import CharterLimits
 from commands.polls.rules.houses import parse_house_thresholds
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.poll_rules import (
-    MIN_SECRET_VOTES,
+    MIN_VOTES_FOR_SECRET_RESULT,
     MULTI_SEAT_METHODS,
     PollRules,
     RollSize,
     TallyMethod,
-    sum_roll,
+    sum_roll_sizes,
 )
 from commands.polls.rules.results import PollResult
 from commands.polls.rules.scores import is_rating
@@ -117,14 +117,14 @@ def _find_seats_error(command: OpenPoll) -> Text | None:
 
 def require_attainable_rules(rules: PollRules, roll: Sequence[RollSize]) -> None:
     """Check that a roll has as many voters and stakeholder groups as the rules need."""
-    voters, add_command = sum_roll(roll).seats, Code("/member add")
-    groups = sum(1 for size in roll if size.stakeholder and size.seats)
+    voters, add_command = sum_roll_sizes(roll).eligible_count, Code("/member add")
+    groups = sum(1 for size in roll if size.stakeholder_name and size.eligible_count)
     if rules.method is VotingMethod.HOUSES and groups < 2:
         text = Text(
             "Each stakeholder group is a house, and two are needed. Ask people to join: {join}",
             join=Code("/member join"),
         )
-    elif rules.counting is TallyMethod.DEBIAN and (quorum := calculate_debian_quorum(voters)) > voters:
+    elif rules.tally_method is TallyMethod.DEBIAN and (quorum := calculate_debian_quorum(voters)) > voters:
         text = Text(
             "Debian's rule needs {quorum} people, and {n} can vote. Choose another rule, or"
             " add members: {add}",
@@ -132,13 +132,13 @@ def require_attainable_rules(rules: PollRules, roll: Sequence[RollSize]) -> None
             quorum=quorum,
             add=add_command,
         )
-    elif rules.secret and voters < MIN_SECRET_VOTES:
+    elif rules.is_secret and voters < MIN_VOTES_FOR_SECRET_RESULT:
         text = Text("A secret vote needs others to hide among, and only one person can vote here yet.")
-    elif rules.least > voters:
+    elif rules.min_votes_in_favor > voters:
         text = Text(
             "{needed} people must agree, and {n} can vote. Ask for fewer, or add members: {add}",
             n=voters,
-            needed=rules.least,
+            needed=rules.min_votes_in_favor,
             add=add_command,
         )
     else:

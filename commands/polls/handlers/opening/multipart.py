@@ -12,9 +12,9 @@ from itertools import groupby
 from typing import Final
 
 from bot.framework.context import CommandContext
-from commands.polls.handlers.details import count_eligible, dump_roll, get_roll, get_rules
-from commands.polls.handlers.voting.quorum import apply_reduced_quorum, get_asked_at
-from commands.polls.models import CHECK_VOTERS_JOB
+from commands.polls.handlers.details import count_eligible, dump_roll_sizes, get_roll_sizes, get_rules
+from commands.polls.handlers.voting.quorum import apply_reduced_quorum, get_current_question_start
+from commands.polls.models import CHECK_FINISHED_VOTERS_JOB
 from storage.engine import outbox
 from storage.polls import poll_items, polls
 from storage.polls.polls import Poll
@@ -29,12 +29,12 @@ def get_item_batch_size(parent: Poll) -> int:
     return max(1, VOTES_PER_BATCH // max(1, count_eligible(parent)))
 
 
-def is_large(poll: Poll) -> bool:
+def needs_batched_count(poll: Poll) -> bool:
     """Return whether a poll has too many items and voters to be counted in one transaction."""
     return poll.item_count > get_item_batch_size(poll)
 
 
-def sync_items(tx: UnitOfWork, parent_id: int) -> None:
+def sync_items_with_parent(tx: UnitOfWork, parent_id: int) -> None:
     """Update a poll's items after a change to its deadline, rules or roll, or a recusal from an item."""
     parent = polls.find_by_id(tx, parent_id)
     if parent is None or parent.ended_at is not None:
@@ -42,24 +42,37 @@ def sync_items(tx: UnitOfWork, parent_id: int) -> None:
     # Voters had less time to read an edited item, so it may need more votes. `sync_with_parent` overwrites
     # its rules.
     edited = [
-        (item, apply_reduced_quorum(tx, item, get_rules(item), get_asked_at(item), parent.closes_at))
+        (
+            item,
+            apply_reduced_quorum(
+                tx, item, get_rules(item), get_current_question_start(item), parent.closes_at
+            ),
+        )
         for item in poll_items.list_edited_items(tx, parent_id)
     ]
     poll_items.sync_with_parent(tx, parent_id)
     rules = get_rules(parent)
     for item, item_rules in edited:
-        if item_rules.turnout > rules.turnout:
-            item.rules = json.dumps(replace(rules, turnout=item_rules.turnout, few=item_rules.few).to_json())
+        if item_rules.decision_quorum > rules.decision_quorum:
+            item.rules = json.dumps(
+                replace(
+                    rules,
+                    decision_quorum=item_rules.decision_quorum,
+                    reduced_decision_quorum=item_rules.reduced_decision_quorum,
+                ).to_json()
+            )
     for item_id, recusals in groupby(
         sorted(poll_items.count_item_recusals(tx, parent_id)), lambda recusal: recusal.poll_id
     ):
-        sizes = {size.stakeholder: size for size in get_roll(parent)}
+        sizes = {size.stakeholder_name: size for size in get_roll_sizes(parent)}
         for recusal in recusals:
             size = sizes[recusal.stakeholder]
             sizes[recusal.stakeholder] = replace(
-                size, seats=size.seats - recusal.voters, available=size.available - recusal.available
+                size,
+                eligible_count=size.eligible_count - recusal.eligible_count,
+                available_count=size.available_count - recusal.available_count,
             )
-        polls.get_poll_row(tx, item_id).roll_sizes = dump_roll(tuple(sizes.values()))
+        polls.get_poll_row(tx, item_id).roll_sizes = dump_roll_sizes(tuple(sizes.values()))
 
 
 def update_finished_voters(
@@ -71,14 +84,16 @@ def update_finished_voters(
     the previous one stopped.
     """
     tx, limit = ctx.tx, VOTES_PER_BATCH // parent.item_count
-    membership_ids = poll_items.list_unfinished_voters(tx, parent.id, after_membership_id or 0, limit)
+    membership_ids = poll_items.list_unfinished_membership_ids(tx, parent.id, after_membership_id or 0, limit)
     is_deferred = after_membership_id is None and len(membership_ids) == limit
     if membership_ids and not is_deferred:
         poll_items.mark_voters_finished(
             tx, parent.id, get_rules(parent).silence_is_assent, membership_ids[0], membership_ids[-1]
         )
     if len(membership_ids) == limit:
-        polls.get_poll_row(tx, parent.id).checked_membership_id = 0 if is_deferred else membership_ids[-1]
+        polls.get_poll_row(tx, parent.id).last_checked_membership_id = (
+            0 if is_deferred else membership_ids[-1]
+        )
         # The running job may have the same due time as its successor.
-        outbox.cancel_jobs(tx, CHECK_VOTERS_JOB, parent.key)
-        outbox.schedule_job(tx, CHECK_VOTERS_JOB, parent.key, ctx.now)
+        outbox.cancel_jobs(tx, CHECK_FINISHED_VOTERS_JOB, parent.key)
+        outbox.schedule_job(tx, CHECK_FINISHED_VOTERS_JOB, parent.key, ctx.now)

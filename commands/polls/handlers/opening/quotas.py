@@ -7,15 +7,15 @@ from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.framework.quotas import DailyQuota, require_quota
 from bot.i18n import Plural, Text
-from commands.polls.handlers.details import MAX_OPEN_POLLS, list_open_polls
+from commands.polls.handlers.details import MAX_OPEN_POLLS, list_open_member_polls
 from storage.polls import polls
 from storage.session import UnitOfWork
 
 OPEN_POLLS_QUOTA = DailyQuota(
-    member=3,
-    new_member=1,
-    facilitator=25,
-    format_error=lambda n: Plural(
+    member_limit=3,
+    new_member_limit=1,
+    facilitator_limit=25,
+    format_limit_reached=lambda n: Plural(
         "You have {n} open poll. Wait until it closes, or ask a facilitator.",
         "You have {n} open polls. Wait until one closes, or ask a facilitator.",
         n=n,
@@ -23,11 +23,11 @@ OPEN_POLLS_QUOTA = DailyQuota(
 )
 """The polls that one person can have open or scheduled at once."""
 DAILY_POLLS_QUOTA = DailyQuota(
-    member=5,
-    new_member=1,
-    facilitator=25,
+    member_limit=5,
+    new_member_limit=1,
+    facilitator_limit=25,
     audit_kinds=("poll.opened", "poll.scheduled"),
-    format_error=lambda n: Plural(
+    format_limit_reached=lambda n: Plural(
         "You posted {n} poll today. You can post more tomorrow.",
         "You posted {n} polls today. You can post more tomorrow.",
         n=n,
@@ -60,7 +60,7 @@ def require_poll_quota(ctx: CommandContext[UnitOfWork]) -> None:
     """
     tx, group_id = ctx.tx, ctx.group.id
     show = make_button(Text("Show polls"), "poll list", group_id)
-    if len(list_open_polls(tx, group_id)) >= MAX_OPEN_POLLS:
+    if len(list_open_member_polls(tx, group_id)) >= MAX_OPEN_POLLS:
         text = Text(
             "{n} polls are open in {group}. Wait until one closes.", n=MAX_OPEN_POLLS, group=ctx.group.name
         )

@@ -17,7 +17,7 @@ from bot.framework.context import CommandContext
 from bot.frozen import frozen
 from bot.i18n import Code, RelativeTime, Text
 from commands.polls.commands import OpenPoll
-from commands.polls.handlers.opening.validation import DEFAULT_DURATION, is_check_in
+from commands.polls.handlers.opening.validation import DEFAULT_POLL_DURATION, is_check_in
 from commands.polls.rules.methods import VotingMethod
 from storage.polls import poll_series
 from storage.polls.poll_series import PollRecurrence
@@ -32,16 +32,16 @@ class PollSeries:
 
     recurrence: Recurrence
     timezone: str
-    anchor: datetime
+    first_opens_at: datetime
 
-    def make_row(self, poll_id: int) -> PollRecurrence:
+    def make_recurrence_row(self, poll_id: int) -> PollRecurrence:
         """Build the recurrence row for the first poll of the series."""
         return PollRecurrence(
             poll_id=poll_id,
             series_id=poll_id,
             rule=self.recurrence.rule,
             timezone=self.timezone,
-            anchor=self.anchor,
+            series_starts_at=self.first_opens_at,
         )
 
 
@@ -74,7 +74,7 @@ def plan_series(
     if (
         next_opens_at is not None
         and (closes_at is None or is_check_in(command))
-        and next_opens_at < (closes_at or opens_at + DEFAULT_DURATION)
+        and next_opens_at < (closes_at or opens_at + DEFAULT_POLL_DURATION)
     ):
         closes_at = next_opens_at
     return replace(command, opens=opens_at, closes=closes_at), PollSeries(recurrence, timezone, opens_at)
@@ -96,7 +96,7 @@ def find_next_round_times(
     The local times stay the same across daylight saving changes.
     """
     opens_at = find_next_occurrence(
-        Recurrence(recurrence.rule), recurrence.timezone, max(poll.opens_at, now), recurrence.anchor
+        Recurrence(recurrence.rule), recurrence.timezone, max(poll.opens_at, now), recurrence.series_starts_at
     )
     if opens_at is None:
         return None
@@ -110,7 +110,9 @@ def find_next_round_times(
         opens_at + timedelta(minutes=1),
     )
     following_opens_at = (
-        find_next_occurrence(Recurrence(recurrence.rule), recurrence.timezone, opens_at, recurrence.anchor)
+        find_next_occurrence(
+            Recurrence(recurrence.rule), recurrence.timezone, opens_at, recurrence.series_starts_at
+        )
         if poll.is_check_in
         else None
     )

@@ -10,7 +10,7 @@ from bot.models.interactions import Reply
 from bot.rendering.reply_json import serialize_reply
 from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.closing.outcome import get_outcome
-from commands.polls.models import CARD_MESSAGE
+from commands.polls.models import POLL_CARD_KIND
 from commands.polls.rules.results import PollResult
 from commands.polls.views.labels import make_repeat_button
 from storage.account import change_notices, notifications
@@ -34,7 +34,7 @@ def finish_check_in_round(ctx: CommandContext[UnitOfWork], poll: Poll, result: P
     if next_key := poll_series.find_next_poll_key(
         tx, poll.id
     ):  # The next round's card shows this round's outcome.
-        outbox.refresh_cards(tx, CARD_MESSAGE, next_key)
+        outbox.refresh_cards(tx, POLL_CARD_KIND, next_key)
     earlier_rounds = [
         earlier
         for earlier in poll_series.list_earlier_polls(tx, poll.id, MAX_UNANSWERED_ROUNDS - 1)
@@ -42,7 +42,7 @@ def finish_check_in_round(ctx: CommandContext[UnitOfWork], poll: Poll, result: P
     ]
     results = [result, *(get_outcome(tx, earlier).result for earlier in earlier_rounds)]
     if len(results) < MAX_UNANSWERED_ROUNDS or any(
-        round_result and round_result.overall.voted for round_result in results
+        round_result and round_result.overall_row.voted_count for round_result in results
     ):
         return
     if (scheduled := poll_series.find_scheduled_poll(tx, poll.id)) is None:
@@ -51,7 +51,7 @@ def finish_check_in_round(ctx: CommandContext[UnitOfWork], poll: Poll, result: P
     assert dropped is not None, "a poll is never deleted"
     seq = _cancel_scheduled(ctx, dropped, "poll.series_stopped", PollChangeKind.UNANSWERED)
     group_ctx = replace(ctx, group_or_none=people.get_group(tx, poll.group_id))
-    proposer_ids = notifications.list_person_ids(tx, poll.group_id, [dropped.proposer])
+    proposer_ids = notifications.list_person_ids(tx, poll.group_id, [dropped.proposer_number])
     change_notices.add_change_notice(
         group_ctx,
         seq,
@@ -75,4 +75,4 @@ def cancel_unopenable_poll(ctx: CommandContext[UnitOfWork], poll: Poll, kind: Po
     """Cancel a scheduled poll that cannot open, log the cause, and post a card that says why."""
     _cancel_scheduled(ctx, poll, "poll.opening_failed", kind)
     for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
-        outbox.enqueue_card(ctx.tx, CARD_MESSAGE, poll.key, channel, ctx.now)
+        outbox.enqueue_card(ctx.tx, POLL_CARD_KIND, poll.key, channel, ctx.now)

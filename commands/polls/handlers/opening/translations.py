@@ -19,9 +19,9 @@ from bot.models.interactions import Form, Reply
 from commands.polls.commands import TranslatePoll
 from commands.polls.handlers.details import get_rules
 from commands.polls.handlers.opening import vote_invalidation
-from commands.polls.handlers.opening.editing import CLEAR_VALUE, require_time_to_read
+from commands.polls.handlers.opening.editing import CLEAR_FIELD_INPUT, require_time_to_read_edit
 from commands.polls.handlers.opening.validation import check_poll_options
-from commands.polls.handlers.voting.quorum import apply_quorum
+from commands.polls.handlers.voting.quorum import apply_decision_quorum
 from commands.polls.models import PollEdit
 from commands.polls.permissions import require_can_edit, require_can_reword
 from commands.polls.rules.methods import VotingMethod
@@ -65,9 +65,9 @@ def translate_poll(ctx: CommandContext[UnitOfWork], command: TranslatePoll) -> R
     # A translation could swap candidates or amendments, and would leave names in the audit log.
     if poll.participant_numbers or (poll.purpose and poll.options):
         require_can_reword(ctx, poll)
-    before = poll.translated
+    before = poll.parsed_translations
     others = {code: other_translation for code, other_translation in before.items() if code != language}
-    if command.question == CLEAR_VALUE:
+    if command.question == CLEAR_FIELD_INPUT:
         if language not in before:
             raise CommandError(
                 Text("There is no translation into this language: {name}.", name=get_native_name(language))
@@ -104,8 +104,8 @@ def _save_translations(
         CommandError: The change would void votes that it must not, or the deadline is too close.
     """
     edited = poll.model_copy(update={"translations": stored.format_translations(translations)})
-    before, changed_language = poll.translated.get(language), None
-    if before != edited.translated.get(language):
+    before, changed_language = poll.parsed_translations.get(language), None
+    if before != edited.parsed_translations.get(language):
         if language == ctx.group.language:  # The card shows this language to everyone.
             changed_language = text_versions.ALL_LANGUAGES
         elif before is not None:
@@ -117,20 +117,23 @@ def _save_translations(
             edit = make_poll_button(poll, Text("Edit question"), "poll amend")
             text = Text("People have answered what they read. To change it, edit the question.")
             raise CommandError(text, buttons=(edit,))
-        require_time_to_read(ctx.tx, ctx.now, poll)
+        require_time_to_read_edit(ctx.tx, ctx.now, poll)
     if changed_language == text_versions.ALL_LANGUAGES and poll.state == PollStatus.OPEN:
         # The question has changed for every voter.
-        require_time_to_read(ctx.tx, ctx.now, poll)
-        rules = apply_quorum(ctx.tx, poll, poll.opens_at, poll.closes_at, ctx.now)
+        require_time_to_read_edit(ctx.tx, ctx.now, poll)
+        rules = apply_decision_quorum(ctx.tx, poll, poll.opens_at, poll.closes_at, ctx.now)
         row = polls.get_poll_row(ctx.tx, poll.id)
         row.rules, row.edited_at = json.dumps(rules.to_json()), ctx.now
         if rules != get_rules(poll):
             facts = {**facts, "rules": rules.to_json()}
     polls.get_poll_row(ctx.tx, poll.id).translations = edited.translations
-    kind, poll_edit = PollChangeKind.TRANSLATED, PollEdit(language=language, part=poll.item_number)
+    kind, poll_edit = (
+        PollChangeKind.TRANSLATED,
+        PollEdit(translation_language=language, item_number=poll.item_number),
+    )
     vote_invalidation.record_edit(ctx, poll, effect, kind, poll_edit, {"language": language, **facts})
     return confirmations.render_edit_effect(
-        poll, effect.invalidated_count, len(effect.affected) - effect.invalidated_count
+        poll, effect.invalidated_count, len(effect.is_counted_by_person_id) - effect.invalidated_count
     )
 
 

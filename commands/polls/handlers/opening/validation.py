@@ -17,7 +17,7 @@ from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Plural, ShortDateTime, Text, join_and
 from bot.i18n.catalog import translate_text
 from bot.models.charters import PollPolicy
-from bot.parse.urls import format_invalid_url, is_public_url
+from bot.parse.urls import format_invalid_url, is_http_url
 from commands.polls.commands import OpenPoll
 from commands.polls.handlers.opening import charter_limits, method_options
 from commands.polls.handlers.opening.charter_limits import CharterLimits
@@ -37,7 +37,7 @@ from commands.polls.rules.options import (
     is_yes_no_options,
     validate_options,
 )
-from commands.polls.rules.poll_rules import PollRules, RollSize, sum_roll
+from commands.polls.rules.poll_rules import PollRules, RollSize, sum_roll_sizes
 from commands.polls.rules.secrecy import MIN_ANONYMOUS_VOTES
 from commands.polls.rules.thresholds import InvalidFractionError, Threshold
 from commands.polls.rules.time_slots import parse_slot
@@ -49,7 +49,7 @@ from storage.polls.states import PollStatus, ReasonPolicy, VoteVisibility
 from storage.polls.text_versions import ExtraPollTexts
 from storage.session import UnitOfWork
 
-DEFAULT_DURATION = timedelta(days=7)
+DEFAULT_POLL_DURATION = timedelta(days=7)
 """The duration of a poll if neither the proposer nor the charter sets one."""
 MIN_POLL_DURATION = timedelta(minutes=1)
 MAX_POLL_DURATION = timedelta(days=400)
@@ -60,8 +60,8 @@ class PollDraft:
     """A validated poll that is not yet stored or numbered."""
 
     poll: Poll
-    roll: tuple[RollSize, ...]
-    limits: CharterLimits
+    roll_sizes: tuple[RollSize, ...]
+    charter_limits: CharterLimits
     """The charter, whose rules bind the poll if `is_under_charter` is set."""
     is_under_charter: bool
     """Whether the charter's rules govern the poll."""
@@ -111,10 +111,14 @@ def make_poll_draft(
     charter_rules = limits.find_rules(method)
     binding = has_purpose or charter_limits.is_binding(limits, method, command, errors)
     duration = (
-        limits.get_default_duration(DEFAULT_DURATION) if charter_rules or has_purpose else DEFAULT_DURATION
+        limits.get_default_duration(DEFAULT_POLL_DURATION)
+        if charter_rules or has_purpose
+        else DEFAULT_POLL_DURATION
     )
     opens_at = command.opens or ctx.now
-    closes_at = command.closes or opens_at + (max(duration, DEFAULT_DURATION) if has_purpose else duration)
+    closes_at = command.closes or opens_at + (
+        max(duration, DEFAULT_POLL_DURATION) if has_purpose else duration
+    )
     options = prepare_options(ctx, method, command.options, opens_at, errors)
     if method is VotingMethod.AVAILABILITY and options and not command.closes:
         closes_at = min(
@@ -123,7 +127,7 @@ def make_poll_draft(
     errors += _check_schedule(ctx.now, opens_at, closes_at)
     if not (command.parts and method is VotingMethod.SCORE):
         errors += check_poll_options(method, options)
-    if command.link and not is_public_url(command.link):
+    if command.link and not is_http_url(command.link):
         errors.append(FieldError("link", format_invalid_url()))
     items = _parse_items(command, method, errors)
     visibility = _choose_visibility(
@@ -142,9 +146,9 @@ def make_poll_draft(
         raise CommandError(errors[0].text, ErrorCode.MALFORMED, tuple(errors))
     rules = rules or PollRules(method, **requested)
     if has_purpose:
-        rules = replace(rules, declared=False)
+        rules = replace(rules, is_determined_by_facilitator=False)
     if visibility is VoteVisibility.SECRET:
-        rules = replace(rules, secret=True, publish=command.publish)
+        rules = replace(rules, is_secret=True, publishes_anonymous_ballots=command.publish)
     roll: tuple[RollSize, ...] = ()
     office_roll = (
         office_votes.make_office_roll(ctx.tx, ctx.group.id, opens_at, closes_at) if for_office else None
@@ -167,19 +171,19 @@ def make_poll_draft(
         options=options,
         rules=json.dumps(rules.to_json()),
         visibility=visibility,
-        binding=binding,
+        is_binding=binding,
         is_check_in=is_check_in(command),
         thread_address=str(ctx.request.channel) if ctx.request.channel.thread else "",
-        reasons=ReasonPolicy(limits.policy.reasons or ReasonPolicy.OPTIONAL),
-        proposer=ctx.membership.number,
+        reason_policy=ReasonPolicy(limits.policy.reasons or ReasonPolicy.OPTIONAL),
+        proposer_number=ctx.membership.number,
         opens_at=opens_at,
         closes_at=closes_at,
         item_count=len(items),
     )
     return PollDraft(
         poll=poll,
-        roll=roll,
-        limits=limits,
+        roll_sizes=roll,
+        charter_limits=limits,
         is_under_charter=charter_rules is not None,
         items=items,
         office_roll=office_roll,
@@ -196,7 +200,7 @@ def _parse_items(command: OpenPoll, method: VotingMethod, errors: list[FieldErro
     """Parse the items of a multipart poll. They all share their parent's choices."""
     if not command.parts.strip():
         return ()
-    if (method.has_options and method is not VotingMethod.SCORE) or command.options:
+    if (method.has_custom_options and method is not VotingMethod.SCORE) or command.options:
         text = Text("Parts get yes or no, or points. Leave out your answers, or the parts.")
         errors.append(FieldError("options" if command.options else "method", text))
     elif command.secret:
@@ -213,13 +217,17 @@ def _explain_invalid_items(error: InvalidItemListError) -> LazyText:
         case ItemListErrorCode.TOO_FEW:
             return Text("Write at least two parts, one per line.")
         case ItemListErrorCode.TOO_MANY:
-            return Text("{most} parts at most. These are {n}.", most=MAX_ITEMS, n=int(error.detail))
+            return Text(
+                "{most} parts at most. These are {n}.", most=MAX_ITEMS, n=int(error.item_number_or_count)
+            )
         case ItemListErrorCode.DUPLICATE_NUMBER:
-            return Text("Two parts have the number {number}. Give each its own.", number=error.detail)
+            return Text(
+                "Two parts have the number {number}. Give each its own.", number=error.item_number_or_count
+            )
         case ItemListErrorCode.TOO_LONG:
             return Text(
                 "Part {number} is too long. It can have {most} characters.",
-                number=error.detail,
+                number=error.item_number_or_count,
                 most=MAX_ITEM_TEXT_LENGTH,
             )
 
@@ -236,9 +244,9 @@ def _normalize_command(
         command = replace(command, binding=False)
     if command.quorum is None:
         return command
-    available = sum_roll(
-        count_current_roll(ctx.tx, ctx.group.id, ctx.now, ctx.now + DEFAULT_DURATION)
-    ).available
+    available = sum_roll_sizes(
+        count_current_roll(ctx.tx, ctx.group.id, ctx.now, ctx.now + DEFAULT_POLL_DURATION)
+    ).available_count
     return replace(command, quorum=convert_quorum_to_share(command.quorum, available, errors))
 
 
@@ -261,10 +269,10 @@ def _require_sufficient_roll(
     rules: PollRules, roll: Sequence[RollSize], limits: CharterLimits | None, *, binding: bool
 ) -> None:
     """Check that the roll is large and varied enough for the poll. `limits` is None unless the charter applies."""
-    if not sum_roll(roll).seats:
+    if not sum_roll_sizes(roll).eligible_count:
         raise CommandError(Text("Nobody can vote here yet. Ask people to join: {join}.", join=Code("/join")))
     if limits is not None:
-        charter_limits.require_representation(limits, roll)
+        charter_limits.require_stakeholder_representation(limits, roll)
     method_options.require_attainable_rules(rules, roll)
     if binding:
         _require_secrecy_possible(rules, roll)
@@ -284,8 +292,10 @@ def _require_secrecy_possible(rules: PollRules, roll: Sequence[RollSize]) -> Non
 
     Merging that group with others would be weaker than the rules require.
     """
-    has_small_group = any(size.stakeholder and 0 < size.seats < MIN_ANONYMOUS_VOTES for size in roll)
-    if rules.secret and rules.group_threshold and has_small_group:
+    has_small_group = any(
+        size.stakeholder_name and 0 < size.eligible_count < MIN_ANONYMOUS_VOTES for size in roll
+    )
+    if rules.is_secret and rules.stakeholder_threshold and has_small_group:
         text = Text(
             "Each stakeholder group must agree, and small ones could not stay secret. A secret poll can only"
             " advise here."
@@ -358,7 +368,7 @@ def check_poll_options(method: VotingMethod, options: tuple[str, ...]) -> Iterat
 
     For gradients of agreement, options only relabel the steps, which keep their order and effect.
     """
-    if not options and not method.has_options:
+    if not options and not method.has_custom_options:
         return
     if method is VotingMethod.GRADIENTS and len(options) != len(GRADIENT_STEPS):
         text = Text(
@@ -368,7 +378,7 @@ def check_poll_options(method: VotingMethod, options: tuple[str, ...]) -> Iterat
             bar=Code("|"),
         )
         yield FieldError("options", text)
-    elif not method.has_options and method is not VotingMethod.GRADIENTS:
+    elif not method.has_custom_options and method is not VotingMethod.GRADIENTS:
         choice = Code("method:choice")
         text = Text(
             "{method} has answers of its own. For yours, use {other}.",
@@ -403,14 +413,14 @@ def _choose_visibility(method: VotingMethod, default: str, *, secret: bool | Non
         return VoteVisibility.SECRET
     if method is VotingMethod.AVAILABILITY:
         return VoteVisibility.OPEN
-    return VoteVisibility(default or VoteVisibility.AFTER)
+    return VoteVisibility(default or VoteVisibility.AFTER_CLOSE)
 
 
 def _parse_common_rules(method: VotingMethod, command: OpenPoll) -> dict[str, Any]:
     """Return the requested `PollRules` fields that are not specific to one method."""
     shares = {"quorum_share": command.quorum, "stakeholder_quorum_share": command.group_quorum}
     values: dict[str, Any] = {name: share for name, share in shares.items() if share is not None}
-    if command.groups and method.traits.is_decisive:
+    if command.groups and method.traits.is_decided_by_count:
         values["min_stakeholder_groups"] = command.groups
     for name, raw in (("threshold", command.threshold), ("stakeholder_threshold", command.group_threshold)):
         if raw and method.supports_threshold:

@@ -38,7 +38,8 @@ class _Digests(NamedTuple):
 def _compute_digests(poll: PollTexts) -> _Digests:
     original = compute_digest(poll.key, poll.question, poll.options, ExtraPollTexts.extract(poll))
     return _Digests(
-        original, {language: compute_digest(translation) for language, translation in poll.translated.items()}
+        original,
+        {language: compute_digest(translation) for language, translation in poll.parsed_translations.items()},
     )
 
 
@@ -72,15 +73,19 @@ def compute_text_versions(
     )
     heading, texts = _compute_digests(parent), {item.id: _compute_digests(item) for item in items}
     shown = compute_digest(heading, [texts[item.id] for item in items if item.state != PollStatus.WITHDRAWN])
-    versions = parent.digests.after_edit(
+    versions = parent.parsed_text_versions.after_edit(
         _combine_by_language(card_language, heading), shown, changed_language
     )
     if parent is not poll:  # The parent's buttons now ask something else, but its heading is unchanged.
-        versions = text_versions.TextVersions(parent.digests.current, parent.digests.older, versions.shown)
+        versions = text_versions.TextVersions(
+            parent.parsed_text_versions.current_digests,
+            parent.parsed_text_versions.older_digests,
+            versions.button_digests,
+        )
     by_poll_id = {parent.id: versions}
     for item in items if parent is poll else (poll,):
         item_digests = texts[item.id]
-        by_poll_id[item.id] = item.digests.after_edit(
+        by_poll_id[item.id] = item.parsed_text_versions.after_edit(
             _combine_by_language(card_language, heading, item_digests),
             compute_digest(heading, item_digests),
             changed_language,
@@ -95,15 +100,15 @@ def compute_text_versions(
 class EditEffect:
     """The effect that an edit would have on votes. Nothing has been written yet."""
 
-    text_versions: Mapping[int, str]
+    text_versions_by_poll_id: Mapping[int, str]
     """The new text versions, by the id of each affected poll or item."""
-    affected: Mapping[int, bool]
+    is_counted_by_person_id: Mapping[int, bool]
     """Whether each affected person's vote or signature counts afterwards, by person id."""
 
     @property
     def invalidated_count(self) -> int:
         """The number of votes or signatures that stop counting."""
-        return len(self.affected) - sum(self.affected.values())
+        return len(self.is_counted_by_person_id) - sum(self.is_counted_by_person_id.values())
 
 
 def compute_edit_effect(
@@ -148,16 +153,16 @@ def record_edit(
 ) -> None:
     """Record an edit in the audit log, apply its effect on votes, and notify the affected voters."""
     tx, parent_id = ctx.tx, poll.parent_id or poll.id
-    polls.set_text_versions(tx, effect.text_versions)
-    after = effect.text_versions.get(poll.id, "")
-    digest = {"digest": next(iter(text_versions.parse_text_versions(after).shown))} if after else {}
+    polls.set_text_versions(tx, effect.text_versions_by_poll_id)
+    after = effect.text_versions_by_poll_id.get(poll.id, "")
+    digest = {"digest": next(iter(text_versions.parse_text_versions(after).button_digests))} if after else {}
     seq = log_poll_event(
         ctx, poll, _AUDIT_KINDS[kind], ctx.membership.number, {**facts, **digest}, reason=reason
     )
     # Where silence is consent, people may have responded by saying nothing.
     had_silence = get_rules(poll).silence_is_assent and ctx.now - poll.opens_at >= _SILENT_EDIT_PERIOD
-    if not effect.affected and (
-        kind is PollChangeKind.TRANSLATED or not (had_silence or has_responses(tx, poll))
+    if not effect.is_counted_by_person_id and (
+        kind is PollChangeKind.TRANSLATED or not (had_silence or has_votes_or_signatures(tx, poll))
     ):
         return
     for poll_id in {poll.id, parent_id}:
@@ -174,10 +179,10 @@ def record_edit(
     if (
         (poll.item_count or poll.parent_id)
         and kind is not PollChangeKind.CORRECTED
-        and any(effect.affected.values())
+        and any(effect.is_counted_by_person_id.values())
     ):
         multipart.update_finished_voters(ctx, polls.get_parent_poll(tx, poll))
-    delivery_log.wake_planners(tx, effect.affected, ctx.now)
+    delivery_log.wake_planners(tx, effect.is_counted_by_person_id, ctx.now)
 
 
 _AUDIT_KINDS: Mapping[PollChangeKind, str] = {
@@ -187,7 +192,7 @@ _AUDIT_KINDS: Mapping[PollChangeKind, str] = {
 }
 
 
-def has_responses(tx: UnitOfWork, poll: Poll) -> bool:
+def has_votes_or_signatures(tx: UnitOfWork, poll: Poll) -> bool:
     """Return whether anyone has voted or signed, on the current text or an earlier one."""
     return (
         signatures.find_any_signer(tx, poll.id) is not None

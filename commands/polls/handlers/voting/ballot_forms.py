@@ -9,22 +9,22 @@ from typing import Any, Final
 from bot.blocks import Block, ButtonRow, Paragraph
 from bot.dates.timezones import get_timezone
 from bot.framework.context import CommandContext
-from bot.framework.form_limits import MAX_CHECKBOXES, MAX_FIELDS
+from bot.framework.form_limits import MAX_CHECKBOXES, MAX_FORM_FIELDS
 from bot.i18n import LazyText, Text, TimezoneCity, verbatim_text
 from bot.models.arguments import join_list, split_list
 from bot.models.interactions import FieldType, Form, FormField, RequestSource, Suggestion, list_field_params
 from commands.polls.commands import MAX_REASON_LENGTH
 from commands.polls.handlers.voting import item_forms
 from commands.polls.rules import methods
-from commands.polls.rules.ballots import list_choices, split_choice, split_vote
+from commands.polls.rules.ballots import list_choices, split_choice, split_vote_and_reason
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.poll_rules import load_rules
 from commands.polls.rules.rankings import parse_tiers
-from commands.polls.rules.scores import ALL_LOWEST, RATING_SCALES, format_ratings, parse_scores
+from commands.polls.rules.scores import ALL_LOWEST_RATINGS_CHOICE, RATING_SCALES, format_ratings, parse_scores
 from commands.polls.rules.time_slots import is_all_day_slot, is_night_time, parse_slot
 from commands.polls.views import labels
 from commands.polls.views.card import BALLOT_FORM_PROMPTS
-from commands.polls.views.elections import NONE_OF_THEM
+from commands.polls.views.elections import NO_CANDIDATE_LABEL
 from storage import elections
 from storage.elections import Candidate
 from storage.polls import secret_ballots
@@ -67,7 +67,7 @@ def build_ballot_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, A
     raw, draft_reason = by_name["choice"].value, ""
     if raw:
         # What was typed replaces the previous vote.
-        chosen, draft_reason = split_vote(load_rules(poll.rules), poll.options, raw)
+        chosen, draft_reason = split_vote_and_reason(load_rules(poll.rules), poll.options, raw)
     position = min(arguments.get("place") or 1, len(poll.options))
     fields = _make_choice_fields(ctx, poll, chosen, position)
     if _is_paginated(ctx, poll):
@@ -76,7 +76,7 @@ def build_ballot_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, A
     if poll.options and (candidates := elections.list_candidates_for_poll(ctx.tx, poll)):
         fields = tuple(_add_candidate_statements(field, candidates) for field in fields)
     if "reason" in by_name and poll.visibility != VoteVisibility.SECRET:
-        needs_reason = poll.reasons == ReasonPolicy.REQUIRED
+        needs_reason = poll.reason_policy == ReasonPolicy.REQUIRED
         if needs_reason or poll.method not in BALLOT_FORM_PROMPTS:
             reason = by_name["reason"].value or draft_reason
             fields = (
@@ -97,7 +97,7 @@ def build_ballot_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, A
 def _add_candidate_statements(field: FormField, candidates: Sequence[Candidate]) -> FormField:
     """Limit a field to the remaining candidates, and describe each with the start of their statement."""
     statements = {
-        f"#{candidate.option}": " ".join(candidate.statement.split())
+        f"#{candidate.option_number}": " ".join(candidate.statement.split())
         for candidate in candidates
         if candidate.is_standing
     }
@@ -122,8 +122,8 @@ def get_caller_choice(ctx: CommandContext[UnitOfWork], poll: Poll) -> str:
     """Return the caller's choice, or "" if they have not voted on the current text or it cannot be shown."""
     if poll.voter is None or poll.has_outdated_vote:
         return ""
-    if poll.voter.voted_secretly:
-        return secret_ballots.read_own_choice(ctx.tx, poll.id, poll.voter.membership_id, ctx.auth)
+    if poll.voter.has_voted_secretly:
+        return secret_ballots.read_own_choice(ctx.tx, poll.id, poll.voter.membership_id, ctx.auth_level)
     return poll.voter.choice or ""
 
 
@@ -131,7 +131,7 @@ def get_caller_choice(ctx: CommandContext[UnitOfWork], poll: Poll) -> str:
 
 
 def _build_reason_form(poll: Poll, raw: str, chosen: str, form: Form) -> Form:
-    choice = chosen if raw == KEEP_CHOICE else raw
+    choice = chosen if raw == UNCHANGED_CHOICE else raw
     if poll.method in BALLOT_FORM_PROMPTS or not choice:
         label = Text("Why do you vote so?")
     else:
@@ -152,7 +152,7 @@ def _build_reason_form(poll: Poll, raw: str, chosen: str, form: Form) -> Form:
     )
 
 
-KEEP_CHOICE: Final = "="
+UNCHANGED_CHOICE: Final = "="
 """The choice on a button that changes only the reason."""
 
 
@@ -175,8 +175,8 @@ def _make_choice_fields(
     match method.traits.ballot_type:
         case methods.BallotType.MULTIPLE_OPTIONS:
             suggestions = _make_option_suggestions(poll)
-            if load_rules(poll.rules).confirms:
-                suggestions += (Suggestion(methods.NO, NONE_OF_THEM),)
+            if load_rules(poll.rules).is_uncontested_election:
+                suggestions += (Suggestion(methods.NO, NO_CANDIDATE_LABEL),)
             return (
                 _make_multi_select(
                     "choice", Text("Your answers"), suggestions, split_choice(chosen), required=True
@@ -205,7 +205,7 @@ def _make_choice_fields(
 
 def _count_choice_fields(poll: Poll) -> int:
     """Return how many choice fields a chat form has room for, after any required reason."""
-    return MAX_FIELDS - (poll.reasons == ReasonPolicy.REQUIRED)
+    return MAX_FORM_FIELDS - (poll.reason_policy == ReasonPolicy.REQUIRED)
 
 
 def _is_paginated(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
@@ -229,7 +229,7 @@ def merge_score_pages(poll: Poll, choice: str, before: str, position: int) -> st
     return format_ratings(VotingMethod.SCORE, {pick: str(points) for pick, points in scores.items()})
 
 
-def render_next_page_prompt(poll: Poll, position: int) -> tuple[Block, ...]:
+def render_next_score_page_prompt(poll: Poll, position: int) -> tuple[Block, ...]:
     """Render the prompt for the page of scores after the one that starts at `position`, if there is one."""
     next_position = position + _count_choice_fields(poll)
     if poll.method != VotingMethod.SCORE or next_position > len(poll.options):
@@ -337,7 +337,10 @@ def _make_availability_fields(poll: Poll, chosen: str, timezone: str) -> tuple[F
             "choice maybe", Text("Possible, but not ideal"), make_suggestions("maybe"), split_list(chosen)
         ),
         _make_multi_select(
-            "choice none", Text("If none is possible"), (Suggestion(ALL_LOWEST, Text("None suits me")),), ()
+            "choice none",
+            Text("If none is possible"),
+            (Suggestion(ALL_LOWEST_RATINGS_CHOICE, Text("None suits me")),),
+            (),
         ),
     )
 

@@ -14,15 +14,15 @@ from typing import Final
 from bot.framework.context import CommandContext
 from bot.framework.member_events import MemberDeactivated
 from commands.polls.handlers.audit_log import log_poll_event
-from commands.polls.handlers.details import dump_roll, get_roll, list_open_polls
+from commands.polls.handlers.details import dump_roll_sizes, get_roll_sizes, list_open_member_polls
 from commands.polls.handlers.voting import pending_voters
 from commands.polls.rules.poll_rules import (
     PollRules,
+    add_voter_to_sizes,
     count_quorum_votes,
-    grow_roll,
     load_rules,
-    shrink_roll,
-    sum_roll,
+    remove_voter_from_sizes,
+    sum_roll_sizes,
 )
 from storage.members import memberships
 from storage.polls import alternates, participation, polls, voter_rolls
@@ -30,7 +30,7 @@ from storage.polls.polls import Poll
 from storage.polls.states import ExclusionReason
 from storage.session import UnitOfWork
 
-MIN_QUORUM_SHARE: Final = Fraction(2, 3)
+MIN_SHARE_OF_ORIGINAL_QUORUM: Final = Fraction(2, 3)
 """The share of its original quorum that a poll needs however many voters leave."""
 
 
@@ -42,21 +42,29 @@ def exclude_departed_voter(ctx: CommandContext[UnitOfWork], event: MemberDeactiv
     """
     tx, number = ctx.tx, event.participant
     membership = memberships.find_by_number(tx, ctx.group.id, number)
-    for poll in list_open_polls(tx, ctx.group.id):
-        if poll.participant_numbers and membership is not None and membership.lost_role:
+    for poll in list_open_member_polls(tx, ctx.group.id):
+        if poll.participant_numbers and membership is not None and membership.has_lost_platform_role:
             continue  # Others give and take platform roles, so the roll of a vote about an office ignores them.
         roll_entry = voter_rolls.find_by_number(tx, poll.id, number)
         membership_id = voter_rolls.find_voting_membership_id(tx, poll.id, number)
         if roll_entry is None or membership_id is None:
             continue
-        is_awaited = participation.is_missing(tx, poll.id, number)
-        roll = shrink_roll(get_roll(poll), roll_entry.stakeholder, available=roll_entry.available)
-        still_counts = not is_awaited or not _keeps_min_quorum(tx, poll, sum(size.seats for size in roll))
+        is_awaited = participation.has_not_taken_part(tx, poll.id, number)
+        roll = remove_voter_from_sizes(
+            get_roll_sizes(poll), roll_entry.stakeholder, available=roll_entry.is_available
+        )
+        still_counts = not is_awaited or not _keeps_min_quorum(
+            tx, poll, sum(size.eligible_count for size in roll)
+        )
         if not still_counts:
-            polls.get_poll_row(tx, poll.id).roll_sizes = dump_roll(roll)
+            polls.get_poll_row(tx, poll.id).roll_sizes = dump_roll_sizes(roll)
         seq = log_poll_event(ctx, poll, "poll.voter_departed", None, {"participant": number})
         alternates.exclude_voter(
-            tx, poll.id, membership_id, ExclusionReason.LEFT if still_counts else ExclusionReason.GONE, seq
+            tx,
+            poll.id,
+            membership_id,
+            ExclusionReason.LEFT_STILL_COUNTED if still_counts else ExclusionReason.LEFT_UNCOUNTED,
+            seq,
         )
         pending_voters.notify_proposer_if_complete(ctx, poll)
 
@@ -64,7 +72,7 @@ def exclude_departed_voter(ctx: CommandContext[UnitOfWork], event: MemberDeactiv
 def restore_returned_voters(ctx: CommandContext[UnitOfWork], numbers: Sequence[int]) -> None:
     """Let participants who left and came back vote, or change their vote, in the open polls."""
     tx = ctx.tx
-    for poll, number in product(list_open_polls(tx, ctx.group.id), numbers):
+    for poll, number in product(list_open_member_polls(tx, ctx.group.id), numbers):
         departed = alternates.find_departed_voter(tx, poll.id, number)
         membership = memberships.find_by_number(tx, ctx.group.id, number) if departed else None
         if departed is None or membership is None or not membership.is_active:
@@ -73,24 +81,26 @@ def restore_returned_voters(ctx: CommandContext[UnitOfWork], numbers: Sequence[i
         current = polls.find_by_key(tx, poll.group_id, poll.key)
         assert roll_entry is not None, "a departed voter stays on the roll"
         assert current is not None, "a poll is never deleted"
-        if departed.exclusion == ExclusionReason.GONE:
-            roll = grow_roll(get_roll(current), roll_entry.stakeholder, available=roll_entry.available)
-            polls.get_poll_row(tx, poll.id).roll_sizes = dump_roll(roll)
+        if departed.exclusion == ExclusionReason.LEFT_UNCOUNTED:
+            roll = add_voter_to_sizes(
+                get_roll_sizes(current), roll_entry.stakeholder, available=roll_entry.is_available
+            )
+            polls.get_poll_row(tx, poll.id).roll_sizes = dump_roll_sizes(roll)
         alternates.include_voter(tx, poll.id, departed.membership_id)
         log_poll_event(ctx, poll, "poll.voter_returned", None, {"participant": number})
 
 
 def _keeps_min_quorum(tx: UnitOfWork, poll: Poll, voters: int) -> bool:
     """Return whether a poll with this many voters still needs two thirds of its original quorum."""
-    rules, roll = load_rules(poll.rules), sum_roll(get_roll(poll))
+    rules, roll = load_rules(poll.rules), sum_roll_sizes(get_roll_sizes(poll))
     away, original_voters = (
-        roll.seats - roll.available,
-        roll.seats + alternates.count_uncounted_departures(tx, poll.id),
+        roll.eligible_count - roll.available_count,
+        roll.eligible_count + alternates.count_uncounted_departures(tx, poll.id),
     )
-    return _count_needed(rules, voters, away) >= MIN_QUORUM_SHARE * _count_needed(
+    return _count_needed(rules, voters, away) >= MIN_SHARE_OF_ORIGINAL_QUORUM * _count_needed(
         rules, original_voters, away
     )
 
 
 def _count_needed(rules: PollRules, voters: int, away: int) -> int:
-    return max(min(voters, rules.turnout), count_quorum_votes(rules.quorum, voters - away))
+    return max(min(voters, rules.decision_quorum), count_quorum_votes(rules.quorum_share, voters - away))

@@ -13,12 +13,17 @@ from bot.i18n import LazyText, Plural
 from bot.models.audit_chain import AuditValue
 from bot.models.members import GroupStatus
 from commands.polls.handlers.audit_log import log_poll_event
-from commands.polls.handlers.details import dump_roll, get_roll, list_open_polls
+from commands.polls.handlers.details import dump_roll_sizes, get_roll_sizes, list_open_member_polls
 from commands.polls.handlers.voting import pending_voters
 from commands.polls.handlers.voting.departures import restore_returned_voters
-from commands.polls.handlers.voting.quorum import apply_quorum, get_asked_at
+from commands.polls.handlers.voting.quorum import apply_decision_quorum, get_current_question_start
 from commands.polls.handlers.voting.role_counts import add_reserved_votes
-from commands.polls.rules.poll_rules import ReservedVotes, RollSize, shrink_roll, substitute_on_roll
+from commands.polls.rules.poll_rules import (
+    ReservedVotes,
+    RollSize,
+    remove_voter_from_sizes,
+    substitute_alternate_in_sizes,
+)
 from storage.account import delivery_log, erased_accounts, linking
 from storage.groups import groups
 from storage.members import memberships, role_mappings
@@ -41,7 +46,10 @@ def count_current_roll(
     """
     sizes = voter_rolls.list_current_sizes(tx, group_id, opens_at, closes_at)
     return _order_roll(
-        tx, group_id, (RollSize(*size) for size in sizes), role_mappings.count_unseen_voters(tx, group_id)
+        tx,
+        group_id,
+        (RollSize(*size) for size in sizes),
+        role_mappings.count_unidentified_voters(tx, group_id),
     )
 
 
@@ -51,13 +59,13 @@ def count_office_roll(tx: UnitOfWork, group_id: int, roll: OfficeRoll) -> tuple[
     total = Counter(voter.stakeholder for voter in present)
     available = Counter(voter.stakeholder for voter in present if voter.is_available)
     sizes = (RollSize(name, size, available[name]) for name, size in total.items())
-    return _order_roll(tx, group_id, sizes, roll.reserved)
+    return _order_roll(tx, group_id, sizes, roll.reserved_vote_counts)
 
 
 def _order_roll(
     tx: UnitOfWork, group_id: int, counted: Iterable[RollSize], reserved: Mapping[str, int]
 ) -> tuple[RollSize, ...]:
-    sizes = {size.stakeholder: size for size in counted}
+    sizes = {size.stakeholder_name: size for size in counted}
     ordered = [
         sizes.pop(name, RollSize(name, 0, 0))
         for name, is_closed in groups.list_stakeholder_names(tx, group_id)
@@ -73,16 +81,16 @@ def add_alternates(
 
     `roll` has the sizes before the substitution. The alternates are returned.
     """
-    if all(size.available == size.seats for size in roll):
+    if all(size.available_count == size.eligible_count for size in roll):
         return []
     available = alternates.list_for_absent_members(ctx.tx, poll.id, ctx.now, poll.closes_at)
     for alternate in available:
-        alternates.exclude_voter(ctx.tx, poll.id, alternate.for_membership_id, ExclusionReason.AWAY)
+        alternates.exclude_voter(ctx.tx, poll.id, alternate.represented_membership_id, ExclusionReason.AWAY)
         alternates.add_alternate(ctx.tx, poll.id, alternate)
         delivery_log.wake_planner(ctx.tx, alternate.person_id, ctx.now)
-        roll = substitute_on_roll(roll, alternate.stakeholder, available=False)
+        roll = substitute_alternate_in_sizes(roll, alternate.stakeholder, available=False)
     if available:
-        polls.get_poll_row(ctx.tx, poll.id).roll_sizes = dump_roll(roll)
+        polls.get_poll_row(ctx.tx, poll.id).roll_sizes = dump_roll_sizes(roll)
     return available
 
 
@@ -92,13 +100,13 @@ def update_rolls(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> Lazy
     Return a notice if the caller votes for themselves again.
     """
     restore_returned_voters(ctx, event.participants)
-    if ctx.group.status is GroupStatus.FORMING or event.by_role:
+    if ctx.group.status is GroupStatus.FORMING or event.is_through_platform_role:
         _admit_new_voters(ctx, event)
     returned = restore_replaced_members(ctx, ctx.group.id)
     # The last awaited voter may now be away.
-    for poll in () if event.by_role else list_open_polls(ctx.tx, ctx.group.id):
+    for poll in () if event.is_through_platform_role else list_open_member_polls(ctx.tx, ctx.group.id):
         pending_voters.notify_proposer_if_complete(ctx, poll)
-    own_count = sum(member.person_id == ctx.person_id.id for member in returned)
+    own_count = sum(member.person_id == ctx.person.id for member in returned)
     if not own_count:
         return None
     return Plural(
@@ -109,7 +117,9 @@ def update_rolls(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> Lazy
 def restore_replaced_members(ctx: CommandContext[UnitOfWork], group_id: int) -> list[ReplacedMember]:
     """Give members who will be back before a poll closes their vote back from their alternates, and list them."""
     returned = [
-        member for member in alternates.list_replaced_members(ctx.tx, group_id, ctx.now) if member.is_back
+        member
+        for member in alternates.list_replaced_members(ctx.tx, group_id, ctx.now)
+        if member.returns_before_close
     ]
     for member in returned:
         _restore_member(ctx, member)
@@ -128,9 +138,9 @@ def reclaim_own_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> Poll:
     """
     parent_key = poll.key.partition(".")[0]
     for member in alternates.list_replaced_members(ctx.tx, poll.group_id, ctx.now):
-        if (member.poll_key, member.person_id) == (parent_key, ctx.person_id.id):
+        if (member.poll_key, member.person_id) == (parent_key, ctx.person.id):
             _restore_member(ctx, member)
-    return polls.find_in_any_group(ctx.tx, poll.key, ctx.person_id.id) or poll
+    return polls.find_in_any_group(ctx.tx, poll.key, ctx.person.id) or poll
 
 
 def _restore_member(ctx: CommandContext[UnitOfWork], replaced: ReplacedMember) -> None:
@@ -140,7 +150,7 @@ def _restore_member(ctx: CommandContext[UnitOfWork], replaced: ReplacedMember) -
     assert poll is not None, "a poll is never deleted"
     assert poll.voter is not None, "the alternate is on the roll"
     member, alternate = replaced.number, poll.voter.number
-    if poll.voter.voted_secretly:
+    if poll.voter.has_voted_secretly:
         secret_ballots.delete_secret_ballot(tx, poll.id, replaced.alternate_membership_id)
     alternates.move_vote(tx, poll.id, replaced.alternate_membership_id, replaced.membership_id, alternate)
     if poll.item_count:
@@ -148,7 +158,7 @@ def _restore_member(ctx: CommandContext[UnitOfWork], replaced: ReplacedMember) -
             tx, poll.id, replaced.alternate_membership_id, replaced.membership_id, alternate
         )
         poll_items.remove_voter(tx, poll.id, replaced.alternate_membership_id)
-    objections.move_to_member(tx, poll.id, alternate, member)
+    objections.transfer_from_alternate(tx, poll.id, alternate, member)
     voter_rolls.remove_from_roll(tx, poll.id, replaced.alternate_membership_id)
     alternates.restore_absent_voter(tx, poll.id, replaced.membership_id)
     log_poll_event(
@@ -159,7 +169,7 @@ def _restore_member(ctx: CommandContext[UnitOfWork], replaced: ReplacedMember) -
 def merge_claimed_voter(ctx: CommandContext[UnitOfWork], event: MembershipClaimed) -> None:
     """Merge two roll entries of one person after they claimed a membership, keeping the vote that they cast."""
     tx = ctx.tx
-    for poll in list_open_polls(tx, ctx.group.id):
+    for poll in list_open_member_polls(tx, ctx.group.id):
         old, new = (
             polls.find_voter(tx, poll.id, event.old_participant),
             polls.find_voter(tx, poll.id, event.new_participant),
@@ -167,7 +177,7 @@ def merge_claimed_voter(ctx: CommandContext[UnitOfWork], event: MembershipClaime
         roll_entry = voter_rolls.find_by_number(tx, poll.id, event.old_participant)
         if old is None or new is None or roll_entry is None:
             continue
-        if old.voted_secretly:
+        if old.has_voted_secretly:
             secret_ballots.move_secret_ballot(
                 tx, poll.id, old.membership_id, new.membership_id, ctx.generate_key()
             )
@@ -180,10 +190,12 @@ def merge_claimed_voter(ctx: CommandContext[UnitOfWork], event: MembershipClaime
             poll_items.delete_recused_ballots(tx, poll.id, new.membership_id)
             poll_items.move_votes(tx, poll.id, old.membership_id, new.membership_id, 0)
             poll_items.remove_voter(tx, poll.id, old.membership_id)
-        objections.move_to_member(tx, poll.id, event.old_participant, event.new_participant)
+        objections.transfer_from_alternate(tx, poll.id, event.old_participant, event.new_participant)
         voter_rolls.remove_from_roll(tx, poll.id, old.membership_id)
-        roll = shrink_roll(get_roll(poll), roll_entry.stakeholder, available=roll_entry.available)
-        polls.get_poll_row(tx, poll.id).roll_sizes = dump_roll(roll)
+        roll = remove_voter_from_sizes(
+            get_roll_sizes(poll), roll_entry.stakeholder, available=roll_entry.is_available
+        )
+        polls.get_poll_row(tx, poll.id).roll_sizes = dump_roll_sizes(roll)
         log_poll_event(
             ctx,
             poll,
@@ -202,7 +214,9 @@ def _admit_new_voters(ctx: CommandContext[UnitOfWork], event: MembersChanged) ->
     """
     tx, group = ctx.tx, ctx.group
     open_polls = [
-        poll for poll in list_open_polls(tx, group.id) if event.since is None or event.since <= poll.opens_at
+        poll
+        for poll in list_open_member_polls(tx, group.id)
+        if event.joined_server_at is None or event.joined_server_at <= poll.opens_at
     ]
     newcomers = [
         membership
@@ -216,9 +230,12 @@ def _admit_new_voters(ctx: CommandContext[UnitOfWork], event: MembersChanged) ->
             ReservedVotes.parse(poll.reserved_votes),
             [],
         )
-        sizes = {size.stakeholder: size for size in get_roll(poll)}
+        sizes = {size.stakeholder_name: size for size in get_roll_sizes(poll)}
         for membership in newcomers:
-            has_reserved_vote = event.by_role and reserved.unclaimed[membership.stakeholder] > 0
+            has_reserved_vote = (
+                event.is_through_platform_role
+                and reserved.unclaimed_by_stakeholder[membership.stakeholder] > 0
+            )
             if not has_reserved_vote and (
                 poll.participant_numbers or group.status is not GroupStatus.FORMING
             ):
@@ -231,21 +248,23 @@ def _admit_new_voters(ctx: CommandContext[UnitOfWork], event: MembersChanged) ->
                 roles = [
                     mapping.platform_role_id
                     for mapping in role_mappings.list_for_group(tx, group.id)
-                    if reserved.unclaimed[mapping.stakeholder] > 0
+                    if reserved.unclaimed_by_stakeholder[mapping.stakeholder] > 0
                 ]
                 representation.limit_roll_roles(tx, poll.id, membership.number, roles)
-                reserved.unclaimed[membership.stakeholder] -= 1
+                reserved.unclaimed_by_stakeholder[membership.stakeholder] -= 1
                 continue
             size = sizes.get(roll_entry.stakeholder) or RollSize(roll_entry.stakeholder, 0, 0)
             sizes[roll_entry.stakeholder] = RollSize(
-                roll_entry.stakeholder, size.seats + 1, size.available + roll_entry.available
+                roll_entry.stakeholder,
+                size.eligible_count + 1,
+                size.available_count + roll_entry.is_available,
             )
         if not admitted:
             continue
         row = polls.get_poll_row(tx, poll.id)
         row.reserved_votes = str(reserved)
-        rules = apply_quorum(tx, poll, *period, get_asked_at(poll)).to_json()
-        row.roll_sizes, row.rules = dump_roll(tuple(sizes.values())), json.dumps(rules)
+        rules = apply_decision_quorum(tx, poll, *period, get_current_question_start(poll)).to_json()
+        row.roll_sizes, row.rules = dump_roll_sizes(tuple(sizes.values())), json.dumps(rules)
         participants: list[AuditValue] = [
             {"participant": roll_entry.number, "stakeholder": roll_entry.stakeholder}
             for roll_entry in admitted

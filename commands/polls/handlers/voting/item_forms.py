@@ -12,14 +12,14 @@ from typing import Final
 
 from bot.errors import permission_denied
 from bot.framework.context import CommandContext
-from bot.framework.form_limits import MAX_FIELDS, MAX_SUGGESTIONS
+from bot.framework.form_limits import MAX_FORM_FIELDS, MAX_MENU_OPTIONS
 from bot.i18n import LazyText, Plural, Text, verbatim_text
 from bot.models.arguments import join_list
 from bot.models.interactions import FieldType, Form, FormField, Suggestion
-from commands.polls.handlers.voting.item_votes import check_scoring_conflicts
+from commands.polls.handlers.voting.item_votes import require_can_score_and_list_conflicts
 from commands.polls.rules.ballots import list_choices
 from commands.polls.rules.item_lists import format_item_ranges
-from commands.polls.rules.item_scores import CONFLICT_OF_INTEREST
+from commands.polls.rules.item_scores import CONFLICT_OF_INTEREST_CHOICE
 from commands.polls.rules.methods import OBJECT, VotingMethod
 from commands.polls.rules.poll_rules import load_rules
 from commands.polls.rules.scores import parse_scores
@@ -47,7 +47,7 @@ def build_item_form(
     assert parent.voter is not None, "the caller's eligibility was checked"
     items, rules = polls.list_items(ctx.tx, parent.id), load_rules(parent.rules)
     votes = poll_items.list_item_votes(ctx.tx, parent.id, parent.voter.membership_id, parent.voter.number)
-    conflicted = check_scoring_conflicts(ctx.tx, parent, parent.voter)
+    conflicted = require_can_score_and_list_conflicts(ctx.tx, parent, parent.voter)
     current = {vote.item_number: vote.choice or "" for vote in votes if vote.item_number not in conflicted}
     choices = [
         (choice, labels.format_button_label((), choice)) for choice in list_choices(rules) if choice != OBJECT
@@ -58,16 +58,16 @@ def build_item_form(
             for item, choice in current.items()
         }
         points = [(str(number), Plural("{n} point", "{n} points", n=number)) for number in range(5, -1, -1)]
-        choices = [*points, (CONFLICT_OF_INTEREST, Text("I have an interest in it"))]
+        choices = [*points, (CONFLICT_OF_INTEREST_CHOICE, Text("I have an interest in it"))]
     open_items = [item for item in items if item.item_number in current]
     if not open_items:
         raise permission_denied(Text("With an interest in a proposal, you do not grade it."))
     is_chat = not ctx.tx.capabilities.get(ctx.account).has_pages
-    if is_chat and parent.is_scored and len(open_items) > MAX_FIELDS:
+    if is_chat and parent.is_scored and len(open_items) > MAX_FORM_FIELDS:
         first_position = first_position or next(
             (position for position, item in enumerate(open_items, 1) if not current[item.item_number]), 1
         )
-        open_items = open_items[min(first_position, len(open_items)) - 1 :][:MAX_FIELDS]
+        open_items = open_items[min(first_position, len(open_items)) - 1 :][:MAX_FORM_FIELDS]
     if is_chat and not parent.is_scored:
         fields = tuple(_make_fields_by_choice(open_items, current, choices))
     else:
@@ -104,10 +104,10 @@ def _make_fields_by_choice(
     items: list[Poll], current: dict[str, str], choices: LabeledChoices
 ) -> Iterable[FormField]:
     numbers = [item.item_number for item in items]
-    for choice, label in choices[:MAX_FIELDS]:
+    for choice, label in choices[:MAX_FORM_FIELDS]:
         chosen = [number for number in numbers if current[number] == choice]
         name = f"choice {choice}="
-        if len(items) < MAX_SUGGESTIONS:
+        if len(items) < MAX_MENU_OPTIONS:
             suggestions = tuple(Suggestion(item.item_number, format_item_label(item)) for item in items)
             yield FormField(name, label, FieldType.MULTI_SELECT, value=join_list(chosen), choices=suggestions)
         else:

@@ -10,16 +10,16 @@ from bot.i18n import Text
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply
-from commands.polls.models import CARD_MESSAGE
+from commands.polls.models import POLL_CARD_KIND
 from commands.polls.permissions import invalid_vote_error
 from commands.polls.rules.ballots import parse_vote
 from commands.polls.rules.item_lists import UnknownItemError, parse_item_choices, strip_all_keyword
-from commands.polls.rules.item_scores import CONFLICT_OF_INTEREST, SINGLE_OPTION
+from commands.polls.rules.item_scores import CONFLICT_OF_INTEREST_CHOICE, SCORED_ITEM_OPTIONS
 from commands.polls.rules.methods import OBJECT, VotingMethod
 from commands.polls.rules.options import InvalidChoiceError
 from commands.polls.rules.poll_rules import PollRules, load_rules
 from commands.polls.views import items as views
-from commands.polls.views.confirmations import quote_invalid_vote
+from commands.polls.views.confirmations import prepend_typed_vote
 from commands.polls.views.labels import make_poll_button
 from storage import audit
 from storage.engine import outbox
@@ -61,7 +61,7 @@ def vote_on_items(
         poll_items.list_item_votes(ctx.tx, parent.id, voter.membership_id, voter.number),
         load_rules(parent.rules),
     )
-    conflicted = check_scoring_conflicts(ctx.tx, parent, voter)
+    conflicted = require_can_score_and_list_conflicts(ctx.tx, parent, voter)
     item_votes = [item for item in item_votes if item.item_number not in conflicted]
     if (choice := _parse_bulk_choice(rules, strip_all_keyword(raw))) is not None:
         return _vote_on_all(ctx, parent, voter, item_votes, choice, reason, languages)
@@ -79,20 +79,22 @@ def vote_on_items(
         raise invalid_argument("choice", text) from None
     except ValueError:
         raise invalid_vote_error(
-            ctx, quote_invalid_vote(parent, raw, views.format_item_voting_hint(rules))
+            ctx, prepend_typed_vote(parent, raw, views.format_item_voting_hint(rules))
         ) from None
     if OBJECT in choices.values():
         raise _objection_needs_item_error(parent)
-    if voter.entered_by and CONFLICT_OF_INTEREST in choices.values():
+    if voter.entered_by_number and CONFLICT_OF_INTEREST_CHOICE in choices.values():
         raise permission_denied(Text("Everybody declares their own interests."))
-    recused = [number for number, item_choice in choices.items() if item_choice == CONFLICT_OF_INTEREST]
+    recused = [
+        number for number, item_choice in choices.items() if item_choice == CONFLICT_OF_INTEREST_CHOICE
+    ]
     if recused:
         _recuse_from_items(ctx, parent, recused)
         item_votes = [item for item in item_votes if item.item_number not in recused]
         choices = {
             number: item_choice
             for number, item_choice in choices.items()
-            if item_choice != CONFLICT_OF_INTEREST
+            if item_choice != CONFLICT_OF_INTEREST_CHOICE
         }
     return _vote_by_item(ctx, parent, voter, item_votes, choices, recused, languages)
 
@@ -104,11 +106,13 @@ def get_overall_choice(tx: UnitOfWork, parent: Poll, participant: int, choice: s
     not vote yes.
     """
     return (
-        PER_ITEM_CHOICE if poll_items.find_differing_item(tx, parent.id, participant) is not None else choice
+        PER_ITEM_CHOICE
+        if poll_items.find_differing_item_id(tx, parent.id, participant) is not None
+        else choice
     )
 
 
-def check_scoring_conflicts(tx: UnitOfWork, poll: Poll, voter: Voter) -> Collection[str]:
+def require_can_score_and_list_conflicts(tx: UnitOfWork, poll: Poll, voter: Voter) -> Collection[str]:
     """Return the numbers of the items that a voter may not score because they declared an interest.
 
     Such a voter is on the roll only if they declared the interest before the poll opened.
@@ -128,28 +132,28 @@ def _parse_item_choice(rules: PollRules, raw: str) -> str:
     """Parse the choice for one item, or raise `InvalidChoiceError`."""
     if rules.method is not VotingMethod.SCORE:
         return parse_vote(rules, (), raw)[0]
-    if raw == CONFLICT_OF_INTEREST:
-        return CONFLICT_OF_INTEREST
-    return parse_vote(rules, SINGLE_OPTION, raw.removesuffix(" points").removesuffix(" point"))[0]
+    if raw == CONFLICT_OF_INTEREST_CHOICE:
+        return CONFLICT_OF_INTEREST_CHOICE
+    return parse_vote(rules, SCORED_ITEM_OPTIONS, raw.removesuffix(" points").removesuffix(" point"))[0]
 
 
 def _parse_bulk_choice(rules: PollRules, raw: str) -> str | None:
     """Parse a choice for all items, or return None. An interest can be declared only in single items."""
     try:
-        return None if raw == CONFLICT_OF_INTEREST else _parse_item_choice(rules, raw)
+        return None if raw == CONFLICT_OF_INTEREST_CHOICE else _parse_item_choice(rules, raw)
     except InvalidChoiceError:
         return None
 
 
 def _recuse_from_items(ctx: CommandContext[UnitOfWork], parent: Poll, numbers: Sequence[str]) -> None:
-    for item in polls.list_items(ctx.tx, parent.id, ctx.person_id.id):
+    for item in polls.list_items(ctx.tx, parent.id, ctx.person.id):
         if item.item_number in numbers:
             ctx.invoke_button(make_poll_button(item, Text("Step aside"), "poll recuse", sure="yes"))
 
 
 def _objection_needs_item_error(parent: Poll) -> CommandError:
     text = Text("An objection is about one part, and needs its reason.")
-    return CommandError(text, buttons=(views.make_object_button(parent),))
+    return CommandError(text, buttons=(views.make_object_to_item_button(parent),))
 
 
 def _vote_on_all(
@@ -165,18 +169,20 @@ def _vote_on_all(
         raise _objection_needs_item_error(parent)
     tx, salt = ctx.tx, ctx.generate_key()
     affected = [
-        item for item in item_votes if not item.has_objection and (item.choice is None or item.is_bulk)
+        item
+        for item in item_votes
+        if not item.has_objection and (item.choice is None or item.is_cast_for_all_items)
     ]
     _store_item_ballots(ctx, voter, languages, ((item, salt, choice) for item in affected))
     salted_reason, digest = (
         (ctx.generate_key() if reason else "", reason),
-        parent.digests.get_voter_digest(languages),
+        parent.parsed_text_versions.get_voter_digest(languages),
     )
     ballots.cast_ballot(
-        tx, parent.id, voter.membership_id, digest, (salt, choice), salted_reason, voter.entered_by
+        tx, parent.id, voter.membership_id, digest, (salt, choice), salted_reason, voter.entered_by_number
     )
     facts: dict[str, AuditValue] = {
-        "digest": parent.digest,
+        "digest": parent.current_text_digest,
         "choice": audit_chain.hash_personal_value(salt, "choice", choice),
         "parts": [item.item_number for item in affected],
     }
@@ -210,7 +216,7 @@ def _vote_by_item(
         for item, salt, choice in votes
     ]
     if item_facts:
-        _log_vote(ctx, parent, voter, {"digest": parent.digest, "parts": item_facts})
+        _log_vote(ctx, parent, voter, {"digest": parent.current_text_digest, "parts": item_facts})
         _update_parent_ballot(ctx, parent, voter, languages)
     remaining = [
         item.item_number
@@ -242,19 +248,19 @@ def _store_item_ballots(
         )
         for item, salt, choice in votes
     )
-    ballots.cast_ballots(ctx.tx, voter.membership_id, voter.entered_by, rows)
+    ballots.cast_ballots(ctx.tx, voter.membership_id, voter.entered_by_number, rows)
 
 
 def _log_vote(
     ctx: CommandContext[UnitOfWork], parent: Poll, voter: Voter, facts: Mapping[str, AuditValue]
 ) -> None:
     kind, actor = "ballot.cast", voter.number
-    if voter.entered_by:
-        kind, actor, facts = "ballot.entered", voter.entered_by, {**facts, "for": voter.number}
+    if voter.entered_by_number:
+        kind, actor, facts = "ballot.entered", voter.entered_by_number, {**facts, "for": voter.number}
     audit.append_entry(
         ctx.tx, parent.group_id, kind, ctx.now, actor=actor, subject=parent.short_id, facts=facts
     )
-    outbox.refresh_cards(ctx.tx, CARD_MESSAGE, parent.key)
+    outbox.refresh_cards(ctx.tx, POLL_CARD_KIND, parent.key)
 
 
 def update_parent_after_vote(
@@ -277,9 +283,14 @@ def _update_parent_ballot(
     if not any(item.has_ballot for item in item_votes):
         ballots.delete_ballot(tx, parent.id, voter.membership_id)
         return
-    if languages and not parent.digests.is_counted(parent_voter.digest):
-        vote, digest = (ctx.generate_key(), PER_ITEM_CHOICE), parent.digests.get_voter_digest(languages)
-        ballots.cast_ballot(tx, parent.id, voter.membership_id, digest, vote, ("", ""), voter.entered_by)
+    if languages and not parent.parsed_text_versions.is_counted(parent_voter.text_digest):
+        vote, digest = (
+            (ctx.generate_key(), PER_ITEM_CHOICE),
+            parent.parsed_text_versions.get_voter_digest(languages),
+        )
+        ballots.cast_ballot(
+            tx, parent.id, voter.membership_id, digest, vote, ("", ""), voter.entered_by_number
+        )
     unfinished = any(
         item.needs_vote(silence_assents=load_rules(parent.rules).silence_is_assent) for item in item_votes
     )

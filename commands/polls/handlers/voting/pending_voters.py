@@ -17,22 +17,22 @@ from storage.session import UnitOfWork
 
 def list_pending_person_ids(tx: UnitOfWork, poll: Poll, now: datetime) -> list[int]:
     """List the ids of the known people whose vote is still awaited."""
-    return participation.list_awaited(tx, poll.id, now, poll.closes_at)
+    return participation.list_awaited_person_ids(tx, poll.id, now, poll.closes_at)
 
 
 def count_pending_voters(tx: UnitOfWork, poll: Poll, now: datetime) -> int:
     """Count the awaited votes, including those reserved for role holders who have not used the bot yet."""
     return (
         participation.count_awaited(tx, poll.id, now, poll.closes_at)
-        + ReservedVotes.parse(poll.reserved_votes).outstanding
+        + ReservedVotes.parse(poll.reserved_votes).outstanding_count
     )
 
 
 def has_everyone_voted(tx: UnitOfWork, poll: Poll, now: datetime) -> bool:
     """Return whether no vote is awaited. In a large group this is faster than counting."""
-    if poll.reserved_votes and ReservedVotes.parse(poll.reserved_votes).outstanding:
+    if poll.reserved_votes and ReservedVotes.parse(poll.reserved_votes).outstanding_count:
         return False
-    return participation.find_last_awaited(tx, poll.id, now, poll.closes_at) is None
+    return participation.find_last_awaited_person_id(tx, poll.id, now, poll.closes_at) is None
 
 
 def notify_proposer_if_complete(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:

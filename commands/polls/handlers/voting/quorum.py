@@ -14,7 +14,7 @@ from commands.polls.rules.poll_rules import PollRules, load_rules
 from commands.polls.rules.quorum import (
     DecisionQuorum,
     QuorumExclusions,
-    add_working_time,
+    add_duration_skipping_weekends,
     calculate_decision_quorum,
 )
 from storage.members import people, role_mappings
@@ -25,7 +25,7 @@ from storage.polls.polls import Poll, PollBase
 from storage.session import UnitOfWork
 
 
-def apply_quorum(
+def apply_decision_quorum(
     tx: UnitOfWork,
     poll: Poll,
     opens_at: datetime,
@@ -45,9 +45,9 @@ def apply_quorum(
     """
     rules, quorum_rule = (
         load_rules(poll.rules),
-        HALF_QUORUM if poll.needs_half_turnout else get_poll_policy(tx, poll).turnout,
+        HALF_QUORUM if poll.requires_half_turnout else get_poll_policy(tx, poll).turnout,
     )
-    if quorum_rule is None or not poll.binding or (poll.participant_numbers and office_roll is None):
+    if quorum_rule is None or not poll.is_binding or (poll.participant_numbers and office_roll is None):
         return rules
     if office_roll:
         quorum = calculate_decision_quorum(
@@ -55,9 +55,13 @@ def apply_quorum(
         )
     else:
         quorum = compute_group_quorum(tx, poll.group_id, quorum_rule, rules.method, opens_at, closes_at)
-    reduced = quorum.reduced if quorum.reduced < quorum.initial else 0
+    reduced = quorum.reduced_votes if quorum.reduced_votes < quorum.initial_votes else 0
     return apply_reduced_quorum(
-        tx, poll, replace(rules, turnout=quorum.initial, few=reduced), edited_at or opens_at, closes_at
+        tx,
+        poll,
+        replace(rules, decision_quorum=quorum.initial_votes, reduced_decision_quorum=reduced),
+        edited_at or opens_at,
+        closes_at,
     )
 
 
@@ -70,7 +74,7 @@ def _count_office_voters(tx: UnitOfWork, group_id: int, roll: OfficeRoll, closes
     established_at = personnel.find_first_close_time(tx, group_id) or closes_at
     present = (voter for voter in roll.voters if not voter.is_deactivated)
     counted = sum(voter.invited_at is None or voter.invited_at < established_at for voter in present)
-    return counted + roll.reserved.total()
+    return counted + roll.reserved_vote_counts.total()
 
 
 def compute_group_quorum(
@@ -98,11 +102,13 @@ def compute_group_quorum(
     """
     voters = voter_rolls.count_quorum_base(tx, group_id, opens_at, closes_at, opens_at - NEW_MEMBER_PERIOD)
     return calculate_decision_quorum(
-        quorum_rule, voters + role_mappings.count_unseen_voters(tx, group_id).total(), VotingMethod(method)
+        quorum_rule,
+        voters + role_mappings.count_unidentified_voters(tx, group_id).total(),
+        VotingMethod(method),
     )
 
 
-def get_asked_at(poll: PollBase) -> datetime:
+def get_current_question_start(poll: PollBase) -> datetime:
     """Return since when a poll's current question has been open to votes."""
     return max(poll.opens_at, poll.edited_at or poll.opens_at)
 
@@ -111,15 +117,17 @@ def apply_reduced_quorum(
     tx: UnitOfWork, poll: PollBase, rules: PollRules, asked_at: datetime, closes_at: datetime
 ) -> PollRules:
     """Return the rules with the reduced quorum if the question is open long enough, and otherwise unchanged."""
-    if rules.few and closes_at >= get_reduced_quorum_deadline(tx, poll, asked_at):
-        return replace(rules, turnout=rules.few, few=0)
+    if rules.reduced_decision_quorum and closes_at >= get_reduced_quorum_deadline(tx, poll, asked_at):
+        return replace(rules, decision_quorum=rules.reduced_decision_quorum, reduced_decision_quorum=0)
     return rules
 
 
 def get_reduced_quorum_deadline(tx: UnitOfWork, poll: PollBase, asked_at: datetime) -> datetime:
     """Return the earliest deadline with which the reduced quorum applies."""
     working_time = (get_poll_policy(tx, poll).turnout or HALF_QUORUM).reduced_after or timedelta(0)
-    return add_working_time(asked_at, working_time, people.get_group(tx, poll.group_id).timezone)
+    return add_duration_skipping_weekends(
+        asked_at, working_time, people.get_group(tx, poll.group_id).timezone
+    )
 
 
 def count_quorum_exclusions(
@@ -130,7 +138,10 @@ def count_quorum_exclusions(
     Those are the votes of new members, and votes that a facilitator entered for someone.
     """
     rows = participation.count_outside_quorum(
-        tx, poll, poll.opens_at - NEW_MEMBER_PERIOD, include_objectors=bool(objection_summary.objectors)
+        tx,
+        poll,
+        poll.opens_at - NEW_MEMBER_PERIOD,
+        include_objectors=bool(objection_summary.objector_numbers),
     )
-    others = sum(row.voters for row in rows if not row.is_proposer)
+    others = sum(row.eligible_count for row in rows if not row.is_proposer)
     return QuorumExclusions(others, any(row.is_proposer for row in rows))

@@ -10,13 +10,13 @@ from bot.models.interactions import Reply
 from bot.parse.values import uses_entity_keys
 from commands.polls.commands import RecuseFromPoll
 from commands.polls.handlers.audit_log import log_poll_event
-from commands.polls.handlers.details import dump_roll, get_roll
+from commands.polls.handlers.details import dump_roll_sizes, get_roll_sizes
 from commands.polls.handlers.voting import item_votes
 from commands.polls.handlers.voting.eligibility import reclaim_own_vote
-from commands.polls.handlers.voting.vote import RECUSED_NOTICE, remove_vote, report_objection
-from commands.polls.permissions import require_can_change_vote, require_open
+from commands.polls.handlers.voting.vote import RECUSED_NOTICE, emit_objection_change, remove_vote
+from commands.polls.permissions import require_delegated_vote_allowed, require_poll_open
 from commands.polls.rules.methods import OBJECT
-from commands.polls.rules.poll_rules import shrink_roll, substitute_on_roll
+from commands.polls.rules.poll_rules import remove_voter_from_sizes, substitute_alternate_in_sizes
 from commands.polls.views import conflicts
 from commands.polls.views.labels import make_poll_button
 from storage.account import delivery_log
@@ -37,10 +37,10 @@ def recuse_from_poll(ctx: CommandContext[UnitOfWork], command: RecuseFromPoll) -
         raise CommandError(
             Text("Voting opens {opens}.", opens=RelativeTime(poll.opens_at)), buttons=(declare,)
         )
-    require_open(poll, ctx.now)
-    require_can_change_vote(ctx, poll)
-    if poll.voter is None and not alternates.is_replaced_by_alternate(tx, poll, ctx.person_id.id):
-        non_voter = alternates.find_non_voter(tx, poll.id, ctx.person_id.id) if ctx.person_id.id else None
+    require_poll_open(poll, ctx.now)
+    require_delegated_vote_allowed(ctx, poll)
+    if poll.voter is None and not alternates.is_replaced_by_alternate(tx, poll, ctx.person.id):
+        non_voter = alternates.find_non_voter(tx, poll.id, ctx.person.id) if ctx.person.id else None
         if non_voter is not None and non_voter.exclusion == ExclusionReason.RECUSED:
             raise CommandError(RECUSED_NOTICE)
         declare = make_poll_button(poll, Text("Declare interest"), "member declare")
@@ -62,18 +62,18 @@ def recuse_from_poll(ctx: CommandContext[UnitOfWork], command: RecuseFromPoll) -
     )
     roll_entry = voter_rolls.find_by_membership(tx, poll.id, voter.membership_id)
     assert roll_entry is not None, "the voter is on the roll"
-    update_roll = substitute_on_roll if alternate else shrink_roll
-    roll = update_roll(get_roll(poll), roll_entry.stakeholder, available=roll_entry.available)
-    for item in polls.list_items(tx, poll.id, ctx.person_id.id):
+    update_roll = substitute_alternate_in_sizes if alternate else remove_voter_from_sizes
+    roll = update_roll(get_roll_sizes(poll), roll_entry.stakeholder, available=roll_entry.is_available)
+    for item in polls.list_items(tx, poll.id, ctx.person.id):
         if item.voter is not None and item.voter.choice == OBJECT:
             remove_vote(ctx, item, item.voter, "ballot.voided")
-            report_objection(ctx, item, item.voter, "", "")
+            emit_objection_change(ctx, item, item.voter, "", "")
     remove_vote(ctx, poll, voter, "ballot.voided")
-    size = next(roll_size for roll_size in roll if roll_size.stakeholder == roll_entry.stakeholder)
+    size = next(roll_size for roll_size in roll if roll_size.stakeholder_name == roll_entry.stakeholder)
     roll_facts: dict[str, AuditValue] = {
-        "stakeholder": size.stakeholder,
-        "seats": size.seats,
-        "available": size.available,
+        "stakeholder": size.stakeholder_name,
+        "seats": size.eligible_count,
+        "available": size.available_count,
     }
     facts: dict[str, AuditValue] = {"participant": voter.number, "roll": roll_facts}
     if alternate is not None:
@@ -84,8 +84,8 @@ def recuse_from_poll(ctx: CommandContext[UnitOfWork], command: RecuseFromPoll) -
     else:
         poll_items.recuse_from_item(tx, poll.id, poll.parent_id, voter.membership_id, seq)
         item_votes.update_parent_after_vote(ctx, poll, voter)
-    polls.get_poll_row(tx, poll.id).roll_sizes = dump_roll(roll)
-    objection = report_objection(ctx, poll, voter, "", "")
+    polls.get_poll_row(tx, poll.id).roll_sizes = dump_roll_sizes(roll)
+    objection = emit_objection_change(ctx, poll, voter, "", "")
     if alternate is not None:
         alternates.add_alternate(tx, poll.id, alternate)
         delivery_log.wake_planner(tx, alternate.person_id, ctx.now)

@@ -12,7 +12,7 @@ from bot.models.interactions import Reply
 from commands.polls.commands import RemindVoters
 from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.voting import pending_voters
-from commands.polls.models import REMINDER_MESSAGE
+from commands.polls.models import REMINDER_MESSAGE_KIND
 from commands.polls.permissions import require_can_remind
 from storage.account import delivery_log, notifications
 from storage.engine import outbox
@@ -33,7 +33,7 @@ def remind_voters(ctx: CommandContext[UnitOfWork], command: RemindVoters) -> Rep
     polls.get_poll_row(tx, poll.id).reminded_at = ctx.now
     channels = groups.list_channel_addresses(tx, poll.group_id)
     for channel in channels:
-        outbox.repost_card(tx, REMINDER_MESSAGE, poll.key, channel, ctx.now)
+        outbox.repost_card(tx, REMINDER_MESSAGE_KIND, poll.key, channel, ctx.now)
     by_email = set(people.list_email_only_person_ids(tx, poll.group_id)).intersection(
         pending_voters.list_pending_person_ids(tx, poll, ctx.now)
     )

@@ -10,12 +10,12 @@ from bot.i18n import Text
 from bot.models.audit_chain import AuditValue
 from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.closing.outcome import get_outcome
-from commands.polls.handlers.details import dump_roll, get_roll, list_open_polls
-from commands.polls.handlers.opening.cancelling import end_as_cancelled
+from commands.polls.handlers.details import dump_roll_sizes, get_roll_sizes, list_open_member_polls
+from commands.polls.handlers.opening.cancelling import end_as_canceled
 from commands.polls.handlers.opening.editing import move_deadline
 from commands.polls.handlers.voting.vote import remove_vote
-from commands.polls.models import TIME_AFTER_RECOUNT
-from commands.polls.rules.poll_rules import shrink_roll
+from commands.polls.models import MIN_TIME_OPEN_AFTER_VOTER_REMOVAL
+from commands.polls.rules.poll_rules import remove_voter_from_sizes
 from commands.polls.views.labels import make_repeat_button
 from storage.polls import alternates, poll_items, polls, voter_rolls
 from storage.polls.polls import Poll
@@ -31,14 +31,14 @@ def handle_removed_members(ctx: CommandContext[UnitOfWork], event: MembersRemove
 
     Polls with a purpose are never cancelled, and votes about an office are never voided.
     """
-    if event.cancel_posts:
+    if event.should_cancel_posts:
         for participant in event.participants:
             for poll in polls.list_unfinished_by_proposer(ctx.tx, ctx.group.id, participant):
                 # A poll with a purpose continues.
                 if not poll.purpose:
-                    end_as_cancelled(ctx, poll, PollChangeKind.WITHDRAWN)
-    if event.never_eligible:
-        for poll in list_open_polls(ctx.tx, ctx.group.id):
+                    end_as_canceled(ctx, poll, PollChangeKind.WITHDRAWN)
+    if event.were_never_eligible:
+        for poll in list_open_member_polls(ctx.tx, ctx.group.id):
             if not poll.participant_numbers:  # The roll of a vote about an office is frozen.
                 _remove_from_poll(ctx, poll, event.participants)
 
@@ -48,7 +48,7 @@ def _remove_from_poll(ctx: CommandContext[UnitOfWork], poll: Poll, participants:
 
     A secret vote is deleted unread, and the audit log does not say whether there was one.
     """
-    tx, roll, removed = ctx.tx, get_roll(poll), list[AuditValue]()
+    tx, roll, removed = ctx.tx, get_roll_sizes(poll), list[AuditValue]()
     replaced = {
         member.alternate_membership_id: member
         for member in alternates.list_replaced_members(tx, ctx.group.id, ctx.now)
@@ -62,16 +62,16 @@ def _remove_from_poll(ctx: CommandContext[UnitOfWork], poll: Poll, participants:
         voter_rolls.remove_from_roll(tx, poll.id, voter.membership_id)
         poll_items.remove_voter(tx, poll.id, voter.membership_id)
         if (
-            voter.alternate_for and voter.membership_id in replaced
+            voter.represented_participant and voter.membership_id in replaced
         ):  # The member for whom they voted can vote again.
             alternates.restore_absent_voter(tx, poll.id, replaced[voter.membership_id].membership_id)
         else:
-            roll = shrink_roll(roll, roll_entry.stakeholder, available=roll_entry.available)
+            roll = remove_voter_from_sizes(roll, roll_entry.stakeholder, available=roll_entry.is_available)
         removed.append(participant)
     if not removed:
         return
-    polls.get_poll_row(tx, poll.id).roll_sizes = dump_roll(roll)
-    until = max(poll.closes_at, ctx.now.replace(second=0, microsecond=0) + TIME_AFTER_RECOUNT)
+    polls.get_poll_row(tx, poll.id).roll_sizes = dump_roll_sizes(roll)
+    until = max(poll.closes_at, ctx.now.replace(second=0, microsecond=0) + MIN_TIME_OPEN_AFTER_VOTER_REMOVAL)
     facts = move_deadline(ctx, poll, until) if until > poll.closes_at else {}
     log_poll_event(ctx, poll, "poll.recounted", ctx.membership.number, {"participants": removed, **facts})
 
@@ -91,7 +91,7 @@ def render_affected_decisions(
     blocks: list[Block] = []
     for poll in sorted(polls_by_id.values(), key=lambda poll: -poll.number)[:_MAX_REPORTED_POLLS]:
         outcome = get_outcome(ctx.tx, poll)
-        if outcome.adopted:
+        if outcome.is_adopted:
             text = Text(
                 "{poll} closed with these votes: {outcome}", poll=poll.short_id, outcome=outcome.full_text
             )

@@ -7,7 +7,7 @@ from datetime import timedelta
 from bot.framework.context import CommandContext
 from bot.framework.events import DatabaseRestored
 from commands.polls.handlers.audit_log import log_poll_event
-from commands.polls.handlers.details import list_open_polls
+from commands.polls.handlers.details import list_open_member_polls
 from commands.polls.handlers.opening.editing import move_deadline
 from storage.account import delivery_log
 from storage.polls import ballots, poll_items, secret_ballots
@@ -15,7 +15,7 @@ from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind, VoteVisibility
 from storage.session import UnitOfWork
 
-TIME_TO_VOTE = timedelta(days=3)
+MIN_TIME_OPEN_AFTER_RESTART = timedelta(days=3)
 """The minimum time that a poll stays open after a restart."""
 
 
@@ -24,7 +24,7 @@ def restart_open_polls(ctx: CommandContext[UnitOfWork], event: DatabaseRestored)
 
     That includes polls whose deadline has since passed, because their results were lost too.
     """
-    for poll in list_open_polls(ctx.tx, ctx.group.id):
+    for poll in list_open_member_polls(ctx.tx, ctx.group.id):
         restart_voting(ctx, poll)
 
 
@@ -32,7 +32,7 @@ def restart_voting(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Delete a poll's ballots, extend it if necessary, and ask its voters to vote again."""
     tx = ctx.tx
     voters = ballots.list_voter_person_ids(tx, poll.id)
-    until = max(poll.closes_at, ctx.now.replace(second=0, microsecond=0) + TIME_TO_VOTE)
+    until = max(poll.closes_at, ctx.now.replace(second=0, microsecond=0) + MIN_TIME_OPEN_AFTER_RESTART)
     facts = move_deadline(ctx, poll, until) if until > poll.closes_at else {}
     ballots.delete_all_ballots(tx, poll.id)
     poll_items.delete_item_ballots(tx, poll.id)
@@ -40,4 +40,4 @@ def restart_voting(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
         secret_ballots.renew_secret(tx, poll.id, ctx.generate_key())
     log_poll_event(ctx, poll, "poll.restarted", None, facts, change=PollChangeKind.RENEWED)
     delivery_log.wake_planners(tx, voters, ctx.now, repeat=poll.key)
-    delivery_log.wake_email_members(tx, poll.group_id, ctx.now)
+    delivery_log.wake_email_only_planners(tx, poll.group_id, ctx.now)

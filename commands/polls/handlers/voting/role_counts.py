@@ -14,62 +14,73 @@ from datetime import timedelta
 from typing import Final
 
 from bot.framework.context import CommandContext
-from bot.framework.member_events import RolesCounted, StakeholderChosen
+from bot.framework.member_events import RoleHoldersCounted, StakeholderChosen
 from bot.i18n import LazyText, StakeholderName, Text
 from bot.models.audit_chain import AuditValue
 from bot.models.members import GroupStatus
 from bot.rendering.phrases import join_lines
 from commands.polls.handlers.audit_log import log_poll_event
-from commands.polls.handlers.details import dump_roll, get_roll, list_open_polls
+from commands.polls.handlers.details import dump_roll_sizes, get_roll_sizes, list_open_member_polls
 from commands.polls.handlers.voting import pending_voters
-from commands.polls.handlers.voting.quorum import apply_quorum, get_asked_at
-from commands.polls.rules.poll_rules import ReservedVotes, RollSize, grow_roll, shrink_roll
+from commands.polls.handlers.voting.quorum import apply_decision_quorum, get_current_question_start
+from commands.polls.rules.poll_rules import (
+    ReservedVotes,
+    RollSize,
+    add_voter_to_sizes,
+    remove_voter_from_sizes,
+)
 from storage.members import role_mappings
 from storage.polls import polls, representation, voter_rolls
 from storage.session import UnitOfWork
 
-RECOUNT_PERIOD: Final = timedelta(minutes=10)
+ROLE_COUNT_CORRECTION_PERIOD: Final = timedelta(minutes=10)
 """A count that arrives later than this after the opening could include people who took the role for the poll."""
 
 
 def add_reserved_votes(roll: tuple[RollSize, ...], reserved: Mapping[str, int]) -> tuple[RollSize, ...]:
     """Return the roll with the given number of available voters added to each stakeholder group."""
-    missing = (RollSize(name, 0, 0) for name in reserved if all(size.stakeholder != name for size in roll))
+    missing = (
+        RollSize(name, 0, 0) for name in reserved if all(size.stakeholder_name != name for size in roll)
+    )
     return tuple(
-        replace(size, seats=size.seats + extra, available=size.available + extra)
-        if (extra := reserved.get(size.stakeholder, 0))
+        replace(
+            size, eligible_count=size.eligible_count + extra, available_count=size.available_count + extra
+        )
+        if (extra := reserved.get(size.stakeholder_name, 0))
         else size
         for size in (*roll, *missing)
     )
 
 
-def update_reserved_votes(ctx: CommandContext[UnitOfWork], event: RolesCounted) -> None:
+def update_reserved_votes(ctx: CommandContext[UnitOfWork], event: RoleHoldersCounted) -> None:
     """Update the open polls with a new count of role holders.
 
     A poll opens with the latest count, and the count that was requested at its opening corrects it. Later
     counts only change how many votes are awaited, and leave the quorum as it is.
     """
     tx = ctx.tx
-    open_polls = list_open_polls(tx, ctx.group.id)
-    unseen = role_mappings.count_unseen_voters(tx, ctx.group.id) if open_polls else Counter[str]()
+    open_polls = list_open_member_polls(tx, ctx.group.id)
+    unseen = role_mappings.count_unidentified_voters(tx, ctx.group.id) if open_polls else Counter[str]()
     for poll in open_polls:
         reserved = ReservedVotes.parse(poll.reserved_votes)
-        free = reserved.unclaimed
+        free = reserved.unclaimed_by_stakeholder
         if (
             not poll.participant_numbers
             and free != unseen
-            and max(event.previous_count_at, ctx.now - RECOUNT_PERIOD) < poll.opens_at
+            and max(event.previously_counted_at, ctx.now - ROLE_COUNT_CORRECTION_PERIOD) < poll.opens_at
         ):
             difference = {
                 stakeholder: unseen[stakeholder] - free[stakeholder] for stakeholder in free | unseen
             }
             row = polls.get_poll_row(tx, poll.id)
-            row.roll_sizes = dump_roll(add_reserved_votes(get_roll(poll), difference))
+            row.roll_sizes = dump_roll_sizes(add_reserved_votes(get_roll_sizes(poll), difference))
             row.reserved_votes = str(ReservedVotes(unseen))
-            rules = apply_quorum(tx, poll, poll.opens_at, poll.closes_at, get_asked_at(poll)).to_json()
+            rules = apply_decision_quorum(
+                tx, poll, poll.opens_at, poll.closes_at, get_current_question_start(poll)
+            ).to_json()
             row.rules = json.dumps(rules)
             log_poll_event(ctx, poll, "poll.voters_admitted", None, {"participants": [], "rules": rules})
-        elif free - unseen != reserved.lapsed:
+        elif free - unseen != reserved.lapsed_by_stakeholder:
             polls.get_poll_row(tx, poll.id).reserved_votes = str(ReservedVotes(free, free - unseen))
             pending_voters.notify_proposer_if_complete(ctx, poll)
 
@@ -81,7 +92,7 @@ def move_voter_to_stakeholder(ctx: CommandContext[UnitOfWork], event: Stakeholde
     about the polls that are unchanged because they opened before the member had the role.
     """
     tx, stakeholder, unchanged = ctx.tx, event.stakeholder, []
-    for poll in list_open_polls(tx, ctx.group.id):
+    for poll in list_open_member_polls(tx, ctx.group.id):
         roll_entry = voter_rolls.find_by_number(tx, poll.id, event.participant)
         if (
             roll_entry is None
@@ -91,7 +102,9 @@ def move_voter_to_stakeholder(ctx: CommandContext[UnitOfWork], event: Stakeholde
         if roll_entry.stakeholder == stakeholder:
             continue
         is_fixed = poll.participant_numbers or ctx.group.status is not GroupStatus.FORMING
-        if is_fixed and event.role not in representation.get_roll_roles(tx, poll.id, roll_entry.number):
+        if is_fixed and event.platform_role_name not in representation.get_roll_roles(
+            tx, poll.id, roll_entry.number
+        ):
             unchanged.append(
                 Text(
                     "{poll} opened before you had this role. There you still represent: {stakeholder}.",
@@ -101,18 +114,20 @@ def move_voter_to_stakeholder(ctx: CommandContext[UnitOfWork], event: Stakeholde
             )
             continue
         representation.set_roll_stakeholder(tx, poll.id, event.participant, stakeholder)
-        roll = shrink_roll(get_roll(poll), roll_entry.stakeholder, available=roll_entry.available)
+        roll = remove_voter_from_sizes(
+            get_roll_sizes(poll), roll_entry.stakeholder, available=roll_entry.is_available
+        )
         reserved = ReservedVotes.parse(poll.reserved_votes)
-        if reserved.unclaimed[stakeholder] > role_mappings.count_unseen_voters(tx, poll.group_id).get(
-            stakeholder, 0
-        ):
-            reserved.unclaimed[stakeholder] -= 1
+        if reserved.unclaimed_by_stakeholder[stakeholder] > role_mappings.count_unidentified_voters(
+            tx, poll.group_id
+        ).get(stakeholder, 0):
+            reserved.unclaimed_by_stakeholder[stakeholder] -= 1
             roll = add_reserved_votes(roll, {stakeholder: -1})
-        roll = grow_roll(
-            add_reserved_votes(roll, {stakeholder: 0}), stakeholder, available=roll_entry.available
+        roll = add_voter_to_sizes(
+            add_reserved_votes(roll, {stakeholder: 0}), stakeholder, available=roll_entry.is_available
         )
         row = polls.get_poll_row(tx, poll.id)
-        row.roll_sizes, row.reserved_votes = dump_roll(roll), str(reserved)
+        row.roll_sizes, row.reserved_votes = dump_roll_sizes(roll), str(reserved)
         facts: dict[str, AuditValue] = {"participant": event.participant, "stakeholder": stakeholder}
         log_poll_event(ctx, poll, "poll.stakeholder_changed", None, facts)
     return join_lines(*unchanged) if unchanged else None

@@ -7,7 +7,7 @@ from dataclasses import replace
 from bot.framework.context import CommandContext
 from bot.i18n import LazyText
 from bot.i18n.translated import get_language_code
-from bot.models.delivery_log import NEW_ITEM_WINDOW
+from bot.models.delivery_log import NEW_ITEM_PLANNING_PERIOD
 from bot.models.interactions import Form
 from commands.polls.views import edits
 from storage.members import people
@@ -35,12 +35,12 @@ def is_current_text(ctx: CommandContext[UnitOfWork], poll: Poll, digest: str) ->
         poll: The poll or item.
         digest: The digest of the text that was shown. A typed command has "", and applies to the current text.
     """
-    return not digest or poll.digests.is_current(digest, list_reading_languages(ctx))
+    return not digest or poll.parsed_text_versions.is_button_current(digest, list_reading_languages(ctx))
 
 
 def pin_text_version(form: Form, poll: Poll) -> Form:
     """Attach the poll's current digest to a form, so that an edit before it is submitted is detected."""
-    return replace(form, hidden_values=(*form.hidden_values, ("read", poll.digest)))
+    return replace(form, hidden_values=(*form.hidden_values, ("read", poll.current_text_digest)))
 
 
 def describe_edits(
@@ -69,7 +69,7 @@ def describe_edits_since_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> li
     ):  # It is not known who voted before an edit, so everyone is told.
         if not poll.has_voted:
             return describe_edits(ctx, poll, 0, is_counted=False) if poll.edited_at else []
-        if poll.corrected_at is None or ctx.now - poll.corrected_at > NEW_ITEM_WINDOW:
+        if poll.corrected_at is None or ctx.now - poll.corrected_at > NEW_ITEM_PLANNING_PERIOD:
             return []
         changes = [
             change

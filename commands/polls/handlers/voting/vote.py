@@ -24,7 +24,7 @@ from bot.errors import (
 from bot.framework.context import CommandContext
 from bot.framework.params import PersonRef
 from bot.framework.permissions import (
-    AWAITING_APPROVAL,
+    AWAITING_APPROVAL_TEXT,
     membership_required_error,
     platform_role_required_error,
 )
@@ -41,16 +41,16 @@ from commands.polls import permissions
 from commands.polls.commands import VOTE_JOIN_PROMPT, CastVote
 from commands.polls.handlers.opening.method_options import replace_times_with_numbers
 from commands.polls.handlers.voting import ballot_forms, item_votes, pending_voters, text_version
-from commands.polls.handlers.voting.ballot_forms import KEEP_CHOICE, get_caller_choice
+from commands.polls.handlers.voting.ballot_forms import UNCHANGED_CHOICE, get_caller_choice
 from commands.polls.handlers.voting.eligibility import reclaim_own_vote
-from commands.polls.models import CARD_MESSAGE, VoteChanged
+from commands.polls.models import POLL_CARD_KIND, VoteChanged
 from commands.polls.permissions import (
-    FINAL_VOTE_NOTICE,
+    DELEGATED_VOTE_IS_FINAL_NOTICE,
     poll_not_open_error,
-    require_can_change_vote,
-    require_open,
+    require_delegated_vote_allowed,
+    require_poll_open,
 )
-from commands.polls.rules.ballots import parse_vote, split_vote
+from commands.polls.rules.ballots import parse_vote, split_vote_and_reason
 from commands.polls.rules.methods import OBJECT, VotingMethod
 from commands.polls.rules.options import ChoiceErrorCode, InvalidChoiceError
 from commands.polls.rules.poll_rules import TallyMethod, load_rules
@@ -76,7 +76,7 @@ def customize_vote_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str,
     poll: Poll | None = arguments.get("poll")
     if poll is None:
         return ballot_forms.build_ballot_form(ctx, arguments, form)
-    if arguments.get("for_") is None or ctx.person_id.is_deactivated:
+    if arguments.get("for_") is None or ctx.person.is_deactivated:
         _require_can_vote(ctx, poll)
     if not text_version.is_current_text(ctx, poll, arguments.get("read", "")):
         raise confirmations.question_changed_error(poll)
@@ -90,18 +90,20 @@ def cast_vote(ctx: CommandContext[UnitOfWork], command: CastVote) -> Reply:
     repeats the question.
     """
     poll = command.poll
-    if command.for_ is None or ctx.person_id.is_deactivated:
+    if command.for_ is None or ctx.person.is_deactivated:
         _require_can_vote(ctx, poll, command)
     if not text_version.is_current_text(ctx, poll, command.read):
-        require_open(poll, ctx.now)
+        require_poll_open(poll, ctx.now)
         edit_notices = text_version.describe_edits_since_vote(ctx, poll) if poll.has_outdated_vote else ()
         return Reply(confirmations.render_revote_prompt(poll, edit_notices), ErrorCode.CONFLICT)
     reply = (
         _cast_own_vote(ctx, command) if command.for_ is None else _vote_for_member(ctx, command, command.for_)
     )
-    if command.place and (next_page_prompt := ballot_forms.render_next_page_prompt(poll, command.place)):
+    if command.place and (
+        next_page_prompt := ballot_forms.render_next_score_page_prompt(poll, command.place)
+    ):
         reply = replace(reply, blocks=(*reply.blocks, *next_page_prompt))
-    if command.read == poll.digest or _is_withdrawal(poll, command.choice):
+    if command.read == poll.current_text_digest or _is_withdrawal(poll, command.choice):
         return reply
     return replace(reply, blocks=confirmations.append_question_footnote(poll, reply.blocks))
 
@@ -111,7 +113,7 @@ def _cast_own_vote(ctx: CommandContext[UnitOfWork], command: CastVote) -> Reply:
     if poll.voter is None:  # The caller is away but votes anyway.
         poll = reclaim_own_vote(ctx, poll)
         command = replace(command, poll=poll)
-    voter, shared = poll.voter, poll.shared
+    voter, shared = poll.voter, poll.reader_independent
     assert voter is not None, "the vote was just returned from the alternate"
     assert shared is not None, "the poll is stored"
     if _is_withdrawal(poll, command.choice):
@@ -119,7 +121,7 @@ def _cast_own_vote(ctx: CommandContext[UnitOfWork], command: CastVote) -> Reply:
     if poll.item_count:
         if not command.reason:
             _require_reason_optional(poll, "")
-        own_voter = replace(voter, entered_by=0)
+        own_voter = replace(voter, entered_by_number=0)
         reply = item_votes.vote_on_items(ctx, poll, own_voter, command.choice, command.reason, languages)
         pending_voters.notify_proposer_if_complete(ctx, poll)
         return reply
@@ -131,8 +133,8 @@ def _cast_own_vote(ctx: CommandContext[UnitOfWork], command: CastVote) -> Reply:
     if not reason:
         _require_reason_optional(poll, choice)
     previous = voter.choice if poll.has_voted and voter.choice else ""
-    is_up_to_date = voter.digest == poll.digests.get_voter_digest(languages) and not (
-        voter.entered_by or voter.changed_seq
+    is_up_to_date = voter.text_digest == poll.parsed_text_versions.get_voter_digest(languages) and not (
+        voter.entered_by_number or voter.changed_seq
     )
     if is_up_to_date and (choice, reason) == (previous, voter.reason):
         return confirmations.make_vote_reply(
@@ -177,13 +179,13 @@ def store_vote(
         tx,
         poll.id,
         voter.membership_id,
-        poll.digests.get_voter_digest(languages),
+        poll.parsed_text_versions.get_voter_digest(languages),
         vote,
         salted_reason,
         entered_by,
     )
     facts: dict[str, AuditValue] = {
-        "digest": poll.digest,
+        "digest": poll.current_text_digest,
         "choice": audit_chain.hash_personal_value(salts[0], "choice", choice),
     }
     if reason:
@@ -193,7 +195,9 @@ def store_vote(
     kind, actor = ("ballot.entered", entered_by) if entered_by else ("ballot.cast", voter.number)
     audit.append_entry(tx, poll.group_id, kind, ctx.now, actor=actor, subject=poll.short_id, facts=facts)
     if poll.parent_id is not None:
-        item_votes.update_parent_after_vote(ctx, poll, replace(voter, entered_by=entered_by), languages)
+        item_votes.update_parent_after_vote(
+            ctx, poll, replace(voter, entered_by_number=entered_by), languages
+        )
 
 
 def _record_vote(
@@ -206,15 +210,15 @@ def _record_vote(
     entered_by: int = 0,
 ) -> LazyText | None:
     """Store a vote and update what depends on it. Return any notice about the voter's objection."""
-    item_votes.check_scoring_conflicts(ctx.tx, poll, voter)
+    item_votes.require_can_score_and_list_conflicts(ctx.tx, poll, voter)
     store_vote(ctx, poll, voter, choice, reason, languages, entered_by)
-    outbox.refresh_cards(ctx.tx, CARD_MESSAGE, poll.key)
+    outbox.refresh_cards(ctx.tx, POLL_CARD_KIND, poll.key)
     if not poll.has_voted:
         pending_voters.notify_proposer_if_complete(
             ctx, polls.get_parent_poll(ctx.tx, poll) if poll.parent_id else poll
         )
-    allows_objection = OBJECT in VotingMethod(poll.method).traits.choices
-    return report_objection(ctx, poll, voter, choice, reason) if allows_objection else None
+    allows_objection = OBJECT in VotingMethod(poll.method).traits.fixed_choices
+    return emit_objection_change(ctx, poll, voter, choice, reason) if allows_objection else None
 
 
 def _vote_for_member(ctx: CommandContext[UnitOfWork], command: CastVote, member: PersonRef) -> Reply:
@@ -224,7 +228,7 @@ def _vote_for_member(ctx: CommandContext[UnitOfWork], command: CastVote, member:
         raise permission_denied(Text("Only facilitators can enter a vote for somebody else."))
     poll = polls.find_in_any_group(tx, command.poll.key, member.person_id)
     assert poll is not None, "a poll is never deleted"
-    require_open(poll, ctx.now)
+    require_poll_open(poll, ctx.now)
     if poll.visibility == VoteVisibility.SECRET:
         raise permission_denied(Text("This ballot is secret, so everybody votes for themselves."))
     if poll.participant_numbers:
@@ -234,14 +238,14 @@ def _vote_for_member(ctx: CommandContext[UnitOfWork], command: CastVote, member:
     accounts = linking.list_accounts(tx, member.person_id)
     if any(not account.is_email for account in accounts):
         raise permission_denied(Text("{name} has an account in a chat, and votes there.", name=member.name))
-    if poll.voter.choice is not None and not poll.voter.entered_by:
+    if poll.voter.choice is not None and not poll.voter.entered_by_number:
         raise permission_denied(
             Text("{name} has voted already. Nobody else can change that.", name=member.name)
         )
     person = people.find_person(tx, member.person_id)
     languages = (person.language if person and person.language else ctx.group.language,)
     if poll.item_count:
-        member_voter = replace(poll.voter, entered_by=membership.number)
+        member_voter = replace(poll.voter, entered_by_number=membership.number)
         item_votes.vote_on_items(ctx, poll, member_voter, command.choice, command.reason, languages)
         entered = polls.find_voter(tx, poll.id, member_voter.number)
         names_items = any(map(str.isdecimal, command.choice))
@@ -261,13 +265,13 @@ def _vote_for_member(ctx: CommandContext[UnitOfWork], command: CastVote, member:
 
 def _render_opt_in(ctx: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
     """Render the offer of private messages that follows a first vote, on platforms that require an opt-in."""
-    if ctx.person_id.id is None or not ctx.tx.capabilities.get(ctx.account).requires_opt_in:
+    if ctx.person.id is None or not ctx.tx.capabilities.get(ctx.account).requires_opt_in:
         return ()
-    frequency = notifications.request_opt_in(ctx.tx, ctx.person_id.id)
+    frequency = notifications.mark_asked_to_opt_in(ctx.tx, ctx.person.id)
     return render_opt_in_prompt(frequency) if frequency else ()
 
 
-def report_objection(
+def emit_objection_change(
     ctx: CommandContext[UnitOfWork], poll: Poll, voter: Voter, choice: str, reason: str
 ) -> LazyText | None:
     """Emit `VoteChanged`, so that the vote raises or withdraws an objection. Return any notice for the voter."""
@@ -286,21 +290,21 @@ def _vote_secretly(
             Text("This ballot is secret. A reason could show who wrote it. Please vote without one."),
             ErrorCode.MALFORMED,
         )
-    is_final = ctx.auth is AuthLevel.DELEGATED
+    is_final = ctx.auth_level is AuthLevel.DELEGATED
     secret_ballots.cast_secret_ballot(
         ctx.tx, poll.id, voter.membership_id, choice, ctx.generate_key(), is_final=is_final
     )
-    outbox.refresh_cards(ctx.tx, CARD_MESSAGE, poll.key)
+    outbox.refresh_cards(ctx.tx, POLL_CARD_KIND, poll.key)
     if not poll.has_voted:
         pending_voters.notify_proposer_if_complete(ctx, poll)
     if is_final:
         return Reply(
-            (*confirmations.render_secret_vote_counted(poll, ""), Paragraph(FINAL_VOTE_NOTICE)),
+            (*confirmations.render_secret_vote_counted(poll, ""), Paragraph(DELEGATED_VOTE_IS_FINAL_NOTICE)),
             summary_line=confirmations.format_vote_summary(poll, choice),
         )
     return Reply(
         (*confirmations.render_secret_vote_counted(poll, choice), *_render_opt_in(ctx)),
-        stored_blocks=confirmations.render_secret_vote_counted(poll, ""),
+        blocks_to_store_instead=confirmations.render_secret_vote_counted(poll, ""),
         summary_line=confirmations.format_vote_summary(poll, choice),
         undo_button=confirmations.make_withdraw_vote_button(poll),
     )
@@ -310,7 +314,7 @@ def _vote_secretly(
 
 
 def _is_withdrawal(poll: Poll, raw: str) -> bool:
-    if raw in VotingMethod(poll.method).traits.choices or raw.casefold() not in _WITHDRAW_KEYWORDS:
+    if raw in VotingMethod(poll.method).traits.fixed_choices or raw.casefold() not in _WITHDRAW_KEYWORDS:
         return False
     try:
         parse_vote(load_rules(poll.rules), poll.options, raw)
@@ -320,11 +324,11 @@ def _is_withdrawal(poll: Poll, raw: str) -> bool:
 
 
 def _withdraw_vote(ctx: CommandContext[UnitOfWork], poll: Poll, voter: Voter) -> Reply:
-    if voter.choice is None and not voter.voted_secretly:
+    if voter.choice is None and not voter.has_voted_secretly:
         raise CommandError(Text("You have not voted on this yet."))
     remove_vote(ctx, poll, voter, "ballot.withdrawn")
-    outbox.refresh_cards(ctx.tx, CARD_MESSAGE, poll.key)
-    reply = report_objection(ctx, poll, voter, "", "") if voter.choice == OBJECT else None
+    outbox.refresh_cards(ctx.tx, POLL_CARD_KIND, poll.key)
+    reply = emit_objection_change(ctx, poll, voter, "", "") if voter.choice == OBJECT else None
     return Reply(confirmations.render_vote_withdrawn(poll, reply))
 
 
@@ -335,8 +339,8 @@ def remove_vote(ctx: CommandContext[UnitOfWork], poll: Poll, voter: Voter, audit
     ballot leaves no audit entry, which would reveal that there was one.
     """
     # The voter may need a reminder again.
-    delivery_log.wake_participants(ctx.tx, poll.group_id, [voter.number], ctx.now)
-    if voter.voted_secretly:
+    delivery_log.wake_participant_planners(ctx.tx, poll.group_id, [voter.number], ctx.now)
+    if voter.has_voted_secretly:
         secret_ballots.delete_secret_ballot(ctx.tx, poll.id, voter.membership_id)
     elif voter.choice is not None:
         ballots.delete_ballot(ctx.tx, poll.id, voter.membership_id)
@@ -360,13 +364,11 @@ def _require_can_vote(ctx: CommandContext[UnitOfWork], poll: Poll, command: Cast
     """
     if poll.state != PollStatus.OPEN or ctx.now >= poll.closes_at:
         raise poll_not_open_error(poll)
-    require_can_change_vote(ctx, poll)
+    require_delegated_vote_allowed(ctx, poll)
     if poll.voter is not None:
         return
-    permissions.require_takes_votes(poll)
-    non_voter = (
-        None if ctx.person_id.id is None else alternates.find_non_voter(ctx.tx, poll.id, ctx.person_id.id)
-    )
+    permissions.require_votable_method(poll)
+    non_voter = None if ctx.person.id is None else alternates.find_non_voter(ctx.tx, poll.id, ctx.person.id)
     if non_voter is not None and non_voter.exclusion == ExclusionReason.RECUSED:
         raise permission_denied(RECUSED_NOTICE)
     if non_voter is None or non_voter.exclusion != ExclusionReason.AWAY:
@@ -377,7 +379,7 @@ RECUSED_NOTICE = Text("You gave up your vote on this. That cannot be undone.")
 
 
 def _ineligible_error(ctx: CommandContext[UnitOfWork], poll: Poll, command: CastVote | None) -> CommandError:
-    if ctx.person_id.is_deactivated:
+    if ctx.person.is_deactivated:
         return membership_required_error(ctx, CastVote)
     if (
         poll.participant_numbers
@@ -397,8 +399,8 @@ def _ineligible_error(ctx: CommandContext[UnitOfWork], poll: Poll, command: Cast
     ):
         # While a group is forming, a new member can vote in polls that are already open.
         return _join_to_vote_error(ctx, poll, command)
-    if ctx.person_id.is_pending:
-        return permission_denied(AWAITING_APPROVAL)
+    if ctx.person.is_pending:
+        return permission_denied(AWAITING_APPROVAL_TEXT)
     if ctx.membership_or_none is None:
         join = blocks.make_button(Text("Join for the next one"), "member join", poll.group_id)
         return permission_denied(Text("This poll opened before you joined."), join)
@@ -421,33 +423,36 @@ def _join_to_vote_error(
     A secret vote is never stored in the meantime.
     """
     is_secret, text = poll.visibility == VoteVisibility.SECRET, VOTE_JOIN_PROMPT.reason
-    if ctx.person_id.is_pending:
-        text = AWAITING_APPROVAL
+    if ctx.person.is_pending:
+        text = AWAITING_APPROVAL_TEXT
     elif command is not None and not poll.item_count and not _is_withdrawal(poll, command.choice):
         with suppress(FormRequired):  # Only members get a ballot.
             choice = confirmations.format_vote(poll, _parse_ballot(ctx, command)[0])
             text = Text("{vote}", vote=Bold(Text("You vote {choice}.", choice=choice)))
     return MembershipRequiredError(
-        text, until=poll.closes_at, is_secret=is_secret, hidden_values=(("read", poll.digest),)
+        text,
+        keep_command_until=poll.closes_at,
+        has_secret_argument=is_secret,
+        hidden_values=(("read", poll.current_text_digest),),
     )
 
 
 # Parsing the choice
 
 
-def can_cast_choice(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
+def can_cast_typed_choice(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Return whether the caller can vote in a poll and any choice that they typed fits it, as in `/vote Rome`."""
     raw = ctx.request.arguments.get("choice", "")
     if not permissions.can_vote(ctx, poll) or not raw or raw.casefold() in _WITHDRAW_KEYWORDS:
         return permissions.can_vote(ctx, poll)
-    return bool(split_vote(load_rules(poll.rules), poll.options, raw)[0])
+    return bool(split_vote_and_reason(load_rules(poll.rules), poll.options, raw)[0])
 
 
 def _parse_ballot(ctx: CommandContext[UnitOfWork], command: CastVote) -> tuple[str, str, str]:
     """Return the choice in stored form, the reason, and any option that was named twice."""
     poll, raw, reason = command.poll, command.choice, command.reason
-    previous = get_caller_choice(ctx, poll) if raw == KEEP_CHOICE or command.place else ""
-    if raw == KEEP_CHOICE and previous:
+    previous = get_caller_choice(ctx, poll) if raw == UNCHANGED_CHOICE or command.place else ""
+    if raw == UNCHANGED_CHOICE and previous:
         return previous, reason, ""
     rules = load_rules(poll.rules)
     if rules.method is VotingMethod.AVAILABILITY:
@@ -462,7 +467,7 @@ def _parse_ballot(ctx: CommandContext[UnitOfWork], command: CastVote) -> tuple[s
         raise _invalid_choice_error(ctx, command, error) from None
     if rules.method is VotingMethod.SCORE and command.place:
         choice = ballot_forms.merge_score_pages(poll, choice, previous, command.place)
-    if "=" in choice and rules.counting is TallyMethod.SCOTTISH_STV:
+    if "=" in choice and rules.tally_method is TallyMethod.SCOTTISH_STV:
         raise _equal_ranks_error(poll, choice)
     return choice, reason, duplicate
 
@@ -489,11 +494,11 @@ def _invalid_choice_error(
     if poll.visibility == VoteVisibility.SECRET:  # Nothing may store or repeat what was typed.
         return (
             permissions.invalid_vote_error(ctx, text)
-            if ctx.is_typed
+            if ctx.is_typed_command
             else CommandError(text, ErrorCode.MALFORMED)
         )
-    choice, rest = split_vote(load_rules(poll.rules), poll.options, command.choice)
-    if ctx.is_typed and choice and rest and error.code is ChoiceErrorCode.UNKNOWN:
+    choice, rest = split_vote_and_reason(load_rules(poll.rules), poll.options, command.choice)
+    if ctx.is_typed_command and choice and rest and error.code is ChoiceErrorCode.UNKNOWN:
         reason = f"{rest} {command.reason}".strip()
         return FormRequired(CastVote.path, {"choice": choice, "reason": reason, INEXACT_FLAG: "yes"})
     return permissions.invalid_vote_error(ctx, text)
@@ -503,5 +508,5 @@ def _require_reason_optional(poll: Poll, choice: str) -> None:
     """Check that a vote may be cast without a reason."""
     if choice == OBJECT:
         raise invalid_argument("reason", Text("What would go wrong? An objection needs its reason."))
-    if poll.reasons == ReasonPolicy.REQUIRED:
+    if poll.reason_policy == ReasonPolicy.REQUIRED:
         raise invalid_argument("reason", Text("The rules ask for a reason with each vote."))

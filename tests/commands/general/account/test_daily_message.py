@@ -190,7 +190,7 @@ async def test_item_due_before_the_next_message_is_sent_immediately(world: World
     ana, _ = await create_group_with(world, ana=GOVERNMENT, ben=CIVIL)
     for text, due in (("Book the room", "today 16:00"), ("Order tea", "today 18:00")):
         response = await ana.send(f'/action add "{text}" who:@ben due:"{due}"')
-        (message,) = (post for post in response.step.posts if post.channel == "dm:ben")
+        (message,) = (post for post in response.step.posts if post.channel_name == "dm:ben")
         assert (text in message.text, message.is_edited) == (True, False)
     assert not (await ana.send('/action add "Send the report" who:@ben')).list_dms("ben"), "that can wait"
 

@@ -16,7 +16,7 @@ USER_COMMANDS = [
     handler.command
     for feature in FEATURES
     for handler in feature.commands
-    if handler.command.permission.is_for_users
+    if handler.command.permission.is_requestable_by_users
 ]
 
 
@@ -84,7 +84,7 @@ async def test_system_commands_have_no_help_page(world: World) -> None:
         handler.command.path
         for feature in FEATURES
         for handler in feature.commands
-        if not handler.command.permission.is_for_users and handler.command.path not in aliases
+        if not handler.command.permission.is_requestable_by_users and handler.command.path not in aliases
     ]
     assert paths
     paths += [job.kind for feature in FEATURES for job in feature.jobs if job.kind not in aliases]

@@ -19,14 +19,14 @@ WSIS = GroupActivity(
     1,
     GROUP,
     Role.MEMBER,
-    pending=False,
+    is_pending_approval=False,
     is_deactivated=False,
-    lost_role=False,
-    open_polls=2,
-    open_action_items=5,
-    open_requests=0,
-    missed_polls=0,
-    facilitator="Ben",
+    has_lost_platform_role=False,
+    open_poll_count=2,
+    open_action_item_count=5,
+    open_liaison_request_count=0,
+    missed_poll_count=0,
+    facilitator_name="Ben",
 )
 SHORTCUT_BUTTONS = [
     Button(verbatim_text(label), "help") for label in ("New poll", "Add action", "Remind me", "Settings")
@@ -46,7 +46,7 @@ def test_more_than_five_items_are_paginated() -> None:
 
 
 def test_more_than_five_groups_move_to_a_menu() -> None:
-    groups = [replace(WSIS, id=number, name=f"Group {number}") for number in range(1, 8)]
+    groups = [replace(WSIS, group_id=number, group_name=f"Group {number}") for number in range(1, 8)]
     assert "[[Other groups|Group 6; Group 7]]" in expected_views.render_notation(
         views.render_inbox([], 1, groups, None, SHORTCUT_BUTTONS)
     )

@@ -287,14 +287,14 @@ async def test_linking_does_not_evade_a_removal(world: World) -> None:
     assert (await confirm_account_link(ben, zoe)).ok
     back = await ben.send("/member join private sector")
     assert "asked to let you in" in back.text, "though this account left by itself"
-    assert (await read_memberships(world))["ben"].pending
+    assert (await read_memberships(world))["ben"].is_pending_approval
     # An account that was removed and erased is linked to an unknown account.
     assert (await ana.send('/member remove @eve "Spam"')).ok
     assert (await eve.send_dm("/privacy erase sure:yes")).ok
     fresh = world.get_actor("fresh")
     assert (await confirm_account_link(fresh, eve)).ok
     assert (await fresh.send("/member join civil society")).ok
-    assert (await read_memberships(world))["fresh"].pending
+    assert (await read_memberships(world))["fresh"].is_pending_approval
     # An account is unlinked after a removal.
     other = world.get_actor("other")
     assert (await ana.send("/member add @gus civil society")).ok
@@ -302,7 +302,7 @@ async def test_linking_does_not_evade_a_removal(world: World) -> None:
     assert (await ana.send('/member remove @gus "Spam"')).ok
     assert (await other.send_dm("/member unlink other")).ok
     assert (await other.send("/member join civil society")).ok
-    assert (await read_memberships(world))["other"].pending
+    assert (await read_memberships(world))["other"].is_pending_approval
 
 
 async def test_unlinking_returns_only_the_accounts_own_memberships(world: World) -> None:

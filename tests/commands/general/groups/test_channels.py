@@ -44,7 +44,7 @@ async def test_added_channel_shows_the_open_polls(world: World) -> None:
 
     added = await ana.send("/group home add group:Tea", "#annex")
     assert added.text == "Added: this channel. Polls of Tea appear here, too."
-    cards = [post.text for post in added.step.posts if post.channel == "#annex"]
+    cards = [post.text for post in added.step.posts if post.channel_name == "#annex"]
     assert any(card.startswith("Tea\nVote now\nGreen tea?") for card in cards)
     assert any("Green tea?" in card for card in cards)
     assert not any("Over soon?" in card for card in cards)
@@ -245,7 +245,7 @@ async def test_inaccessible_channel_does_not_keep_a_departed_member_active(world
     await ben.send("/join civil")
     await ana.send("/group home add group:Tea", "#annex")
     leave_request = replace(
-        world.simulation.users.make_status_request("ben"),
+        world.simulation.users.make_member_status_request("ben"),
         channel=ana.make_request("").channel,
         platform_info=PlatformInfo(member_status=MemberStatus(make_console_account("ben"), is_present=False)),
     )
@@ -267,7 +267,7 @@ async def test_results_missed_during_an_outage_are_posted_and_listed(world: Worl
             assert (await actor.send(f"/vote P-{number} yes", "#annex")).ok
     await world.advance(days=7)
     gateway.is_repaired = True
-    posts = [post.text for post in (await world.advance(hours=2)).step.posts if post.channel == "#annex"]
+    posts = [post.text for post in (await world.advance(hours=2)).step.posts if post.channel_name == "#annex"]
     assert sum(post.count("Passed:") for post in posts) == 5
     listed = (await ana.click("Decisions")).text
     assert all(f"Adopt {number}?" in listed for number in range(1, 6))

@@ -83,7 +83,7 @@ async def test_matching_name_does_not_claim_an_invitation(world: World, name: st
     assert (await kaja.send("/vote P-1 yes")).error_code is ErrorCode.NOT_ALLOWED
     assert "Welcome" in (await kaja.send("/join civil society")).text
     members = await read_memberships(world)
-    assert (members["Kaja Petersen"].is_expected, members[f"{name} 4"].role) == (True, "member")
+    assert (members["Kaja Petersen"].is_yet_to_join, members[f"{name} 4"].role) == (True, "member")
     assert (await kaja.send("/poll close P-1")).error_code is ErrorCode.NOT_ALLOWED
 
 

@@ -23,7 +23,7 @@ async def test_import_creates_memberships_and_reports_them(world: World) -> None
         "Africa",
         "ACME",
     )
-    assert (members["Dora"].role, members["Dora"].is_expected) == ("observer", True)
+    assert (members["Dora"].role, members["Dora"].is_yet_to_join) == ("observer", True)
     assert "Dora (not here yet)" in (await ana.send("/member list")).text
 
 
@@ -99,7 +99,7 @@ async def test_added_member_claims_the_invitation_with_their_name(world: World) 
     await ana.send("/member import Ben, government, member, Africa | Cleo, civil society, facilitator")
     assert (await ana.send("/member add @ben")).ok
     membership = (await read_memberships(world))["Ben"]
-    assert (membership.number, membership.region, membership.is_expected) == (2, "Africa", False)
+    assert (membership.number, membership.region, membership.is_yet_to_join) == (2, "Africa", False)
     added = await ana.send("/member add @cleo civil society")
     assert "On your list: Cleo, facilitator, civil society." in added.text
     assert (await ana.click("Give this seat")).ok

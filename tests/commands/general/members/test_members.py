@@ -27,7 +27,11 @@ async def test_joining_is_immediate(world: World) -> None:
     joined = await ben.send('/member join civil society region:Africa affiliation:"ACME Ltd"')
     assert joined.text.startswith("Welcome to Tea WG. You represent: civil society.")
     membership = (await read_memberships(world))["ben"]
-    assert (membership.number, membership.stakeholder, membership.pending) == (2, "civil society", False)
+    assert (membership.number, membership.stakeholder, membership.is_pending_approval) == (
+        2,
+        "civil society",
+        False,
+    )
     assert (membership.region, membership.affiliation) == ("Africa", "ACME Ltd")
 
 
@@ -80,7 +84,7 @@ async def test_applicant_has_no_rights_until_approved(world: World) -> None:
     assert "Tea WG: ben wants to join. Government." in (await ana.send("/inbox")).text
     await world.restart()
     assert (await ana.click("Let in")).ok
-    assert not (await read_memberships(world))["ben"].pending
+    assert not (await read_memberships(world))["ben"].is_pending_approval
     assert "In Tea WG you represent: government." in (await ben.send_dm("/inbox")).text
     assert (await ana.click("Let in")).error_code is ErrorCode.CONFLICT
     assert "wants to join" not in (await ana.send("/inbox")).text
@@ -154,7 +158,7 @@ async def test_coordinator_can_add_members(world: World) -> None:
     added = await ana.send("/member add @ben private sector role:facilitator region:Asia affiliation:ACME")
     assert added.text == "Added: ben (private sector)\nRole: facilitator"
     membership = (await read_memberships(world))["ben"]
-    assert (membership.role, membership.region, membership.affiliation, membership.pending) == (
+    assert (membership.role, membership.region, membership.affiliation, membership.is_pending_approval) == (
         "facilitator",
         "Asia",
         "ACME",
@@ -301,5 +305,7 @@ async def test_bot_cannot_be_added(world: World) -> None:
     ana = await create_empty_group(world)
     request = ana.make_request("/member add @robot government")
     bots = frozenset(request.platform_info.mentions.values())
-    rejected = await world.dispatch(replace(request, platform_info=replace(request.platform_info, bots=bots)))
+    rejected = await world.dispatch(
+        replace(request, platform_info=replace(request.platform_info, mentioned_bots=bots))
+    )
     assert "robot is a bot." in format_response(rejected)

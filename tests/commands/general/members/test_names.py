@@ -50,7 +50,7 @@ async def test_member_added_by_id_gets_a_name_on_their_first_write(world: World)
 async def test_mention_supplies_the_display_name(world: World) -> None:
     (ana,) = world.get_actors("ana")
     await ana.send('/group create "Tea"')
-    platform_info = PlatformInfo(name="ana", mentions={"@ben": U7}, names={U7: "Ben Okri"})
+    platform_info = PlatformInfo(name="ana", mentions={"@ben": U7}, mentioned_names={U7: "Ben Okri"})
     response = await world.dispatch(
         replace(ana.make_request("/member add @ben government"), platform_info=platform_info)
     )
@@ -60,7 +60,7 @@ async def test_mention_supplies_the_display_name(world: World) -> None:
         platform_info=replace(
             platform_info,
             mentions={"@chloe": AccountRef("console", "local", "u8")},
-            names={AccountRef("console", "local", "u8"): "Chloe"},
+            mentioned_names={AccountRef("console", "local", "u8"): "Chloe"},
         ),
     )
     await world.dispatch(request)
@@ -81,7 +81,9 @@ async def test_mention_is_remembered_until_the_form_is_submitted(world: World) -
     await ana.send('/group create "Tea"')
     robot = AccountRef("console", "local", "u9")
     platform_info = PlatformInfo(
-        mentions={"@ben": U7, "@robot": robot}, names={U7: "Ben Okri"}, bots=frozenset((robot,))
+        mentions={"@ben": U7, "@robot": robot},
+        mentioned_names={U7: "Ben Okri"},
+        mentioned_bots=frozenset((robot,)),
     )
     for name, expected in (("@ben", "Added: Ben Okri"), ("@robot", "u9 is a bot")):
         request = replace(
@@ -95,7 +97,7 @@ async def test_mention_is_remembered_until_the_form_is_submitted(world: World) -
             ana.make_request(""),
             line="",
             source=RequestSource.FORM,
-            draft=form.draft,
+            draft_key=form.draft_key,
             arguments={"stakeholder": "civil"},
         )
         assert expected in format_response(await world.dispatch(submission))

@@ -15,9 +15,15 @@ from bot.errors import CommandError
 from bot.models.members import Role
 from bot.parse.member_lists import ListedPerson, PastedMemberList
 from commands.general.groups import rules as group_rules
-from commands.general.groups.rules import StakeholderPlan, is_valid_page_address, make_page_address
+from commands.general.groups.rules import StakeholderPlan, is_valid_page_slug, make_page_slug
 from commands.general.members import rules
-from commands.general.members.rules import TimeSpan, add_span, extend_to_midnight, match_names, subtract_span
+from commands.general.members.rules import (
+    TimeSpan,
+    add_span,
+    extend_to_midnight,
+    list_matching_name_indexes,
+    subtract_span,
+)
 from storage.db.normalize import normalize_name
 from storage.groups.groups import StakeholderGroup
 
@@ -32,12 +38,15 @@ NOON = datetime(2026, 12, 1, 12, 0, tzinfo=UTC)
 )
 def test_next_stakeholder_change_is_allowed_after_90_days(days: int | None, days_left: int | None) -> None:
     moved_at = None if days is None else NOON - timedelta(days=days)
-    again = rules.find_next_change_time(moved_at, NOON)
+    again = rules.find_next_stakeholder_change_time(moved_at, NOON)
     assert again == (None if days_left is None else NOON + timedelta(days=days_left))
 
 
 def test_one_second_short_of_90_days_is_too_soon() -> None:
-    assert rules.find_next_change_time(NOON - timedelta(days=90) + timedelta(seconds=1), NOON) is not None
+    assert (
+        rules.find_next_stakeholder_change_time(NOON - timedelta(days=90) + timedelta(seconds=1), NOON)
+        is not None
+    )
 
 
 @pytest.mark.parametrize(
@@ -53,7 +62,9 @@ def test_one_second_short_of_90_days_is_too_soon() -> None:
     ],
 )
 def test_exact_name_wins_over_prefix_matches(text: str, expected: list[int]) -> None:
-    assert match_names(text, ["government", "civil society", "civil society abroad"]) == expected
+    assert (
+        list_matching_name_indexes(text, ["government", "civil society", "civil society abroad"]) == expected
+    )
 
 
 # Absences
@@ -226,9 +237,9 @@ def test_any_text_yields_people_or_command_errors(pasted: str) -> None:
 
 # The list of stakeholder groups
 
-GOVERNMENT = StakeholderGroup(1, "Government", "government", closed=False, member_count=3)
-CIVIL = StakeholderGroup(2, "Civil society", "civil society", closed=False, member_count=0)
-OLD = StakeholderGroup(3, "Press", "press", closed=True, member_count=0)
+GOVERNMENT = StakeholderGroup(1, "Government", "government", is_closed=False, member_count=3)
+CIVIL = StakeholderGroup(2, "Civil society", "civil society", is_closed=False, member_count=0)
+OLD = StakeholderGroup(3, "Press", "press", is_closed=True, member_count=0)
 EXISTING_STAKEHOLDERS = (GOVERNMENT, CIVIL, OLD)
 
 
@@ -252,7 +263,7 @@ def test_new_stakeholder_list_replaces_the_old(
     planned = plan_stakeholder_update(*requested)
     assert not planned.errors
     assert [stakeholder.name for stakeholder in planned.stakeholders] == names
-    assert [stakeholder.name for stakeholder in planned.removed] == dropped
+    assert [stakeholder.name for stakeholder in planned.removed_stakeholders] == dropped
 
 
 @pytest.mark.parametrize(
@@ -279,6 +290,6 @@ def test_ambiguous_stakeholder_list_or_one_that_orphans_members_is_rejected(
 
 
 def test_slug_is_derived_from_the_group_name() -> None:
-    assert make_page_address("Réseau d’Été: WG 2") == "reseau-d-ete-wg-2"
-    assert is_valid_page_address(make_page_address("Harmattan"))
-    assert not any(map(is_valid_page_address, ("", "a", "inbox", "-tea", "Tea", "x" * 41)))
+    assert make_page_slug("Réseau d’Été: WG 2") == "reseau-d-ete-wg-2"
+    assert is_valid_page_slug(make_page_slug("Harmattan"))
+    assert not any(map(is_valid_page_slug, ("", "a", "inbox", "-tea", "Tea", "x" * 41)))

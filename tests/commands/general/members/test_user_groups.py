@@ -74,7 +74,7 @@ async def test_invited_and_unassigned_members_keep_their_membership(world: World
         "Gita",
         "dan",
     }
-    assert not members["Gita"].is_expected
+    assert not members["Gita"].is_yet_to_join
 
 
 async def test_adding_needs_a_coordinator_and_a_user_group_resolved_by_the_platform(world: World) -> None:

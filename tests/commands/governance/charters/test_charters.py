@@ -345,7 +345,9 @@ async def test_charter_change_needs_a_vote_after_the_first_poll(world: World) ->
         await actor.send("/poll vote P-1 yes")
     await dan.send("/poll vote P-1 no")
     closed = await world.advance(days=7)
-    new_posts = (post.text for post in closed.step.posts if not post.is_edited and post.channel == "#main")
+    new_posts = (
+        post.text for post in closed.step.posts if not post.is_edited and post.channel_name == "#main"
+    )
     (announcement,) = (text for text in new_posts if "Robert" in text)
     assert "Passed: Shall we use these rules: Robert's Rules: majority?" in announcement
     assert "Version 3, since Tue 8 Dec." in (await ana.send("/group charter")).text

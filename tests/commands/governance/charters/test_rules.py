@@ -12,7 +12,7 @@ import pytest
 
 from bot.errors import CommandError
 from bot.models.charter_values import AbstentionPolicy, AppealStage, NonResponsePolicy
-from bot.models.charters import OVERRIDE_SOURCE, Charter, InvalidCharterError, PollPolicy, parse_charter
+from bot.models.charters import OVERRIDE_CITATION, Charter, InvalidCharterError, PollPolicy, parse_charter
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
 from commands.governance.charters.lookup import PRESETS_DIR, load_preset, load_presets
@@ -63,15 +63,15 @@ def test_preset_round_trips_through_json(name: str) -> None:
 @each_preset
 def test_every_rule_has_a_source(name: str) -> None:
     charter = load_presets()[name]
-    for kind in ("", *charter.kinds):
-        terms = charter.kinds[kind] if kind else charter.policy
-        assert all(charter.get_source(term, kind) for term in terms.get_specified())
+    for kind in ("", *charter.policies_by_poll_kind):
+        terms = charter.policies_by_poll_kind[kind] if kind else charter.policy
+        assert all(charter.get_source(term, kind) for term in terms.get_specified_settings())
 
 
 @each_preset
 def test_thresholds_are_in_canonical_form(name: str) -> None:
     charter = load_presets()[name]
-    for terms in (charter.policy, *charter.kinds.values()):
+    for terms in (charter.policy, *charter.policies_by_poll_kind.values()):
         for term in ("threshold", "group_threshold"):
             if threshold := getattr(terms, term):
                 assert group_rules.normalize_rules({"method": "vote", term: threshold})[term] == threshold
@@ -215,7 +215,7 @@ def test_poll_kinds_inherit_unspecified_rules() -> None:
     last_call = charter.get_policy("last-call")
     assert last_call.minimum == timedelta(days=14)
     assert last_call.designations == charter.policy.designations
-    assert PollPolicy().get_specified() == {}
+    assert PollPolicy().get_specified_settings() == {}
 
 
 # Overrides
@@ -276,7 +276,7 @@ def test_stricter_override_is_applied_and_recorded_as_its_source() -> None:
     charter = apply_overrides_to_preset("roberts-two-thirds", "threshold=3/4 | minimum=10 days | quorum=50%")
     assert charter.policy.threshold == ">=3/4 of voting"
     assert (charter.policy.minimum, charter.policy.quorum) == (timedelta(days=10), Fraction(1, 2))
-    assert charter.get_source("minimum") == charter.get_source("threshold") == OVERRIDE_SOURCE
+    assert charter.get_source("minimum") == charter.get_source("threshold") == OVERRIDE_CITATION
     assert Charter.from_json(charter.to_json()) == charter
 
 
@@ -291,10 +291,10 @@ def test_threshold_of_the_roll_counts_silence_as_against() -> None:
         NonResponsePolicy.AGAINST,
         AbstentionPolicy.AGAINST,
     )
-    assert charter.get_source("silence") == OVERRIDE_SOURCE
+    assert charter.get_source("silence") == OVERRIDE_CITATION
     assert (
         apply_overrides_to_preset("roberts-two-thirds", "threshold=3/4").policy.silence
-        is NonResponsePolicy.NOTHING
+        is NonResponsePolicy.NO_EFFECT
     )
 
 

@@ -23,10 +23,14 @@ def compute_outcome(preset: str, kind: str, roll: int, votes: Mapping[str, int],
     counts = [BallotCount("", picks.get(name, name), number) for name, number in votes.items() if number]
     result = count_poll(rules, options, [RollSize("", roll, roll - away)], counts)
     if result.verdict.has_no_result:
-        return "postponed" if result.verdict.case is ResultReason.POSTPONED else "no quorum"
+        return "postponed" if result.verdict.reason is ResultReason.TOO_MANY_ABSTENTIONS else "no quorum"
     if options:
-        return f"{options[int(result.winners[0][1:]) - 1]} elected" if result.passed else "nobody elected"
-    return "adopted" if result.passed else "rejected"
+        return (
+            f"{options[int(result.winner_keys[0][1:]) - 1]} elected"
+            if result.has_passed
+            else "nobody elected"
+        )
+    return "adopted" if result.has_passed else "rejected"
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,7 @@ from datetime import UTC, datetime
 
 from bot.models.interactions import Form
 from storage import audit
-from storage.decisions.implementation import STATUS_UPDATE_KIND
+from storage.decisions.implementation import STATUS_UPDATE_AUDIT_KIND
 from tests.support.harness import World
 from tests.support.scenarios.adopted_report import RECOMMENDATIONS, UPDATES, adopt_report, read_as_page
 from tests.support.scenarios.consensus_group import GNSO, create_determined_decision
@@ -128,7 +128,7 @@ async def test_older_audit_entries_for_single_items_are_understood(world: World)
     async def record_status(subject: str, state: str) -> str:
         await world.app.store.write(
             lambda tx: audit.append_entry(
-                tx, 1, STATUS_UPDATE_KIND, world.now, actor=1, subject=subject, facts={"state": state}
+                tx, 1, STATUS_UPDATE_AUDIT_KIND, world.now, actor=1, subject=subject, facts={"state": state}
             )
         )
         return (await ben.send("/decision D-1")).text

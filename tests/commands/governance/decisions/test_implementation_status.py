@@ -55,7 +55,7 @@ async def test_action_items_of_a_superseded_decision_are_suspended_until_a_facil
 ) -> None:
     ana, ben, _ = await supersede_first_decision(world)
     posts = (await world.advance(days=21)).step.posts
-    assert not [post for post in posts if post.channel == "dm:ben" and "Draft" in post.text]
+    assert not [post for post in posts if post.channel_name == "dm:ben" and "Draft" in post.text]
     assert not [post for post in posts if "late" in post.text.lower().split()]
     assert len([post for post in posts if "Cancel them" in post.text and not post.is_edited]) <= 1
     assert "Draft" not in await read_reply(ben, "/inbox")

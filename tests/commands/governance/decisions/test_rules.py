@@ -10,10 +10,10 @@ from bot.models.charter_values import AppealStage
 from commands.governance.decisions.rules import (
     DEFAULT_DESIGNATIONS,
     DEFAULT_RESPONSE_PERIOD,
-    ExclusionReason,
+    DesignationExclusionText,
     compute_deadline,
     find_designation,
-    find_exclusion_reason,
+    find_designation_exclusion_reason,
     get_challenge_response_period,
     list_appeal_stages,
 )
@@ -44,15 +44,15 @@ def make_evidence(
 ) -> determination.ConsensusEvidence:
     known = in_favor is not None and against is not None
     return determination.ConsensusEvidence(
-        in_favor=in_favor,
-        against=against,
-        eligible=seats,
-        voted=(in_favor or 0) + (against or 0) + neutral if known else 5,
-        silent=seats - ((in_favor or 0) + (against or 0) + neutral if known else 5),
+        in_favor_count=in_favor,
+        against_count=against,
+        eligible_count=seats,
+        voted_count=(in_favor or 0) + (against or 0) + neutral if known else 5,
+        silent_count=seats - ((in_favor or 0) + (against or 0) + neutral if known else 5),
         silence_is_consent=assents,
-        open_objections=open_objections,
-        overruled_objections=overruled,
-        unanswered_objections=unanswered,
+        open_objection_count=open_objections,
+        overruled_objection_count=overruled,
+        unanswered_objection_count=unanswered,
     )
 
 
@@ -63,7 +63,7 @@ def list_permitted_designations(
     return [
         designation
         for designation in designations
-        if find_exclusion_reason(designation, designations, evidence) is None
+        if find_designation_exclusion_reason(designation, designations, evidence) is None
     ]
 
 
@@ -106,14 +106,26 @@ def test_evidence_limits_the_permitted_designations(
 
 
 def test_excluded_designation_has_a_cause() -> None:
-    assert find_exclusion_reason("full consensus", GNSO, make_evidence(8, 1)) is ExclusionReason.OPPOSED
-    assert find_exclusion_reason("unanimity", W3C, make_evidence(9, 0)) is ExclusionReason.NOT_UNANIMOUS
     assert (
-        find_exclusion_reason("consensus", W3C, make_evidence(9, 1, open_objections=1))
-        is ExclusionReason.OBJECTION_SUSTAINED
+        find_designation_exclusion_reason("full consensus", GNSO, make_evidence(8, 1))
+        is DesignationExclusionText.OPPOSED
     )
-    assert find_exclusion_reason("consensus", GNSO, make_evidence(3, 4)) is ExclusionReason.NO_MAJORITY
-    assert find_exclusion_reason("minority view", GNSO, make_evidence(4, 3)) is ExclusionReason.MAJORITY
+    assert (
+        find_designation_exclusion_reason("unanimity", W3C, make_evidence(9, 0))
+        is DesignationExclusionText.NOT_UNANIMOUS
+    )
+    assert (
+        find_designation_exclusion_reason("consensus", W3C, make_evidence(9, 1, open_objections=1))
+        is DesignationExclusionText.OBJECTION_SUSTAINED
+    )
+    assert (
+        find_designation_exclusion_reason("consensus", GNSO, make_evidence(3, 4))
+        is DesignationExclusionText.NO_MAJORITY
+    )
+    assert (
+        find_designation_exclusion_reason("minority view", GNSO, make_evidence(4, 3))
+        is DesignationExclusionText.MAJORITY
+    )
 
 
 @pytest.mark.parametrize(

@@ -29,7 +29,9 @@ async def read_public_page(world: World, address: str, path: str, **arguments: s
 async def list_liaison_entries(world: World, group_id: int) -> list[tuple[str, bool]]:
     """List the kind of each liaison entry in a group's audit log, and whether its own member made it."""
     entries = await world.read_db(lambda tx: list(audit.iter_entries(tx, group_id)))
-    return [(entry.kind, entry.actor is not None) for entry in entries if entry.kind.startswith("liaison.")]
+    return [
+        (entry.kind, entry.actor_number is not None) for entry in entries if entry.kind.startswith("liaison.")
+    ]
 
 
 async def test_consultation_result_is_sent_back_as_the_response(world: World) -> None:
@@ -210,7 +212,7 @@ async def test_open_request_is_offered_to_related_groups_and_claimed_once(world:
     ana, ben, _, eve = await create_council_with_subgroup(world)
     await send_accepted(world.get_actor("zoe"), '/group create "Strangers"', SPAM)
     response = await send_accepted(ana, '/action "Host the next meeting" who:anybody due:friday')
-    assert {post.channel for post in response.step.posts if "I do it" in post.text} == {"#main", TEAM}
+    assert {post.channel_name for post in response.step.posts if "I do it" in post.text} == {"#main", TEAM}
     assert "Drafting team does it." in (await eve.click("I do it")).get_post()
     assert "Nobody is looked for now." in (await ben.send("/request take Q-1")).text
     assert "I do it" in (await send_accepted(eve, "/request decline Q-1", TEAM)).get_post(), (

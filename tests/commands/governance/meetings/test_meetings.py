@@ -127,7 +127,7 @@ async def test_meeting_has_one_card_that_is_reposted_once(world: World) -> None:
     def list_card_positions() -> list[int]:
         messages = world.simulation.recorder.messages.values()
         return [
-            message.sequence
+            message.sequence_number
             for message in messages
             if message.text.startswith("M-1") and not message.channel.is_private
         ]

@@ -185,14 +185,16 @@ def test_announced_next_speaker_is_not_overtaken() -> None:
             meeting_id=1,
             participant=number,
             agenda_position=1,
-            is_next=is_next,
+            is_next_speaker=is_next,
             speaking_order=turn,
             name="",
             stakeholder=group,
         )
 
     speeches = [make_speech(1, "a", turn=1), make_speech(2, "a", is_next=True), make_speech(3, "b")]
-    assert [speech.participant for speech in make_speaker_queue(speeches, SpeakerOrder.FAIR, 1).waiting] == [
+    assert [
+        speech.participant for speech in make_speaker_queue(speeches, SpeakerOrder.FAIR, 1).waiting_speeches
+    ] == [
         2,
         3,
     ]

@@ -132,7 +132,7 @@ async def test_debian_init_system_vote_gives_the_published_result(world: World) 
     """In 2019 there were eight options, the last being "Further Discussion". The second won on 425 ballots."""
     world.simulation.checks_limits = False
     published = parse_ballot_file((PUBLISHED_DATA_DIR / "debian-2019.txt").read_text())
-    *wordings, further = published.options
+    *wordings, further = published.option_names
     names = [f"m{number}" for number in range(1, 425)]
     ana, *others = await create_electorate(world, *names[:7])
     assert (await ana.send(f'/call "Our policy" parts:"Scope | {further}"')).ok
@@ -141,7 +141,7 @@ async def test_debian_init_system_vote_gives_the_published_result(world: World) 
     for batch in (names[7:200], names[200:]):
         await world.dispatch(ana.make_request(f"/member import {' | '.join(f'@{name}' for name in batch)}"))
     await world.dispatch(ana.make_request("/objection choose P-1.2"))
-    ballots = [ballot for ballot, number in published.ballots.items() for _ in range(number)]
+    ballots = [ballot for ballot, number in published.ballot_counts.items() for _ in range(number)]
     votes = []
     for voter, ballot in zip(world.get_actors("ana", *names), ballots, strict=True):
         assert isinstance(ballot, RankedBallot)

@@ -128,13 +128,13 @@ async def test_summary_lists_open_objections_and_their_supporters(world: World) 
     await dan.send("/object O-1 support")
     await eve.send('/object P-1 "Too dear"')
     summary = await world.read_db(lambda tx: objections.summarize_objections(tx, 1))
-    assert summary.open_ids == summary.unanswered_ids == ("O-1", "O-2")
+    assert summary.open_short_ids == summary.unanswered_short_ids == ("O-1", "O-2")
     assert summary.latest_open is not None
-    assert (summary.latest_open.name, summary.latest_open.text) == ("eve", "Too dear")
-    assert len(summary.objectors) == 3, "they never count as in favour"
+    assert (summary.latest_open.author_name, summary.latest_open.text) == ("eve", "Too dear")
+    assert len(summary.objector_numbers) == 3, "they never count as in favour"
     await eve.send("/object O-2 withdraw")
     summary = await world.read_db(lambda tx: objections.summarize_objections(tx, 1))
-    assert summary.open_ids == ("O-1",)
+    assert summary.open_short_ids == ("O-1",)
 
 
 async def test_objection_counts_as_no_in_a_majority_vote(world: World) -> None:
@@ -339,7 +339,7 @@ async def test_concurrent_objections_are_all_stored(world: World) -> None:
     )
     assert all(isinstance(response, Reply) and response.accepted for response in responses)
     summary = await world.read_db(lambda tx: objections.summarize_objections(tx, 1))
-    assert len(summary.open_ids) == 5
+    assert len(summary.open_short_ids) == 5
 
 
 async def test_supporting_an_open_objection_counts_towards_turnout(world: World) -> None:

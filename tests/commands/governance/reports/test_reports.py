@@ -152,7 +152,7 @@ async def test_late_apache_quarterly_report_does_not_shift_the_schedule(world: W
         (post,) = (
             candidate.text
             for candidate in sent.step.posts
-            if candidate.channel == channel and "Any issues" in candidate.text
+            if candidate.channel_name == channel and "Any issues" in candidate.text
         )
         assert post.startswith(
             "Tea, October to December 2026\nNo decisions.\nMembers: 3.\nAny issues for the board?\nNone."

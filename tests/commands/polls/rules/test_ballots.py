@@ -11,7 +11,7 @@ from bot.i18n.catalog import list_languages
 from bot.i18n.input_words import use_input_languages
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
-from commands.polls.rules.ballots import list_choices, parse_choice, split_choice, split_vote
+from commands.polls.rules.ballots import list_choices, parse_choice, split_choice, split_vote_and_reason
 from commands.polls.rules.methods import ABSTAIN, NO, YES, VotingMethod
 from commands.polls.rules.options import (
     ChoiceErrorCode,
@@ -52,7 +52,7 @@ def test_every_choice_parses_from_its_displayed_label(method: VotingMethod, lang
     ],
 )
 def test_text_is_split_into_vote_and_reason(text: str, vote: str, reason: str) -> None:
-    assert split_vote(PollRules(VotingMethod.VOTE), (), text) == (vote, reason)
+    assert split_vote_and_reason(PollRules(VotingMethod.VOTE), (), text) == (vote, reason)
 
 
 @pytest.mark.parametrize(
@@ -67,7 +67,7 @@ def test_unrecognized_words_are_rejected(method: VotingMethod, text: str) -> Non
     with pytest.raises(InvalidChoiceError) as error:
         parse_choice(PollRules(method), (), text)
     assert error.value.code is ChoiceErrorCode.UNKNOWN
-    assert error.value.candidates == list_choices(PollRules(method))
+    assert error.value.possible_choices == list_choices(PollRules(method))
 
 
 @pytest.mark.parametrize(
@@ -130,7 +130,7 @@ def test_options_may_differ_only_in_emoji() -> None:
     ]
     with pytest.raises(InvalidChoiceError) as error:
         parse_choice(PollRules(VotingMethod.CHOICE), teams, "team")
-    assert error.value.candidates == ("#1", "#2")
+    assert error.value.possible_choices == ("#1", "#2")
 
 
 @pytest.mark.parametrize(
@@ -154,7 +154,7 @@ def test_invalid_choice_reports_code_and_candidates(
 ) -> None:
     with pytest.raises(InvalidChoiceError) as error:
         parse_choice(PollRules(VotingMethod.CHOICE), CITIES, text)
-    assert (error.value.code, error.value.candidates) == (code, candidates)
+    assert (error.value.code, error.value.possible_choices) == (code, candidates)
 
 
 @pytest.mark.parametrize(
@@ -193,7 +193,7 @@ def test_option_key_is_unambiguous_with_numeric_labels() -> None:
     assert parse_choice(PollRules(VotingMethod.CHOICE), swapped, "2026") == "#3"
     with pytest.raises(InvalidChoiceError) as error:
         parse_choice(PollRules(VotingMethod.CHOICE), swapped, "1")
-    assert error.value.candidates == ("#1", "#2")
+    assert error.value.possible_choices == ("#1", "#2")
 
 
 def test_abstention_option_replaces_built_in_abstention() -> None:
@@ -248,7 +248,7 @@ def test_stored_choice_parses_to_itself(method: VotingMethod, options: list[str]
     try:
         choice = parse_choice(PollRules(method), options, text)
     except InvalidChoiceError as error:
-        choice = error.candidates[0]
+        choice = error.possible_choices[0]
     assert set(split_choice(choice)) <= set(valid_choices)
     assert [parse_choice(PollRules(method), options, stored) for stored in (choice, *valid_choices)] == [
         choice,

@@ -51,7 +51,7 @@ def test_apache_presets_match_published_cases() -> None:
                 result = count_consent(load_preset_rules("apache-lazy-consensus"), 20, plus, minus)
             case unknown:
                 raise AssertionError(unknown)
-        assert result.passed is case["passes"], case
+        assert result.has_passed is case["passes"], case
 
 
 @pytest.mark.parametrize(
@@ -61,29 +61,31 @@ def test_apache_presets_match_published_cases() -> None:
 def test_iso_preset_allows_at_most_a_quarter_against(yes: int, no: int, passed: bool) -> None:
     """24 of 32 was 75 %; 10 of 71 was 14 % (ISO/IEC DIS 29500, 2008)."""
     result = count_motion(load_preset_rules("iso-ballot"), yes, no, abstain=5)
-    assert result.passed is passed
+    assert result.has_passed is passed
 
 
 def test_verdict_reports_minimum_votes_in_favor() -> None:
-    verdict = count_motion(PollRules(VotingMethod.VOTE, least=4), 3, 2, seats=20).verdict
-    assert (verdict.case, verdict.needed) == (ResultReason.BELOW_THRESHOLD, 4)
+    verdict = count_motion(PollRules(VotingMethod.VOTE, min_votes_in_favor=4), 3, 2, seats=20).verdict
+    assert (verdict.reason, verdict.required_count) == (ResultReason.BELOW_THRESHOLD, 4)
 
 
 def test_debian_ratios_match_published_cases() -> None:
     for case in load_examples("rules")["debian_supermajority"]["cases"]:
-        rules = PollRules(VotingMethod.RANKED, counting=TallyMethod.DEBIAN, ratio=Fraction(case["N"]))
+        rules = PollRules(
+            VotingMethod.RANKED, tally_method=TallyMethod.DEBIAN, supermajority_ratio=Fraction(case["N"])
+        )
         ballots = make_counts(all={"#1>#2": case["for_"], "#2>#1": case["against"]})
         seats = case["for_"] + case["against"]
         result = count_poll(rules, ("Amend", "None of the above"), make_roll(all=seats), ballots)
-        assert (result.winners == ("#1",)) is case["passes"], case
+        assert (result.winner_keys == ("#1",)) is case["passes"], case
         assert PollRules.from_json(rules.to_json()) == rules
 
 
 def test_invalid_supermajority_ratio_is_rejected() -> None:
     with pytest.raises(ValueError, match="default option"):
-        PollRules(VotingMethod.RANKED, ratio=Fraction(3))
+        PollRules(VotingMethod.RANKED, supermajority_ratio=Fraction(3))
     with pytest.raises(ValueError, match="at least 1:1"):
-        PollRules(VotingMethod.RANKED, counting=TallyMethod.DEBIAN, ratio=Fraction(1, 2))
+        PollRules(VotingMethod.RANKED, tally_method=TallyMethod.DEBIAN, supermajority_ratio=Fraction(1, 2))
 
 
 # Balance between stakeholder groups
@@ -99,32 +101,36 @@ def count_balanced(voter_roll: tuple[RollSize, ...] = GROUPS, **groups: tuple[in
 
 
 def test_each_stakeholder_group_that_votes_needs_a_majority() -> None:
-    assert count_balanced(government=(2, 1, 0), private=(1, 0, 0), civil=(6, 0, 0)).passed
+    assert count_balanced(government=(2, 1, 0), private=(1, 0, 0), civil=(6, 0, 0)).has_passed
     stopped = count_balanced(government=(6, 0, 0), private=(1, 1, 0), civil=(6, 0, 0))
-    assert (stopped.passed, stopped.verdict.groups) == (False, ("private",))
+    assert (stopped.has_passed, stopped.verdict.failing_group_names) == (False, ("private",))
 
 
 def test_abstaining_group_does_not_block() -> None:
     result = count_balanced(government=(2, 1, 0), private=(1, 0, 0), civil=(0, 0, 4))
-    assert result.passed
-    assert [line.enough for line in result.lines] == [True, True, None, None]
+    assert result.has_passed
+    assert [line.meets_threshold for line in result.stakeholder_rows] == [True, True, None, None]
 
 
 def test_three_stakeholder_groups_must_vote_if_available() -> None:
     two: dict[str, tuple[int, int, int]] = {"government": (6, 0, 0), "private": (6, 0, 0)}
     verdict = count_balanced(GROUPS, **two).verdict
-    assert (verdict.case, verdict.voted_groups, verdict.needed) == (ResultReason.TOO_FEW_GROUPS, 2, 3)
-    assert count_balanced(make_roll(government=6, private=6, civil=0), **two).passed
+    assert (verdict.reason, verdict.voting_group_count, verdict.required_count) == (
+        ResultReason.TOO_FEW_GROUPS,
+        2,
+        3,
+    )
+    assert count_balanced(make_roll(government=6, private=6, civil=0), **two).has_passed
     assert count_balanced(
         make_roll(government=6, private=6, civil=(4, 0)), **two
-    ).passed  # An absent group is not required to vote.
-    assert not count_balanced(make_roll(government=6, private=6, civil=1), **two).passed
+    ).has_passed  # An absent group is not required to vote.
+    assert not count_balanced(make_roll(government=6, private=6, civil=1), **two).has_passed
 
 
 def test_unaffiliated_voters_do_not_count_as_a_group() -> None:
     voter_roll = (*make_roll(government=6, private=6, civil=6), RollSize("", 5, 5))
     rows = [*make_counts(government={YES: 1}, private={YES: 1}), BallotCount("", YES, 5)]
-    assert count_poll(BALANCED, (), voter_roll, rows).verdict.case is ResultReason.TOO_FEW_GROUPS
+    assert count_poll(BALANCED, (), voter_roll, rows).verdict.reason is ResultReason.TOO_FEW_GROUPS
 
 
 # Affiliation caps
@@ -151,26 +157,26 @@ def test_capped_votes_are_apportioned_by_sainte_lague(
 
 
 def test_cap_limits_votes_of_one_affiliation() -> None:
-    rules = PollRules(VotingMethod.VOTE, cap=2)
+    rules = PollRules(VotingMethod.VOTE, max_votes_per_affiliation=2)
     rows = [BallotCount("all", YES, 5, "tea ltd"), BallotCount("all", NO, 3)]
     result = count_poll(rules, (), make_roll(all=10), rows)
-    assert not result.passed
-    assert result.overall.counts == ((YES, 2), (NO, 3), ("abstain", 0))
-    assert (result.overall.voted, result.overall.uncounted) == (8, 3)
+    assert not result.has_passed
+    assert result.overall_row.totals_by_choice == ((YES, 2), (NO, 3), ("abstain", 0))
+    assert (result.overall_row.voted_count, result.overall_row.votes_over_affiliation_cap) == (8, 3)
 
 
 def test_cap_applies_separately_in_each_stakeholder_group() -> None:
-    rules = PollRules(VotingMethod.VOTE, cap=2)
+    rules = PollRules(VotingMethod.VOTE, max_votes_per_affiliation=2)
     rows = [BallotCount("government", YES, 2, "tea ltd"), BallotCount("civil", YES, 2, "tea ltd")]
     result = count_poll(rules, (), make_roll(government=2, civil=2), rows)
-    assert result.overall.count(YES) == 2
-    assert [line.count(YES) for line in result.lines] == [2, 2]
+    assert result.overall_row.count(YES) == 2
+    assert [line.count(YES) for line in result.stakeholder_rows] == [2, 2]
 
 
 def test_votes_above_cap_count_towards_quorum() -> None:
-    rules = PollRules(VotingMethod.VOTE, cap=1, quorum=Fraction(1, 2))
+    rules = PollRules(VotingMethod.VOTE, max_votes_per_affiliation=1, quorum_share=Fraction(1, 2))
     rows = [BallotCount("all", YES, 5, "tea ltd")]
-    assert count_poll(rules, (), make_roll(all=10), rows).passed
+    assert count_poll(rules, (), make_roll(all=10), rows).has_passed
 
 
 # Stricter rules than the charter
@@ -188,7 +194,9 @@ def test_votes_above_cap_count_towards_quorum() -> None:
     ],
 )
 def test_poll_may_be_stricter_than_charter(name: str, stricter: object, weaker: object) -> None:
-    charter = replace(BALANCED, least=3, most_against=Fraction(1, 4), cap=2)
+    charter = replace(
+        BALANCED, min_votes_in_favor=3, max_share_against=Fraction(1, 4), max_votes_per_affiliation=2
+    )
     assert list_weaker_rules(replace(charter, **{name: stricter}), charter) == ()  # type: ignore[arg-type]
     assert list_weaker_rules(replace(charter, **{name: weaker}), charter) == (name,)  # type: ignore[arg-type]
 
@@ -210,7 +218,7 @@ FULL_ROLL = make_roll(government=20, private=20, civil=20, technical=20)
 def test_capped_result_is_independent_of_ballot_order_and_grouping(
     ballots: list[tuple[str, str, str]], order: object, cap: int
 ) -> None:
-    rules = replace(BALANCED, cap=cap)
+    rules = replace(BALANCED, max_votes_per_affiliation=cap)
     shuffled = list(ballots)
     order.shuffle(shuffled)  # type: ignore[attr-defined]
     single = [

@@ -116,7 +116,7 @@ def test_quorum_above_one_is_rejected(text: str) -> None:
         parse_share(text)
     assert error.value.code is FractionErrorCode.OUT_OF_RANGE
     with pytest.raises(ValueError, match="from 0 to 1"):
-        PollRules(VotingMethod.VOTE, quorum=Fraction(3, 2))
+        PollRules(VotingMethod.VOTE, quorum_share=Fraction(3, 2))
 
 
 @given(threshold_strategy(), st.sampled_from(ThresholdBase))
@@ -127,7 +127,7 @@ def test_threshold_round_trips_through_text(threshold: Threshold, other: Thresho
 @given(threshold_strategy(), st.integers(0, 40), st.integers(0, 40))
 def test_threshold_comparison_is_exact(threshold: Threshold, votes: int, base: int) -> None:
     share = Fraction(votes, base) if base else Fraction(-1)
-    expected = share > threshold.fraction if threshold.strict else share >= threshold.fraction
+    expected = share > threshold.fraction if threshold.must_exceed else share >= threshold.fraction
     assert threshold.is_met(votes, base) == expected
     assert threshold.is_met(threshold.count_required_votes(base), base) == (base > 0)
     assert not threshold.is_met(threshold.count_required_votes(base) - 1, base)
@@ -145,11 +145,11 @@ def test_meeting_a_threshold_meets_those_it_implies(
     stricter: Threshold, weaker: Threshold, yes: int, no: int, abstain: int, silent: int
 ) -> None:
     base = {
-        ThresholdBase.VOTING: yes + no,
-        ThresholdBase.CAST: yes + no + abstain,
-        ThresholdBase.ROLL: yes + no + abstain + silent,
+        ThresholdBase.FOR_AND_AGAINST: yes + no,
+        ThresholdBase.ALL_BALLOTS: yes + no + abstain,
+        ThresholdBase.ELIGIBLE_VOTERS: yes + no + abstain + silent,
     }
-    if stricter.implies(weaker) and stricter.is_met(yes, base[stricter.base]):
+    if stricter.is_at_least_as_strict_as(weaker) and stricter.is_met(yes, base[stricter.base]):
         assert weaker.is_met(yes, base[weaker.base])
 
 
@@ -179,13 +179,13 @@ def test_meeting_a_threshold_meets_those_it_implies(
 def test_vote_passes_if_threshold_is_met(
     threshold: str, yes: int, no: int, abstain: int, passed: bool
 ) -> None:
-    assert count_motion(make_rules(threshold), yes, no, abstain).passed is passed
+    assert count_motion(make_rules(threshold), yes, no, abstain).has_passed is passed
 
 
 def test_majority_excludes_blanks_and_includes_illegal_votes() -> None:
     """Robert's Rules: of 85 ballots, 4 blanks are excluded and 10 illegal votes are included, so 41 are needed."""
-    assert count_motion(VOTE, yes=41, no=30 + 10, abstain=4).passed
-    assert not count_motion(VOTE, yes=40, no=31 + 10, abstain=4).passed
+    assert count_motion(VOTE, yes=41, no=30 + 10, abstain=4).has_passed
+    assert not count_motion(VOTE, yes=40, no=31 + 10, abstain=4).has_passed
     assert MAJORITY.count_required_votes(81) == 41
 
 
@@ -194,7 +194,8 @@ def test_roberts_rules_examples() -> None:
         if "yes" in case:
             rules = make_rules(case.get("rule", "majority"))
             assert (
-                count_motion(rules, case["yes"], case["no"], case.get("abstain", 0)).passed is case["passes"]
+                count_motion(rules, case["yes"], case["no"], case.get("abstain", 0)).has_passed
+                is case["passes"]
             )
         else:
             assert MAJORITY.count_required_votes(case.get("counted", case.get("votes"))) == case["majority"]
@@ -205,7 +206,7 @@ def test_debian_supermajority_examples() -> None:
     for case in load_examples("rules")["debian_supermajority"]["cases"]:
         n = case["N"]
         rules = make_rules(f"{n}/{n + 1}")
-        assert count_motion(rules, case["for_"], case["against"]).passed is case["passes"]
+        assert count_motion(rules, case["for_"], case["against"]).has_passed is case["passes"]
 
 
 @pytest.mark.parametrize(
@@ -227,24 +228,29 @@ def test_gnso_council_thresholds(motion: str, column: str | None, threshold: str
     for house, seats in published["houses"].items():
         needed = (row[column] if column else row)[house]
         assert Threshold.parse(threshold).count_required_votes(seats) == needed
-        assert count_motion(make_rules(threshold), needed, 0, seats=seats).passed
-        assert not count_motion(make_rules(threshold), needed - 1, 0, seats - needed + 1, seats=seats).passed
+        assert count_motion(make_rules(threshold), needed, 0, seats=seats).has_passed
+        assert not count_motion(
+            make_rules(threshold), needed - 1, 0, seats - needed + 1, seats=seats
+        ).has_passed
 
 
 def test_published_gnso_vote_passes() -> None:
     """Red Cross names, 7 May 2017: carried by a majority of each House, with 19 of 20 voting."""
     published = load_examples("gnso-council")["votes"][0]
     houses = {house: published[house] for house in ("CPH", "NCPH")}
-    rules = PollRules(VotingMethod.VOTE, group_threshold=Threshold.parse("majority of roll"))
+    rules = PollRules(VotingMethod.VOTE, stakeholder_threshold=Threshold.parse("majority of roll"))
     result = count_poll(
         rules,
         (),
         make_roll(**{house: votes["seats"] for house, votes in houses.items()}),
         make_counts(**{house: {c: votes[c] for c in (YES, NO, ABSTAIN)} for house, votes in houses.items()}),
     )
-    assert result.passed
-    assert (result.overall.voted, result.overall.voters) == (19, 20)
-    shares = [round(100 * row.count(YES) / row.count_base(ThresholdBase.ROLL), 2) for row in result.lines]
+    assert result.has_passed
+    assert (result.overall_row.voted_count, result.overall_row.eligible_count) == (19, 20)
+    shares = [
+        round(100 * row.count(YES) / row.count_threshold_base(ThresholdBase.ELIGIBLE_VOTERS), 2)
+        for row in result.stakeholder_rows
+    ]
     assert shares == [published["published"][f"{house}_pct"] for house in houses]
 
 
@@ -256,7 +262,7 @@ def test_published_weighted_gnso_vote_fails() -> None:
         make_rules("majority of roll"), yes, no, abstain, seats=case["published"]["total_votes"]
     )
     verdict = result.verdict
-    assert (verdict.case, verdict.yes, verdict.needed) == (
+    assert (verdict.reason, verdict.in_favor_count, verdict.required_count) == (
         ResultReason.BELOW_THRESHOLD,
         case["published"]["yes"],
         14,
@@ -266,7 +272,10 @@ def test_published_weighted_gnso_vote_fails() -> None:
 # Stakeholder groups
 
 CONCURRENT = PollRules(
-    VotingMethod.VOTE, group_threshold=MAJORITY, group_quorum=Fraction(1, 2), quorum=Fraction(1, 2)
+    VotingMethod.VOTE,
+    stakeholder_threshold=MAJORITY,
+    stakeholder_quorum_share=Fraction(1, 2),
+    quorum_share=Fraction(1, 2),
 )
 
 
@@ -277,11 +286,16 @@ def test_passes_with_majority_in_every_group() -> None:
         make_roll(government=4, civil=6),
         make_counts(government={YES: 2, NO: 1}, civil={YES: 2, ABSTAIN: 1}),
     )
-    assert result.passed
-    government, civil = result.lines
-    assert (government.voted, government.voters, government.quorum, government.enough) == (3, 4, 2, True)
-    assert civil.counts == ((YES, 2), (NO, 0), (ABSTAIN, 1))
-    assert (result.overall.voted, result.overall.quorum) == (6, 5)
+    assert result.has_passed
+    government, civil = result.stakeholder_rows
+    assert (
+        government.voted_count,
+        government.eligible_count,
+        government.result_quorum,
+        government.meets_threshold,
+    ) == (3, 4, 2, True)
+    assert civil.totals_by_choice == ((YES, 2), (NO, 0), (ABSTAIN, 1))
+    assert (result.overall_row.voted_count, result.overall_row.result_quorum) == (6, 5)
 
 
 def test_one_opposed_group_defeats_overall_majority() -> None:
@@ -291,54 +305,63 @@ def test_one_opposed_group_defeats_overall_majority() -> None:
         make_roll(government=2, civil=9),
         make_counts(government={YES: 1, NO: 1}, civil={YES: 9}),
     )
-    assert (result.passed, result.verdict.groups) == (False, ("government",))
-    assert [row.enough for row in result.lines] == [False, True]
+    assert (result.has_passed, result.verdict.failing_group_names) == (False, ("government",))
+    assert [row.meets_threshold for row in result.stakeholder_rows] == [False, True]
 
 
 def test_group_without_voters_is_exempt() -> None:
     """This happens when a group's only member recuses themselves."""
-    assert count_poll(CONCURRENT, (), make_roll(government=0, civil=3), make_counts(civil={YES: 3})).passed
+    assert count_poll(
+        CONCURRENT, (), make_roll(government=0, civil=3), make_counts(civil={YES: 3})
+    ).has_passed
 
 
 def test_absent_members_are_excluded_from_quorum_but_may_vote() -> None:
-    half = PollRules(VotingMethod.VOTE, quorum=Fraction(1, 2))
-    assert count_poll(half, (), make_roll(civil=(10, 4)), make_counts(civil={YES: 2})).passed
-    assert not count_poll(half, (), make_roll(civil=(10, 4)), make_counts(civil={YES: 1})).passed
-    assert count_poll(half, (), make_roll(civil=(10, 0)), make_counts(civil={YES: 9})).overall.voted == 9
+    half = PollRules(VotingMethod.VOTE, quorum_share=Fraction(1, 2))
+    assert count_poll(half, (), make_roll(civil=(10, 4)), make_counts(civil={YES: 2})).has_passed
+    assert not count_poll(half, (), make_roll(civil=(10, 4)), make_counts(civil={YES: 1})).has_passed
+    assert (
+        count_poll(half, (), make_roll(civil=(10, 0)), make_counts(civil={YES: 9})).overall_row.voted_count
+        == 9
+    )
 
 
 def test_absent_group_is_exempt_unless_it_votes() -> None:
     voter_roll = make_roll(government=(3, 0), civil=3)
-    assert count_poll(CONCURRENT, (), voter_roll, make_counts(civil={YES: 3})).passed
-    assert not count_poll(CONCURRENT, (), voter_roll, make_counts(civil={YES: 3}, government={NO: 1})).passed
-    of_roll = PollRules(VotingMethod.VOTE, group_threshold=Threshold.parse("majority of roll"))
-    assert count_poll(of_roll, (), voter_roll, make_counts(civil={YES: 3}, government={YES: 1})).passed
+    assert count_poll(CONCURRENT, (), voter_roll, make_counts(civil={YES: 3})).has_passed
+    assert not count_poll(
+        CONCURRENT, (), voter_roll, make_counts(civil={YES: 3}, government={NO: 1})
+    ).has_passed
+    of_roll = PollRules(VotingMethod.VOTE, stakeholder_threshold=Threshold.parse("majority of roll"))
+    assert count_poll(of_roll, (), voter_roll, make_counts(civil={YES: 3}, government={YES: 1})).has_passed
 
 
 def test_basic_methods_fail_without_votes() -> None:
     for method in BASIC_METHODS:
         result = count_poll(PollRules(method), OPTIONS, make_roll(civil=3, government=(2, 0)), [])
-        assert (result.passed, result.winners) == (False, ())
-        assert result.verdict.case is ResultReason.NOBODY_VOTED
+        assert (result.has_passed, result.winner_keys) == (False, ())
+        assert result.verdict.reason is ResultReason.NOBODY_VOTED
 
 
 # Consent, choice and approval
 
-CONSENT = PollRules(VotingMethod.CONSENT, quorum=Fraction(1, 2))
+CONSENT = PollRules(VotingMethod.CONSENT, quorum_share=Fraction(1, 2))
 
 
 def test_consent_needs_agreement_and_no_objection() -> None:
     civil = make_roll(civil=4)
-    assert count_poll(CONSENT, (), civil, make_counts(civil={AGREE: 1, STAND_ASIDE: 1})).passed
-    assert not count_poll(CONSENT, (), civil, make_counts(civil={STAND_ASIDE: 2})).passed
-    assert not count_poll(CONSENT, (), civil, make_counts(civil={AGREE: 3, OBJECT: 1})).passed
-    assert not count_poll(CONSENT, (), civil, make_counts(civil={AGREE: 1})).passed
+    assert count_poll(CONSENT, (), civil, make_counts(civil={AGREE: 1, STAND_ASIDE: 1})).has_passed
+    assert not count_poll(CONSENT, (), civil, make_counts(civil={STAND_ASIDE: 2})).has_passed
+    assert not count_poll(CONSENT, (), civil, make_counts(civil={AGREE: 3, OBJECT: 1})).has_passed
+    assert not count_poll(CONSENT, (), civil, make_counts(civil={AGREE: 1})).has_passed
 
 
 def test_consent_can_have_a_threshold() -> None:
     rules = make_rules("1/3 of roll", VotingMethod.CONSENT)
-    assert count_poll(rules, (), make_roll(civil=6), make_counts(civil={AGREE: 2, STAND_ASIDE: 4})).passed
-    assert not count_poll(rules, (), make_roll(civil=6), make_counts(civil={AGREE: 1, STAND_ASIDE: 5})).passed
+    assert count_poll(rules, (), make_roll(civil=6), make_counts(civil={AGREE: 2, STAND_ASIDE: 4})).has_passed
+    assert not count_poll(
+        rules, (), make_roll(civil=6), make_counts(civil={AGREE: 1, STAND_ASIDE: 5})
+    ).has_passed
 
 
 @pytest.mark.parametrize(
@@ -358,7 +381,7 @@ def test_plurality_winner_must_meet_threshold(
 ) -> None:
     rules = make_rules(threshold, VotingMethod.CHOICE) if threshold else PollRules(VotingMethod.CHOICE)
     result = count_poll(rules, OPTIONS, make_roll(all=10), make_counts(all=choices))
-    assert (result.winners, result.passed) == (winners, bool(winners))
+    assert (result.winner_keys, result.has_passed) == (winners, bool(winners))
 
 
 def test_tie_reports_all_leading_options() -> None:
@@ -368,11 +391,11 @@ def test_tie_reports_all_leading_options() -> None:
         make_roll(all=9),
         make_counts(all={"#1": 3, "#3": 3, "#2": 1}),
     )
-    assert (result.verdict.case, result.verdict.answers) == (ResultReason.TIE, (("#1", 3), ("#3", 3)))
+    assert (result.verdict.reason, result.verdict.option_totals) == (ResultReason.TIE, (("#1", 3), ("#3", 3)))
     abstained = count_poll(
         PollRules(VotingMethod.CHOICE), OPTIONS, make_roll(all=9), make_counts(all={ABSTAIN: 2})
     )
-    assert abstained.verdict.answers == (("#1", 0), ("#2", 0), ("#3", 0))
+    assert abstained.verdict.option_totals == (("#1", 0), ("#2", 0), ("#3", 0))
 
 
 def test_approval_ballot_counts_for_each_option_but_as_one_voter() -> None:
@@ -380,9 +403,9 @@ def test_approval_ballot_counts_for_each_option_but_as_one_voter() -> None:
     result = count_poll(
         make_rules("majority", VotingMethod.APPROVAL), OPTIONS, make_roll(all=5), make_counts(all=choices)
     )
-    assert result.winners == ("#2",)
-    assert result.overall.counts == (("#1", 2), ("#2", 3), ("#3", 1), (ABSTAIN, 1))
-    assert result.overall.voted == 5
+    assert result.winner_keys == ("#2",)
+    assert result.overall_row.totals_by_choice == (("#1", 2), ("#2", 3), ("#3", 1), (ABSTAIN, 1))
+    assert result.overall_row.voted_count == 5
 
 
 @pytest.mark.parametrize(
@@ -406,7 +429,7 @@ def test_result_matches_hand_count(
 ) -> None:
     ballots = data.draw(ballots_strategy(rules.method, voter_roll))
     result = count_poll(rules, (), voter_roll, aggregate_ballots(ballots))
-    assert result.passed is passes_by_hand_count(rules, voter_roll, ballots)
+    assert result.has_passed is passes_by_hand_count(rules, voter_roll, ballots)
 
 
 @given(rules_strategy(), roll_strategy(), st.data())
@@ -416,10 +439,10 @@ def test_result_is_independent_of_ballot_order_and_grouping(
     ballots = data.draw(ballots_strategy(rules.method, voter_roll))
     one_by_one = [BallotCount(stakeholder, choice, 1) for (stakeholder, _), choice in ballots.items()]
     shuffled = data.draw(
-        st.permutations([*one_by_one, *(BallotCount(size.stakeholder, "#1", 0) for size in voter_roll)])
+        st.permutations([*one_by_one, *(BallotCount(size.stakeholder_name, "#1", 0) for size in voter_roll)])
     )
     if rules.method in (VotingMethod.VOTE, VotingMethod.CONSENT):
-        shuffled = [row for row in shuffled if row.ballots]
+        shuffled = [row for row in shuffled if row.ballot_count]
     assert count_poll(rules, OPTIONS, voter_roll, shuffled) == count_poll(
         rules, OPTIONS, voter_roll, aggregate_ballots(ballots)
     )
@@ -443,11 +466,11 @@ def test_additional_vote_in_favor_never_defeats_motion(
     rules: PollRules, voter_roll: Sequence[RollSize], data: st.DataObject
 ) -> None:
     ballots = data.draw(ballots_strategy(rules.method, voter_roll))
-    seats = [(size.stakeholder, seat) for size in voter_roll for seat in range(size.seats)]
+    seats = [(size.stakeholder_name, seat) for size in voter_roll for seat in range(size.eligible_count)]
     assume(seats)
     before = count_poll(rules, (), voter_roll, aggregate_ballots(ballots))
     ballots[data.draw(st.sampled_from(seats))] = YES if rules.method is VotingMethod.VOTE else AGREE
-    assert count_poll(rules, (), voter_roll, aggregate_ballots(ballots)).passed or not before.passed
+    assert count_poll(rules, (), voter_roll, aggregate_ballots(ballots)).has_passed or not before.has_passed
 
 
 @given(rules_strategy(), roll_strategy(), st.data())
@@ -457,12 +480,14 @@ def test_group_rows_add_up_to_overall_row(
     result = count_poll(
         rules, OPTIONS, voter_roll, aggregate_ballots(data.draw(ballots_strategy(rules.method, voter_roll)))
     )
-    total = result.overall
-    assert total.voted == sum(row.voted for row in result.lines)
-    for choice, ballots in total.counts:
-        assert ballots == sum(row.count(choice) for row in result.lines)
-    assert [row.stakeholder for row in result.lines] == [size.stakeholder for size in voter_roll]
-    assert len(result.winners) == (1 if result.passed and rules.method.has_options else 0)
+    total = result.overall_row
+    assert total.voted_count == sum(row.voted_count for row in result.stakeholder_rows)
+    for choice, ballots in total.totals_by_choice:
+        assert ballots == sum(row.count(choice) for row in result.stakeholder_rows)
+    assert [row.stakeholder_name for row in result.stakeholder_rows] == [
+        size.stakeholder_name for size in voter_roll
+    ]
+    assert len(result.winner_keys) == (1 if result.has_passed and rules.method.has_custom_options else 0)
 
 
 # Stored rules and charters
@@ -518,7 +543,7 @@ def test_rules_weaker_than_charter_are_listed() -> None:
     assert list_weaker_rules(charter, stricter) == ("threshold", "quorum_share", "stakeholder_quorum_share")
     assert list_weaker_rules(PollRules(VotingMethod.CONSENT), charter) == ("method",)
     assert list_weaker_rules(
-        PollRules(VotingMethod.VOTE), PollRules(VotingMethod.VOTE, group_threshold=MAJORITY)
+        PollRules(VotingMethod.VOTE), PollRules(VotingMethod.VOTE, stakeholder_threshold=MAJORITY)
     ) == ("stakeholder_threshold",)
 
 
@@ -530,6 +555,6 @@ def test_passing_under_stricter_rules_implies_passing_under_charter(
     assert list_weaker_rules(rules, charter) == ()
     ballots = data.draw(ballots_strategy(rules.method, voter_roll))
     assert (
-        count_poll(charter, (), voter_roll, aggregate_ballots(ballots)).passed
-        or not count_poll(rules, (), voter_roll, aggregate_ballots(ballots)).passed
+        count_poll(charter, (), voter_roll, aggregate_ballots(ballots)).has_passed
+        or not count_poll(rules, (), voter_roll, aggregate_ballots(ballots)).has_passed
     )

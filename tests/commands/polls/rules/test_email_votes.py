@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.i18n.input_words import list_typing_languages, use_input_languages
+from bot.i18n.input_words import list_all_input_languages, use_input_languages
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
 from commands.polls.rules.email_votes import list_email_choices, parse_email_vote
@@ -38,7 +38,7 @@ SIGNATURE = "Kind regards\nKaja Petersen\nProgramme Officer, Pano Institute for 
     ],
 )
 def test_unambiguous_reply_is_a_vote(text: str, choice: str, reason: str) -> None:
-    with use_input_languages(*list_typing_languages()):
+    with use_input_languages(*list_all_input_languages()):
         assert parse_email_vote(PollRules(VotingMethod.VOTE), (), text) == (choice, reason)
 
 

@@ -24,7 +24,7 @@ from commands.polls.rules.options import (
 )
 from commands.polls.rules.poll_rules import PollRules, RollSize, TallyMethod
 from commands.polls.rules.results import BallotCount, PollResult, ResultRow
-from commands.polls.rules.scores import ALL_LOWEST, RATING_SCALES
+from commands.polls.rules.scores import ALL_LOWEST_RATINGS_CHOICE, RATING_SCALES
 from commands.polls.rules.thresholds import Threshold
 from commands.polls.rules.verdict import ResultReason
 from storage.polls.polls import is_open_call_method
@@ -39,11 +39,13 @@ GROUPS = make_roll(government=6, civil=4, private=5)
 
 
 def make_rules(method: VotingMethod, counting: TallyMethod | None = None) -> PollRules:
-    return PollRules(method, counting=counting, places=2 if counting is TallyMethod.SCOTTISH_STV else 1)
+    return PollRules(
+        method, tally_method=counting, seat_count=2 if counting is TallyMethod.SCOTTISH_STV else 1
+    )
 
 
 def make_options(method: VotingMethod) -> tuple[str, ...]:
-    return CITIES if method.has_options else ()
+    return CITIES if method.has_custom_options else ()
 
 
 def count_ballots(choices: Mapping[str, int], method: VotingMethod, **rules: object) -> PollResult:
@@ -76,11 +78,11 @@ def count_ballots(choices: Mapping[str, int], method: VotingMethod, **rules: obj
         (VotingMethod.SCORE, "5 0 3", "#1=5|#3=3"),
         (VotingMethod.SCORE, "Nairobi=4, 1=2", "#1=2|#2=4"),
         (VotingMethod.SCORE, "Nairobi 4, geneva: 2", "#1=2|#2=4"),
-        (VotingMethod.SCORE, "0,0,0", ALL_LOWEST),
+        (VotingMethod.SCORE, "0,0,0", ALL_LOWEST_RATINGS_CHOICE),
         (VotingMethod.SCORE, "abstain", ABSTAIN),
         (VotingMethod.HUM, "1=loud | 3=soft", "#1=loud|#3=soft"),
-        (VotingMethod.HUM, "none", ALL_LOWEST),
-        (VotingMethod.AVAILABILITY, "aucun", ALL_LOWEST),
+        (VotingMethod.HUM, "none", ALL_LOWEST_RATINGS_CHOICE),
+        (VotingMethod.AVAILABILITY, "aucun", ALL_LOWEST_RATINGS_CHOICE),
         (VotingMethod.AVAILABILITY, "yes maybe no", "#1=yes|#2=maybe"),
         (VotingMethod.AVAILABILITY, "2=peut-être", "#2=maybe"),
         (VotingMethod.AVAILABILITY, "1 yes, 3 maybe", "#1=yes|#3=maybe"),
@@ -163,7 +165,7 @@ def test_stored_choice_parses_to_itself(data: st.DataObject, method: VotingMetho
 
 
 def draw_ballots(data: st.DataObject, method: VotingMethod) -> list[tuple[str, str]]:
-    seats = [size.stakeholder for size in GROUPS for _ in range(size.seats)]
+    seats = [size.stakeholder_name for size in GROUPS for _ in range(size.eligible_count)]
     maybe = st.none() | choice_strategy(method)
     actual = [(group, data.draw(maybe)) for group in seats]
     return [(group, choice) for group, choice in actual if choice is not None]
@@ -201,7 +203,7 @@ def test_result_and_rules_round_trip_through_json(
 
 @pytest.mark.parametrize("method", list(VotingMethod))
 def test_abstention_can_be_disallowed(method: VotingMethod) -> None:
-    rules, options = PollRules(method, no_abstaining=True), make_options(method)
+    rules, options = PollRules(method, forbids_abstention=True), make_options(method)
     assert ABSTAIN not in list_choices(rules, options)
     if ABSTAIN in list_choices(PollRules(method), options):
         with pytest.raises(InvalidChoiceError):
@@ -228,66 +230,73 @@ def test_objector_never_counts_in_favor(
         [BallotCount("all", *item) for item in by_choice.items()] for by_choice in (votes, objectors)
     )
     actual = adjust_for_objectors(PollRules(method), rows, choices)
-    assert {row.choice: row.ballots for row in actual} == counted
+    assert {row.choice: row.ballot_count for row in actual} == counted
 
 
 # Individual methods
 
 
 def test_gradients_need_majority_and_no_veto() -> None:
-    assert count_ballots({"step-1": 2, "step-6": 1, "step-7": 1, "step-4": 4}, VotingMethod.GRADIENTS).passed
+    assert count_ballots(
+        {"step-1": 2, "step-6": 1, "step-7": 1, "step-4": 4}, VotingMethod.GRADIENTS
+    ).has_passed
     stopped = count_ballots({"step-1": 8, "step-8": 1}, VotingMethod.GRADIENTS).verdict
-    assert (stopped.case, stopped.yes, stopped.objections) == (ResultReason.BLOCKED, 8, 1)
+    assert (stopped.reason, stopped.in_favor_count, stopped.blocking_count) == (ResultReason.BLOCKED, 8, 1)
     assert not count_ballots(
         {"step-1": 1, "step-5": 1}, VotingMethod.GRADIENTS
-    ).passed  # Half is not a majority.
+    ).has_passed  # Half is not a majority.
 
 
 def test_fist_to_five_needs_three_fingers_from_everyone() -> None:
-    assert count_ballots({"fist-3": 5, "abstain": 5}, VotingMethod.FIST_TO_FIVE).passed
-    assert not count_ballots({"abstain": 5}, VotingMethod.FIST_TO_FIVE).passed
+    assert count_ballots({"fist-3": 5, "abstain": 5}, VotingMethod.FIST_TO_FIVE).has_passed
+    assert not count_ballots({"abstain": 5}, VotingMethod.FIST_TO_FIVE).has_passed
     assert (
-        count_ballots({"fist-5": 9, "fist-2": 1}, VotingMethod.FIST_TO_FIVE).verdict.case
+        count_ballots({"fist-5": 9, "fist-2": 1}, VotingMethod.FIST_TO_FIVE).verdict.reason
         is ResultReason.BLOCKED
     )
 
 
 def test_silence_counts_as_assent() -> None:
-    assert count_ballots({}, VotingMethod.LAZY_CONSENSUS).passed
-    assert not count_ballots({"agree": 9, "object": 1}, VotingMethod.LAZY_CONSENSUS).passed
-    assert count_ballots({"abstain": 3}, VotingMethod.CONSENSUS_CALL).passed
-    assert count_ballots({"agree": 2}, VotingMethod.CONSENSUS_CALL, min_votes_in_favor=2).passed
-    assert count_ballots({}, VotingMethod.CONSENSUS_CALL, min_votes_in_favor=2).passed
+    assert count_ballots({}, VotingMethod.LAZY_CONSENSUS).has_passed
+    assert not count_ballots({"agree": 9, "object": 1}, VotingMethod.LAZY_CONSENSUS).has_passed
+    assert count_ballots({"abstain": 3}, VotingMethod.CONSENSUS_CALL).has_passed
+    assert count_ballots({"agree": 2}, VotingMethod.CONSENSUS_CALL, min_votes_in_favor=2).has_passed
+    assert count_ballots({}, VotingMethod.CONSENSUS_CALL, min_votes_in_favor=2).has_passed
     assert not count_ballots(
         {"agree": 1}, VotingMethod.CONSENSUS_CALL, threshold=Threshold.parse("1/3 of roll")
-    ).passed
+    ).has_passed
 
 
 def test_rough_consensus_needs_determination() -> None:
     nearly = count_ballots({"live": 9, "object": 1}, VotingMethod.ROUGH_CONSENSUS)
-    assert (nearly.passed, nearly.verdict.case) == (False, ResultReason.NEEDS_DETERMINATION)
+    assert (nearly.has_passed, nearly.verdict.reason) == (False, ResultReason.NEEDS_DETERMINATION)
 
 
 def test_hum_reports_volume_only_with_five_voters() -> None:
     result = count_ballots({"#1=loud": 5}, VotingMethod.HUM, is_secret=True)
-    assert (result.passed, result.overall.counts) == (False, (("#1", 3), ("#2", 1), ("#3", 1)))
-    assert count_ballots({"#1=loud": 4}, VotingMethod.HUM, is_secret=True).overall.counts == ()
+    assert (result.has_passed, result.overall_row.totals_by_choice) == (
+        False,
+        (("#1", 3), ("#2", 1), ("#3", 1)),
+    )
+    assert count_ballots({"#1=loud": 4}, VotingMethod.HUM, is_secret=True).overall_row.totals_by_choice == ()
 
 
 def test_highest_total_score_wins() -> None:
     won = count_ballots({"#1=5|#2=4": 2, "#2=5": 1}, VotingMethod.SCORE)
-    assert (won.winners, won.verdict.answers) == (("#2",), (("#2", 13), ("#1", 10), ("#3", 0)))
+    assert (won.winner_keys, won.verdict.option_totals) == (("#2",), (("#2", 13), ("#1", 10), ("#3", 0)))
     tied = count_ballots({"#1=5|#2=4": 1, "#2=1": 1}, VotingMethod.SCORE).verdict
-    assert (tied.case, tied.answers) == (ResultReason.TIE, (("#1", 5), ("#2", 5)))
+    assert (tied.reason, tied.option_totals) == (ResultReason.TIE, (("#1", 5), ("#2", 5)))
 
 
 def test_tally_methods_can_elect_different_winners() -> None:
     ballots = {"#1>#2>#3": 4, "#3>#2>#1": 3, "#2>#3>#1": 2}
-    assert count_ballots(ballots, VotingMethod.RANKED).winners == ("#3",)
-    assert count_ballots(ballots, VotingMethod.RANKED, tally_method=TallyMethod.SCHULZE).winners == ("#2",)
+    assert count_ballots(ballots, VotingMethod.RANKED).winner_keys == ("#3",)
+    assert count_ballots(ballots, VotingMethod.RANKED, tally_method=TallyMethod.SCHULZE).winner_keys == (
+        "#2",
+    )
     assert count_ballots(
         ballots, VotingMethod.RANKED, tally_method=TallyMethod.SCOTTISH_STV, seat_count=2
-    ).winners == (
+    ).winner_keys == (
         "#1",
         "#3",
     )
@@ -295,17 +304,20 @@ def test_tally_methods_can_elect_different_winners() -> None:
 
 def test_tied_ranked_poll_reports_tied_options() -> None:
     tied = count_ballots({"#1": 2, "#2": 2}, VotingMethod.RANKED)
-    assert (tied.passed, tied.winners) == (False, ())
-    assert (tied.verdict.case, tied.verdict.answers) == (ResultReason.TIE, (("#1", None), ("#2", None)))
+    assert (tied.has_passed, tied.winner_keys) == (False, ())
+    assert (tied.verdict.reason, tied.verdict.option_totals) == (
+        ResultReason.TIE,
+        (("#1", None), ("#2", None)),
+    )
 
 
 def test_debian_default_option_wins_without_quorum() -> None:
     ten = make_roll(all=10)  # 3Q is 4.74, so the quorum is five.
-    rules = PollRules(VotingMethod.RANKED, counting=TallyMethod.DEBIAN)
+    rules = PollRules(VotingMethod.RANKED, tally_method=TallyMethod.DEBIAN)
     enough = count_poll(rules, CITIES, ten, [BallotCount("all", "#1>#3", 5)])
-    assert (enough.passed, enough.winners) == (True, ("#1",))
+    assert (enough.has_passed, enough.winner_keys) == (True, ("#1",))
     short = count_poll(rules, CITIES, ten, [BallotCount("all", "#1>#3", 4)])
-    assert (short.passed, short.winners) == (False, ("#3",))
+    assert (short.has_passed, short.winner_keys) == (False, ("#3",))
 
 
 @pytest.mark.parametrize("counting", list(TallyMethod))
@@ -318,10 +330,12 @@ def test_large_election_has_winners(counting: TallyMethod) -> None:
         ranked = order[: drawn[-1] % 12 + 1]
         ballot_counts.append(BallotCount("all", ">".join(f"#{number}" for number in ranked), 1))
     rules = PollRules(
-        VotingMethod.RANKED, counting=counting, places=5 if counting is TallyMethod.SCOTTISH_STV else 1
+        VotingMethod.RANKED,
+        tally_method=counting,
+        seat_count=5 if counting is TallyMethod.SCOTTISH_STV else 1,
     )
     result = count_poll(rules, options, make_roll(all=1000), ballot_counts)
-    assert result.winners
+    assert result.winner_keys
 
 
 # Houses
@@ -337,7 +351,7 @@ MOTIONS = {
 
 def is_carried(alternatives: str, yes: Sequence[int]) -> bool:
     houses = [
-        ResultRow("", seats, seats, votes, counts=(("yes", votes),))
+        ResultRow("", seats, seats, votes, totals_by_choice=(("yes", votes),))
         for seats, votes in zip(COUNCIL, yes, strict=True)
     ]
     return not list_failing_houses(parse_house_thresholds(alternatives), houses)
@@ -371,14 +385,14 @@ def test_house_thresholds_match_published_table() -> None:
 
 
 def test_only_non_empty_stakeholder_groups_are_houses() -> None:
-    rules = PollRules(VotingMethod.HOUSES, houses=parse_house_thresholds("2/3 each"))
+    rules = PollRules(VotingMethod.HOUSES, house_thresholds=parse_house_thresholds("2/3 each"))
     voter_roll = (*make_roll(north=6, south=9, empty=0), RollSize("", 3, 3))
     rows = [BallotCount("north", "yes", 4), BallotCount("south", "yes", 6)]
-    assert count_poll(rules, (), voter_roll, [*rows, BallotCount("", "no", 3)]).passed
+    assert count_poll(rules, (), voter_roll, [*rows, BallotCount("", "no", 3)]).has_passed
     short = count_poll(
         rules, (), voter_roll, [rows[0], BallotCount("south", "yes", 5), BallotCount("south", "abstain", 4)]
     )
-    assert not short.passed  # An abstention counts as not in favour.
+    assert not short.has_passed  # An abstention counts as not in favour.
 
 
 @pytest.mark.parametrize(
@@ -399,4 +413,4 @@ def test_motion_fails_without_houses() -> None:
     unaffiliated = (RollSize("", 4, 4),)
     assert not count_poll(
         PollRules(VotingMethod.HOUSES), (), unaffiliated, [BallotCount("", "yes", 4)]
-    ).passed
+    ).has_passed

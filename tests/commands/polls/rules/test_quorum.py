@@ -19,7 +19,7 @@ from commands.polls.rules.poll_rules import PollRules
 from commands.polls.rules.quorum import (
     NO_EXCLUSIONS,
     QuorumExclusions,
-    add_working_time,
+    add_duration_skipping_weekends,
     calculate_decision_quorum,
     calculate_effective_quorum,
 )
@@ -53,18 +53,18 @@ THREE_DAYS = timedelta(days=3)
 )
 def test_default_quorum_depends_on_group_size(voters: int, initial: int, reduced: int) -> None:
     actual = calculate_decision_quorum(DEFAULT_RULE, voters, VotingMethod.VOTE)
-    assert (actual.initial, actual.reduced) == (initial, reduced)
+    assert (actual.initial_votes, actual.reduced_votes) == (initial, reduced)
 
 
 def test_reduced_consent_quorum_is_one_in_small_group() -> None:
     assert (
-        calculate_decision_quorum(DEFAULT_RULE, 12, VotingMethod.CONSENSUS_CALL).reduced
-        == calculate_decision_quorum(DEFAULT_RULE, 12, VotingMethod.CONSENT).reduced
+        calculate_decision_quorum(DEFAULT_RULE, 12, VotingMethod.CONSENSUS_CALL).reduced_votes
+        == calculate_decision_quorum(DEFAULT_RULE, 12, VotingMethod.CONSENT).reduced_votes
         == 1
     )
     assert (
-        calculate_decision_quorum(DEFAULT_RULE, 55, VotingMethod.CONSENSUS_CALL).reduced
-        == calculate_decision_quorum(DEFAULT_RULE, 55, VotingMethod.CONSENT).reduced
+        calculate_decision_quorum(DEFAULT_RULE, 55, VotingMethod.CONSENSUS_CALL).reduced_votes
+        == calculate_decision_quorum(DEFAULT_RULE, 55, VotingMethod.CONSENT).reduced_votes
         == 11
     )
 
@@ -82,19 +82,24 @@ def test_custom_quorum_overrides_default(text: str, voters: int, initial: int, r
     assert str(parse_quorum_rule(text)) == text
     for method in (VotingMethod.VOTE, VotingMethod.CONSENT):
         actual = calculate_decision_quorum(parse_quorum_rule(text), voters, method)
-        assert (actual.initial, actual.reduced) == (initial, reduced)
+        assert (actual.initial_votes, actual.reduced_votes) == (initial, reduced)
 
 
 @pytest.mark.parametrize(
     ("quorum", "seats", "exclusions", "expected"),
     [
-        (0, 12, QuorumExclusions(proposer_voted=True), 0),  # There is no decision quorum.
-        (3, 12, QuorumExclusions(proposer_voted=True), 3),
+        (0, 12, QuorumExclusions(has_proposer_voted=True), 0),  # There is no decision quorum.
+        (3, 12, QuorumExclusions(has_proposer_voted=True), 3),
         (1, 12, QuorumExclusions(), 1),
-        (1, 12, QuorumExclusions(proposer_voted=True), 2),  # The proposer cannot decide alone...
-        (1, 1, QuorumExclusions(proposer_voted=True), 1),  # ...unless they are the only voter.
-        (6, 13, QuorumExclusions(excluded_votes=1), 7),  # A new member cannot make up the quorum.
-        (1, 2, QuorumExclusions(excluded_votes=1, proposer_voted=True), 2),  # The whole roll always suffices.
+        (1, 12, QuorumExclusions(has_proposer_voted=True), 2),  # The proposer cannot decide alone...
+        (1, 1, QuorumExclusions(has_proposer_voted=True), 1),  # ...unless they are the only voter.
+        (6, 13, QuorumExclusions(excluded_vote_count=1), 7),  # A new member cannot make up the quorum.
+        (
+            1,
+            2,
+            QuorumExclusions(excluded_vote_count=1, has_proposer_voted=True),
+            2,
+        ),  # The whole roll always suffices.
     ],
 )
 def test_excluded_votes_raise_effective_quorum(
@@ -116,49 +121,65 @@ def test_waiting_period_skips_weekend(start: str, timezone: str, end: str) -> No
     offset = {"Africa/Nairobi": 3, "+05:30": 5.5}[timezone]
     begins, ends = (datetime.fromisoformat(value).replace(tzinfo=UTC) for value in (start, end))
     shift = timedelta(hours=offset)
-    assert add_working_time(begins - shift, THREE_DAYS, timezone) == ends - shift
+    assert add_duration_skipping_weekends(begins - shift, THREE_DAYS, timezone) == ends - shift
 
 
 def test_weekend_days_depend_on_country() -> None:
     thursday = datetime(2026, 12, 3, 9, tzinfo=UTC)
-    assert add_working_time(thursday, THREE_DAYS, "Africa/Cairo") == thursday + timedelta(days=5)
-    assert add_working_time(thursday, THREE_DAYS, "Africa/Nairobi") == thursday + timedelta(days=5)
+    assert add_duration_skipping_weekends(thursday, THREE_DAYS, "Africa/Cairo") == thursday + timedelta(
+        days=5
+    )
+    assert add_duration_skipping_weekends(thursday, THREE_DAYS, "Africa/Nairobi") == thursday + timedelta(
+        days=5
+    )
     friday = thursday + timedelta(days=1)
-    assert add_working_time(friday, THREE_DAYS, "Africa/Cairo") == datetime(2026, 12, 8, 22, tzinfo=UTC)
+    assert add_duration_skipping_weekends(friday, THREE_DAYS, "Africa/Cairo") == datetime(
+        2026, 12, 8, 22, tzinfo=UTC
+    )
 
 
 @given(st.integers(0, 365 * 24 * 60), st.integers(1, 10))
 def test_waiting_period_is_never_shortened_and_ends_on_working_day(minutes: int, days: int) -> None:
     start = datetime(2026, 1, 1, tzinfo=UTC) + timedelta(minutes=minutes)
-    end = add_working_time(start, timedelta(days=days), "America/New_York")
+    end = add_duration_skipping_weekends(start, timedelta(days=days), "America/New_York")
     assert end - start >= timedelta(days=days, hours=-1)  # Daylight saving time.
     assert (end - timedelta(seconds=1)).astimezone(ZoneInfo("America/New_York")).weekday() < 5
 
 
 def test_result_below_decision_quorum_is_non_binding() -> None:
-    voter_roll, rules = make_roll(all=12), PollRules(VotingMethod.VOTE, turnout=3)
+    voter_roll, rules = make_roll(all=12), PollRules(VotingMethod.VOTE, decision_quorum=3)
     two = count_poll(rules, (), voter_roll, make_counts(all={"yes": 2}))
-    assert (two.passed, two.is_below_decision_quorum, two.verdict.case) == (False, True, ResultReason.PASSED)
+    assert (two.has_passed, two.is_below_decision_quorum, two.verdict.reason) == (
+        False,
+        True,
+        ResultReason.PASSED,
+    )
     three = count_poll(rules, (), voter_roll, make_counts(all={"yes": 2, "no": 1}))
-    assert (three.passed, three.is_below_decision_quorum) == (True, False)
+    assert (three.has_passed, three.is_below_decision_quorum) == (True, False)
 
 
 def test_secret_result_below_decision_quorum_is_withheld() -> None:
     """Even a non-binding result would reveal how individuals voted."""
     result = count_poll(
-        PollRules(VotingMethod.VOTE, turnout=6, secret=True),
+        PollRules(VotingMethod.VOTE, decision_quorum=6, is_secret=True),
         (),
         make_roll(a=8, b=4),
         make_counts(a={"yes": 4}),
     )
-    assert (result.verdict.case, result.verdict.needed, result.verdict.yes) == (ResultReason.WITHHELD, 6, 0)
-    assert result.overall.counts == ()
-    assert result.merged is None
+    assert (result.verdict.reason, result.verdict.required_count, result.verdict.in_favor_count) == (
+        ResultReason.TOO_FEW_SECRET_VOTES,
+        6,
+        0,
+    )
+    assert result.overall_row.totals_by_choice == ()
+    assert result.merged_small_groups_row is None
 
 
 def test_silence_does_not_meet_decision_quorum() -> None:
     assert (
-        count_poll(PollRules(VotingMethod.CONSENSUS_CALL, turnout=1), (), make_roll(all=5), []).verdict.case
+        count_poll(
+            PollRules(VotingMethod.CONSENSUS_CALL, decision_quorum=1), (), make_roll(all=5), []
+        ).verdict.reason
         is ResultReason.NOBODY_VOTED
     )
 
@@ -178,19 +199,23 @@ def test_no_preset_lets_one_voter_decide_immediately(preset: str) -> None:
 @pytest.mark.parametrize(
     ("rules", "ballots", "certain"),
     [
-        (PollRules(VotingMethod.VOTE, turnout=3), {"yes": 7}, True),
-        (PollRules(VotingMethod.VOTE, turnout=3), {"no": 6}, True),  # A tie does not pass.
-        (PollRules(VotingMethod.VOTE, turnout=3), {"yes": 6}, False),
-        (PollRules(VotingMethod.VOTE, Threshold.parse("2/3"), turnout=3), {"yes": 7}, False),
+        (PollRules(VotingMethod.VOTE, decision_quorum=3), {"yes": 7}, True),
+        (PollRules(VotingMethod.VOTE, decision_quorum=3), {"no": 6}, True),  # A tie does not pass.
+        (PollRules(VotingMethod.VOTE, decision_quorum=3), {"yes": 6}, False),
+        (PollRules(VotingMethod.VOTE, Threshold.parse("2/3"), decision_quorum=3), {"yes": 7}, False),
         (
-            PollRules(VotingMethod.VOTE, quorum=Fraction(2, 3)),
+            PollRules(VotingMethod.VOTE, quorum_share=Fraction(2, 3)),
             {"yes": 7},
             False,
         ),  # The poll is not yet quorate.
-        (PollRules(VotingMethod.CHOICE, turnout=3), {"#1": 7}, True),
-        (PollRules(VotingMethod.CHOICE, turnout=3), {"#1": 5, "#2": 3}, False),
-        (PollRules(VotingMethod.CONSENSUS_CALL, turnout=1), {"agree": 11}, False),  # Anyone can still object.
-        (PollRules(VotingMethod.VOTE, secret=True), {"yes": 7}, False),
+        (PollRules(VotingMethod.CHOICE, decision_quorum=3), {"#1": 7}, True),
+        (PollRules(VotingMethod.CHOICE, decision_quorum=3), {"#1": 5, "#2": 3}, False),
+        (
+            PollRules(VotingMethod.CONSENSUS_CALL, decision_quorum=1),
+            {"agree": 11},
+            False,
+        ),  # Anyone can still object.
+        (PollRules(VotingMethod.VOTE, is_secret=True), {"yes": 7}, False),
     ],
 )
 def test_result_is_certain_if_remaining_votes_cannot_change_it(
@@ -203,6 +228,6 @@ def test_result_is_certain_if_remaining_votes_cannot_change_it(
 
 
 def test_result_is_uncertain_while_a_stakeholder_group_can_block() -> None:
-    balanced, groups = PollRules(VotingMethod.VOTE, group_threshold=MAJORITY), make_roll(a=8, b=2)
+    balanced, groups = PollRules(VotingMethod.VOTE, stakeholder_threshold=MAJORITY), make_roll(a=8, b=2)
     assert not is_result_certain(balanced, (), groups, make_counts(a={"yes": 8}), NO_EXCLUSIONS)
     assert is_result_certain(balanced, (), groups, make_counts(a={"yes": 8}, b={"yes": 2}), NO_EXCLUSIONS)

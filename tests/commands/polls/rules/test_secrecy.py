@@ -15,11 +15,11 @@ from commands.polls.rules.thresholds import MAJORITY
 from commands.polls.rules.verdict import ResultReason
 from tests.support.poll_cases import OPTIONS, make_counts, make_roll
 
-SECRET = PollRules(VotingMethod.VOTE, secret=True)
+SECRET = PollRules(VotingMethod.VOTE, is_secret=True)
 
 
 def make_row(stakeholder: str, voted: int) -> ResultRow:
-    return ResultRow(stakeholder, 20, 20, voted, counts=((YES, voted), (NO, 0)))
+    return ResultRow(stakeholder, 20, 20, voted, totals_by_choice=((YES, voted), (NO, 0)))
 
 
 @pytest.mark.parametrize(
@@ -38,8 +38,8 @@ def make_row(stakeholder: str, voted: int) -> ResultRow:
 )
 def test_small_stakeholder_groups_are_merged(voted: dict[str, int], together: str) -> None:
     group_rows, merged_row = merge_small_groups([make_row(name, number) for name, number in voted.items()])
-    assert "".join(row.stakeholder or "" for row in group_rows if row.withheld) == together
-    assert [row.voted for row in group_rows] == list(voted.values())
+    assert "".join(row.stakeholder_name or "" for row in group_rows if row.is_withheld) == together
+    assert [row.voted_count for row in group_rows] == list(voted.values())
     assert (merged_row.count(YES) if merged_row else 0) == sum(voted[name] for name in together)
 
 
@@ -48,38 +48,46 @@ def test_small_counts_cannot_be_derived_by_subtraction(voted: list[int]) -> None
     group_rows, together = merge_small_groups(
         [make_row(str(index), number) for index, number in enumerate(voted)]
     )
-    shown = [row for row in group_rows if row.voted and not row.withheld]
-    assert all(row.voted >= MIN_ANONYMOUS_VOTES for row in shown)
+    shown = [row for row in group_rows if row.voted_count and not row.is_withheld]
+    assert all(row.voted_count >= MIN_ANONYMOUS_VOTES for row in shown)
     if together and shown:
-        assert together.voted >= MIN_ANONYMOUS_VOTES
+        assert together.voted_count >= MIN_ANONYMOUS_VOTES
 
 
 def test_merged_groups_face_threshold_together_in_secret_poll() -> None:
-    rules = PollRules(VotingMethod.VOTE, group_threshold=MAJORITY, secret=True)
+    rules = PollRules(VotingMethod.VOTE, stakeholder_threshold=MAJORITY, is_secret=True)
     voter_roll = make_roll(civil=9, private=3, youth=3)
     votes = make_counts(civil={YES: 8}, private={YES: 1, NO: 2}, youth={NO: 3})
     result = count_poll(rules, (), voter_roll, votes)
-    assert (result.passed, result.verdict.case) == (False, ResultReason.GROUPS_AGAINST)
-    assert (result.verdict.groups, result.verdict.missed, result.verdict.asked) == ((), 1, 2)
-    assert (result.verdict.yes, result.verdict.no) == (9, 5)
-    assert result.merged is not None
-    assert result.merged.counts == ((YES, 1), (NO, 5), (ABSTAIN, 0))
+    assert (result.has_passed, result.verdict.reason) == (False, ResultReason.GROUPS_AGAINST)
+    assert (
+        result.verdict.failing_group_names,
+        result.verdict.failing_group_count,
+        result.verdict.group_or_item_count,
+    ) == ((), 1, 2)
+    assert (result.verdict.in_favor_count, result.verdict.against_count) == (9, 5)
+    assert result.merged_small_groups_row is not None
+    assert result.merged_small_groups_row.totals_by_choice == ((YES, 1), (NO, 5), (ABSTAIN, 0))
 
 
 def test_single_secret_vote_gives_no_result() -> None:
     result = count_poll(SECRET, (), make_roll(civil=9), make_counts(civil={YES: 1}))
-    assert (result.verdict.case, result.verdict.needed, result.verdict.yes) == (ResultReason.NO_QUORUM, 2, 0)
-    assert result.overall.counts == ()
-    assert all(row.counts == () for row in result.lines)
+    assert (result.verdict.reason, result.verdict.required_count, result.verdict.in_favor_count) == (
+        ResultReason.NO_QUORUM,
+        2,
+        0,
+    )
+    assert result.overall_row.totals_by_choice == ()
+    assert all(row.totals_by_choice == () for row in result.stakeholder_rows)
 
 
 def test_public_result_of_recorded_vote_hides_small_groups() -> None:
-    rules = PollRules(VotingMethod.VOTE, group_threshold=MAJORITY)
+    rules = PollRules(VotingMethod.VOTE, stakeholder_threshold=MAJORITY)
     result = count_poll(rules, (), make_roll(civil=9, youth=3), make_counts(civil={YES: 8}, youth={NO: 3}))
-    assert result.verdict.groups == ("youth",)
+    assert result.verdict.failing_group_names == ("youth",)
     public = suppress_small_counts(result)
-    assert (public.verdict.groups, public.verdict.missed) == ((), 1)
-    assert all(row.withheld for row in public.lines)
+    assert (public.verdict.failing_group_names, public.verdict.failing_group_count) == ((), 1)
+    assert all(row.is_withheld for row in public.stakeholder_rows)
 
 
 def test_anonymous_ballots_are_published_only_if_announced_and_numerous() -> None:
@@ -90,10 +98,18 @@ def test_anonymous_ballots_are_published_only_if_announced_and_numerous() -> Non
     ]
     voter_roll = make_roll(civil=9, youth=9)
     published = count_poll(
-        PollRules(VotingMethod.RANKED, secret=True, publish=True), OPTIONS, voter_roll, rows
-    ).published
+        PollRules(VotingMethod.RANKED, is_secret=True, publishes_anonymous_ballots=True),
+        OPTIONS,
+        voter_roll,
+        rows,
+    ).published_ballots
     assert published == (("#1>#2", 1), ("#2>#1", 4))
-    assert not count_poll(PollRules(VotingMethod.RANKED, secret=True), OPTIONS, voter_roll, rows).published
     assert not count_poll(
-        PollRules(VotingMethod.RANKED, secret=True, publish=True), OPTIONS, voter_roll, rows[:2]
-    ).published
+        PollRules(VotingMethod.RANKED, is_secret=True), OPTIONS, voter_roll, rows
+    ).published_ballots
+    assert not count_poll(
+        PollRules(VotingMethod.RANKED, is_secret=True, publishes_anonymous_ballots=True),
+        OPTIONS,
+        voter_roll,
+        rows[:2],
+    ).published_ballots

@@ -24,8 +24,8 @@ from tests.support.poll_cases import (
 def test_result_round_trips_through_json(
     data: st.DataObject, rules: PollRules, voter_roll: tuple[RollSize, ...]
 ) -> None:
-    options = OPTIONS if rules.method.has_options else ()
-    rules = replace(rules, secret=data.draw(st.booleans()))
+    options = OPTIONS if rules.method.has_custom_options else ()
+    rules = replace(rules, is_secret=data.draw(st.booleans()))
     result = count_poll(
         rules, options, voter_roll, aggregate_ballots(data.draw(ballots_strategy(rules.method, voter_roll)))
     )

@@ -31,7 +31,7 @@ def count_responses(responses: list[AvailabilityResponse]) -> PollResult:
 
 def get_suggested_slot(outcome: PollResult) -> str:
     """Return the key of the suggested slot, or "" if there is none."""
-    return outcome.verdict.answers[0][0] if outcome.verdict.answers else ""
+    return outcome.verdict.option_totals[0][0] if outcome.verdict.option_totals else ""
 
 
 @pytest.mark.parametrize(
@@ -55,7 +55,7 @@ def test_suggestion_minimizes_burden_on_worst_affected_region() -> None:
     ]
     outcome = count_responses(responses)
     assert get_suggested_slot(outcome) == "#2"
-    assert [slot.unsocial for slot in outcome.slots] == [2, 1, 3]
+    assert [slot.night_time_count for slot in outcome.slot_availabilities] == [2, 1, 3]
 
 
 def test_slot_that_most_cannot_attend_is_not_suggested() -> None:
@@ -70,7 +70,11 @@ def test_slot_with_more_attendees_is_preferred() -> None:
         AvailabilityResponse("WEOG", "Africa/Accra", "#2=maybe"),
     ]
     outcome = count_responses(responses)
-    assert [(slot.yes, slot.maybe) for slot in outcome.slots] == [(0, 1), (1, 1), (0, 0)]
+    assert [(slot.yes_count, slot.maybe_count) for slot in outcome.slot_availabilities] == [
+        (0, 1),
+        (1, 1),
+        (0, 0),
+    ]
     assert get_suggested_slot(outcome) == "#2"
 
 

@@ -14,23 +14,25 @@ from commands.polls.rules.results import BallotCount
 from commands.polls.rules.thresholds import MAJORITY
 from tests.support.poll_cases import aggregate_ballots, ballots_strategy, roll_strategy, rules_strategy
 
-GROUPED = PollRules(VotingMethod.VOTE, group_threshold=MAJORITY, group_quorum=Fraction(1, 2))
+GROUPED = PollRules(
+    VotingMethod.VOTE, stakeholder_threshold=MAJORITY, stakeholder_quorum_share=Fraction(1, 2)
+)
 ROLL = (RollSize("government", 3, 3), RollSize("", 1, 1))
 
 
 def test_unaffiliated_voter_cannot_veto() -> None:
     cast = [BallotCount("government", YES, 3), BallotCount("", NO, 1)]
     result = count_poll(GROUPED, (), ROLL, cast)
-    assert result.passed
-    assert result.lines[1].enough is None
-    assert result.overall.count(NO) == 1
+    assert result.has_passed
+    assert result.stakeholder_rows[1].meets_threshold is None
+    assert result.overall_row.count(NO) == 1
 
 
 def test_unaffiliated_ballots_count_in_total() -> None:
     result = count_poll(
         PollRules(VotingMethod.VOTE), (), ROLL, [BallotCount("government", YES, 1), BallotCount("", NO, 1)]
     )
-    assert not result.passed
+    assert not result.has_passed
 
 
 @given(st.data(), rules_strategy(VotingMethod.VOTE), roll_strategy())
@@ -42,7 +44,7 @@ def test_unaffiliated_voters_do_not_affect_group_rows(
     extra = {("", seat): data.draw(st.sampled_from([YES, NO, ABSTAIN])) for seat in range(2)}
     alone = count_poll(rules, (), voter_roll, aggregate_ballots(ballots))
     together = count_poll(rules, (), extended_roll, aggregate_ballots({**ballots, **extra}))
-    assert together.lines[:-1] == alone.lines
-    assert together.lines[-1].enough is None
-    assert together.overall.voted == alone.overall.voted + 2
-    assert together.lines[-1].quorum == 0
+    assert together.stakeholder_rows[:-1] == alone.stakeholder_rows
+    assert together.stakeholder_rows[-1].meets_threshold is None
+    assert together.overall_row.voted_count == alone.overall_row.voted_count + 2
+    assert together.stakeholder_rows[-1].result_quorum == 0

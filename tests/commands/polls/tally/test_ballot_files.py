@@ -83,13 +83,13 @@ def get_parse_error(text: str) -> str:
 
 def test_blt_file_is_parsed() -> None:
     ballot_set = parse_ballot_file(GARDEN)
-    assert ballot_set.options == ("Adam", "Basil # the first", 'Charlotte "Lotte" Brown', "Donald")
-    assert (ballot_set.seats, ballot_set.title, ballot_set.withdrawn) == (
+    assert ballot_set.option_names == ("Adam", "Basil # the first", 'Charlotte "Lotte" Brown', "Donald")
+    assert (ballot_set.seat_count, ballot_set.title, ballot_set.withdrawn_indexes) == (
         2,
         "Gardening Club",
         frozenset((1, 2)),
     )
-    assert ballot_set.ballots == {
+    assert ballot_set.ballot_counts == {
         RankedBallot(((0,), (3,))): 3,
         RankedBallot(((0, 2), (1,))): 4,
         RankedBallot(()): 1,
@@ -98,7 +98,7 @@ def test_blt_file_is_parsed() -> None:
 
 def test_blt_options_without_names_are_numbered() -> None:
     ballot_set = parse_ballot_file("3 1\r\n2 3 1 0\n1 2 0\n0\n")
-    assert ballot_set.options == (1, 2, 3)
+    assert ballot_set.option_names == (1, 2, 3)
     assert serialize_tally(ballot_set, "irv", count_by_rule(ballot_set, "irv"))["winners"] == [3]
     assert list(
         serialize_tally(ballot_set, "irv", count_by_rule(ballot_set, "irv"))["rounds"][0]["votes"]
@@ -112,7 +112,11 @@ def test_blt_file_round_trips(ballot_set: BallotSet) -> None:
             ballot_set, [(weight, ballot.tiers) for ballot, weight in get_ranked_ballots(ballot_set).items()]
         )
     )
-    assert (parsed.options, parsed.ballots, parsed.seats) == (ballot_set.options, ballot_set.ballots, 2)
+    assert (parsed.option_names, parsed.ballot_counts, parsed.seat_count) == (
+        ballot_set.option_names,
+        ballot_set.ballot_counts,
+        2,
+    )
 
 
 @parametrize_rows(
@@ -161,9 +165,9 @@ def test_malformed_blt_error_gives_line(line: int, malformed: str, expected: str
 
 def test_tally_sheet_is_parsed() -> None:
     ballot_set = parse_ballot_file(SHEET)
-    assert ballot_set.options == ("Geneva", "Nairobi", "None of these")
-    assert ballot_set.count_options.default == 2
-    assert ballot_set.ballots == {
+    assert ballot_set.option_names == ("Geneva", "Nairobi", "None of these")
+    assert ballot_set.count_options.default_option_index == 2
+    assert ballot_set.ballot_counts == {
         RankedBallot(((0,), (1,))): 1,
         RankedBallot(((1, 2),)): 1,
         RankedBallot(((1,), (0, 2))): 1,
@@ -222,22 +226,31 @@ def test_json_file_is_parsed() -> None:
             }
         )
     )
-    assert ballot_set.ballots == {
+    assert ballot_set.ballot_counts == {
         RankedBallot(((0,), (1, 2))): 4,
         ApprovalBallot((1,)): 1,
         ScoreBallot(((0, -2), (1, 2))): 1,
-        MotionBallot(MotionVote.NO, "", is_p_member=False, has_reasons=False): 1,
+        MotionBallot(MotionVote.NO, "", is_p_member=False, has_technical_reasons=False): 1,
         MotionBallot(MotionVote.YES, "CPH"): 1,
     }
-    assert (ballot_set.seats, ballot_set.title, ballot_set.withdrawn) == (2, "Chair", frozenset((1,)))
+    assert (ballot_set.seat_count, ballot_set.title, ballot_set.withdrawn_indexes) == (
+        2,
+        "Chair",
+        frozenset((1,)),
+    )
     count_options = ballot_set.count_options
-    assert (count_options.default, count_options.voters, count_options.quorum, count_options.scale) == (
+    assert (
+        count_options.default_option_index,
+        count_options.eligible_voter_count,
+        count_options.quorum_votes,
+        count_options.score_range,
+    ) == (
         2,
         972,
         47,
         (-2, 2),
     )
-    assert count_options.majorities == ((0, Fraction(3)),)
+    assert count_options.majority_ratios == ((0, Fraction(3)),)
 
 
 def test_json_motion_needs_no_options() -> None:
@@ -249,7 +262,7 @@ def test_json_motion_needs_no_options() -> None:
         serialize_tally(ballot_set, "gnso-council", count_by_rule(ballot_set, "gnso-council"))["winners"]
         == []
     )
-    assert ballot_set.count_options.houses == {"A": 2}
+    assert ballot_set.count_options.seats_by_house == {"A": 2}
 
 
 @parametrize_rows(
@@ -336,7 +349,7 @@ def test_supported_encodings_are_decoded() -> None:
         ballot_set = parse_ballot_file(
             decode_ballot_file('1 1\n1 1 0\n0\n"Raphaël"\n'.replace("\n", "\r\n").encode(encoding))
         )
-        assert ballot_set.options == ("Raphaël",)
+        assert ballot_set.option_names == ("Raphaël",)
 
 
 _PIECES = st.sampled_from(
@@ -408,15 +421,15 @@ def test_serialized_tally_is_valid_json() -> None:
     [
         (PollRules(VotingMethod.RANKED), {"#1>#2": 3, "#2=#3>#1": 2, "#3": 2, "abstain": 1}),
         (
-            PollRules(VotingMethod.RANKED, counting=TallyMethod.SCHULZE),
+            PollRules(VotingMethod.RANKED, tally_method=TallyMethod.SCHULZE),
             {"#1>#2>#3": 4, "#3>#2>#1": 3, "#2>#3>#1": 2},
         ),
         (
-            PollRules(VotingMethod.RANKED, counting=TallyMethod.SCOTTISH_STV, places=2),
+            PollRules(VotingMethod.RANKED, tally_method=TallyMethod.SCOTTISH_STV, seat_count=2),
             {"#1>#2": 5, "#3": 2, "#2": 1},
         ),
         (
-            PollRules(VotingMethod.RANKED, counting=TallyMethod.DEBIAN, ratio=Fraction(3)),
+            PollRules(VotingMethod.RANKED, tally_method=TallyMethod.DEBIAN, supermajority_ratio=Fraction(3)),
             {"#1>#3": 5, "#2>#3>#1": 3},
         ),
         (PollRules(VotingMethod.SCORE), {"#1=5|#2=3": 2, "#2=4": 2, "none": 1}),
@@ -444,11 +457,11 @@ def test_recount_of_exported_ballots_matches_poll_result(
     export = export_ballots("P-3", "Where do we meet?", options, rules, 20, names)
     assert export is not None
     monkeypatch.chdir(tmp_path)
-    (tmp_path / export.filename).write_text(export.content, encoding="utf-8")
+    (tmp_path / export.filename).write_text(export.file_content, encoding="utf-8")
     parser = ArgumentParser()
     parser.set_defaults(command="count")
     add_arguments("count", parser)
     assert run_subcommand(parser.parse_args([*shlex.split(export.recount_command)[2:], "--json"])) == 0
     counted = json.loads(capsys.readouterr().out)
-    assert counted["winners"] == [options[int(option_key[1:]) - 1] for option_key in result.winners]
-    assert ("Ana" in export.content) is not secret
+    assert counted["winners"] == [options[int(option_key[1:]) - 1] for option_key in result.winner_keys]
+    assert ("Ana" in export.file_content) is not secret

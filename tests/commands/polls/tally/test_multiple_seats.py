@@ -19,9 +19,9 @@ def to_letters(option_keys: tuple[str, ...]) -> str:
 
 @pytest.mark.parametrize("year", KUBERNETES, ids=lambda year: str(year["name"]))
 def test_schulze_matches_published_kubernetes_results(year: dict[str, Any]) -> None:
-    rules = PollRules(VotingMethod.RANKED, counting=TallyMethod.SCHULZE, places=year["seats"])
+    rules = PollRules(VotingMethod.RANKED, tally_method=TallyMethod.SCHULZE, seat_count=year["seats"])
     result = count_election(rules, year["options"], year["voters"], parse_ranking_shorthand(year["ballots"]))
-    assert sorted(to_letters(result.winners)) == year["elected"]
+    assert sorted(to_letters(result.winner_keys)) == year["elected"]
 
 
 def count_shorthand(ballots: str, draw_order: tuple[int, ...] = (), **rules: Any) -> ElectionResult:
@@ -39,20 +39,23 @@ def count_shorthand(ballots: str, draw_order: tuple[int, ...] = (), **rules: Any
 def test_candidate_over_seat_limit_is_passed_over(counting: TallyMethod) -> None:
     ballots = "9*A>B>C>D>E 7*B>A>C>D>E 6*C>A>B>D>E 2*D>E E>D"
     result = count_shorthand(ballots, tally_method=counting, seat_limits="1+2+3:2")
-    assert (to_letters(result.winners), to_letters(result.runners_up)) == ("ABD", "CE"), (
+    assert (to_letters(result.winner_keys), to_letters(result.runner_up_keys)) == ("ABD", "CE"), (
         "the order ignores the limit"
     )
     assert (
-        to_letters(count_shorthand(ballots, tally_method=counting, seat_limits="1+2+3+4:1").winners) == "AE"
+        to_letters(count_shorthand(ballots, tally_method=counting, seat_limits="1+2+3+4:1").winner_keys)
+        == "AE"
     )
     assert (
-        to_letters(count_shorthand(ballots, tally_method=counting, withdrawn_option_numbers="1 2 3").winners)
+        to_letters(
+            count_shorthand(ballots, tally_method=counting, withdrawn_option_numbers="1 2 3").winner_keys
+        )
         == "DE"
     )
 
 
 def test_equal_candidates_tie_only_if_not_all_can_be_elected() -> None:
-    assert to_letters(count_shorthand("AB>C>DE").winners) == "ABC"
-    assert to_letters(count_shorthand("A>B>CD>E").tied) == "CD"
-    assert to_letters(count_shorthand("AB>C>D>E", seat_limits="1+2:1").tied) == "AB"
-    assert to_letters(count_shorthand("AB>C>D>E", (4, 3, 2, 1, 0), seat_limits="1+2:1").winners) == "BCD"
+    assert to_letters(count_shorthand("AB>C>DE").winner_keys) == "ABC"
+    assert to_letters(count_shorthand("A>B>CD>E").tied_keys) == "CD"
+    assert to_letters(count_shorthand("AB>C>D>E", seat_limits="1+2:1").tied_keys) == "AB"
+    assert to_letters(count_shorthand("AB>C>D>E", (4, 3, 2, 1, 0), seat_limits="1+2:1").winner_keys) == "BCD"

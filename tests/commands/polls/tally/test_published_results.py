@@ -26,8 +26,8 @@ from commands.polls.tally.methods import COUNTING_RULES, count_by_rule
 from commands.polls.tally.motions import GNSO_MOTION_THRESHOLDS
 from commands.polls.tally.outcomes import (
     DroppedOption,
-    EnquiryRound,
     HousesRound,
+    IsoEnquiryRound,
     PairwiseMatrix,
     TieBreakMethod,
     TieSubject,
@@ -58,15 +58,19 @@ def load_tally_sheet(year: str) -> BallotSet:
 @pytest.mark.parametrize("year", [*YEARS, "2019"])
 def test_debian_matches_published_results(year: str) -> None:
     ballot_set, expected = load_tally_sheet(year), load_examples("debian")[year]
-    assert list(ballot_set.options) == expected["options"]
-    assert sum(ballot_set.ballots.values()) == expected["n_ballots"]
+    assert list(ballot_set.option_names) == expected["options"]
+    assert sum(ballot_set.ballot_counts.values()) == expected["n_ballots"]
     tally = count_by_rule(ballot_set, "debian")
-    assert list_option_names(ballot_set, tally.winners) == expected["winner"]
+    assert list_option_names(ballot_set, tally.elected_and_tied_options) == expected["winner"]
     pairs = tally.rounds[0]
     assert isinstance(pairs, PairwiseMatrix)
-    rows = [[row.get(other, 0) for other in pairs.pairs] for row in pairs.pairs.values()]
+    rows = [
+        [row.get(other, 0) for other in pairs.preference_counts] for row in pairs.preference_counts.values()
+    ]
     assert rows == expected["beat_matrix"]
-    dropped = [ballot_set.options[item.dropped] for item in tally.rounds if isinstance(item, DroppedOption)]
+    dropped = [
+        ballot_set.option_names[item.option_index] for item in tally.rounds if isinstance(item, DroppedOption)
+    ]
     assert dropped == expected["dropped_by_default"]
 
 
@@ -75,7 +79,9 @@ def test_debian_matches_published_results(year: str) -> None:
 def test_treatment_of_unranked_options_can_change_winner(year: str, rule: str) -> None:
     """The 2006 election has a different winner if unranked means no preference."""
     ballot_set, expected = load_tally_sheet(year), load_examples("debian")[year]
-    no_preference = replace(ballot_set, count_options=replace(ballot_set.count_options, unranked_last=False))
+    no_preference = replace(
+        ballot_set, count_options=replace(ballot_set.count_options, ranks_omitted_options_last=False)
+    )
     assert list_winner_names(no_preference, rule) == expected["winner_if_unranked_treated_as_no_preference"]
     assert list_winner_names(ballot_set, rule) == expected["winner"]
 
@@ -85,14 +91,17 @@ def test_debian_quorum_is_rounded_up() -> None:
         enough = int(vector["R"]) + (vector["R"] != int(vector["R"]))
         for votes, wins in ((enough, "A"), (enough - 1, "D")):
             ballot_set = make_election([(votes, "A > D"), (1, "D")], "AD")
-            ballot_set = replace(ballot_set, count_options=CountOptions(default=1, voters=vector["n"]))
+            ballot_set = replace(
+                ballot_set,
+                count_options=CountOptions(default_option_index=1, eligible_voter_count=vector["n"]),
+            )
             assert list_winner_names(ballot_set, "debian") == [wins], (vector, votes)
 
 
 def test_debian_supermajority_matches_published_cases() -> None:
     for vector in load_examples("rules")["debian_supermajority"]["cases"]:
         ballot_set = make_election([(vector["for_"], "A > D"), (vector["against"], "D > A")], "AD")
-        count_options = CountOptions(default=1, majorities=((0, Fraction(vector["N"])),))
+        count_options = CountOptions(default_option_index=1, majority_ratios=((0, Fraction(vector["N"])),))
         assert list_winner_names(replace(ballot_set, count_options=count_options), "debian") == [
             "A" if vector["passes"] else "D"
         ], vector
@@ -106,16 +115,22 @@ def test_debian_drops_weakest_defeat_in_cycle() -> None:
 def test_casting_vote_breaks_debian_tie() -> None:
     ballot_set = make_election([(3, "A > B > D"), (3, "B > A > D")], "ABD")
     tied_tally = count_by_rule(ballot_set, "debian", ["1 2 3"])  # The Debian method ignores a draw.
-    assert list_option_names(ballot_set, tied_tally.tied) == ["A", "B"]
+    assert list_option_names(ballot_set, tied_tally.tied_options) == ["A", "B"]
     assert "casting vote" in render_tally_text(ballot_set, "debian", tied_tally)
-    cast = count_by_rule(replace(ballot_set, count_options=CountOptions(casting_vote=1)), "debian")
-    assert (list_option_names(ballot_set, cast.winners), cast.tied, cast.ties[0].by) == (
+    cast = count_by_rule(
+        replace(ballot_set, count_options=CountOptions(casting_vote_option_index=1)), "debian"
+    )
+    assert (
+        list_option_names(ballot_set, cast.elected_and_tied_options),
+        cast.tied_options,
+        cast.ties[0].break_method,
+    ) == (
         ["B"],
         (),
         TieBreakMethod.CASTING_VOTE,
     )
     with pytest.raises(CommandError) as error:
-        count_by_rule(replace(ballot_set, count_options=CountOptions(casting_vote=2)), "debian")
+        count_by_rule(replace(ballot_set, count_options=CountOptions(casting_vote_option_index=2)), "debian")
     assert "chooses between A and B" in format_error(error.value)
 
 
@@ -128,7 +143,9 @@ ELECTIONS: dict[str, dict[str, Any]] = {case["name"]: case for case in load_exam
 def load_election(name: str) -> BallotSet:
     case = ELECTIONS[name]
     ballot_set = make_election(case["ballots"], case["options"], case.get("seats", 1))
-    return replace(ballot_set, count_options=CountOptions(unranked_last=case.get("unranked_last", True)))
+    return replace(
+        ballot_set, count_options=CountOptions(ranks_omitted_options_last=case.get("unranked_last", True))
+    )
 
 
 @pytest.mark.parametrize("name", ELECTIONS)
@@ -148,7 +165,7 @@ def test_ranking_matches_published_order(name: str, rule: str) -> None:
 def test_ranked_pairs_skips_equal_defeats_that_form_cycle() -> None:
     cycle = make_election([(1, "A > B > C > D"), (1, "B > C > A > D"), (1, "C > A > B > D")], "ABCD")
     tally = count_by_rule(cycle, "ranked-pairs")
-    assert list_option_names(cycle, tally.tied) == ["A", "B", "C"]
+    assert list_option_names(cycle, tally.tied_options) == ["A", "B", "C"]
     assert [list_option_names(cycle, tier) for tier in tally.ranking] == [["A", "B", "C"], ["D"]]
     assert "would close a circle" in render_tally_text(cycle, "ranked-pairs", tally)
 
@@ -166,7 +183,7 @@ def test_scottish_stv_matches_published_rounds() -> None:
     for index, round_votes in enumerate(case["rounds"], 1):
         votes = get_round_votes(rounds, index)
         for name, exact in round_votes.items():
-            lost = Fraction(exact) - votes[ballot_set.options.index(name)]
+            lost = Fraction(exact) - votes[ballot_set.option_names.index(name)]
             assert -Fraction(1, 10**6) < lost < Fraction(100, 10**5), (index, name)
 
 
@@ -226,7 +243,7 @@ def test_options_that_cannot_overtake_are_excluded_together() -> None:
     ballot_set = make_election([(6, "A"), (5, "B"), (2, "C > D"), (2, "D > C")], "ABCD")
     tally = count_by_rule(ballot_set, "irv")
     assert [
-        list_option_names(ballot_set, stage.excluded)
+        list_option_names(ballot_set, stage.excluded_options)
         for stage in tally.rounds
         if isinstance(stage, TransferRound)
     ] == [
@@ -235,17 +252,17 @@ def test_options_that_cannot_overtake_are_excluded_together() -> None:
     ]
     assert tally.ties == ()
     close = make_election([(6, "A"), (4, "B"), (2, "C > D"), (2, "D > C")], "ABCD")
-    assert count_by_rule(close, "irv").ties[0].over is TieSubject.EXCLUSION
+    assert count_by_rule(close, "irv").ties[0].subject is TieSubject.EXCLUSION
 
 
 def test_earlier_round_breaks_tie() -> None:
     """B and C tie after D is excluded, and C had fewer votes in the round before."""
     ballot_set = make_election([(6, "A"), (4, "B"), (3, "C"), (1, "D > C")], "ABCD")
     tally = count_by_rule(ballot_set, "irv")
-    assert [(tie.round, tie.over, tie.by) for tie in tally.ties] == [
+    assert [(tie.round_number, tie.subject, tie.break_method) for tie in tally.ties] == [
         (3, TieSubject.EXCLUSION, TieBreakMethod.EARLIER_ROUNDS)
     ]
-    assert tally.ties[0].taken == ballot_set.options.index("C")
+    assert tally.ties[0].selected_option == ballot_set.option_names.index("C")
     assert "The earlier rounds told them apart: it was C" in render_tally_text(ballot_set, "irv", tally)
 
 
@@ -286,7 +303,9 @@ def test_ties_are_broken_by_earlier_rounds_then_draw(
     tie_breaker = TieBreaker(draw_order=(1, 2, 0))
     history = [{option: Fraction(votes) for option, votes in enumerate(item)} for item in rounds]
     assert tie_breaker.break_tie(4, tied, subject, history) == selected
-    assert [(tie.round, tie.between, tie.by) for tie in tie_breaker.ties] == [(4, tied, method)]
+    assert [(tie.round_number, tie.tied_options, tie.break_method) for tie in tie_breaker.ties] == [
+        (4, tied, method)
+    ]
 
 
 def test_decisive_tie_is_reported_as_unbroken() -> None:
@@ -294,9 +313,9 @@ def test_decisive_tie_is_reported_as_unbroken() -> None:
     for rule in RANKED_RULES:
         given = ballot_set if rule != "debian" else make_election([(3, "A > B > D"), (3, "B > A > D")], "ABD")
         tally = count_by_rule(given, rule)
-        assert list_option_names(given, tally.tied) == ["A", "B"], rule
-        assert tally.ties[-1].by is TieBreakMethod.UNBROKEN
-        assert tally.ties[-1].taken is None
+        assert list_option_names(given, tally.tied_options) == ["A", "B"], rule
+        assert tally.ties[-1].break_method is TieBreakMethod.UNBROKEN
+        assert tally.ties[-1].selected_option is None
         assert "Not decided: A and B tie for 1 seat." in render_tally_text(given, rule, tally)
 
 
@@ -307,8 +326,8 @@ def test_draw_breaks_decisive_tie() -> None:
         selected = {list_winner_names(ballot_set, rule, [str(seed)])[0] for seed in range(12)}
         assert selected == {"A", "B"}, rule
         tally = count_by_rule(ballot_set, rule, ["3 1"])
-        assert tally.ties[-1].by is TieBreakMethod.DRAW
-        assert not tally.tied
+        assert tally.ties[-1].break_method is TieBreakMethod.DRAW
+        assert not tally.tied_options
         assert "The draw fell on" in render_tally_text(ballot_set, rule, tally)
 
 
@@ -325,9 +344,9 @@ def test_draw_favors_same_option_under_every_rule() -> None:
 def test_immaterial_tie_is_reported_and_count_continues() -> None:
     ballot_set = make_election([(5, "A"), (4, "B"), (2, "C > A"), (2, "D > A")], "ABCD", seats=1)
     tally = count_by_rule(ballot_set, "scottish-stv")
-    assert list_option_names(ballot_set, tally.winners) == ["A"]
-    assert tally.tied == ()
-    assert [tie.by for tie in tally.ties] == [TieBreakMethod.IMMATERIAL]
+    assert list_option_names(ballot_set, tally.elected_and_tied_options) == ["A"]
+    assert tally.tied_options == ()
+    assert [tie.break_method for tie in tally.ties] == [TieBreakMethod.IMMATERIAL]
     assert "The same are elected in any case" in render_tally_text(ballot_set, "scottish-stv", tally)
 
 
@@ -335,8 +354,8 @@ def test_certain_winners_are_reported_beside_tie() -> None:
     ballot_set = make_election([(9, "A"), (2, "B"), (2, "C")], "ABC", seats=2)
     for rule in ("scottish-stv", "meek-stv"):
         tally = count_by_rule(ballot_set, rule)
-        assert list_option_names(ballot_set, tally.winners) == ["A", "B", "C"]
-        assert list_option_names(ballot_set, tally.tied) == ["B", "C"]
+        assert list_option_names(ballot_set, tally.elected_and_tied_options) == ["A", "B", "C"]
+        assert list_option_names(ballot_set, tally.tied_options) == ["B", "C"]
         report = render_tally_text(ballot_set, rule, tally)
         assert "Elected: A." in report
         assert "Not decided: B and C tie for 1 seat." in report
@@ -346,7 +365,7 @@ def test_too_many_tie_break_alternatives_leave_all_options_tied() -> None:
     options = "ABCDEFGH"
     ballot_set = make_election([(1, option) for option in options], options)
     tally = count_by_rule(ballot_set, "irv")
-    assert list_option_names(ballot_set, tally.tied) == list(options)
+    assert list_option_names(ballot_set, tally.tied_options) == list(options)
 
 
 # Approval, score and motions
@@ -368,8 +387,10 @@ def test_approval_and_score_add_up_totals() -> None:
         "A": 10,
         "B": 10,
     }
-    assert list_option_names(scores, count_by_rule(scores, "score").tied) == ["A", "B"]
-    below = replace(scores, count_options=CountOptions(scale=(-1, 5)))  # An omitted score is the lowest.
+    assert list_option_names(scores, count_by_rule(scores, "score").tied_options) == ["A", "B"]
+    below = replace(
+        scores, count_options=CountOptions(score_range=(-1, 5))
+    )  # An omitted score is the lowest.
     assert serialize_tally(below, "score", count_by_rule(below, "score"))["rounds"][0]["totals"] == {
         "A": 9,
         "B": 10,
@@ -383,7 +404,7 @@ def make_council_vote(motion: str, **yes: int) -> BallotSet:
     return BallotSet(
         ("Motion",),
         ballots or {MotionBallot(MotionVote.NO, "CPH"): 1},
-        count_options=CountOptions(motion=motion),
+        count_options=CountOptions(motion_type=motion),
     )
 
 
@@ -409,7 +430,9 @@ def test_gnso_thresholds_match_published_counts() -> None:
                 or (published != "gnso_supermajority" and (cph >= alone["CPH"] or ncph >= alone["NCPH"]))
                 or any(cph >= other["CPH"] and ncph >= other["NCPH"] for other in item.get("alt", ()))
             )
-            carried = count_by_rule(make_council_vote(motion, CPH=cph, NCPH=ncph), "gnso-council").carried
+            carried = count_by_rule(
+                make_council_vote(motion, CPH=cph, NCPH=ncph), "gnso-council"
+            ).is_motion_carried
             assert carried is expected, (motion, cph, ncph)
 
 
@@ -420,15 +443,15 @@ def test_gnso_rule_matches_published_votes() -> None:
         for side in MotionVote:
             if votes := red_cross[house][side.value]:
                 ballots[MotionBallot(side, house)] = votes
-    ballot_set = BallotSet(("Red Cross",), ballots, count_options=CountOptions(motion="initiate-pdp"))
+    ballot_set = BallotSet(("Red Cross",), ballots, count_options=CountOptions(motion_type="initiate-pdp"))
     tally = count_by_rule(ballot_set, "gnso-council")
-    assert tally.carried
+    assert tally.is_motion_carried
     report = render_tally_text(ballot_set, "gnso-council", tally)
     assert "100.00%" in report
     assert "84.62%" in report
     houses = tally.rounds[0]
     assert isinstance(houses, HousesRound)
-    assert [house.absent for house in houses.houses] == [0, 1]
+    assert [house.absent_count for house in houses.house_totals] == [0, 1]
 
     weighted: dict[Ballot, int] = {
         MotionBallot(MotionVote.YES, "Council"): sum(igo["yes"]),
@@ -436,9 +459,11 @@ def test_gnso_rule_matches_published_votes() -> None:
         MotionBallot(MotionVote.ABSTAIN, "Council"): sum(igo["abstain"]),
     }
     old = BallotSet(
-        ("IGO",), weighted, count_options=CountOptions(houses={"Council": igo["published"]["total_votes"]})
+        ("IGO",),
+        weighted,
+        count_options=CountOptions(seats_by_house={"Council": igo["published"]["total_votes"]}),
     )
-    assert count_by_rule(old, "gnso-council").carried is False
+    assert count_by_rule(old, "gnso-council").is_motion_carried is False
 
 
 def test_iso_enquiry_applies_both_criteria() -> None:
@@ -451,9 +476,9 @@ def test_iso_enquiry_applies_both_criteria() -> None:
             MotionBallot(MotionVote.YES, is_p_member=False): o_yes,
             MotionBallot(MotionVote.NO, is_p_member=False): o_no,
             MotionBallot(MotionVote.ABSTAIN): rest.get("abstain", 0),
-            MotionBallot(MotionVote.NO, has_reasons=False): rest.get("unreasoned", 0),
+            MotionBallot(MotionVote.NO, has_technical_reasons=False): rest.get("unreasoned", 0),
         }
-        return count_by_rule(BallotSet(("DIS",), ballots), "iso-dis").carried
+        return count_by_rule(BallotSet(("DIS",), ballots), "iso-dis").is_motion_carried
 
     assert vote(24, 8, 37, 2)
     assert not vote(17, 15, 34, 3)
@@ -462,8 +487,8 @@ def test_iso_enquiry_applies_both_criteria() -> None:
     assert vote(2, 1, 1, 0, abstain=50)
     assert vote(2, 1, 1, 0, unreasoned=50)
     enquiry = count_by_rule(BallotSet(("DIS",), {MotionBallot(MotionVote.ABSTAIN): 3}), "iso-dis").rounds[0]
-    assert isinstance(enquiry, EnquiryRound)
-    assert not enquiry.participants.met
+    assert isinstance(enquiry, IsoEnquiryRound)
+    assert not enquiry.p_member_approval_check.is_met
 
 
 def test_rule_rejects_wrong_ballot_type() -> None:
@@ -487,7 +512,7 @@ def test_single_seat_rule_rejects_two_seats() -> None:
 def test_withdrawn_options_are_ignored() -> None:
     rows = [(4, "A > B > C"), (3, "B > C"), (2, "C = A > B"), (1, "A")]
     for rule in RANKED_RULES:
-        ballot_set = replace(make_election(rows, "ABCD"), withdrawn=frozenset((0,)))
+        ballot_set = replace(make_election(rows, "ABCD"), withdrawn_indexes=frozenset((0,)))
         without = make_election([(4, "B > C"), (3, "B > C"), (2, "C > B")], "BCD")
         assert list_winner_names(ballot_set, rule) == list_winner_names(without, rule), rule
         assert "1 ballot ranks no option that stands" in render_tally_text(
@@ -504,7 +529,7 @@ def test_all_options_are_elected_if_seats_suffice() -> None:
 def test_election_without_valid_ballots_is_rejected() -> None:
     for ballot_set in (BallotSet(("A", "B"), {}), BallotSet(("A", "B"), {RankedBallot(()): 4})):
         for rule in COUNTING_RULES:
-            if rule == "approval" and ballot_set.ballots:
+            if rule == "approval" and ballot_set.ballot_counts:
                 continue  # A blank approval ballot is valid.
             with pytest.raises(CommandError):
                 count_by_rule(ballot_set, rule)
@@ -516,5 +541,5 @@ def test_large_election_has_winners() -> None:
     for seed in range(1000):
         ballots[RankedBallot(tuple((number - 1,) for number in draw_order((str(seed),), 12)))] = 1
     for rule in ("schulze", "ranked-pairs", "irv", "scottish-stv", "meek-stv"):
-        ballot_set = BallotSet(tuple("ABCDEFGHIJKL"), ballots, seats=4 if "stv" in rule else 1)
-        assert count_by_rule(ballot_set, rule).winners, rule
+        ballot_set = BallotSet(tuple("ABCDEFGHIJKL"), ballots, seat_count=4 if "stv" in rule else 1)
+        assert count_by_rule(ballot_set, rule).elected_and_tied_options, rule

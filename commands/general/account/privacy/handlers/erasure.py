@@ -15,8 +15,8 @@ from bot.models.members import GroupStatus
 from bot.rendering.formatter import PlainMarkup, format_text
 from commands.general.account.privacy import views
 from commands.general.account.privacy.commands import AnonymizeMember, ErasePersonalData, KeepPersonalData
-from commands.general.account.privacy.handlers.show import was_erased
-from commands.general.account.privacy.permissions import require_can_erase
+from commands.general.account.privacy.handlers.show import was_caller_erased
+from commands.general.account.privacy.permissions import require_can_erase_own_data
 from storage import audit
 from storage.account import delegations, erasure, merging, personal_data, retention
 from storage.account.personal_data import Participation
@@ -25,9 +25,9 @@ from storage.members import memberships, offices, people
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
-ERASED_EVENT = "member.erased"
-LEFT_EVENT = "member.left"
-ANONYMIZED_EVENT = "member.anonymized"
+ERASED_AUDIT_KIND = "member.erased"
+LEFT_AUDIT_KIND = "member.left"
+ANONYMIZED_AUDIT_KIND = "member.anonymized"
 
 
 def erase_personal_data(ctx: CommandContext[UnitOfWork], command: ErasePersonalData) -> Reply:
@@ -36,12 +36,12 @@ def erase_personal_data(ctx: CommandContext[UnitOfWork], command: ErasePersonalD
     Raises:
         CommandError: The caller is the only coordinator of a group.
     """
-    if ctx.person_id.id is None:
-        return views.render_no_data(was_erased=was_erased(ctx))
-    merging.lock_people(ctx.tx, ctx.person_id.id)
-    require_can_erase(ctx)
+    if ctx.person.id is None:
+        return views.render_no_data(was_erased=was_caller_erased(ctx))
+    merging.lock_people(ctx.tx, ctx.person.id)
+    require_can_erase_own_data(ctx)
     return replace(
-        views.render_erasure_confirmation(erase_person(ctx, ctx.person_id.id, is_self_requested=True)),
+        views.render_erasure_confirmation(erase_person(ctx, ctx.person.id, is_self_requested=True)),
         is_user_erased=True,
     )
 
@@ -66,7 +66,7 @@ def anonymize_member(ctx: CommandContext[UnitOfWork], command: AnonymizeMember) 
     audit.append_entry(
         tx,
         member.group_id,
-        ANONYMIZED_EVENT,
+        ANONYMIZED_AUDIT_KIND,
         ctx.now,
         actor=ctx.membership.number,
         subject=f"#{member.number}",
@@ -87,15 +87,15 @@ def erase_person(ctx: CommandContext[UnitOfWork], person_id: int, *, is_self_req
     participations = personal_data.list_participations(tx, person_id)
     latest = _get_latest_memberships(ctx, person_id, participations)
     current = {group_id: member for group_id, member in latest.items() if member.ended_at is None}
-    removed_from = {group_id for group_id, member in latest.items() if member.removed}
+    removed_from = {group_id for group_id, member in latest.items() if member.is_removed}
     left_group_names = [
         participation.group_name for participation in participations if _is_current(participation, current)
     ]
     pseudonyms: dict[tuple[int, int], str] = {}
     for participation in participations:
         group = people.get_group(tx, participation.group_id)
-        pseudonym = Text("participant {number}", number=participation.number)
-        pseudonyms[participation.group_id, participation.number] = format_text(
+        pseudonym = Text("participant {number}", number=participation.participant)
+        pseudonyms[participation.group_id, participation.participant] = format_text(
             pseudonym, group.locale, PlainMarkup()
         )
         if group.status is not GroupStatus.CLOSED:
@@ -116,7 +116,8 @@ def erase_person(ctx: CommandContext[UnitOfWork], person_id: int, *, is_self_req
 def _is_current(participation: Participation, current: dict[int, Member]) -> bool:
     """Return whether the person is currently a member of that group under that participant number."""
     return (
-        participation.group_id in current and current[participation.group_id].number == participation.number
+        participation.group_id in current
+        and current[participation.group_id].number == participation.participant
     )
 
 
@@ -139,13 +140,13 @@ def _leave_group(
     is_self_requested: bool,
 ) -> None:
     """End the person's membership if they have one, and record the erasure in the group's audit log."""
-    tx, participant = ctx.tx, participation.number
+    tx, participant = ctx.tx, participation.participant
     group = people.get_group(
         tx, participation.group_id
     )  # A former member's context does not include the group.
     group_ctx = ctx.for_group(
         replace(
-            tx.load_context(ctx.account if is_self_requested else None, ctx.request.channel, group.id),
+            tx.load_caller_info(ctx.account if is_self_requested else None, ctx.request.channel, group.id),
             group=group,
         )
     )
@@ -154,11 +155,13 @@ def _leave_group(
     if member is not None:
         group_ctx.emit(MemberDeactivated(participant))
         entry_number = audit.append_entry(
-            tx, group.id, LEFT_EVENT, now, actor=actor, subject=f"#{participant}", facts=facts
+            tx, group.id, LEFT_AUDIT_KIND, now, actor=actor, subject=f"#{participant}", facts=facts
         )
         offices.end_membership(group_ctx, member, entry_number)
         group_ctx.emit(MemberLeft(participant))
-    audit.append_entry(tx, group.id, ERASED_EVENT, now, actor=actor, subject=f"#{participant}", facts=facts)
+    audit.append_entry(
+        tx, group.id, ERASED_AUDIT_KIND, now, actor=actor, subject=f"#{participant}", facts=facts
+    )
 
 
 def on_poll_ended(ctx: CommandContext[UnitOfWork], event: PollEnded) -> None:
@@ -166,16 +169,18 @@ def on_poll_ended(ctx: CommandContext[UnitOfWork], event: PollEnded) -> None:
     erasure.erase_unneeded_attributes(ctx.tx, event.group_id)
 
 
-def keep_personal_data(ctx: CommandContext[UnitOfWork], command: KeepPersonalData) -> Reply:
+def postpone_automatic_erasure(ctx: CommandContext[UnitOfWork], command: KeepPersonalData) -> Reply:
     """Stop the countdown to the automatic erasure of the caller's data.
 
     Raises:
         CommandError: The caller is unknown, or no retention period is configured.
     """
-    if ctx.person_id.id is None or ctx.registry.retention_period is None:
+    if ctx.person.id is None or ctx.registry.retention_period is None:
         raise CommandError(Text("Nothing of yours is about to be erased."))
     retention.save_countdown(
         ctx.tx,
-        RetentionCountdown(person_id=ctx.person_id.id, is_kept=True, started_at=ctx.now, counted_at=ctx.now),
+        RetentionCountdown(
+            person_id=ctx.person.id, is_keep_requested=True, started_at=ctx.now, last_counted_at=ctx.now
+        ),
     )
     return Reply.from_text(Text("I keep your data. I write to you again before I erase it."))

@@ -17,14 +17,14 @@ from storage.session import UnitOfWork
 
 def show_privacy_summary(ctx: CommandContext[UnitOfWork], command: ShowPrivacySummary) -> Reply:
     """Show what kinds of data are stored about the caller, with buttons to export or erase them."""
-    if ctx.person_id.id is None:
-        return views.render_no_data(was_erased=was_erased(ctx))
+    if ctx.person.id is None:
+        return views.render_no_data(was_erased=was_caller_erased(ctx))
     return views.render_privacy_summary(
-        was_erased=was_erased(ctx), is_on_web=ctx.tx.capabilities.get(ctx.account).has_pages
+        was_erased=was_caller_erased(ctx), is_on_web=ctx.tx.capabilities.get(ctx.account).has_pages
     )
 
 
-def was_erased(ctx: CommandContext[UnitOfWork]) -> bool:
+def was_caller_erased(ctx: CommandContext[UnitOfWork]) -> bool:
     """Return whether the data of the caller's account has been erased before."""
     return bool(erased_accounts.filter_erased(ctx.tx, [ctx.account]))
 
@@ -33,15 +33,15 @@ def export_personal_data(ctx: CommandContext[UnitOfWork], command: ExportPersona
     """Show one page of the caller's stored data, and attach all of it as a JSON file."""
     records = _list_exportable_records(ctx)
     if not records:
-        return views.render_no_data(was_erased=was_erased(ctx))
-    pages = paginate_export_rows([(record.title, record.row) for record in records])
+        return views.render_no_data(was_erased=was_caller_erased(ctx))
+    pages = paginate_export_rows([(record.title, record.values_json) for record in records])
     if command.page > len(pages):
         raise invalid_argument("page", Text("It ends with page {pages}.", pages=len(pages)))
     email = ctx.request.platform_info.email
     is_email_encrypted = (
         not email
-        and ctx.person_id.id is not None
-        and bool(personal_data.list_email_account_ids(ctx.tx, ctx.person_id.id))
+        and ctx.person.id is not None
+        and bool(personal_data.list_email_account_ids(ctx.tx, ctx.person.id))
     )
     email_line = views.format_email_line(email) if email or is_email_encrypted else None
     blocks = views.render_export_page(
@@ -51,9 +51,7 @@ def export_personal_data(ctx: CommandContext[UnitOfWork], command: ExportPersona
 
 
 def _list_exportable_records(ctx: CommandContext[UnitOfWork]) -> list[ExportedRow]:
-    records = (
-        [] if ctx.person_id.id is None else list(personal_data.export_personal_data(ctx.tx, ctx.person_id.id))
-    )
-    if ctx.auth < AuthLevel.REPORTED_SESSION:  # An unsent form may hold a secret vote.
-        return [record for record in records if record.table != "draft"]
+    records = [] if ctx.person.id is None else list(personal_data.export_personal_data(ctx.tx, ctx.person.id))
+    if ctx.auth_level < AuthLevel.SESSION_WITH_CHANGE_NOTICE:  # An unsent form may hold a secret vote.
+        return [record for record in records if record.table_name != "draft"]
     return records

@@ -9,19 +9,24 @@ from datetime import timedelta
 from bot.addresses import ChannelRef
 from bot.framework.context import CommandContext
 from bot.framework.events import MembersChanged
-from bot.framework.member_events import MemberDeactivated, MemberStatusReported, ProfileReported, RolesCounted
+from bot.framework.member_events import (
+    MemberDeactivated,
+    MemberStatusReported,
+    ProfileReported,
+    RoleHoldersCounted,
+)
 from bot.models.interactions import Reply, RequestSource
 from bot.models.member_sync import MemberStatus
 from bot.models.members import GroupStatus, Role, RoleSyncMode
 from commands.general.members.sync.commands import (
-    END_MEMBERSHIP_JOB,
+    END_LAPSED_MEMBERSHIP_JOB,
     MarkRolesDeleted,
-    ResumeChannel,
+    ResumeChannelDelivery,
     SyncMemberStatus,
     UpdateChannelId,
 )
 from commands.general.members.sync.handlers import role_mappings
-from commands.general.members.sync.handlers.role_mappings import AutoJoin
+from commands.general.members.sync.handlers.role_mappings import AutoJoinPolicy
 from storage.account import delivery_log, linking
 from storage.audit import append_entry
 from storage.engine import address_changes, dead_letters, outbox
@@ -30,7 +35,7 @@ from storage.members import role_mappings as mapping_storage
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
-LAPSE_PERIOD = timedelta(days=30)
+MAX_DEACTIVATION_PERIOD = timedelta(days=30)
 """How long a member can be deactivated before their membership ends."""
 _SYNC_DELAY = timedelta(seconds=10)
 
@@ -54,7 +59,7 @@ def sync_member_status(ctx: CommandContext[UnitOfWork], command: SyncMemberStatu
         group_ctx = make_group_context(ctx, group_id)
         if group_ctx.group.status is not GroupStatus.CLOSED and status.is_present is not False:
             role_mappings.apply_platform_roles(
-                group_ctx, status, ctx.request.platform_info.name, AutoJoin.ON_NEW_ROLE
+                group_ctx, status, ctx.request.platform_info.name, AutoJoinPolicy.ON_NEW_ROLE
             )
     if status.is_present is not None:
         sync_state.set_channel_presence(
@@ -65,7 +70,7 @@ def sync_member_status(ctx: CommandContext[UnitOfWork], command: SyncMemberStatu
     return Reply(())
 
 
-def sync_caller(ctx: CommandContext[UnitOfWork], event: MemberStatusReported) -> None:
+def sync_caller_membership(ctx: CommandContext[UnitOfWork], event: MemberStatusReported) -> None:
     """Update the caller's membership from their request.
 
     They may be admitted by a mapped role, reactivated, or deactivated because they have lost their role.
@@ -73,12 +78,12 @@ def sync_caller(ctx: CommandContext[UnitOfWork], event: MemberStatusReported) ->
     known = ctx.request.platform_info
     status = known.member_status or MemberStatus(ctx.account)
     roles_changed = ctx.group.role_sync_mode is not RoleSyncMode.OFF and role_mappings.apply_platform_roles(
-        ctx, status, known.name, AutoJoin.ALWAYS
+        ctx, status, known.name, AutoJoinPolicy.ALWAYS
     )
     platform_role_id = ctx.membership_or_none.platform_role_id if ctx.membership_or_none else ""
     if (
         roles_changed
-        or ctx.person_id.is_deactivated
+        or ctx.person.is_deactivated
         or (platform_role_id and status.has_role(platform_role_id) is False)
     ):
         if status.is_present:
@@ -95,7 +100,7 @@ def _update_activation(ctx: CommandContext[UnitOfWork], status: MemberStatus) ->
         return
     for group_ctx in _iter_group_contexts(ctx, person_id):
         if group_ctx.group.role_sync_mode is not RoleSyncMode.OFF:
-            role_mappings.apply_platform_roles(group_ctx, status, "", AutoJoin.NEVER)
+            role_mappings.apply_platform_roles(group_ctx, status, "", AutoJoinPolicy.NEVER)
         member = memberships.find_latest(tx, group_ctx.group.id, person_id)
         if member is None or member.ended_at is not None:
             continue
@@ -108,8 +113,8 @@ def _update_activation(ctx: CommandContext[UnitOfWork], status: MemberStatus) ->
             and needs_role
             and member.platform_role_id not in sync_state.get_platform_roles(tx, person_id)
         )
-        if lost_role is not member.lost_role:
-            memberships.get_membership_row(tx, member.id).lost_role = lost_role
+        if lost_role is not member.has_lost_platform_role:
+            memberships.get_membership_row(tx, member.id).has_lost_platform_role = lost_role
         if member.deactivated_at is None and (has_left or lost_role):
             _deactivate_member(group_ctx, member)
             if lost_role:  # The role itself may have been deleted.
@@ -125,7 +130,7 @@ def _iter_group_contexts(
 
     The groups are locked in the order of their ids.
     """
-    for group_id in sync_state.list_all_group_ids(ctx.tx, person_id):
+    for group_id in sync_state.list_current_and_former_group_ids(ctx.tx, person_id):
         people.lock_group(ctx.tx, group_id)
         if (group_ctx := make_group_context(ctx, group_id)).group.status is not GroupStatus.CLOSED:
             yield group_ctx
@@ -137,21 +142,21 @@ def make_group_context(ctx: CommandContext[UnitOfWork], group_id: int) -> Comman
     Its time is never earlier than the group's last audit entry.
     """
     group = people.get_group(ctx.tx, group_id)
-    now = max(ctx.now, ctx.tx.get_last_entry_time(group))
+    now = max(ctx.now, ctx.tx.get_last_audit_entry_time(group))
     return replace(ctx, group_or_none=group, membership_or_none=None, now=now)
 
 
 def _deactivate_member(ctx: CommandContext[UnitOfWork], member: Member) -> None:
     memberships.get_membership_row(ctx.tx, member.id).deactivated_at = ctx.now
-    outbox.schedule_job(ctx.tx, END_MEMBERSHIP_JOB, str(member.id), ctx.now + LAPSE_PERIOD)
+    outbox.schedule_job(ctx.tx, END_LAPSED_MEMBERSHIP_JOB, str(member.id), ctx.now + MAX_DEACTIVATION_PERIOD)
     ctx.emit(MemberDeactivated(member.number))
     _publish_change(ctx, "sync.member_deactivated", member)
-    delivery_log.wake_coordinators(ctx.tx, ctx.group.id, ctx.now)
+    delivery_log.wake_coordinator_planners(ctx.tx, ctx.group.id, ctx.now)
 
 
 def _reactivate_member(ctx: CommandContext[UnitOfWork], member: Member) -> None:
     memberships.get_membership_row(ctx.tx, member.id).deactivated_at = None
-    outbox.cancel_jobs(ctx.tx, END_MEMBERSHIP_JOB, str(member.id))
+    outbox.cancel_jobs(ctx.tx, END_LAPSED_MEMBERSHIP_JOB, str(member.id))
     _publish_change(ctx, "sync.member_reactivated", member)
 
 
@@ -162,7 +167,13 @@ def _publish_change(ctx: CommandContext[UnitOfWork], kind: str, member: Member) 
     # give it to somebody who may not want it.
     by_role = bool(member.platform_role_id) and ctx.request.source is not RequestSource.PLATFORM_EVENT
     status = ctx.request.platform_info.member_status
-    ctx.emit(MembersChanged((member.number,), by_role=by_role, since=status.joined_at if status else None))
+    ctx.emit(
+        MembersChanged(
+            (member.number,),
+            is_through_platform_role=by_role,
+            joined_server_at=status.joined_at if status else None,
+        )
+    )
 
 
 def log_sync_event(ctx: CommandContext[UnitOfWork], kind: str, member: Member) -> int:
@@ -203,7 +214,7 @@ def mark_roles_deleted(ctx: CommandContext[UnitOfWork], command: MarkRolesDelete
             else ()
         ):
             if (
-                member.lost_role
+                member.has_lost_platform_role
                 and member.deactivated_at is not None
                 and member.deactivated_at > mapping.counted_at
             ):
@@ -213,15 +224,15 @@ def mark_roles_deleted(ctx: CommandContext[UnitOfWork], command: MarkRolesDelete
                             tx, member.person_id, account, {mapping.platform_role_id}, set()
                         )
                         _update_activation(ctx, MemberStatus(account))
-        make_group_context(ctx, mapping.group_id).emit(RolesCounted(ctx.now))
-        delivery_log.wake_coordinators(tx, mapping.group_id, ctx.now)
+        make_group_context(ctx, mapping.group_id).emit(RoleHoldersCounted(ctx.now))
+        delivery_log.wake_coordinator_planners(tx, mapping.group_id, ctx.now)
     return Reply(())
 
 
 # Channels
 
 
-def resume_channel(ctx: CommandContext[UnitOfWork], command: ResumeChannel) -> Reply:
+def resume_channel_delivery(ctx: CommandContext[UnitOfWork], command: ResumeChannelDelivery) -> Reply:
     """Retry the sync requests and dead letters of a channel that is accessible again."""
     sync_requests.request_channel_sync(ctx.tx, str(ctx.request.channel.without_thread), ctx.now)
     dead_letters.retry_dead_letters(ctx.tx, str(ctx.request.channel.without_thread), ctx.now)

@@ -17,9 +17,9 @@ from bot.framework.context import CommandContext
 from bot.framework.events import MemberLeft, MembersChanged
 from bot.framework.member_events import (
     MemberDeactivated,
+    RoleHoldersCounted,
     RoleMappingAdded,
     RoleMappingRemoved,
-    RolesCounted,
     StakeholderChosen,
 )
 from bot.i18n import LazyText, Plural, Text
@@ -28,7 +28,7 @@ from bot.models.interactions import FieldType, Form, FormField, Reply
 from bot.models.member_sync import MemberStatus
 from bot.models.members import JoinMethod, Role, RoleSyncMode
 from bot.rendering.role_labels import format_role
-from commands.general.members.sync.commands import ReplaceDeletedRole, UpdateRoleCounts
+from commands.general.members.sync.commands import ReplaceDeletedRole, UpdateRoleHolderCounts
 from storage.account import erased_accounts
 from storage.audit import AuditSubject, append_entry, log_event
 from storage.db.normalize import normalize_name
@@ -44,7 +44,7 @@ from storage.session import UnitOfWork
 
 def add_role_mapping(ctx: CommandContext[UnitOfWork], event: RoleMappingAdded) -> LazyText:
     """Map a platform role, make its known holders members, and return a sentence that describes the effect."""
-    tx, group, role = ctx.tx, ctx.group, event.role
+    tx, group, role = ctx.tx, ctx.group, event.platform_role
     stakeholder_id = _get_or_add_stakeholder(tx, group.id, event.stakeholder) if event.stakeholder else None
     previous = role_mappings.find_by_platform_role(tx, group.id, role.platform_role_id)
     if previous is not None and previous.role is not event.group_role:
@@ -70,11 +70,11 @@ def add_role_mapping(ctx: CommandContext[UnitOfWork], event: RoleMappingAdded) -
                 ctx,
                 MemberStatus(account, role_ids=frozenset((role.platform_role_id,))),
                 name,
-                AutoJoin.ALWAYS,
+                AutoJoinPolicy.ALWAYS,
             )
     # Otherwise the caller would be counted twice.
     if (caller_status := ctx.request.platform_info.member_status) is not None:
-        apply_platform_roles(ctx, caller_status, ctx.request.platform_info.name, AutoJoin.NEVER)
+        apply_platform_roles(ctx, caller_status, ctx.request.platform_info.name, AutoJoinPolicy.NEVER)
     sync_requests.request_group_sync(tx, group.id, ctx.now)
     if event.group_role is not Role.MEMBER:
         return Text(
@@ -96,27 +96,27 @@ def remove_role_mapping(ctx: CommandContext[UnitOfWork], event: RoleMappingRemov
     Returns:
         A confirmation, or None if the role is not mapped.
     """
-    mapping = role_mappings.find_by_platform_role(ctx.tx, ctx.group.id, event.role.platform_role_id)
+    mapping = role_mappings.find_by_platform_role(ctx.tx, ctx.group.id, event.platform_role.platform_role_id)
     if mapping is None:
         return None
     _end_mapping(ctx, mapping)
     role_mappings.delete_mapping(ctx.tx, mapping.id)
     for member in memberships.list_dependent_on_role(ctx.tx, ctx.group.id, mapping.platform_role_id):
-        if offices.is_protected(ctx, member) or member.role is Role.COORDINATOR:
+        if offices.is_removable_only_by_vote(ctx, member) or member.role is Role.COORDINATOR:
             memberships.get_membership_row(ctx.tx, member.id).platform_role_id = ""
             continue
-        offices.require_not_involved(ctx, member)
+        offices.require_not_in_office_vote(ctx, member)
         # Votes that were already cast still count.
         ctx.emit(MemberDeactivated(member.number))
         # They did not leave of their own accord.
-        memberships.get_membership_row(ctx.tx, member.id).lost_role = True
+        memberships.get_membership_row(ctx.tx, member.id).has_lost_platform_role = True
         subject = AuditSubject(member.group_id, f"#{member.number}")
         offices.end_membership(
             ctx, member, log_event(ctx, "member.removed", subject, {"participant": member.number})
         )
         ctx.emit(MemberLeft(member.number))
     _update_sync_mode(ctx)
-    ctx.emit(RolesCounted(ctx.now))
+    ctx.emit(RoleHoldersCounted(ctx.now))
     _log_mapping_event(ctx, "sync.role_mapping_removed", {"role": mapping.name})
     return Text("{role} no longer counts here.", role=mapping.name)
 
@@ -126,15 +126,19 @@ def _end_mapping(ctx: CommandContext[UnitOfWork], mapping: RoleMapping) -> None:
     for member in memberships.list_with_platform_role(ctx.tx, ctx.group.id, mapping.platform_role_id):
         if member.mapped_role != mapping.role.value:
             continue
-        if mapping.role is Role.COORDINATOR and _must_stay(ctx, member):
+        if mapping.role is Role.COORDINATOR and _must_remain_coordinator(ctx, member):
             offices.make_mapped_role_permanent(ctx, member)
         else:
             offices.set_mapped_role(ctx, member, None)
 
 
-def _must_stay(ctx: CommandContext[UnitOfWork], member: Member) -> bool:
+def _must_remain_coordinator(ctx: CommandContext[UnitOfWork], member: Member) -> bool:
     is_frozen = bool(office_votes.list_pending(ctx.tx, member.group_id))
-    return is_frozen or offices.is_protected(ctx, member) or memberships.is_last_coordinator(ctx.tx, member)
+    return (
+        is_frozen
+        or offices.is_removable_only_by_vote(ctx, member)
+        or memberships.is_last_coordinator(ctx.tx, member)
+    )
 
 
 def _update_sync_mode(ctx: CommandContext[UnitOfWork]) -> None:
@@ -154,7 +158,7 @@ def _get_or_add_stakeholder(tx: UnitOfWork, group_id: int, name: str) -> int:
     match = next(
         stakeholder for stakeholder in stakeholders if stakeholder.normalized_name == normalize_name(name)
     )
-    if match.closed:
+    if match.is_closed:
         groups.update_stakeholder(tx, match.id, match.name, len(stakeholders), closed=False)
     return match.id
 
@@ -167,7 +171,7 @@ def _log_mapping_event(ctx: CommandContext[UnitOfWork], kind: str, facts: dict[s
 # Applying a person's platform roles
 
 
-class AutoJoin(Enum):
+class AutoJoinPolicy(Enum):
     """When a non-member who has a mapped role becomes a member."""
 
     NEVER = auto()
@@ -177,7 +181,7 @@ class AutoJoin(Enum):
 
 
 def apply_platform_roles(
-    ctx: CommandContext[UnitOfWork], status: MemberStatus, name: str, auto_join: AutoJoin
+    ctx: CommandContext[UnitOfWork], status: MemberStatus, name: str, auto_join: AutoJoinPolicy
 ) -> bool:
     """Store which mapped roles an account has, and update its membership, stakeholder group and role to match.
 
@@ -204,11 +208,11 @@ def apply_platform_roles(
     if (
         person_id is None
         and held
-        and auto_join is AutoJoin.ON_NEW_ROLE
+        and auto_join is AutoJoinPolicy.ON_NEW_ROLE
         and erased_accounts.filter_erased(tx, [account])
     ):
         return False
-    if person_id is None and (not held or auto_join is AutoJoin.NEVER):
+    if person_id is None and (not held or auto_join is AutoJoinPolicy.NEVER):
         return False
     person_id = person_id or people.get_or_create_person(tx, account, name, ctx.now)
     changed = sync_state.update_platform_roles(tx, person_id, account, held, lost)
@@ -218,11 +222,11 @@ def apply_platform_roles(
     voting_mapping = next((mapping for mapping in live if mapping.gives_vote), None)
     member = memberships.find_latest(tx, group.id, person_id)
     if member is None or member.ended_at is not None:
-        is_new = auto_join is AutoJoin.ON_NEW_ROLE and (member is None or bool(changed & held))
+        is_new = auto_join is AutoJoinPolicy.ON_NEW_ROLE and (member is None or bool(changed & held))
         if (
             not live
-            or not (is_new or auto_join is AutoJoin.ALWAYS)
-            or (member is not None and member.removed)
+            or not (is_new or auto_join is AutoJoinPolicy.ALWAYS)
+            or (member is not None and member.is_removed)
         ):
             return bool(changed)
         name = name or people.get_person_name(tx, person_id)
@@ -235,7 +239,7 @@ def apply_platform_roles(
         voting_mapping is not None
         and member.can_vote
         and member.stakeholder_id is None
-        and not member.pending
+        and not member.is_pending_approval
     ):
         # They were already a member, so their membership does not depend on the role.
         _set_stakeholder(ctx, member, voting_mapping, "")
@@ -247,7 +251,7 @@ def apply_platform_roles(
 def apply_stakeholder_choice(ctx: CommandContext[UnitOfWork], event: StakeholderChosen) -> None:
     """Move a member who has several mapped roles to the stakeholder group of the one that they chose."""
     member = memberships.find_by_number(ctx.tx, ctx.group.id, event.participant)
-    mapping = role_mappings.find_by_platform_role(ctx.tx, ctx.group.id, event.role)
+    mapping = role_mappings.find_by_platform_role(ctx.tx, ctx.group.id, event.platform_role_name)
     assert member is not None, "only a member can choose a stakeholder group"
     assert mapping is not None, "only mapped roles are offered"
     _set_stakeholder(ctx, member, mapping, mapping.platform_role_id)
@@ -262,7 +266,7 @@ def _add_mapped_member(
     since: datetime | None,
 ) -> Member:
     tx, group = ctx.tx, ctx.group
-    number = previous.number if previous else memberships.get_next_number(tx, group.id)
+    number = previous.number if previous else memberships.get_next_participant_number(tx, group.id)
     membership_id = memberships.add_membership(
         tx,
         group.id,
@@ -292,7 +296,7 @@ def _add_mapped_member(
         facts=facts,
         personal={"name": (ctx.generate_key(), name)},
     )
-    ctx.emit(MembersChanged((number,), by_role=True, since=since))
+    ctx.emit(MembersChanged((number,), is_through_platform_role=True, joined_server_at=since))
     member = memberships.find_member(tx, membership_id)
     assert member is not None, "the membership was just saved"
     return member
@@ -302,7 +306,7 @@ def _set_stakeholder(
     ctx: CommandContext[UnitOfWork], member: Member, mapping: RoleMapping, platform_role_id: str
 ) -> None:
     """Move a member to a mapping's stakeholder group. Their membership then depends on `platform_role_id`, if any."""
-    row = memberships.edit_voter(ctx.tx, member.id, ctx.now)
+    row = memberships.get_row_for_voter_edit(ctx.tx, member.id, ctx.now)
     row.stakeholder_id, row.platform_role_id = mapping.stakeholder_id, platform_role_id
     facts: dict[str, AuditValue] = {
         "participant": member.number,
@@ -367,7 +371,7 @@ def customize_role_form(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any
 # Counting the holders of roles
 
 
-def update_role_counts(ctx: CommandContext[UnitOfWork], command: UpdateRoleCounts) -> Reply:
+def update_role_holder_counts(ctx: CommandContext[UnitOfWork], command: UpdateRoleHolderCounts) -> Reply:
     """Store how many people have each mapped role. The command lists role ids and counts alternately."""
     counts = dict(zip(command.people[::2], map(int, command.people[1::2]), strict=True))
     counted_before: dict[int, datetime] = {}
@@ -381,5 +385,5 @@ def update_role_counts(ctx: CommandContext[UnitOfWork], command: UpdateRoleCount
                 mapping.counted_at, counted_before.get(mapping.group_id, mapping.counted_at)
             )
     for group_id, counted_at in counted_before.items():
-        replace(ctx, group_or_none=people.get_group(ctx.tx, group_id)).emit(RolesCounted(counted_at))
+        replace(ctx, group_or_none=people.get_group(ctx.tx, group_id)).emit(RoleHoldersCounted(counted_at))
     return Reply(())

@@ -21,7 +21,7 @@ from storage.session import UnitOfWork
 
 def request_all_statements(ctx: CommandContext[UnitOfWork]) -> None:
     """Ask every member for a statement of interest, after the standing question has changed."""
-    members = policies.list_member_ids(ctx.tx, ctx.group.id)
+    members = policies.list_participant_person_ids(ctx.tx, ctx.group.id)
     for participant, _ in members:
         policies.request_statement(ctx.tx, ctx.group.id, participant, ctx.now)
     delivery_log.wake_planners(ctx.tx, (person_id for _, person_id in members), ctx.now)
@@ -39,7 +39,7 @@ def request_newcomer_statements(ctx: CommandContext[UnitOfWork], event: MembersC
     ]
     for participant in newcomers:
         policies.request_statement(tx, group.id, participant, ctx.now)
-    delivery_log.wake_participants(tx, group.id, newcomers, ctx.now)
+    delivery_log.wake_participant_planners(tx, group.id, newcomers, ctx.now)
 
 
 def confirm_statement(ctx: CommandContext[UnitOfWork], command: ConfirmStatement) -> Reply:

@@ -66,7 +66,7 @@ def get_proposal_question_details(ctx: CommandContext[UnitOfWork], poll: Poll) -
         text_or_erased(stored.text) if stored.seq else Text("No answer."),
     )
     blocks: tuple[Block, ...] = (Paragraph(with_label(question, text)),)
-    if ctx.is_page:
+    if ctx.is_web_page_request:
         blocks = Heading(question), Paragraph(text)
     if passes_guard(get_editable_answer, ctx, poll):
         label = Text("Change answer") if stored.seq else Text("Answer")
@@ -75,6 +75,6 @@ def get_proposal_question_details(ctx: CommandContext[UnitOfWork], poll: Poll) -
         )
     return (
         RelatedDetails(leading_blocks=blocks)
-        if ctx.is_page and not poll.is_open_call
+        if ctx.is_web_page_request and not poll.is_open_call
         else RelatedDetails(blocks)
     )

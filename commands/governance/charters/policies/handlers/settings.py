@@ -39,7 +39,7 @@ def show_policy(ctx: CommandContext[UnitOfWork], command: ShowPolicy) -> Reply:
 
 
 def _render_policy(policy: ParticipationPolicy) -> Block:
-    params = (get_signature(SetPolicy).by_name[name].type for name in _PARAMETERS)
+    params = (get_signature(SetPolicy).params_by_name[name].type for name in _PARAMETERS)
     rows = tuple(
         (param.label or param.description, verbatim_text(text))
         for param, text in zip(params, policy, strict=True)

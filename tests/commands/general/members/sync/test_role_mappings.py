@@ -43,7 +43,9 @@ async def test_role_count_at_opening_sets_the_quorum_of_each_item(world: World) 
     ana = await create_role_based_group(world)
     await world.advance(hours=1)
     # The platform sends no event.
-    world.simulation.users.roles["@ngo"] |= {make_console_account(f"new{number}") for number in range(40)}
+    world.simulation.users.accounts_by_role["@ngo"] |= {
+        make_console_account(f"new{number}") for number in range(40)
+    }
     await ana.send('/poll "Adopt?" parts:"Purpose | Costs"')
     await world.app.engine.handle(world.simulation.users.make_role_counts_request())
     for short in ("P-1", "P-1.2"):
