@@ -1,4 +1,4 @@
-# Convenor behind Caddy, which gets its certificate and renews it. The steps are in docs/guides/server.md.
+# Convenor behind Caddy, which obtains and renews the TLS certificate. See docs/guides/server.md.
 name: convenor
 
 services:

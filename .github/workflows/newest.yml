@@ -1,4 +1,4 @@
-# We learn within a week that a new discord.py or slack-bolt breaks something. All other checks are in .ci/run.
+# A weekly test of the adapters with the latest discord.py and slack-bolt. All other checks are in .ci/run.
 name: Newest libraries
 
 on:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 from http import HTTPStatus
-from typing import Any, Final
+from typing import Final
 
 import aiohttp
 import discord
@@ -58,8 +58,16 @@ _FAILURES_BY_CODE: Final = {
 class DiscordApiError(GatewayError):
     """A request that Discord rejected. `code` is Discord's JSON error code."""
 
-    def __init__(self, message: str, code: int, **kwargs: Any) -> None:
-        super().__init__(message, **kwargs)
+    def __init__(
+        self,
+        message: str,
+        code: int,
+        *,
+        permanent: bool = False,
+        failure: DeliveryFailure | None = None,
+        is_outage: bool = False,
+    ) -> None:
+        super().__init__(message, permanent=permanent, failure=failure, is_outage=is_outage)
         self.code = code
 
 
@@ -104,4 +112,6 @@ def _make_gateway_error(error: discord.HTTPException) -> GatewayError:
     # A response without an error code comes from a proxy in front of Discord.
     is_unavailable = error.status == 403 and error.code == 0
     permanent = (error.status in (400, 403, 404) and error.code != 0) or failure is not None
-    return DiscordApiError(message, error.code, permanent=permanent, hindrance=failure, away=is_unavailable)
+    return DiscordApiError(
+        message, error.code, permanent=permanent, failure=failure, is_outage=is_unavailable
+    )

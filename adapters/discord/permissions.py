@@ -25,7 +25,9 @@ _RECOMMENDED_IN_POSTS: Final = {
 _RECOMMENDED: Final = {
     **_RECOMMENDED_IN_POSTS,
     CREATE_THREADS_PERMISSION: "without Create Public Threads, what is too long for one message takes several there",
-    SEND_IN_THREADS_PERMISSION: "without Send Messages in Threads, what is too long for one message takes several there",
+    SEND_IN_THREADS_PERMISSION: (
+        "without Send Messages in Threads, what is too long for one message takes several there"
+    ),
 }
 _GUILD_TIMEOUT_SECONDS: Final = 10.0
 _MAX_CONCURRENT_GUILDS: Final = 5

@@ -79,7 +79,8 @@ class Monitor:
             lines += [recovery for alert, recovery in self._active_alerts.items() if alert not in alerts]
             if backlog.old_dead_letter_count > self._stuck_count:
                 lines.append(
-                    f"Messages that could not be posted: {backlog.old_dead_letter_count}. Coordinators see why in /inbox."
+                    f"Messages that could not be posted: {backlog.old_dead_letter_count}."
+                    " Coordinators see why in /inbox."
                 )
             if lines:
                 await self._send("\n".join(("Convenor:", *lines)))

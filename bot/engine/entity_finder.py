@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from typing import Any
 
 from bot.engine.forms import list_allowed_suggestions, make_group_form
 from bot.errors import CommandError
@@ -19,7 +20,9 @@ from bot.parse.values import convert_arguments
 from bot.ports import T
 
 
-def find_lookup_for_omitted_id(registry: Registry[T], prepared: PreparedCommand[T]) -> EntityLookup[T] | None:
+def find_lookup_for_omitted_id(
+    registry: Registry[T], prepared: PreparedCommand[T]
+) -> EntityLookup[T, Any] | None:
     """Return the lookup for the first missing argument, if that is a short id that was not typed."""
     if (
         not prepared.missing_param_names
@@ -33,7 +36,7 @@ def find_lookup_for_omitted_id(registry: Registry[T], prepared: PreparedCommand[
 
 
 def infer_id(
-    ctx: CommandContext[T], prepared: PreparedCommand[T], lookup: EntityLookup[T]
+    ctx: CommandContext[T], prepared: PreparedCommand[T], lookup: EntityLookup[T, Any]
 ) -> PreparedCommand[T]:
     """Supply the omitted id if only one entity is possible, or else list the candidates.
 

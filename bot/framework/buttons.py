@@ -209,7 +209,7 @@ def make_form_link(label: LazyText, group_slug: str, path: str, **arguments: str
 
     Args:
         label: The text of the link.
-        group_address: The group's web address.
+        group_slug: The group's web address.
         path: The command's path.
         **arguments: Values to fill in.
     """

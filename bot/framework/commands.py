@@ -57,7 +57,7 @@ class Scope(Enum):
 
 
 ANY_PERIOD_PAGE_PATH = "2000"
-"""The `Page.url` that matches any year, quarter or month, such as 2027, 2027-q3 and 2027-07."""
+"""The `Page.relative_path` that matches any year, quarter or month, such as 2027, 2027-q3 and 2027-07."""
 
 
 class Menu(Enum):

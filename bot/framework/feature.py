@@ -10,7 +10,8 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import KW_ONLY, field
 from datetime import datetime, timedelta
 from enum import StrEnum
-from typing import Any, Final, Generic
+from operator import attrgetter
+from typing import Any, Final, Generic, TypeVar
 
 from bot.blocks import Block, Button
 from bot.errors import CommandError
@@ -121,7 +122,7 @@ class Job(Generic[T]):
     """
 
     kind: str
-    """The name that is stored with each scheduled job, such as "poll expire"."""
+    """The name that is stored with each scheduled job, such as "poll close due"."""
     entity_kind: str | None
     """The `EntityLookup.kind` of the entity whose key is the job's subject.
 
@@ -153,13 +154,16 @@ class RelatedDetails:
 _DEFAULT_CHOICE_PROMPT: Final = Text("Which one do you mean?")
 
 
+Entity = TypeVar("Entity")
+
+
 @frozen
-class EntityLookup(Generic[T]):
+class EntityLookup(Generic[T, Entity]):
     """How entities of one kind are found, suggested and related to other entities."""
 
     kind: str
     """The name that `EntityParam` and `Job` refer to, such as "poll"."""
-    get: Callable[[CommandContext[T], str, bool], Any]
+    get: Callable[[CommandContext[T], str, bool], Entity]
     """`(ctx, text, is_key)`: returns the entity for typed text or a button's key.
 
     It raises `CommandError` if there is none, or if the caller may not know of it.
@@ -168,7 +172,7 @@ class EntityLookup(Generic[T]):
     """`(ctx, prefix, filter)`: lists the matching entities that pass the filter. Those that need the caller
     come first.
     """
-    format_id: Callable[[Any], str] = lambda entity: str(entity.short_id)
+    format_id: Callable[[Entity], str] = attrgetter("short_id")
     """`(entity)`: returns what users type to refer to it. The default is its short id."""
     short_id_prefix: str = ""
     """The letter of its short ids, such as "P" for P-1, or "" if it has none."""
@@ -180,7 +184,7 @@ class EntityLookup(Generic[T]):
         default_factory=dict
     )
     """By the kind of another entity, `(ctx, other_entity)`: what entities of this kind add to its details."""
-    get_start_time: Callable[[Any], datetime | None] = lambda entity: None
+    get_start_time: Callable[[Entity], datetime | None] = lambda entity: None
     """`(entity)`: when it began. It is public if its group was public by then, and never if this returns None."""
 
 
@@ -238,7 +242,7 @@ class Feature(Generic[T]):
     description: Text
     commands: tuple[Handler[T], ...] = ()
     jobs: tuple[Job[T], ...] = ()
-    entities: tuple[EntityLookup[T], ...] = ()
+    entities: tuple[EntityLookup[T, Any], ...] = ()
     messages: tuple[OutboxMessageType[T], ...] = ()
     audit_descriptions: Mapping[str, Text | AnonymousAuditText | PublicAuditText] = field(
         default_factory=dict

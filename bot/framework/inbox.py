@@ -32,7 +32,10 @@ class InboxItem:
     notify_immediately: bool = True
     """Announce it privately when it is new, and again when its text changes."""
     has_reminder: bool = False
-    """Remind the person before `due_at`. The feature must list it, and wake the planner, `MAX_REMINDER_LEAD_TIME` ahead."""
+    """Remind the person before `due_at`.
+
+    The feature must list it, and wake the planner, `MAX_REMINDER_LEAD_TIME` ahead.
+    """
     has_card: bool = False
     """A channel's card announces it. Members by email see no cards, so they are always told when it is new."""
     expires_at: datetime | None = None
@@ -58,7 +61,7 @@ class InboxItem:
 
         Args:
             now: The current time.
-            group_address: The web address of the item's group, if the list spans several groups.
+            group_slug: The web address of the item's group, if the list spans several groups.
         """
         title, *rest = split_lines(self.text)
         item = ListItem("", title, join_lines(*rest or (verbatim_text(""),)), now)

@@ -199,8 +199,8 @@ class CustomParam(BaseParam):
     """A value with its own parser."""
 
     parse: Callable[[str], Any]
-    """Converts typed text to the value. If it raises `ValueError` the user sees `hint`, or a `ParseError`'s
-    own text.
+    """Converts typed text to the value. On a `ValueError` the user sees `hint`, or the error's own text if it is a
+    `ParseError`.
     """
     hint: Text
     max_length: int = 300

@@ -47,7 +47,7 @@ UNDO_FLAG: Final = "undo"
 """Marks an **Undo** button: there is no confirmation, and the reply begins with "Undone"."""
 JOIN_DRAFT_ARGUMENT: Final = "then"
 """On **Join**: the key of the draft to execute after joining (`bot.engine.auto_join`)."""
-JOIN_SECRET_ARGUMENT: Final = "chosen"
+JOIN_SECRET_ARGUMENT: Final = "chosen"  # noqa: S105
 """On **Join**: an argument of that draft that is secret, and therefore not stored."""
 CONTROL_ARGUMENT_NAMES: Final = frozenset(
     (

@@ -10,14 +10,14 @@ A scheduled job is a database row, committed with the command that created it, s
 nothing. APScheduler therefore keeps its memory job store and only decides when to look. A row's kind names the `Job`
 that it runs:
 
-    reminder strike                     a reminder that a user set
-    digest send                         a coordinators' digest, or the weekly digest for a mailing list
-    poll start, poll expire             a poll opens or closes
-    poll tell, meeting remind           a poll or a meeting comes close enough to plan its reminders
-    action follow, request follow       an action item or a liaison request becomes due or overdue
-    rota ask, rota start, rota finish   a turn in a rotation is offered, begins or ends
-    meeting proceed                     a meeting is announced, begins or ends
-    me tell, me planned, me note        the notification planner (commands/general/account/handlers/planner.py)
+    reminder due                         a reminder that a user set
+    digest send                          a coordinators' digest, or the weekly digest for a mailing list
+    poll open scheduled, poll close due  a poll opens or closes
+    poll plan reminders, meeting remind  a poll or a meeting comes close enough to plan its reminders
+    action overdue, liaison follow up    an action item or a liaison request becomes due or overdue
+    turn offer, turn start, turn finish  a turn in a rotation is offered, begins or ends
+    meeting advance                      a meeting is announced, begins or ends
+    notification plan                    the notification planner (commands/general/account/handlers/planner.py)
 
 These and the less common kinds are listed in each `Feature.jobs`, and their functions are in the feature's `jobs.py`.
 

@@ -118,6 +118,8 @@ class RoleSyncMode(StrEnum):
     """Some of them also make people observers, facilitators or coordinators."""
 
 
+TERM_RENEWAL_PERIOD = timedelta(days=90)
+"""A term that ends within this time is up for election, and a new date for it begins the next term."""
 NEW_MEMBER_PERIOD = timedelta(days=7)
 """How long someone who joined without approval counts as a new member."""
 

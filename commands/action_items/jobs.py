@@ -13,7 +13,7 @@ from storage.engine import outbox
 from storage.members import people
 from storage.session import UnitOfWork
 
-MARK_OVERDUE_JOB = "action follow"
+MARK_OVERDUE_JOB = "action overdue"
 """The kind of the job for an overdue item. It is stored, so changing it needs a migration."""
 
 

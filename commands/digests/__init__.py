@@ -12,7 +12,7 @@ from bot.framework.feature import EntityLookup, Feature, Handler, Job, OutboxMes
 from bot.i18n import Text
 from commands.digests import commands, handlers, jobs, lookup
 from commands.digests.notifications import issues, pinned_card, weekly_email
-from storage.digests.pinned_card import PINNED_CARD_KIND
+from storage.digests import pinned_card as pinned_card_storage
 from storage.engine import outbox
 from storage.session import UnitOfWork
 
@@ -38,7 +38,10 @@ feature = Feature[UnitOfWork](
         ),
         OutboxMessageType(issues.COORDINATOR_DIGEST_MESSAGE, issues.render_digest_issue),
         OutboxMessageType(
-            PINNED_CARD_KIND, pinned_card.render_pinned_card, starts_thread=True, can_repost=True
+            pinned_card_storage.PINNED_CARD_KIND,
+            pinned_card.render_pinned_card,
+            starts_thread=True,
+            can_repost=True,
         ),
         OutboxMessageType(outbox.DELETION_MESSAGE_KIND, lambda context: None),
     ),

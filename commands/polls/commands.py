@@ -252,7 +252,7 @@ class OpenPoll(NewPollCommand):
     ] = None
     closes: Annotated[
         datetime | None,
-        replace(_CLOSES_PARAM, start_param="opens"),
+        replace(_CLOSES_PARAM, range_start_param="opens"),
     ] = None
     every: Annotated[
         Recurrence | None,

@@ -33,13 +33,13 @@ MIN_DURATION_FOR_REMINDER = timedelta(days=1)
 MIN_TIME_OPEN_AFTER_VOTER_REMOVAL = timedelta(days=1)
 """The minimum time that a poll stays open after voters were removed from it."""
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-OPEN_POLL_JOB: Final = "poll start"
-CLOSE_POLL_JOB: Final = "poll expire"
-BREAK_TIE_JOB: Final = "poll autodraw"
-CHECK_FINISHED_VOTERS_JOB: Final = "poll check"
-PLAN_REMINDERS_JOB: Final = "poll tell"
-REPORT_LATE_CARD_JOB: Final = "poll late"
-FINALIZE_CANCELLATION_JOB: Final = "poll forget"
+OPEN_POLL_JOB: Final = "poll open scheduled"
+CLOSE_POLL_JOB: Final = "poll close due"
+BREAK_TIE_JOB: Final = "poll break tie"
+CHECK_FINISHED_VOTERS_JOB: Final = "poll check voters"
+PLAN_REMINDERS_JOB: Final = "poll plan reminders"
+REPORT_LATE_CARD_JOB: Final = "poll report late card"
+FINALIZE_CANCELLATION_JOB: Final = "poll finalize cancellation"
 
 
 @frozen(kw_only=True)

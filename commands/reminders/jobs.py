@@ -21,7 +21,7 @@ from storage.session import UnitOfWork
 
 FORMER_MEMBER_RETENTION_PERIOD = timedelta(days=30)
 """How long a former member's recurring reminders are kept, in case they rejoin the group."""
-FIRE_REMINDER_JOB: Final = "reminder strike"
+FIRE_REMINDER_JOB: Final = "reminder due"
 """The kind of the job that fires a reminder. It is stored, so changing it needs a migration."""
 
 

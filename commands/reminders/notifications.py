@@ -17,7 +17,7 @@ from storage.members import people
 from storage.reminders import Reminder
 from storage.session import UnitOfWork
 
-REMINDER_MESSAGE = "reminder told"
+REMINDER_MESSAGE = "reminder message"
 """The kind of the outbox message that delivers due reminders."""
 UNDELIVERED_INBOX_PERIOD = timedelta(days=8)
 """How long a reminder that could not be delivered stays in the inbox."""

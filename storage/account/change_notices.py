@@ -140,7 +140,13 @@ def list_change_notices(session: Session, person_id: int, since: datetime, limit
     )
     entry = (AUDIT_ENTRY.c.group_id == CHANGE_NOTICE.c.group_id) & (AUDIT_ENTRY.c.seq == CHANGE_NOTICE.c.seq)
     query = (
-        sa.select(*own, AUDIT_ENTRY.c.kind, AUDIT_ENTRY.c.subject, name, reason)
+        sa.select(
+            *own,
+            AUDIT_ENTRY.c.kind.label("audit_kind"),
+            AUDIT_ENTRY.c.subject.label("audit_subject"),
+            name,
+            reason,
+        )
         .join_from(CHANGE_NOTICE, AUDIT_ENTRY, entry)
         .where(CHANGE_NOTICE.c.person_id == person_id, CHANGE_NOTICE.c.created_at > since)
         .order_by(CHANGE_NOTICE.c.created_at.desc())

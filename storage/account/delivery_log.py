@@ -35,9 +35,9 @@ from storage.members import memberships, people
 
 log = logging.getLogger(__name__)
 
-PLANNER_JOB_KIND: Final = "me planned"
-URGENT_PLANNER_JOB_KIND: Final = "me tell"
-WAKE_BATCH_JOB_KIND: Final = "me note"
+PLANNER_JOB_KIND: Final = "notification plan"
+URGENT_PLANNER_JOB_KIND: Final = "notification plan urgent"
+WAKE_BATCH_JOB_KIND: Final = "notification plan batch"
 """Job kinds: run one person's planner, do so for something urgent, and wake a `PlannerWakeBatch`."""
 WAKE_BATCH_SIZE = 100
 DELIVERY_LOG_RETENTION: Final = timedelta(days=30)

@@ -42,7 +42,7 @@ from storage.groups.tables import (
 from storage.members.invitations import WAS_INVITED
 from storage.members.people import PERSON_COLUMNS, make_person
 
-MESSAGE_REFUSED_JOB_KIND: Final = "me refused"
+MESSAGE_REFUSED_JOB_KIND: Final = "notification refused"
 """The kind of job that is set when a private message is refused. Its subject is the address."""
 DAILY_MESSAGE_KIND: Final = "daily message"
 NOTIFIED_ITEM_RETENTION: Final = timedelta(days=90)

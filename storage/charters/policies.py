@@ -23,7 +23,7 @@ from storage.groups.tables import (
     select_in_own_groups,
 )
 
-YEARLY_STATEMENT_JOB_KIND: Final = "words yearly"
+YEARLY_STATEMENT_JOB_KIND: Final = "policy yearly statement"
 """The job that fires when a member's statement is a year old. Its subject is "group/participant"."""
 
 

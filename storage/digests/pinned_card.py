@@ -11,7 +11,7 @@ from storage.db.session import Session
 from storage.engine import outbox
 from storage.meetings.meetings import MEETING, MEETING_CARD_KIND, MeetingStatus
 
-PINNED_CARD_KIND: Final = "group page"
+PINNED_CARD_KIND: Final = "pinned card"
 """The kind of message; its subject is the id of the group."""
 REPOST_AFTER_MESSAGE_COUNT: Final = 3
 """The card is posted again on Monday if at least this many of the bot's messages follow it."""

@@ -13,7 +13,7 @@ from storage.engine import outbox
 from storage.engine.outbox import IS_UNSENT, OutboxRow, OutboxState
 from storage.groups.tables import IS_COORDINATOR, select_in_own_groups
 
-COMPARE_DECISION_JOB_KIND: Final = "webhook compare"
+COMPARE_DECISION_JOB_KIND: Final = "webhook decision events"
 """The kind of job that checks a decision for changes. Its subject is the group's id and the short id: "7/D-4"."""
 ATTEMPTS_UNTIL_FAILING: Final = 6
 """A webhook counts as failing after this many attempts at one message, which take about 20 minutes."""

@@ -13,7 +13,7 @@ from typing import Final, Protocol
 from bot.blocks import Button, make_button
 from bot.errors import CommandError, permission_denied
 from bot.i18n import Code, LazyText, Text
-from bot.models.members import Group, GroupStatus, Person, Role, get_effective_role
+from bot.models.members import TERM_RENEWAL_PERIOD, Group, GroupStatus, Person, Role, get_effective_role
 from bot.rendering.role_labels import format_role, format_term_end
 from storage import audit, elections
 from storage.account import delegations, erased_accounts, linking
@@ -558,8 +558,8 @@ def _save_office(ctx: OfficeContext, member: Member, new: Office, mandate_poll_i
     if new.ends_at and member.term_ends_at and member.role is new.role and mandate_poll_id is None:
         # A new date for a term that is far from its end is a correction, and not a further term.
         is_renewed = (
-            member.term_ends_at <= ctx.now + terms_of_office.RENEWAL_PERIOD
-            and new.ends_at > member.term_ends_at + terms_of_office.RENEWAL_PERIOD
+            member.term_ends_at <= ctx.now + TERM_RENEWAL_PERIOD
+            and new.ends_at > member.term_ends_at + TERM_RENEWAL_PERIOD
         )
         count = count if is_renewed else member.term_count
     row = memberships.get_row_for_voter_edit(ctx.tx, member.id, ctx.now)

@@ -321,7 +321,7 @@ def list_own_group_names(session: Session, account: AccountRef, text: str = "") 
 
 
 def get_shared_channel_address(channel: ChannelRef) -> str:
-    """Return a channel's address without its workspace, for `GroupChannel.shared_address`."""
+    """Return a channel's address without its workspace, for the column `shared_address`."""
     return str(ChannelRef(channel.platform, "", channel.channel))
 
 

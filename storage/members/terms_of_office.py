@@ -22,9 +22,7 @@ from storage.groups.tables import IS_COORDINATOR, MEMBERSHIP, is_current_members
 from storage.members import memberships
 from storage.members.memberships import Member
 
-RENEWAL_PERIOD: Final = timedelta(days=90)
-"""A term that ends within this time is up for election, and a new date for it begins the next term."""
-TERM_END_JOB_KIND: Final = "election terms"
+TERM_END_JOB_KIND: Final = "election expired terms"
 """The kind of job that reports a group's expired terms."""
 
 _HOLDER = MEMBERSHIP.alias("holder")

@@ -74,7 +74,8 @@ def test_subclasses_neither_use_nor_override_private_names() -> None:
 
 def test_slack_and_discord_adapters_share_module_names() -> None:
     shared = (
-        "platform listeners interaction requests answers gateway rendering modals markup faults http manifest"
+        "platform listeners interaction dispatch responses gateway rendering modals markup errors"
+        " http_mode manifest"
     )
     for platform in ("discord", "slack"):
         assert {*shared.split()} <= {

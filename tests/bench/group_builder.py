@@ -104,7 +104,7 @@ class BenchGroup:
     async def close_polls(self, after: timedelta = timedelta(days=7)) -> None:
         """Advance the clock and close the polls that are due, leaving other jobs pending."""
         self.clock.advance(after)
-        async for _ in self.run_jobs("poll expire"):
+        async for _ in self.run_jobs("poll close due"):
             pass
 
     async def run_jobs(self, *kinds: str) -> AsyncIterator[None]:

@@ -819,7 +819,7 @@ async def test_each_delivery_step_is_logged_without_names_or_texts(
     assert [re.sub(r"id=\d+", "id=N", line) for line in caplog.messages] == [
         "notification held: kind=requested id=N reason=scheduled",
         "notification queued: kind=requested id=N reason=scheduled",
-        "job ran: kind=reminder strike id=N late=0s",
+        "job ran: kind=reminder due id=N late=0s",
         "notification sent: kind=requested id=N reason=scheduled",
-        "message sent: kind=reminder told id=N platform=console",
+        "message sent: kind=reminder message id=N platform=console",
     ]

@@ -177,7 +177,7 @@ def test_plural_rules_select_the_expected_forms(language: str) -> None:
 
 def _find_button_labels() -> set[str]:
     """Return the button labels that appear as literals in the source code."""
-    pattern = re.compile(r'\b[bB]utton\((?:\w+, )?Text\("([^"{]+)"\)')
+    pattern = re.compile(r'\b(?:Button|make_\w*button)\((?:\w+, )?Text\("([^"{]+)"\)')
     files = (file for package in ("bot", "adapters", "commands") for file in Path(package).rglob("*.py"))
     return {label for file in files for label in pattern.findall(file.read_text("utf-8"))}
 
@@ -232,7 +232,7 @@ def test_untranslated_texts_are_listed_without_failing(
         'msgid "Yes"\nmsgstr "Ja"\n\nmsgid "Details"\nmsgstr ""\n', "utf-8"
     )
     for module in ("bot.i18n.catalog", "commands.locales.update"):
-        monkeypatch.setattr(f"{module}.FOLDER", tmp_path)
+        monkeypatch.setattr(f"{module}.LOCALES_DIR", tmp_path)
     untranslated = missing.list_untranslated(("de",))
     assert (untranslated["Details",], ("Yes",) in untranslated) == (["de"], False)
     missing.main()

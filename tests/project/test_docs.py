@@ -7,10 +7,12 @@
   marks an omission.
 - ```transcript blocks combine both: unindented lines are played, and indented lines are excerpts of replies.
 - Commands, subcommands, Make targets, environment variables and links must exist.
+- A link whose text is a name in backticks must lead to the Python file that defines it.
 """
 
 from __future__ import annotations
 
+import ast
 import json
 import os
 import re
@@ -257,11 +259,7 @@ def iter_code(document: Path) -> Iterator[str]:
 @each_document
 def test_typed_examples_are_exact(document: Path) -> None:
     """An example may lack arguments, but it is never a usage error and never needs a review."""
-    if document.parent.name == "decisions" or document.name in (
-        "grammar.md",
-        "CHANGELOG.md",
-        "CONTRIBUTING.md",
-    ):
+    if document.parent.name == "decisions" or document.name in ("grammar.md", "CHANGELOG.md"):
         return  # These also show what does not run.
     for line in iter_code(document):
         line = re.sub(r"^\w+(?: #[\w-]+| dm)?: ", "", line)
@@ -350,6 +348,45 @@ def test_internal_links_resolve(document: Path) -> None:
         assert not anchor or anchor in list_anchors(target), f"{get_relative_path(document)} links to {link}"
 
 
+_CODE_LINK = re.compile(r"\[`([\w.]+)(?<!\.py)`\]\(([^)\s]+\.py)\)")
+
+
+def iter_definitions(body: list[ast.stmt]) -> Iterator[str]:
+    """Yield the names that a module or class defines. Members of a class are qualified: `Engine.handle`."""
+    for node in body:
+        match node:
+            case ast.ClassDef(name=name):
+                yield name
+                yield from (f"{name}.{member}" for member in iter_definitions(node.body))
+            case (
+                ast.FunctionDef(name=name)
+                | ast.AsyncFunctionDef(name=name)
+                | ast.AnnAssign(target=ast.Name(id=name))
+                | ast.Assign(targets=[ast.Name(id=name)])
+            ):
+                yield name
+            case _:
+                pass
+
+
+@each_document
+def test_linked_files_define_the_named_code(document: Path) -> None:
+    missing = [
+        f"{name} in {link}"
+        for name, link in _CODE_LINK.findall(read_prose(document))
+        if name not in iter_definitions(ast.parse((document.parent / link).read_text(encoding="utf-8")).body)
+    ]
+    assert missing == [], get_relative_path(document)
+
+
+@pytest.mark.parametrize("heading", ["The path of a vote", "The path of a reminder"])
+def test_every_step_in_the_architecture_links_to_code(heading: str) -> None:
+    section = read_prose(ROOT / "docs/architecture.md").partition(f"## {heading}\n")[2].partition("\n#")[0]
+    steps = re.findall(r"^\d+\. (.*)$", section, re.MULTILINE)
+    assert len(steps) == 10
+    assert [step for step in steps if not _CODE_LINK.search(step)] == []
+
+
 def test_every_page_and_picture_is_linked() -> None:
     texts = {document: read_prose(document) for document in DOCUMENTS}
     linked = {
@@ -386,22 +423,20 @@ def list_anchors(document: Path) -> set[str]:
     return {re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
 
-# The recipe for a feature
+# The tutorial for a new feature
 
 
-_STEP = re.compile(
-    r"^\*\*(?:\d\. `([\w/.]+)`|Test it\*\*).*?^```python\n(.*?)^```$", re.DOTALL | re.MULTILINE
-)
-_RECIPE_SCRIPT = """
+_TUTORIAL_FILE = re.compile(r"^\*\*`([\w/.]+)`\*\*\n\n```python\n(.*?)^```$", re.DOTALL | re.MULTILINE)
+_TUTORIAL_SCRIPT = """
 import sys
 import pytest
 from storage.migrations.__main__ import main
-main("Notes")
+main("Add notes")
 plugins = "--disable-plugin-autoload -p pytest_asyncio.plugin -p pytest_timeout -p no:cacheprovider"
 sys.exit(pytest.main(["-q", *plugins.split(), *sys.argv[1:]]))
 """
-_RECIPE_TESTS = (
-    "tests/commands/note/test_notes.py",
+_TUTORIAL_TESTS = (
+    "tests/commands/general/notes/test_notes.py",
     "tests/project/test_source_tree.py::test_a_command_of_several_words_names_its_feature",
     "tests/commands/general/account/test_help_views.py",
     "tests/integration/test_reachability.py",
@@ -410,23 +445,24 @@ _RECIPE_TESTS = (
 
 
 @pytest.mark.slow
-def test_the_recipe_for_a_feature_works(tmp_path: Path) -> None:
-    """Follow CONTRIBUTING.md in a copy of the project."""
+def test_new_feature_tutorial_works(tmp_path: Path) -> None:
+    """Follow docs/guides/new-feature.md in a copy of the project."""
     for folder in ("bot", "adapters", "commands", "storage", "tests"):
         shutil.copytree(ROOT / folder, tmp_path / folder)
     shutil.copy(ROOT / "pyproject.toml", tmp_path)
-    text = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8")
-    steps = _STEP.findall(text)
-    assert len(steps) == 6
-    for name, code in steps:
-        path = tmp_path / (name or "tests/commands/note/test_notes.py")
+    files = dict(_TUTORIAL_FILE.findall((ROOT / "docs/guides/new-feature.md").read_text(encoding="utf-8")))
+    assert len(files) == 9
+    assert {name.partition("/")[0] for name in files} == {"commands", "storage", "tests"}
+    for name, code in files.items():
+        path = tmp_path / name
         path.parent.mkdir(exist_ok=True)
         path.write_text(code, encoding="utf-8")
+    (tmp_path / "tests/commands/general/notes/__init__.py").touch()
     features = tmp_path / "commands" / "__init__.py"
-    listed = features.read_text(encoding="utf-8").replace("digests, polls,", "digests, note, polls,")
-    features.write_text(listed.replace("    polls.feature,\n", "    polls.feature,\n    note.feature,\n"))
+    source = features.read_text(encoding="utf-8").replace("groups, members\n", "groups, members, notes\n")
+    features.write_text(source.replace("    polls.feature,\n", "    polls.feature,\n    notes.feature,\n"))
     result = subprocess.run(
-        [sys.executable, "-P", "-c", _RECIPE_SCRIPT, *_RECIPE_TESTS],
+        [sys.executable, "-P", "-c", _TUTORIAL_SCRIPT, *_TUTORIAL_TESTS],
         cwd=tmp_path,
         env={**os.environ, "PYTHONPATH": str(tmp_path), "CONVENOR_REQUIRE_POSTGRES": ""},
         capture_output=True,

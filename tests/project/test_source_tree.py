@@ -192,6 +192,7 @@ _RAISED = re.compile(r"\b[Rr]aises\b:?[^.:]*")
 _CLASS = re.compile(r"(?<![\w\"“])[A-Z][a-z]\w*")
 _QUOTED = re.compile(r"`(\w+(?:\.\w+)*)(?:\(\))?`")
 _CODE = re.compile(r"^[A-Za-z_]\w+\.[A-Za-z_]|[a-z]_[a-z]|^_[a-z]|^[A-Z][a-z]+[A-Z]")
+_SLACK_API_METHODS = {"auth.test", "migration.exchange", "oauth.v2.access"}
 _FILE = re.compile(r"\b(?:bot|adapters|commands|storage|tests|docs)/[\w/.-]+\.(?:py|md|toml)\b")
 
 
@@ -265,6 +266,8 @@ def test_docstrings_name_only_existing_functions_and_files() -> None:
         for node, text in iter_docstrings(source):
             missing = [path for path in _FILE.findall(text) if not (ROOT / path).exists()]
             for name in filter(_CODE.search, _QUOTED.findall(text)):
+                if name in _SLACK_API_METHODS:
+                    continue
                 owner, _, last = name.removesuffix(".py").rpartition(".")
                 first = owner.partition(".")[0]
                 if last not in within.get(owner, words) or (first[:1].isupper() and first not in words):
@@ -574,11 +577,16 @@ def test_every_job_and_message_kind_is_registered() -> None:
     enqueued: set[str] = set()
     for source in list_sources_under("commands/", "storage/"):
         for call in source.iter_calls("schedule_job", "cancel_jobs"):
-            if (kind := find_string_argument(source, call, 1)) is not None:
-                assert kind in job_kinds, f"{source.format_location(call)} sets {kind!r}"
-                scheduled.add(kind)
+            argument = call.args[1]
+            for branch in (
+                (argument.body, argument.orelse) if isinstance(argument, ast.IfExp) else (argument,)
+            ):
+                if (kind := find_string_argument(source, ast.Call(call.func, [branch], []), 0)) is not None:
+                    assert kind in job_kinds, f"{source.format_location(call)} sets {kind!r}"
+                    scheduled.add(kind)
         for call in source.iter_calls("MessageContent"):  # The dispatcher sets these.
-            then = (item.value for item in call.keywords if item.arg == "once_posted")
+            values = (item.value for item in call.keywords if item.arg == "on_posted_command")
+            then = (value.body if isinstance(value, ast.IfExp) else value for value in values)
             scheduled |= {
                 find_string_argument(source, ast.Call(call.func, [item], []), 0) or "" for item in then
             } - {""}
@@ -586,7 +594,7 @@ def test_every_job_and_message_kind_is_registered() -> None:
             if (kind := find_string_argument(source, call, 1)) not in (None, OUTAGE_SUMMARY_KIND):
                 assert kind in REGISTRY.messages, f"{source.format_location(call)} posts {kind!r}"
                 enqueued.add(kind)
-    assert scheduled == job_kinds, "some timer is never set, or this test looks in the wrong place"
+    assert scheduled == job_kinds, "some job is never scheduled, or this test looks in the wrong place"
     assert enqueued
 
 

@@ -21,7 +21,7 @@ from tests.support.growth import count_sqlite_steps
 pytestmark = pytest.mark.threads
 
 PEOPLE, ITEMS = 5_000, 100
-JOB_KINDS = "poll check", "poll expire", "meeting remind", "member invited", "rota start"
+JOB_KINDS = "poll check voters", "poll close due", "meeting remind", "invitation send", "turn start"
 SELECT_BALLOTS = (
     "SELECT poll_id, membership_id, text_digest, choice, choice_salt FROM ballot ORDER BY poll_id"
 )
@@ -81,7 +81,7 @@ async def test_every_operation_on_a_large_multipart_poll_is_short(tmp_path: Path
         )
         assert count() - before < 100_000, "to declare the outcomes of all parts, no vote is read"
         await hall.app.store.write(
-            lambda tx: outbox.schedule_job(tx, "member invited", "1", hall.clock.now())
+            lambda tx: outbox.schedule_job(tx, "invitation send", "1", hall.clock.now())
         )
         await measure(150, CREATOR, '/action add "Ask them" who:@voter2')
         await measure(530, CREATOR, '/rota create "notes" "every monday"')

@@ -273,7 +273,8 @@ class LinkSigner:
 
     def make_revert_url(self, account: AccountRef, key: str) -> str:
         """Return the URL that reverses a change of email address."""
-        return f"{self.url}{REVERT_EMAIL_URL_PREFIX}{self.sign(TokenPurpose.REVERT_EMAIL, LinkClaims(account.user, key=key))}"
+        token = self.sign(TokenPurpose.REVERT_EMAIL, LinkClaims(account.user, key=key))
+        return f"{self.url}{REVERT_EMAIL_URL_PREFIX}{token}"
 
 
 def _make_previous_namespace(key: str, until: datetime) -> str:

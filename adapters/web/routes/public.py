@@ -76,7 +76,7 @@ _FILE_PARAM: Final = "file"
 _SERVER_ERROR_STATUS: Final = {ErrorCode.BUSY: 503, ErrorCode.INTERNAL_ERROR: 500}
 _PLAIN: Final = PlainMarkup()
 _NOT_FOUND_TITLE: Final = Text("There is no such page.")
-CALENDAR_TOKEN_PARAM: Final = "for"
+CALENDAR_TOKEN_PARAM: Final = "for"  # noqa: S105
 """The query parameter that authenticates a member's calendar client."""
 _HOME_TEMPLATE: Final = Markup("""{top}
 <form class="row" action="/start"><button class="go">{start}</button> <button formaction="/in">{member}</button></form>

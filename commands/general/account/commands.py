@@ -11,7 +11,7 @@ from bot.models.notifications import NotificationFrequency
 from bot.parse import preferences
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-PRUNE_MENTIONS_JOB: Final = "me called"
+PRUNE_MENTIONS_JOB: Final = "mention prune"
 
 
 NOTIFICATION_SETTINGS_ENTITY = "mailbox"

@@ -157,9 +157,8 @@ def render_group_list(own_groups: Sequence[JoinedGroup], public_groups: Sequence
         label, names = Bold(Text("Public groups here:")), join_and(*(group.name for group in public_groups))
         blocks.append(Paragraph(Text("{label} {groups}", label=label, groups=names)))
     options = [
-        SelectOption(verbatim_text(group.group_name), str(group.group_id))
-        for section in (own_groups, public_groups)
-        for group in section
+        *(SelectOption(verbatim_text(group.group_name), str(group.group_id)) for group in own_groups),
+        *(SelectOption(verbatim_text(group.name), str(group.id)) for group in public_groups),
     ]
     if options:
         blocks.append(

@@ -40,8 +40,8 @@ from storage.members.memberships import Member
 from storage.polls.polls import Poll
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-SEND_INVITATIONS_JOB: Final = "member invited"
-FINALIZE_REMOVAL_JOB: Final = "member gone"
+SEND_INVITATIONS_JOB: Final = "invitation send"
+FINALIZE_REMOVAL_JOB: Final = "removal finalize"
 
 
 MAX_REMOVAL_REASON_LENGTH = 1000

@@ -90,7 +90,7 @@ feature = Feature[UnitOfWork](
     ),
     jobs=(
         Job(commands.STATUS_REQUEST_JOB_KIND, "decision", jobs.request_quarterly_status_update),
-        Job("decision lapse", "decision", jobs.lapse_unsupported_appeals),
+        Job("appeal lapse", "decision", jobs.lapse_unsupported_appeals),
     ),
     entities=(
         EntityLookup(

@@ -5,10 +5,9 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 
 from bot.dates.timezones import end_of_day, start_of_day
-from bot.models.members import Group, Role
+from bot.models.members import TERM_RENEWAL_PERIOD, Group, Role
 from bot.models.notifications import DAY
 from storage.elections import Election
-from storage.members import terms_of_office
 
 WEEK = timedelta(days=7)
 """The shortest nomination period if a coordinator's term can end (as at CNCF), and that of a repeated election."""
@@ -62,4 +61,4 @@ def get_free_seat_reference_time(election: Election, result_at: datetime) -> dat
 
     An election of members ends the terms that expire soon, so those seats count as free.
     """
-    return result_at + terms_of_office.RENEWAL_PERIOD if election.awarded_role is Role.MEMBER else result_at
+    return result_at + TERM_RENEWAL_PERIOD if election.awarded_role is Role.MEMBER else result_at

@@ -78,7 +78,7 @@ feature = Feature[UnitOfWork](
             undo=undo_last_event,
         ),
     ),
-    jobs=(Job("request follow", "request", jobs.follow_up_request),),
+    jobs=(Job("liaison follow up", "request", jobs.follow_up_request),),
     entities=(
         EntityLookup(
             "request",

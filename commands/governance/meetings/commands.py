@@ -36,7 +36,7 @@ from bot.parse.schedule import ParsedSchedule
 from storage.meetings.meetings import Meeting
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-ADVANCE_MEETING_JOB_KIND: Final = "meeting proceed"
+ADVANCE_MEETING_JOB_KIND: Final = "meeting advance"
 MEETING_REMINDER_JOB_KIND: Final = "meeting remind"
 
 

@@ -46,7 +46,7 @@ from storage.session import UnitOfWork
 
 MAX_EMAILED_MEETINGS: Final = 7
 """Recent meetings that are considered for email updates: one for each day of a week."""
-TIME_PROMPT_MESSAGE_KIND: Final = "meeting hour"
+TIME_PROMPT_MESSAGE_KIND: Final = "meeting time prompt"
 """The message that asks for a meeting's time of day. Its subject is `<group id>/<poll key>`."""
 INBOX_LEAD_TIME: Final = timedelta(days=4)
 """How long before its start a meeting appears in the inbox. It spans a weekend."""

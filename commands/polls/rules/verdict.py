@@ -15,7 +15,7 @@ class ResultReason(StrEnum):
     """`voted_count` of `eligible_count` voted, and the quorum is `required_count`."""
     TOO_MANY_ABSTENTIONS = "postponed"
     """`abstention_count` of `voted_count` abstained, which exceeds the limit."""
-    TOO_FEW_SECRET_VOTES = "withheld"
+    TOO_FEW_SECRET_VOTES = "withheld"  # noqa: S105
     """Too few voted in secret to show the counts. The decision quorum is `required_count`."""
     NO_GROUP_QUORUM = "quorum of stakeholder groups"
     """The stakeholder groups in `failing_group_names` did not reach their quorum."""

@@ -138,7 +138,7 @@ def _serialize(value: Any, names: Sequence[str | int]) -> Any:
         case Mapping():
             return {str(_serialize(key, names)): _serialize(item, names) for key, item in value.items()}
         case _ if is_dataclass(value):
-            keys = _JSON_KEYS.get(value.__class__, {})
+            keys = _JSON_KEYS.get(type(value), {})
             return {
                 keys.get(field.name, field.name): _serialize(getattr(value, field.name), names)
                 for field in fields(value)

@@ -41,9 +41,9 @@ from storage.rotation.turns import AssigneeStatus, Turn, TurnRow, TurnStatus
 from storage.session import UnitOfWork
 
 # Job kinds are stored in the database, so changing one needs a migration.
-OFFER_TURN_JOB = "rota ask"
-START_TURN_JOB = "rota start"
-FINISH_TURN_JOB = "rota finish"
+OFFER_TURN_JOB = "turn offer"
+START_TURN_JOB = "turn start"
+FINISH_TURN_JOB = "turn finish"
 
 MIN_UPCOMING_TURNS = 6
 """The number of upcoming turns that are always stored. More are added to cover the notice period."""

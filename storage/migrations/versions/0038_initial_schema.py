@@ -33,7 +33,6 @@ def upgrade() -> None:
         sa.Column("last_used_at", UtcDateTime(), nullable=True),
         sa.PrimaryKeyConstraint("key", name=op.f("pk_api_token")),
         sa.UniqueConstraint("hash", name=op.f("uq_api_token_hash")),
-        info={"is_ours": True},
     )
     with op.batch_alter_table("api_token", schema=None) as batch_op:
         batch_op.create_index(batch_op.f("ix_api_token_account"), ["account"], unique=False)
@@ -43,17 +42,15 @@ def upgrade() -> None:
         sa.Column("account", sa.String(), nullable=False),
         sa.Column("issuer_number", sa.Integer(), nullable=False),
         sa.PrimaryKeyConstraint("account", name=op.f("pk_delegation")),
-        info={"is_ours": True},
     )
     op.create_table(
         "draft",
         sa.Column("key", sa.String(), nullable=False),
         sa.Column("account", sa.String(), nullable=False),
-        sa.Column("path", sa.String(), nullable=False),
+        sa.Column("command_path", sa.String(), nullable=False),
         sa.Column("arguments", sa.String(), nullable=False),
         sa.Column("created_at", UtcDateTime(), nullable=False),
         sa.PrimaryKeyConstraint("key", name=op.f("pk_draft")),
-        info={"is_ours": True},
     )
     with op.batch_alter_table("draft", schema=None) as batch_op:
         batch_op.create_index(batch_op.f("ix_draft_created_at"), ["created_at"], unique=False)
@@ -66,7 +63,6 @@ def upgrade() -> None:
         sa.Column("changed_at", UtcDateTime(), nullable=False),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_email_change")),
         sa.UniqueConstraint("key", name=op.f("uq_email_change_key")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("email_change", schema=None) as batch_op:
@@ -81,7 +77,6 @@ def upgrade() -> None:
         sa.Column("reply", sa.String(), nullable=False),
         sa.Column("created_at", UtcDateTime(), nullable=False),
         sa.PrimaryKeyConstraint("key", name=op.f("pk_email_response")),
-        info={"is_ours": True},
     )
     with op.batch_alter_table("email_response", schema=None) as batch_op:
         batch_op.create_index(batch_op.f("ix_email_response_account"), ["account"], unique=False)
@@ -91,14 +86,12 @@ def upgrade() -> None:
         "erased_account",
         sa.Column("hash", sa.String(), nullable=False),
         sa.PrimaryKeyConstraint("hash", name=op.f("pk_erased_account")),
-        info={"is_ours": True},
     )
     op.create_table(
         "erasure_secret",
         sa.Column("id", sa.Integer(), nullable=False),
         sa.Column("secret", sa.String(), nullable=False),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_erasure_secret")),
-        info={"is_ours": True},
     )
     op.create_table(
         "group",
@@ -145,7 +138,6 @@ def upgrade() -> None:
         sa.Column("last_entry_at", UtcDateTime(), nullable=False),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_group")),
         sa.UniqueConstraint("key", name=op.f("uq_group_key")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("group", schema=None) as batch_op:
@@ -165,7 +157,6 @@ def upgrade() -> None:
         sa.Column("created_at", UtcDateTime(), nullable=False),
         sa.Column("reply", sa.String(), nullable=False),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_handled_request")),
-        info={"is_ours": True},
     )
     with op.batch_alter_table("handled_request", schema=None) as batch_op:
         batch_op.create_index(batch_op.f("ix_handled_request_created_at"), ["created_at"], unique=False)
@@ -180,7 +171,6 @@ def upgrade() -> None:
         sa.Column("priority", sa.Integer(), nullable=False),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_job")),
         sa.UniqueConstraint("kind", "subject", "due_at", name=op.f("uq_job_kind_subject_due_at")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("job", schema=None) as batch_op:
@@ -190,19 +180,17 @@ def upgrade() -> None:
     op.create_table(
         "link_attempt",
         sa.Column("account", sa.String(), nullable=False),
-        sa.Column("failures", sa.Integer(), nullable=False),
+        sa.Column("failure_count", sa.Integer(), nullable=False),
         sa.Column("attempted_at", UtcDateTime(), nullable=False),
         sa.PrimaryKeyConstraint("account", name=op.f("pk_link_attempt")),
-        info={"is_ours": True},
     )
     op.create_table(
         "linked_account",
         sa.Column("account", sa.String(), nullable=False),
-        sa.Column("issuer", sa.String(), nullable=False),
+        sa.Column("issuer_account", sa.String(), nullable=False),
         sa.Column("name", sa.String(), nullable=False),
         sa.Column("linked_at", UtcDateTime(), nullable=False),
         sa.PrimaryKeyConstraint("account", name=op.f("pk_linked_account")),
-        info={"is_ours": True},
     )
     op.create_table(
         "outage",
@@ -212,7 +200,6 @@ def upgrade() -> None:
         sa.Column("delay_seconds", sa.Integer(), nullable=False),
         sa.Column("reason", sa.String(), nullable=False),
         sa.PrimaryKeyConstraint("address_prefix", name=op.f("pk_outage")),
-        info={"is_ours": True},
     )
     op.create_table(
         "outbox",
@@ -240,13 +227,12 @@ def upgrade() -> None:
         sa.Column("priority", sa.Integer(), nullable=False),
         sa.Column("not_before", UtcDateTime(), nullable=False),
         sa.Column("leased_until", UtcDateTime(), nullable=True),
-        sa.Column("attempts", sa.Integer(), nullable=False),
-        sa.Column("uncertain_at", UtcDateTime(), nullable=True),
+        sa.Column("attempt_count", sa.Integer(), nullable=False),
+        sa.Column("uncertain_attempt_at", UtcDateTime(), nullable=True),
         sa.Column("message_ref", sa.String(), nullable=False),
         sa.Column("failure", sa.String(), nullable=False),
         sa.Column("summary_subject", sa.String(), nullable=False),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_outbox")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("outbox", schema=None) as batch_op:
@@ -280,16 +266,14 @@ def upgrade() -> None:
         sa.Column("platform_timezone", sa.String(), server_default="", nullable=False),
         sa.Column("created_at", UtcDateTime(), nullable=False),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_person")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     op.create_table(
         "revocation",
-        sa.Column("subject", sa.String(), nullable=False),
+        sa.Column("account_hash", sa.String(), nullable=False),
         sa.Column("includes_sessions", sa.Boolean(), nullable=False),
         sa.Column("revoked_at", UtcDateTime(), nullable=False),
-        sa.PrimaryKeyConstraint("subject", "includes_sessions", name=op.f("pk_revocation")),
-        info={"is_ours": True},
+        sa.PrimaryKeyConstraint("account_hash", "includes_sessions", name=op.f("pk_revocation")),
     )
     op.create_table(
         "sent_email",
@@ -302,7 +286,6 @@ def upgrade() -> None:
         sa.Column("sent_at", UtcDateTime(), nullable=False),
         sa.Column("expires_at", UtcDateTime(), nullable=False),
         sa.PrimaryKeyConstraint("message_id", name=op.f("pk_sent_email")),
-        info={"is_ours": True},
     )
     with op.batch_alter_table("sent_email", schema=None) as batch_op:
         batch_op.create_index(batch_op.f("ix_sent_email_account"), ["account"], unique=False)
@@ -312,9 +295,8 @@ def upgrade() -> None:
         "server_email_quota",
         sa.Column("kind", sa.String(), nullable=False),
         sa.Column("day", sa.String(), nullable=False),
-        sa.Column("sent", sa.Integer(), nullable=False),
+        sa.Column("sent_count", sa.Integer(), nullable=False),
         sa.PrimaryKeyConstraint("kind", name=op.f("pk_server_email_quota")),
-        info={"is_ours": True},
     )
     op.create_table(
         "vault",
@@ -322,21 +304,19 @@ def upgrade() -> None:
         sa.Column("key", sa.String(), nullable=False),
         sa.Column("value", sa.String(), nullable=False),
         sa.PrimaryKeyConstraint("namespace", "key", name=op.f("pk_vault")),
-        info={"is_ours": True},
     )
     op.create_table(
         "account",
         sa.Column("id", sa.Integer(), nullable=False),
         sa.Column("ref", sa.String(), nullable=False),
         sa.Column("person_id", sa.Integer(), nullable=False),
-        sa.Column("is_preferred", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.Column("is_preferred", sa.Boolean(), server_default=sa.false(), nullable=False),
         sa.Column("left_channels", sa.Text(), server_default="[]", nullable=False),
-        sa.Column("roles", sa.Text(), server_default="[]", nullable=False),
+        sa.Column("platform_role_ids", sa.Text(), server_default="[]", nullable=False),
         sa.Column("conversation_id", sa.String(), server_default="", nullable=False),
         sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_account_person_id_person")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_account")),
         sa.UniqueConstraint("ref", name=op.f("uq_account_ref")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("account", schema=None) as batch_op:
@@ -360,19 +340,18 @@ def upgrade() -> None:
         sa.Column("link", sa.String(), nullable=False),
         sa.Column("result", sa.String(), nullable=False),
         sa.Column("due_at", UtcDateTime(), nullable=True),
-        sa.Column("created_by", sa.Integer(), nullable=False),
+        sa.Column("creator_number", sa.Integer(), nullable=False),
         sa.Column("created_at", UtcDateTime(), nullable=False),
-        sa.Column("assigned_by", sa.Integer(), nullable=False),
+        sa.Column("assigner_number", sa.Integer(), nullable=False),
         sa.Column("assigned_at", UtcDateTime(), nullable=False),
         sa.Column("changed_at", UtcDateTime(), nullable=False),
-        sa.Column("sequence", sa.Integer(), nullable=False),
+        sa.Column("calendar_sequence", sa.Integer(), nullable=False),
         sa.Column("ended_at", UtcDateTime(), nullable=True),
-        sa.Column("suspended_by", sa.String(), server_default="", nullable=False),
+        sa.Column("suspending_decision_key", sa.String(), server_default="", nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_action_item_group_id_group")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_action_item")),
         sa.UniqueConstraint("group_id", "number", name=op.f("uq_action_item_group_id_number")),
         sa.UniqueConstraint("key", name=op.f("uq_action_item_key")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("action_item", schema=None) as batch_op:
@@ -384,17 +363,18 @@ def upgrade() -> None:
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("seq", sa.Integer(), nullable=False),
         sa.Column("created_at", UtcDateTime(), nullable=False),
-        sa.Column("actor", sa.Integer(), nullable=True),
+        sa.Column("actor_number", sa.Integer(), nullable=True),
         sa.Column("kind", sa.String(), nullable=False),
         sa.Column("subject", sa.String(), nullable=False),
         sa.Column("body", sa.String(), nullable=False),
         sa.Column("hash", sa.String(), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_audit_entry_group_id_group")),
         sa.PrimaryKeyConstraint("group_id", "seq", name=op.f("pk_audit_entry")),
-        info={"is_ours": True},
     )
     with op.batch_alter_table("audit_entry", schema=None) as batch_op:
-        batch_op.create_index("ix_audit_entry_actor", ["group_id", "actor", "created_at"], unique=False)
+        batch_op.create_index(
+            "ix_audit_entry_actor", ["group_id", "actor_number", "created_at"], unique=False
+        )
         batch_op.create_index("ix_audit_entry_group_subject", ["group_id", "subject"], unique=False)
 
     op.create_table(
@@ -404,7 +384,6 @@ def upgrade() -> None:
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_card_mention_group_id_group")),
         sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_card_mention_person_id_person")),
         sa.PrimaryKeyConstraint("group_id", "person_id", name=op.f("pk_card_mention")),
-        info={"is_ours": True},
     )
     with op.batch_alter_table("card_mention", schema=None) as batch_op:
         batch_op.create_index(batch_op.f("ix_card_mention_person_id"), ["person_id"], unique=False)
@@ -421,7 +400,6 @@ def upgrade() -> None:
         sa.Column("created_at", UtcDateTime(), nullable=False),
         sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_change_notice_person_id_person")),
         sa.PrimaryKeyConstraint("person_id", "entity_key", name=op.f("pk_change_notice")),
-        info={"is_ours": True},
     )
     with op.batch_alter_table("change_notice", schema=None) as batch_op:
         batch_op.create_index(batch_op.f("ix_change_notice_entity_key"), ["entity_key"], unique=False)
@@ -440,7 +418,6 @@ def upgrade() -> None:
         sa.Column("owner_number", sa.Integer(), server_default=sa.text("0"), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_channel_group_id_group")),
         sa.PrimaryKeyConstraint("address", name=op.f("pk_channel")),
-        info={"is_ours": True},
     )
     with op.batch_alter_table("channel", schema=None) as batch_op:
         batch_op.create_index(batch_op.f("ix_channel_group_id"), ["group_id"], unique=False)
@@ -454,17 +431,16 @@ def upgrade() -> None:
         sa.Column("key", sa.String(), nullable=False),
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("version", sa.Integer(), nullable=True),
-        sa.Column("preset", sa.String(), nullable=False),
+        sa.Column("preset_name", sa.String(), nullable=False),
         sa.Column("overrides", sa.String(), nullable=False),
         sa.Column("rules", sa.String(), nullable=False),
-        sa.Column("proposer", sa.Integer(), nullable=False),
+        sa.Column("proposer_number", sa.Integer(), nullable=False),
         sa.Column("proposed_at", UtcDateTime(), nullable=False),
         sa.Column("adopted_at", UtcDateTime(), nullable=True),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_charter_group_id_group")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_charter")),
         sa.UniqueConstraint("group_id", "version", name=op.f("uq_charter_group_id_version")),
         sa.UniqueConstraint("key", name=op.f("uq_charter_key")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("charter", schema=None) as batch_op:
@@ -476,20 +452,19 @@ def upgrade() -> None:
         sa.Column("key", sa.String(), nullable=False),
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("audience", sa.String(), nullable=False),
-        sa.Column("rule", sa.String(), nullable=False),
+        sa.Column("recurrence", sa.String(), nullable=False),
         sa.Column("starts_at", UtcDateTime(), nullable=False),
         sa.Column("due_at", UtcDateTime(), nullable=True),
         sa.Column("period_start", UtcDateTime(), nullable=False),
         sa.Column("period_end", UtcDateTime(), nullable=False),
         sa.Column("issue_count", sa.Integer(), nullable=False),
-        sa.Column("recipient", sa.String(), server_default="", nullable=False),
-        sa.Column("questions", sa.String(), server_default="", nullable=False),
+        sa.Column("report_recipient", sa.String(), server_default="", nullable=False),
+        sa.Column("report_questions", sa.String(), server_default="", nullable=False),
         sa.Column("owner_number", sa.Integer(), server_default=sa.text("0"), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_digest_schedule_group_id_group")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_digest_schedule")),
         sa.UniqueConstraint("group_id", "audience", name=op.f("uq_digest_schedule_group_id_audience")),
         sa.UniqueConstraint("key", name=op.f("uq_digest_schedule_key")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     op.create_table(
@@ -498,13 +473,12 @@ def upgrade() -> None:
         sa.Column("key", sa.String(), nullable=False),
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("role", sa.String(), nullable=False),
-        sa.Column("seats", sa.Integer(), nullable=False),
+        sa.Column("seat_count", sa.Integer(), nullable=False),
         sa.Column("term_ends_at", UtcDateTime(), nullable=False),
         sa.Column("affiliation_limit", sa.Integer(), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_election_group_id_group")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_election")),
         sa.UniqueConstraint("key", name=op.f("uq_election_key")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("election", schema=None) as batch_op:
@@ -517,29 +491,27 @@ def upgrade() -> None:
         sa.Column("key", sa.String(), nullable=False),
         sa.Column("term", sa.String(), nullable=False),
         sa.Column("definition", sa.String(), nullable=False),
-        sa.Column("author", sa.Integer(), nullable=False),
+        sa.Column("author_number", sa.Integer(), nullable=False),
         sa.Column("updated_at", UtcDateTime(), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_glossary_entry_group_id_group")),
         sa.PrimaryKeyConstraint("group_id", "normalized_term", name=op.f("pk_glossary_entry")),
         sa.UniqueConstraint("key", name=op.f("uq_glossary_entry_key")),
-        info={"is_ours": True},
     )
     op.create_table(
         "invitation_quota",
         sa.Column("person_id", sa.Integer(), nullable=False),
         sa.Column("day", sa.String(), nullable=False),
-        sa.Column("sent", sa.Integer(), nullable=False),
+        sa.Column("sent_count", sa.Integer(), nullable=False),
         sa.ForeignKeyConstraint(
             ["person_id"], ["person.id"], name=op.f("fk_invitation_quota_person_id_person")
         ),
         sa.PrimaryKeyConstraint("person_id", name=op.f("pk_invitation_quota")),
-        info={"is_ours": True},
     )
     op.create_table(
         "liaison_request",
         sa.Column("id", sa.Integer(), nullable=False),
         sa.Column("key", sa.String(), nullable=False),
-        sa.Column("sender_id", sa.Integer(), nullable=False),
+        sa.Column("sender_group_id", sa.Integer(), nullable=False),
         sa.Column("text", sa.String(), nullable=False),
         sa.Column("sent_at", UtcDateTime(), nullable=False),
         sa.Column("is_offer", sa.Boolean(), nullable=False),
@@ -564,12 +536,13 @@ def upgrade() -> None:
             nullable=False,
         ),
         sa.Column("assigned_group_id", sa.Integer(), nullable=False),
-        sa.Column("claimed_by", sa.Integer(), nullable=False),
+        sa.Column("claimant_number", sa.Integer(), nullable=False),
         sa.Column("due_at", UtcDateTime(), nullable=False),
-        sa.ForeignKeyConstraint(["sender_id"], ["group.id"], name=op.f("fk_liaison_request_sender_id_group")),
+        sa.ForeignKeyConstraint(
+            ["sender_group_id"], ["group.id"], name=op.f("fk_liaison_request_sender_group_id_group")
+        ),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_liaison_request")),
         sa.UniqueConstraint("key", name=op.f("uq_liaison_request_key")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     op.create_table(
@@ -581,7 +554,6 @@ def upgrade() -> None:
         sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_link_code_person_id_person")),
         sa.PrimaryKeyConstraint("person_id", name=op.f("pk_link_code")),
         sa.UniqueConstraint("hash", name=op.f("uq_link_code_hash")),
-        info={"is_ours": True},
     )
     op.create_table(
         "linked_participant",
@@ -592,21 +564,19 @@ def upgrade() -> None:
             ["group_id"], ["group.id"], name=op.f("fk_linked_participant_group_id_group")
         ),
         sa.PrimaryKeyConstraint("account", "group_id", "number", name=op.f("pk_linked_participant")),
-        info={"is_ours": True},
     )
     op.create_table(
         "mailing_list_request",
         sa.Column("address", sa.String(), nullable=False),
-        sa.Column("code", sa.String(), nullable=False),
+        sa.Column("confirmation_code", sa.String(), nullable=False),
         sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("requested_by", sa.Integer(), nullable=False),
+        sa.Column("requester_number", sa.Integer(), nullable=False),
         sa.Column("requested_at", UtcDateTime(), nullable=False),
         sa.ForeignKeyConstraint(
             ["group_id"], ["group.id"], name=op.f("fk_mailing_list_request_group_id_group")
         ),
         sa.PrimaryKeyConstraint("address", name=op.f("pk_mailing_list_request")),
-        sa.UniqueConstraint("code", name=op.f("uq_mailing_list_request_code")),
-        info={"is_ours": True},
+        sa.UniqueConstraint("confirmation_code", name=op.f("uq_mailing_list_request_confirmation_code")),
     )
     op.create_table(
         "meeting",
@@ -632,12 +602,12 @@ def upgrade() -> None:
         sa.Column("starts_at", UtcDateTime(), nullable=False),
         sa.Column("duration_minutes", sa.Integer(), nullable=False),
         sa.Column("recurrence", sa.String(), nullable=False),
-        sa.Column("anchor", UtcDateTime(), nullable=False),
-        sa.Column("created_by", sa.Integer(), nullable=False),
+        sa.Column("series_starts_at", UtcDateTime(), nullable=False),
+        sa.Column("creator_number", sa.Integer(), nullable=False),
         sa.Column("planned_at", UtcDateTime(), nullable=False),
         sa.Column("changed_at", UtcDateTime(), nullable=False),
-        sa.Column("sequence", sa.Integer(), nullable=False),
-        sa.Column("is_posted", sa.Boolean(), nullable=False),
+        sa.Column("calendar_sequence", sa.Integer(), nullable=False),
+        sa.Column("is_agenda_posted", sa.Boolean(), nullable=False),
         sa.Column("is_confirmed", sa.Boolean(), nullable=False),
         sa.Column("began_at", UtcDateTime(), nullable=True),
         sa.Column("ended_at", UtcDateTime(), nullable=True),
@@ -648,7 +618,6 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("id", name=op.f("pk_meeting")),
         sa.UniqueConstraint("group_id", "number", name=op.f("uq_meeting_group_id_number")),
         sa.UniqueConstraint("key", name=op.f("uq_meeting_key")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("meeting", schema=None) as batch_op:
@@ -725,7 +694,6 @@ def upgrade() -> None:
         sa.Column("updated_at", UtcDateTime(), nullable=False),
         sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_notification_person_id_person")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_notification")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("notification", schema=None) as batch_op:
@@ -738,17 +706,16 @@ def upgrade() -> None:
         "notification_settings",
         sa.Column("person_id", sa.Integer(), nullable=False),
         sa.Column("frequency", sa.String(), nullable=False),
-        sa.Column("hour", sa.Integer(), nullable=False),
+        sa.Column("delivery_hour", sa.Integer(), nullable=False),
         sa.Column("quiet_days", sa.String(), nullable=False),
-        sa.Column("was_asked", sa.Boolean(), nullable=False),
+        sa.Column("was_asked_to_opt_in", sa.Boolean(), nullable=False),
         sa.Column("notified_at", UtcDateTime(), nullable=True),
         sa.Column("refused_at", UtcDateTime(), nullable=True),
-        sa.Column("is_first_message", sa.Boolean(), server_default=sa.text("1"), nullable=False),
+        sa.Column("is_first_message", sa.Boolean(), server_default=sa.true(), nullable=False),
         sa.ForeignKeyConstraint(
             ["person_id"], ["person.id"], name=op.f("fk_notification_settings_person_id_person")
         ),
         sa.PrimaryKeyConstraint("person_id", name=op.f("pk_notification_settings")),
-        info={"is_ours": True},
     )
     op.create_table(
         "notified_item",
@@ -757,14 +724,13 @@ def upgrade() -> None:
         sa.Column("kind", sa.String(), nullable=False),
         sa.Column("message_subject", sa.String(), nullable=False),
         sa.Column("position", sa.Integer(), nullable=True),
-        sa.Column("replacement", sa.String(), nullable=False),
+        sa.Column("replacement_text", sa.String(), nullable=False),
         sa.Column("text_hash", sa.String(), nullable=False),
         sa.Column("deadline", UtcDateTime(), nullable=True),
         sa.Column("notified_at", UtcDateTime(), nullable=False),
         sa.Column("is_delivered", sa.Boolean(), nullable=False),
         sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_notified_item_person_id_person")),
         sa.PrimaryKeyConstraint("person_id", "entity_key", name=op.f("pk_notified_item")),
-        info={"is_ours": True},
     )
     op.create_table(
         "parent_link",
@@ -777,12 +743,11 @@ def upgrade() -> None:
         ),
         sa.Column("ends_at", UtcDateTime(), nullable=True),
         sa.Column("reason", sa.String(), nullable=False),
-        sa.Column("changed_by", sa.Integer(), nullable=False),
+        sa.Column("changed_by_group_id", sa.Integer(), nullable=False),
         sa.Column("changed_at", UtcDateTime(), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_parent_link_group_id_group")),
         sa.ForeignKeyConstraint(["parent_id"], ["group.id"], name=op.f("fk_parent_link_parent_id_group")),
         sa.PrimaryKeyConstraint("group_id", "parent_id", name=op.f("pk_parent_link")),
-        info={"is_ours": True},
     )
     with op.batch_alter_table("parent_link", schema=None) as batch_op:
         batch_op.create_index(batch_op.f("ix_parent_link_parent_id"), ["parent_id"], unique=False)
@@ -793,7 +758,7 @@ def upgrade() -> None:
         sa.Column("subject", sa.String(), server_default="", nullable=False),
         sa.Column("participant_numbers", sa.String(), server_default="", nullable=False),
         sa.Column("audit_question", sa.String(), server_default="", nullable=False),
-        sa.Column("needs_half_turnout", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.Column("requires_half_turnout", sa.Boolean(), server_default=sa.false(), nullable=False),
         sa.Column("failure", sa.String(), server_default="", nullable=False),
         sa.Column("failed_at", UtcDateTime(), nullable=True),
         sa.Column("text", sa.String(), nullable=False),
@@ -816,9 +781,9 @@ def upgrade() -> None:
         sa.Column("number", sa.Integer(), nullable=False),
         sa.Column("parent_id", sa.Integer(), nullable=True),
         sa.Column("previous_poll_id", sa.Integer(), server_default=sa.text("0"), nullable=False),
-        sa.Column("publishes_together", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.Column("publishes_responses_together", sa.Boolean(), server_default=sa.false(), nullable=False),
         sa.Column("item_count", sa.Integer(), server_default=sa.text("0"), nullable=False),
-        sa.Column("checked_membership_id", sa.Integer(), server_default=sa.text("0"), nullable=False),
+        sa.Column("last_checked_membership_id", sa.Integer(), server_default=sa.text("0"), nullable=False),
         sa.Column("method", sa.String(), nullable=False),
         sa.Column("edited_at", UtcDateTime(), nullable=True),
         sa.Column("corrected_at", UtcDateTime(), nullable=True),
@@ -828,26 +793,26 @@ def upgrade() -> None:
             sa.Enum("open", "after", "secret", name="votevisibility", native_enum=False, length=None),
             nullable=False,
         ),
-        sa.Column("binding", sa.Boolean(), nullable=False),
-        sa.Column("is_check_in", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.Column("is_binding", sa.Boolean(), nullable=False),
+        sa.Column("is_check_in", sa.Boolean(), server_default=sa.false(), nullable=False),
         sa.Column(
-            "reasons",
+            "reason_policy",
             sa.Enum("optional", "required", name="reasonpolicy", native_enum=False, length=None),
             nullable=False,
         ),
         sa.Column("roll_sizes", sa.String(), nullable=False),
-        sa.Column("proposer", sa.Integer(), nullable=False),
+        sa.Column("proposer_number", sa.Integer(), nullable=False),
         sa.Column("opens_at", UtcDateTime(), nullable=False),
         sa.Column("closes_at", UtcDateTime(), nullable=False),
-        sa.Column("extended", sa.Boolean(), nullable=False),
+        sa.Column("is_extended", sa.Boolean(), nullable=False),
         sa.Column("thread_address", sa.String(), server_default="", nullable=False),
         sa.Column("meeting_short_id", sa.String(), server_default="", nullable=False),
-        sa.Column("mentions_roles", sa.Boolean(), server_default=sa.text("0"), nullable=False),
-        sa.Column("posted_late", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.Column("mentions_roles", sa.Boolean(), server_default=sa.false(), nullable=False),
+        sa.Column("was_posted_late", sa.Boolean(), server_default=sa.false(), nullable=False),
         sa.Column("reminded_at", UtcDateTime(), nullable=True),
         sa.Column("ended_at", UtcDateTime(), nullable=True),
         sa.Column("result", sa.String(), nullable=False),
-        sa.Column("result_subject", sa.String(), nullable=False),
+        sa.Column("result_message_subject", sa.String(), nullable=False),
         sa.Column("reserved_votes", sa.String(), server_default="", nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_poll_group_id_group")),
         sa.ForeignKeyConstraint(["parent_id"], ["poll.id"], name=op.f("fk_poll_parent_id_poll")),
@@ -856,7 +821,6 @@ def upgrade() -> None:
             "group_id", "number", "item_number", name=op.f("uq_poll_group_id_number_item_number")
         ),
         sa.UniqueConstraint("key", name=op.f("uq_poll_key")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("poll", schema=None) as batch_op:
@@ -864,7 +828,9 @@ def upgrade() -> None:
         batch_op.create_index("ix_poll_group_failed", ["group_id", "failed_at"], unique=False)
         batch_op.create_index("ix_poll_group_state", ["group_id", "state"], unique=False)
         batch_op.create_index(batch_op.f("ix_poll_parent_id"), ["parent_id"], unique=False)
-        batch_op.create_index(batch_op.f("ix_poll_result_subject"), ["result_subject"], unique=False)
+        batch_op.create_index(
+            batch_op.f("ix_poll_result_message_subject"), ["result_message_subject"], unique=False
+        )
         batch_op.create_index(batch_op.f("ix_poll_subject"), ["subject"], unique=False)
 
     op.create_table(
@@ -873,13 +839,13 @@ def upgrade() -> None:
         sa.Column("key", sa.String(), nullable=False),
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("number", sa.Integer(), nullable=False),
-        sa.Column("author", sa.Integer(), nullable=False),
+        sa.Column("author_number", sa.Integer(), nullable=False),
         sa.Column("text", sa.String(), nullable=False),
-        sa.Column("for_group", sa.Boolean(), nullable=False),
+        sa.Column("is_for_group", sa.Boolean(), nullable=False),
         sa.Column("recurrence", sa.String(), nullable=False),
         sa.Column("recurrence_text", sa.String(), nullable=False),
         sa.Column("timezone", sa.String(), nullable=False),
-        sa.Column("anchor", UtcDateTime(), nullable=False),
+        sa.Column("series_starts_at", UtcDateTime(), nullable=False),
         sa.Column("due_at", UtcDateTime(), nullable=True),
         sa.Column("fired_at", UtcDateTime(), nullable=True),
         sa.Column("message_subject", sa.String(), nullable=False),
@@ -887,12 +853,11 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("id", name=op.f("pk_reminder")),
         sa.UniqueConstraint("group_id", "number", name=op.f("uq_reminder_group_id_number")),
         sa.UniqueConstraint("key", name=op.f("uq_reminder_key")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("reminder", schema=None) as batch_op:
-        batch_op.create_index("ix_reminder_due", ["group_id", "author", "due_at"], unique=False)
-        batch_op.create_index("ix_reminder_fired", ["group_id", "author", "fired_at"], unique=False)
+        batch_op.create_index("ix_reminder_due", ["group_id", "author_number", "due_at"], unique=False)
+        batch_op.create_index("ix_reminder_fired", ["group_id", "author_number", "fired_at"], unique=False)
         batch_op.create_index(
             "ix_reminder_message",
             ["message_subject"],
@@ -904,16 +869,15 @@ def upgrade() -> None:
     op.create_table(
         "retention_countdown",
         sa.Column("person_id", sa.Integer(), nullable=False),
-        sa.Column("is_kept", sa.Boolean(), nullable=False),
+        sa.Column("is_keep_requested", sa.Boolean(), nullable=False),
         sa.Column("started_at", UtcDateTime(), nullable=False),
         sa.Column("is_warned", sa.Boolean(), nullable=False),
-        sa.Column("days", sa.Integer(), nullable=False),
-        sa.Column("counted_at", UtcDateTime(), nullable=False),
+        sa.Column("elapsed_days", sa.Integer(), nullable=False),
+        sa.Column("last_counted_at", UtcDateTime(), nullable=False),
         sa.ForeignKeyConstraint(
             ["person_id"], ["person.id"], name=op.f("fk_retention_countdown_person_id_person")
         ),
         sa.PrimaryKeyConstraint("person_id", name=op.f("pk_retention_countdown")),
-        info={"is_ours": True},
     )
     op.create_table(
         "rotation",
@@ -922,18 +886,18 @@ def upgrade() -> None:
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("number", sa.Integer(), nullable=False),
         sa.Column("role", sa.String(), nullable=False),
-        sa.Column("rule", sa.String(), nullable=False),
-        sa.Column("anchor", UtcDateTime(), nullable=False),
-        sa.Column("pool", sa.String(), nullable=False),
-        sa.Column("share", sa.String(), nullable=False),
+        sa.Column("recurrence", sa.String(), nullable=False),
+        sa.Column("series_starts_at", UtcDateTime(), nullable=False),
+        sa.Column("stakeholder_group_ids", sa.String(), nullable=False),
+        sa.Column("turn_sharing", sa.String(), nullable=False),
         sa.Column("holders_per_turn", sa.Integer(), nullable=False),
-        sa.Column("seed", sa.String(), nullable=False),
+        sa.Column("tiebreak_seed", sa.String(), nullable=False),
         sa.Column("created_at", UtcDateTime(), nullable=False),
-        sa.Column("ended", sa.Boolean(), nullable=False),
-        sa.Column("platform_role", sa.String(), server_default="", nullable=False),
+        sa.Column("has_ended", sa.Boolean(), nullable=False),
+        sa.Column("platform_role_address", sa.String(), server_default="", nullable=False),
         sa.Column("platform_role_name", sa.String(), server_default="", nullable=False),
-        sa.Column("participants", sa.String(), server_default="", nullable=False),
-        sa.Column("draw_pool", sa.String(), nullable=False),
+        sa.Column("participant_numbers", sa.String(), server_default="", nullable=False),
+        sa.Column("draw_participant_numbers", sa.String(), nullable=False),
         sa.Column("draw_sources", sa.String(), nullable=False),
         sa.Column("draw_values", sa.String(), nullable=False),
         sa.Column("drawn_order", sa.String(), nullable=False),
@@ -943,7 +907,6 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("id", name=op.f("pk_rotation")),
         sa.UniqueConstraint("group_id", "number", name=op.f("uq_rotation_group_id_number")),
         sa.UniqueConstraint("key", name=op.f("uq_rotation_key")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     op.create_table(
@@ -955,7 +918,6 @@ def upgrade() -> None:
         sa.Column("duration_minutes", sa.Integer(), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_scheduling_poll_group_id_group")),
         sa.PrimaryKeyConstraint("poll_key", name=op.f("pk_scheduling_poll")),
-        info={"is_ours": True},
     )
     op.create_table(
         "short_id_counter",
@@ -964,7 +926,6 @@ def upgrade() -> None:
         sa.Column("last_number", sa.Integer(), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_short_id_counter_group_id_group")),
         sa.PrimaryKeyConstraint("group_id", "kind", name=op.f("pk_short_id_counter")),
-        info={"is_ours": True},
     )
     op.create_table(
         "stakeholder",
@@ -973,24 +934,22 @@ def upgrade() -> None:
         sa.Column("name", sa.String(), nullable=False),
         sa.Column("normalized_name", sa.String(), nullable=False),
         sa.Column("position", sa.Integer(), nullable=False),
-        sa.Column("closed", sa.Boolean(), nullable=False),
+        sa.Column("is_closed", sa.Boolean(), nullable=False),
         sa.Column("seat_limit", sa.String(), server_default="", nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_stakeholder_group_id_group")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_stakeholder")),
         sa.UniqueConstraint(
             "group_id", "normalized_name", name=op.f("uq_stakeholder_group_id_normalized_name")
         ),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     op.create_table(
         "statement_request",
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("participant", sa.Integer(), nullable=False),
-        sa.Column("since", UtcDateTime(), nullable=False),
+        sa.Column("requested_at", UtcDateTime(), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_statement_request_group_id_group")),
         sa.PrimaryKeyConstraint("group_id", "participant", name=op.f("pk_statement_request")),
-        info={"is_ours": True},
     )
     op.create_table(
         "webhook",
@@ -1002,7 +961,6 @@ def upgrade() -> None:
         sa.Column("owner_number", sa.Integer(), server_default=sa.text("0"), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_webhook_group_id_group")),
         sa.PrimaryKeyConstraint("key", name=op.f("pk_webhook")),
-        info={"is_ours": True},
     )
     with op.batch_alter_table("webhook", schema=None) as batch_op:
         batch_op.create_index(batch_op.f("ix_webhook_group_id"), ["group_id"], unique=False)
@@ -1015,7 +973,6 @@ def upgrade() -> None:
             ["action_item_id"], ["action_item.id"], name=op.f("fk_action_assignee_action_item_id_action_item")
         ),
         sa.PrimaryKeyConstraint("action_item_id", "participant", name=op.f("pk_action_assignee")),
-        info={"is_ours": True},
     )
     op.create_table(
         "agenda_item",
@@ -1023,17 +980,16 @@ def upgrade() -> None:
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("meeting_id", sa.Integer(), nullable=False),
         sa.Column("position", sa.Integer(), nullable=False),
-        sa.Column("raised_by", sa.Integer(), nullable=False),
+        sa.Column("author_number", sa.Integer(), nullable=False),
         sa.Column("text_seq", sa.Integer(), nullable=False),
         sa.Column("title", sa.String(), nullable=False),
         sa.Column("short_ids", sa.String(), nullable=False),
-        sa.Column("minutes", sa.Integer(), nullable=False),
-        sa.Column("taken_at", UtcDateTime(), nullable=True),
+        sa.Column("duration_minutes", sa.Integer(), nullable=False),
+        sa.Column("taken_up_at", UtcDateTime(), nullable=True),
         sa.ForeignKeyConstraint(
             ["meeting_id"], ["meeting.id"], name=op.f("fk_agenda_item_meeting_id_meeting")
         ),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_agenda_item")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("agenda_item", schema=None) as batch_op:
@@ -1049,7 +1005,6 @@ def upgrade() -> None:
             ["meeting_id"], ["meeting.id"], name=op.f("fk_approved_minutes_meeting_id_meeting")
         ),
         sa.PrimaryKeyConstraint("meeting_id", name=op.f("pk_approved_minutes")),
-        info={"is_ours": True},
     )
     op.create_table(
         "attendance",
@@ -1057,12 +1012,11 @@ def upgrade() -> None:
         sa.Column("participant", sa.Integer(), nullable=False),
         sa.Column("rsvp", sa.String(), nullable=False),
         sa.Column("arrived_at", UtcDateTime(), nullable=True),
-        sa.Column("marked_by", sa.Integer(), nullable=False),
+        sa.Column("marked_by_number", sa.Integer(), nullable=False),
         sa.ForeignKeyConstraint(
             ["meeting_id"], ["meeting.id"], name=op.f("fk_attendance_meeting_id_meeting")
         ),
         sa.PrimaryKeyConstraint("meeting_id", "participant", name=op.f("pk_attendance")),
-        info={"is_ours": True},
     )
     op.create_table(
         "candidate",
@@ -1088,20 +1042,19 @@ def upgrade() -> None:
         ),
         sa.Column("statement", sa.String(), nullable=False),
         sa.Column("organization", sa.String(), nullable=False),
-        sa.Column("term", sa.Integer(), nullable=False),
-        sa.Column("option", sa.Integer(), nullable=False),
+        sa.Column("term_number", sa.Integer(), nullable=False),
+        sa.Column("option_number", sa.Integer(), nullable=False),
         sa.Column("rank", sa.Integer(), nullable=False),
         sa.Column("has_seat", sa.Boolean(), nullable=False),
-        sa.Column("term_ended", sa.Boolean(), nullable=False),
-        sa.Column("at_stake", sa.Boolean(), nullable=False),
+        sa.Column("has_term_ended", sa.Boolean(), nullable=False),
+        sa.Column("is_term_at_stake", sa.Boolean(), nullable=False),
         sa.Column("nomination_seq", sa.Integer(), nullable=False),
         sa.Column("offered_at", UtcDateTime(), nullable=True),
-        sa.Column("passed_over", sa.String(), nullable=False),
+        sa.Column("blocking_seat_limit", sa.String(), nullable=False),
         sa.ForeignKeyConstraint(
             ["election_id"], ["election.id"], name=op.f("fk_candidate_election_id_election")
         ),
         sa.PrimaryKeyConstraint("election_id", "participant", name=op.f("pk_candidate")),
-        info={"is_ours": True},
     )
     with op.batch_alter_table("candidate", schema=None) as batch_op:
         batch_op.create_index(batch_op.f("ix_candidate_group_id"), ["group_id"], unique=False)
@@ -1130,16 +1083,16 @@ def upgrade() -> None:
             nullable=False,
         ),
         sa.Column("outcome", sa.String(), nullable=False),
-        sa.Column("winners", sa.Text(), nullable=False),
-        sa.Column("adopted", sa.Boolean(), nullable=False),
-        sa.Column("declared_by", sa.Integer(), nullable=False),
+        sa.Column("winning_options", sa.Text(), nullable=False),
+        sa.Column("is_adopted", sa.Boolean(), nullable=False),
+        sa.Column("declarer_number", sa.Integer(), nullable=False),
         sa.Column("decided_at", UtcDateTime(), nullable=False),
         sa.Column("rationale_seq", sa.Integer(), nullable=False),
         sa.Column("challenge_until", UtcDateTime(), nullable=True),
         sa.Column("appeal_until", UtcDateTime(), nullable=True),
         sa.Column("review_at", UtcDateTime(), nullable=True),
         sa.Column("replaced_by_id", sa.Integer(), nullable=True),
-        sa.Column("follow_up_at", UtcDateTime(), nullable=True),
+        sa.Column("status_requested_at", UtcDateTime(), nullable=True),
         sa.Column("changed_seq", sa.Integer(), nullable=False),
         sa.Column("changed_at", UtcDateTime(), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_decision_group_id_group")),
@@ -1153,13 +1106,12 @@ def upgrade() -> None:
         ),
         sa.UniqueConstraint("key", name=op.f("uq_decision_key")),
         sa.UniqueConstraint("poll_id", name=op.f("uq_decision_poll_id")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("decision", schema=None) as batch_op:
         batch_op.create_index("ix_decision_challenge", ["group_id", "challenge_until"], unique=False)
         batch_op.create_index("ix_decision_changed", ["group_id", "changed_at"], unique=False)
-        batch_op.create_index("ix_decision_follow_up", ["group_id", "follow_up_at"], unique=False)
+        batch_op.create_index("ix_decision_follow_up", ["group_id", "status_requested_at"], unique=False)
         batch_op.create_index("ix_decision_group_state", ["group_id", "state"], unique=False)
         batch_op.create_index(batch_op.f("ix_decision_replaced_by_id"), ["replaced_by_id"], unique=False)
         batch_op.create_index("ix_decision_review", ["group_id", "review_at"], unique=False)
@@ -1170,12 +1122,11 @@ def upgrade() -> None:
         sa.Column("digest_id", sa.Integer(), nullable=False),
         sa.Column("period_start", UtcDateTime(), nullable=False),
         sa.Column("period_end", UtcDateTime(), nullable=False),
-        sa.Column("results", sa.Text(), nullable=False),
+        sa.Column("result_poll_keys", sa.Text(), nullable=False),
         sa.ForeignKeyConstraint(
             ["digest_id"], ["digest_schedule.id"], name=op.f("fk_digest_issue_digest_id_digest_schedule")
         ),
         sa.PrimaryKeyConstraint("key", name=op.f("pk_digest_issue")),
-        info={"is_ours": True},
     )
     with op.batch_alter_table("digest_issue", schema=None) as batch_op:
         batch_op.create_index(batch_op.f("ix_digest_issue_digest_id"), ["digest_id"], unique=False)
@@ -1191,7 +1142,6 @@ def upgrade() -> None:
         ),
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_interest_statement_poll_id_poll")),
         sa.PrimaryKeyConstraint("group_id", "seq", name=op.f("pk_interest_statement")),
-        info={"is_ours": True},
     )
     with op.batch_alter_table("interest_statement", schema=None) as batch_op:
         batch_op.create_index(batch_op.f("ix_interest_statement_poll_id"), ["poll_id"], unique=False)
@@ -1211,7 +1161,6 @@ def upgrade() -> None:
             ["request_id"], ["liaison_request.id"], name=op.f("fk_liaison_event_request_id_liaison_request")
         ),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_liaison_event")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("liaison_event", schema=None) as batch_op:
@@ -1226,7 +1175,7 @@ def upgrade() -> None:
         sa.Column("received_at", UtcDateTime(), nullable=False),
         sa.Column("is_from_subgroup", sa.Boolean(), nullable=False),
         sa.Column("is_unsolicited", sa.Boolean(), nullable=False),
-        sa.Column("last_visible_event", sa.Integer(), nullable=False),
+        sa.Column("last_visible_event_id", sa.Integer(), nullable=False),
         sa.Column("is_open", sa.Boolean(), nullable=False),
         sa.Column("changed_at", UtcDateTime(), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_liaison_side_group_id_group")),
@@ -1235,7 +1184,6 @@ def upgrade() -> None:
         ),
         sa.PrimaryKeyConstraint("request_id", "group_id", name=op.f("pk_liaison_side")),
         sa.UniqueConstraint("group_id", "number", name=op.f("uq_liaison_side_group_id_number")),
-        info={"is_ours": True},
     )
     with op.batch_alter_table("liaison_side", schema=None) as batch_op:
         batch_op.create_index("ix_liaison_side_open", ["group_id", "is_open", "changed_at"], unique=False)
@@ -1269,11 +1217,11 @@ def upgrade() -> None:
         ),
         sa.Column("region", sa.String(), nullable=False),
         sa.Column("affiliation", sa.String(), nullable=False),
-        sa.Column("pending", sa.Boolean(), nullable=False),
+        sa.Column("is_pending_approval", sa.Boolean(), nullable=False),
         sa.Column("platform_role_id", sa.String(), server_default="", nullable=False),
         sa.Column("deactivated_at", UtcDateTime(), nullable=True),
-        sa.Column("lost_role", sa.Boolean(), server_default=sa.text("0"), nullable=False),
-        sa.Column("started_by_email", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.Column("has_lost_platform_role", sa.Boolean(), server_default=sa.false(), nullable=False),
+        sa.Column("started_by_email", sa.Boolean(), server_default=sa.false(), nullable=False),
         sa.Column(
             "join_method",
             sa.Enum(
@@ -1292,7 +1240,7 @@ def upgrade() -> None:
             nullable=False,
         ),
         sa.Column(
-            "invitation",
+            "invitation_status",
             sa.Enum(
                 "", "waiting", "sent", "reminded", name="invitationstatus", native_enum=False, length=None
             ),
@@ -1304,10 +1252,10 @@ def upgrade() -> None:
         sa.Column("requested_stakeholder_id", sa.Integer(), nullable=True),
         sa.Column("reviewed_at", UtcDateTime(), nullable=True),
         sa.Column("can_vote", sa.Boolean(), nullable=False),
-        sa.Column("added_by", sa.Integer(), nullable=False),
+        sa.Column("added_by_number", sa.Integer(), nullable=False),
         sa.Column("joined_at", UtcDateTime(), nullable=False),
         sa.Column("ended_at", UtcDateTime(), nullable=True),
-        sa.Column("removed", sa.Boolean(), nullable=False),
+        sa.Column("is_removed", sa.Boolean(), nullable=False),
         sa.Column(
             "temporary_role",
             sa.Enum(
@@ -1341,7 +1289,6 @@ def upgrade() -> None:
             ["stakeholder_id"], ["stakeholder.id"], name=op.f("fk_membership_stakeholder_id_stakeholder")
         ),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_membership")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("membership", schema=None) as batch_op:
@@ -1381,37 +1328,36 @@ def upgrade() -> None:
             ),
             nullable=False,
         ),
-        sa.Column("raised_by", sa.Integer(), nullable=False),
+        sa.Column("author_number", sa.Integer(), nullable=False),
         sa.Column("raised_at", UtcDateTime(), nullable=False),
         sa.Column("stakeholder", sa.String(), nullable=False),
         sa.Column("text_seq", sa.Integer(), nullable=False),
         sa.Column("resolution", sa.String(), nullable=False),
-        sa.Column("responded_by", sa.Integer(), nullable=False),
+        sa.Column("responder_number", sa.Integer(), nullable=False),
         sa.Column("response_seq", sa.Integer(), nullable=False),
-        sa.Column("ruled_by", sa.Integer(), nullable=False),
+        sa.Column("ruled_by_number", sa.Integer(), nullable=False),
         sa.Column("ruling_seq", sa.Integer(), nullable=False),
-        sa.Column("is_anonymous", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.Column("is_anonymous", sa.Boolean(), server_default=sa.false(), nullable=False),
         sa.Column("opinion", sa.String(), server_default="", nullable=False),
-        sa.Column("list_post", sa.String(), server_default="", nullable=False),
-        sa.Column("unconfirmed", sa.Boolean(), server_default=sa.text("0"), nullable=False),
-        sa.Column("is_public_comment", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.Column("mailing_list_post", sa.String(), server_default="", nullable=False),
+        sa.Column("is_unconfirmed", sa.Boolean(), server_default=sa.false(), nullable=False),
+        sa.Column("is_public_comment", sa.Boolean(), server_default=sa.false(), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_objection_group_id_group")),
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_objection_poll_id_poll")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_objection")),
         sa.UniqueConstraint("group_id", "number", name=op.f("uq_objection_group_id_number")),
         sa.UniqueConstraint("key", name=op.f("uq_objection_key")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("objection", schema=None) as batch_op:
         batch_op.create_index(
             "ix_objection_own",
-            ["poll_id", "raised_by", "kind"],
+            ["poll_id", "author_number", "kind"],
             unique=True,
-            sqlite_where=sa.text("NOT unconfirmed"),
-            postgresql_where=sa.text("NOT unconfirmed"),
+            sqlite_where=sa.text("NOT is_unconfirmed"),
+            postgresql_where=sa.text("NOT is_unconfirmed"),
         )
-        batch_op.create_index("ix_objection_poll_id", ["poll_id", "raised_by"], unique=False)
+        batch_op.create_index("ix_objection_poll_id", ["poll_id", "author_number"], unique=False)
         batch_op.create_index(
             "ix_objection_public_comment", ["group_id", "is_public_comment", "state"], unique=False
         )
@@ -1421,12 +1367,11 @@ def upgrade() -> None:
         "pending_outcome",
         sa.Column("poll_id", sa.Integer(), nullable=False),
         sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("since", UtcDateTime(), nullable=False),
+        sa.Column("pending_since", UtcDateTime(), nullable=False),
         sa.Column("due_at", UtcDateTime(), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_pending_outcome_group_id_group")),
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_pending_outcome_poll_id_poll")),
         sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_pending_outcome")),
-        info={"is_ours": True},
     )
     with op.batch_alter_table("pending_outcome", schema=None) as batch_op:
         batch_op.create_index(batch_op.f("ix_pending_outcome_group_id"), ["group_id"], unique=False)
@@ -1444,7 +1389,6 @@ def upgrade() -> None:
             name=op.f("fk_personal_value_group_id_seq_audit_entry"),
         ),
         sa.PrimaryKeyConstraint("group_id", "seq", "field", name=op.f("pk_personal_value")),
-        info={"is_ours": True},
     )
     op.create_table(
         "poll_change",
@@ -1472,24 +1416,22 @@ def upgrade() -> None:
             ),
             nullable=False,
         ),
-        sa.Column("actor", sa.Integer(), nullable=False),
-        sa.Column("edit", sa.String(), server_default="", nullable=False),
+        sa.Column("actor_number", sa.Integer(), nullable=False),
+        sa.Column("edit_json", sa.String(), server_default="", nullable=False),
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_change_poll_id_poll")),
         sa.PrimaryKeyConstraint("poll_id", "seq", name=op.f("pk_poll_change")),
-        info={"is_ours": True},
     )
     op.create_table(
         "poll_charter",
         sa.Column("poll_id", sa.Integer(), nullable=False),
         sa.Column("charter_id", sa.Integer(), nullable=False),
-        sa.Column("kind", sa.String(), nullable=False),
-        sa.Column("applies", sa.Boolean(), nullable=False),
+        sa.Column("poll_kind", sa.String(), nullable=False),
+        sa.Column("is_binding_on_poll", sa.Boolean(), nullable=False),
         sa.ForeignKeyConstraint(
             ["charter_id"], ["charter.id"], name=op.f("fk_poll_charter_charter_id_charter")
         ),
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_charter_poll_id_poll")),
         sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_poll_charter")),
-        info={"is_ours": True},
         sqlite_with_rowid=False,
     )
     op.create_table(
@@ -1500,7 +1442,6 @@ def upgrade() -> None:
         sa.Column("to_participant", sa.Integer(), nullable=False),
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_reassignment_poll_id_poll")),
         sa.PrimaryKeyConstraint("poll_id", "seq", name=op.f("pk_poll_reassignment")),
-        info={"is_ours": True},
     )
     op.create_table(
         "poll_recurrence",
@@ -1508,10 +1449,9 @@ def upgrade() -> None:
         sa.Column("series_id", sa.Integer(), nullable=False),
         sa.Column("rule", sa.String(), nullable=False),
         sa.Column("timezone", sa.String(), nullable=False),
-        sa.Column("anchor", UtcDateTime(), nullable=False),
+        sa.Column("series_starts_at", UtcDateTime(), nullable=False),
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_recurrence_poll_id_poll")),
         sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_poll_recurrence")),
-        info={"is_ours": True},
     )
     with op.batch_alter_table("poll_recurrence", schema=None) as batch_op:
         batch_op.create_index(batch_op.f("ix_poll_recurrence_series_id"), ["series_id"], unique=False)
@@ -1522,22 +1462,20 @@ def upgrade() -> None:
         sa.Column("secret", sa.String(), nullable=False),
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_secret_poll_id_poll")),
         sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_poll_secret")),
-        info={"is_ours": True},
     )
     op.create_table(
         "poll_tie",
         sa.Column("poll_id", sa.Integer(), nullable=False),
         sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("options", sa.Text(), nullable=False),
-        sa.Column("rankings", sa.String(), nullable=False),
-        sa.Column("sources", sa.Text(), nullable=False),
-        sa.Column("previous_sources", sa.Text(), nullable=False),
-        sa.Column("numbers", sa.Text(), nullable=False),
+        sa.Column("tied_options", sa.Text(), nullable=False),
+        sa.Column("rankings_json", sa.String(), nullable=False),
+        sa.Column("draw_sources", sa.Text(), nullable=False),
+        sa.Column("previous_draw_sources", sa.Text(), nullable=False),
+        sa.Column("draw_values", sa.Text(), nullable=False),
         sa.Column("drawn_order", sa.Text(), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_poll_tie_group_id_group")),
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_tie_poll_id_poll")),
         sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_poll_tie")),
-        info={"is_ours": True},
         sqlite_with_rowid=False,
     )
     with op.batch_alter_table("poll_tie", schema=None) as batch_op:
@@ -1551,7 +1489,6 @@ def upgrade() -> None:
         sa.Column("seq", sa.Integer(), nullable=False),
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_proposal_answer_poll_id_poll")),
         sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_proposal_answer")),
-        info={"is_ours": True},
     )
     op.create_table(
         "role_mapping",
@@ -1576,7 +1513,7 @@ def upgrade() -> None:
         ),
         sa.Column("holder_count", sa.Integer(), nullable=False),
         sa.Column("counted_at", UtcDateTime(), nullable=False),
-        sa.Column("is_deleted", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.Column("is_deleted", sa.Boolean(), server_default=sa.false(), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_role_mapping_group_id_group")),
         sa.ForeignKeyConstraint(
             ["stakeholder_id"], ["stakeholder.id"], name=op.f("fk_role_mapping_stakeholder_id_stakeholder")
@@ -1585,7 +1522,6 @@ def upgrade() -> None:
         sa.UniqueConstraint(
             "group_id", "platform_role_id", name=op.f("uq_role_mapping_group_id_platform_role_id")
         ),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("role_mapping", schema=None) as batch_op:
@@ -1596,34 +1532,31 @@ def upgrade() -> None:
         sa.Column("rotation_id", sa.Integer(), nullable=False),
         sa.Column("participant", sa.Integer(), nullable=False),
         sa.Column("is_opted_out", sa.Boolean(), nullable=False),
-        sa.Column("since", UtcDateTime(), nullable=False),
+        sa.Column("changed_at", UtcDateTime(), nullable=False),
         sa.ForeignKeyConstraint(
             ["rotation_id"], ["rotation.id"], name=op.f("fk_rotation_opt_out_rotation_id_rotation")
         ),
         sa.PrimaryKeyConstraint("rotation_id", "participant", name=op.f("pk_rotation_opt_out")),
-        info={"is_ours": True},
     )
     op.create_table(
         "secret_ballot",
         sa.Column("poll_id", sa.Integer(), nullable=False),
         sa.Column("tag", sa.String(), nullable=False),
-        sa.Column("choice", sa.String(), nullable=False),
+        sa.Column("encrypted_choice", sa.String(), nullable=False),
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_secret_ballot_poll_id_poll")),
         sa.PrimaryKeyConstraint("poll_id", "tag", name=op.f("pk_secret_ballot")),
-        info={"is_ours": True},
         sqlite_with_rowid=False,
     )
     op.create_table(
         "sent_decision",
         sa.Column("webhook_key", sa.String(), nullable=False),
-        sa.Column("decision", sa.String(), nullable=False),
-        sa.Column("digest", sa.String(), nullable=False),
-        sa.Column("is_done", sa.Boolean(), nullable=False),
+        sa.Column("decision_short_id", sa.String(), nullable=False),
+        sa.Column("state_hash", sa.String(), nullable=False),
+        sa.Column("is_implemented", sa.Boolean(), nullable=False),
         sa.ForeignKeyConstraint(
             ["webhook_key"], ["webhook.key"], name=op.f("fk_sent_decision_webhook_key_webhook")
         ),
-        sa.PrimaryKeyConstraint("webhook_key", "decision", name=op.f("pk_sent_decision")),
-        info={"is_ours": True},
+        sa.PrimaryKeyConstraint("webhook_key", "decision_short_id", name=op.f("pk_sent_decision")),
     )
     op.create_table(
         "signature",
@@ -1632,15 +1565,14 @@ def upgrade() -> None:
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("organization", sa.String(), nullable=False),
         sa.Column("normalized_organization", sa.String(), nullable=False),
-        sa.Column("digest", sa.String(), nullable=False),
+        sa.Column("text_digest", sa.String(), nullable=False),
         sa.Column("changed_seq", sa.Integer(), server_default=sa.text("0"), nullable=False),
         sa.Column("signed_at", UtcDateTime(), nullable=False),
-        sa.Column("confirmed_by", sa.Integer(), nullable=False),
-        sa.Column("domain", sa.String(), nullable=False),
+        sa.Column("confirmer_number", sa.Integer(), nullable=False),
+        sa.Column("verifying_email_domain", sa.String(), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_signature_group_id_group")),
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_signature_poll_id_poll")),
         sa.PrimaryKeyConstraint("poll_id", "participant", name=op.f("pk_signature")),
-        info={"is_ours": True},
     )
     with op.batch_alter_table("signature", schema=None) as batch_op:
         batch_op.create_index(batch_op.f("ix_signature_group_id"), ["group_id"], unique=False)
@@ -1651,13 +1583,12 @@ def upgrade() -> None:
         sa.Column("meeting_id", sa.Integer(), nullable=False),
         sa.Column("participant", sa.Integer(), nullable=False),
         sa.Column("agenda_position", sa.Integer(), nullable=False),
-        sa.Column("is_next", sa.Boolean(), nullable=False),
+        sa.Column("is_next_speaker", sa.Boolean(), nullable=False),
         sa.Column("speaking_order", sa.Integer(), nullable=False),
         sa.Column("is_point_of_order", sa.Boolean(), nullable=False),
         sa.Column("subject", sa.String(), nullable=False),
         sa.ForeignKeyConstraint(["meeting_id"], ["meeting.id"], name=op.f("fk_speech_meeting_id_meeting")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_speech")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("speech", schema=None) as batch_op:
@@ -1688,10 +1619,10 @@ def upgrade() -> None:
             nullable=False,
         ),
         sa.Column("backup_number", sa.Integer(), nullable=False),
-        sa.Column("sequence", sa.Integer(), nullable=False),
+        sa.Column("calendar_sequence", sa.Integer(), nullable=False),
         sa.Column("changed_at", UtcDateTime(), nullable=False),
-        sa.Column("swap_by", sa.Integer(), nullable=False),
-        sa.Column("swap_with", sa.Integer(), nullable=False),
+        sa.Column("swap_requester_number", sa.Integer(), nullable=False),
+        sa.Column("swap_partner_number", sa.Integer(), nullable=False),
         sa.Column("swap_turn_id", sa.Integer(), nullable=True),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_turn_group_id_group")),
         sa.ForeignKeyConstraint(["rotation_id"], ["rotation.id"], name=op.f("fk_turn_rotation_id_rotation")),
@@ -1700,7 +1631,6 @@ def upgrade() -> None:
         sa.UniqueConstraint("group_id", "number", name=op.f("uq_turn_group_id_number")),
         sa.UniqueConstraint("key", name=op.f("uq_turn_key")),
         sa.UniqueConstraint("rotation_id", "starts_at", name=op.f("uq_turn_rotation_id_starts_at")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("turn", schema=None) as batch_op:
@@ -1718,7 +1648,6 @@ def upgrade() -> None:
             ["membership_id"], ["membership.id"], name=op.f("fk_absence_membership_id_membership")
         ),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_absence")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("absence", schema=None) as batch_op:
@@ -1728,29 +1657,32 @@ def upgrade() -> None:
         "alternate",
         sa.Column("id", sa.Integer(), nullable=False),
         sa.Column("membership_id", sa.Integer(), nullable=False),
-        sa.Column("alternate_id", sa.Integer(), nullable=False),
+        sa.Column("alternate_membership_id", sa.Integer(), nullable=False),
         sa.Column("requested_at", UtcDateTime(), nullable=False),
         sa.Column("accepted_at", UtcDateTime(), nullable=True),
         sa.Column("ended_at", UtcDateTime(), nullable=True),
         sa.ForeignKeyConstraint(
-            ["alternate_id"], ["membership.id"], name=op.f("fk_alternate_alternate_id_membership")
+            ["alternate_membership_id"],
+            ["membership.id"],
+            name=op.f("fk_alternate_alternate_membership_id_membership"),
         ),
         sa.ForeignKeyConstraint(
             ["membership_id"], ["membership.id"], name=op.f("fk_alternate_membership_id_membership")
         ),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_alternate")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("alternate", schema=None) as batch_op:
         batch_op.create_index(
             "ix_alternate_accepted",
-            ["alternate_id"],
+            ["alternate_membership_id"],
             unique=True,
             sqlite_where=sa.text("ended_at IS NULL AND accepted_at IS NOT NULL"),
             postgresql_where=sa.text("ended_at IS NULL AND accepted_at IS NOT NULL"),
         )
-        batch_op.create_index(batch_op.f("ix_alternate_alternate_id"), ["alternate_id"], unique=False)
+        batch_op.create_index(
+            batch_op.f("ix_alternate_alternate_membership_id"), ["alternate_membership_id"], unique=False
+        )
         batch_op.create_index(
             "ix_alternate_member",
             ["membership_id"],
@@ -1765,7 +1697,7 @@ def upgrade() -> None:
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("decision_id", sa.Integer(), nullable=False),
         sa.Column("level", sa.Integer(), nullable=False),
-        sa.Column("body", sa.String(), nullable=False),
+        sa.Column("appeal_body", sa.String(), nullable=False),
         sa.Column(
             "state",
             sa.Enum(
@@ -1782,19 +1714,18 @@ def upgrade() -> None:
             ),
             nullable=False,
         ),
-        sa.Column("raised_by", sa.Integer(), nullable=False),
+        sa.Column("appellant_number", sa.Integer(), nullable=False),
         sa.Column("reason_seq", sa.Integer(), nullable=False),
-        sa.Column("required_supporters", sa.Integer(), nullable=False),
+        sa.Column("required_supporter_count", sa.Integer(), nullable=False),
         sa.Column("due_at", UtcDateTime(), nullable=True),
-        sa.Column("responded_by", sa.Integer(), nullable=False),
+        sa.Column("responder_number", sa.Integer(), nullable=False),
         sa.Column("response_seq", sa.Integer(), nullable=False),
-        sa.Column("settled", sa.Boolean(), nullable=False),
+        sa.Column("is_settled", sa.Boolean(), nullable=False),
         sa.ForeignKeyConstraint(
             ["decision_id"], ["decision.id"], name=op.f("fk_appeal_case_decision_id_decision")
         ),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_appeal_case_group_id_group")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_appeal_case")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("appeal_case", schema=None) as batch_op:
@@ -1804,21 +1735,20 @@ def upgrade() -> None:
         "ballot",
         sa.Column("poll_id", sa.Integer(), nullable=False),
         sa.Column("membership_id", sa.Integer(), nullable=False),
-        sa.Column("digest", sa.String(), nullable=False),
+        sa.Column("text_digest", sa.String(), nullable=False),
         sa.Column("choice", sa.String(), nullable=False),
         sa.Column("choice_salt", sa.String(), nullable=False),
         sa.Column("reason", sa.String(), nullable=False),
         sa.Column("reason_salt", sa.String(), nullable=False),
-        sa.Column("entered_by", sa.Integer(), nullable=False),
+        sa.Column("entered_by_number", sa.Integer(), nullable=False),
         sa.Column("changed_seq", sa.Integer(), server_default=sa.text("0"), nullable=False),
-        sa.Column("unfinished", sa.Boolean(), server_default=sa.text("0"), nullable=False),
-        sa.Column("is_inherited", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.Column("is_unfinished", sa.Boolean(), server_default=sa.false(), nullable=False),
+        sa.Column("is_inherited", sa.Boolean(), server_default=sa.false(), nullable=False),
         sa.ForeignKeyConstraint(
             ["membership_id"], ["membership.id"], name=op.f("fk_ballot_membership_id_membership")
         ),
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_ballot_poll_id_poll")),
         sa.PrimaryKeyConstraint("poll_id", "membership_id", name=op.f("pk_ballot")),
-        info={"is_ours": True},
         sqlite_with_rowid=False,
     )
     op.create_table(
@@ -1843,7 +1773,6 @@ def upgrade() -> None:
             ["membership_id"], ["membership.id"], name=op.f("fk_disqualification_membership_id_membership")
         ),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_disqualification")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("disqualification", schema=None) as batch_op:
@@ -1862,7 +1791,6 @@ def upgrade() -> None:
         ),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_minority_view_group_id_group")),
         sa.PrimaryKeyConstraint("decision_id", "participant", name=op.f("pk_minority_view")),
-        info={"is_ours": True},
     )
     op.create_table(
         "objection_supporter",
@@ -1873,7 +1801,6 @@ def upgrade() -> None:
             ["objection_id"], ["objection.id"], name=op.f("fk_objection_supporter_objection_id_objection")
         ),
         sa.PrimaryKeyConstraint("objection_id", "participant", name=op.f("pk_objection_supporter")),
-        info={"is_ours": True},
     )
     op.create_table(
         "roll_entry",
@@ -1884,7 +1811,7 @@ def upgrade() -> None:
         sa.Column("role", sa.String(), nullable=False),
         sa.Column("region", sa.String(), nullable=False),
         sa.Column("affiliation", sa.String(), nullable=False),
-        sa.Column("available", sa.Boolean(), nullable=False),
+        sa.Column("is_available", sa.Boolean(), nullable=False),
         sa.Column(
             "exclusion",
             sa.Enum(
@@ -1894,14 +1821,13 @@ def upgrade() -> None:
             nullable=False,
         ),
         sa.Column("exclusion_seq", sa.Integer(), server_default=sa.text("0"), nullable=False),
-        sa.Column("alternate_for", sa.Integer(), server_default=sa.text("0"), nullable=False),
-        sa.Column("roles", sa.Text(), server_default="[]", nullable=False),
+        sa.Column("represented_participant", sa.Integer(), server_default=sa.text("0"), nullable=False),
+        sa.Column("platform_role_ids", sa.Text(), server_default="[]", nullable=False),
         sa.ForeignKeyConstraint(
             ["membership_id"], ["membership.id"], name=op.f("fk_roll_entry_membership_id_membership")
         ),
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_roll_entry_poll_id_poll")),
         sa.PrimaryKeyConstraint("poll_id", "membership_id", name=op.f("pk_roll_entry")),
-        info={"is_ours": True},
         sqlite_with_rowid=False,
     )
     op.create_table(
@@ -1929,10 +1855,9 @@ def upgrade() -> None:
             ),
             nullable=False,
         ),
-        sa.Column("since", UtcDateTime(), nullable=False),
+        sa.Column("changed_at", UtcDateTime(), nullable=False),
         sa.ForeignKeyConstraint(["turn_id"], ["turn.id"], name=op.f("fk_turn_assignment_turn_id_turn")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_turn_assignment")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("turn_assignment", schema=None) as batch_op:
@@ -1953,7 +1878,6 @@ def upgrade() -> None:
             ["stakeholder_id"], ["stakeholder.id"], name=op.f("fk_voter_history_stakeholder_id_stakeholder")
         ),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_voter_history")),
-        info={"is_ours": True},
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("voter_history", schema=None) as batch_op:
@@ -1967,20 +1891,18 @@ def upgrade() -> None:
             ["case_id"], ["appeal_case.id"], name=op.f("fk_appeal_supporter_case_id_appeal_case")
         ),
         sa.PrimaryKeyConstraint("case_id", "participant", name=op.f("pk_appeal_supporter")),
-        info={"is_ours": True},
     )
     op.create_table(
         "secret_voter",
         sa.Column("poll_id", sa.Integer(), nullable=False),
         sa.Column("membership_id", sa.Integer(), nullable=False),
-        sa.Column("is_final", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.Column("is_final", sa.Boolean(), server_default=sa.false(), nullable=False),
         sa.ForeignKeyConstraint(
             ["poll_id", "membership_id"],
             ["roll_entry.poll_id", "roll_entry.membership_id"],
             name=op.f("fk_secret_voter_poll_id_membership_id_roll_entry"),
         ),
         sa.PrimaryKeyConstraint("poll_id", "membership_id", name=op.f("pk_secret_voter")),
-        info={"is_ours": True},
         sqlite_with_rowid=False,
     )
 

@@ -14,12 +14,12 @@ from bot.models.notifications import NotificationFrequency, NotificationSchedule
 
 SCHEDULES = st.builds(
     NotificationSchedule,
-    zone=st.sampled_from(
+    timezone=st.sampled_from(
         ("UTC", "Europe/Paris", "America/Santiago", "Asia/Kathmandu", "Australia/Lord_Howe")
     ),
-    often=st.sampled_from(NotificationFrequency),
+    frequency=st.sampled_from(NotificationFrequency),
     hour=st.sampled_from((7, 8, 9, 10, 12, 18)),
-    quiet=st.frozensets(st.integers(0, 6)),
+    quiet_days=st.frozensets(st.integers(0, 6)),
 )
 TIMES = st.integers(0, 365 * 48).map(
     lambda step: datetime(2027, 1, 1, tzinfo=UTC) + step * timedelta(minutes=30)

@@ -101,7 +101,10 @@ def _describe_parse(line: str) -> str:
         )
     except CommandError as raised:
         return format_text(raised.text, UserLocale(), PlainMarkup())
-    return f"{parsed.signature.path} {parsed.arguments} {parsed.missing_param_names} {parsed.is_unambiguous} {len(parsed.errors)}"
+    return (
+        f"{parsed.signature.path} {parsed.arguments} {parsed.missing_param_names}"
+        f" {parsed.is_unambiguous} {len(parsed.errors)}"
+    )
 
 
 def test_item_id_is_accepted_wherever_a_poll_or_decision_id_is() -> None:

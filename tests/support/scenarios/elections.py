@@ -52,6 +52,6 @@ async def get_term_ends(world: World, role: Role) -> dict[str, str]:
 
 async def advance_past_election(world: World) -> InteractionResult:
     """Advance two weeks, running only the jobs that close polls, to avoid hundreds of daily messages."""
-    delete_other_jobs = sa.delete(JOB).where(JOB.c.kind != "poll expire")
+    delete_other_jobs = sa.delete(JOB).where(JOB.c.kind != "poll close due")
     await world.app.store.write(lambda tx: tx.exec(delete_other_jobs).rowcount)
     return await world.advance(days=14, hours=15)

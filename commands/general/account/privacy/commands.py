@@ -9,8 +9,8 @@ from bot.models.auth import AuthLevel
 from storage.members.memberships import Member
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-WARNING_DELIVERED_JOB: Final = "privacy warned"
-ERASE_IDLE_PERSON_JOB: Final = "privacy forget"
+WARNING_DELIVERED_JOB: Final = "privacy warning delivered"
+ERASE_IDLE_PERSON_JOB: Final = "privacy erase idle"
 
 
 class ShowPrivacySummary(Command):

@@ -19,7 +19,7 @@ from storage.session import UnitOfWork
 
 ERASURE_WARNING_MESSAGE: Final = "privacy warning"
 """The warning to a person. Its subject is their id."""
-UNWARNED_PEOPLE_MESSAGE: Final = "privacy unreached"
+UNWARNED_PEOPLE_MESSAGE: Final = "privacy unwarned people"
 """The notice to a coordinator. Its subject is "coordinator's person id, group id, start of the notice period"."""
 ERASURE_NOTICE_DAYS: Final = 30
 """Days from the warning to the erasure. An undelivered warning is sent again after the same time."""

@@ -10,7 +10,7 @@ from bot.i18n import Text
 from storage.groups.subgroups import AddressableGroup, ParentLink
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-MANDATE_END_JOB: Final = "family follow"
+MANDATE_END_JOB: Final = "subgroup mandate end"
 
 
 _UNTIL_PARAM = DateTimeParam(
@@ -51,7 +51,7 @@ class ApplyToParentGroup(Command):
             bare=True,
         ),
     ]
-    until: Annotated[datetime | None, replace(_UNTIL_PARAM, needs_name=True)] = None
+    until: Annotated[datetime | None, replace(_UNTIL_PARAM, is_keyword_only=True)] = None
 
 
 class ApproveSubgroup(Command):

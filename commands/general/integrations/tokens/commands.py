@@ -8,7 +8,7 @@ from bot.i18n import Text
 from bot.models.auth import AuthLevel
 from storage.integrations.tokens import ApiToken, TokenScope
 
-TOKEN_ENTITY: Final = "token"
+TOKEN_ENTITY: Final = "token"  # noqa: S105
 SCOPE_LABELS: Final = {TokenScope.READ: Text("Read only"), TokenScope.WRITE: Text("Read and write")}
 
 

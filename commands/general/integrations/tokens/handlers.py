@@ -20,7 +20,7 @@ from storage.session import UnitOfWork
 
 MAX_TOKENS_PER_PERSON: Final = 10
 """The number of tokens that one person can have."""
-TOKEN_SECRET_PREFIX: Final = "convenor_"
+TOKEN_SECRET_PREFIX: Final = "convenor_"  # noqa: S105
 """The start of every token, by which secret scanners recognise one that was published by mistake."""
 
 

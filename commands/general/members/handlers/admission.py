@@ -19,7 +19,7 @@ from bot.framework.permissions import can_use_command
 from bot.framework.signature import get_signature
 from bot.i18n import Text
 from bot.models.interactions import Form, Reply
-from bot.models.members import JoinMethod, Role
+from bot.models.members import TERM_RENEWAL_PERIOD, JoinMethod, Role
 from commands.general.members.commands import ApproveAllPending, ApproveMember
 from commands.general.members.handlers import changes
 from commands.general.members.lookup import find_unclaimed_namesake, get_member
@@ -30,7 +30,7 @@ from commands.general.members.views import admission as views
 from commands.general.members.views import members as member_views
 from storage.account import delivery_log, erased_accounts, linking
 from storage.groups import groups, seat_limits
-from storage.members import memberships, offices, terms_of_office
+from storage.members import memberships, offices
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
@@ -61,7 +61,7 @@ def approve_member(ctx: CommandContext[UnitOfWork], command: ApproveMember) -> R
         seat_limits.require_free_seats(
             ctx.tx,
             ctx.group.id,
-            ctx.now + terms_of_office.RENEWAL_PERIOD,
+            ctx.now + TERM_RENEWAL_PERIOD,
             [(member, member.requested_stakeholder_id)],
         )
     changes.answer_change_request(ctx, member, approved=not command.decline)

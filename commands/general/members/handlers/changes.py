@@ -9,7 +9,7 @@ from typing import Final
 from bot.framework.context import CommandContext
 from bot.framework.events import MemberLeft
 from bot.models.audit_chain import AuditValue
-from bot.models.members import GroupStatus, InvitationStatus, JoinMethod, Role
+from bot.models.members import TERM_RENEWAL_PERIOD, GroupStatus, InvitationStatus, JoinMethod, Role
 from commands.general.members.commands import FINALIZE_REMOVAL_JOB
 from commands.general.members.models import PlannedMembership
 from storage.account import delegations, delivery_log, linking, personal_data
@@ -18,7 +18,7 @@ from storage.audit import append_entry
 from storage.engine import outbox
 from storage.groups import seat_limits
 from storage.groups.groups import StakeholderGroup
-from storage.members import memberships, offices, terms_of_office
+from storage.members import memberships, offices
 from storage.members.memberships import Member
 from storage.members.terms_of_office import Office
 from storage.polls import ballots, secret_ballots
@@ -257,7 +257,7 @@ def require_free_seats(
     Raises:
         CommandError: A seat limit would be exceeded.
     """
-    effective_at = ctx.now + terms_of_office.RENEWAL_PERIOD if ctx.is_coordinator else ctx.now
+    effective_at = ctx.now + TERM_RENEWAL_PERIOD if ctx.is_coordinator else ctx.now
     voting = []
     for previous, planned in demands:
         member = previous if previous is not None and previous.ended_at is None else None

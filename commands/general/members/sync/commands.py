@@ -10,7 +10,7 @@ from bot.i18n import Text
 from storage.members.role_mappings import RoleMapping
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-END_LAPSED_MEMBERSHIP_JOB: Final = "place ended"
+END_LAPSED_MEMBERSHIP_JOB: Final = "membership expire"
 
 
 DEACTIVATED_MEMBER_ENTITY = "gone member"

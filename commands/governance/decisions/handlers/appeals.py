@@ -163,7 +163,7 @@ def appeal_outcome(ctx: CommandContext[UnitOfWork], command: AppealOutcome) -> R
             cards.format_appeal_confirmation(stage, due_at, _request_ruling(ctx, decision, due_at))
         )
     if until := _find_appeal_deadline(ctx, decision):
-        outbox.schedule_job(tx, "decision lapse", decision.key, until)
+        outbox.schedule_job(tx, "appeal lapse", decision.key, until)
     return Reply.from_text(cards.format_appeal_confirmation(stage, None))
 
 
@@ -190,7 +190,7 @@ def support_appeal(ctx: CommandContext[UnitOfWork], command: SupportAppeal) -> R
         stages = list_appeal_stages(group_rules.get_poll_policy(tx, get_decision_poll(tx, decision)).ladder)
         due_at = _compute_ruling_deadline(ctx, stages[appeal.level - 1])
         appeals.set_case_status(tx, appeal.id, AppealStatus.OPEN, due_at)
-        outbox.cancel_jobs(tx, "decision lapse", decision.key)
+        outbox.cancel_jobs(tx, "appeal lapse", decision.key)
         _request_ruling(ctx, decision, due_at)
     update_decision_status(ctx, decision, seq)
     return Reply.from_text(phrases.format_supporter_count(count, appeal.required_supporter_count))

@@ -13,7 +13,7 @@ from bot.framework.feature import passes_guard
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.i18n import ShortDateTime, Text
 from bot.models.interactions import Reply
-from bot.models.members import GroupStatus, Role
+from bot.models.members import TERM_RENEWAL_PERIOD, GroupStatus, Role
 from commands.governance.elections import views
 from commands.governance.elections.commands import OpenElection, RepeatElection, WithdrawCandidacy
 from commands.governance.elections.lookup import find_own_candidacy, get_latest_election_poll
@@ -151,7 +151,7 @@ def _list_ending_terms(tx: UnitOfWork, election: Election, result_at: datetime) 
     return [
         member
         for member in holders
-        if member.term_ends_at and member.term_ends_at <= result_at + terms_of_office.RENEWAL_PERIOD
+        if member.term_ends_at and member.term_ends_at <= result_at + TERM_RENEWAL_PERIOD
     ]
 
 

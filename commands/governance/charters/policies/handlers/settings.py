@@ -77,9 +77,7 @@ def set_policy(ctx: CommandContext[UnitOfWork], command: SetPolicy) -> Reply:
     policy = ParticipationPolicy(*map(resolve_text, _PARAMETERS, before))
     require_change(before, policy)
     reply = _save_policy(ctx, before, policy)
-    return Reply(
-        (*reply.blocks, ButtonRow(make_undo_buttons(ctx, SetPolicy, previous_state=before, after=policy)))
-    )
+    return Reply((*reply.blocks, ButtonRow(make_undo_buttons(ctx, SetPolicy, before=before, after=policy))))
 
 
 def undo_set_policy(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]) -> Reply:
