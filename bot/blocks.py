@@ -98,17 +98,17 @@ class StatusLine:
     """None for a line that merely begins in bold."""
 
     @property
-    def line(self) -> Text:
+    def full_text(self) -> Text:
         """The label and the text as one line."""
         if self.label is None:
             return Text("{text}", text=self.text)
         return Text("{word} {text}", word=Bold(self.label), text=self.text)
 
     @property
-    def line_with_symbol(self) -> Text:
+    def full_text_with_symbol(self) -> Text:
         """The line preceded by the tone's symbol, for output without colour: "✓ Passed. 7 yes"."""
         symbol = self.tone.symbol if self.tone else ""
-        return Text("{mark} {line}", mark=symbol, line=self.line) if symbol else self.line
+        return Text("{mark} {line}", mark=symbol, line=self.full_text) if symbol else self.full_text
 
 
 @frozen
@@ -138,7 +138,7 @@ class Table:
 
     header: tuple[LazyText, ...]
     rows: tuple[tuple[LazyText, ...], ...]
-    is_stackable: bool = False
+    stacks_on_narrow_screens: bool = False
     """Whether the cells hold sentences, and are therefore stacked vertically on a narrow page."""
 
 
@@ -238,12 +238,12 @@ class ListItem:
     display_date: datetime | None = None
     """The date for lists and citations if it differs from `created_at`, such as the day of a meeting."""
     group_slug: str = ""
-    """The web address of its group, in a list that spans several groups."""
-    show_button: Button | None = None
+    """The slug of its group, in a list that spans several groups."""
+    title_link_button: Button | None = None
     """The target of its title if it has no short id."""
 
     @property
-    def line(self) -> Text:
+    def one_line_text(self) -> Text:
         """The short id, the title and the text as one line."""
         return Text("{id} {title} {text}", id=Code(self.short_id), title=self.title, text=self.text)
 
@@ -280,7 +280,7 @@ class Select:
     """
 
     @property
-    def form_button(self) -> Button:
+    def open_form_button(self) -> Button:
         """A button that opens the command's form, for platforms without select menus."""
         return Button(self.label, self.path, self.values)
 
@@ -302,9 +302,11 @@ def make_select(
     return Select(label, path, payload, param, tuple(SelectOption(*option) for option in options))
 
 
-StaticBlock = Heading | Paragraph | Footnote | StatusLine | FieldList | Breakdown | Table | Quote | Divider
+NonInteractiveBlock = (
+    Heading | Paragraph | Footnote | StatusLine | FieldList | Breakdown | Table | Quote | Divider
+)
 """A block without controls."""
-ChatBlock = StaticBlock | ButtonRow | Select
+ChatBlock = NonInteractiveBlock | ButtonRow | Select
 """A block that chats and terminals can show as it is."""
 Block = ChatBlock | Expandable | ListItem
 """Any part of a message."""
@@ -326,13 +328,13 @@ def to_chat_blocks(blocks: Iterable[Block]) -> list[ChatBlock]:
             converted.append(ButtonRow(row))
         row = block.buttons if isinstance(block, ButtonRow | ListItem) else ()
         if not isinstance(block, ButtonRow):
-            converted.append(Paragraph(block.line) if isinstance(block, ListItem) else block)
+            converted.append(Paragraph(block.one_line_text) if isinstance(block, ListItem) else block)
     if row:
         converted.append(ButtonRow(row))
     return converted
 
 
-def find_tone(blocks: Iterable[Block]) -> Tone | None:
+def find_status_tone(blocks: Iterable[Block]) -> Tone | None:
     """Return the tone of a message, or None if its blocks have no tone or several different ones."""
     tones = {block.tone for block in blocks if isinstance(block, StatusLine | Footnote) and block.tone}
     return tones.pop() if len(tones) == 1 else None

@@ -66,7 +66,7 @@ class CommandError(Exception):
         self.buttons = buttons
 
 
-def permission_denied(text: LazyText, *buttons: Button) -> CommandError:
+def permission_denied_error(text: LazyText, *buttons: Button) -> CommandError:
     """Make the error for a caller who is not allowed to do something."""
     return CommandError(text, ErrorCode.NOT_ALLOWED, buttons=buttons)
 
@@ -96,12 +96,12 @@ class MembershipRequiredError(CommandError):
         self.hidden_values = hidden_values
 
 
-def not_found(text: LazyText, *buttons: Button) -> CommandError:
+def not_found_error(text: LazyText, *buttons: Button) -> CommandError:
     """Make the error for something that does not exist, or that the caller may not know of."""
     return CommandError(text, ErrorCode.NOT_FOUND, buttons=buttons)
 
 
-def invalid_argument(
+def invalid_argument_error(
     field: str, text: LazyText, *suggestions: tuple[LazyText, str], offers_edit: bool = False
 ) -> CommandError:
     """Make the error for an argument that is malformed or out of range. The parameters are those of `FieldError`."""
@@ -110,10 +110,12 @@ def invalid_argument(
 
 def past_date_error(field: str, value: datetime) -> CommandError:
     """Make the error for a date that must be in the future, but has passed."""
-    return invalid_argument(field, Text("{at} has passed. Choose a later time.", at=ShortDateTime(value)))
+    return invalid_argument_error(
+        field, Text("{at} has passed. Choose a later time.", at=ShortDateTime(value))
+    )
 
 
-def format_invalid_day(text: str) -> Text:
+def format_nonexistent_date_error(text: str) -> Text:
     """Return the message for a date that does not exist, such as 30 February."""
     return Text("There is no “{day}” in the calendar. Choose another day.", day=text)
 
@@ -211,7 +213,11 @@ class DeliveryFailure(StrEnum):
     """The platform rejected the message as invalid, which indicates a bug."""
 
 
-RECOVERABLE_FAILURES: Final = (DeliveryFailure.NO_ACCESS, DeliveryFailure.LOCKED, DeliveryFailure.ARCHIVED)
+RECOVERABLE_DELIVERY_FAILURES: Final = (
+    DeliveryFailure.NO_ACCESS,
+    DeliveryFailure.LOCKED,
+    DeliveryFailure.ARCHIVED,
+)
 """Failures that end when someone reopens the channel. Its messages are held and retried periodically."""
 
 

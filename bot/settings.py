@@ -28,7 +28,7 @@ from pydantic_settings import (
     SettingsError,
 )
 
-from bot.models.webhooks import Networks
+from bot.models.webhooks import IpNetworks
 
 DEFAULT_DATABASE_URL = "sqlite:///convenor.db"
 ENV_FILE = ".env"
@@ -138,7 +138,7 @@ def _parse_proxy(value: object) -> str:
         ) from None
 
 
-def _parse_networks(value: object) -> Networks:
+def _parse_networks(value: object) -> IpNetworks:
     try:
         return tuple(ip_network(network, strict=False) for network in re.split(r"[\s,]+", _parse_line(value)))
     except ValueError:
@@ -225,7 +225,7 @@ class Settings(BaseSettings):
     metrics_token: SecretStr | None = Field(None, validation_alias="CONVENOR_METRICS_TOKEN")
     forget: timedelta | None = Field(None, validation_alias="CONVENOR_FORGET")
     """The retention period. A person who has been in no group for this long is warned and then erased."""
-    webhook_networks: Annotated[Networks | None, NoDecode] = Field(
+    webhook_networks: Annotated[IpNetworks | None, NoDecode] = Field(
         None, validation_alias="CONVENOR_WEBHOOK_NETWORKS"
     )
     """The private networks that webhooks may be sent to."""
@@ -253,7 +253,7 @@ class Settings(BaseSettings):
         return _PARSERS.get(info.field_name or "", _parse_line)(value)
 
     @property
-    def platforms(self) -> Mapping[str, str]:
+    def configured_platforms(self) -> Mapping[str, str]:
         """The configured platforms, each with the variable that enables it."""
         present = self._present_variables
         return {
@@ -265,7 +265,7 @@ class Settings(BaseSettings):
     @property
     def warnings(self) -> tuple[str, ...]:
         """Messages for the operator about settings that have no effect because another one is missing."""
-        enabled, present = self.platforms, self._present_variables
+        enabled, present = self.configured_platforms, self._present_variables
         unused = tuple(
             f"{dependent} is set, but {token} is not, so {platform} is not served. Set {token}, or remove {dependent}."
             for platform, ((token, *_), dependents) in _PLATFORM_VARIABLES.items()
@@ -292,7 +292,7 @@ class Settings(BaseSettings):
     @property
     def _present_variables(self) -> frozenset[str]:
         return frozenset(
-            name for name, field in FIELDS_BY_VARIABLE.items() if getattr(self, field) is not None
+            name for name, field in FIELD_NAMES_BY_ENV_VARIABLE.items() if getattr(self, field) is not None
         )
 
     @classmethod
@@ -324,7 +324,9 @@ _PLATFORM_VARIABLES = {
 }
 """For each platform: the variables that enable it, and those that have no effect without them."""
 
-FIELDS_BY_VARIABLE = {str(field.validation_alias): name for name, field in Settings.model_fields.items()}
+FIELD_NAMES_BY_ENV_VARIABLE = {
+    str(field.validation_alias): name for name, field in Settings.model_fields.items()
+}
 """The name of the `Settings` field for each environment variable."""
 
 
@@ -361,7 +363,9 @@ def _read_env_file(file: Path) -> tuple[dict[str, Any], list[str]]:
             f"{file.name} cannot be read. Give this user permission to read it, and keep it as UTF-8 text."
         ]
     # An empty value counts as absent.
-    values = {name: value for name, value in variables.items() if name in FIELDS_BY_VARIABLE and value}
+    values = {
+        name: value for name, value in variables.items() if name in FIELD_NAMES_BY_ENV_VARIABLE and value
+    }
     return values, list(_find_typos(variables, file.name))
 
 
@@ -391,32 +395,32 @@ def _read_toml_file(file: Path) -> tuple[dict[str, Any], list[str]]:
         ]
     values: dict[str, Any] = {}
     errors: list[str] = []
-    fields = {field: name for name, field in FIELDS_BY_VARIABLE.items()}
+    fields = {field: name for name, field in FIELD_NAMES_BY_ENV_VARIABLE.items()}
     for key, value in _flatten_table(document):
         normalized = key.lower().replace(".", "_").replace("-", "_")
         name = (
             key.upper()
-            if key.upper() in FIELDS_BY_VARIABLE
+            if key.upper() in FIELD_NAMES_BY_ENV_VARIABLE
             else fields.get(normalized.removeprefix("convenor_"))
         )
         if name is not None:
             values[name] = value
         else:
             matches = get_close_matches(
-                normalized, [*fields, *(known.lower() for known in FIELDS_BY_VARIABLE)], 1, 0.6
+                normalized, [*fields, *(known.lower() for known in FIELD_NAMES_BY_ENV_VARIABLE)], 1, 0.6
             )
             suggestion = next(
                 (
                     known
-                    for known in FIELDS_BY_VARIABLE
-                    if matches and matches[0] in (known.lower(), FIELDS_BY_VARIABLE[known])
+                    for known in FIELD_NAMES_BY_ENV_VARIABLE
+                    if matches and matches[0] in (known.lower(), FIELD_NAMES_BY_ENV_VARIABLE[known])
                 ),
                 None,
             )
             hint = (
                 f"Did you mean {suggestion}?"
                 if suggestion
-                else f"The settings are: {', '.join(FIELDS_BY_VARIABLE)}."
+                else f"The settings are: {', '.join(FIELD_NAMES_BY_ENV_VARIABLE)}."
             )
             errors.append(f"{key} in {file.name} is not a known setting. {hint}")
     return values, errors
@@ -434,7 +438,7 @@ def _flatten_table(table: Mapping[str, Any], prefix: str = "") -> Iterator[tuple
 def _find_typos(variables: Mapping[str, str | None], source: str) -> Iterator[str]:
     """Yield an error for each unknown variable that closely resembles a setting."""
     for name in variables:
-        if name.upper() not in FIELDS_BY_VARIABLE and (
-            matches := get_close_matches(name.upper(), FIELDS_BY_VARIABLE, 1, _TYPO_SIMILARITY)
+        if name.upper() not in FIELD_NAMES_BY_ENV_VARIABLE and (
+            matches := get_close_matches(name.upper(), FIELD_NAMES_BY_ENV_VARIABLE, 1, _TYPO_SIMILARITY)
         ):
             yield f"{name} in {source} is not a known setting. Did you mean {matches[0]}?"

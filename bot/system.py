@@ -43,7 +43,7 @@ class SystemClock:
         ahead = timedelta(seconds=self._wall_clock() - self._get_trusted_time())
         return ahead if abs(ahead) > MAX_CLOCK_SKEW else timedelta(0)
 
-    def observe_time(self, reported_at: datetime) -> None:
+    def record_platform_time(self, reported_at: datetime) -> None:
         """Compare the time that a platform reports with both clocks.
 
         If it confirms a jump of the system clock, the jump is accepted. Otherwise, if it contradicts the
@@ -77,7 +77,7 @@ class VirtualClock:
         """Return the simulated time, in UTC."""
         return self._now
 
-    def observe_time(self, reported_at: datetime) -> None:
+    def record_platform_time(self, reported_at: datetime) -> None:
         """Ignore the time that a platform reports."""
 
     def advance(self, duration: timedelta) -> None:
@@ -101,7 +101,7 @@ class OffsetClock:
         """Return the system time plus the offset, in UTC."""
         return datetime.now(UTC) + self._offset
 
-    def observe_time(self, reported_at: datetime) -> None:
+    def record_platform_time(self, reported_at: datetime) -> None:
         """Ignore the time that a platform reports, because it lacks the offset."""
 
     def advance_to(self, target: datetime) -> None:

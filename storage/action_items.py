@@ -10,7 +10,7 @@ import sqlalchemy as sa
 from sqlmodel import Field, Relationship, col, func, select, update
 
 from bot.i18n import Text
-from storage.audit import AUDIT_ENTRY
+from storage.audit import AUDIT_ENTRY_TABLE
 from storage.db.base import (
     Model,
     ReadModel,
@@ -18,19 +18,23 @@ from storage.db.base import (
     datetime_column,
     enum_column,
     get_table,
+    make_short_id_expression,
     personal_column,
-    short_id_column,
 )
 from storage.db.session import Session
 from storage.groups.tables import (
-    GROUP,
-    IS_CURRENT,
-    IS_FACILITATOR,
-    MEMBERSHIP,
-    STAKEHOLDER,
-    select_in_own_groups,
+    GROUP_TABLE,
+    IS_FACILITATOR_CONDITION,
+    MEMBERSHIP_NOT_ENDED_CONDITION,
+    MEMBERSHIP_TABLE,
+    STAKEHOLDER_TABLE,
+    select_rows_in_person_groups,
 )
-from storage.members.memberships import ABSENCE, participant_name_column, select_latest_membership_id
+from storage.members.memberships import (
+    ABSENCE_TABLE,
+    make_participant_name_expression,
+    select_latest_membership_id,
+)
 
 
 class ActionItemStatus(StrEnum):
@@ -128,15 +132,15 @@ class ActionAssignee(Model, table=True):
     )
 
 
-class ActionItemCount(NamedTuple):
+class StakeholderActionItemCount(NamedTuple):
     """The number of action items assigned to the members of a stakeholder group."""
 
     stakeholder: str
     action_item_count: int
 
 
-ACTION_ITEM, ASSIGNEE = get_table(ActionItem), get_table(ActionAssignee)
-IS_SUSPENDED = ACTION_ITEM.c.suspending_decision_key != ""
+ACTION_ITEM_TABLE, ASSIGNEE_TABLE = get_table(ActionItem), get_table(ActionAssignee)
+IS_SUSPENDED_CONDITION = ACTION_ITEM_TABLE.c.suspending_decision_key != ""
 
 
 def _name_or_dash(name: sa.ColumnElement[str]) -> sa.ColumnElement[str]:
@@ -145,27 +149,28 @@ def _name_or_dash(name: sa.ColumnElement[str]) -> sa.ColumnElement[str]:
 
 
 _ASSIGNEE_NAMES = (
-    sa.select(sa.func.aggregate_strings(_name_or_dash(MEMBERSHIP.c.name), ", "))
+    sa.select(sa.func.aggregate_strings(_name_or_dash(MEMBERSHIP_TABLE.c.name), ", "))
     .join_from(
-        ASSIGNEE,
-        MEMBERSHIP,
-        MEMBERSHIP.c.id == select_latest_membership_id(ACTION_ITEM.c.group_id, ASSIGNEE.c.participant),
+        ASSIGNEE_TABLE,
+        MEMBERSHIP_TABLE,
+        MEMBERSHIP_TABLE.c.id
+        == select_latest_membership_id(ACTION_ITEM_TABLE.c.group_id, ASSIGNEE_TABLE.c.participant),
     )
-    .where(ASSIGNEE.c.action_item_id == ACTION_ITEM.c.id)
-    .correlate(ACTION_ITEM)
+    .where(ASSIGNEE_TABLE.c.action_item_id == ACTION_ITEM_TABLE.c.id)
+    .correlate(ACTION_ITEM_TABLE)
 )
 ACTION_ITEM_VIEW_QUERY = sa.select(
-    ACTION_ITEM,
+    ACTION_ITEM_TABLE,
     sa.func.coalesce(_ASSIGNEE_NAMES.scalar_subquery(), "—").label("assignee_names"),
-    _name_or_dash(participant_name_column(ACTION_ITEM.c.group_id, ACTION_ITEM.c.creator_number)).label(
-        "creator_name"
-    ),
-    _name_or_dash(participant_name_column(ACTION_ITEM.c.group_id, ACTION_ITEM.c.assigner_number)).label(
-        "assigner_name"
-    ),
-    GROUP.c.timezone,
-).join(GROUP, GROUP.c.id == ACTION_ITEM.c.group_id)
-_BY_DUE_DATE = (ACTION_ITEM.c.due_at.is_(None), ACTION_ITEM.c.due_at, ACTION_ITEM.c.id)
+    _name_or_dash(
+        make_participant_name_expression(ACTION_ITEM_TABLE.c.group_id, ACTION_ITEM_TABLE.c.creator_number)
+    ).label("creator_name"),
+    _name_or_dash(
+        make_participant_name_expression(ACTION_ITEM_TABLE.c.group_id, ACTION_ITEM_TABLE.c.assigner_number)
+    ).label("assigner_name"),
+    GROUP_TABLE.c.timezone,
+).join(GROUP_TABLE, GROUP_TABLE.c.id == ACTION_ITEM_TABLE.c.group_id)
+_BY_DUE_DATE = (ACTION_ITEM_TABLE.c.due_at.is_(None), ACTION_ITEM_TABLE.c.due_at, ACTION_ITEM_TABLE.c.id)
 
 
 class ActionItemEvent(NamedTuple):
@@ -186,25 +191,27 @@ class ActionItemEvent(NamedTuple):
 _FINAL_STATUSES = {"action.completed": ActionItemStatus.DONE, "action.cancelled": ActionItemStatus.CANCELLED}
 ACTION_ITEM_EVENT_QUERY = (
     sa.select(
-        AUDIT_ENTRY.c.seq,
-        AUDIT_ENTRY.c.created_at,
-        AUDIT_ENTRY.c.kind,
-        ACTION_ITEM.c.number,
-        AUDIT_ENTRY.c.body,
+        AUDIT_ENTRY_TABLE.c.seq,
+        AUDIT_ENTRY_TABLE.c.created_at,
+        AUDIT_ENTRY_TABLE.c.kind,
+        ACTION_ITEM_TABLE.c.number,
+        AUDIT_ENTRY_TABLE.c.body,
     )
     .join_from(
-        ACTION_ITEM,
-        AUDIT_ENTRY,
-        (AUDIT_ENTRY.c.group_id == ACTION_ITEM.c.group_id)
-        & (AUDIT_ENTRY.c.subject == short_id_column(ACTION_ITEM, "A")),
+        ACTION_ITEM_TABLE,
+        AUDIT_ENTRY_TABLE,
+        (AUDIT_ENTRY_TABLE.c.group_id == ACTION_ITEM_TABLE.c.group_id)
+        & (AUDIT_ENTRY_TABLE.c.subject == make_short_id_expression(ACTION_ITEM_TABLE, "A")),
     )
     .where(
-        AUDIT_ENTRY.c.kind.in_(("action.added", "action.reopened", "action.rescheduled", *_FINAL_STATUSES))
+        AUDIT_ENTRY_TABLE.c.kind.in_(
+            ("action.added", "action.reopened", "action.rescheduled", *_FINAL_STATUSES)
+        )
     )
 )
 
 
-def get_view_as_of(
+def get_action_item_as_of(
     action: ActionItemView, events: Iterable[ActionItemEvent], as_of: datetime
 ) -> ActionItemView:
     """Return an action item with its state and due date at a past time, so that old reports do not change."""
@@ -238,7 +245,7 @@ def find_by_key(session: Session, key: str) -> ActionItemView | None:
     return next(iter(_list_views(session, ACTION_ITEM_VIEW_QUERY.where(col(ActionItem.key) == key))), None)
 
 
-def get_view(session: Session, action: ActionItem) -> ActionItemView:
+def get_action_item_view(session: Session, action: ActionItem) -> ActionItemView:
     """Return an action item as it is now, with names."""
     (view,) = _list_views(session, ACTION_ITEM_VIEW_QUERY.where(col(ActionItem.key) == action.key))
     return view
@@ -250,7 +257,8 @@ def _select_in_state(group_id: int, state: str) -> sa.Select[*tuple[Any, ...]]:
 
 _LISTED = (
     ACTION_ITEM_VIEW_QUERY.where(
-        ACTION_ITEM.c.group_id == sa.bindparam("group_id"), ACTION_ITEM.c.state == sa.bindparam("state")
+        ACTION_ITEM_TABLE.c.group_id == sa.bindparam("group_id"),
+        ACTION_ITEM_TABLE.c.state == sa.bindparam("state"),
     )
     .order_by(*_BY_DUE_DATE)
     .limit(sa.bindparam("limit"))
@@ -282,7 +290,9 @@ def list_action_items(
     return _list_views(session, query, group_id=group_id, state=state, limit=limit, offset=offset)
 
 
-def list_for_poll(session: Session, group_id: int, poll_short_id: str, limit: int) -> list[ActionItemView]:
+def list_open_for_poll(
+    session: Session, group_id: int, poll_short_id: str, limit: int
+) -> list[ActionItemView]:
     """List the open action items that follow up a poll, given by its short id."""
     query = _select_in_state(group_id, ActionItemStatus.OPEN).where(
         col(ActionItem.poll_short_id) == poll_short_id
@@ -311,7 +321,7 @@ def list_overdue(
     session: Session, group_id: int, state: str, due_by: datetime, limit: int
 ) -> list[ActionItemView]:
     """List a group's action items in a state that were due by a given time, earliest first, except suspended ones."""
-    query = _select_in_state(group_id, state).where(col(ActionItem.due_at) <= due_by, ~IS_SUSPENDED)
+    query = _select_in_state(group_id, state).where(col(ActionItem.due_at) <= due_by, ~IS_SUSPENDED_CONDITION)
     return _list_views(session, query.order_by(*_BY_DUE_DATE).limit(limit))
 
 
@@ -323,43 +333,50 @@ def list_due_after(session: Session, group_id: int, since: datetime) -> list[Act
 
 def _select_assigned() -> sa.Select[*tuple[Any, ...]]:
     """Select `AssignedActionItem` rows, with the parameters `person_id`, `state`, `since` and `limit`."""
-    is_person = (MEMBERSHIP.c.person_id == sa.bindparam("person_id")) & IS_CURRENT
-    since = sa.bindparam("since", type_=ACTION_ITEM.c.assigned_at.type)
+    is_person = (MEMBERSHIP_TABLE.c.person_id == sa.bindparam("person_id")) & MEMBERSHIP_NOT_ENDED_CONDITION
+    since = sa.bindparam("since", type_=ACTION_ITEM_TABLE.c.assigned_at.type)
     was_away = sa.exists().where(
-        ABSENCE.c.membership_id == MEMBERSHIP.c.id,
-        ABSENCE.c.starts_at <= ACTION_ITEM.c.assigned_at,
-        ABSENCE.c.ends_at > since,
+        ABSENCE_TABLE.c.membership_id == MEMBERSHIP_TABLE.c.id,
+        ABSENCE_TABLE.c.starts_at <= ACTION_ITEM_TABLE.c.assigned_at,
+        ABSENCE_TABLE.c.ends_at > since,
     )
-    is_new = ((ACTION_ITEM.c.assigned_at > since) | was_away) & (
-        ACTION_ITEM.c.assigner_number != MEMBERSHIP.c.number
+    is_new = ((ACTION_ITEM_TABLE.c.assigned_at > since) | was_away) & (
+        ACTION_ITEM_TABLE.c.assigner_number != MEMBERSHIP_TABLE.c.number
     )
-    assigner = MEMBERSHIP.alias()
+    assigner = MEMBERSHIP_TABLE.alias()
     assigner_is_member = sa.exists().where(
-        assigner.c.group_id == ACTION_ITEM.c.group_id,
-        assigner.c.number == ACTION_ITEM.c.assigner_number,
+        assigner.c.group_id == ACTION_ITEM_TABLE.c.group_id,
+        assigner.c.number == ACTION_ITEM_TABLE.c.assigner_number,
         assigner.c.ended_at.is_(None),
     )
     # Without this subquery, the database would look up the names for every open action item before filtering.
-    candidate = ACTION_ITEM.alias()
+    candidate = ACTION_ITEM_TABLE.alias()
     own_ids = (
         sa.select(candidate.c.id)
-        .join(MEMBERSHIP, MEMBERSHIP.c.group_id == candidate.c.group_id)
+        .join(MEMBERSHIP_TABLE, MEMBERSHIP_TABLE.c.group_id == candidate.c.group_id)
         .join(
-            ASSIGNEE,
-            (ASSIGNEE.c.action_item_id == candidate.c.id) & (ASSIGNEE.c.participant == MEMBERSHIP.c.number),
+            ASSIGNEE_TABLE,
+            (ASSIGNEE_TABLE.c.action_item_id == candidate.c.id)
+            & (ASSIGNEE_TABLE.c.participant == MEMBERSHIP_TABLE.c.number),
         )
         .where(is_person, candidate.c.state == sa.bindparam("state"))
     )
     return (
         ACTION_ITEM_VIEW_QUERY.add_columns(
-            is_new.label("is_new"), (~assigner_is_member.correlate(ACTION_ITEM)).label("has_assigner_left")
+            is_new.label("is_new"),
+            (~assigner_is_member.correlate(ACTION_ITEM_TABLE)).label("has_assigner_left"),
         )
-        .join(MEMBERSHIP, (MEMBERSHIP.c.group_id == ACTION_ITEM.c.group_id) & is_person)
+        .join(MEMBERSHIP_TABLE, (MEMBERSHIP_TABLE.c.group_id == ACTION_ITEM_TABLE.c.group_id) & is_person)
         .join(
-            ASSIGNEE,
-            (ASSIGNEE.c.action_item_id == ACTION_ITEM.c.id) & (ASSIGNEE.c.participant == MEMBERSHIP.c.number),
+            ASSIGNEE_TABLE,
+            (ASSIGNEE_TABLE.c.action_item_id == ACTION_ITEM_TABLE.c.id)
+            & (ASSIGNEE_TABLE.c.participant == MEMBERSHIP_TABLE.c.number),
         )
-        .where(ACTION_ITEM.c.id.in_(own_ids), ACTION_ITEM.c.state == sa.bindparam("state"), ~IS_SUSPENDED)
+        .where(
+            ACTION_ITEM_TABLE.c.id.in_(own_ids),
+            ACTION_ITEM_TABLE.c.state == sa.bindparam("state"),
+            ~IS_SUSPENDED_CONDITION,
+        )
         .order_by(*_BY_DUE_DATE)
         .limit(sa.bindparam("limit"))
     )
@@ -368,11 +385,11 @@ def _select_assigned() -> sa.Select[*tuple[Any, ...]]:
 # The inbox and the notification planner run these, so they are built once. Other queries are built in the call.
 _ASSIGNED = _select_assigned()
 _ASSIGNED_DUE_OR_NEW = _ASSIGNED.where(
-    (ACTION_ITEM.c.due_at <= sa.bindparam("until")) | _ASSIGNED.selected_columns.is_new
+    (ACTION_ITEM_TABLE.c.due_at <= sa.bindparam("until")) | _ASSIGNED.selected_columns.is_new
 )
 
 
-def list_for_person(
+def list_assigned_to_person(
     session: Session,
     person_id: int,
     state: str,
@@ -394,7 +411,7 @@ def list_for_person(
 
 def make_inbox_query(state: str) -> sa.Select[Any]:
     """Build the inbox query for action items in this state in the person's groups."""
-    return select_in_own_groups(ACTION_ITEM, ACTION_ITEM.c.state == state)
+    return select_rows_in_person_groups(ACTION_ITEM_TABLE, ACTION_ITEM_TABLE.c.state == state)
 
 
 def list_assignee_numbers(session: Session, action_item_id: int) -> list[int]:
@@ -405,47 +422,50 @@ def list_assignee_numbers(session: Session, action_item_id: int) -> list[int]:
 
 def list_assignee_person_ids(session: Session, action_item_id: int) -> list[int]:
     """List the person ids of the assignees who are still members."""
-    query = sa.select(MEMBERSHIP.c.person_id).join_from(
-        ACTION_ITEM, ASSIGNEE, ASSIGNEE.c.action_item_id == ACTION_ITEM.c.id
+    query = sa.select(MEMBERSHIP_TABLE.c.person_id).join_from(
+        ACTION_ITEM_TABLE, ASSIGNEE_TABLE, ASSIGNEE_TABLE.c.action_item_id == ACTION_ITEM_TABLE.c.id
     )
     is_assignee = (
-        (MEMBERSHIP.c.group_id == ACTION_ITEM.c.group_id)
-        & (MEMBERSHIP.c.number == ASSIGNEE.c.participant)
-        & IS_CURRENT
+        (MEMBERSHIP_TABLE.c.group_id == ACTION_ITEM_TABLE.c.group_id)
+        & (MEMBERSHIP_TABLE.c.number == ASSIGNEE_TABLE.c.participant)
+        & MEMBERSHIP_NOT_ENDED_CONDITION
     )
     statement = (
-        query.join(MEMBERSHIP, is_assignee)
-        .where(ACTION_ITEM.c.id == action_item_id)
-        .order_by(MEMBERSHIP.c.id)
+        query.join(MEMBERSHIP_TABLE, is_assignee)
+        .where(ACTION_ITEM_TABLE.c.id == action_item_id)
+        .order_by(MEMBERSHIP_TABLE.c.id)
     )
     return list(session.scalars(statement))
 
 
 def count_by_stakeholder(
     session: Session, group_id: int, state: str, since: datetime, until: datetime
-) -> list[ActionItemCount]:
+) -> list[StakeholderActionItemCount]:
     """Count the action items of each stakeholder group that are in a state, or ended after `since`.
 
     Those added after `until` are left out.
     """
     query = (
-        sa.select(STAKEHOLDER.c.name, sa.func.count(sa.distinct(ACTION_ITEM.c.id)))
-        .join_from(ACTION_ITEM, ASSIGNEE, ASSIGNEE.c.action_item_id == ACTION_ITEM.c.id)
+        sa.select(STAKEHOLDER_TABLE.c.name, sa.func.count(sa.distinct(ACTION_ITEM_TABLE.c.id)))
+        .join_from(
+            ACTION_ITEM_TABLE, ASSIGNEE_TABLE, ASSIGNEE_TABLE.c.action_item_id == ACTION_ITEM_TABLE.c.id
+        )
         .join(
-            MEMBERSHIP,
-            MEMBERSHIP.c.id == select_latest_membership_id(ACTION_ITEM.c.group_id, ASSIGNEE.c.participant),
+            MEMBERSHIP_TABLE,
+            MEMBERSHIP_TABLE.c.id
+            == select_latest_membership_id(ACTION_ITEM_TABLE.c.group_id, ASSIGNEE_TABLE.c.participant),
         )
-        .join(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
+        .join(STAKEHOLDER_TABLE, STAKEHOLDER_TABLE.c.id == MEMBERSHIP_TABLE.c.stakeholder_id)
         .where(
-            ACTION_ITEM.c.group_id == group_id,
-            (ACTION_ITEM.c.state == state) | (ACTION_ITEM.c.ended_at > since),
-            ACTION_ITEM.c.created_at <= until,
-            IS_CURRENT,
+            ACTION_ITEM_TABLE.c.group_id == group_id,
+            (ACTION_ITEM_TABLE.c.state == state) | (ACTION_ITEM_TABLE.c.ended_at > since),
+            ACTION_ITEM_TABLE.c.created_at <= until,
+            MEMBERSHIP_NOT_ENDED_CONDITION,
         )
-        .group_by(STAKEHOLDER.c.id, STAKEHOLDER.c.name, STAKEHOLDER.c.position)
-        .order_by(STAKEHOLDER.c.position)
+        .group_by(STAKEHOLDER_TABLE.c.id, STAKEHOLDER_TABLE.c.name, STAKEHOLDER_TABLE.c.position)
+        .order_by(STAKEHOLDER_TABLE.c.position)
     )
-    return [ActionItemCount(*row) for row in session.exec(query).all()]
+    return [StakeholderActionItemCount(*row) for row in session.exec(query).all()]
 
 
 # Changes
@@ -466,13 +486,13 @@ def set_assignees(
     row = get_row_for_edit(session, action, now)
     row.assignees = [ActionAssignee(participant=number) for number in assignees]
     row.assigner_number, row.assigned_at = assigned_by, now
-    return get_view(session, row)
+    return get_action_item_view(session, row)
 
 
 # Action items of decisions that no longer apply
 
-_AWAITS_REVIEW = ACTION_ITEM.c.state == ActionItemStatus.OPEN, IS_SUSPENDED
-SUSPENDED_INBOX_QUERY = select_in_own_groups(ACTION_ITEM, *_AWAITS_REVIEW)
+_AWAITS_REVIEW = ACTION_ITEM_TABLE.c.state == ActionItemStatus.OPEN, IS_SUSPENDED_CONDITION
+SUSPENDED_INBOX_QUERY = select_rows_in_person_groups(ACTION_ITEM_TABLE, *_AWAITS_REVIEW)
 """The inbox query for suspended action items in the person's groups."""
 
 
@@ -492,25 +512,30 @@ def resume_action_item(session: Session, action: ActionItemView) -> ActionItemVi
     """End the suspension of an action item."""
     row = session.get_one(ActionItem, action.id)
     row.suspending_decision_key = ""
-    return get_view(session, row)
+    return get_action_item_view(session, row)
 
 
 def list_suspended(session: Session, group_id: int, decision_key: str) -> list[ActionItemView]:
     """List the open action items that were suspended with a decision."""
-    suspended = ACTION_ITEM.c.group_id == group_id, ACTION_ITEM.c.suspending_decision_key == decision_key
-    query = ACTION_ITEM_VIEW_QUERY.where(*suspended, *_AWAITS_REVIEW).order_by(ACTION_ITEM.c.number)
+    suspended = (
+        ACTION_ITEM_TABLE.c.group_id == group_id,
+        ACTION_ITEM_TABLE.c.suspending_decision_key == decision_key,
+    )
+    query = ACTION_ITEM_VIEW_QUERY.where(*suspended, *_AWAITS_REVIEW).order_by(ACTION_ITEM_TABLE.c.number)
     return _list_views(session, query)
 
 
-def list_decisions_to_review(session: Session, person_id: int, limit: int) -> list[str]:
+def list_decision_keys_with_suspended_items(session: Session, person_id: int, limit: int) -> list[str]:
     """List the keys of decisions with suspended action items, in the groups that a person facilitates."""
-    own = sa.select(MEMBERSHIP.c.group_id).where(MEMBERSHIP.c.person_id == person_id, IS_FACILITATOR)
-    query = sa.select(ACTION_ITEM.c.suspending_decision_key).where(
-        ACTION_ITEM.c.group_id.in_(own), *_AWAITS_REVIEW
+    own = sa.select(MEMBERSHIP_TABLE.c.group_id).where(
+        MEMBERSHIP_TABLE.c.person_id == person_id, IS_FACILITATOR_CONDITION
+    )
+    query = sa.select(ACTION_ITEM_TABLE.c.suspending_decision_key).where(
+        ACTION_ITEM_TABLE.c.group_id.in_(own), *_AWAITS_REVIEW
     )
     statement = (
-        query.group_by(ACTION_ITEM.c.suspending_decision_key)
-        .order_by(sa.func.min(ACTION_ITEM.c.id))
+        query.group_by(ACTION_ITEM_TABLE.c.suspending_decision_key)
+        .order_by(sa.func.min(ACTION_ITEM_TABLE.c.id))
         .limit(limit)
     )
     return list(session.scalars(statement))

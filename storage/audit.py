@@ -15,7 +15,7 @@ from bot.models.members import NEW_MEMBER_PERIOD, Membership
 from storage.db.base import Model, RetainedText, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.digests import pinned_card
-from storage.groups.tables import GROUP, MEMBERSHIP, is_new_member
+from storage.groups.tables import GROUP_TABLE, MEMBERSHIP_TABLE, is_new_member_condition
 from storage.integrations import webhooks
 
 
@@ -61,10 +61,10 @@ class PersonalValueRow(Model, table=True):
     )
 
 
-AUDIT_ENTRY = get_table(AuditEntry)
-_INSERT_ENTRY = sa.insert(AUDIT_ENTRY)
-PERSONAL_VALUE = get_table(PersonalValueRow)
-_INSERT_PERSONAL_VALUE = sa.insert(PERSONAL_VALUE)
+AUDIT_ENTRY_TABLE = get_table(AuditEntry)
+_INSERT_ENTRY = sa.insert(AUDIT_ENTRY_TABLE)
+PERSONAL_VALUE_TABLE = get_table(PersonalValueRow)
+_INSERT_PERSONAL_VALUE = sa.insert(PERSONAL_VALUE_TABLE)
 
 
 BACKUP_RESTORED_AUDIT_KIND = "audit.backup_restored"
@@ -86,17 +86,17 @@ READ_BATCH_SIZE = 500
 _GROUP_ID = sa.bindparam("group", type_=sa.Integer)
 # The caller has locked the group's row.
 _LOCK_HEAD = (
-    sa.select(GROUP.c.audit_seq, GROUP.c.audit_hash, GROUP.c.last_entry_at)
-    .where(GROUP.c.id == _GROUP_ID)
+    sa.select(GROUP_TABLE.c.audit_seq, GROUP_TABLE.c.audit_hash, GROUP_TABLE.c.last_entry_at)
+    .where(GROUP_TABLE.c.id == _GROUP_ID)
     .with_for_update()
 )
 _UPDATE_HEAD = (
-    sa.update(GROUP)
-    .where(GROUP.c.id == _GROUP_ID)
+    sa.update(GROUP_TABLE)
+    .where(GROUP_TABLE.c.id == _GROUP_ID)
     .values(
         audit_seq=sa.bindparam("to_seq", type_=sa.Integer),
         audit_hash=sa.bindparam("to_hash", type_=sa.String),
-        last_entry_at=sa.bindparam("to_at", type_=GROUP.c.last_entry_at.type),
+        last_entry_at=sa.bindparam("to_at", type_=GROUP_TABLE.c.last_entry_at.type),
     )
 )
 
@@ -148,7 +148,7 @@ def append_entry(
             field: audit_chain.hash_personal_value(salt, field, value)
             for field, (salt, value) in personal.items()
         }
-    text = audit_chain.make_entry_body(body)
+    text = audit_chain.make_salted_entry_body(body)
     head.seq, head.hash, head.created_at = (
         seq,
         audit_chain.compute_chain_hash(head.hash or audit_chain.GENESIS_HASH, audit_chain.hash_entry(text)),
@@ -173,12 +173,12 @@ def append_entry(
             {"group_id": group_id, "seq": seq, "field": field, "salt": salt, "value": value},
         )
     session.defer_call((append_entry, group_id), lambda: _update_head(session, group_id, head))
-    if kind in pinned_card.REFRESHING_AUDIT_KINDS or kind.startswith("action."):
+    if kind in pinned_card.CARD_REFRESHING_AUDIT_KINDS or kind.startswith("action."):
         pinned_card.refresh_pinned_card(session, group_id)
     elif kind.startswith("objection."):
-        pinned_card.refresh_agenda(session, group_id)
+        pinned_card.refresh_planned_meeting_agendas(session, group_id)
     if kind.startswith("decision."):
-        webhooks.schedule_decision_comparison(session, group_id, subject, now)
+        webhooks.schedule_decision_change_check(session, group_id, subject, now)
     return seq
 
 
@@ -189,13 +189,13 @@ def _update_head(session: Session, group_id: int, head: _Head) -> None:
     )
 
 
-def find_batch_entry_time(session: Session, group_id: int) -> datetime | None:
+def find_last_uncommitted_entry_time(session: Session, group_id: int) -> datetime | None:
     """Return the time of the group's last entry in this batch, or None if the batch has none."""
     head: _Head | None = session.batch_state.get(append_entry, {}).get(group_id)
     return head.created_at if head else None
 
 
-def find_batch_head(session: Session) -> tuple[int, int, str, datetime] | None:
+def find_uncommitted_chain_head(session: Session) -> tuple[int, int, str, datetime] | None:
     """Return the group id, number, hash and time of the last entry of one group in this batch."""
     heads: dict[int, _Head] = session.batch_state.get(append_entry, {})
     return next(((group_id, head.seq, head.hash, head.created_at) for group_id, head in heads.items()), None)
@@ -240,9 +240,9 @@ class AuditSubject(NamedTuple):
     short_id: str
 
 
-MEMBERS_ONLY_FIELD = "members"
+MEMBERS_ONLY_FACTS_FIELD = "members"
 """The personal field that holds the facts which only members may read."""
-BY_OTHER_GROUP_FACT = "by_other_group"
+BY_OTHER_GROUP_FACT_NAME = "by_other_group"
 """The fact that marks an entry as another group's act."""
 CALLER_AS_ACTOR = 0
 """Stands for the participant number of whoever runs the command."""
@@ -265,9 +265,9 @@ def log_event(
     members may read.
     """
     if actor == CALLER_AS_ACTOR:
-        actor = ctx.membership_or_none.number if ctx.membership_or_none else None
+        actor = ctx.membership_or_none.participant_number if ctx.membership_or_none else None
     if member_facts:
-        texts[MEMBERS_ONLY_FIELD] = audit_chain.to_canonical_json(member_facts)
+        texts[MEMBERS_ONLY_FACTS_FIELD] = audit_chain.to_canonical_json(member_facts)
     personal = {field: (ctx.generate_key(), text) for field, text in texts.items() if text}
     return append_entry(
         ctx.tx,
@@ -284,7 +284,7 @@ def log_event(
 # Reading
 
 
-def count_recent_entries(
+def count_recent_member_entries(
     session: Session,
     group_id: int,
     membership: Membership,
@@ -295,11 +295,13 @@ def count_recent_entries(
     """Count a member's entries of the given kinds from `since` on, and return whether they are still new at `now`."""
     entry_count = select(func.count()).where(
         AuditEntry.group_id == group_id,
-        AuditEntry.actor_number == membership.number,
+        AuditEntry.actor_number == membership.participant_number,
         AuditEntry.created_at >= since,
         col(AuditEntry.kind).in_(kinds),
     )
-    is_recent = sa.exists().where(MEMBERSHIP.c.id == membership.id, is_new_member(now - NEW_MEMBER_PERIOD))
+    is_recent = sa.exists().where(
+        MEMBERSHIP_TABLE.c.id == membership.id, is_new_member_condition(now - NEW_MEMBER_PERIOD)
+    )
     count, is_still_new = session.exec(sa.select(entry_count.scalar_subquery(), is_recent)).one()
     return count, is_still_new
 
@@ -315,7 +317,7 @@ def iter_entries(session: Session, group_id: int, after: int = 0) -> Iterator[Au
         yield from rows.yield_per(READ_BATCH_SIZE)
 
 
-def list_latest(
+def list_latest_entries(
     session: Session, group_id: int, short_id: str = "", before: int = 2**31 - 1, limit: int = 10
 ) -> list[AuditEntry]:
     """List a group's entries whose number is below `before`, newest first, optionally only those about `short_id`."""
@@ -374,7 +376,7 @@ def find_by_hash(session: Session, group_id: int, hash: str) -> AuditEntry | Non
     ).first()
 
 
-def find_hash(session: Session, group_id: int, seq: int) -> str | None:
+def find_entry_hash(session: Session, group_id: int, seq: int) -> str | None:
     """Return the stored hash of an entry."""
     return session.exec(
         select(AuditEntry.hash).where(AuditEntry.group_id == group_id, AuditEntry.seq == seq)
@@ -398,36 +400,36 @@ def get_private_short_ids(session: Session, group_id: int, public_from: datetime
     return private - {""}
 
 
-def get_head(session: Session, group_id: int) -> tuple[int, str]:
+def get_chain_head(session: Session, group_id: int) -> tuple[int, str]:
     """Return the number of a group's entries and the hash of the last."""
-    query = sa.select(GROUP.c.audit_seq, GROUP.c.audit_hash).where(GROUP.c.id == group_id)
+    query = sa.select(GROUP_TABLE.c.audit_seq, GROUP_TABLE.c.audit_hash).where(GROUP_TABLE.c.id == group_id)
     count, last_hash = session.exec(query).one()
     return count, last_hash or audit_chain.GENESIS_HASH
 
 
 def find_participant_name(session: Session, group_id: int, participant: int) -> str | None:
     """Return a participant's latest name, which is empty once they are erased."""
-    theirs = MEMBERSHIP.c.group_id == group_id, MEMBERSHIP.c.number == participant
-    query = sa.select(MEMBERSHIP.c.name).where(*theirs).order_by(MEMBERSHIP.c.id.desc()).limit(1)
+    theirs = MEMBERSHIP_TABLE.c.group_id == group_id, MEMBERSHIP_TABLE.c.number == participant
+    query = sa.select(MEMBERSHIP_TABLE.c.name).where(*theirs).order_by(MEMBERSHIP_TABLE.c.id.desc()).limit(1)
     return session.scalars(query).first()
 
 
 def get_participant_names(session: Session, group_id: int) -> dict[int, str]:
     """Return the participants' latest names by number. A name is empty once its participant is erased."""
     query = (
-        sa.select(MEMBERSHIP.c.number, MEMBERSHIP.c.name)
-        .where(MEMBERSHIP.c.group_id == group_id)
-        .order_by(MEMBERSHIP.c.id)
+        sa.select(MEMBERSHIP_TABLE.c.number, MEMBERSHIP_TABLE.c.name)
+        .where(MEMBERSHIP_TABLE.c.group_id == group_id)
+        .order_by(MEMBERSHIP_TABLE.c.id)
     )
     return {row.number: row.name for row in session.exec(query).all()}
 
 
 # Personal values
 
-_VALUE = PERSONAL_VALUE.alias()
+_VALUE = PERSONAL_VALUE_TABLE.alias()
 
 
-def personal_text_column(
+def make_personal_text_expression(
     group: sa.ColumnElement[Any], seq: sa.ColumnElement[Any], field: str
 ) -> sa.ColumnElement[str]:
     """Build a column with a personal value of an entry, for another query. It is empty once erased."""
@@ -460,19 +462,19 @@ class PersonalValue(NamedTuple):
 
 def iter_personal_values(session: Session, group_id: int, after: int = 0) -> Iterator[PersonalValue]:
     """Yield the remaining personal values of the entries whose number is above `after`, oldest first."""
-    entry = (AUDIT_ENTRY.c.group_id == PERSONAL_VALUE.c.group_id) & (
-        AUDIT_ENTRY.c.seq == PERSONAL_VALUE.c.seq
+    entry = (AUDIT_ENTRY_TABLE.c.group_id == PERSONAL_VALUE_TABLE.c.group_id) & (
+        AUDIT_ENTRY_TABLE.c.seq == PERSONAL_VALUE_TABLE.c.seq
     )
     columns = (
-        PERSONAL_VALUE.c.seq,
-        PERSONAL_VALUE.c.field,
-        PERSONAL_VALUE.c.salt,
-        PERSONAL_VALUE.c.value,
-        AUDIT_ENTRY.c.body,
+        PERSONAL_VALUE_TABLE.c.seq,
+        PERSONAL_VALUE_TABLE.c.field,
+        PERSONAL_VALUE_TABLE.c.salt,
+        PERSONAL_VALUE_TABLE.c.value,
+        AUDIT_ENTRY_TABLE.c.body,
     )
-    query = sa.select(*columns).join_from(PERSONAL_VALUE, AUDIT_ENTRY, entry)
-    statement = query.where(PERSONAL_VALUE.c.group_id == group_id, PERSONAL_VALUE.c.seq > after).order_by(
-        PERSONAL_VALUE.c.seq
-    )
+    query = sa.select(*columns).join_from(PERSONAL_VALUE_TABLE, AUDIT_ENTRY_TABLE, entry)
+    statement = query.where(
+        PERSONAL_VALUE_TABLE.c.group_id == group_id, PERSONAL_VALUE_TABLE.c.seq > after
+    ).order_by(PERSONAL_VALUE_TABLE.c.seq)
     with session.exec(statement) as rows:  # Closes the cursor even if the caller stops early.
         yield from (PersonalValue(*row) for row in rows)

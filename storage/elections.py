@@ -22,12 +22,17 @@ from storage.db.base import (
     personal_column,
 )
 from storage.db.session import Session
-from storage.groups.tables import MEMBERSHIP, is_active_membership, is_in_own_group, select_in_own_groups
-from storage.members.memberships import participant_name_column
-from storage.polls.purpose import PollPurpose
+from storage.groups.tables import (
+    MEMBERSHIP_TABLE,
+    active_membership_condition,
+    in_person_groups_condition,
+    select_rows_in_person_groups,
+)
+from storage.members.memberships import make_participant_name_expression
+from storage.polls.purpose import BindingPollColumns
 
-NOMINATION_PURPOSE: Final = "names"
-ELECTION_PURPOSE: Final = "election"
+NOMINATION_BINDING_POLL_KIND: Final = "names"
+ELECTION_BINDING_POLL_KIND: Final = "election"
 """The purposes of its polls."""
 
 
@@ -126,13 +131,13 @@ class Candidate(CandidateBase, ReadModel):
         return self.status == CandidateStatus.STANDING and bool(self.role)
 
     @property
-    def is_nominated(self) -> bool:
+    def has_unanswered_nomination(self) -> bool:
         """Whether they have been nominated and have not answered."""
         return self.status == CandidateStatus.NONE and bool(self.nomination_seq)
 
 
-ELECTION, CANDIDATE = get_table(Election), get_table(CandidateRow)
-INBOX_QUERY = select_in_own_groups(ELECTION)
+ELECTION_TABLE, CANDIDATE_TABLE = get_table(Election), get_table(CandidateRow)
+ELECTION_INBOX_QUERY = select_rows_in_person_groups(ELECTION_TABLE)
 """The inbox query for elections in the person's groups."""
 
 
@@ -141,42 +146,47 @@ def get_by_key(session: Session, key: str) -> Election:
     return session.exec(select(Election).where(Election.key == key)).one()
 
 
-def list_current(session: Session, group_id: int, now: datetime) -> list[Election]:
+def list_with_unexpired_terms(session: Session, group_id: int, now: datetime) -> list[Election]:
     """List a group's elections whose terms of office have not expired."""
     query = select(Election).where(Election.group_id == group_id, Election.term_ends_at > now)
     return list(session.exec(query))
 
 
-def list_current_for_person(session: Session, person_id: int, now: datetime) -> list[Election]:
+def list_with_unexpired_terms_for_person(session: Session, person_id: int, now: datetime) -> list[Election]:
     """List the elections whose terms of office have not expired, in all of a person's groups."""
-    query = select(Election).where(is_in_own_group(ELECTION, person_id), Election.term_ends_at > now)
+    query = select(Election).where(
+        in_person_groups_condition(ELECTION_TABLE, person_id), Election.term_ends_at > now
+    )
     return list(session.exec(query))
 
 
 def list_candidates(session: Session, election_id: int) -> list[Candidate]:
     """List everyone whom an election concerns, in the order in which they stood."""
-    theirs = MEMBERSHIP.c.group_id == CANDIDATE.c.group_id, MEMBERSHIP.c.number == CANDIDATE.c.participant
+    theirs = (
+        MEMBERSHIP_TABLE.c.group_id == CANDIDATE_TABLE.c.group_id,
+        MEMBERSHIP_TABLE.c.number == CANDIDATE_TABLE.c.participant,
+    )
     role = (
-        sa.select(MEMBERSHIP.c.role)
-        .where(*theirs, is_active_membership(MEMBERSHIP))
-        .correlate(CANDIDATE)
+        sa.select(MEMBERSHIP_TABLE.c.role)
+        .where(*theirs, active_membership_condition(MEMBERSHIP_TABLE))
+        .correlate(CANDIDATE_TABLE)
         .scalar_subquery()
     )
-    name = participant_name_column(CANDIDATE.c.group_id, CANDIDATE.c.participant)
+    name = make_participant_name_expression(CANDIDATE_TABLE.c.group_id, CANDIDATE_TABLE.c.participant)
     query = sa.select(
-        CANDIDATE, name.label("name"), sa.func.coalesce(role, "", type_=sa.String).label("role")
+        CANDIDATE_TABLE, name.label("name"), sa.func.coalesce(role, "", type_=sa.String).label("role")
     )
-    statement = query.where(CANDIDATE.c.election_id == election_id).order_by(
-        CANDIDATE.c.entered_at, CANDIDATE.c.participant
+    statement = query.where(CANDIDATE_TABLE.c.election_id == election_id).order_by(
+        CANDIDATE_TABLE.c.entered_at, CANDIDATE_TABLE.c.participant
     )
     return [Candidate.model_validate(row) for row in session.exec(statement).all()]
 
 
-def list_candidates_for_poll(session: Session, poll: PollPurpose) -> list[Candidate]:
+def list_candidates_for_poll(session: Session, poll: BindingPollColumns) -> list[Candidate]:
     """List the candidates of the election that a poll belongs to, or nothing for other polls."""
     return (
         list_candidates(session, get_by_key(session, poll.subject).id)
-        if poll.purpose in (NOMINATION_PURPOSE, ELECTION_PURPOSE)
+        if poll.purpose in (NOMINATION_BINDING_POLL_KIND, ELECTION_BINDING_POLL_KIND)
         else []
     )
 
@@ -218,7 +228,7 @@ def clear_held_seats(session: Session, group_id: int, number: int) -> None:
     session.exec(sa.update(CandidateRow).where(*theirs).values(has_seat=False))
 
 
-def forfeit_vacancies(session: Session, group_id: int, number: int, role: str) -> None:
+def forfeit_vacancy_offers(session: Session, group_id: int, number: int, role: str) -> None:
     """Mark a runner-up as declined in all elections to a role, so that they are offered no vacant seat.
 
     Call it when they have been voted out of that office.

@@ -16,8 +16,14 @@ from bot.frozen import frozen
 from bot.models.members import Group, GroupStatus
 from storage.db.base import EPOCH, Model, ReadModel, RetainedText, datetime_column, enum_column, get_table
 from storage.db.session import Session
-from storage.groups.subgroups import AddressableGroup
-from storage.groups.tables import GROUP, IS_ACTIVE, IS_FACILITATOR, MEMBERSHIP, select_in_own_groups
+from storage.groups.subgroups import LiaisonTargetGroup
+from storage.groups.tables import (
+    ACTIVE_MEMBERSHIP_CONDITION,
+    GROUP_TABLE,
+    IS_FACILITATOR_CONDITION,
+    MEMBERSHIP_TABLE,
+    select_rows_in_person_groups,
+)
 from storage.members.people import GROUP_COLUMNS
 
 
@@ -154,7 +160,7 @@ class LiaisonRequest(LiaisonRequestBase, ReadModel):
         return self.is_open and self.needs_response and self.due_at <= now
 
 
-class OwnLiaisonRequest(LiaisonRequest):
+class PersonLiaisonRequest(LiaisonRequest):
     """A request in one of a person's groups."""
 
     is_responsible: bool
@@ -182,7 +188,7 @@ class LiaisonEvent(Model, table=True):
 class LiaisonRecipient:
     """The recipient that was named for a request."""
 
-    target_group: AddressableGroup | None
+    target_group: LiaisonTargetGroup | None
     """None for an offer to any related group."""
 
     @property
@@ -191,36 +197,43 @@ class LiaisonRecipient:
         return self.target_group.unique_name if self.target_group else "anybody"
 
 
-LIAISON_REQUEST, LIAISON_SIDE = get_table(LiaisonRequestRow), get_table(LiaisonSideRow)
-_SENDER = GROUP.alias("sender")
-_IS_PUBLIC = _SENDER.c.public_from.is_not(None) & (_SENDER.c.public_from <= LIAISON_REQUEST.c.sent_at)
+LIAISON_REQUEST_TABLE, LIAISON_SIDE_TABLE = get_table(LiaisonRequestRow), get_table(LiaisonSideRow)
+_SENDER = GROUP_TABLE.alias("sender")
+_IS_PUBLIC = _SENDER.c.public_from.is_not(None) & (_SENDER.c.public_from <= LIAISON_REQUEST_TABLE.c.sent_at)
 _REQUESTS = (
-    sa.select(LIAISON_REQUEST, *LIAISON_SIDE.c[1:], _IS_PUBLIC.label("is_public"), _SENDER.c.timezone)
-    .join_from(LIAISON_SIDE, LIAISON_REQUEST, LIAISON_REQUEST.c.id == LIAISON_SIDE.c.request_id)
-    .join(_SENDER, _SENDER.c.id == LIAISON_REQUEST.c.sender_group_id)
+    sa.select(
+        LIAISON_REQUEST_TABLE, *LIAISON_SIDE_TABLE.c[1:], _IS_PUBLIC.label("is_public"), _SENDER.c.timezone
+    )
+    .join_from(
+        LIAISON_SIDE_TABLE,
+        LIAISON_REQUEST_TABLE,
+        LIAISON_REQUEST_TABLE.c.id == LIAISON_SIDE_TABLE.c.request_id,
+    )
+    .join(_SENDER, _SENDER.c.id == LIAISON_REQUEST_TABLE.c.sender_group_id)
 )
-INBOX_QUERY = select_in_own_groups(LIAISON_SIDE)
+LIAISON_REQUEST_INBOX_QUERY = select_rows_in_person_groups(LIAISON_SIDE_TABLE)
 """The inbox query for requests in the person's groups."""
 
 
 def find_by_key(session: Session, group_id: int, key: str) -> LiaisonRequest | None:
     """Return the request with this key as a group sees it, or None if the group is not involved."""
-    query = _REQUESTS.where(LIAISON_SIDE.c.group_id == group_id, LIAISON_REQUEST.c.key == key)
+    query = _REQUESTS.where(LIAISON_SIDE_TABLE.c.group_id == group_id, LIAISON_REQUEST_TABLE.c.key == key)
     row = session.exec(query).first()
     return LiaisonRequest.model_validate(row) if row else None
 
 
 def find_by_number(session: Session, group_id: int, number: int) -> LiaisonRequest | None:
     """Return the request that has this number in a group, or None."""
-    query = _REQUESTS.where(LIAISON_SIDE.c.group_id == group_id, LIAISON_SIDE.c.number == number)
+    query = _REQUESTS.where(LIAISON_SIDE_TABLE.c.group_id == group_id, LIAISON_SIDE_TABLE.c.number == number)
     row = session.exec(query).first()
     return LiaisonRequest.model_validate(row) if row else None
 
 
-def find_as_sender(session: Session, key: str) -> LiaisonRequest | None:
+def find_sender_view_by_key(session: Session, key: str) -> LiaisonRequest | None:
     """Return the request with this key as its sender sees it, or None."""
     query = _REQUESTS.where(
-        LIAISON_SIDE.c.group_id == LIAISON_REQUEST.c.sender_group_id, LIAISON_REQUEST.c.key == key
+        LIAISON_SIDE_TABLE.c.group_id == LIAISON_REQUEST_TABLE.c.sender_group_id,
+        LIAISON_REQUEST_TABLE.c.key == key,
     )
     row = session.exec(query).first()
     return LiaisonRequest.model_validate(row) if row else None
@@ -229,17 +242,19 @@ def find_as_sender(session: Session, key: str) -> LiaisonRequest | None:
 @cache
 def _select_listed(*, is_open: bool, public: bool) -> sa.Select[*tuple[Any, ...]]:
     query = _REQUESTS.where(
-        LIAISON_SIDE.c.group_id == sa.bindparam("group_id"), LIAISON_SIDE.c.is_open == is_open
+        LIAISON_SIDE_TABLE.c.group_id == sa.bindparam("group_id"), LIAISON_SIDE_TABLE.c.is_open == is_open
     )
     if public:
         query = query.where(
             _IS_PUBLIC,
-            ~LIAISON_SIDE.c.is_unsolicited,
-            LIAISON_SIDE.c.received_at >= sa.bindparam("public_since"),
+            ~LIAISON_SIDE_TABLE.c.is_unsolicited,
+            LIAISON_SIDE_TABLE.c.received_at >= sa.bindparam("public_since"),
         )
     if is_open:
-        query = query.order_by(LIAISON_REQUEST.c.state == LiaisonStatus.ANSWERED, LIAISON_REQUEST.c.due_at)
-    query = query.order_by(LIAISON_SIDE.c.changed_at.desc(), LIAISON_SIDE.c.number)
+        query = query.order_by(
+            LIAISON_REQUEST_TABLE.c.state == LiaisonStatus.ANSWERED, LIAISON_REQUEST_TABLE.c.due_at
+        )
+    query = query.order_by(LIAISON_SIDE_TABLE.c.changed_at.desc(), LIAISON_SIDE_TABLE.c.number)
     return query.limit(sa.bindparam("limit")).offset(sa.bindparam("offset"))
 
 
@@ -265,47 +280,50 @@ def list_requests(
 
 def list_sent_since(session: Session, group_id: int, changed_after: datetime) -> list[LiaisonRequest]:
     """List the requests that a group has sent and that changed after a given time."""
-    either = LIAISON_SIDE.c.is_open.in_([True, False])  # Lets the database use `ix_liaison_side_open`.
-    own = LIAISON_SIDE.c.group_id == group_id, LIAISON_REQUEST.c.sender_group_id == group_id
-    query = _REQUESTS.where(*own, either, LIAISON_SIDE.c.changed_at > changed_after).order_by(
-        LIAISON_SIDE.c.number
+    either = LIAISON_SIDE_TABLE.c.is_open.in_([True, False])  # Lets the database use `ix_liaison_side_open`.
+    own = LIAISON_SIDE_TABLE.c.group_id == group_id, LIAISON_REQUEST_TABLE.c.sender_group_id == group_id
+    query = _REQUESTS.where(*own, either, LIAISON_SIDE_TABLE.c.changed_at > changed_after).order_by(
+        LIAISON_SIDE_TABLE.c.number
     )
     return [LiaisonRequest.model_validate(row) for row in session.exec(query).all()]
 
 
 def list_for_person(
     session: Session, person_id: int, is_open: bool, changed_after: datetime = EPOCH
-) -> list[OwnLiaisonRequest]:
-    """List the open or closed requests in all of a person's groups, by due date."""
-    has_claimed = (LIAISON_REQUEST.c.assigned_group_id == MEMBERSHIP.c.group_id) & (
-        LIAISON_REQUEST.c.claimant_number == MEMBERSHIP.c.number
+) -> list[PersonLiaisonRequest]:
+    """List the open or closed requests in the groups in which a person is active, by due date.
+
+    Only requests that changed after `changed_after` are included.
+    """
+    has_claimed = (LIAISON_REQUEST_TABLE.c.assigned_group_id == MEMBERSHIP_TABLE.c.group_id) & (
+        LIAISON_REQUEST_TABLE.c.claimant_number == MEMBERSHIP_TABLE.c.number
     )
-    is_responsible = sa.func.coalesce(IS_FACILITATOR | has_claimed, sa.false(), type_=sa.Boolean)
+    is_responsible = sa.func.coalesce(IS_FACILITATOR_CONDITION | has_claimed, sa.false(), type_=sa.Boolean)
     query = _REQUESTS.add_columns(is_responsible.label("is_responsible"))
-    query = query.join(MEMBERSHIP, MEMBERSHIP.c.group_id == LIAISON_SIDE.c.group_id).where(
-        MEMBERSHIP.c.person_id == person_id, IS_ACTIVE
+    query = query.join(MEMBERSHIP_TABLE, MEMBERSHIP_TABLE.c.group_id == LIAISON_SIDE_TABLE.c.group_id).where(
+        MEMBERSHIP_TABLE.c.person_id == person_id, ACTIVE_MEMBERSHIP_CONDITION
     )
     statement = query.where(
-        LIAISON_SIDE.c.is_open == is_open, LIAISON_SIDE.c.changed_at > changed_after
-    ).order_by(LIAISON_REQUEST.c.due_at)
-    return [OwnLiaisonRequest.model_validate(row) for row in session.exec(statement).all()]
+        LIAISON_SIDE_TABLE.c.is_open == is_open, LIAISON_SIDE_TABLE.c.changed_at > changed_after
+    ).order_by(LIAISON_REQUEST_TABLE.c.due_at)
+    return [PersonLiaisonRequest.model_validate(row) for row in session.exec(statement).all()]
 
 
-_IS_GROUP_CLOSED = GROUP.c.status == GroupStatus.CLOSED
+_IS_GROUP_CLOSED = GROUP_TABLE.c.status == GroupStatus.CLOSED
 _SIDES = (
     sa.select(
-        LIAISON_SIDE,
-        GROUP.c.name.label("group_name"),
-        GROUP.c.public_from,
+        LIAISON_SIDE_TABLE,
+        GROUP_TABLE.c.name.label("group_name"),
+        GROUP_TABLE.c.public_from,
         _IS_GROUP_CLOSED.label("is_group_closed"),
     )
-    .join(GROUP, GROUP.c.id == LIAISON_SIDE.c.group_id)
-    .where(LIAISON_SIDE.c.request_id == sa.bindparam("request_id"))
-    .order_by(LIAISON_SIDE.c.group_id)
+    .join(GROUP_TABLE, GROUP_TABLE.c.id == LIAISON_SIDE_TABLE.c.group_id)
+    .where(LIAISON_SIDE_TABLE.c.request_id == sa.bindparam("request_id"))
+    .order_by(LIAISON_SIDE_TABLE.c.group_id)
 )
 
 
-def list_sides(session: Session, request_id: int) -> list[LiaisonSide]:
+def list_request_sides(session: Session, request_id: int) -> list[LiaisonSide]:
     """List the sides of a request, by group id."""
     return [
         LiaisonSide.model_validate(row)
@@ -330,22 +348,28 @@ def list_between_groups(
 ) -> list[LiaisonRequest]:
     """List the requests that one group sent or referred to another, newest first, as the recipient sees them."""
     query = _REQUESTS.where(
-        LIAISON_SIDE.c.from_group_id == from_group_id, LIAISON_SIDE.c.group_id == to_group_id
+        LIAISON_SIDE_TABLE.c.from_group_id == from_group_id, LIAISON_SIDE_TABLE.c.group_id == to_group_id
     )
-    statement = query.order_by(LIAISON_SIDE.c.received_at.desc(), LIAISON_SIDE.c.number.desc()).limit(limit)
+    statement = query.order_by(
+        LIAISON_SIDE_TABLE.c.received_at.desc(), LIAISON_SIDE_TABLE.c.number.desc()
+    ).limit(limit)
     return [LiaisonRequest.model_validate(row) for row in session.exec(statement).all()]
 
 
-def count_unclaimed(session: Session, from_group_id: int, to_group_id: int) -> int:
+def count_unclaimed_from_group(session: Session, from_group_id: int, to_group_id: int) -> int:
     """Count the requests from one group that another has not taken up yet."""
     theirs = (
-        LIAISON_SIDE.c.from_group_id == from_group_id,
-        LIAISON_SIDE.c.group_id == to_group_id,
-        LIAISON_SIDE.c.is_open,
-        LIAISON_REQUEST.c.assigned_group_id == to_group_id,
+        LIAISON_SIDE_TABLE.c.from_group_id == from_group_id,
+        LIAISON_SIDE_TABLE.c.group_id == to_group_id,
+        LIAISON_SIDE_TABLE.c.is_open,
+        LIAISON_REQUEST_TABLE.c.assigned_group_id == to_group_id,
     )
-    is_waiting = LIAISON_REQUEST.c.state == LiaisonStatus.WAITING
-    query = sa.select(sa.func.count()).join_from(LIAISON_SIDE, LIAISON_REQUEST).where(*theirs, is_waiting)
+    is_waiting = LIAISON_REQUEST_TABLE.c.state == LiaisonStatus.WAITING
+    query = (
+        sa.select(sa.func.count())
+        .join_from(LIAISON_SIDE_TABLE, LIAISON_REQUEST_TABLE)
+        .where(*theirs, is_waiting)
+    )
     return session.scalars(query).one()
 
 
@@ -357,12 +381,22 @@ def count_unsolicited(session: Session, group_id: int, since: datetime) -> int:
     return session.exec(query).one()
 
 
-def list_partner_groups(session: Session, group_id: int) -> list[Group]:
-    """List the active groups that this group has sent a request to, or whose request it has accepted."""
-    recipients = sa.select(LIAISON_SIDE.c.group_id).where(LIAISON_SIDE.c.from_group_id == group_id)
-    senders = sa.select(LIAISON_SIDE.c.from_group_id).where(
-        LIAISON_SIDE.c.group_id == group_id, ~LIAISON_SIDE.c.is_unsolicited
+def list_previously_contacted_groups(session: Session, group_id: int) -> list[Group]:
+    """List the groups that this group has sent a request to, or had a solicited request from, by name.
+
+    A request that was taken up counts as solicited. Closed groups are left out.
+    """
+    recipients = sa.select(LIAISON_SIDE_TABLE.c.group_id).where(
+        LIAISON_SIDE_TABLE.c.from_group_id == group_id
     )
-    conditions = GROUP.c.id.in_(sa.union(recipients, senders)), GROUP.c.status != GroupStatus.CLOSED.value
-    query = sa.select(*GROUP_COLUMNS).where(*conditions).order_by(GROUP.c.normalized_name, GROUP.c.id)
+    senders = sa.select(LIAISON_SIDE_TABLE.c.from_group_id).where(
+        LIAISON_SIDE_TABLE.c.group_id == group_id, ~LIAISON_SIDE_TABLE.c.is_unsolicited
+    )
+    conditions = (
+        GROUP_TABLE.c.id.in_(sa.union(recipients, senders)),
+        GROUP_TABLE.c.status != GroupStatus.CLOSED.value,
+    )
+    query = (
+        sa.select(*GROUP_COLUMNS).where(*conditions).order_by(GROUP_TABLE.c.normalized_name, GROUP_TABLE.c.id)
+    )
     return [Group(*row) for row in session.exec(query).all()]

@@ -28,7 +28,7 @@ def add_clock_skew_tracing(trace: TraceConfig, clock: Clock) -> TraceConfig:
     ) -> None:
         if clock.now() - context.started_at < _MAX_RESPONSE_TIME:
             with suppress(ValueError):
-                clock.observe_time(parsedate_to_datetime(params.response.headers.get("Date", "")))
+                clock.record_platform_time(parsedate_to_datetime(params.response.headers.get("Date", "")))
 
     trace.on_request_start.append(on_request_start)
     trace.on_request_end.append(on_request_end)

@@ -10,7 +10,7 @@ from bot.i18n import Text
 from bot.system import generate_key
 
 
-def log_error(
+def log_error_with_reference(
     log: logging.Logger,
     message: str,
     action: str,

@@ -14,12 +14,12 @@ MAX_MESSAGE_PAGES: Final = 5
 """The maximum number of pages in one message."""
 CONTINUATION_NOTICE: Final = Text("More of it follows below.")
 """The note at the end of the first of several pages."""
-UNUSED_PAGE_NOTICE: Final = Text("This part is no longer needed.")
+EMPTIED_PAGE_NOTICE: Final = Text("This part is no longer needed.")
 """The text of a page that an edit has left empty. The page is kept because it may be needed again."""
 
 
 @contextmanager
-def guard_partial_post(is_outside_channel: bool = True) -> Iterator[None]:
+def mark_errors_as_partial_delivery(is_outside_channel: bool = True) -> Iterator[None]:
     """Mark transient gateway errors as having an unknown outcome, once part of a message is posted.
 
     The next attempt then looks for the existing message instead of posting it again.

@@ -91,8 +91,11 @@ class EmailThrottle:
         self.flush_event = asyncio.Event()
         """While this is set, queued emails are sent without delay."""
 
-    def reserve_slot(self, network: str) -> timedelta:
-        """Reserve the network's next send time, and return the delay until then."""
+    def reserve_next_send_time(self, network: str) -> timedelta:
+        """Reserve the network's next send time, and return the delay until then.
+
+        An unknown (empty) network is never delayed.
+        """
         now = self._clock.now()
         if not network:  # Clients behind an unconfigured proxy cannot be told apart.
             return timedelta(0)

@@ -31,8 +31,8 @@ PRIVATE_REPLY_CHANNEL_NAME = "me"
 
 READING_CHARACTERS_PER_SECOND = 110.0
 """The assumed reading speed."""
-MAX_PAUSE_SECONDS = 3.0
-MIN_PAUSE_SECONDS = 0.3
+MAX_READING_PAUSE_SECONDS = 3.0
+MIN_READING_PAUSE_SECONDS = 0.3
 
 ANSI_BOLD, ANSI_RESET = "\x1b[1m", "\x1b[0m"
 
@@ -53,14 +53,14 @@ class ExcerptSelector:
     """A selector for the paragraph of a channel's output that contains a phrase."""
 
     channel_name: str
-    phrase: str
+    search_phrase: str
 
     def find_paragraph(self, step: StepResult) -> str | None:
         """Return the first matching paragraph of the step's reply or newest posts, or None."""
         texts = [step.text] if self.channel_name == PRIVATE_REPLY_CHANNEL_NAME else []
         texts += [post.text for post in reversed(step.posts) if post.channel_name == self.channel_name]
         paragraphs = [paragraph for text in texts for paragraph in text.split("\n\n")]
-        return next((paragraph for paragraph in paragraphs if self.phrase in paragraph), None)
+        return next((paragraph for paragraph in paragraphs if self.search_phrase in paragraph), None)
 
 
 @dataclass(slots=True)
@@ -70,7 +70,7 @@ class DemoScene:
     narration: str = ""
     script_line: ScriptLine | None = None
     is_input_shown: bool = True
-    excerpt_selectors: list[ExcerptSelector] = field(default_factory=list)
+    output_excerpt_selectors: list[ExcerptSelector] = field(default_factory=list)
     """The parts of the latest line's output to show."""
 
 
@@ -97,7 +97,7 @@ def parse_demo_script(text: str) -> list[DemoScene]:
             paragraph = []
         if raw.startswith("?"):
             channel, _, phrase = raw[1:].partition("|")
-            parsed[-1].excerpt_selectors.append(ExcerptSelector(channel.strip(), phrase.strip()))
+            parsed[-1].output_excerpt_selectors.append(ExcerptSelector(channel.strip(), phrase.strip()))
         elif raw and not raw.startswith("#"):
             lines, errors = parse_script(raw.removeprefix("~"))
             if errors:
@@ -142,7 +142,7 @@ async def run_demo(
                 if isinstance(scene.script_line, WaitLine):
                     await narrator.show_date(last_step)
             if last_step is not None:
-                await narrator.show_excerpts(scene.excerpt_selectors, last_step)
+                await narrator.show_excerpts(scene.output_excerpt_selectors, last_step)
         await narrator.show_next_steps()
     finally:
         await simulation.close()
@@ -175,7 +175,7 @@ class _Narrator:
             + "\n"
         )
         self._ensure_blank_line()
-        await self._pause(2 * MIN_PAUSE_SECONDS)
+        await self._pause(2 * MIN_READING_PAUSE_SECONDS)
 
     async def show_excerpts(self, excerpts: Sequence[ExcerptSelector], step: StepResult) -> None:
         channel = PRIVATE_REPLY_CHANNEL_NAME
@@ -219,7 +219,10 @@ class _Narrator:
 
     async def _pause_for_reading(self, text: str) -> None:
         await self._pause(
-            min(MIN_PAUSE_SECONDS + len(text) / READING_CHARACTERS_PER_SECOND, MAX_PAUSE_SECONDS)
+            min(
+                MIN_READING_PAUSE_SECONDS + len(text) / READING_CHARACTERS_PER_SECOND,
+                MAX_READING_PAUSE_SECONDS,
+            )
         )
 
     async def _pause(self, seconds: float) -> None:

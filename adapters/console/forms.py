@@ -8,7 +8,7 @@ from adapters.console.layout import wrap_text
 from adapters.console.terminal import LineStyle, Terminal
 from bot.i18n import Code, LazyText, Text
 from bot.models.arguments import join_list, split_list
-from bot.models.interactions import FieldType, Form, FormField, UserLocale, list_field_params
+from bot.models.interactions import FieldType, Form, FormField, UserLocale, list_param_names_of_field
 from bot.rendering.formatter import PlainMarkup, format_text
 
 _MULTIPLE_CHOICE_TYPES = (FieldType.MULTI_SELECT, FieldType.CHECKBOXES)
@@ -32,7 +32,7 @@ async def prompt_form(terminal: Terminal, form: Form) -> dict[str, str]:
     terminal.write(_format_wrapped(form.subtitle or form.title, terminal, locale), LineStyle.HEADING)
     hint = Text("Enter keeps what is shown, or skips. Ctrl-C stops, and nothing is changed.")
     terminal.write(_format_wrapped(hint, terminal, locale), LineStyle.NOTE)
-    names = {param for field in form.fields for param in list_field_params(field.name)}
+    names = {param for field in form.fields for param in list_param_names_of_field(field.name)}
     for error in form.field_errors:
         if error.field not in names:
             terminal.write(_format_wrapped(error.text, terminal, locale), LineStyle.ERROR)

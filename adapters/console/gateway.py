@@ -57,12 +57,12 @@ class RecordingGateway:
         changes, self._changes = self._changes, []
         return changes
 
-    def get_parent_title(self, message: RecordedMessage) -> str:
+    def get_parent_message_first_line(self, message: RecordedMessage) -> str:
         """Return the first line of the message that this one replies to, or "" if there is none."""
         parent = self.messages.get(message.content.reply_to) if message.content.reply_to else None
         return parent.text.partition("\n")[0] if parent else ""
 
-    def get_address_prefix(self, channel: ChannelRef) -> str:
+    def get_outage_address_prefix(self, channel: ChannelRef) -> str:
         """Return the same outage key for all channels of a platform."""
         return f"{channel.platform}:"
 

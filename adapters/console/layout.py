@@ -57,13 +57,19 @@ def format_post(post: StepPost, width: int = PAGE_WIDTH) -> str:
     private, _, name = post.channel_name.rpartition(":")
     destination = f"privately to {name}" if private else f"in {post.channel_name}"
     text = summarize_edit(post.previous_text, post.text) if post.is_edited else post.text
-    note = ", updated" if post.is_edited else f", under “{post.parent_title}”" if post.parent_title else ""
+    note = (
+        ", updated"
+        if post.is_edited
+        else f", under “{post.parent_message_first_line}”"
+        if post.parent_message_first_line
+        else ""
+    )
     return (
         f"{indent_text(f'{destination}{note}:', 2, width)}\n{indent_text(text, REPLY_INDENT_COLUMNS, width)}"
     )
 
 
-def format_step(step: StepResult, channel: str, *, is_first: bool) -> str:
+def format_transcript_step(step: StepResult, channel: str, *, is_first: bool) -> str:
     """Format a step's input, reply and posts for a transcript. The first step also shows the time."""
     parts: list[str] = []
     if step.actor_name is None:

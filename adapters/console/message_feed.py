@@ -14,7 +14,7 @@ from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Text
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
-from bot.rendering.plain_text import list_buttons, render_plain_text
+from bot.rendering.plain_text import list_numbered_buttons, render_plain_text
 
 _INDENT = 2
 
@@ -36,7 +36,7 @@ class MessageFeed:
 
     terminal: Terminal
     locale: UserLocale
-    recorder: RecordingGateway
+    recording_gateway: RecordingGateway
     _queued: list[RecordedMessage] = field(default_factory=list)
     _is_paused: bool = False
     _last_texts: dict[MessageRef, str] = field(default_factory=dict)
@@ -46,14 +46,17 @@ class MessageFeed:
     """The buttons of each message, and the number of its first button."""
 
     def __post_init__(self) -> None:
-        self.recorder.on_change = self._on_change
+        self.recording_gateway.on_change = self._on_change
 
     def pause(self) -> None:
         """Queue new messages instead of writing them."""
         self._is_paused = True
 
     def resume(self) -> None:
-        """Write the queued messages, and stop queuing."""
+        """Write the queued messages, and stop queuing.
+
+        Of consecutive versions of one message, only the last is written.
+        """
         self._is_paused = False
         queued, self._queued = self._queued, []
         for position, message in enumerate(queued, 1):
@@ -62,7 +65,7 @@ class MessageFeed:
                 self._write(message)
 
     def _on_change(self, message: RecordedMessage) -> None:
-        self.recorder.pop_changed_messages()
+        self.recording_gateway.pop_changed_messages()
         self._queued.append(message)
         if not self._is_paused:
             self.resume()
@@ -70,10 +73,10 @@ class MessageFeed:
     def _write(self, message: RecordedMessage) -> None:
         content, channel = message.content, message.channel
         user = channel.channel.removeprefix(PRIVATE_CHANNEL_PREFIX) if channel.is_private else ""
-        buttons = list_buttons(content.blocks)
+        buttons = list_numbered_buttons(content.blocks)
         previous_buttons, first = self._message_buttons.get(message.ref, ((), 0))
         if has_new_buttons := previous_buttons != buttons or not first:
-            first = self.register_buttons(content.blocks, channel, message.ref, user)
+            first = self.assign_button_numbers(content.blocks, channel, message.ref, user)
             self._message_buttons[message.ref] = buttons, first
         text = render_plain_text(content.blocks, content.locale, buttons=False)
         previous_text = self._last_texts.get(message.ref)
@@ -89,24 +92,27 @@ class MessageFeed:
             )
             text = "\n".join(part for part in (summarize_edit(previous_text, text), button_text) if part)
         heading = _make_heading(
-            message, user, self.recorder.get_parent_title(message), previous_text is not None
+            message,
+            user,
+            self.recording_gateway.get_parent_message_first_line(message),
+            previous_text is not None,
         )
         self.terminal.write(format_text(heading, self.locale, PlainMarkup()), LineStyle.HEADING)
         self.terminal.write(indent_text(text, _INDENT, self.terminal.width) + "\n")
 
     # Buttons
 
-    def register_buttons(
+    def assign_button_numbers(
         self, blocks: Iterable[Block], channel: ChannelRef, card: MessageRef | None, visible_to: str
     ) -> int:
         """Assign consecutive numbers to the buttons in the blocks, and return the first number."""
         first = len(self._buttons) + 1
         self._buttons += (
-            NumberedButton(button, channel, card, visible_to) for button in list_buttons(blocks)
+            NumberedButton(button, channel, card, visible_to) for button in list_numbered_buttons(blocks)
         )
         return first
 
-    def find_button(self, number: int) -> NumberedButton | None:
+    def find_button_by_number(self, number: int) -> NumberedButton | None:
         """Return the button with this number, or None."""
         return self._buttons[number - 1] if 0 < number <= len(self._buttons) else None
 

@@ -52,7 +52,10 @@ class PipeTerminal:
     async def prompt_field(
         self, prompt: str, default: str, choices: Sequence[str], *, multiline: bool
     ) -> str:
-        """Read a form field's value. A command cancels the form, and is returned by the next read."""
+        """Read a form field's value. A command cancels the form, and is returned by the next read.
+
+        An empty line gives `default`. A multiline value ends at a line that has only a dot.
+        """
         if default:
             self.write(f"  [{default}]")
         first = await self.read_line(prompt)

@@ -6,13 +6,13 @@ import json
 from collections.abc import Callable, Iterable
 from typing import assert_never
 
-from adapters.console.layout import format_step
+from adapters.console.layout import format_transcript_step
 from adapters.console.script import (
     ClickLine,
     CommandLine,
-    PresenceLine,
+    LeaveOrReturnLine,
     RestartLine,
-    RoleLine,
+    RoleChangeLine,
     ScriptLine,
     WaitLine,
 )
@@ -37,7 +37,11 @@ async def play_script(
         for line in lines:
             step = await run_script_line(simulation, line)
             channel = line.channel_name if isinstance(line, CommandLine) else MAIN_CHANNEL
-            write(format_step_json(step) if as_json else format_step(step, channel, is_first=is_first))
+            write(
+                format_step_json(step)
+                if as_json
+                else format_transcript_step(step, channel, is_first=is_first)
+            )
             is_first = False
     finally:
         await simulation.close()
@@ -52,10 +56,10 @@ async def run_script_line(simulation: Simulation, line: ScriptLine) -> StepResul
             return await simulation.click_button(name, label, short_id, text)
         case WaitLine(text, duration):
             return await simulation.advance_time(duration, text)
-        case PresenceLine(name, text, is_present):
-            return await simulation.set_presence(name, text, is_present=is_present)
-        case RoleLine(name, text, role, has_role):
-            return await simulation.set_role(name, text, role, has_role=has_role)
+        case LeaveOrReturnLine(name, text, is_present):
+            return await simulation.set_workspace_presence(name, text, is_present=is_present)
+        case RoleChangeLine(name, text, role, has_role):
+            return await simulation.grant_or_revoke_role(name, text, role, has_role=has_role)
         case RestartLine():
             return await simulation.restart()
         case _:

@@ -60,15 +60,15 @@ async def run_repl(
     else:
         console = PipeTerminal(sys.stdin.fileno(), out, show_prompts=sys.stdin.isatty())
     session = ConsoleSession(console, app, clock, recorder, name, locale)
-    session.write_notice(
+    session.write_console_notice(
         Text("You are {name} here. To see what you can do: {help}", name=name, help=Code("/help"))
     )
     if is_first_run:
-        session.write_notice(Text("Three things to try:"))
+        session.write_console_notice(Text("Three things to try:"))
         for number, line in enumerate(FIRST_RUN_HINTS, 1):
-            session.write_notice(line, f"{number}. ")
+            session.write_console_notice(line, f"{number}. ")
     else:
-        session.write_notice(Text("To see what waits for you: {me}", me=Code("/inbox")))
+        session.write_console_notice(Text("To see what waits for you: {me}", me=Code("/inbox")))
     while True:
         try:
             await session.handle_line(await console.read_line(session.prompt))

@@ -28,7 +28,7 @@ from bot.parse import tokenizer
 _USER_LINE = rf"(?s)({USER_NAME_PATTERN})(?:\s+(#[^\s:#]+|{DM_CHANNEL}))?\s*:(.*)"
 _DURATION_PART = re.compile(r"(\d{1,9})\s*(w|d|h|min|m|s)(?![^\W\d_])\s*", re.IGNORECASE)
 _UNIT_SECONDS = {"w": 604_800, "d": 86_400, "h": 3_600, "min": 60, "m": 60, "s": 1}
-MAX_SCRIPT_DURATION = timedelta(days=36_525)
+MAX_SIMULATED_DURATION = timedelta(days=36_525)
 """The total time that may pass in one script: a hundred years."""
 
 _MAX_REPORTED_ERRORS = 5
@@ -60,7 +60,7 @@ class ClickLine:
     user_name: str
     text: str
     button_label: str
-    short_id: str = ""
+    message_short_id: str = ""
     """If set, only messages that contain this short id are searched for the button."""
 
 
@@ -73,22 +73,22 @@ class WaitLine:
 
 
 @frozen
-class PresenceLine:
+class LeaveOrReturnLine:
     """A script line in which a user leaves the workspace or returns to it."""
 
     user_name: str
     text: str
-    is_present: bool
+    is_in_workspace: bool
 
 
 @frozen
-class RoleLine:
+class RoleChangeLine:
     """A script line in which a user gains or loses a workspace role."""
 
     user_name: str
     text: str
     role_name: str
-    has_role: bool
+    is_role_granted: bool
 
 
 @frozen
@@ -98,7 +98,7 @@ class RestartLine:
     text: str = "restart"
 
 
-ScriptLine = CommandLine | ClickLine | WaitLine | PresenceLine | RoleLine | RestartLine
+ScriptLine = CommandLine | ClickLine | WaitLine | LeaveOrReturnLine | RoleChangeLine | RestartLine
 _PRESENCE_VERBS = {"leaves": False, "returns": True}
 _ROLE_VERBS = {"gets": True, "loses": False}
 
@@ -113,7 +113,7 @@ def parse_script(text: str) -> tuple[list[ScriptLine], list[tuple[int, ScriptSyn
         try:
             for line in _parse_line(raw.strip(" \t\r")):
                 elapsed += line.duration if isinstance(line, WaitLine) else timedelta(0)
-                if elapsed > MAX_SCRIPT_DURATION:
+                if elapsed > MAX_SIMULATED_DURATION:
                     raise ScriptSyntaxError("More than a hundred years cannot pass. Let less time pass.")
                 lines.append(line)
         except ScriptSyntaxError as error:
@@ -138,11 +138,11 @@ def _parse_line(raw: str) -> Iterator[ScriptLine]:
     elif raw == "restart":
         yield RestartLine()
     elif (match := re.fullmatch(rf"({USER_NAME_PATTERN})\s+(\w+)", raw)) and match[2] in _PRESENCE_VERBS:
-        yield PresenceLine(match[1], raw, _PRESENCE_VERBS[match[2]])
+        yield LeaveOrReturnLine(match[1], raw, _PRESENCE_VERBS[match[2]])
     elif (match := re.fullmatch(rf"({USER_NAME_PATTERN})\s+(\w+)\s+(@{USER_NAME_PATTERN})", raw)) and match[
         2
     ] in _ROLE_VERBS:
-        yield RoleLine(match[1], raw, match[3], _ROLE_VERBS[match[2]])
+        yield RoleChangeLine(match[1], raw, match[3], _ROLE_VERBS[match[2]])
     elif match := re.fullmatch(_USER_LINE, raw):
         name, channel, text = match[1], match[2] or MAIN_CHANNEL, match[3].strip(" \t")
         yield _parse_user_line(name, channel, text)
@@ -154,7 +154,7 @@ def _parse_user_line(name: str, channel: str, text: str) -> ScriptLine:
     if text.startswith("/"):
         return CommandLine(name, text, channel)
     if text.partition(" ")[0].casefold() == "press":
-        label, short_id = parse_click(text)
+        label, short_id = parse_press_line(text)
         return ClickLine(name, text, label, short_id)
     raise ScriptSyntaxError(
         f"What {name} says begins neither with / nor with press. "
@@ -162,7 +162,7 @@ def _parse_user_line(name: str, channel: str, text: str) -> ScriptLine:
     )
 
 
-def parse_click(text: str) -> tuple[str, str]:
+def parse_press_line(text: str) -> tuple[str, str]:
     """Parse `press "LABEL" [on ID]` into the label and the short id, which may be empty.
 
     Raises:
@@ -172,7 +172,7 @@ def parse_click(text: str) -> tuple[str, str]:
         tokens = tokenizer.tokenize_line(text)
     except tokenizer.UnclosedQuoteError:
         tokens = []
-    texts = [tokenizer.join_tokens([token]) for token in tokens]
+    texts = [tokenizer.join_tokens_unquoted([token]) for token in tokens]
     if len(tokens) in (2, 4) and tokens[1].is_quoted and not tokens[1].name and texts[2:3] in ([], ["on"]):
         return texts[1], texts[3] if len(texts) == 4 else ""
     raise ScriptSyntaxError(
@@ -196,7 +196,7 @@ def parse_wait_duration(raw: str) -> timedelta:
             f"I cannot read “{_truncate(raw)}” as time that passes. "
             "Write it as in +2d 3h or +90min; the units are w, d, h, min (or m) and s."
         )
-    if seconds > MAX_SCRIPT_DURATION.total_seconds():
+    if seconds > MAX_SIMULATED_DURATION.total_seconds():
         raise ScriptSyntaxError("More than a hundred years cannot pass. Let less time pass.")
     return timedelta(seconds=seconds)
 

@@ -86,6 +86,9 @@ class ConsoleSession:
     async def handle_line(self, raw: str) -> None:
         """Handle one line of input.
 
+        It is one of the console's own commands, a button number, or a slash command for the bot. A `name:`
+        prefix runs it as another user. Other text gets a hint, and an empty line is ignored.
+
         Raises:
             QuitRequestedError: The line is `/quit` or `/exit`.
         """
@@ -115,9 +118,11 @@ class ConsoleSession:
                 )
                 if line.casefold() == "/help":
                     for word, description in CONSOLE_COMMAND_DESCRIPTIONS.items():
-                        self.write_notice(Text("{word} {about}", word=Code(f"/{word}"), about=description))
+                        self.write_console_notice(
+                            Text("{word} {about}", word=Code(f"/{word}"), about=description)
+                        )
             case _:
-                self.write_notice(
+                self.write_console_notice(
                     Text(
                         "Convenor reads commands only, and they begin with a slash. Try {help}, or {me}.",
                         help=Code("/help"),
@@ -140,7 +145,9 @@ class ConsoleSession:
                 for option in sorted(options)
                 if option.startswith(rest.lstrip())
             ]
-        matches = await self._completer.list_candidates(name, make_console_channel(name, self._channel), line)
+        matches = await self._completer.list_completion_candidates(
+            name, make_console_channel(name, self._channel), line
+        )
         console_commands = (
             []
             if space
@@ -170,27 +177,29 @@ class ConsoleSession:
                 submission = self._users.make_form_request(name, response, values, request.channel)
                 response = await self._app.engine.handle(submission)
             self._show_reply(name, response, request.channel)
-            await self._app.scheduler.run_pending()
+            await self._app.scheduler.run_until_idle()
         except (KeyboardInterrupt, EOFError):
-            self.write_notice(Text("The form was left. Nothing was changed."))
+            self.write_console_notice(Text("The form was left. Nothing was changed."))
         finally:
             self._feed.resume()
 
     def _show_reply(self, name: str, reply: Reply, channel: ChannelRef) -> None:
-        number = self._feed.register_buttons(reply.blocks, channel, None, make_console_account(name).user)
+        number = self._feed.assign_button_numbers(
+            reply.blocks, channel, None, make_console_account(name).user
+        )
         text = render_plain_reply(reply, reply.locale, first_number=number)
         if name != self._name:
             self._terminal.write(self._format(Text("To {name} alone:", name=name)), LineStyle.HEADING)
-        style = LineStyle.PLAIN if reply.accepted else LineStyle.ERROR
+        style = LineStyle.PLAIN if reply.is_successful else LineStyle.ERROR
         self._terminal.write(wrap_text(text, self._terminal.width) + "\n", style)
 
     async def _click_button(self, name: str, number: int) -> None:
-        target = self._feed.find_button(number)
+        target = self._feed.find_button_by_number(number)
         if target is None:
-            self.write_notice(Text("There is no button {wanted} in sight.", wanted=number))
+            self.write_console_notice(Text("There is no button {wanted} in sight.", wanted=number))
         elif target.visible_only_to_user not in ("", make_console_account(name).user):
             line = Code(f"{target.visible_only_to_user}: {number}")
-            self.write_notice(
+            self.write_console_notice(
                 Text(
                     "{owner} alone sees this button. To press it as {owner}, type {line}.",
                     owner=target.visible_only_to_user,
@@ -208,7 +217,7 @@ class ConsoleSession:
             self._name = name
             self._user_names.add(name)
         else:
-            self.write_notice(Text("A name is one word, as in {example}.", example=Code("/as ben")))
+            self.write_console_notice(Text("A name is one word, as in {example}.", example=Code("/as ben")))
 
     def _switch_channel(self, channel: str) -> None:
         if channel == DM_CHANNEL or re.fullmatch(_CHANNEL, channel):
@@ -220,23 +229,23 @@ class ConsoleSession:
                 example=Code("/in #board"),
                 dm=Code("/in dm"),
             )
-            self.write_notice(text)
+            self.write_console_notice(text)
 
     async def _advance_time(self, raw: str) -> None:
         """Advance this console's clock, running each job at its due time."""
         try:
             duration = parse_wait_duration(raw)
         except ScriptSyntaxError:
-            self.write_notice(
+            self.write_console_notice(
                 Text("Say how much time should pass, as in {example}.", example=Code("/time +3d"))
             )
             return
         await advance_clock(self._clock, self._app.scheduler, duration)
-        self.write_notice(
+        self.write_console_notice(
             Text("It is now {now} in this terminal. You cannot go back in time.", now=self._clock.now())
         )
 
-    def write_notice(self, text: LazyText, prefix: str = "") -> None:
+    def write_console_notice(self, text: LazyText, prefix: str = "") -> None:
         """Write a message from the console itself, as opposed to one from the bot."""
         self._terminal.write(wrap_text(prefix + self._format(text), self._terminal.width), LineStyle.NOTE)
 

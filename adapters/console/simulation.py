@@ -23,7 +23,7 @@ from adapters.console.users import (
 )
 from bot.addresses import ChannelRef
 from bot.blocks import Block, Button
-from bot.engine.adapter_support import list_user_groups
+from bot.engine.adapter_support import list_mentioned_user_groups
 from bot.engine.dispatcher import Engine
 from bot.errors import ErrorCode
 from bot.frozen import frozen
@@ -31,7 +31,12 @@ from bot.jobs.scheduler import Scheduler
 from bot.models.interactions import Form, Reply, Request, Response, UserLocale
 from bot.ports import Clock, Gateway
 from bot.rendering.formatter import PlainMarkup, format_text, sanitize_text
-from bot.rendering.plain_text import list_buttons, render_plain_form, render_plain_reply, render_plain_text
+from bot.rendering.plain_text import (
+    list_numbered_buttons,
+    render_plain_form,
+    render_plain_reply,
+    render_plain_text,
+)
 from bot.system import OffsetClock, VirtualClock
 
 __all__ = [
@@ -59,7 +64,7 @@ class SimulatedApp(Protocol):
     def scheduler(self) -> Scheduler[Any]:
         """The job scheduler."""
 
-    async def start(self) -> None:
+    async def recover_unfinished_work(self) -> None:
         """Resume any work that an earlier run left unfinished."""
         ...
 
@@ -74,10 +79,10 @@ async def advance_clock(
     target = clock.now() + duration
     while (due_at := await scheduler.find_next_due_time()) is not None and due_at <= target:
         clock.advance_to(due_at)
-        await scheduler.run_pending()
+        await scheduler.run_until_idle()
     clock.advance_to(target)
-    await scheduler.run_pending()
-    scheduler.wake()  # The remaining jobs are now due sooner than APScheduler has planned.
+    await scheduler.run_until_idle()
+    scheduler.reschedule_for_new_work()  # The remaining jobs are now due sooner than APScheduler has planned.
 
 
 AppFactory = Callable[[Mapping[str, Gateway], Clock], SimulatedApp]
@@ -93,7 +98,7 @@ class StepPost:
     is_edited: bool
     previous_text: str = ""
     """The text before the edit."""
-    parent_title: str = ""
+    parent_message_first_line: str = ""
     """The first line of the message that this one replies to."""
 
 
@@ -167,7 +172,7 @@ class Simulation:
     async def open(self) -> None:
         """Build and start the application."""
         self._app = self.app_factory({CONSOLE_PLATFORM: self.recorder}, self.clock)
-        await self._app.start()
+        await self._app.recover_unfinished_work()
 
     async def close(self) -> None:
         """Close the application, if it is running."""
@@ -227,18 +232,18 @@ class Simulation:
         await advance_clock(self.clock, self.app.scheduler, duration)
         return self._make_result(None, line or f"+{duration}", None)
 
-    async def set_presence(self, name: str, line: str, *, is_present: bool) -> StepResult:
+    async def set_workspace_presence(self, name: str, line: str, *, is_present: bool) -> StepResult:
         """Make a user leave the workspace or return to it, and report that to the engine."""
         self._remember_names(name)
         (self.users.deactivated_accounts.discard if is_present else self.users.deactivated_accounts.add)(
             make_console_account(name)
         )
         response = await self.app.engine.handle(self.users.make_member_status_request(name))
-        await self.app.scheduler.run_pending()
-        failed = isinstance(response, Reply) and not response.accepted
+        await self.app.scheduler.run_until_idle()
+        failed = isinstance(response, Reply) and not response.is_successful
         return self._make_result(None, line, response if failed else None)
 
-    async def set_role(self, name: str, line: str, role: str, *, has_role: bool) -> StepResult:
+    async def grant_or_revoke_role(self, name: str, line: str, role: str, *, has_role: bool) -> StepResult:
         """Grant or remove a workspace role, and report the new role counts to the engine.
 
         As on Discord, the engine learns that a user has gained a role only at their next interaction. A
@@ -251,7 +256,7 @@ class Simulation:
         await self.app.engine.handle(self.users.make_role_counts_request())
         if has_role:
             return self._make_result(None, line, None)
-        return await self.set_presence(
+        return await self.set_workspace_presence(
             name, line, is_present=make_console_account(name) not in self.users.deactivated_accounts
         )
 
@@ -259,7 +264,7 @@ class Simulation:
         """Stop the application, and start it again on the same database."""
         await self.close()
         await self.open()
-        await self.app.scheduler.run_pending()
+        await self.app.scheduler.run_until_idle()
         return self._make_result(None, "restart", None)
 
     def format_channel(self, channel: ChannelRef) -> str:
@@ -277,7 +282,7 @@ class Simulation:
 
     async def _execute(self, name: str, line: str, request: Request) -> StepResult:
         request = replace(request, platform_info=replace(request.platform_info, has_forms=False))
-        if group_names := await list_user_groups(self.app.engine, request):
+        if group_names := await list_mentioned_user_groups(self.app.engine, request):
             request = self.users.resolve_roles(request, group_names)
         response = await self.app.engine.handle(request)
         if isinstance(response, Reply):
@@ -285,7 +290,7 @@ class Simulation:
                 self.recorder.allocate_sequence_number(), response.blocks, response.locale, request.channel
             )
             self._private_replies.setdefault(make_console_account(name).user, []).append(visible)
-        await self.app.scheduler.run_pending()
+        await self.app.scheduler.run_until_idle()
         return self._make_result(name, line, response)
 
     def _make_result(self, actor: str | None, line: str, response: Response | None) -> StepResult:
@@ -295,7 +300,7 @@ class Simulation:
                 message.text,
                 message.is_edited,
                 message.previous_text,
-                self.recorder.get_parent_title(message),
+                self.recorder.get_parent_message_first_line(message),
             )
             for message in self.recorder.pop_changed_messages()
         )
@@ -315,13 +320,13 @@ class Simulation:
                 )
             case Reply():
                 text = render_plain_reply(response, response.locale)
-                return StepResult(now, actor, line, response.accepted, response.error_code, text, posts)
+                return StepResult(now, actor, line, response.is_successful, response.error_code, text, posts)
 
     def _find_button(self, name: str, label: str, short_id: str) -> tuple[Button, _VisibleMessage] | None:
         for visible in sorted(self._iter_visible(name), key=lambda visible: -visible.sequence):
             if short_id and not visible.has_short_id(short_id):
                 continue
-            for button in list_buttons(visible.blocks):
+            for button in list_numbered_buttons(visible.blocks):
                 if _normalize_label(
                     format_text(button.label, visible.locale, PlainMarkup())
                 ) == _normalize_label(label):
@@ -330,7 +335,7 @@ class Simulation:
 
     def _iter_visible(self, name: str) -> Iterator[_VisibleMessage]:
         yield from self._private_replies.get(make_console_account(name).user, ())
-        private = ChannelRef.private(make_console_account(name))
+        private = ChannelRef.for_private_conversation(make_console_account(name))
         for message in self.recorder.messages.values():
             if not message.channel.is_private or message.channel == private:
                 content = message.content

@@ -9,7 +9,6 @@ import re
 import unicodedata
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import Any
 
 from adapters.console.gateway import CONSOLE_PLATFORM, CONSOLE_WORKSPACE
 from bot.addresses import AccountRef, ChannelRef, MessageRef
@@ -17,11 +16,11 @@ from bot.blocks import Button
 from bot.models.interactions import (
     Form,
     PlatformInfo,
+    PlatformUserGroup,
     Request,
     RequestSource,
     SystemActor,
-    UserGroup,
-    UserGroupFailure,
+    UserGroupLookupFailure,
 )
 from bot.models.member_sync import MemberStatus
 from bot.system import generate_key
@@ -46,7 +45,7 @@ def make_console_account(name: str) -> AccountRef:
 def make_console_channel(name: str, channel: str) -> ChannelRef:
     """Return the channel for `#name`, or the user's private conversation with the bot for `dm`."""
     if channel == DM_CHANNEL:
-        return ChannelRef.private(make_console_account(name))
+        return ChannelRef.for_private_conversation(make_console_account(name))
     return ChannelRef(
         CONSOLE_PLATFORM,
         CONSOLE_WORKSPACE,
@@ -79,40 +78,29 @@ class ConsoleUsers:
 
     def make_command_request(self, name: str, line: str, channel: ChannelRef) -> Request:
         """Build the request for a typed command."""
-        return self._make_request(name, channel, RequestSource.LINE, line, line=line)
+        return replace(self._make_request(name, channel, RequestSource.LINE, line), line=line)
 
     def make_click_request(
         self, name: str, button: Button, channel: ChannelRef, card: MessageRef | None
     ) -> Request:
         """Build the request for a button click."""
-        return self._make_request(
-            name, channel, RequestSource.CLICK, path=button.path, arguments=dict(button.values), card=card
-        )
+        request = self._make_request(name, channel, RequestSource.CLICK)
+        return replace(request, path=button.path, arguments=dict(button.values), clicked_message=card)
 
     def make_form_request(
         self, name: str, form: Form, arguments: Mapping[str, str], channel: ChannelRef
     ) -> Request:
         """Build the request for a form submission."""
-        text = " ".join(arguments.values())
-        return self._make_request(
-            name,
-            channel,
-            RequestSource.FORM,
-            text,
-            path=form.path,
-            arguments=arguments,
-            draft_key=form.draft_key,
-        )
+        request = self._make_request(name, channel, RequestSource.FORM, " ".join(arguments.values()))
+        return replace(request, path=form.path, arguments=arguments, draft_key=form.draft_key)
 
     def make_completion_request(
         self, name: str, path: str, arguments: Mapping[str, str], channel: ChannelRef
     ) -> Request:
         """Build a request for suggestions while a command is being typed."""
-        return self._make_request(name, channel, RequestSource.LINE, path=path, arguments=arguments)
+        return replace(self._make_request(name, channel, RequestSource.LINE), path=path, arguments=arguments)
 
-    def _make_request(
-        self, name: str, channel: ChannelRef, source: RequestSource, text: str = "", **fields: Any
-    ) -> Request:
+    def _make_request(self, name: str, channel: ChannelRef, source: RequestSource, text: str = "") -> Request:
         info = self.make_platform_info(name, channel, text)
         return Request(
             id=self.make_request_id(),
@@ -120,7 +108,6 @@ class ConsoleUsers:
             channel=channel,
             source=source,
             platform_info=info,
-            **fields,
         )
 
     def make_request_id(self) -> str:
@@ -158,9 +145,9 @@ class ConsoleUsers:
         """
         sets_stakeholders = "stakeholders" in request.line or "stakeholders" in request.arguments
         roles = {
-            word: UserGroup(
+            word: PlatformUserGroup(
                 name=word,
-                failure=UserGroupFailure.UNSUPPORTED,
+                lookup_failure=UserGroupLookupFailure.UNSUPPORTED,
                 platform_role_id=word,
                 member_count=len(self.accounts_by_role.get(word, ())),
             )

@@ -12,7 +12,9 @@ _COMPARED_FIELDS: Final = (
 """The command fields that we set. Discord adds others, which are ignored."""
 
 
-def describe_command_diff(local: Iterable[Mapping[str, Any]], registered: Iterable[Mapping[str, Any]]) -> str:
+def describe_registered_command_diff(
+    local: Iterable[Mapping[str, Any]], registered: Iterable[Mapping[str, Any]]
+) -> str:
     """Describe how the registered commands differ from the local ones, or return "" if they match."""
     expected, actual = _index_commands(local), _index_commands(registered)
     groups = (

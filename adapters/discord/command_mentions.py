@@ -15,7 +15,7 @@ from bot.parse import tokenizer
 from bot.parse.binder import bind_tokens
 from bot.parse.command_finder import ROOT_COMMAND
 
-LINE_OPTION_NAME: Final = "line"
+COMMAND_LINE_OPTION_NAME: Final = "line"
 """The name of the `/wg` option that accepts any command line."""
 _OPTIONAL_ARGUMENT: Final = re.compile(r" \[[^\s:]+:…\]")
 """An optional argument in a usage line. Discord's command picker lists these itself."""
@@ -27,16 +27,16 @@ class CommandMentions:
 
     signatures: Mapping[str, CommandSignature] = field(default_factory=dict)
     """Command signatures, keyed by both path and slash command name."""
-    command_ids: dict[str, str] = field(default_factory=dict)
+    discord_command_ids_by_name: dict[str, str] = field(default_factory=dict)
     """Discord's command ids by name. Empty until the commands have been synced."""
 
     def store_command_ids(self, commands: Iterable[Mapping[str, Any]]) -> None:
         """Store the ids of the slash commands in a list returned by Discord."""
-        self.command_ids.update(
+        self.discord_command_ids_by_name.update(
             {str(command["name"]): str(command["id"]) for command in commands if command.get("type", 1) == 1}
         )
 
-    def split_command(self, code: str, language: str) -> tuple[str, str]:
+    def split_command_name_and_options(self, code: str, language: str) -> tuple[str, str]:
         """Split a code span into a slash command name and its options, written as `name:value`.
 
         Parameter names are in `language`, both in `code` and in the result. A command that has no slash
@@ -64,7 +64,7 @@ class CommandMentions:
             or not signature.command.get_slash_name()
             or not arguments.keys() <= {*option_names}
         ):
-            return ROOT_COMMAND, f"{LINE_OPTION_NAME}:{line}"
+            return ROOT_COMMAND, f"{COMMAND_LINE_OPTION_NAME}:{line}"
         pairs = (
             translate_text(f"{name}:", language) + arguments[name]
             for name in option_names
@@ -88,7 +88,7 @@ class CommandMentions:
 
     def format_mention(self, name: str) -> str:
         """Format a clickable command mention, or return "" if the command's id is unknown."""
-        command_id = self.command_ids.get(name)
+        command_id = self.discord_command_ids_by_name.get(name)
         return f"</{name}:{command_id}>" if command_id else ""
 
 

@@ -13,19 +13,19 @@ from typing import Final
 import discord
 from discord import ui
 
-from adapters.common.pagination import UNUSED_PAGE_NOTICE
+from adapters.common.pagination import EMPTIED_PAGE_NOTICE
 from adapters.discord.command_mentions import CommandMentions
 from adapters.discord.limits import MAX_ACTION_ROWS, MAX_MESSAGE_CONTENT_LENGTH, MAX_ROW_BUTTONS
 from adapters.discord.markup import PLAIN_MARKUP, DiscordMarkup
 from adapters.discord.page_ids import MAX_DM_PAGES
 from adapters.discord.rendering import (
     TRUNCATION_NOTICE,
-    InteractiveItem,
-    PagePart,
+    ButtonOrSelectMenu,
+    TextOrComponentRow,
     make_allowed_mentions,
     make_button_view,
-    render_page_parts,
-    split_text,
+    render_texts_and_component_rows,
+    split_text_at_max_length,
 )
 from bot.blocks import Block, Button, ButtonRow, Paragraph, StatusLine
 from bot.i18n import LazyText, Text
@@ -44,7 +44,7 @@ class DirectMessagePage:
 
     allowed_mentions: discord.AllowedMentions
     content: str = ""
-    action_rows: list[Sequence[InteractiveItem]] = field(default_factory=list)
+    action_rows: list[Sequence[ButtonOrSelectMenu]] = field(default_factory=list)
 
     def make_view(self, marker: int) -> ui.View:
         """Build the page's view. Its first item has `marker` as its id, so that the page can be found again."""
@@ -64,7 +64,7 @@ def render_direct_message(
     buttons gets one that opens the inbox.
     """
     markup = DiscordMarkup(command_mentions)
-    parts = list(render_page_parts(_number_items(content.blocks), content.locale, markup))
+    parts = list(render_texts_and_component_rows(_number_items(content.blocks), content.locale, markup))
     allowed_mentions = make_allowed_mentions(markup.mentioned_user_ids)
     pages = [DirectMessagePage(allowed_mentions)]
     for text, rows in _pair_texts_with_rows(parts):
@@ -91,20 +91,22 @@ def render_direct_message(
         )
         del pages[max_pages:]
     pages += (
-        DirectMessagePage(allowed_mentions, format_text(UNUSED_PAGE_NOTICE, content.locale, PLAIN_MARKUP))
+        DirectMessagePage(allowed_mentions, format_text(EMPTIED_PAGE_NOTICE, content.locale, PLAIN_MARKUP))
         for _ in range(min_pages - len(pages))
     )
     for page in pages:
         if not page.action_rows:  # Only a component can carry the marker.
             page.action_rows += map(
-                _list_controls, render_page_parts((_INBOX_BUTTON_ROW,), content.locale, markup)
+                _list_controls, render_texts_and_component_rows((_INBOX_BUTTON_ROW,), content.locale, markup)
             )
     return pages
 
 
-def _pair_texts_with_rows(parts: Iterable[PagePart]) -> list[tuple[str, list[Sequence[InteractiveItem]]]]:
+def _pair_texts_with_rows(
+    parts: Iterable[TextOrComponentRow],
+) -> list[tuple[str, list[Sequence[ButtonOrSelectMenu]]]]:
     """Pair each text with the rows that follow it, so that an item stays on the same page as its buttons."""
-    pairs: list[tuple[str, list[Sequence[InteractiveItem]]]] = [("", [])]
+    pairs: list[tuple[str, list[Sequence[ButtonOrSelectMenu]]]] = [("", [])]
     for part in parts:
         if isinstance(part, str):
             pairs += ((text, []) for text in _split_content(part))
@@ -113,18 +115,18 @@ def _pair_texts_with_rows(parts: Iterable[PagePart]) -> list[tuple[str, list[Seq
     return pairs
 
 
-def _list_controls(part: Sequence[object]) -> list[InteractiveItem]:
+def _list_controls(part: Sequence[object]) -> list[ButtonOrSelectMenu]:
     return [item for item in part if isinstance(item, ui.Button | ui.Select)]
 
 
 def _split_content(text: str) -> Iterator[str]:
     while len(text) > MAX_MESSAGE_CONTENT_LENGTH:
-        first, text = split_text(text, MAX_MESSAGE_CONTENT_LENGTH)
+        first, text = split_text_at_max_length(text, MAX_MESSAGE_CONTENT_LENGTH)
         yield first
     yield text
 
 
-def _pack_rows(rows: Sequence[Sequence[InteractiveItem]]) -> Sequence[Sequence[InteractiveItem]]:
+def _pack_rows(rows: Sequence[Sequence[ButtonOrSelectMenu]]) -> Sequence[Sequence[ButtonOrSelectMenu]]:
     """Merge adjacent button rows, starting from the end, until Discord's row limit is met if possible."""
     packed = list(rows)
     for index in reversed(range(len(packed) - 1)):
@@ -158,7 +160,7 @@ def _number_items(blocks: Sequence[Block]) -> list[Block]:
         text = blocks[text_index]
         assert isinstance(text, Paragraph | StatusLine)
         numbered[text_index] = Paragraph(
-            _prefix_number(number, text.text if isinstance(text, Paragraph) else text.line_with_symbol)
+            _prefix_number(number, text.text if isinstance(text, Paragraph) else text.full_text_with_symbol)
         )
         labeled = (replace(button, label=_prefix_number(number, button.label)) for button in buttons.buttons)
         numbered[index] = replace(buttons, buttons=tuple(labeled))

@@ -20,7 +20,13 @@ from adapters.discord.markup import PLATFORM
 from bot.addresses import AccountRef
 from bot.frozen import frozen
 from bot.models.arguments import split_list
-from bot.models.interactions import Request, UserGroup, UserGroupFailure, assign_handle, format_handle
+from bot.models.interactions import (
+    PlatformUserGroup,
+    Request,
+    UserGroupLookupFailure,
+    assign_mention_handle,
+    format_mention_handle,
+)
 from bot.rendering.formatter import sanitize_text
 
 log = logging.getLogger(__name__)
@@ -37,7 +43,7 @@ _TIMESTAMP: Final = re.compile(r"<t:(-?[0-9]{1,12})(?::[A-Za-z])?>")
 """Discord's timestamp markup, which users paste from timestamp generators."""
 _COMMAND_MENTION: Final = re.compile(r"<(/[^<>:]{1,100}):[0-9]{1,20}>")
 _LOOKUP_ERRORS: Final = (discord.DiscordException, *CONNECTION_ERRORS, *MALFORMED_RESPONSE_ERRORS)
-MentionKey = tuple[str, str]
+MentionPrefixAndId = tuple[str, str]
 """A mention's prefix (`@`, `@&` or `#`) and id."""
 
 
@@ -56,7 +62,7 @@ class DiscordDirectory:
 
     def __init__(self) -> None:
         self.client: discord.Client | None = None
-        self._cache: dict[tuple[str, MentionKey], _DirectoryEntry] = {}
+        self._cache: dict[tuple[str, MentionPrefixAndId], _DirectoryEntry] = {}
 
     async def resolve_mentions(self, request: Request, resolved: Any) -> Request:
         """Replace the mentions in a request with names, and record the users and roles that they refer to.
@@ -95,7 +101,10 @@ class DiscordDirectory:
         return replace(request, platform_info=info)
 
     async def resolve_roles(self, request: Request, words: Sequence[str]) -> Request:
-        """Resolve role names that were typed without a mention, and add each role's member count."""
+        """Resolve role names that were typed without a mention, and add each role's member count.
+
+        The request is returned unchanged outside a guild and before login. If the lookup fails, every count is 0.
+        """
         info, guild_id, client = request.platform_info, request.channel.workspace, self.client
         if client is None or not guild_id or not (words or info.user_groups):
             return request
@@ -106,10 +115,12 @@ class DiscordDirectory:
                     word.startswith("@") and word not in roles and word not in info.mentions for word in words
                 ):
                     for role in await _list_roles(client, guild_id):
-                        word = format_handle(sanitize_text(role.name))
+                        word = format_mention_handle(sanitize_text(role.name))
                         if word in words and not role.is_default():
-                            roles[word] = UserGroup(
-                                name=word, failure=UserGroupFailure.UNSUPPORTED, platform_role_id=str(role.id)
+                            roles[word] = PlatformUserGroup(
+                                name=word,
+                                lookup_failure=UserGroupLookupFailure.UNSUPPORTED,
+                                platform_role_id=str(role.id),
                             )
                 counts = await (await _get_guild(client, guild_id)).role_member_counts() if roles else {}
                 member_counts = {str(role.id): count for role, count in counts.items()}
@@ -129,7 +140,7 @@ class DiscordDirectory:
     async def has_assignable_roles(self, guild_id: str) -> bool:
         """Return whether the guild has a role other than @everyone and managed roles.
 
-        Returns True if the lookup fails.
+        Returns False before login or without a guild id, and True if the lookup fails.
         """
         if self.client is None or not guild_id:
             return False
@@ -144,6 +155,8 @@ class DiscordDirectory:
         """Resolve user names that were typed without a mention.
 
         A name is resolved only if it matches exactly one member who is not a bot.
+
+        At most `MAX_LOOKUPS_PER_REQUEST` names are searched, and none outside a guild or after a failed search.
         """
         known_words = {*request.platform_info.mentions, *request.platform_info.user_groups}
         names = [name for word in words for name in split_list(word) if name not in known_words]
@@ -179,7 +192,7 @@ class DiscordDirectory:
         )
         return replace(request, platform_info=info)
 
-    async def _fetch_names(self, keys: Iterable[MentionKey], guild_id: str) -> None:
+    async def _fetch_names(self, keys: Iterable[MentionPrefixAndId], guild_id: str) -> None:
         client = self.client
         uncached = [key for key in keys if (guild_id, key) not in self._cache]
         if client is None or not uncached:
@@ -190,7 +203,7 @@ class DiscordDirectory:
         except TimeoutError:
             log.warning("name lookup timed out", extra={"action": "names_unknown"})
 
-    async def _fetch_name(self, client: discord.Client, key: MentionKey, guild_id: str) -> None:
+    async def _fetch_name(self, client: discord.Client, key: MentionPrefixAndId, guild_id: str) -> None:
         """Fetch and cache one name. Errors are logged, so that concurrent lookups are not lost."""
         prefix, entity_id = key
         try:
@@ -236,7 +249,7 @@ def _read_name(entity: Mapping[str, Any]) -> str:
     return sanitize_text(str(entity.get("name") or ""))
 
 
-def _parse_resolved(resolved: Any) -> dict[MentionKey, _DirectoryEntry]:
+def _parse_resolved(resolved: Any) -> dict[MentionPrefixAndId, _DirectoryEntry]:
     """Extract the names from an interaction's `resolved` data, ignoring malformed parts."""
 
     def read_section(name: str) -> dict[str, Mapping[str, Any]]:
@@ -274,20 +287,20 @@ def _format_timestamp(match: re.Match[str]) -> str:
         return match[0]
 
 
-def _replace_mentions(request: Request, entries: Mapping[MentionKey, _DirectoryEntry]) -> Request:
+def _replace_mentions(request: Request, entries: Mapping[MentionPrefixAndId, _DirectoryEntry]) -> Request:
     """Replace mentions with their names, or with ids if unknown, and other markup with plain text."""
-    words: dict[MentionKey, str] = {}
+    words: dict[MentionPrefixAndId, str] = {}
     accounts: dict[str, AccountRef] = {}
-    roles: dict[str, UserGroup] = {}
+    roles: dict[str, PlatformUserGroup] = {}
     for (prefix, entity_id), entry in sorted(entries.items(), key=lambda item: item[0][0] != "@&"):
         if prefix == "@&":
-            word = format_handle(entry.name or entity_id)
+            word = format_mention_handle(entry.name or entity_id)
             # A role's members are not read, because that requires the full member list.
-            roles[word] = UserGroup(
-                name=word, failure=UserGroupFailure.UNSUPPORTED, platform_role_id=entity_id
+            roles[word] = PlatformUserGroup(
+                name=word, lookup_failure=UserGroupLookupFailure.UNSUPPORTED, platform_role_id=entity_id
             )
         elif prefix == "@":
-            word = assign_handle(AccountRef(PLATFORM, "", entity_id), entry.name, accounts, roles)
+            word = assign_mention_handle(AccountRef(PLATFORM, "", entity_id), entry.name, accounts, roles)
         else:
             word = f"#{entry.name or entity_id}"
         words[prefix, entity_id] = word

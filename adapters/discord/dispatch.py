@@ -12,16 +12,20 @@ from typing import Any, Final, Generic
 import discord
 
 from adapters.discord import responses
-from adapters.discord.command_mentions import LINE_OPTION_NAME, CommandMentions
+from adapters.discord.command_mentions import COMMAND_LINE_OPTION_NAME, CommandMentions
 from adapters.discord.directory import DiscordDirectory
 from adapters.discord.interaction import InteractionInfo, parse_interaction
-from adapters.discord.limits import OVERFLOW_SELECT_ID_PREFIX
+from adapters.discord.limits import SECOND_SELECT_MENU_ID_PREFIX
 from adapters.discord.manifest import MESSAGE_COMMAND_TYPE, CommandManifest
 from adapters.discord.markup import PLATFORM
 from adapters.discord.member_events import DiscordMemberEvents
 from adapters.discord.modals import MODAL_ID_PREFIX, parse_modal_values
 from bot.blocks import Paragraph
-from bot.engine.adapter_support import list_user_groups, save_paged_request, suggest_values
+from bot.engine.adapter_support import (
+    list_mentioned_user_groups,
+    save_paged_request,
+    suggest_autocomplete_values,
+)
 from bot.engine.dispatcher import Engine
 from bot.framework.commands import Shortcut
 from bot.framework.pagination import get_requested_page
@@ -38,7 +42,7 @@ from bot.rendering.formatter import sanitize_text
 
 log = logging.getLogger(__name__)
 
-DEFER_AFTER_SECONDS: Final = 1.5
+DEFER_RESPONSE_AFTER_SECONDS: Final = 1.5
 """How long to wait before deferring a response. Discord allows 3 seconds for the first response."""
 _UNRECOGNIZED_NOTICE: Final = Text(
     "This was made by another version of me. Please use the command again: /inbox"
@@ -63,7 +67,7 @@ class InteractionDispatcher(Generic[T]):
         member_events: DiscordMemberEvents[T],
         manifest: CommandManifest,
         command_mentions: CommandMentions,
-        defer_after_seconds: float = DEFER_AFTER_SECONDS,
+        defer_after_seconds: float = DEFER_RESPONSE_AFTER_SECONDS,
     ) -> None:
         self._engine = engine
         self._member_events = member_events
@@ -74,6 +78,9 @@ class InteractionDispatcher(Generic[T]):
 
     async def handle_interaction(self, interaction: discord.Interaction) -> None:
         """Handle a command, component, modal or autocomplete interaction, and respond to it.
+
+        An invalid interaction is logged and gets an error notice. Held messages for the channel are retried
+        if the interaction shows that the bot may post there again.
 
         Raises:
             discord.HTTPException: Discord rejected the response. Connection errors also propagate.
@@ -86,7 +93,9 @@ class InteractionDispatcher(Generic[T]):
                 case discord.InteractionType.component:
                     is_ephemeral = interaction.message is not None and interaction.message.flags.ephemeral
                     await self._execute_and_respond(
-                        interaction, parse_component(info, is_ephemeral=is_ephemeral), self._engine.handle
+                        interaction,
+                        parse_component_interaction(info, is_ephemeral=is_ephemeral),
+                        self._engine.handle,
                     )
                     # Retrying held messages earlier would leave nothing for the **Post again** button to do.
                     self._member_events.retry_channel_if_permitted(info)
@@ -106,7 +115,7 @@ class InteractionDispatcher(Generic[T]):
                     request, param, text = parse_autocomplete(info, self._manifest)
                     request = await self.directory.resolve_mentions(request, info.raw_data.get("resolved"))
                     await responses.send_autocomplete(
-                        interaction, await suggest_values(self._engine, request, param, text)
+                        interaction, await suggest_autocomplete_values(self._engine, request, param, text)
                     )
                 case _:
                     raise InvalidInteractionError("unknown interaction type")
@@ -134,7 +143,7 @@ class InteractionDispatcher(Generic[T]):
             await deferred[0]
             await responses.send_deferred_response(interaction, response, view)
         else:
-            await responses.send_response(interaction, response, view, self._command_mentions)
+            await responses.send_initial_response(interaction, response, view, self._command_mentions)
 
     async def _execute(
         self, interaction: discord.Interaction, request: Request, handler: RequestHandler
@@ -142,7 +151,7 @@ class InteractionDispatcher(Generic[T]):
         """Execute a request and return the response with its rendered view. Long replies are paginated."""
         data: Mapping[str, Any] = interaction.data or {}
         request = await self.directory.resolve_mentions(request, data.get("resolved"))
-        words = await list_user_groups(self._engine, request)
+        words = await list_mentioned_user_groups(self._engine, request)
         if words or (request.source is RequestSource.FORM and request.platform_info.user_groups):
             request = await self.directory.resolve_roles(request, words)
             request = await self.directory.resolve_user_names(request, words)
@@ -172,7 +181,14 @@ class InteractionDispatcher(Generic[T]):
 
 
 def _make_request(
-    info: InteractionInfo, source: RequestSource, arguments: Mapping[str, str], **fields: Any
+    info: InteractionInfo,
+    source: RequestSource,
+    arguments: Mapping[str, str],
+    *,
+    line: str = "",
+    path: str = "",
+    draft_key: str = "",
+    is_click_on_private_reply: bool = False,
 ) -> Request:
     return Request(
         id=f"{PLATFORM} {info.interaction_id}",
@@ -181,7 +197,10 @@ def _make_request(
         source=source,
         arguments=arguments,
         platform_info=info.platform_info,
-        **fields,
+        line=line,
+        path=path,
+        draft_key=draft_key,
+        is_click_on_private_reply=is_click_on_private_reply,
     )
 
 
@@ -194,7 +213,10 @@ def parse_slash_command(info: InteractionInfo, manifest: CommandManifest) -> Req
     path, arguments, _ = _parse_options(info, manifest)
     if path == ROOT_COMMAND:
         return _make_request(
-            info, RequestSource.SLASH, {}, line=f"/{ROOT_COMMAND} {arguments.get(LINE_OPTION_NAME, '')}"
+            info,
+            RequestSource.SLASH,
+            {},
+            line=f"/{ROOT_COMMAND} {arguments.get(COMMAND_LINE_OPTION_NAME, '')}",
         )
     return _make_request(
         info, RequestSource.SLASH, _split_pasted_arguments(manifest.signatures[path], arguments), path=path
@@ -315,7 +337,7 @@ def parse_context_menu(info: InteractionInfo, manifest: CommandManifest) -> Requ
     return replace(request, platform_info=replace(request.platform_info, permalink=link))
 
 
-def parse_component(info: InteractionInfo, *, is_ephemeral: bool = False) -> Request:
+def parse_component_interaction(info: InteractionInfo, *, is_ephemeral: bool = False) -> Request:
     """Build the request for a button click or a select menu choice.
 
     Args:
@@ -329,7 +351,7 @@ def parse_component(info: InteractionInfo, *, is_ephemeral: bool = False) -> Req
     try:
         if info.raw_data.get("component_type") == discord.ComponentType.select.value:
             path, arguments = decode_selection(
-                custom_id.removeprefix(OVERFLOW_SELECT_ID_PREFIX),
+                custom_id.removeprefix(SECOND_SELECT_MENU_ID_PREFIX),
                 _join_selected_values(info.raw_data.get("values")),
             )
         else:

@@ -18,17 +18,17 @@ CONNECTION_ERRORS: Final = (aiohttp.ClientError, OSError)
 """Exceptions raised when a connection fails or times out."""
 MALFORMED_RESPONSE_ERRORS: Final = (KeyError, TypeError)
 """Exceptions that discord.py raises when a response lacks a field. The request itself succeeded."""
-ALREADY_ACKNOWLEDGED_CODE: Final = 40060
+ALREADY_ACKNOWLEDGED_ERROR_CODE: Final = 40060
 """Error code: the interaction has already been acknowledged."""
-THREAD_ARCHIVED_CODE: Final = 50083
+THREAD_ARCHIVED_ERROR_CODE: Final = 50083
 """Error code: the thread is archived."""
 LOGIN_FAILURE_MESSAGE: Final = (
     "Discord refuses DISCORD_TOKEN. Copy it again from the Bot page of your application, at"
     " discord.com/developers/applications. Then start Convenor again."
 )
-THREAD_ALREADY_CREATED_CODE: Final = 160004
+THREAD_ALREADY_CREATED_ERROR_CODE: Final = 160004
 """Error code: the message already has a thread."""
-NO_MUTUAL_GUILDS_CODE: Final = 50278
+NO_MUTUAL_GUILDS_ERROR_CODE: Final = 50278
 """Error code: the bot and the user share no guild. Either of them may have been removed."""
 _MAX_REASON_LENGTH: Final = 100
 """The number of characters kept from Discord's error text."""
@@ -45,7 +45,7 @@ _FAILURES_BY_CODE: Final = {
     50008: DeliveryFailure.POSTS_ONLY,
     50007: DeliveryFailure.RECIPIENT_REFUSED,
     50013: DeliveryFailure.NO_ACCESS,
-    NO_MUTUAL_GUILDS_CODE: DeliveryFailure.NO_SHARED_SERVER,
+    NO_MUTUAL_GUILDS_ERROR_CODE: DeliveryFailure.NO_SHARED_SERVER,
     50035: DeliveryFailure.INVALID_MESSAGE,
     160005: DeliveryFailure.LOCKED,
     200000: DeliveryFailure.BLOCKED,
@@ -76,7 +76,7 @@ class MalformedResponseError(GatewayError):
 
 
 @contextmanager
-def translate_errors() -> Iterator[None]:
+def convert_to_gateway_errors() -> Iterator[None]:
     """Convert the exceptions of a Discord API call to `GatewayError`."""
     try:
         yield

@@ -11,7 +11,7 @@ from adapters.discord.errors import DiscordApiError
 from adapters.discord.internals import Route
 from adapters.discord.limits import MAX_THREAD_NAME_LENGTH
 from adapters.discord.markup import PLAIN_MARKUP
-from adapters.discord.rendering import NotificationMessage
+from adapters.discord.rendering import PushNotificationMessage
 from bot.addresses import ChannelRef
 from bot.blocks import Tone
 from bot.i18n import Text
@@ -50,7 +50,7 @@ class ForumPosts:
         return channel in self._forums
 
     async def create_post(
-        self, forum: ChannelRef, title: str, notification: NotificationMessage, content: MessageContent
+        self, forum: ChannelRef, title: str, notification: PushNotificationMessage, content: MessageContent
     ) -> str:
         """Create a forum post, pinned if the content is, and return its id.
 
@@ -71,10 +71,12 @@ class ForumPosts:
             await self._update_post(post_id, {"flags": _PINNED_FLAG})
         return post_id
 
-    async def update_status(
+    async def update_status_tag_or_title(
         self, post: ChannelRef, title: str, content: MessageContent, *, is_own: bool
     ) -> None:
         """Show the content's status on a post, in a tag if possible.
+
+        Nothing is changed if the content has no status, or if the post is known to show it already.
 
         Args:
             post: The forum post or thread.

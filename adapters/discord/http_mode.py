@@ -18,7 +18,7 @@ from bot.ports import CheckResult, Clock
 
 log = logging.getLogger(__name__)
 
-MAX_REQUEST_AGE: Final = timedelta(minutes=5)
+MAX_SIGNATURE_AGE: Final = timedelta(minutes=5)
 """Older requests are rejected, to limit replay attacks."""
 MAX_BODY_BYTES: Final = 512 * 1024
 INTERACTIONS_PATH: Final = "/discord/interactions"
@@ -40,7 +40,11 @@ class InteractionsEndpoint:
         self._clock = clock
 
     async def handle_request(self, request: HttpRequest) -> HttpResponse:
-        """Verify a request, then answer a ping or dispatch the interaction and return 202."""
+        """Verify a request, then answer a ping or dispatch the interaction and return 202.
+
+        The status is 413 for an oversized body, 401 for a bad or old signature, 400 for a malformed
+        payload, and 503 before login.
+        """
         if len(request.body) > MAX_BODY_BYTES:
             return HttpResponse(413)
         if problem := self._check_signature(request):
@@ -70,7 +74,7 @@ class InteractionsEndpoint:
             signed_at = datetime.fromtimestamp(int(timestamp), self._clock.now().tzinfo)
         except (InvalidSignature, ValueError, OverflowError, OSError):
             return "a bad signature"
-        if abs(self._clock.now() - signed_at) > MAX_REQUEST_AGE:
+        if abs(self._clock.now() - signed_at) > MAX_SIGNATURE_AGE:
             return "signed at another time: it is an old request, or the clock of this machine is wrong"
         return ""
 

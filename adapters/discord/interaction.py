@@ -44,7 +44,7 @@ def parse_interaction(interaction: discord.Interaction) -> InteractionInfo:
         interaction.app_permissions,
     )
     account = AccountRef(PLATFORM, "", str(user.id))
-    channel_ref, member_status, missing = ChannelRef.private(account), None, ""
+    channel_ref, member_status, missing = ChannelRef.for_private_conversation(account), None, ""
     is_unrestricted = interaction.guild_id is None or bot_permissions.administrator
     if isinstance(user, discord.Member):
         member_status = MemberStatus(

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from typing import Final
 
-MAX_TOTAL_TEXT_LENGTH: Final = 4000
+MAX_TOTAL_COMPONENT_TEXT_LENGTH: Final = 4000
 """The combined length of all text components in a message."""
 MAX_MESSAGE_CONTENT_LENGTH: Final = 2000
 """The length of a plain message's `content`."""
 MAX_ACTION_ROWS: Final = 5
 """The number of action rows in a plain message."""
-MAX_NOTIFICATION_LENGTH: Final = 300
+MAX_NOTIFICATION_LINE_LENGTH: Final = 300
 """The length of the notification line. Phones show less than this."""
-MAX_COMPONENTS: Final = 40
+MAX_COMPONENTS_PER_MESSAGE: Final = 40
 """The number of components in a message, including nested ones."""
 MAX_ROW_BUTTONS: Final = 5
 MAX_BUTTON_LABEL_LENGTH: Final = 80
@@ -29,7 +29,7 @@ MAX_PLACEHOLDER_LENGTH: Final = 150
 """The length of a select menu's placeholder."""
 MAX_CHOICES: Final = 25
 """The number of choices in a select menu, a command option or an autocomplete response."""
-OVERFLOW_SELECT_ID_PREFIX: Final = "+"
+SECOND_SELECT_MENU_ID_PREFIX: Final = "+"
 """The custom id prefix of an overflow select menu. Custom ids must be unique within a message."""
 MAX_RADIO_OR_CHECKBOX_OPTIONS: Final = 10
 """The number of options in a radio group or checkbox group."""

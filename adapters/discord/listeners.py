@@ -14,10 +14,10 @@ from typing import Any, Final
 import discord
 
 from adapters.common.clock_skew import add_clock_skew_tracing
-from adapters.common.errors import log_error, render_error_notice
+from adapters.common.errors import log_error_with_reference, render_error_notice
 from adapters.discord import internals, responses
 from adapters.discord.dispatch import InteractionDispatcher
-from adapters.discord.errors import ALREADY_ACKNOWLEDGED_CODE, CONNECTION_ERRORS
+from adapters.discord.errors import ALREADY_ACKNOWLEDGED_ERROR_CODE, CONNECTION_ERRORS
 from adapters.discord.member_events import DiscordMemberEvents
 from adapters.discord.rate_limit import MAX_RATELIMIT_TIMEOUT_SECONDS, DiscordRateLimiter
 from bot.ports import Clock
@@ -50,7 +50,7 @@ class DiscordClient(discord.AutoShardedClient):
         internals.guard_event_parsers(self)
 
 
-class ListeningClient(DiscordClient):
+class EventListeningClient(DiscordClient):
     """The client that passes interactions and guild events to the adapter."""
 
     def __init__(
@@ -107,27 +107,32 @@ class ListeningClient(DiscordClient):
     async def report_error(
         self, error: BaseException | None, interaction: discord.Interaction | None
     ) -> None:
-        """Log a listener's error, and show the user its log reference.
+        """Log a listener's error, and show its log reference to the interaction's user, if there is one.
 
         A response that could not be delivered is only logged.
         """
         if (
             isinstance(error, discord.HTTPException)
             and error.status == 400
-            and error.code != ALREADY_ACKNOWLEDGED_CODE
+            and error.code != ALREADY_ACKNOWLEDGED_ERROR_CODE
         ):
-            reference = log_error(log, f"Discord refuses an answer: {error.text}", "answer_refused")
+            reference = log_error_with_reference(
+                log, f"Discord refuses an answer: {error.text}", "answer_refused"
+            )
         elif isinstance(error, (discord.HTTPException, *CONNECTION_ERRORS)):
             # The request was executed, but the user sees Discord's own error message.
             log.warning("answer lost: %s", type(error).__name__, extra={"action": "answer_lost"})
             return
         else:
-            reference = log_error(log, "a listener failed", "discord_fault", error)
+            reference = log_error_with_reference(log, "a listener failed", "discord_fault", error)
         if interaction is not None:
             await responses.send_error_notice(interaction, render_error_notice(reference))
 
     async def close(self) -> None:
-        """Stop receiving events, finish the responses in progress, then close the HTTP session that they use."""
+        """Stop receiving events, finish the responses in progress, then close the HTTP session that they use.
+
+        The responses are given at most `SHUTDOWN_TIMEOUT_SECONDS`.
+        """
         if self._interaction_tasks:
             await asyncio.gather(*(shard.disconnect() for shard in self.shards.values()))
         if self._interaction_tasks:

@@ -6,7 +6,7 @@ import json
 from collections.abc import Iterator, Mapping
 from typing import Any, Final
 
-from adapters.discord.command_mentions import LINE_OPTION_NAME
+from adapters.discord.command_mentions import COMMAND_LINE_OPTION_NAME
 from adapters.discord.limits import (
     MAX_CHOICE_LENGTH,
     MAX_COMMAND_DESCRIPTION_LENGTH,
@@ -30,7 +30,7 @@ from bot.framework.params import (
 from bot.framework.signature import CommandSignature, Param
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
-from bot.i18n.catalog import find_language, translate_text
+from bot.i18n.catalog import find_supported_language, translate_text
 from bot.models.interactions import UserLocale
 from bot.parse.command_finder import ROOT_COMMAND
 from bot.rendering.formatter import format_text
@@ -54,7 +54,7 @@ _LINE_DESCRIPTION: Final = Text("a command, or nothing for your inbox")
 class CommandManifest:
     """The commands to register with Discord, and the mappings from their names back to ours."""
 
-    payload: tuple[dict[str, Any], ...]
+    registration_payload: tuple[dict[str, Any], ...]
     paths_by_slash_name: Mapping[str, str]
     """Command paths by slash command name."""
     signatures_by_menu_label: Mapping[str, CommandSignature]
@@ -74,7 +74,7 @@ def build_manifest(signatures: Mapping[str, CommandSignature]) -> CommandManifes
     }
     line_option = {
         "type": STRING_OPTION_TYPE,
-        **_make_name_fields(LINE_OPTION_NAME),
+        **_make_name_fields(COMMAND_LINE_OPTION_NAME),
         **_make_description_fields(_LINE_DESCRIPTION),
         "max_length": MAX_OPTION_VALUE_LENGTH,
     }
@@ -93,7 +93,7 @@ def build_manifest(signatures: Mapping[str, CommandSignature]) -> CommandManifes
 
 def format_manifest(signatures: Mapping[str, CommandSignature]) -> str:
     """Format the application command definitions as indented JSON."""
-    return json.dumps(build_manifest(signatures).payload, ensure_ascii=False, indent=2)
+    return json.dumps(build_manifest(signatures).registration_payload, ensure_ascii=False, indent=2)
 
 
 def _make_command(name: str, description: Text, options: list[dict[str, Any]]) -> dict[str, Any]:
@@ -182,7 +182,7 @@ def _make_localizations(text: LazyText, max_length: int) -> dict[str, str]:
 
 def _iter_locales() -> Iterator[tuple[str, str]]:
     """Yield each Discord locale that has a translation, with our language code for it."""
-    pairs = ((locale, find_language(locale)) for locale in _DISCORD_LOCALES)
+    pairs = ((locale, find_supported_language(locale)) for locale in _DISCORD_LOCALES)
     return ((locale, language) for locale, language in pairs if language)
 
 

@@ -9,7 +9,7 @@ from typing import Final
 from adapters.discord.command_mentions import NO_COMMAND_MENTIONS, CommandMentions
 from adapters.discord.page_ids import PageIds
 from bot.addresses import AccountRef, ChannelRef, MessageRef
-from bot.i18n import ShortDate, ShortDateTime, ShortDay
+from bot.i18n import ShortDateArg, ShortDateTime, ShortDay
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_date_with_city
 
@@ -23,7 +23,7 @@ _URL = re.compile(r"https?://[^\s<>\[\]`*|\\]+[^\s<>\[\]`*|\\.,:;\"']")
 _LIST_NUMBER = re.compile(r"^(\s*[0-9]+)\.", re.MULTILINE)
 
 
-def apply_discord_terms(text: str, language: str) -> str:
+def apply_discord_terminology(text: str, language: str) -> str:
     """Replace our terms with Discord's own. In French, Discord calls a channel "salon"."""
     if "cana" not in text or not language.startswith("fr"):
         return text
@@ -33,9 +33,9 @@ def apply_discord_terms(text: str, language: str) -> str:
 class PlainDiscordMarkup(PlainMarkup):
     """Plain text with Discord's terminology, for labels and other fields that show no Markdown."""
 
-    def render_literal(self, text: str, locale: UserLocale) -> str:
+    def render_trusted_text(self, text: str, locale: UserLocale) -> str:
         """Apply Discord's terminology to translated text."""
-        return apply_discord_terms(text, locale.language)
+        return apply_discord_terminology(text, locale.language)
 
 
 PLAIN_MARKUP: Final = PlainDiscordMarkup()
@@ -49,9 +49,9 @@ class DiscordMarkup:
         """The users mentioned so far. The message may notify only these."""
         self._command_mentions = command_mentions
 
-    def render_literal(self, text: str, locale: UserLocale) -> str:
+    def render_trusted_text(self, text: str, locale: UserLocale) -> str:
         """Apply Discord's terminology to translated text."""
-        return apply_discord_terms(text, locale.language)
+        return apply_discord_terminology(text, locale.language)
 
     def render_user_text(self, text: str) -> str:
         """Escape user input."""
@@ -59,7 +59,7 @@ class DiscordMarkup:
 
     def render_code(self, text: str, locale: UserLocale) -> str:
         """Format a code span. A command starts with a clickable mention if its id is known."""
-        command, rest = self._command_mentions.split_command(text, locale.language)
+        command, rest = self._command_mentions.split_command_name_and_options(text, locale.language)
         if command_mention := self._command_mentions.format_mention(command):
             return f"{command_mention} {_format_code_span(rest)}".rstrip()
         return _format_code_span(f"/{command} {rest}".rstrip() if command else rest)
@@ -78,7 +78,7 @@ class DiscordMarkup:
             return f"[{rendered}](<{target}>)"  # The angle brackets suppress the link preview.
         if target.channel.platform != PLATFORM or target.channel.is_private or "://" in rendered:
             return rendered
-        return f"[{rendered}]({make_jump_url(target)})"
+        return f"[{rendered}]({make_message_jump_url(target)})"
 
     def render_mention(self, account: AccountRef) -> str:
         """Format a user mention and allow it to notify. Other platforms' accounts become plain text."""
@@ -103,7 +103,7 @@ class DiscordMarkup:
         """Format a day as plain text."""
         return PLAIN_MARKUP.render_long_date(instant, locale)
 
-    def render_short_date(self, date: ShortDate, locale: UserLocale) -> str:
+    def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         """Format a day as plain text, and a time as a short or relative Discord timestamp."""
         if isinstance(date, ShortDay):
             return PLAIN_MARKUP.render_short_date(date, locale)
@@ -119,7 +119,7 @@ class NotificationMarkup(DiscordMarkup):
 
     def render_code(self, text: str, locale: UserLocale) -> str:
         """Format a code span as plain text, with commands in Discord's syntax."""
-        command, rest = self._command_mentions.split_command(text, locale.language)
+        command, rest = self._command_mentions.split_command_name_and_options(text, locale.language)
         return f"/{command} {rest}".rstrip() if command else rest
 
     def render_bold(self, rendered: str) -> str:
@@ -134,12 +134,12 @@ class NotificationMarkup(DiscordMarkup):
         """Format a time as plain text."""
         return PLAIN_MARKUP.render_datetime(instant, locale)
 
-    def render_short_date(self, date: ShortDate, locale: UserLocale) -> str:
+    def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         """Format a date as plain text, naming the time zone where it has a time."""
         return format_date_with_city(date, locale)
 
 
-def make_jump_url(message: MessageRef) -> str:
+def make_message_jump_url(message: MessageRef) -> str:
     """Build the URL of a message, or of its channel if the reference has no message id."""
     channel_id = message.channel.thread or message.channel.channel
     channel_url = f"https://discord.com/channels/{message.channel.workspace}/{channel_id}"

@@ -12,7 +12,7 @@ from adapters.discord.interaction import InteractionInfo
 from adapters.discord.markup import PLATFORM
 from bot.addresses import ChannelRef
 from bot.engine.dispatcher import Engine
-from bot.errors import RECOVERABLE_FAILURES
+from bot.errors import RECOVERABLE_DELIVERY_FAILURES
 from bot.models.interactions import PlatformInfo, Request, RequestSource, Response, SystemActor
 from bot.ports import T
 from bot.system import generate_key
@@ -28,12 +28,12 @@ class DiscordMemberEvents(Generic[T]):
         self._tasks: set[asyncio.Task[Response]] = set()
 
     @contextmanager
-    def track_delivery(self, channel: ChannelRef) -> Iterator[None]:
+    def track_blocked_channel(self, channel: ChannelRef) -> Iterator[None]:
         """Wrap a delivery, and mark the channel as blocked if Discord's error puts the message on hold."""
         try:
             yield
         except DiscordApiError as error:
-            if error.failure in RECOVERABLE_FAILURES:
+            if error.failure in RECOVERABLE_DELIVERY_FAILURES:
                 self._blocked_channels.add(channel.without_thread)
             raise
 

@@ -15,25 +15,25 @@ from adapters.discord.markup import PLATFORM
 from bot.addresses import AccountRef, ChannelRef
 from bot.jobs.member_sync import SYNC_CHECK_INTERVAL_SECONDS
 from bot.models.interactions import PlatformInfo
-from bot.models.member_sync import MemberStatus, SyncRequest
+from bot.models.member_sync import MemberStatus, MemberSyncRequest
 from bot.ports import UnavailableError
 from bot.rendering.formatter import sanitize_text
 
 R = TypeVar("R")
 
-SYNC_INTERVALS_SECONDS: Final = (SYNC_CHECK_INTERVAL_SECONDS, 1.0)
+SYNC_CHECK_AND_LOOKUP_INTERVALS_SECONDS: Final = (SYNC_CHECK_INTERVAL_SECONDS, 1.0)
 """Seconds between checks for pending sync requests, and between two member lookups."""
-UNKNOWN_MEMBER_CODE: Final = 10007
+UNKNOWN_MEMBER_ERROR_CODE: Final = 10007
 """The only error code that proves that a user has left. 10004, 50001 and 50278 can mean that the bot has."""
-QUERY_BATCH_SIZE: Final = 100
+MEMBER_QUERY_BATCH_SIZE: Final = 100
 """User ids per gateway member query. A query by id needs no privileged intent."""
-MAX_INDIVIDUAL_FETCHES: Final = 20
+MAX_MEMBERS_FETCHED_INDIVIDUALLY: Final = 20
 """Up to this many members are fetched one by one instead of in batches."""
 _REQUEST_ERRORS = (discord.DiscordException, aiohttp.ClientError, TimeoutError, OSError)
 
 
 class DiscordMemberSource:
-    """The Discord implementation of `bot.jobs.member_sync.MemberSource`."""
+    """The Discord implementation of `bot.jobs.member_sync.PlatformMemberDirectory`."""
 
     platform = PLATFORM
     has_role_events = False
@@ -44,7 +44,7 @@ class DiscordMemberSource:
         self._guilds: dict[str, discord.Guild] = {}
         """Guilds and their roles, as of the last fetch."""
 
-    async def count_role_members(self, request: SyncRequest) -> Mapping[str, int | None]:
+    async def count_role_members(self, request: MemberSyncRequest) -> Mapping[str, int | None]:
         """Return the member count of each requested role, or None for a role that no longer exists."""
         guild = await self._fetch_guild(request.channel.workspace)
         counts = {
@@ -56,16 +56,16 @@ class DiscordMemberSource:
         }
 
     async def fetch_member_statuses(
-        self, request: SyncRequest
+        self, request: MemberSyncRequest
     ) -> AsyncIterator[tuple[ChannelRef, PlatformInfo]]:
         """Yield the guild with each requested account's membership status, roles and display name."""
         guild_ref = ChannelRef(PLATFORM, request.channel.workspace, "")
         guild = self._guilds.get(guild_ref.workspace) or await self._fetch_guild(guild_ref.workspace)
-        for start in range(0, len(request.accounts), QUERY_BATCH_SIZE):
-            accounts = request.accounts[start : start + QUERY_BATCH_SIZE]
+        for start in range(0, len(request.accounts), MEMBER_QUERY_BATCH_SIZE):
+            accounts = request.accounts[start : start + MEMBER_QUERY_BATCH_SIZE]
             members = (
                 await self._query_members(guild.id, accounts)
-                if len(request.accounts) > MAX_INDIVIDUAL_FETCHES
+                if len(request.accounts) > MAX_MEMBERS_FETCHED_INDIVIDUALLY
                 else {}
             )
             for account in accounts:
@@ -90,7 +90,7 @@ class DiscordMemberSource:
             await asyncio.sleep(self._delay_seconds)
             with suppress(*_REQUEST_ERRORS):
                 ids = [int(account.user) for account in accounts]
-                members = await guild.query_members(user_ids=ids, limit=QUERY_BATCH_SIZE, cache=False)
+                members = await guild.query_members(user_ids=ids, limit=MEMBER_QUERY_BATCH_SIZE, cache=False)
                 return {str(member.id): member for member in members}
         return {}
 
@@ -99,7 +99,7 @@ async def _fetch_member(guild: discord.Guild, account: AccountRef) -> discord.Me
     try:
         return await guild.fetch_member(int(account.user))
     except discord.NotFound as error:
-        if error.code == UNKNOWN_MEMBER_CODE:
+        if error.code == UNKNOWN_MEMBER_ERROR_CODE:
             return None
         raise
 

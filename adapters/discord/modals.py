@@ -19,7 +19,7 @@ from adapters.discord.limits import (
     MAX_MODAL_FIELDS,
     MAX_MODAL_TITLE_LENGTH,
     MAX_TEXT_INPUT_LENGTH,
-    MAX_TOTAL_TEXT_LENGTH,
+    MAX_TOTAL_COMPONENT_TEXT_LENGTH,
 )
 from adapters.discord.markup import PLAIN_MARKUP, PLATFORM, DiscordMarkup
 from bot.blocks import disambiguate_labels
@@ -90,7 +90,7 @@ def _format_intro(form: Form, visible_fields: Sequence[FormField], command_menti
         if field.error and len(_format_line(field.error, form.locale)) <= MAX_FIELD_DESCRIPTION_LENGTH
     ]
     lines += [format_markdown(error.text) for error in form.field_errors if error.text not in inline_errors]
-    return truncate_text("\n".join(lines), MAX_TOTAL_TEXT_LENGTH)
+    return truncate_text("\n".join(lines), MAX_TOTAL_COMPONENT_TEXT_LENGTH)
 
 
 def _list_visible_fields(fields: Sequence[FormField]) -> Sequence[FormField]:

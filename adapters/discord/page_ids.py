@@ -28,14 +28,14 @@ class PageIds:
 
     first_message_id: str
     overflow_message_ids: tuple[str, ...] = ()
-    is_threaded: bool = False
+    is_overflow_in_thread: bool = False
 
     def __str__(self) -> str:
         return (
             self.first_message_id
             + (
                 _THREAD_SEPARATOR
-                if self.is_threaded
+                if self.is_overflow_in_thread
                 else _PAGE_SEPARATOR
                 if self.overflow_message_ids
                 else ""
@@ -53,15 +53,15 @@ class PageIds:
 
     def get_overflow_channel_id(self, channel_id: str) -> str:
         """Return the id of the thread or channel that holds the pages after the first."""
-        return self.first_message_id if self.is_threaded else channel_id
+        return self.first_message_id if self.is_overflow_in_thread else channel_id
 
     @property
     def can_add_pages(self) -> bool:
         """Whether pages can be added in the first message's thread."""
-        return self.is_threaded == bool(self.overflow_message_ids)
+        return self.is_overflow_in_thread == bool(self.overflow_message_ids)
 
 
-def make_page_marker(nonce: str, page: int, page_count: int) -> int:
+def make_page_marker_component_id(nonce: str, page: int, page_count: int) -> int:
     """Derive the component id that identifies a page from the nonce, page index and page count."""
     digest = hashlib.sha256(f"{nonce} {page} {page_count}".encode()).digest()
     return int.from_bytes(digest[:4]) % (2**31 - 1000) + 1000
@@ -81,7 +81,9 @@ def index_message_ids_by_marker(messages: Iterable[Any]) -> Mapping[int, str]:
     }
 
 
-def match_pages_by_nonce(nonce: str, ids_by_marker: Mapping[int, str]) -> tuple[Mapping[int, str], int]:
+def find_page_message_ids_by_nonce(
+    nonce: str, ids_by_marker: Mapping[int, str]
+) -> tuple[Mapping[int, str], int]:
     """Return the ids of the pages with this nonce by page index, and the expected page count.
 
     The count is 0 if nothing, or only the notification line, was found.
@@ -90,7 +92,7 @@ def match_pages_by_nonce(nonce: str, ids_by_marker: Mapping[int, str]) -> tuple[
         (page, page_count): ids_by_marker[marker]
         for page_count in range(MAX_DM_PAGES + 1)
         for page in range(max(page_count, 1))
-        if (marker := make_page_marker(nonce, page, page_count)) in ids_by_marker
+        if (marker := make_page_marker_component_id(nonce, page, page_count)) in ids_by_marker
     }
     return {page: message_id for (page, _), message_id in matches.items()}, max(
         (page_count for _, page_count in matches), default=0

@@ -19,7 +19,7 @@ import yarl
 
 MAX_RATELIMIT_TIMEOUT_SECONDS: Final = 30.0
 """Seconds above which discord.py raises instead of sleeping. It accepts no lower value."""
-MAX_SLEEP_SECONDS: Final = 1.0
+MAX_RATE_LIMIT_SLEEP_SECONDS: Final = 1.0
 """Delays up to this long are slept through, because the outbox dispatcher would not retry any sooner."""
 _DEFAULT_RETRY_SECONDS: Final = 5.0
 """The delay to use if Discord gives none, as for edits of old messages (code 30046)."""
@@ -49,7 +49,7 @@ class DiscordRateLimiter:
             for key in (_GLOBAL_KEY, _make_route_key(request.method, request.url))
         )
         wait = blocked_until - asyncio.get_running_loop().time()
-        if wait > MAX_SLEEP_SECONDS:
+        if wait > MAX_RATE_LIMIT_SLEEP_SECONDS:
             raise discord.RateLimited(wait)
         if wait > 0:
             await asyncio.sleep(wait)

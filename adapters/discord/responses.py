@@ -11,13 +11,17 @@ import discord
 from discord import ui
 
 from adapters.discord.command_mentions import NO_COMMAND_MENTIONS, CommandMentions
-from adapters.discord.errors import ALREADY_ACKNOWLEDGED_CODE, CONNECTION_ERRORS, MALFORMED_RESPONSE_ERRORS
+from adapters.discord.errors import (
+    ALREADY_ACKNOWLEDGED_ERROR_CODE,
+    CONNECTION_ERRORS,
+    MALFORMED_RESPONSE_ERRORS,
+)
 from adapters.discord.interaction import get_locale_code
 from adapters.discord.limits import MAX_ATTACHMENT_BYTES, MAX_CHOICE_LENGTH, MAX_CHOICES
 from adapters.discord.modals import render_modal
 from adapters.discord.rendering import make_action_row, render_blocks, render_reply
 from bot.blocks import Button, ButtonRow, Paragraph
-from bot.framework.buttons import EDIT_PATH
+from bot.framework.buttons import EDIT_DRAFT_PATH
 from bot.framework.pagination import make_pagination_buttons
 from bot.i18n import Text
 from bot.models.interactions import Attachment, Form, Reply, Response, Suggestions, UserLocale
@@ -32,7 +36,7 @@ _PAGINATION_COMPONENTS: Final = 3
 # Sending. Except for `send_error_notice`, these raise `discord.HTTPException` or a connection error.
 
 
-async def send_response(
+async def send_initial_response(
     interaction: discord.Interaction,
     response: Response,
     view: ui.LayoutView,
@@ -40,8 +44,8 @@ async def send_response(
 ) -> None:
     """Send the initial response, which Discord requires within three seconds.
 
-    A form opens as a modal where Discord allows it. Otherwise `view`, the rendered response, is sent as an
-    ephemeral message.
+    A form opens as a modal where Discord allows it. Otherwise `view`, the rendered response, replaces the
+    ephemeral message whose component was used, or is sent as a new ephemeral message.
     """
     responder, interaction_type = interaction.response, interaction.type
     if isinstance(response, Form) and interaction_type is not discord.InteractionType.modal_submit:
@@ -103,7 +107,7 @@ async def send_error_notice(
         try:
             await _call_with_retry(lambda: interaction.response.send_message(view=view, ephemeral=True))
         except (discord.InteractionResponded, discord.HTTPException) as error:
-            if isinstance(error, discord.HTTPException) and error.code != ALREADY_ACKNOWLEDGED_CODE:
+            if isinstance(error, discord.HTTPException) and error.code != ALREADY_ACKNOWLEDGED_ERROR_CODE:
                 raise
             await _call_with_retry(lambda: interaction.edit_original_response(view=view))
     except (discord.HTTPException, *CONNECTION_ERRORS) as error:
@@ -121,7 +125,7 @@ async def _call_with_retry(call: Callable[[], Awaitable[object]]) -> None:
             raise
         except discord.HTTPException as error:
             # On a retry, this code means that the first attempt arrived.
-            if not is_retry or error.code != ALREADY_ACKNOWLEDGED_CODE:
+            if not is_retry or error.code != ALREADY_ACKNOWLEDGED_ERROR_CODE:
                 raise
         except (
             MALFORMED_RESPONSE_ERRORS
@@ -142,6 +146,8 @@ def render_response(response: Response, command_mentions: CommandMentions) -> tu
 
     A form becomes a button that opens it, because Discord cannot show a modal after a modal submission or a
     deferral.
+
+    A reply with an attachment that Discord accepts is shown as that file with its caption.
     """
     if file := _find_attachment(response):
         view = render_blocks(file.caption, response.locale, command_mentions).make_view()
@@ -186,5 +192,5 @@ def _make_files(response: Response) -> list[discord.File]:
 
 
 def _make_form_prompt(form: Form) -> tuple[Paragraph, ButtonRow]:
-    button = Button(Text("Open the form"), EDIT_PATH, (("draft", form.draft_key),))
+    button = Button(Text("Open the form"), EDIT_DRAFT_PATH, (("draft", form.draft_key),))
     return Paragraph(Text("A little more is needed.")), ButtonRow((button,))

@@ -15,7 +15,7 @@ BAR_WIDTH_PIXELS, BAR_HEIGHT_PIXELS, SEGMENT_GAP_PIXELS = 560, 8, 4
 """The image size and the gap between segments, in pixels."""
 _COLORS: Final = (0x0072B2, 0xE69F00, 0x80848E, 0x009E73, 0xD55E00, 0x56B4E9, 0xCC79A7, 0xF0E442)
 """A colour-blind-safe palette: yes, no and abstain, then further options."""
-MAX_SEGMENTS: Final = len(_COLORS)
+MAX_BAR_SEGMENTS: Final = len(_COLORS)
 
 
 def make_bar_filename(counts: Iterable[int]) -> str:

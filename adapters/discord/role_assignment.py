@@ -20,12 +20,14 @@ _UNKNOWN_MEMBER: Final = 10007
 ApiCall = Callable[[Route], Awaitable[Any]]
 
 
-async def assign_role(
+async def replace_role_holders(
     call_api: ApiCall, role: ChannelRef, accounts: Iterable[AccountRef], previous: MessageRef | None
 ) -> MessageRef:
     """Add a role to the given accounts, and remove it from the others in the previous assignment.
 
     Users who have left the guild are skipped.
+
+    The returned reference lists the new holders, and is `previous` for the next call.
 
     Raises:
         GatewayError: A request failed.

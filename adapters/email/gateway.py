@@ -22,32 +22,32 @@ from markupsafe import Markup
 from adapters.common.html.markup import EmailMarkup, EmailSubjectMarkup
 from adapters.common.html.renderer import Html, HtmlRenderer
 from adapters.common.links.public_url import is_loopback_url
-from adapters.common.links.scope import make_inbox_scope
+from adapters.common.links.scope import make_inbox_link_scope_hashes
 from adapters.common.links.short import DECLINE_INVITATION_SUFFIX, add_short_link
 from adapters.common.links.signing import TOKEN_LIFETIMES, LinkClaims, LinkSigner, TokenPurpose
 from adapters.email.mailing_lists import MailingListPostBuilder
-from adapters.email.page_links import make_links_absolute, make_title_urls, render_email_text
+from adapters.email.page_links import make_links_absolute, make_urls_for_linked_titles, render_email_text
 from adapters.email.poll_text import insert_poll_texts
 from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
 from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Divider, Select
-from bot.engine.platform import Services
+from bot.engine.platform import PlatformServices
 from bot.errors import DeliveryFailure, DeliveryOutcome, GatewayError
 from bot.framework.params import EntityParam
 from bot.framework.payloads import encode_payload
 from bot.framework.signature import GROUP_PARAM, CommandSignature
 from bot.frozen import frozen
-from bot.i18n import LazyText, Plural, ShortDate, Text
+from bot.i18n import LazyText, Plural, ShortDateArg, Text
 from bot.i18n.catalog import get_text_direction
 from bot.models.calendar_event import CalendarEvent
 from bot.models.interactions import MessageContent, UserLocale
 from bot.models.notifications import OPT_OUT_COMMAND
-from bot.ports import EMAIL_ADDRESS_NAMESPACE, CheckResult, Clock, SearchUnsupportedError, SentEmail, T
+from bot.ports import EMAIL_ADDRESS_NAMESPACE, CheckResult, Clock, MessageSearchUnsupportedError, SentEmail, T
 from bot.rendering.formatter import PlainMarkup, format_text, sanitize_text
-from bot.rendering.plain_text import list_buttons, render_notification, render_plain_text
+from bot.rendering.plain_text import list_numbered_buttons, render_plain_text, render_push_notification_text
 from bot.settings import Settings
 
 SMTP_TIMEOUT_SECONDS: Final = 20.0
-LINK_GRACE_PERIOD: Final = timedelta(days=7)
+LINK_VALIDITY_AFTER_DEADLINE: Final = timedelta(days=7)
 """How long a link stays valid after the deadline that its email is about."""
 MAX_SUBJECT_LENGTH: Final = 140
 _ASCII_POLICY: Final = SMTP.clone(max_line_length=900)
@@ -96,13 +96,13 @@ class OutgoingEmail:
     unsubscribe_label: LazyText = Text("Fewer e-mails")
     footer: LazyText | None = None
     """The footer text, or None for the default."""
-    group_ids: Sequence[int] = ()
+    related_group_ids: Sequence[int] = ()
     """The groups that the email is about. If there is only one, it is named as the sender instead of Convenor."""
-    title_urls: Mapping[str, str] = field(default_factory=dict)
-    """The URL for each linked title, by page path (see `make_title_urls`)."""
+    title_urls_by_page_path: Mapping[str, str] = field(default_factory=dict)
+    """The URL for each linked title, by page path (see `make_urls_for_linked_titles`)."""
     reply_to: tuple[str, str] | None = None
     """The name and address for the Reply-To header."""
-    reply_hint: Sequence[Block] = ()
+    vote_by_reply_instructions: Sequence[Block] = ()
     """Instructions for voting by reply."""
     in_reply_to: str = ""
     """The Message-ID of the email that this one replies to. If set, this is sent as an automatic reply."""
@@ -123,7 +123,7 @@ class EmailGateway(Generic[T]):
         self.is_enabled, self.can_receive_replies = settings.can_send_email, settings.can_receive_email
         self._links = links
         self._clock = clock
-        self.services: Services[T] | None = None
+        self.services: PlatformServices[T] | None = None
         self._supports_utf8: bool | None = None
         """Whether the server supports non-ASCII addresses (SMTPUTF8). None until it has been asked."""
 
@@ -134,7 +134,7 @@ class EmailGateway(Generic[T]):
 
     # The gateway interface
 
-    def get_address_prefix(self, channel: ChannelRef) -> str:
+    def get_outage_address_prefix(self, channel: ChannelRef) -> str:
         """Return the same outage key for all recipients, because they share one SMTP server."""
         return f"{WEB_PLATFORM}:"
 
@@ -150,6 +150,9 @@ class EmailGateway(Generic[T]):
         """Send a message by email to a person or a mailing list.
 
         Nothing is sent to an account without an email address. Its owner reads the message in the web inbox.
+
+        An invitation raises a transient `GatewayError` until the public URL is known to work. Content with
+        `direct_email` goes to the address given there.
         """
         if self.services is None:
             raise GatewayError("not ready yet", retry_after=1)
@@ -158,18 +161,18 @@ class EmailGateway(Generic[T]):
         if direct := content.direct_email:
             email = OutgoingEmail(
                 recipient_address=direct.to,
-                subject=render_notification(content, EmailSubjectMarkup()),
+                subject=render_push_notification_text(content, EmailSubjectMarkup()),
                 blocks=content.blocks,
                 locale=replace(content.locale, now=None),
                 button_label=direct.label,
                 button_url=direct.url,
             )
-            await self.send(email, self._links.make_digest(content.nonce))
+            await self.send(email, self._links.make_keyed_digest(content.nonce))
             return MessageRef(channel, content.nonce)
         # The public URL changed while the invitation was queued.
         if content.inviter_name and self._links.unreachable_reason is not None:
             raise GatewayError("the public address is not known to work", retry_after=60)
-        account = channel.account
+        account = channel.recipient_account
         recipient = (
             await self.services.vault.get(EMAIL_ADDRESS_NAMESPACE, str(account)) if self.is_enabled else None
         )
@@ -179,9 +182,11 @@ class EmailGateway(Generic[T]):
             await self.send(*await self._make_notification(self.services, account, recipient, content))
         return MessageRef(channel, content.nonce)
 
-    async def _post_to_list(self, services: Services[T], channel: ChannelRef, content: MessageContent) -> str:
+    async def _post_to_list(
+        self, services: PlatformServices[T], channel: ChannelRef, content: MessageContent
+    ) -> str:
         """Send a message to a mailing list, and return the local part of its Message-ID."""
-        content = replace(content, nonce=self._links.make_digest(content.nonce))
+        content = replace(content, nonce=self._links.make_keyed_digest(content.nonce))
         message, sent_email = await MailingListPostBuilder[T](self._links.url).build_email(
             services, channel, content, self._get_reply_deadline(content)
         )
@@ -196,27 +201,29 @@ class EmailGateway(Generic[T]):
         return sent_email.message_id
 
     async def _make_notification(
-        self, services: Services[T], account: AccountRef, to: str, content: MessageContent
+        self, services: PlatformServices[T], account: AccountRef, to: str, content: MessageContent
     ) -> tuple[OutgoingEmail, str]:
         """Build a notification or an invitation, and return it with the local part of its Message-ID."""
-        buttons, signatures = list_buttons(content.blocks), services.engine.signatures
+        buttons, signatures = list_numbered_buttons(content.blocks), services.engine.signatures
         poll_content = await insert_poll_texts(services.engine, account, content)
         extra_days = _count_extra_days(content, self._clock.now())
         group_ids = content.group_ids or (() if content.inviter_name else _list_group_ids(content.blocks))
         accepts_reply = self.can_receive_replies and bool(poll_content.poll_keys)
         email = OutgoingEmail(
             recipient_address=to,
-            subject=render_notification(content, EmailSubjectMarkup()),
+            subject=render_push_notification_text(content, EmailSubjectMarkup()),
             blocks=poll_content.blocks,
             locale=replace(content.locale, now=None),  # Relative times would be wrong when the email is read.
             button_label=Text("Open my inbox"),
             button_url="",
-            group_ids=group_ids,
-            title_urls=await make_title_urls(services.engine, self._links, account, content.blocks),
+            related_group_ids=group_ids,
+            title_urls_by_page_path=await make_urls_for_linked_titles(
+                services.engine, self._links, account, content.blocks
+            ),
             reply_to=None
             if accepts_reply
             else await self._find_reply_to(services, group_ids or _list_group_ids(content.blocks)),
-            reply_hint=poll_content.reply_hint if accepts_reply else (),
+            vote_by_reply_instructions=poll_content.vote_by_reply_instructions if accepts_reply else (),
         )
         if (
             content.inviter_name
@@ -239,13 +246,13 @@ class EmailGateway(Generic[T]):
             unsubscribe = Button(
                 email.unsubscribe_label, OPT_OUT_COMMAND[0], tuple(OPT_OUT_COMMAND[1].items())
             )
-            path, arguments = get_main_link_command(content.blocks, signatures)
+            path, arguments = get_command_for_main_link(content.blocks, signatures)
             claims = LinkClaims(
                 account.user,
                 path,
                 arguments,
                 extra_lifetime_days=extra_days,
-                scope_hashes="" if path else make_inbox_scope(buttons, signatures),
+                scope_hashes="" if path else make_inbox_link_scope_hashes(buttons, signatures),
             )
             label = email.button_label
             if path:
@@ -254,7 +261,7 @@ class EmailGateway(Generic[T]):
                 email,
                 button_label=buttons[0].label if _has_single_action(buttons) else label,
                 button_url=self._links.make_personal_url(
-                    replace(claims, is_verified_sign_in=content.is_sign_in)
+                    replace(claims, is_verified_sign_in=content.has_sign_in_link)
                 ),
                 unsubscribe_url=self._links.make_personal_url(
                     replace(_make_claims(account, unsubscribe), is_restricted_to_scope=True)
@@ -280,7 +287,7 @@ class EmailGateway(Generic[T]):
         return Text("No account, no password. {own}", own=footer)
 
     async def _make_reply(
-        self, services: Services[T], account: AccountRef, to: str, content: MessageContent
+        self, services: PlatformServices[T], account: AccountRef, to: str, content: MessageContent
     ) -> tuple[OutgoingEmail, str]:
         """Build the reply to an inbound email, and return it with the local part of its Message-ID.
 
@@ -288,27 +295,27 @@ class EmailGateway(Generic[T]):
         could mean "yes, that was me".
         """
         assert content.reply_to is not None, "the caller checks this"
-        button, unsubscribe = list_buttons(content.blocks)
+        button, unsubscribe = list_numbered_buttons(content.blocks)
         email = OutgoingEmail(
             recipient_address=to,
-            subject=render_notification(content, EmailSubjectMarkup()),
+            subject=render_push_notification_text(content, EmailSubjectMarkup()),
             blocks=content.blocks,
             locale=replace(content.locale, now=None),
             button_label=button.label,
             button_url=await self._make_short_url(services, _make_claims(account, button)),
             in_reply_to=content.reply_to.message,
-            group_ids=_list_group_ids(content.blocks),
+            related_group_ids=_list_group_ids(content.blocks),
         )
         polls = tuple(value for name, value in button.values if name == "poll")
         return email, await self._record_sent_email(services, account, content, polls, unsubscribe)
 
-    async def _make_short_url(self, services: Services[T], *link_claims: LinkClaims) -> str:
+    async def _make_short_url(self, services: PlatformServices[T], *link_claims: LinkClaims) -> str:
         tokens = (self._links.sign(TokenPurpose.LINK, claims) for claims in link_claims)
         return f"{self._links.url}/in/{await add_short_link(services.vault, link_claims[0].account, *tokens)}"
 
     async def _record_sent_email(
         self,
-        services: Services[T],
+        services: PlatformServices[T],
         account: AccountRef,
         content: MessageContent,
         polls: tuple[str, ...],
@@ -318,8 +325,10 @@ class EmailGateway(Generic[T]):
         """Record what an email asks so that replies can be matched, and return its Message-ID's local part.
 
         A retry with different content gets a different id, because the first attempt may have arrived.
+
+        Nothing is recorded if replies are not read.
         """
-        message_key = self._links.make_digest(" ".join((content.nonce, digest, *polls)))
+        message_key = self._links.make_keyed_digest(" ".join((content.nonce, digest, *polls)))
         if self.can_receive_replies:
             now, until = self._clock.now(), self._get_reply_deadline(content)
             sent_email = SentEmail(
@@ -338,7 +347,9 @@ class EmailGateway(Generic[T]):
         now = self._clock.now()
         return now + TOKEN_LIFETIMES[TokenPurpose.LINK] + timedelta(days=_count_extra_days(content, now))
 
-    async def _find_reply_to(self, services: Services[T], group_ids: Sequence[int]) -> tuple[str, str] | None:
+    async def _find_reply_to(
+        self, services: PlatformServices[T], group_ids: Sequence[int]
+    ) -> tuple[str, str] | None:
         """Return the name and address of the first group's facilitator or coordinator, if one is known."""
         if not group_ids:
             return None
@@ -358,8 +369,8 @@ class EmailGateway(Generic[T]):
         """Do nothing, because a sent email cannot be recalled."""
 
     async def find(self, channel: ChannelRef, nonce: str, attempted_at: datetime) -> MessageRef | None:
-        """Raise `SearchUnsupportedError`, because SMTP cannot look up sent emails."""
-        raise SearchUnsupportedError
+        """Raise `MessageSearchUnsupportedError`, because SMTP cannot look up sent emails."""
+        raise MessageSearchUnsupportedError
 
     # Sending
 
@@ -390,9 +401,9 @@ class EmailGateway(Generic[T]):
         message = EmailMessage(_ASCII_POLICY if email.recipient_address.isascii() else _UTF8_POLICY)
         message["Subject"] = _truncate_subject(email.subject)
         letterheads: list[tuple[str, str]] = []
-        if email.group_ids and self.services is not None:
+        if email.related_group_ids and self.services is not None:
             letterheads = await self.services.engine.store.read(
-                lambda tx: [*map(tx.get_group_name_and_audit_head, email.group_ids)]
+                lambda tx: [*map(tx.get_group_name_and_audit_head, email.related_group_ids)]
             )
         message["From"] = (
             _make_address(sanitize_text(letterheads[0][0]), self.sender_address)
@@ -463,7 +474,10 @@ class EmailGateway(Generic[T]):
     # Diagnostics
 
     async def check(self) -> Sequence[CheckResult]:
-        """Test the SMTP connection, credentials and encryption, and report problems without raising."""
+        """Test the SMTP connection, credentials and encryption, and report problems without raising.
+
+        The result is empty if SMTP or the sender is not configured.
+        """
         if not (self._smtp_url and self._sender):
             return []  # The settings check reports what is missing.
         host, domain = urlsplit(self._smtp_url).hostname, _get_domain(self._sender)
@@ -499,7 +513,10 @@ def _make_claims(account: AccountRef, button: Button, extra_days: int = 0) -> Li
 def _list_group_ids(blocks: Sequence[Block]) -> tuple[int, ...]:
     """List the distinct groups that the blocks' buttons refer to, in order."""
     values = (
-        value for button in list_buttons(blocks) for name, value in button.values if name == GROUP_PARAM
+        value
+        for button in list_numbered_buttons(blocks)
+        for name, value in button.values
+        if name == GROUP_PARAM
     )
     return tuple(map(int, dict.fromkeys(values)))
 
@@ -555,15 +572,19 @@ def render_email(email: OutgoingEmail, title: str) -> tuple[str, str]:
             Text("You can answer this e-mail: {name} reads it.", name=email.reply_to[0])
         )
     unsubscribe_label = format_plain(email.unsubscribe_label)
-    body = render_email_text(blocks, locale, email.title_urls)
-    hint = render_plain_text(email.reply_hint, locale, markup=EmailMarkup())
+    body = render_email_text(blocks, locale, email.title_urls_by_page_path)
+    hint = render_plain_text(email.vote_by_reply_instructions, locale, markup=EmailMarkup())
     below = "".join(
-        f"{part}\n\n" for part in (hint, render_email_text(extra_blocks, locale, email.title_urls)) if part
+        f"{part}\n\n"
+        for part in (hint, render_email_text(extra_blocks, locale, email.title_urls_by_page_path))
+        if part
     )
 
     def render_html(part_blocks: Sequence[Block]) -> Html:
         return Html(
-            make_links_absolute(HtmlRenderer(locale=locale).render_blocks(part_blocks), email.title_urls)
+            make_links_absolute(
+                HtmlRenderer(locale=locale).render_blocks(part_blocks), email.title_urls_by_page_path
+            )
         )
 
     text = f"{body}\n\n{label}:\n{email.button_url}\n\n{below}-- \n{footer}\n"
@@ -577,7 +598,7 @@ def render_email(email: OutgoingEmail, title: str) -> tuple[str, str]:
         link=email.button_url,
         label=label,
         own=footer,
-        hint=render_html(email.reply_hint),
+        hint=render_html(email.vote_by_reply_instructions),
         more=render_html(extra_blocks),
         stop=_UNSUBSCRIBE_TEMPLATE.format(stop=email.unsubscribe_url, label=unsubscribe_label)
         if email.unsubscribe_url
@@ -589,7 +610,7 @@ def render_email(email: OutgoingEmail, title: str) -> tuple[str, str]:
 def _count_extra_days(content: MessageContent, now: datetime) -> int:
     """Count the days by which a link must be extended to outlast the message's latest date."""
     latest = max(_iter_dates(content.notification_text), default=now) if content.notification_text else now
-    return max((latest + LINK_GRACE_PERIOD - now - TOKEN_LIFETIMES[TokenPurpose.LINK]).days + 1, 0)
+    return max((latest + LINK_VALIDITY_AFTER_DEADLINE - now - TOKEN_LIFETIMES[TokenPurpose.LINK]).days + 1, 0)
 
 
 def _iter_dates(text: LazyText) -> Iterator[datetime]:
@@ -597,7 +618,7 @@ def _iter_dates(text: LazyText) -> Iterator[datetime]:
     for arg in text.args.values():
         if isinstance(arg, Text | Plural):
             yield from _iter_dates(arg)
-        elif isinstance(arg, ShortDate):
+        elif isinstance(arg, ShortDateArg):
             yield arg.instant
 
 
@@ -607,15 +628,17 @@ def _truncate_subject(subject: str) -> str:
     return line if len(line) <= MAX_SUBJECT_LENGTH else line[: MAX_SUBJECT_LENGTH - 1].rstrip() + "…"
 
 
-def get_main_link_command(
+def get_command_for_main_link(
     blocks: Sequence[Block], signatures: Mapping[str, CommandSignature]
 ) -> tuple[str, Mapping[str, str]]:
     """Return the command path and arguments that an email's main link should open.
 
     This is the only primary button, or else the `show` command of the one entity that all buttons refer to.
     The path is empty, which means the inbox, if there are several entities or none.
+
+    The path is also empty if a group's button refers to no entity that has a `show` command.
     """
-    buttons = [*list_buttons(blocks)]
+    buttons = [*list_numbered_buttons(blocks)]
     if _has_single_action(buttons):
         return buttons[0].path, dict(buttons[0].values)
     targets: dict[str, tuple[str, Mapping[str, str]]] = {}

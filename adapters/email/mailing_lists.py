@@ -13,13 +13,13 @@ from typing import Final, Generic
 from adapters.common.html.markup import EmailMarkup, EmailSubjectMarkup
 from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef
 from bot.blocks import Block, ButtonRow, Footnote, Select
-from bot.engine.platform import Services
+from bot.engine.platform import PlatformServices
 from bot.i18n import Text
 from bot.models.interactions import MessageContent
 from bot.models.members import Group
 from bot.ports import SentEmail, T
 from bot.rendering.formatter import PlainMarkup, format_text
-from bot.rendering.plain_text import list_buttons, render_notification, render_plain_text
+from bot.rendering.plain_text import list_numbered_buttons, render_plain_text, render_push_notification_text
 
 MAX_LINE_LENGTH: Final = 72
 _PLAIN: Final = PlainMarkup()
@@ -32,7 +32,7 @@ class MailingListPostBuilder(Generic[T]):
         self._url = url
 
     async def build_email(
-        self, services: Services[T], channel: ChannelRef, content: MessageContent, until: datetime
+        self, services: PlatformServices[T], channel: ChannelRef, content: MessageContent, until: datetime
     ) -> tuple[EmailMessage, SentEmail]:
         """Build a list post without its sender headers, and the record needed to match replies to it."""
         now = services.clock.now()
@@ -42,12 +42,12 @@ class MailingListPostBuilder(Generic[T]):
             return tx.load_caller_info(None, channel, None).group, parent
 
         group, parent = await services.engine.store.read(load)
-        subject = " ".join(render_notification(content, EmailSubjectMarkup()).split())
+        subject = " ".join(render_push_notification_text(content, EmailSubjectMarkup()).split())
         if parent is not None:
             subject = f"Re: {parent.subject.removeprefix('Re: ')}"
         poll_keys = {
             arguments["poll"]
-            for button in list_buttons(content.blocks)
+            for button in list_numbered_buttons(content.blocks)
             if "poll" in (arguments := dict(button.values))
         }
         polls = (*poll_keys,) if len(poll_keys) == 1 else parent.poll_keys if parent else ()

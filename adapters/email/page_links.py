@@ -55,7 +55,10 @@ class EntityPage(NamedTuple):
 
 
 def find_entity_page(ctx: CommandContext[T], short_id: str) -> EntityPage | None:
-    """Return the page of the entity with this short id, or None if it is missing or has no page."""
+    """Return the page of the entity with this short id, or None if it is missing or has no page.
+
+    A number, such as a year, gives the group's report for that period.
+    """
     registry = ctx.registry
     if short_id.isdecimal():  # A number identifies an annual report.
         report = next(
@@ -78,10 +81,12 @@ def find_entity_page(ctx: CommandContext[T], short_id: str) -> EntityPage | None
     )
 
 
-async def make_title_urls(
+async def make_urls_for_linked_titles(
     engine: Engine[T], links: LinkSigner, account: AccountRef, blocks: Sequence[Block]
 ) -> dict[str, str]:
     """Return an absolute URL for each linked title in the blocks, keyed by its page path.
+
+    It is the public page if there is one, and otherwise a personal link. Titles without a page are omitted.
 
     Personal links are restricted to their entity. Otherwise a forwarded email would contain many ways into
     the inbox.
@@ -99,7 +104,9 @@ async def make_title_urls(
         for target in targets:
             arguments = {GROUP_PARAM: target.channel.channel[1:]}
             ctx = engine.make_context(
-                tx, Request("", account, ChannelRef.private(account), RequestSource.CLICK), arguments
+                tx,
+                Request("", account, ChannelRef.for_private_conversation(account), RequestSource.CLICK),
+                arguments,
             )
             if page := find_entity_page(ctx, target.message):
                 claims = LinkClaims(

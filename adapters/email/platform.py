@@ -7,16 +7,16 @@ from collections.abc import Sequence
 from time import monotonic
 from typing import Final, Generic
 
-from adapters.common.links.group_creation import GroupCreationPolicy, make_first_group_url
+from adapters.common.links.group_creation import GroupCreationPolicy, make_create_first_group_url
 from adapters.common.links.public_url import PublicUrlMonitor, is_local_trial_setup
 from adapters.common.links.signing import LinkSigner
 from adapters.email.gateway import EmailGateway, OutgoingEmail
-from adapters.email.inbound.imap import MailboxWatcher, list_imap_errors, wait_for_and_delete_email
+from adapters.email.inbound.imap import MailboxWatcher, list_imap_exception_types, wait_for_and_delete_email
 from adapters.email.inbound.replies import EmailReplyHandler
 from adapters.email.inbound.sandbox import SandboxedEmailParser
 from bot.addresses import WEB_PLATFORM, ChannelRef, parse_email_address
 from bot.blocks import Paragraph
-from bot.engine.platform import Services
+from bot.engine.platform import PlatformServices
 from bot.errors import GatewayError
 from bot.i18n import Text
 from bot.models.interactions import UserLocale
@@ -24,7 +24,7 @@ from bot.ports import CheckResult, Clock, T
 from bot.settings import Settings
 from bot.system import generate_key
 
-ROUND_TRIP_TIMEOUT_SECONDS: Final = 60
+TEST_EMAIL_ROUND_TRIP_TIMEOUT_SECONDS: Final = 60
 """How long `convenor check` waits for the email that it sends to itself."""
 
 
@@ -73,6 +73,8 @@ class EmailPlatform(Generic[T]):
         """Send a test email, and report the result for `convenor check`.
 
         Clicking its button tests both delivery and the public URL, and lets the recipient create a group.
+
+        Nothing is sent if the address is invalid, or if email or the public URL is not configured.
         """
         try:
             to = parse_email_address(address)
@@ -94,7 +96,7 @@ class EmailPlatform(Generic[T]):
             blocks=(Paragraph(body),),
             locale=UserLocale(),
             button_label=Text("Start a group") if can_create else Text("Open Convenor"),
-            button_url=make_first_group_url(self._links) if can_create else self._links.url,
+            button_url=make_create_first_group_url(self._links) if can_create else self._links.url,
         )
         try:
             await self.gateway.send(email, generate_key())
@@ -118,23 +120,31 @@ class EmailPlatform(Generic[T]):
             button_url=self._links.make_sign_in_url(),
         )
         started_at, remedy = monotonic(), "Set CONVENOR_IMAP_URL to the mailbox of CONVENOR_MAIL_FROM."
-        expected_errors: tuple[type[Exception], ...] = (*list_imap_errors(), GatewayError)
+        expected_errors: tuple[type[Exception], ...] = (*list_imap_exception_types(), GatewayError)
         try:
             await self.gateway.send(email, message_key)
             message_id = f"<{message_key}@{own_address.rpartition('@')[2]}>"
             if await asyncio.to_thread(
-                wait_for_and_delete_email, url.get_secret_value(), message_id, ROUND_TRIP_TIMEOUT_SECONDS
+                wait_for_and_delete_email,
+                url.get_secret_value(),
+                message_id,
+                TEST_EMAIL_ROUND_TRIP_TIMEOUT_SECONDS,
             ):
                 seconds = round(monotonic() - started_at)
                 return CheckResult("answers", f"an e-mail came back after {seconds} seconds: they are read")
             return CheckResult(
-                "answers", f"no e-mail came back within {ROUND_TRIP_TIMEOUT_SECONDS} seconds", remedy
+                "answers",
+                f"no e-mail came back within {TEST_EMAIL_ROUND_TRIP_TIMEOUT_SECONDS} seconds",
+                remedy,
             )
         except expected_errors as error:
             return CheckResult("answers", f"the mailbox cannot be read ({type(error).__name__})", remedy)
 
-    async def run(self, services: Services[T]) -> None:
-        """Enable the gateway, and read replies until cancelled."""
+    async def run(self, services: PlatformServices[T]) -> None:
+        """Enable the gateway, and run until cancelled.
+
+        If a mailbox is configured, its readiness check is registered and its replies are read.
+        """
         self.gateway.services = services
         if self.mailbox_watcher is None:
             await asyncio.Event().wait()

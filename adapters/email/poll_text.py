@@ -8,12 +8,12 @@ from typing import Final
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Block, Footnote, Paragraph
 from bot.engine.dispatcher import Engine
-from bot.framework.buttons import EMAIL_TEXT_PATH, VOTE_PATH
+from bot.framework.buttons import RENDER_POLL_EMAIL_COMMAND_PATH, VOTE_PATH
 from bot.framework.signature import GROUP_PARAM
 from bot.frozen import frozen
 from bot.models.interactions import MessageContent, Reply, Request, RequestSource
 from bot.ports import T
-from bot.rendering.plain_text import list_buttons
+from bot.rendering.plain_text import list_numbered_buttons
 
 MAX_POLL_WORDS_PER_EMAIL: Final = 300
 """The limit for the background, options and items of all polls in one email."""
@@ -27,17 +27,21 @@ class PollEmailContent:
     poll_keys: tuple[str, ...]
     poll_text_hash: str = ""
     """The hash of the poll's text, which is stored with the sent email."""
-    reply_hint: Sequence[Block] = ()
+    vote_by_reply_instructions: Sequence[Block] = ()
     """Instructions for voting by reply."""
 
 
 async def insert_poll_texts(
     engine: Engine[T], account: AccountRef, content: MessageContent
 ) -> PollEmailContent:
-    """Insert each poll's text before its vote buttons, and return the email's content."""
+    """Insert each poll's text before its vote buttons, and return the email's content.
+
+    A poll whose text the engine refuses is skipped. Instructions for voting by reply are included only if
+    the email asks a single question.
+    """
     positions: dict[str, tuple[int, dict[str, str]]] = {}
     for index, block in enumerate(content.blocks):
-        for button in list_buttons((block,)):
+        for button in list_numbered_buttons((block,)):
             if button.path == VOTE_PATH and "poll" in (arguments := dict(button.values)):
                 positions.setdefault(arguments["poll"], (index, arguments))
     blocks, digest, hint = [*content.blocks], "", list[Block]()
@@ -45,11 +49,18 @@ async def insert_poll_texts(
         text_arguments = {name: arguments.get(name, "") for name in (GROUP_PARAM, "poll", "read")} | {
             "words": str(MAX_POLL_WORDS_PER_EMAIL // len(positions))
         }
-        channel = ChannelRef.private(account)
+        channel = ChannelRef.for_private_conversation(account)
         reply = await engine.handle(
-            Request("", account, channel, RequestSource.CLICK, path=EMAIL_TEXT_PATH, arguments=text_arguments)
+            Request(
+                "",
+                account,
+                channel,
+                RequestSource.CLICK,
+                path=RENDER_POLL_EMAIL_COMMAND_PATH,
+                arguments=text_arguments,
+            )
         )
-        if not isinstance(reply, Reply) or not reply.accepted:
+        if not isinstance(reply, Reply) or not reply.is_successful:
             continue
         blocks[index:index] = (block for block in reply.blocks if not isinstance(block, Footnote))
         if len(positions) == 1 and not content.has_multiple_questions:

@@ -13,7 +13,7 @@ from adapters.slack.workspaces import Installation, WorkspaceRegistry
 from bot.addresses import ChannelRef
 
 
-class Authorizer:
+class RequestInstallationResolver:
     """The lookup of the installation for an incoming request, which needs no Slack API call."""
 
     def __init__(
@@ -42,7 +42,10 @@ class Authorizer:
         """
         find = self._workspaces.find_installation
         team, enterprise_id = str(context.team_id or ""), str(context.enterprise_id or "")
-        if enterprise_id and await self._workspaces.resolve_team_id(team, enterprise_id) == enterprise_id:
+        if (
+            enterprise_id
+            and await self._workspaces.resolve_team_or_enterprise_id(team, enterprise_id) == enterprise_id
+        ):
             await self._merge_workspace(team, enterprise_id)
             _set_sender_team(body, enterprise_id)
             team = enterprise_id

@@ -7,6 +7,6 @@ from bot.models.interactions import PlatformCapabilities
 CAPABILITIES: Final = PlatformCapabilities(
     has_message_links=True,
     can_lock_threads=False,
-    invite_command="/invite @Convenor",
+    invite_bot_command="/invite @Convenor",
     role_assignment_oauth_scope="usergroups:write",
 )

@@ -12,14 +12,14 @@ from dataclasses import field, replace
 from functools import partial
 from typing import Any
 
-from adapters.slack.errors import API_ERRORS, find_retry_after, get_error_code
+from adapters.slack.errors import API_EXCEPTION_TYPES, find_retry_after, get_error_code
 from adapters.slack.interaction import get_nested_object
 from adapters.slack.markup import PLATFORM
 from adapters.slack.workspaces import NotInstalledError, WorkspaceRegistry
 from bot.addresses import AccountRef
 from bot.dates import find_timezone
 from bot.frozen import frozen
-from bot.models.interactions import PlatformInfo, assign_handle
+from bot.models.interactions import PlatformInfo, assign_mention_handle
 from bot.models.member_sync import MemberStatus
 from bot.ports import UnavailableError
 from bot.rendering.formatter import sanitize_text
@@ -32,7 +32,7 @@ _SHORT_CACHE_SECONDS = 60.0
 _LOOKUP_TIMEOUT_SECONDS = 1.0
 """How long an interaction waits for a profile."""
 _MAX_CACHED_PROFILES = 10_000
-MAX_RESOLVED_MENTIONS = 50
+MAX_MENTION_LOOKUPS_PER_TEXT = 50
 _MAX_SINGLE_LOOKUPS = 50
 """The number of `users.info` calls above which `users.list` is used instead."""
 _MAX_CONCURRENT_LOOKUPS = 5
@@ -51,7 +51,7 @@ class UserProfile:
     locale: str = ""
     timezone: str = ""
     is_admin: bool = False
-    is_loaded: bool = False
+    is_lookup_successful: bool = False
     """False if the lookup failed, in which case all other fields have their defaults."""
     is_bot: bool = False
     is_deactivated: bool = False
@@ -77,10 +77,10 @@ class MentionMap(Mapping[str, AccountRef]):
     """A mapping from mention text to accounts. Slack's raw form, `<@U1>`, always resolves."""
 
     team_id: str
-    accounts: Mapping[str, AccountRef] = field(default_factory=dict)
+    accounts_by_mention_text: Mapping[str, AccountRef] = field(default_factory=dict)
 
     def __getitem__(self, text: str) -> AccountRef:
-        account = self.accounts.get(text)
+        account = self.accounts_by_mention_text.get(text)
         if account is None and (raw := _MENTION.fullmatch(text)):
             account = AccountRef(PLATFORM, self.team_id, raw[1])
         if account is None:
@@ -88,10 +88,10 @@ class MentionMap(Mapping[str, AccountRef]):
         return account
 
     def __iter__(self) -> Iterator[str]:
-        return iter(self.accounts)
+        return iter(self.accounts_by_mention_text)
 
     def __len__(self) -> int:
-        return len(self.accounts)
+        return len(self.accounts_by_mention_text)
 
 
 @frozen
@@ -104,7 +104,7 @@ class TextWithMentions:
     bot_accounts: frozenset[AccountRef]
     deactivated_accounts: frozenset[AccountRef]
 
-    def add_mentions_to(self, info: PlatformInfo) -> PlatformInfo:
+    def add_mentions_to_platform_info(self, info: PlatformInfo) -> PlatformInfo:
         """Return a copy of `info` that includes the mentioned accounts."""
         return replace(
             info,
@@ -123,9 +123,9 @@ class UserDirectory:
         self._cache: OrderedDict[tuple[str, str], tuple[float, UserProfile]] = OrderedDict()
         self._pending: dict[tuple[str, str], asyncio.Task[UserProfile]] = {}
 
-    async def has_scope(self, team: str, scope: str) -> bool | None:
+    async def has_oauth_scope(self, team: str, scope: str) -> bool | None:
         """Return whether a workspace granted an OAuth scope, or None if that is unknown."""
-        return await self._workspaces.has_scope(team, scope)
+        return await self._workspaces.has_oauth_scope(team, scope)
 
     def invalidate_profile(self, team: str, user: str) -> None:
         """Remove a user's profile from the cache."""
@@ -168,7 +168,7 @@ class UserDirectory:
                 profile = parse_profile(user_data, team)
                 # A deactivated user may be reactivated soon.
                 cache_seconds = _SHORT_CACHE_SECONDS if profile.is_deactivated else PROFILE_CACHE_SECONDS
-        except (NotInstalledError, UnavailableError, *API_ERRORS) as error:
+        except (NotInstalledError, UnavailableError, *API_EXCEPTION_TYPES) as error:
             log.info(
                 "profile lookup failed: %s",
                 get_error_code(error) or type(error).__name__,
@@ -195,7 +195,7 @@ class UserDirectory:
         missing = {
             user
             for user, (expires_at, profile) in cached.items()
-            if expires_at <= now or not profile.is_loaded
+            if expires_at <= now or not profile.is_lookup_successful
         }
         profiles = {user: profile for user, (_, profile) in cached.items() if user not in missing}
         if len(missing) > _MAX_SINGLE_LOOKUPS:
@@ -257,7 +257,7 @@ class UserDirectory:
                 cursor = str((response.get("response_metadata") or {}).get("next_cursor") or "")
                 if not cursor:
                     break
-        except (NotInstalledError, UnavailableError, *API_ERRORS) as error:
+        except (NotInstalledError, UnavailableError, *API_EXCEPTION_TYPES) as error:
             log.info(
                 "no list: %s", get_error_code(error) or type(error).__name__, extra={"action": "no_profile"}
             )
@@ -269,12 +269,14 @@ class UserDirectory:
         """
         if "<@" not in text:
             return TextWithMentions(text, MentionMap(team, {}), {}, frozenset(), frozenset())
-        users = list(dict.fromkeys(match[1] for match in _MENTION.finditer(text)))[:MAX_RESOLVED_MENTIONS]
+        users = list(dict.fromkeys(match[1] for match in _MENTION.finditer(text)))[
+            :MAX_MENTION_LOOKUPS_PER_TEXT
+        ]
         profiles = dict(
             zip(users, await asyncio.gather(*(self.fetch_profile(team, user) for user in users)), strict=True)
         )
         teams = {
-            user: await self._workspaces.resolve_team_id(profile.team_id, profile.enterprise_id)
+            user: await self._workspaces.resolve_team_or_enterprise_id(profile.team_id, profile.enterprise_id)
             for user, profile in profiles.items()
         }
         accounts: dict[str, AccountRef] = {}
@@ -288,7 +290,7 @@ class UserDirectory:
             name = (profiles[match[1]].name if match[1] in profiles else "") or match[2] or ""
             if name:
                 names[account] = name
-            return assign_handle(account, name, accounts, reserved)
+            return assign_mention_handle(account, name, accounts, reserved)
 
         def filter_accounts(predicate: Callable[[UserProfile], bool]) -> frozenset[AccountRef]:
             return frozenset(make_account(user) for user in users if predicate(profiles[user]))
@@ -333,7 +335,7 @@ def parse_profile(user: Mapping[str, object], team: str) -> UserProfile:
         str(user.get("tz") or ""),
         # An external user in a shared channel is an administrator of their own workspace only.
         is_admin=bool(roles.get("is_admin") or roles.get("is_owner")) and not user.get("is_stranger"),
-        is_loaded=bool(user),
+        is_lookup_successful=bool(user),
         is_bot=bool(user.get("is_bot")) or user.get("id") == "USLACKBOT",
         is_deactivated=bool(user.get("deleted")),
         team_id=str(user.get("team_id") or ""),
@@ -345,7 +347,7 @@ async def call_with_retry(call: Any, **kwargs: Any) -> Any:
     """Call a Web API method, and retry once if it is rate limited for at most a minute."""
     try:
         return await call(**kwargs)
-    except API_ERRORS as error:
+    except API_EXCEPTION_TYPES as error:
         delay = find_retry_after(error)
         if delay is None or delay > _MAX_RETRY_AFTER_SECONDS:
             raise

@@ -10,8 +10,8 @@ from typing import Any
 
 from adapters.slack.directory import UserDirectory
 from adapters.slack.interaction import Payload, SlackInteraction, get_nested_object, normalize_user_input
-from adapters.slack.markup import PLATFORM, strip_formatting, unescape_entities, unwrap_links
-from adapters.slack.member_sync import PRIVATE_CHANNELS_SCOPE
+from adapters.slack.markup import PLATFORM, convert_slack_links_to_text, strip_formatting, unescape_entities
+from adapters.slack.member_sync import PRIVATE_CHANNELS_OAUTH_SCOPE
 from adapters.slack.modals import (
     ModalOrigin,
     format_input_errors,
@@ -22,10 +22,10 @@ from adapters.slack.modals import (
     render_progress_modal,
     render_reply_modal,
 )
-from adapters.slack.pagination import paginate_reply
+from adapters.slack.pagination import get_reply_page_with_buttons
 from adapters.slack.rendering import (
-    LINK_ACTION_PREFIX,
-    SELECT_ACTION_PREFIX,
+    LINK_BUTTON_ACTION_ID_PREFIX,
+    SELECT_MENU_ACTION_ID_PREFIX,
     Json,
     RenderedMessage,
     render_message,
@@ -33,7 +33,7 @@ from adapters.slack.rendering import (
 from adapters.slack.responses import PrivateResponder, make_modal_origin
 from adapters.slack.user_groups import UserGroupResolver, replace_user_group_mentions
 from bot.blocks import Paragraph
-from bot.engine.adapter_support import list_user_groups, save_paged_request
+from bot.engine.adapter_support import list_mentioned_user_groups, save_paged_request
 from bot.engine.dispatcher import Engine
 from bot.errors import ErrorCode, FieldError
 from bot.framework.pagination import get_requested_page
@@ -54,7 +54,7 @@ class ViewSubmissionResult:
 
     replacement_view: Json | None = None
     """The view that replaces the modal's content."""
-    follow_up: Coroutine[Any, Any, None] | None = None
+    follow_up_coroutine: Coroutine[Any, Any, None] | None = None
     """Work to run in the background, without delaying the acknowledgement."""
     errors_by_block_id: Mapping[str, str] | None = None
     """Error messages to show below the inputs, by block id."""
@@ -95,16 +95,18 @@ class InteractionDispatcher:
 
     async def _run_command_line(self, interaction: SlackInteraction, raw: str, source: RequestSource) -> None:
         groups = replace_user_group_mentions(
-            await self._user_groups.add_missing_handles(interaction.team_id, interaction.workspace_id, raw)
+            await self._user_groups.add_missing_handles_to_mentions(
+                interaction.team_id, interaction.workspace_id, raw
+            )
         )
         resolved = await self._directory.resolve_mentions(
-            interaction.team_id, unwrap_links(groups.text), groups.ids_by_handle
+            interaction.team_id, convert_slack_links_to_text(groups.text), groups.user_group_ids_by_handle
         )
         line = unescape_entities(resolved.text).strip()
-        info = resolved.add_mentions_to(await self._fetch_platform_info(interaction))
+        info = resolved.add_mentions_to_platform_info(await self._fetch_platform_info(interaction))
         request = self._make_request(interaction, source, line=line, platform_info=info)
         await self._execute_and_show(
-            interaction, await self._add_user_groups(interaction, request, groups.ids_by_handle)
+            interaction, await self._add_user_groups(interaction, request, groups.user_group_ids_by_handle)
         )
 
     # Block actions, shortcuts and the Home tab
@@ -113,8 +115,10 @@ class InteractionDispatcher:
         """Run the command behind a clicked button or a selected menu option, and show the response.
 
         Link buttons are ignored. After an action on the Home tab, the tab is refreshed.
+
+        A cleared selection or a payload that cannot be decoded only gets a notice.
         """
-        if str(action.get("action_id") or "").startswith(LINK_ACTION_PREFIX):
+        if str(action.get("action_id") or "").startswith(LINK_BUTTON_ACTION_ID_PREFIX):
             return
         info = await self._fetch_platform_info(interaction)
         if action.get("type") != "button" and action.get("selected_option") is None:
@@ -147,14 +151,16 @@ class InteractionDispatcher:
         info = await self._fetch_platform_info(interaction)
         arguments: dict[str, str] = {}
         if param:
-            labeled = await self._user_groups.add_missing_handles(
+            labeled = await self._user_groups.add_missing_handles_to_mentions(
                 interaction.team_id, interaction.workspace_id, normalize_user_input(text)
             )
             groups = replace_user_group_mentions(labeled)
-            resolved = await self._directory.resolve_mentions(interaction.team_id, unwrap_links(groups.text))
+            resolved = await self._directory.resolve_mentions(
+                interaction.team_id, convert_slack_links_to_text(groups.text)
+            )
             arguments = {param: unescape_entities(resolved.text).strip()}
             permalink = await self._responder.fetch_permalink(interaction)
-            info = replace(resolved.add_mentions_to(info), permalink=permalink)
+            info = replace(resolved.add_mentions_to_platform_info(info), permalink=permalink)
         response = await self._engine.open_form(
             self._make_request(
                 interaction, RequestSource.SHORTCUT, path=path, arguments=arguments, platform_info=info
@@ -189,19 +195,23 @@ class InteractionDispatcher:
         task = asyncio.create_task(self._submit_form(interaction, origin, arguments))
         done, _ = await asyncio.wait({task}, timeout=self._responder.ack_timeout_seconds)
         if not done:
-            view = render_progress_modal(self.guess_locale(interaction), replace(origin, draft_key=""))
+            view = render_progress_modal(
+                self.get_cached_user_locale(interaction), replace(origin, draft_key="")
+            )
             return ViewSubmissionResult(view, self._show_late_response(interaction, task))
         response = task.result()
         names = list(arguments)
         match response:
-            case Reply() if response.accepted or response.error_code is ErrorCode.INCOMPLETE:
+            case Reply() if response.is_successful or response.error_code is ErrorCode.INCOMPLETE:
                 if interaction.is_from_home_tab:  # The Home tab has no channel, so the modal shows the reply.
                     return ViewSubmissionResult(
                         self._render_view(interaction, response), self.refresh_home_tab(interaction)
                     )
                 # The modal closes, and the reply goes to the channel where it was opened.
                 return ViewSubmissionResult(
-                    follow_up=self._show_response(replace(interaction, view_id="", trigger_id=""), response)
+                    follow_up_coroutine=self._show_response(
+                        replace(interaction, view_id="", trigger_id=""), response
+                    )
                 )
             case Reply():
                 if names and not needs_suggestion_buttons(response.field_errors, names):
@@ -223,17 +233,17 @@ class InteractionDispatcher:
     ) -> Response:
         texts = replace_user_group_mentions("\0".join(arguments.values()))
         resolved = await self._directory.resolve_mentions(
-            interaction.team_id, unwrap_links(texts.text), texts.ids_by_handle
+            interaction.team_id, convert_slack_links_to_text(texts.text), texts.user_group_ids_by_handle
         )
         values = resolved.text.split("\0")
         # A mismatch means that the input contains NUL, which the engine rejects.
         if len(values) == len(arguments):
             arguments = dict(zip(arguments, values, strict=True))
-        info = resolved.add_mentions_to(await self._fetch_platform_info(interaction))
+        info = resolved.add_mentions_to_platform_info(await self._fetch_platform_info(interaction))
         request = self._make_request(
             interaction, RequestSource.FORM, path=origin.command_path, arguments=arguments, platform_info=info
         )
-        request = await self._add_user_groups(interaction, request, texts.ids_by_handle)
+        request = await self._add_user_groups(interaction, request, texts.user_group_ids_by_handle)
         response, _ = await self._execute(replace(request, draft_key=origin.draft_key))
         return response
 
@@ -254,7 +264,7 @@ class InteractionDispatcher:
 
     async def _execute_and_show(self, interaction: SlackInteraction, request: Request) -> None:
         response, rendered = await self._execute(request)
-        interaction.committed_event.set()
+        interaction.transaction_finished_event.set()
         await self._show_response(interaction, response, rendered)
 
     async def _execute(self, request: Request) -> tuple[Response, RenderedMessage | None]:
@@ -266,9 +276,11 @@ class InteractionDispatcher:
         if isinstance(response, Form):
             return response, None
         rendered = render_message(response.blocks, response.locale)
-        if rendered.is_complete or not (draft := await save_paged_request(self._engine, request)):
+        if rendered.fits_without_truncation or not (draft := await save_paged_request(self._engine, request)):
             return response, rendered
-        page = paginate_reply(response.blocks, response.locale, draft, get_requested_page(request))
+        page = get_reply_page_with_buttons(
+            response.blocks, response.locale, draft, get_requested_page(request)
+        )
         return replace(response, blocks=page), render_message(page, response.locale)
 
     async def _show_response(
@@ -285,7 +297,7 @@ class InteractionDispatcher:
                 )
                 await self._responder.open_form(interaction, form)
 
-    def guess_locale(self, interaction: SlackInteraction) -> UserLocale:
+    def get_cached_user_locale(self, interaction: SlackInteraction) -> UserLocale:
         """Return the user's locale from the profile cache, without calling Slack or the engine."""
         return _negotiate_locale(
             PlatformInfo(
@@ -293,10 +305,10 @@ class InteractionDispatcher:
             )
         )
 
-    async def merge_workspace(self, workspace: str, enterprise_id: str) -> None:
+    async def merge_workspace_into_enterprise(self, workspace: str, enterprise_id: str) -> None:
         """Move a workspace's stored data to the organisation that installed the app, keeping its groups."""
         await self._engine.store.write(
-            lambda tx: tx.migrate_workspace(PLATFORM, workspace, enterprise_id), long=True
+            lambda tx: tx.replace_workspace_id(PLATFORM, workspace, enterprise_id), long=True
         )
 
     async def _add_user_groups(
@@ -306,7 +318,7 @@ class InteractionDispatcher:
 
         `ids` maps the handles of the mentioned user groups to their ids.
         """
-        names = await list_user_groups(self._engine, request)
+        names = await list_mentioned_user_groups(self._engine, request)
         if not names:
             return request
         return await self._user_groups.resolve_user_groups(request, names, ids, interaction.workspace_id)
@@ -316,15 +328,16 @@ class InteractionDispatcher:
         # Only public channels have a name.
         can_see_members = (
             interaction.channel_name
-            or await self._directory.has_scope(interaction.team_id, PRIVATE_CHANNELS_SCOPE) is not False
+            or await self._directory.has_oauth_scope(interaction.team_id, PRIVATE_CHANNELS_OAUTH_SCOPE)
+            is not False
         )
         return replace(
             profile.to_platform_info(),
             name=profile.name or interaction.user_name,
             is_admin=profile.is_admin,
             channel_name=interaction.channel_name,
-            missing_view_permission="" if can_see_members else PRIVATE_CHANNELS_SCOPE,
-            can_pin=await self._directory.has_scope(interaction.team_id, "pins:write") is not False,
+            missing_view_permission="" if can_see_members else PRIVATE_CHANNELS_OAUTH_SCOPE,
+            can_pin=await self._directory.has_oauth_scope(interaction.team_id, "pins:write") is not False,
             channel_picker_workspace=interaction.team_id,
             has_role_picker=True,
         )
@@ -344,7 +357,7 @@ class InteractionDispatcher:
             actor=interaction.account,
             channel=interaction.channel_ref,
             source=source,
-            card=interaction.message_ref,
+            clicked_message=interaction.message_ref,
             line=line,
             path=path,
             arguments=arguments or {},
@@ -362,7 +375,7 @@ def _decode_action(action: Payload) -> tuple[str, dict[str, str]]:
         return decode_payload(str(action.get("value") or ""))
     prefix, _, rest = str(action.get("action_id") or "").partition(":")
     selected = get_nested_object(action, "selected_option").get("value")
-    if prefix != SELECT_ACTION_PREFIX or not isinstance(selected, str):
+    if prefix != SELECT_MENU_ACTION_ID_PREFIX or not isinstance(selected, str):
         raise ValueError("not a Convenor select menu")
     return decode_selection(rest.partition(":")[2], normalize_user_input(selected))
 

@@ -7,9 +7,9 @@ from slack_sdk.errors import SlackApiError, SlackClientError
 
 from bot.errors import DeliveryFailure, DeliveryOutcome, GatewayError
 
-API_ERRORS = (SlackClientError, ClientError, TimeoutError)
+API_EXCEPTION_TYPES = (SlackClientError, ClientError, TimeoutError)
 """The exceptions that a failed Web API call can raise."""
-NOT_IN_CHANNEL_CODES = frozenset(("not_in_channel", "channel_not_found"))
+NOT_IN_CHANNEL_ERROR_CODES = frozenset(("not_in_channel", "channel_not_found"))
 """Errors that mean the bot must be invited first. Slack reports private channels as not found."""
 PERMANENT_ERROR_CODES = frozenset(
     (
@@ -59,11 +59,11 @@ AUTH_ERROR_CODES = frozenset(
 """Errors caused by the token, which an operator can fix."""
 SERVER_ERROR_CODES = frozenset(("internal_error", "fatal_error", "service_unavailable", "request_timeout"))
 """Errors after which the call may still have taken effect, fully or in part."""
-EXPIRED_TRIGGER_CODES = frozenset(
+EXPIRED_TRIGGER_ERROR_CODES = frozenset(
     ("expired_trigger_id", "trigger_expired", "exchanged_trigger_id", "trigger_exchanged")
 )
 """Errors for a trigger id that is used twice, or more than three seconds after the interaction."""
-EXPECTED_ERROR_CODES = EXPIRED_TRIGGER_CODES | frozenset(
+EXPECTED_ERROR_CODES = EXPIRED_TRIGGER_ERROR_CODES | frozenset(
     (
         "not_found",
         "hash_conflict",
@@ -96,7 +96,7 @@ _DELIVERY_FAILURES = {
 }
 _RATE_LIMIT_CODES = frozenset(("ratelimited", "rate_limited"))
 """Slack uses both spellings."""
-INVALID_BLOCKS_CODE = "invalid_blocks"
+INVALID_BLOCKS_ERROR_CODE = "invalid_blocks"
 DEFAULT_RETRY_AFTER_SECONDS = 30.0
 """The delay after a rate limit response that has no Retry-After header."""
 
@@ -134,7 +134,7 @@ def to_gateway_error(error: BaseException) -> GatewayError:
     if delay is not None:
         return GatewayError("rate limited by Slack", retry_after=delay)
     code = get_error_code(error)
-    if code in NOT_IN_CHANNEL_CODES:
+    if code in NOT_IN_CHANNEL_ERROR_CODES:
         message = "Convenor is not in this channel: somebody there types /invite @Convenor"
         return GatewayError(message, permanent=True, failure=DeliveryFailure.NO_ACCESS)
     if code in AUTH_ERROR_CODES - PERMANENT_ERROR_CODES:
@@ -146,7 +146,7 @@ def to_gateway_error(error: BaseException) -> GatewayError:
         return GatewayError(
             f"Slack server error ({code or status})", outcome=DeliveryOutcome.UNKNOWN, is_outage=True
         )
-    if code == INVALID_BLOCKS_CODE:
+    if code == INVALID_BLOCKS_ERROR_CODE:
         return InvalidBlocksError(
             f"Slack refused it ({code})", permanent=True, failure=DeliveryFailure.INVALID_MESSAGE
         )

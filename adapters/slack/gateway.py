@@ -13,9 +13,9 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any, Final
 
-from adapters.common.pagination import MAX_MESSAGE_PAGES, UNUSED_PAGE_NOTICE, guard_partial_post
+from adapters.common.pagination import EMPTIED_PAGE_NOTICE, MAX_MESSAGE_PAGES, mark_errors_as_partial_delivery
 from adapters.slack import limits
-from adapters.slack.errors import API_ERRORS, InvalidBlocksError, find_retry_after, to_gateway_error
+from adapters.slack.errors import API_EXCEPTION_TYPES, InvalidBlocksError, find_retry_after, to_gateway_error
 from adapters.slack.markup import PLATFORM
 from adapters.slack.page_ids import PageIds
 from adapters.slack.pagination import add_user_group_mentions, render_post_pages
@@ -26,7 +26,7 @@ from bot.addresses import PRIVATE_CHANNEL_PREFIX, ROLE_CHANNEL_PREFIX, AccountRe
 from bot.blocks import Breakdown, Paragraph
 from bot.errors import DeliveryFailure, GatewayError
 from bot.models.interactions import MessageContent
-from bot.ports import SearchUnsupportedError, UnavailableError
+from bot.ports import MessageSearchUnsupportedError, UnavailableError
 
 NO_AUTO_PARSING_KWARGS: Final[dict[str, Any]] = {"parse": "none", "link_names": False}
 """Arguments that stop Slack from turning text into links and mentions, as it would in edits."""
@@ -41,7 +41,7 @@ class SlackGateway:
         self._teams_without_charts: set[str] = set()
         """Workspaces that have rejected a chart. Results are rendered as text there."""
 
-    def get_address_prefix(self, channel: ChannelRef) -> str:
+    def get_outage_address_prefix(self, channel: ChannelRef) -> str:
         """Return the address of the channel's workspace. Each has its own token, so each can fail separately."""
         return f"{PLATFORM}:{channel.workspace}/"
 
@@ -55,9 +55,12 @@ class SlackGateway:
         """Post a message, or set a user group's members if the address is a role.
 
         If Slack rejects a chart, the message is posted again with text in its place.
+
+        Further pages go into the message's thread. A reply to a thread that rejects it goes into the
+        channel. The message is pinned if the content asks for that.
         """
-        if channel.is_role:
-            return await self._set_user_group_members(channel, content.role_holders)
+        if channel.is_platform_role:
+            return await self._set_user_group_members(channel, content.accounts_to_hold_role)
         try:
             return await self._post_message(channel, content)
         except InvalidBlocksError:
@@ -77,7 +80,9 @@ class SlackGateway:
         self, channel: ChannelRef, content: MessageContent, max_pages: int
     ) -> list[RenderedMessage]:
         return render_post_pages(
-            content, max_pages, 0 if channel.workspace in self._teams_without_charts else limits.MAX_CHARTS
+            content,
+            max_pages,
+            0 if channel.workspace in self._teams_without_charts else limits.MAX_CHARTS_PER_MESSAGE,
         )
 
     async def _post_message(self, channel: ChannelRef, content: MessageContent) -> MessageRef:
@@ -108,10 +113,10 @@ class SlackGateway:
         ids = PageIds(
             conversation if channel.is_private else "", first_ts, is_limited_to_one_page=bool(parent_ts)
         )
-        with guard_partial_post():
+        with mark_errors_as_partial_delivery():
             ids = await self._post_remaining_pages(channel, ids, pages, content)
         if content.is_pinned:
-            with suppress(*API_ERRORS):  # Pinning is optional, and a user can do it by hand.
+            with suppress(*API_EXCEPTION_TYPES):  # Pinning is optional, and a user can do it by hand.
                 client = await self._workspaces.get_client(channel.workspace)
                 await client.pins_add(channel=channel.channel, timestamp=first_ts)
         return MessageRef(channel, str(ids))
@@ -137,8 +142,8 @@ class SlackGateway:
 
         The returned reference includes any pages that were added.
         """
-        if message.channel.is_role:
-            return await self._set_user_group_members(message.channel, content.role_holders)
+        if message.channel.is_platform_role:
+            return await self._set_user_group_members(message.channel, content.accounts_to_hold_role)
         try:
             return await self._edit_message(message, content)
         except InvalidBlocksError:
@@ -152,14 +157,14 @@ class SlackGateway:
             message.channel, content, 1 if ids.is_limited_to_one_page else MAX_MESSAGE_PAGES
         )
         await self._update_page(message.channel, ids, ids.first_message_ts, pages[0])
-        with guard_partial_post():
+        with mark_errors_as_partial_delivery():
             try:
-                if content.may_be_duplicate and len(pages) > 1 + len(ids.overflow_timestamps):
-                    raise SearchUnsupportedError  # An earlier attempt may have posted some of the new pages.
-                for page, ts in enumerate(ids.overflow_timestamps, 1):
+                if content.may_be_duplicate and len(pages) > 1 + len(ids.overflow_message_timestamps):
+                    raise MessageSearchUnsupportedError  # An earlier attempt may have posted some of the new pages.
+                for page, ts in enumerate(ids.overflow_message_timestamps, 1):
                     rendered = pages[page] if page < len(pages) else _render_blank_page(content)
                     await self._update_page(message.channel, ids, ts, rendered)
-            except SearchUnsupportedError:
+            except MessageSearchUnsupportedError:
                 ids = await self._collapse_pages(message.channel, ids, content)
             except GatewayError as error:
                 if not error.permanent:
@@ -174,10 +179,10 @@ class SlackGateway:
 
         Permanent errors, such as a missing message, are ignored.
         """
-        if message.channel.is_role:
+        if message.channel.is_platform_role:
             return
         ids, channel = PageIds.parse(message.message), message.channel
-        for ts in (*ids.overflow_timestamps, ids.first_message_ts):
+        for ts in (*ids.overflow_message_timestamps, ids.first_message_ts):
             try:
                 with self._translate_errors(channel, f"{channel.workspace} chat.delete"):
                     client = await self._workspaces.get_client(channel.workspace)
@@ -191,10 +196,10 @@ class SlackGateway:
     ) -> PageIds:
         """Post the pages that do not exist yet in the message's thread."""
         try:
-            for page in range(1 + len(ids.overflow_timestamps), len(pages)):
+            for page in range(1 + len(ids.overflow_message_timestamps), len(pages)):
                 await self._wait_for_rate_limit(str(channel.without_thread))
                 _, message_id = await self._post_page(channel, pages, page, ids.first_message_ts)
-                ids = replace(ids, overflow_timestamps=(*ids.overflow_timestamps, message_id))
+                ids = replace(ids, overflow_message_timestamps=(*ids.overflow_message_timestamps, message_id))
         except GatewayError as error:
             if not error.permanent:
                 raise
@@ -206,13 +211,13 @@ class SlackGateway:
         await self._update_page(
             channel, ids, ids.first_message_ts, self._render_pages(channel, content, 1)[0]
         )
-        for ts in ids.overflow_timestamps:
+        for ts in ids.overflow_message_timestamps:
             try:
                 await self._update_page(channel, ids, ts, _render_blank_page(content))
             except GatewayError as error:
                 if not error.permanent:
                     raise
-        return replace(ids, overflow_timestamps=(), is_limited_to_one_page=True)
+        return replace(ids, overflow_message_timestamps=(), is_limited_to_one_page=True)
 
     async def _post_page(
         self, channel: ChannelRef, pages: Sequence[RenderedMessage], page: int, parent_ts: str = ""
@@ -231,7 +236,7 @@ class SlackGateway:
             if page == 0:
                 # Otherwise only the thread's followers would see it. Slack cannot broadcast it later.
                 kwargs["reply_broadcast"] = True
-        self._rate_limiter.block(str(channel.without_thread))
+        self._rate_limiter.block_for_seconds(str(channel.without_thread))
         with self._translate_errors(channel, str(channel.without_thread)):
             client = await self._workspaces.get_client(channel.workspace)
             response = await client.chat_postMessage(**kwargs)
@@ -259,17 +264,17 @@ class SlackGateway:
             raise
 
     async def find(self, channel: ChannelRef, nonce: str, attempted_at: datetime) -> MessageRef | None:
-        """Raise `SearchUnsupportedError`, because the app has no scope for reading messages."""
-        raise SearchUnsupportedError
+        """Raise `MessageSearchUnsupportedError`, because the app has no scope for reading messages."""
+        raise MessageSearchUnsupportedError
 
     async def _wait_for_rate_limit(self, key: str) -> None:
         """Wait up to a second for a rate limit, and raise `GatewayError` if it lasts longer."""
-        if (delay := self._rate_limiter.get_delay(key)) > MESSAGE_INTERVAL_SECONDS:
+        if (delay := self._rate_limiter.get_remaining_delay_seconds(key)) > MESSAGE_INTERVAL_SECONDS:
             self._check_rate_limit(key)
         await asyncio.sleep(delay)
 
     def _check_rate_limit(self, key: str) -> None:
-        if (delay := self._rate_limiter.get_delay(key)) > 0:
+        if (delay := self._rate_limiter.get_remaining_delay_seconds(key)) > 0:
             raise GatewayError("not yet: Slack takes one message a second", retry_after=delay)
 
     @contextmanager
@@ -282,11 +287,11 @@ class SlackGateway:
             ) from not_installed
         except UnavailableError as unavailable:
             raise GatewayError(str(unavailable), is_outage=True) from unavailable
-        except API_ERRORS as error:
+        except API_EXCEPTION_TYPES as error:
             if (delay := find_retry_after(error)) is not None:
-                self._rate_limiter.block(limit_key, delay)
+                self._rate_limiter.block_for_seconds(limit_key, delay)
             raise to_gateway_error(error) from error
 
 
 def _render_blank_page(content: MessageContent) -> RenderedMessage:
-    return render_message((Paragraph(UNUSED_PAGE_NOTICE),), content.locale)
+    return render_message((Paragraph(EMPTIED_PAGE_NOTICE),), content.locale)

@@ -47,7 +47,11 @@ class HttpModeHandler:
         self._app = app
 
     async def handle_request(self, request: HttpRequest) -> HttpResponse:
-        """Verify a request's signature, dispatch it to Bolt and return Bolt's response."""
+        """Verify a request's signature, dispatch it to Bolt and return Bolt's response.
+
+        Slack's SSL check gets 200 without a signature. Otherwise the status is 405 for a method other than
+        POST, 401 for a bad signature and 400 for a malformed payload.
+        """
         if request.query.get("ssl_check") == "1" or _SSL_CHECK.search(request.body[:_MAX_SSL_CHECK_BYTES]):
             # Slack occasionally checks the TLS certificate with an unsigned request.
             return HttpResponse(200)

@@ -15,10 +15,10 @@ from bot.ports import UnavailableError, Vault
 
 log = logging.getLogger(__name__)
 
-INSTALLATIONS_NAMESPACE = "slack.workspaces"
-USED_OAUTH_STATES_NAMESPACE = "plain.slack.spent"
+INSTALLATIONS_VAULT_NAMESPACE = "slack.workspaces"
+USED_OAUTH_STATES_VAULT_NAMESPACE = "plain.slack.spent"
 """The vault namespace of OAuth `state` values that have been used."""
-BOT_USERS_NAMESPACE = "plain.slack.bots"
+ENTERPRISE_BY_BOT_USER_VAULT_NAMESPACE = "plain.slack.bots"
 """The vault namespace that maps bot user ids to enterprise ids.
 
 A message names only a workspace, which can be any of the organisation's.
@@ -44,7 +44,7 @@ class InstallationStore:
         """
         return [
             Installation(**json.loads(stored))
-            for stored in (await self._vault.get_all(INSTALLATIONS_NAMESPACE)).values()
+            for stored in (await self._vault.get_all(INSTALLATIONS_VAULT_NAMESPACE)).values()
         ]
 
     async def find_installation(self, team: str) -> Installation | None:
@@ -59,25 +59,30 @@ class InstallationStore:
         installation = await self._read(team)
         if (
             installation is None
-            and (enterprise_id := await self._vault.get(BOT_USERS_NAMESPACE, team)) is not None
+            and (enterprise_id := await self._vault.get(ENTERPRISE_BY_BOT_USER_VAULT_NAMESPACE, team))
+            is not None
         ):
             installation = await self._read(enterprise_id)
         self._cache[team] = (time.monotonic() + _CACHE_SECONDS, installation)
         return installation
 
     async def _read(self, team: str) -> Installation | None:
-        stored = await self._vault.get(INSTALLATIONS_NAMESPACE, team)
+        stored = await self._vault.get(INSTALLATIONS_VAULT_NAMESPACE, team)
         return Installation(**json.loads(stored)) if stored is not None else None
 
     async def save_installation(self, installation: Installation, *, is_org_wide: bool) -> None:
         """Store an installation. An org-wide one is also indexed by its bot user id."""
         await self._write(installation)
         if is_org_wide:
-            await self._vault.put(BOT_USERS_NAMESPACE, installation.bot_user_id, installation.team_id)
+            await self._vault.put(
+                ENTERPRISE_BY_BOT_USER_VAULT_NAMESPACE, installation.bot_user_id, installation.team_id
+            )
         log.info("installed", extra={"action": "slack_installed"})
 
     async def _write(self, installation: Installation) -> None:
-        await self._vault.put(INSTALLATIONS_NAMESPACE, installation.team_id, json.dumps(asdict(installation)))
+        await self._vault.put(
+            INSTALLATIONS_VAULT_NAMESPACE, installation.team_id, json.dumps(asdict(installation))
+        )
         self._cache.clear()
 
     async def save_refreshed_token(self, old: Installation, new: Installation) -> None:
@@ -112,7 +117,7 @@ class InstallationStore:
                 extra={"action": "slack_uninstalled_before"},
             )
             return
-        await self._vault.delete(INSTALLATIONS_NAMESPACE, team)
+        await self._vault.delete(INSTALLATIONS_VAULT_NAMESPACE, team)
         self._cache.clear()
         log.info("uninstalled", extra={"action": "slack_uninstalled"})
 
@@ -121,11 +126,11 @@ class InstallationStore:
 
         Records that are older than `lifetime` are deleted.
         """
-        used = await self._vault.get_all(USED_OAUTH_STATES_NAMESPACE)
+        used = await self._vault.get_all(USED_OAUTH_STATES_VAULT_NAMESPACE)
         if state in used:
             return False
-        await self._vault.put(USED_OAUTH_STATES_NAMESPACE, state, now.isoformat())
+        await self._vault.put(USED_OAUTH_STATES_VAULT_NAMESPACE, state, now.isoformat())
         for old_state, used_at in used.items():
             if datetime.fromisoformat(used_at) < now - lifetime:
-                await self._vault.delete(USED_OAUTH_STATES_NAMESPACE, old_state)
+                await self._vault.delete(USED_OAUTH_STATES_VAULT_NAMESPACE, old_state)
         return True

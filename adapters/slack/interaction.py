@@ -44,9 +44,11 @@ class SlackInteraction:
     is_from_home_tab: bool = False
     """Whether the interaction started on the app's Home tab."""
     message_ts: str = ""
-    is_ephemeral: bool = False
+    is_from_ephemeral_message: bool = False
     """Whether the source message is ephemeral, so that the reply can replace it."""
-    committed_event: asyncio.Event = field(default_factory=asyncio.Event, compare=False, repr=False)
+    transaction_finished_event: asyncio.Event = field(
+        default_factory=asyncio.Event, compare=False, repr=False
+    )
     """An event that is set once the request's transaction has finished."""
 
     @property
@@ -58,7 +60,7 @@ class SlackInteraction:
     def channel_ref(self) -> ChannelRef:
         """The channel of the interaction, or the user's direct messages with the bot."""
         if not self.channel_id or self.channel_id.startswith("D"):
-            return ChannelRef.private(self.account)
+            return ChannelRef.for_private_conversation(self.account)
         return ChannelRef(PLATFORM, self.team_id, self.channel_id, self.thread_ts)
 
     @property
@@ -88,8 +90,11 @@ def get_nested_object(payload: Payload, name: str) -> Payload:
     return value if isinstance(value, dict) else {}
 
 
-def is_routable(body: Payload) -> bool:
-    """Return whether a payload has the field that Bolt routes by. Bolt raises if it is missing."""
+def has_bolt_routing_field(body: Payload) -> bool:
+    """Return whether a payload has the field that Bolt routes by. Bolt raises if it is missing.
+
+    Payloads of other types than actions, events, shortcuts and view submissions always pass.
+    """
     match body.get("type"):
         case "block_actions":
             match body.get("actions"):
@@ -193,5 +198,5 @@ def _make_interaction(team: str, body: Payload, kind: str, slack_id: str) -> Sla
         view_id=_first_string(view.get("id")) if view.get("type") == "modal" else "",
         is_from_home_tab=view.get("type") == "home" or event.get("type") == "app_home_opened",
         message_ts=_get_message_ts(body),
-        is_ephemeral=container.get("is_ephemeral") is True,
+        is_from_ephemeral_message=container.get("is_ephemeral") is True,
     )

@@ -9,7 +9,7 @@ MAX_MESSAGE_LENGTH = 12_000
 """Text in all blocks of a message. Slack's undocumented limit is slightly above 13,000."""
 MAX_HEADER_LENGTH = 100
 """Slack allows 150, but long headings are hard to read."""
-MAX_LABEL_LENGTH = 75
+MAX_BUTTON_OR_OPTION_LABEL_LENGTH = 75
 """The text of a button or a menu option."""
 MAX_BUTTONS_PER_ROW = 5
 """Slack allows 25."""
@@ -29,7 +29,7 @@ MAX_TABLE_ROWS = 100
 """Rows in a table, including the header row. A message can have one table."""
 MAX_TABLE_COLUMNS = 20
 MAX_TABLE_TEXT_LENGTH = 10_000
-MAX_CHARTS = 2
+MAX_CHARTS_PER_MESSAGE = 2
 """Charts in one message."""
 MAX_CHART_SERIES = 12
 MAX_CHART_CATEGORIES = 20

@@ -16,15 +16,21 @@ from bot.parse.command_finder import ROOT_COMMAND
 from bot.rendering.truncation import truncate_text
 from bot.settings import Settings
 
-REQUIRED_SCOPES = ("app_mentions:read", "chat:write", "commands", "groups:read", "users:read")
-OPTIONAL_SCOPES = {
+REQUIRED_OAUTH_SCOPES = ("app_mentions:read", "chat:write", "commands", "groups:read", "users:read")
+OPTIONAL_OAUTH_SCOPE_CONSEQUENCES = {
     "channels:read": "nobody tells when we are invited to a channel, so what waits there comes a little later",
     "usergroups:read": "user groups cannot vote",
     "usergroups:write": "no user group moves with the turns of a rotation",
     "pins:write": "the group's card is not pinned to its channel",
 }
 """The scopes that a workspace may withhold, each with the consequence of doing so."""
-BOT_EVENTS = ("app_home_opened", "app_mention", *WORKSPACE_EVENTS, *CHANNEL_MEMBER_EVENTS, *USER_GROUP_EVENTS)
+SUBSCRIBED_BOT_EVENTS = (
+    "app_home_opened",
+    "app_mention",
+    *WORKSPACE_EVENTS,
+    *CHANNEL_MEMBER_EVENTS,
+    *USER_GROUP_EVENTS,
+)
 UNINSTALL_EVENTS = ("app_uninstalled", "tokens_revoked")
 """Events that end an installation. They are subscribed to only if OAuth is configured."""
 _MAX_NAME_LENGTH = 35
@@ -63,8 +69,8 @@ def render_slack_manifest(
         raise PlatformSettingsError(_MISSING_URL)
     address = f"{url}{EVENTS_PATH}" if mode is ConnectionMode.HTTP else None
     request_url = {"request_url": address} if address else {}
-    optional = [*OPTIONAL_SCOPES]
-    oauth: dict[str, Any] = {"scopes": {"bot": [*REQUIRED_SCOPES, *optional], "bot_optional": optional}}
+    optional = [*OPTIONAL_OAUTH_SCOPE_CONSEQUENCES]
+    oauth: dict[str, Any] = {"scopes": {"bot": [*REQUIRED_OAUTH_SCOPES, *optional], "bot_optional": optional}}
     if uses_oauth:
         oauth["redirect_urls"] = [f"{url}/slack/oauth_redirect"]
     document = {
@@ -99,7 +105,7 @@ def render_slack_manifest(
         "settings": {
             "event_subscriptions": {
                 **request_url,
-                "bot_events": sorted((*BOT_EVENTS, *(UNINSTALL_EVENTS if uses_oauth else ()))),
+                "bot_events": sorted((*SUBSCRIBED_BOT_EVENTS, *(UNINSTALL_EVENTS if uses_oauth else ()))),
             },
             "interactivity": {"is_enabled": True, **request_url},
             "org_deploy_enabled": True,

@@ -8,7 +8,7 @@ from itertools import islice
 from typing import Any, Final, Protocol
 
 from adapters.slack.directory import UserDirectory, parse_profile
-from adapters.slack.errors import API_ERRORS, get_error_code
+from adapters.slack.errors import API_EXCEPTION_TYPES, get_error_code
 from adapters.slack.interaction import Payload, SlackInteraction, get_nested_object, parse_event
 from adapters.slack.markup import PLATFORM
 from adapters.slack.workspaces import Installation, NotInstalledError, WorkspaceRegistry
@@ -104,7 +104,7 @@ class SlackMemberEvents:
         try:
             client = await self._workspaces.get_client(interaction.team_id)
             response = await client.conversations_info(channel=interaction.channel_id)
-        except (NotInstalledError, *API_ERRORS):
+        except (NotInstalledError, *API_EXCEPTION_TYPES):
             return False
         return bool(response["channel"].get("is_private"))
 
@@ -172,7 +172,7 @@ class SlackMemberEvents:
             try:
                 client = await self._workspaces.get_client(installation.team_id, retry=True)
                 response = await client.migration_exchange(users=batch)
-            except (NotInstalledError, *API_ERRORS) as error:
+            except (NotInstalledError, *API_EXCEPTION_TYPES) as error:
                 log.warning(
                     "user id migration failed: %s", get_error_code(error), extra={"action": "ids_unknown"}
                 )

@@ -12,22 +12,22 @@ from typing import Any, Final
 from slack_sdk.web.async_client import AsyncWebClient
 
 from adapters.slack.directory import UserDirectory, UserProfile, call_with_retry
-from adapters.slack.errors import API_ERRORS, get_error_code
+from adapters.slack.errors import API_EXCEPTION_TYPES, get_error_code
 from adapters.slack.markup import PLATFORM
 from adapters.slack.workspaces import NotInstalledError, WorkspaceRegistry
 from bot.addresses import AccountRef, ChannelRef
 from bot.models.interactions import PlatformInfo
-from bot.models.member_sync import MemberStatus, SyncRequest
+from bot.models.member_sync import MemberStatus, MemberSyncRequest
 from bot.ports import UnavailableError
 
-PRIVATE_CHANNELS_SCOPE: Final = "groups:read"
+PRIVATE_CHANNELS_OAUTH_SCOPE: Final = "groups:read"
 """The scope that is needed to list the members of private channels."""
 _PAGE_SIZE: Final = 999
 _ENTERPRISE_ID_PREFIX: Final = "E"
 
 
 class SlackMemberSource:
-    """The Slack implementation of `bot.jobs.member_sync.MemberSource`."""
+    """The Slack implementation of `bot.jobs.member_sync.PlatformMemberDirectory`."""
 
     platform = PLATFORM
     has_role_events = True
@@ -36,7 +36,7 @@ class SlackMemberSource:
         self._workspaces = workspaces
         self._directory = directory
 
-    async def count_role_members(self, request: SyncRequest) -> Mapping[str, int | None]:
+    async def count_role_members(self, request: MemberSyncRequest) -> Mapping[str, int | None]:
         """Map each requested user group to 0 if it exists, or to None if it is deleted or disabled.
 
         Members are not counted, because Slack reports changes to user groups as events.
@@ -48,7 +48,7 @@ class SlackMemberSource:
         return {group_id: 0 if group_id in enabled else None for group_id in request.role_ids}
 
     async def fetch_member_statuses(
-        self, request: SyncRequest
+        self, request: MemberSyncRequest
     ) -> AsyncIterator[tuple[ChannelRef, PlatformInfo]]:
         """Yield the current status of the requested accounts and of the user groups' members.
 
@@ -79,7 +79,7 @@ class SlackMemberSource:
             failure = error
         for user, account in accounts.items():
             profile = profiles.get(user, UserProfile())
-            if profile.is_loaded and not profile.is_bot:
+            if profile.is_lookup_successful and not profile.is_bot:
                 user_groups = frozenset(
                     group_id for group_id, users in group_members.items() if user in users
                 )
@@ -91,7 +91,7 @@ class SlackMemberSource:
                     request.channel if can_read else ChannelRef(PLATFORM, team, ""),
                     profile.to_platform_info(status),
                 )
-            elif user in profiles and not profile.is_loaded:
+            elif user in profiles and not profile.is_lookup_successful:
                 failure = UnavailableError("some Slack profiles could not be loaded")
             if channel_members is not None and not profile.is_deactivated:
                 yield (
@@ -101,7 +101,7 @@ class SlackMemberSource:
         if failure is not None:
             raise failure
 
-    async def _fetch_channel_members(self, request: SyncRequest) -> set[str]:
+    async def _fetch_channel_members(self, request: MemberSyncRequest) -> set[str]:
         members, cursor = set[str](), ""
         while True:
             kwargs: dict[str, Any] = {
@@ -115,21 +115,21 @@ class SlackMemberSource:
             if not cursor:
                 return members
 
-    async def _fetch_channel(self, request: SyncRequest) -> Mapping[str, Any]:
+    async def _fetch_channel(self, request: MemberSyncRequest) -> Mapping[str, Any]:
         """Return the conversation object, or an empty mapping for a public channel without `channels:read`."""
         try:
             response = await self._call_api(
                 request, lambda web: web.conversations_info, channel=request.channel.channel
             )
         except UnavailableError as error:
-            if str(error) == "missing_scope" and await self._directory.has_scope(
-                request.channel.workspace, PRIVATE_CHANNELS_SCOPE
+            if str(error) == "missing_scope" and await self._directory.has_oauth_scope(
+                request.channel.workspace, PRIVATE_CHANNELS_OAUTH_SCOPE
             ):
                 return {}
             raise
         return dict(response["channel"])
 
-    async def _fetch_workspace_id(self, request: SyncRequest) -> str:
+    async def _fetch_workspace_id(self, request: MemberSyncRequest) -> str:
         """Return the channel's workspace id under an org-wide installation, and otherwise "".
 
         An organisation lists its users and user groups per workspace.
@@ -140,7 +140,7 @@ class SlackMemberSource:
 
     async def _call_api(
         self,
-        request: SyncRequest,
+        request: MemberSyncRequest,
         method: Callable[[AsyncWebClient], Any],
         workspace: str = "",
         **kwargs: Any,
@@ -150,5 +150,5 @@ class SlackMemberSource:
                 request.channel.workspace, retry=True, workspace=workspace
             )
             return await call_with_retry(method(client), **kwargs)
-        except (NotInstalledError, *API_ERRORS) as error:
+        except (NotInstalledError, *API_EXCEPTION_TYPES) as error:
             raise UnavailableError(get_error_code(error) or type(error).__name__) from error

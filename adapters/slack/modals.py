@@ -20,10 +20,10 @@ from adapters.slack.rendering import (
     format_copyable_text,
     format_mrkdwn,
     make_mrkdwn_object,
-    make_section,
+    make_section_block,
     render_message,
     render_plain_text_object,
-    split_into_sections,
+    split_into_section_blocks,
 )
 from bot.blocks import Block, Quote, disambiguate_labels
 from bot.dates.timezones import get_timezone
@@ -31,13 +31,20 @@ from bot.errors import FieldError
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Text
 from bot.models.arguments import join_list, split_list
-from bot.models.interactions import FieldType, Form, FormField, Suggestion, UserLocale, list_field_params
+from bot.models.interactions import (
+    FieldType,
+    Form,
+    FormField,
+    Suggestion,
+    UserLocale,
+    list_param_names_of_field,
+)
 from bot.rendering.formatter import format_text
 from bot.rendering.truncation import truncate_text
 
-FORM_CALLBACK_ID = "form"
+FORM_MODAL_CALLBACK_ID = "form"
 """The callback id of a modal that shows a form."""
-REPLY_CALLBACK_ID = "said"
+REPLY_MODAL_CALLBACK_ID = "said"
 """The callback id of a modal that shows a reply."""
 INPUT_ACTION_ID = "value"
 
@@ -89,14 +96,14 @@ def render_form_modal(form: Form, origin: ModalOrigin, *, users_as_text: bool = 
     With `users_as_text`, pre-filled user selects are replaced by text inputs.
     """
     locale = form.locale
-    names = {param for field in form.fields for param in list_field_params(field.name)}
+    names = {param for field in form.fields for param in list_param_names_of_field(field.name)}
     blocks: list[Json] = []
     if form.subtitle is not None:
         question = format_mrkdwn(form.subtitle, locale)
-        blocks += split_into_sections(question if set("*`") & set(question) else f"*{question}*")
+        blocks += split_into_section_blocks(question if set("*`") & set(question) else f"*{question}*")
     for error in form.field_errors:
         if error.field not in names:
-            blocks += split_into_sections(format_mrkdwn(error.text, locale))
+            blocks += split_into_section_blocks(format_mrkdwn(error.text, locale))
     for field in form.fields:
         if field.field_type is FieldType.ROLES and not field.choices:
             continue  # The workspace has no user groups, or they could not be listed.
@@ -105,7 +112,7 @@ def render_form_modal(form: Form, origin: ModalOrigin, *, users_as_text: bool = 
         )
     return {
         "type": "modal",
-        "callback_id": FORM_CALLBACK_ID,
+        "callback_id": FORM_MODAL_CALLBACK_ID,
         "title": render_plain_text_object(form.title, locale, limits.MAX_MODAL_TITLE_LENGTH),
         "submit": render_plain_text_object(form.submit_label, locale, limits.MAX_MODAL_TITLE_LENGTH),
         "close": render_plain_text_object(Text("Cancel"), locale, limits.MAX_MODAL_TITLE_LENGTH),
@@ -130,7 +137,7 @@ def render_reply_modal(
     body = blocks if len(copy_texts) < len(quotes) else [block for block in blocks if block not in quotes]
     view: Json = {
         "type": "modal",
-        "callback_id": REPLY_CALLBACK_ID,
+        "callback_id": REPLY_MODAL_CALLBACK_ID,
         "title": render_plain_text_object(title or Text("Convenor"), locale, limits.MAX_MODAL_TITLE_LENGTH),
         "close": render_plain_text_object(Text("Close"), locale, limits.MAX_MODAL_TITLE_LENGTH),
         "private_metadata": origin.to_metadata(),
@@ -157,7 +164,7 @@ def _render_copy_input(text: str, number: int, locale: UserLocale) -> Json:
 def render_progress_modal(locale: UserLocale, origin: ModalOrigin) -> Json:
     """Render the "Working on it" view that is shown while a slow submission is processed."""
     view = render_reply_modal((), locale, origin)
-    return {**view, "blocks": [make_section(format_mrkdwn(_WORKING, locale))]}
+    return {**view, "blocks": [make_section_block(format_mrkdwn(_WORKING, locale))]}
 
 
 # Inputs
@@ -169,7 +176,7 @@ def _render_input(field: FormField, locale: UserLocale) -> list[Json]:
         notice = Text(
             "{name}: what you typed is kept, {count} characters.", name=field.label, count=len(field.value)
         )
-        return list(split_into_sections(format_mrkdwn(notice, locale)))
+        return list(split_into_section_blocks(format_mrkdwn(notice, locale)))
     block = {
         "type": "input",
         "block_id": field.name,
@@ -244,13 +251,15 @@ def _initial_value(suffix: str, value: object = None) -> Json:
 
 
 def _format_label(text: LazyText, locale: UserLocale) -> str:
-    return str(render_plain_text_object(text, locale, limits.MAX_LABEL_LENGTH)["text"])
+    return str(render_plain_text_object(text, locale, limits.MAX_BUTTON_OR_OPTION_LABEL_LENGTH)["text"])
 
 
 def _render_option(choice: Suggestion, label: str, locale: UserLocale) -> Json:
     option = {"text": {"type": "plain_text", "text": label, "emoji": False}, "value": choice.value}
     if choice.description is not None:
-        option["description"] = render_plain_text_object(choice.description, locale, limits.MAX_LABEL_LENGTH)
+        option["description"] = render_plain_text_object(
+            choice.description, locale, limits.MAX_BUTTON_OR_OPTION_LABEL_LENGTH
+        )
     return option
 
 
@@ -295,7 +304,9 @@ def format_input_errors(
     """
     by_name: dict[str, list[str]] = {}
     for error in field_errors:
-        input_name = next((name for name in names if error.field in (name, *list_field_params(name))), None)
+        input_name = next(
+            (name for name in names if error.field in (name, *list_param_names_of_field(name))), None
+        )
         text: LazyText = error.text
         if error.field and input_name is None:
             text = Text("{name} {fault}", name=Code(f"{error.field}:"), fault=error.text)
@@ -307,7 +318,7 @@ def format_input_errors(
 
 def needs_suggestion_buttons(field_errors: Sequence[FieldError], names: Sequence[str]) -> bool:
     """Return whether an error offers choices but has no input, so that it must be shown with buttons."""
-    params = {part for name in names for part in (name, *list_field_params(name))}
+    params = {part for name in names for part in (name, *list_param_names_of_field(name))}
     return any(error.suggestions and error.field not in params for error in field_errors)
 
 

@@ -17,9 +17,9 @@ from urllib.parse import urlencode
 
 from itsdangerous import BadData, URLSafeTimedSerializer
 
-from adapters.slack.errors import API_ERRORS, get_error_code
+from adapters.slack.errors import API_EXCEPTION_TYPES, get_error_code
 from adapters.slack.installation_store import InstallationStore
-from adapters.slack.manifest import OPTIONAL_SCOPES, REQUIRED_SCOPES
+from adapters.slack.manifest import OPTIONAL_OAUTH_SCOPE_CONSEQUENCES, REQUIRED_OAUTH_SCOPES
 from adapters.slack.workspaces import Installation, WorkspaceRegistry
 from bot.engine.platform import HttpRequest, HttpResponse
 from bot.ports import Clock, UnavailableError
@@ -70,7 +70,7 @@ class SlackOAuthFlow:
         nonce = generate_key()
         state = self._state_serializer.dumps(nonce)
         # The user can decline the optional scopes.
-        scopes = ",".join((*REQUIRED_SCOPES, *OPTIONAL_SCOPES))
+        scopes = ",".join((*REQUIRED_OAUTH_SCOPES, *OPTIONAL_OAUTH_SCOPE_CONSEQUENCES))
         params = {"client_id": self._client_id, "scope": scopes, "state": state, **self._redirect_params}
         cookie = f"{_COOKIE_NAME}={nonce}; Path=/slack; Max-Age=600; HttpOnly; SameSite=Lax"
         cookie += self._cookie_suffix
@@ -121,7 +121,7 @@ class SlackOAuthFlow:
             return await self._workspaces.make_client(None).oauth_v2_access(
                 client_id=self._client_id, client_secret=self._client_secret, **grant
             )
-        except API_ERRORS as error:
+        except API_EXCEPTION_TYPES as error:
             reason = get_error_code(error) or type(error).__name__
             log.warning("no token: %s", reason, extra={"action": "slack_no_token"})
             return None

@@ -19,12 +19,15 @@ class PageIds:
 
     dm_conversation_id: str
     first_message_ts: str
-    overflow_timestamps: tuple[str, ...] = ()
+    overflow_message_timestamps: tuple[str, ...] = ()
     is_limited_to_one_page: bool = False
 
     def __str__(self) -> str:
         pages = _PAGE_SEPARATOR.join(
-            (self.first_message_ts, *(("",) if self.is_limited_to_one_page else self.overflow_timestamps))
+            (
+                self.first_message_ts,
+                *(("",) if self.is_limited_to_one_page else self.overflow_message_timestamps),
+            )
         )
         return (
             f"{self.dm_conversation_id}{_CONVERSATION_SEPARATOR}{pages}" if self.dm_conversation_id else pages

@@ -14,7 +14,7 @@ from adapters.slack.rendering import (
     fits_in_message,
     format_mrkdwn,
     get_block_text,
-    make_section,
+    make_section_block,
     merge_sections_if_too_many,
     render_blocks,
     render_notification_text,
@@ -27,7 +27,7 @@ from bot.models.interactions import MessageContent, UserLocale
 
 
 def render_post_pages(
-    content: MessageContent, max_pages: int, max_charts: int = limits.MAX_CHARTS
+    content: MessageContent, max_pages: int, max_charts: int = limits.MAX_CHARTS_PER_MESSAGE
 ) -> list[RenderedMessage]:
     """Render a post as at most `max_pages` messages, truncating the last one if necessary.
 
@@ -61,7 +61,9 @@ def add_user_group_mentions(page: RenderedMessage, user_groups: Iterable[str]) -
     )
 
 
-def paginate_reply(blocks: Sequence[Block], locale: UserLocale, draft: str, page: int) -> tuple[Block, ...]:
+def get_reply_page_with_buttons(
+    blocks: Sequence[Block], locale: UserLocale, draft: str, page: int
+) -> tuple[Block, ...]:
     """Return one page of a long reply, with buttons that lead to the other pages.
 
     Pages are numbered from 1. A number beyond the end returns the last page.
@@ -123,7 +125,7 @@ def _split_into_pages(slack_blocks: Sequence[Json], content: MessageContent) -> 
         for index, block in enumerate(slack_blocks)
         if block["type"] == "actions" and (content.is_card or index >= content_end)
     ][: limits.MAX_BLOCKS // 2]
-    footer = [make_section(format_mrkdwn(CONTINUATION_NOTICE, content.locale)), *button_rows]
+    footer = [make_section_block(format_mrkdwn(CONTINUATION_NOTICE, content.locale)), *button_rows]
     pages: list[list[Json]] = [[]]
     chars_left, blocks_left = (
         limits.MAX_MESSAGE_LENGTH - count_block_chars(footer[0]),

@@ -16,11 +16,11 @@ class RateLimiter:
         self._interval_seconds = interval_seconds
         self._blocked_until: dict[str, float] = {}
 
-    def get_delay(self, key: str) -> float:
+    def get_remaining_delay_seconds(self, key: str) -> float:
         """Return the seconds until `key` may be used again, or 0 if it is available now."""
         return max(self._blocked_until.get(key, 0.0) - time.monotonic(), 0.0)
 
-    def block(self, key: str, seconds: float | None = None) -> None:
+    def block_for_seconds(self, key: str, seconds: float | None = None) -> None:
         """Block `key` for `seconds`, by default the message interval. A longer existing block is kept."""
         now = time.monotonic()
         self._blocked_until[key] = max(

@@ -11,7 +11,13 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, assert_never
 
 from adapters.slack import limits
-from adapters.slack.markup import PLATFORM, FallbackMarkup, PlainTextMarkup, SlackMarkup, format_message_url
+from adapters.slack.markup import (
+    PLATFORM,
+    FallbackTextMarkup,
+    PlainTextMarkup,
+    SlackMarkup,
+    format_message_url,
+)
 from bot.blocks import (
     Block,
     Breakdown,
@@ -39,23 +45,23 @@ from bot.rendering.formatter import format_text
 from bot.rendering.plain_text import (
     drop_empty_columns,
     format_quote,
-    render_notification,
     render_plain_text,
-    render_rows,
+    render_push_notification_text,
+    render_table_rows_as_lines,
 )
 from bot.rendering.truncation import truncate_text
 
 Json = dict[str, Any]
 
-BUTTON_ACTION_PREFIX = "press"
+BUTTON_ACTION_ID_PREFIX = "press"
 """The action id prefix of command buttons. The command is in the button's value."""
-LINK_ACTION_PREFIX = "link"
+LINK_BUTTON_ACTION_ID_PREFIX = "link"
 """The action id prefix of link buttons. Slack reports their clicks, which are ignored."""
-SELECT_ACTION_PREFIX = "pick"
+SELECT_MENU_ACTION_ID_PREFIX = "pick"
 """The action id prefix of select menus. It is followed by a number and the command."""
 CHART_BLOCK_TYPE, TABLE_BLOCK_TYPE = "data_visualization", "table"
 _MARKUP = SlackMarkup()
-_FALLBACK = FallbackMarkup()
+_FALLBACK = FallbackTextMarkup()
 _PLAIN = PlainTextMarkup()
 MAX_CODE_BLOCK_LENGTH = limits.MAX_SECTION_LENGTH - 6
 """The characters that fit in a section between the code fences."""
@@ -72,7 +78,7 @@ class RenderedMessage:
     blocks: list[Json]
     fallback_text: str
     """The fallback text for notifications, screen readers and search."""
-    is_complete: bool = True
+    fits_without_truncation: bool = True
     """False if the message was truncated."""
 
     @property
@@ -104,7 +110,10 @@ def render_fallback_text(blocks: Iterable[Block], locale: UserLocale) -> str:
 
 def render_notification_text(content: MessageContent) -> str:
     """Render the line that appears in notifications and that screen readers read first."""
-    return truncate_mrkdwn(render_notification(content, _FALLBACK), limits.MAX_FALLBACK_TEXT_LENGTH) or "…"
+    return (
+        truncate_mrkdwn(render_push_notification_text(content, _FALLBACK), limits.MAX_FALLBACK_TEXT_LENGTH)
+        or "…"
+    )
 
 
 def render_plain_text_object(text: LazyText, locale: UserLocale, max_length: int) -> Json:
@@ -121,7 +130,7 @@ def make_mrkdwn_object(text: str) -> Json:
     return {"type": "mrkdwn", "text": text, "verbatim": True}
 
 
-def make_section(text: str) -> Json:
+def make_section_block(text: str) -> Json:
     """Build a section block from `mrkdwn` text."""
     return {"type": "section", "text": make_mrkdwn_object(text)}
 
@@ -180,24 +189,26 @@ def _render_block(block: ChatBlock, locale: UserLocale, action_numbers: Iterator
         case Heading():
             yield from _render_heading(block, locale)
         case Paragraph():
-            yield from split_into_sections(format_mrkdwn(block.text, locale))
+            yield from split_into_section_blocks(format_mrkdwn(block.text, locale))
         case Footnote():
             yield from map(
                 _make_context,
                 _split_text(format_line(Text("{text} {id}", text=block.text, id=block.short_id))),
             )
         case StatusLine():
-            yield from split_into_sections(format_mrkdwn(block.line_with_symbol, locale))
+            yield from split_into_section_blocks(format_mrkdwn(block.full_text_with_symbol, locale))
         case FieldList() | Breakdown() | Table():
-            yield from split_into_sections("\n".join(render_rows(block, format_line)))
+            yield from split_into_section_blocks("\n".join(render_table_rows_as_lines(block, format_line)))
         case Quote(is_copyable=True):
             yield from (
-                make_section(f"```{part}```")
+                make_section_block(f"```{part}```")
                 for part in _split_text(format_copyable_text(block, locale), MAX_CODE_BLOCK_LENGTH)
             )
         case Quote():
             text = format_mrkdwn(format_quote(block), locale)
-            yield from split_into_sections("\n".join(f"> {quoted_line}" for quoted_line in text.split("\n")))
+            yield from split_into_section_blocks(
+                "\n".join(f"> {quoted_line}" for quoted_line in text.split("\n"))
+            )
         case Divider():
             yield {"type": "divider"}
         case ButtonRow():
@@ -271,7 +282,7 @@ def _render_heading(block: Heading, locale: UserLocale) -> Iterator[Json]:
     if len(text) <= limits.MAX_HEADER_LENGTH and "<" not in formatted:
         yield {"type": "header", "text": _make_plain_text(text)}
     else:
-        yield from split_into_sections(_MARKUP.render_bold(formatted))
+        yield from split_into_section_blocks(_MARKUP.render_bold(formatted))
 
 
 def _render_buttons(
@@ -288,17 +299,17 @@ def _render_buttons(
 
 def _render_button(button: Button, locale: UserLocale, number: int) -> Json:
     if button.link_target is not None:
-        text = render_plain_text_object(button.label, locale, limits.MAX_LABEL_LENGTH)
+        text = render_plain_text_object(button.label, locale, limits.MAX_BUTTON_OR_OPTION_LABEL_LENGTH)
         return {
             "type": "button",
-            "action_id": f"{LINK_ACTION_PREFIX}:{number}",
+            "action_id": f"{LINK_BUTTON_ACTION_ID_PREFIX}:{number}",
             "text": text,
             "url": format_message_url(button.link_target),
         }
     element: Json = {
         "type": "button",
-        "action_id": f"{BUTTON_ACTION_PREFIX}:{number}",
-        "text": render_plain_text_object(button.label, locale, limits.MAX_LABEL_LENGTH),
+        "action_id": f"{BUTTON_ACTION_ID_PREFIX}:{number}",
+        "text": render_plain_text_object(button.label, locale, limits.MAX_BUTTON_OR_OPTION_LABEL_LENGTH),
         "value": encode_payload(button.path, button.values),
     }
     if button.style is not ButtonStyle.PLAIN:
@@ -307,9 +318,9 @@ def _render_button(button: Button, locale: UserLocale, number: int) -> Json:
         label = Text(
             "{label} {about}", label=Text("{label}:", label=button.label), about=button.screen_reader_context
         )
-        element["accessibility_label"] = render_plain_text_object(label, locale, limits.MAX_LABEL_LENGTH)[
-            "text"
-        ]
+        element["accessibility_label"] = render_plain_text_object(
+            label, locale, limits.MAX_BUTTON_OR_OPTION_LABEL_LENGTH
+        )["text"]
     return element
 
 
@@ -325,17 +336,17 @@ def _render_select(select: Select, locale: UserLocale, action_numbers: Iterator[
         0 < len(value) <= limits.MAX_OPTION_VALUE_LENGTH for value in values
     )
     if select.max_selected > 1 or not fits or len(set(values)) < len(values):
-        yield from _render_buttons((select.form_button,), locale, action_numbers)
+        yield from _render_buttons((select.open_form_button,), locale, action_numbers)
         return
 
     def format_label(text: LazyText) -> str:
-        return str(render_plain_text_object(text, locale, limits.MAX_LABEL_LENGTH)["text"])
+        return str(render_plain_text_object(text, locale, limits.MAX_BUTTON_OR_OPTION_LABEL_LENGTH)["text"])
 
     labels = disambiguate_labels([option.label for option in select.options], format_label)
     payload = encode_payload(select.path, select.values, select.param_name)
     element: Json = {
         "type": "static_select",
-        "action_id": f"{SELECT_ACTION_PREFIX}:{next(action_numbers)}:{payload}",
+        "action_id": f"{SELECT_MENU_ACTION_ID_PREFIX}:{next(action_numbers)}:{payload}",
         "placeholder": render_plain_text_object(select.label, locale, limits.MAX_PLACEHOLDER_LENGTH),
         "options": [
             {
@@ -344,7 +355,7 @@ def _render_select(select: Select, locale: UserLocale, action_numbers: Iterator[
                 **(
                     {
                         "description": render_plain_text_object(
-                            option.description, locale, limits.MAX_LABEL_LENGTH
+                            option.description, locale, limits.MAX_BUTTON_OR_OPTION_LABEL_LENGTH
                         )
                     }
                     if option.description
@@ -360,9 +371,9 @@ def _render_select(select: Select, locale: UserLocale, action_numbers: Iterator[
 # Size limits
 
 
-def split_into_sections(text: str) -> Iterator[Json]:
+def split_into_section_blocks(text: str) -> Iterator[Json]:
     """Yield section blocks for `mrkdwn` text, splitting it where it exceeds the section limit."""
-    return map(make_section, _split_text(text))
+    return map(make_section_block, _split_text(text))
 
 
 def _split_text(text: str, max_length: int = limits.MAX_SECTION_LENGTH) -> Iterator[str]:
@@ -401,7 +412,7 @@ def truncate_blocks(slack_blocks: list[Json], locale: UserLocale) -> list[Json]:
 def _drop_overflow(slack_blocks: list[Json], locale: UserLocale) -> list[Json]:
     actions = [block for block in slack_blocks if block["type"] == "actions"][: limits.MAX_BLOCKS // 2]
     rest = [block for block in slack_blocks if block["type"] != "actions"]
-    truncation_notice = make_section(format_mrkdwn(_TRUNCATED, locale))
+    truncation_notice = make_section_block(format_mrkdwn(_TRUNCATED, locale))
     chars_left, kept = limits.MAX_MESSAGE_LENGTH - count_block_chars(truncation_notice), []
     for block in rest[: limits.MAX_BLOCKS - len(actions) - 1]:
         chars_left -= count_block_chars(block)
@@ -431,7 +442,7 @@ def _merge_sections(slack_blocks: Iterable[Json]) -> Iterator[Json]:
         if previous is not None:
             merged = f"{get_block_text(previous)}\n\n{get_block_text(block)}"
             if block["type"] == previous["type"] == "section" and len(merged) <= limits.MAX_SECTION_LENGTH:
-                previous = make_section(merged)
+                previous = make_section_block(merged)
                 continue
             yield previous
         previous = block

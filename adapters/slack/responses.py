@@ -14,11 +14,11 @@ from slack_sdk.errors import SlackClientError
 from slack_sdk.web.async_client import AsyncWebClient
 from slack_sdk.webhook import WebhookResponse
 
-from adapters.common.errors import log_error, render_error_notice
+from adapters.common.errors import log_error_with_reference, render_error_notice
 from adapters.slack.errors import (
-    API_ERRORS,
+    API_EXCEPTION_TYPES,
     EXPECTED_ERROR_CODES,
-    EXPIRED_TRIGGER_CODES,
+    EXPIRED_TRIGGER_ERROR_CODES,
     find_retry_after,
     get_error_code,
 )
@@ -27,7 +27,7 @@ from adapters.slack.modals import ModalOrigin, render_form_modal, render_reply_m
 from adapters.slack.rendering import Json, RenderedMessage, render_message
 from adapters.slack.workspaces import NotInstalledError, WorkspaceRegistry
 from bot.blocks import Block, Button, ButtonRow, Paragraph
-from bot.framework.buttons import EDIT_PATH
+from bot.framework.buttons import EDIT_DRAFT_PATH
 from bot.framework.error_replies import render_internal_error
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text, verbatim_text
@@ -77,7 +77,7 @@ class PrivateResponder:
         self._workspaces = workspaces
         self._pending_acks: dict[str, asyncio.Future[RenderedMessage | None]] = {}
 
-    async def wait_for_reply(self, interaction: SlackInteraction) -> RenderedMessage | None:
+    async def wait_for_reply_to_send_with_ack(self, interaction: SlackInteraction) -> RenderedMessage | None:
         """Wait for the reply to a slash command, so that it can be sent with the acknowledgement.
 
         Return None if the reply is not ready in time or opens a modal.
@@ -86,15 +86,15 @@ class PrivateResponder:
         future: asyncio.Future[RenderedMessage | None] = loop.create_future()
         self._pending_acks[interaction.idempotency_key] = future
         timer = loop.call_later(
-            self.ack_timeout_seconds, self.release_ack, interaction.idempotency_key, future
+            self.ack_timeout_seconds, self.allow_ack_without_reply, interaction.idempotency_key, future
         )
         try:
             return await future
         finally:
             timer.cancel()
-            self.release_ack(interaction.idempotency_key, future)
+            self.allow_ack_without_reply(interaction.idempotency_key, future)
 
-    def release_ack(
+    def allow_ack_without_reply(
         self, interaction_id: str, future: asyncio.Future[RenderedMessage | None] | None = None
     ) -> None:
         """Let a pending acknowledgement proceed without a reply.
@@ -116,6 +116,9 @@ class PrivateResponder:
         modal_title: LazyText | None = None,
     ) -> None:
         """Show a reply that only the user can see.
+
+        It goes into the pending acknowledgement, a modal, the response URL, an ephemeral message or a
+        direct message, whichever applies first. Failures are logged, not raised.
 
         Args:
             interaction: The interaction to reply to.
@@ -161,7 +164,10 @@ class PrivateResponder:
         """Send a message by response URL, as an ephemeral message or as a direct message, whichever works first."""
         message: dict[str, Any] = {"text": rendered.fallback_text, "blocks": rendered.blocks}
         if interaction.response_url:
-            options = {"response_type": "ephemeral", "replace_original": interaction.is_ephemeral}
+            options = {
+                "response_type": "ephemeral",
+                "replace_original": interaction.is_from_ephemeral_message,
+            }
             if not await _call_and_log(
                 self._post_to_response_url, url=interaction.response_url, **options, **message
             ):
@@ -175,7 +181,7 @@ class PrivateResponder:
 
     async def open_form(self, interaction: SlackInteraction, form: Form) -> None:
         """Open a form in a modal. If that fails or is not possible, send a button that opens it."""
-        self.release_ack(interaction.idempotency_key)
+        self.allow_ack_without_reply(interaction.idempotency_key)
         client = await self._find_client(interaction)
         if client is None:
             return
@@ -194,13 +200,13 @@ class PrivateResponder:
             return
         explanation: Sequence[Block] = (Paragraph(form.subtitle or form.title),)
         label = Text("Open again")
-        if failure.code in EXPIRED_TRIGGER_CODES:
+        if failure.code in EXPIRED_TRIGGER_ERROR_CODES:
             explanation = (Paragraph(Text("That took too long.")),)
         elif failure.reference:
             explanation = render_internal_error(failure.reference, form.locale).blocks
         else:
             label = Text("Open the form")
-        button = Button(label, EDIT_PATH, (("draft", form.draft_key),))
+        button = Button(label, EDIT_DRAFT_PATH, (("draft", form.draft_key),))
         await self.send_reply(interaction, (*explanation, ButtonRow((button,))), form.locale)
 
     async def send_not_installed_notice(self, response_url: str) -> None:
@@ -244,7 +250,7 @@ class PrivateResponder:
             link = await client.chat_getPermalink(
                 channel=interaction.channel_id, message_ts=interaction.message_ts
             )
-        except API_ERRORS:
+        except API_EXCEPTION_TYPES:
             return ""
         return str(link.get("permalink") or "")
 
@@ -288,7 +294,7 @@ async def _call_with_retries(call: Any, **kwargs: Any) -> Exception | None:
         try:
             await call(**kwargs)
             break
-        except API_ERRORS as error:
+        except API_EXCEPTION_TYPES as error:
             delay = find_retry_after(error)
             if (
                 not attempts_left
@@ -313,7 +319,7 @@ def _log_failure(method: str, error: Exception) -> _Failure:
     if code in EXPECTED_ERROR_CODES:
         log.info("%s", message, extra={"action": "slack_refused"})
         return _Failure(code)
-    return _Failure(code, log_error(log, message, "slack_refused"))
+    return _Failure(code, log_error_with_reference(log, message, "slack_refused"))
 
 
 def make_modal_origin(interaction: SlackInteraction, form: Form | None = None) -> ModalOrigin:

@@ -29,7 +29,7 @@ log = logging.getLogger(__name__)
 
 PING_INTERVAL_SECONDS = 5.0
 """The interval between connection checks."""
-MAX_FAILED_CHECKS = 6
+MAX_FAILED_CONNECTION_CHECKS = 6
 """The number of consecutive failed checks after which the connection is replaced."""
 MIN_STABLE_CONNECTION_SECONDS = 10.0
 """Backoff starts after two consecutive connections that lasted less than this."""
@@ -120,7 +120,7 @@ class SocketModeConnection:
         while True:
             await asyncio.sleep(self._check_interval_seconds)
             failed_checks = 0 if await self.is_connected() else failed_checks + 1
-            if failed_checks >= MAX_FAILED_CHECKS:
+            if failed_checks >= MAX_FAILED_CONNECTION_CHECKS:
                 log.warning("Socket Mode is unresponsive; reconnecting", extra={"action": "socket_deaf"})
                 failed_checks = 0
                 await self.close()

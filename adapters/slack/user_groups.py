@@ -11,7 +11,7 @@ from typing import Any, Final, TypeVar
 from slack_sdk.errors import SlackClientError
 
 from adapters.slack.directory import MentionMap, UserDirectory
-from adapters.slack.errors import API_ERRORS, AUTH_ERROR_CODES, get_error_code
+from adapters.slack.errors import API_EXCEPTION_TYPES, AUTH_ERROR_CODES, get_error_code
 from adapters.slack.limits import MAX_SELECT_OPTIONS
 from adapters.slack.markup import PLATFORM
 from adapters.slack.workspaces import NotInstalledError, WorkspaceRegistry
@@ -23,11 +23,11 @@ from bot.models.interactions import (
     MAX_USER_GROUP_SIZE,
     FieldType,
     Form,
+    PlatformUserGroup,
     Request,
     Suggestion,
-    UserGroup,
-    UserGroupFailure,
-    format_handle,
+    UserGroupLookupFailure,
+    format_mention_handle,
 )
 from bot.ports import UnavailableError
 from bot.rendering.formatter import sanitize_text
@@ -35,7 +35,7 @@ from bot.rendering.formatter import sanitize_text
 log = logging.getLogger(__name__)
 T = TypeVar("T")
 
-USER_GROUPS_SCOPE: Final = "usergroups:read"
+USER_GROUPS_OAUTH_SCOPE: Final = "usergroups:read"
 _MENTION = re.compile(r"<!subteam\^([A-Z0-9]{2,20})(?:\|([^<>]*))?>")
 _HANDLE = re.compile(r"@?[^\s@<>#]{1,80}")
 _MAX_HANDLE_LENGTH: Final = 80
@@ -49,7 +49,7 @@ class TextWithUserGroups:
     """User input in which user group mentions have been replaced by handles."""
 
     text: str
-    ids_by_handle: Mapping[str, str] = field(default_factory=dict)
+    user_group_ids_by_handle: Mapping[str, str] = field(default_factory=dict)
     """The user group id for each handle in the text."""
 
 
@@ -61,7 +61,7 @@ def replace_user_group_mentions(text: str) -> TextWithUserGroups:
     ids: dict[str, str] = {}
 
     def replace_mention(match: re.Match[str]) -> str:
-        word = format_handle((match[2] or "").lstrip("@"))
+        word = format_mention_handle((match[2] or "").lstrip("@"))
         if word == "@" or ids.get(word, match[1]) != match[1]:
             word = f"@{match[1]}"
         ids[word] = match[1]
@@ -85,7 +85,7 @@ class UserGroupResolver:
         Words that are not user groups are looked up as user names. `ids` maps the handles that came from
         real mentions to user group ids.
         """
-        user_groups: dict[str, UserGroup] = {}
+        user_groups: dict[str, PlatformUserGroup] = {}
         team = request.actor.workspace if isinstance(request.actor, AccountRef) else ""
         for word in words:
             if word in ids or (word not in request.platform_info.mentions and _HANDLE.fullmatch(word)):
@@ -111,14 +111,17 @@ class UserGroupResolver:
             ),
         )
 
-    async def add_missing_handles(self, team: str, workspace: str, text: str) -> str:
-        """Add the handle to user group mentions that Slack sent without one, such as `<!subteam^S1>`."""
+    async def add_missing_handles_to_mentions(self, team: str, workspace: str, text: str) -> str:
+        """Add the handle to user group mentions that Slack sent without one, such as `<!subteam^S1>`.
+
+        The text is returned unchanged if the lookup fails.
+        """
         if all(match[2] for match in _MENTION.finditer(text)):
             return text
         try:
             client = await self._workspaces.get_client(team, retry=True, workspace=workspace)
             groups = _get_list(await client.usergroups_list(include_disabled=True), "usergroups", dict)
-        except (NotInstalledError, UnavailableError, *API_ERRORS) as error:
+        except (NotInstalledError, UnavailableError, *API_EXCEPTION_TYPES) as error:
             log.info(
                 "no names: %s",
                 get_error_code(error) or type(error).__name__,
@@ -148,13 +151,15 @@ class UserGroupResolver:
             ]:
                 name = f"@{sanitize_text(str(group_data.get('handle') or ''))[:_MAX_HANDLE_LENGTH]}"
                 choices += (Suggestion(f"<!subteam^{group_data.get('id')}|{name}>", verbatim_text(name)),)
-        except (NotInstalledError, UnavailableError, *API_ERRORS) as error:
+        except (NotInstalledError, UnavailableError, *API_EXCEPTION_TYPES) as error:
             log.info("no user groups: %s", get_error_code(error), extra={"action": "user_group_unread"})
         return form.map_fields(
             lambda field: replace(field, choices=choices) if field.field_type is FieldType.ROLES else field
         )
 
-    async def _find_user_group(self, team: str, workspace: str, text: str, group_id: str) -> UserGroup | None:
+    async def _find_user_group(
+        self, team: str, workspace: str, text: str, group_id: str
+    ) -> PlatformUserGroup | None:
         """Look up a user group by id, or else by handle.
 
         Return None if no group has the handle, or if the lookup failed and the text need not be a group.
@@ -166,39 +171,45 @@ class UserGroupResolver:
             groups = _get_list(await client.usergroups_list(include_disabled=True), "usergroups", dict)
             group_data = next((item for item in groups if _matches_group(item, group_id, handle)), None)
             if group_data is None:
-                return UserGroup(name=name, failure=UserGroupFailure.DELETED) if group_id else None
+                return (
+                    PlatformUserGroup(name=name, lookup_failure=UserGroupLookupFailure.DELETED)
+                    if group_id
+                    else None
+                )
             is_group = True
             name = f"@{sanitize_text(str(group_data.get('handle') or group_id))[:_MAX_HANDLE_LENGTH]}"
             if group_data.get("date_delete"):
-                return UserGroup(name=name, failure=UserGroupFailure.DISABLED)
+                return PlatformUserGroup(name=name, lookup_failure=UserGroupLookupFailure.DISABLED)
             response = await client.usergroups_users_list(usergroup=str(group_data.get("id") or ""))
             users = _get_list(response, "users", str)
             group = await self._load_members(team, workspace, name, users)
             return replace(
                 group, platform_role_id=str(group_data.get("id") or ""), member_count=len(group.accounts)
             )
-        except (NotInstalledError, UnavailableError, *API_ERRORS) as error:
+        except (NotInstalledError, UnavailableError, *API_EXCEPTION_TYPES) as error:
             return _make_failed_group(name, error) if is_group else None
 
-    async def _load_members(self, team: str, workspace: str, name: str, users: list[str]) -> UserGroup:
+    async def _load_members(
+        self, team: str, workspace: str, name: str, users: list[str]
+    ) -> PlatformUserGroup:
         if len(users) > MAX_USER_GROUP_SIZE:
-            return UserGroup(name=name, failure=UserGroupFailure.TOO_LARGE)
+            return PlatformUserGroup(name=name, lookup_failure=UserGroupLookupFailure.TOO_LARGE)
         profiles = await self._directory.fetch_profiles(team, users, workspace)
         accounts: dict[AccountRef, str] = {}
         excluded: list[str] = []
         unknown_count = 0
         for user in users:
             account, profile = AccountRef(PLATFORM, team, user), profiles[user]
-            if not profile.is_loaded:
+            if not profile.is_lookup_successful:
                 unknown_count += 1
             elif profile.is_bot or profile.is_deactivated:
                 excluded.append(profile.name or user)
             else:
                 accounts[account] = profile.name or user
-        return UserGroup(
+        return PlatformUserGroup(
             name=name,
             accounts=accounts,
-            excluded_names=tuple(excluded),
+            bot_and_deactivated_names=tuple(excluded),
             unidentified_member_count=unknown_count,
         )
 
@@ -220,15 +231,19 @@ def _get_list(response: Any, name: str, item_type: type[T]) -> list[T]:
     return values
 
 
-def _make_failed_group(name: str, error: BaseException) -> UserGroup:
+def _make_failed_group(name: str, error: BaseException) -> PlatformUserGroup:
     code = get_error_code(error)
     log.info(
         "a user group cannot be read: %s", code or type(error).__name__, extra={"action": "user_group_unread"}
     )
     if code == "missing_scope":
-        return UserGroup(name=name, failure=UserGroupFailure.DENIED, missing_permission=USER_GROUPS_SCOPE)
+        return PlatformUserGroup(
+            name=name,
+            lookup_failure=UserGroupLookupFailure.DENIED,
+            missing_permission=USER_GROUPS_OAUTH_SCOPE,
+        )
     if code in ("no_such_subteam", "subteam_not_found", _PLAN_UPGRADE_CODE):
-        return UserGroup(name=name, failure=UserGroupFailure.DELETED)
+        return PlatformUserGroup(name=name, lookup_failure=UserGroupLookupFailure.DELETED)
     if code in AUTH_ERROR_CODES:
         log.warning("Slack denied access to user groups: %s", code, extra={"action": "user_group_denied"})
-    return UserGroup(name=name, failure=UserGroupFailure.FAILED)
+    return PlatformUserGroup(name=name, lookup_failure=UserGroupLookupFailure.FAILED)

@@ -18,8 +18,8 @@ from slack_sdk.web.async_client import AsyncWebClient
 from slack_sdk.web.async_slack_response import AsyncSlackResponse
 
 from adapters.common.clock_skew import add_clock_skew_tracing
-from adapters.slack.errors import API_ERRORS, SERVER_ERROR_CODES, find_retry_after, get_error_code
-from adapters.slack.markup import WORKSPACE_URLS
+from adapters.slack.errors import API_EXCEPTION_TYPES, SERVER_ERROR_CODES, find_retry_after, get_error_code
+from adapters.slack.markup import WORKSPACE_URLS_BY_TEAM_ID
 from bot.frozen import frozen
 from bot.ports import Clock, UnavailableError
 
@@ -174,12 +174,12 @@ class WorkspaceRegistry:
         try:
             async with asyncio.timeout(TOKEN_CHECK_TIMEOUT_SECONDS):
                 response = await self.make_client(token, retry=True).auth_test()
-        except API_ERRORS as error:
+        except API_EXCEPTION_TYPES as error:
             raise _make_token_error("SLACK_BOT_TOKEN", error) from error
         is_org_wide = response.get("is_enterprise_install")
         team = str(response.get("enterprise_id" if is_org_wide else "team_id") or "")
         if url := str(response.get("url") or ""):
-            WORKSPACE_URLS[team] = url
+            WORKSPACE_URLS_BY_TEAM_ID[team] = url
         return Installation(
             team_id=team,
             bot_token=token,
@@ -198,11 +198,13 @@ class WorkspaceRegistry:
         try:
             async with asyncio.timeout(TOKEN_CHECK_TIMEOUT_SECONDS):
                 await self.make_client(None, retry=True).apps_connections_open(app_token=token)
-        except API_ERRORS as error:
+        except API_EXCEPTION_TYPES as error:
             raise _make_token_error("SLACK_APP_TOKEN", error) from error
 
     async def find_installation(self, team: str) -> Installation | None:
         """Return the installation for a workspace or organisation, or None if there is none.
+
+        Without OAuth, the configured bot token's installation is returned for any id.
 
         Raises:
             UnavailableError: The bot token has not been verified yet, or the lookup failed.
@@ -217,7 +219,7 @@ class WorkspaceRegistry:
             raise UnavailableError("Slack was not reached yet.")
         return await self.installation_finder(team) if self.installation_finder is not None else None
 
-    async def has_scope(self, team: str, scope: str) -> bool | None:
+    async def has_oauth_scope(self, team: str, scope: str) -> bool | None:
         """Return whether a workspace granted an OAuth scope, or None if that is unknown."""
         with suppress(UnavailableError):
             installation = await self.find_installation(team)
@@ -225,7 +227,7 @@ class WorkspaceRegistry:
                 return scope in installation.scopes.split(",")
         return None
 
-    async def resolve_team_id(self, team: str, enterprise_id: str) -> str:
+    async def resolve_team_or_enterprise_id(self, team: str, enterprise_id: str) -> str:
         """Return the id under which a workspace's users are stored.
 
         For an org-wide installation this is the enterprise id, because users are the same in all of the
@@ -236,10 +238,13 @@ class WorkspaceRegistry:
 
     async def load_workspace_url(self, team: str) -> None:
         """Fetch the workspace's URL for use in message links, unless it is already known."""
-        if team not in WORKSPACE_URLS and (installation := await self.find_installation(team)) is not None:
+        if (
+            team not in WORKSPACE_URLS_BY_TEAM_ID
+            and (installation := await self.find_installation(team)) is not None
+        ):
             with suppress(UnavailableError):
                 await self.verify_bot_token(installation.bot_token)
-            WORKSPACE_URLS.setdefault(team, "https://slack.com")
+            WORKSPACE_URLS_BY_TEAM_ID.setdefault(team, "https://slack.com")
 
     async def get_client(self, team: str, *, retry: bool = False, workspace: str = "") -> AsyncWebClient:
         """Return a Web API client with the bot token of a workspace or organisation.
@@ -274,7 +279,7 @@ def _make_token_error(variable: str, error: BaseException) -> UnavailableError:
     )
 
 
-def clear_slack_environment() -> None:
+def remove_slack_credentials_from_environment() -> None:
     """Remove the Slack credentials from the process environment.
 
     Bolt would otherwise read them itself, and store tokens in files.

@@ -9,6 +9,6 @@ CAPABILITIES: Final = PlatformCapabilities(
     has_channels=False,
     has_commands=False,
     has_mentions=False,
-    has_pages=True,
+    renders_web_pages=True,
     private_message_help=Text("Your address refuses my e-mails. Correct it in your inbox."),
 )

@@ -13,7 +13,7 @@ from aiohttp import ClientConnectorError, ClientError, ClientSession, ClientTime
 from bot.addresses import ChannelRef, MessageRef
 from bot.errors import DeliveryOutcome, GatewayError
 from bot.models.interactions import MessageContent
-from bot.models.webhooks import SECRET_PREFIX, Networks, WebhookRequest, is_allowed_destination
+from bot.models.webhooks import SIGNING_SECRET_PREFIX, IpNetworks, WebhookRequest, is_allowed_destination
 from bot.ports import Clock
 
 WEBHOOK_TIMEOUT_SECONDS: Final = 15.0
@@ -29,7 +29,7 @@ class _ForbiddenAddressError(OSError):
 
 def sign_webhook(secret: str, message_id: str, timestamp: int, body: bytes) -> str:
     """Return the `webhook-signature` header: an HMAC-SHA256 of the id, timestamp and body."""
-    key = b64decode(secret.removeprefix(SECRET_PREFIX))
+    key = b64decode(secret.removeprefix(SIGNING_SECRET_PREFIX))
     return (
         "v1," + b64encode(hmac.digest(key, f"{message_id}.{timestamp}.".encode() + body, "sha256")).decode()
     )
@@ -41,7 +41,7 @@ class WebhookGateway:
     `allowed_networks` are the private networks that the operator permits webhooks to reach.
     """
 
-    def __init__(self, allowed_networks: Networks, clock: Clock) -> None:
+    def __init__(self, allowed_networks: IpNetworks, clock: Clock) -> None:
         self._allowed_networks, self._clock = allowed_networks, clock
 
     async def post(self, channel: ChannelRef, content: MessageContent) -> MessageRef:
@@ -101,7 +101,7 @@ class WebhookGateway:
         delay = min(max(3 * (self._clock.now() - request.occurred_at), MIN_RETRY_DELAY), MAX_RETRY_DELAY)
         return GatewayError(message, outcome=DeliveryOutcome.UNKNOWN, retry_after=delay.total_seconds())
 
-    def get_address_prefix(self, channel: ChannelRef) -> str:
+    def get_outage_address_prefix(self, channel: ChannelRef) -> str:
         """Return a separate outage key for each receiver, because receivers fail independently."""
         return str(channel)
 

@@ -15,14 +15,14 @@ from bot.addresses import WEBHOOK_PLATFORM
 from bot.app.monitoring import Monitor
 from bot.app.plugins import load_capabilities, load_features, load_plugin_platforms
 from bot.engine.dispatcher import Engine
-from bot.engine.platform import Platform, PlatformSettingsError, Services
+from bot.engine.platform import Platform, PlatformServices, PlatformSettingsError
 from bot.framework import delivery_status
 from bot.framework.messages import MIN_CARD_EDIT_INTERVAL
 from bot.framework.registry import Registry
 from bot.framework.signature import CommandSignature, get_signature
 from bot.jobs.outbox_dispatcher import OutboxDispatcher
 from bot.jobs.scheduler import Scheduler
-from bot.ports import Clock, Gateway, UnavailableError, WebLinks
+from bot.ports import Clock, Gateway, UnavailableError, WebServices
 from bot.settings import Settings
 from bot.system import SystemClock, generate_key
 from commands import FEATURES
@@ -47,20 +47,23 @@ class App:
     store: Store
     engine: Engine[UnitOfWork]
     scheduler: Scheduler[UnitOfWork]
-    jobs: DatabaseJobQueue
+    job_queue: DatabaseJobQueue
     clock: Clock
 
-    async def start(self) -> None:
-        """Recover the work that a previous process left unfinished, and schedule the retention sweep."""
-        await self.jobs.recover_at_startup(self.clock.now())
+    async def recover_unfinished_work(self) -> None:
+        """Requeue the work that a previous process left unfinished.
+
+        If a retention period is set, this also schedules the retention sweep.
+        """
+        await self.job_queue.recover_at_startup(self.clock.now())
         if self.engine.registry.retention_period is not None:
             await self.store.write(lambda tx: retention.schedule_sweep(tx, self.clock.now()))
 
-    async def serve(self) -> None:
+    async def start_background_work(self) -> None:
         """Recover unfinished work, listen for newly committed jobs and messages, and start the scheduler."""
-        await self.start()
-        self.store.on_new_work = self.scheduler.wake
-        self.store.listen()
+        await self.recover_unfinished_work()
+        self.store.on_new_work = self.scheduler.reschedule_for_new_work
+        self.store.listen_for_new_work()
         self.engine.max_delivery_wait = delivery_status.MAX_DELIVERY_WAIT
         await self.scheduler.start()
 
@@ -80,7 +83,7 @@ class App:
         """Describe the platforms that are not accepting messages, or return "" if all are."""
         outages = await self.store.read(lambda tx: tx.list_outages())
         return " ".join(
-            f"{outage.platform} takes no messages since {outage.started_at:%H:%M} UTC: {outage.reason}."
+            f"{outage.platform_display_name} takes no messages since {outage.started_at:%H:%M} UTC: {outage.reason}."
             for outage in outages
         )
 
@@ -98,7 +101,7 @@ def build_app(
     clock: Clock | None = None,
     key: Callable[[], str] = generate_key,
     card_edit_interval: timedelta = MIN_CARD_EDIT_INTERVAL,
-    web: WebLinks | None = None,
+    web: WebServices | None = None,
     allow_backup: bool = False,
     has_quotas: bool = True,
     retention_period: timedelta | None = None,
@@ -123,7 +126,7 @@ def build_app(
     database = Database(url)
     database.acquire_lock()
     try:
-        database.ensure_schema()
+        database.create_or_check_schema()
         if features != FEATURES:
             database.create_plugin_tables()
         if not allow_backup:
@@ -150,18 +153,18 @@ def make_platforms(settings: Settings, clock: Clock) -> tuple[Platform[UnitOfWor
         PlatformSettingsError: A platform is misconfigured, or a plugin cannot be loaded.
     """
     built_in: list[Platform[UnitOfWork]] = []
-    if "Slack" in settings.platforms:
+    if "Slack" in settings.configured_platforms:
         from adapters.slack.platform import SlackPlatform
 
         built_in.append(SlackPlatform(settings, get_command_signatures(), clock))
-    if "Discord" in settings.platforms:
+    if "Discord" in settings.configured_platforms:
         from adapters.discord.platform import DiscordPlatform
 
         built_in.append(DiscordPlatform(settings, get_command_signatures(), clock))
     return (*built_in, *load_plugin_platforms(settings, get_command_signatures(), clock))
 
 
-def make_web_and_email(
+def make_web_and_email_platforms(
     settings: Settings, clock: Clock
 ) -> tuple[WebPlatform[UnitOfWork], EmailPlatform[UnitOfWork]]:
     """Build the web and email platforms, which share their signed links.
@@ -229,7 +232,7 @@ async def serve_platforms(
         StorageError: The database cannot be opened.
         PlatformSettingsError: No platform is left running.
     """
-    from adapters.web.http.server import HttpServer, restrict_to_operators
+    from adapters.web.http.server import HttpServer, restrict_to_loopback_or_token
     from adapters.webhooks.alerts import send_alert
     from adapters.webhooks.gateway import WebhookGateway
 
@@ -237,7 +240,7 @@ async def serve_platforms(
         warn(problem)
     clock = SystemClock()
     chat_platforms = make_platforms(settings, clock)
-    web, email = make_web_and_email(settings, clock)
+    web, email = make_web_and_email_platforms(settings, clock)
     gateways = {platform.name: platform.gateway for platform in (*chat_platforms, email)}
     has_pages = bool(settings.web_url or settings.can_send_email)
     app = build_app(
@@ -252,7 +255,7 @@ async def serve_platforms(
         settings.web_host, settings.web_port, settings.trusted_proxy, is_https=is_https, is_starting=True
     )
     secret = settings.secret_key.get_secret_value() if settings.secret_key else None
-    services = Services(
+    services = PlatformServices(
         engine=app.engine,
         vault=DatabaseVault(app.store, secret),
         clock=clock,
@@ -272,12 +275,12 @@ async def serve_platforms(
         email.count_unreadable_emails,
     )
     token = settings.metrics_token.get_secret_value() if settings.metrics_token else ""
-    server.add_route("GET", "/metrics", restrict_to_operators(monitor.serve_metrics, token))
+    server.add_route("GET", "/metrics", restrict_to_loopback_or_token(monitor.serve_metrics, token))
     tasks: set[asyncio.Task[None]] = set()
     monitor_task: asyncio.Task[None] | None = None
     try:
         is_listening = await server.start()
-        await app.serve()
+        await app.start_background_work()
         monitor_task = asyncio.create_task(monitor.run())
         chat_tasks = {
             asyncio.create_task(platform.run(services), name=platform.name) for platform in chat_platforms
@@ -288,7 +291,7 @@ async def serve_platforms(
         if is_listening:
             tasks.add(asyncio.create_task(email.run(services), name="email"))
         # The web platform adds its routes before it first waits, and callbacks run in the order of scheduling.
-        asyncio.get_running_loop().call_soon(server.finish_starting)
+        asyncio.get_running_loop().call_soon(server.mark_startup_complete)
         if greeting := await web.make_startup_message(services):
             greet(greeting)
         # The web platform alone keeps the process running only if email is configured.

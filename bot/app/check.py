@@ -15,24 +15,26 @@ from bot.settings import InvalidSettingsError, Settings
 
 EARLIEST_PLAUSIBLE_TIME = datetime(2026, 1, 1, tzinfo=UTC)
 """A time before this version was released. A clock that shows an earlier one is wrong."""
-MAX_RESULTS_PER_REMEDY = 5
+MAX_SIMILAR_RESULTS_SHOWN = 5
 """The limit for results with the same remedy. There may be thousands of channels in which the bot cannot post."""
 
 
 def check_settings(settings: Settings) -> Iterator[CheckResult]:
-    """Report incomplete settings, and whether no platform is configured."""
+    """Report that the settings can be read, each incomplete setting, and whether no platform is configured."""
     yield CheckResult("configuration", "every setting can be read")
     for problem in settings.warnings:
         yield CheckResult("configuration", "is not complete", problem)
-    if not settings.platforms and not plugins.list_entry_points(plugins.PLATFORM_ENTRY_POINTS):
+    if not settings.configured_platforms and not plugins.list_entry_points(
+        plugins.PLATFORM_ENTRY_POINT_GROUP
+    ):
         yield CheckResult("platforms", "none is set, so convenor run opens the playground")
 
 
-def check_plugins() -> Iterator[CheckResult]:
+def report_installed_plugins() -> Iterator[CheckResult]:
     """Report the installed plugins. They run with the bot's full privileges, so operators should know of them."""
     for kind, group in (
-        ("feature", plugins.FEATURE_ENTRY_POINTS),
-        ("platform", plugins.PLATFORM_ENTRY_POINTS),
+        ("feature", plugins.FEATURE_ENTRY_POINT_GROUP),
+        ("platform", plugins.PLATFORM_ENTRY_POINT_GROUP),
     ):
         for entry in plugins.list_entry_points(group):
             yield CheckResult(f"{kind} {entry.name}", f"is provided by a plugin: {entry.value}")
@@ -51,8 +53,8 @@ def report_invalid_settings(error: InvalidSettingsError) -> Iterator[CheckResult
         yield CheckResult("configuration", "cannot be used", problem)
 
 
-def check_clock(now: datetime) -> Iterator[CheckResult]:
-    """Check that the clock is plausible and that the time zone database is installed."""
+def check_clock_and_timezones(now: datetime) -> Iterator[CheckResult]:
+    """Check that the clock is plausible, and that the time zone database is installed and has daylight saving."""
     if now < EARLIEST_PLAUSIBLE_TIME:
         yield CheckResult("clock", f"it shows {now:%Y-%m-%d %H:%M} UTC", "Set this machine's clock.")
     else:
@@ -68,10 +70,10 @@ def check_clock(now: datetime) -> Iterator[CheckResult]:
         yield CheckResult("zones", "installed, with daylight saving rules")
 
 
-def check_catalogs() -> CheckResult:
+def check_translation_catalogs() -> CheckResult:
     """Check that the translation catalogues can be loaded."""
     try:
-        names = [catalog.get_native_name(language) for language in catalog.list_languages()]
+        names = [catalog.get_native_language_name(language) for language in catalog.list_languages()]
     except (OSError, ValueError) as error:
         return CheckResult("languages", f"a catalogue cannot be read ({error})", "Reinstall this version.")
     return CheckResult("languages", ", ".join(names))
@@ -82,14 +84,14 @@ def format_results(results: Iterable[CheckResult]) -> Iterator[tuple[str, bool]]
     similar: Counter[tuple[str, bool]] = Counter()
     for result in results:
         similar[result.remedy or result.finding, not result.remedy] += 1
-        if similar[result.remedy or result.finding, not result.remedy] > MAX_RESULTS_PER_REMEDY:
+        if similar[result.remedy or result.finding, not result.remedy] > MAX_SIMILAR_RESULTS_SHOWN:
             continue
         state = "wrong" if result.remedy else "look" if result.is_inconclusive else "ok"
         line = f"{state:5}  {result.subject}: {result.finding}"
         yield (f"{line}\n       {result.remedy}" if result.remedy else line), not result.remedy
     for (text, passed), count in similar.items():
-        if count > MAX_RESULTS_PER_REMEDY:
+        if count > MAX_SIMILAR_RESULTS_SHOWN:
             yield (
-                f"{'ok' if passed else 'wrong':5}  {count - MAX_RESULTS_PER_REMEDY:,} more like this: {text}",
+                f"{'ok' if passed else 'wrong':5}  {count - MAX_SIMILAR_RESULTS_SHOWN:,} more like this: {text}",
                 passed,
             )

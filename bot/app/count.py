@@ -14,7 +14,7 @@ from fractions import Fraction
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
-from bot.errors import CommandError, invalid_argument
+from bot.errors import CommandError, invalid_argument_error
 from bot.i18n import Code, LazyText, Plural, Text, verbatim_text
 
 if TYPE_CHECKING:
@@ -174,7 +174,7 @@ def _get_option_index(election: BallotSet, parameter: str, text: str) -> int:
         return election.option_names.index(text)
     if text.isascii() and text.isdigit() and len(text) < 5 and 1 <= int(text) <= len(election.option_names):
         return int(text) - 1
-    raise invalid_argument(
+    raise invalid_argument_error(
         parameter,
         Text(
             "There is no option {typed}. The options: {options}.",
@@ -195,7 +195,7 @@ def _parse_majority(election: BallotSet, argument: str) -> tuple[int, Fraction]:
     except ValueError:
         example = Code("--majority 2=3:1")
         text = Text("A majority is an option and a ratio of at least 1:1, as in {example}.", example=example)
-        raise invalid_argument("majority", text) from None
+        raise invalid_argument_error("majority", text) from None
 
 
 # Draw
@@ -205,7 +205,7 @@ def _run_draw(options: Namespace) -> str:
     """Perform the draw and return the output. Raise CommandError for invalid input."""
     from bot.models.random_draw import (
         MAX_POOL_SIZE,
-        count_entropy_bits,
+        compute_required_entropy_bits,
         draw_picks,
         make_draw_key,
         parse_pool,
@@ -214,13 +214,13 @@ def _run_draw(options: Namespace) -> str:
     names = None if options.pool is None else parse_pool(_read_text(options.pool))
     size = options.pool_size if names is None else len(names)
     if size > MAX_POOL_SIZE:
-        raise invalid_argument("pool-size", Text("A pool has {most} at most.", most=MAX_POOL_SIZE))
+        raise invalid_argument_error("pool-size", Text("A pool has {most} at most.", most=MAX_POOL_SIZE))
     if options.pick > size:
-        raise invalid_argument(
+        raise invalid_argument_error(
             "pick", Text("{picks} cannot be drawn from {size}.", picks=options.pick, size=size)
         )
     key = make_draw_key(options.source)
-    picks, bits = draw_picks(key, size, options.pick), count_entropy_bits(size, options.pick)
+    picks, bits = draw_picks(key, size, options.pick), compute_required_entropy_bits(size, options.pick)
     if not options.json:
         return _format_blocks(_render_draw(size, key, bits, picks, names))
     rows = [{**asdict(pick), "name": names[pick.selected - 1] if names else None} for pick in picks]
@@ -268,7 +268,7 @@ def _read_text(file: str) -> str:
             return decode_ballot_file(stream.read(MAX_BALLOT_FILE_BYTES + 1))
     except (OSError, ValueError) as error:
         reason = error.strerror if isinstance(error, OSError) else None
-        raise invalid_argument(
+        raise invalid_argument_error(
             "file",
             Text(
                 "{file} cannot be read ({why}). Give the path of a file that you may read.",

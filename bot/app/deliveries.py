@@ -24,7 +24,7 @@ def add_arguments(parser: ArgumentParser) -> None:
     """Declare the options of the command."""
     parser.add_argument(
         "--since",
-        type=parse_since,
+        type=parse_since_option,
         default="7d",
         metavar="AGE",
         help="such as 12h, 2d or 2026-12-01T09:00Z (default: 7d); held and queued entries are always shown",
@@ -38,7 +38,7 @@ def add_arguments(parser: ArgumentParser) -> None:
     parser.add_argument("--json", action="store_true", help="print one JSON object for each entry")
 
 
-def parse_since(text: str) -> timedelta | datetime:
+def parse_since_option(text: str) -> timedelta | datetime:
     """Parse an age such as "2d", or an ISO 8601 time. A time without an offset is in UTC."""
     if match := re.fullmatch(r"([0-9]{1,4})([mhdw])", text):
         return timedelta(**{_UNITS[match[2]]: int(match[1])})
@@ -49,8 +49,10 @@ def parse_since(text: str) -> timedelta | datetime:
         raise ArgumentTypeError("use an age such as 12h or 2d, or a time such as 2026-12-01T09:00Z") from None
 
 
-def render_log(url: str, options: Namespace, now: datetime) -> str:
+def render_delivery_log(url: str, options: Namespace, now: datetime) -> str:
     """Return the matching entries as a table or as JSON lines, oldest first.
+
+    The table is followed by a line for each current outage.
 
     Raises:
         UnavailableError: if the database does not exist or cannot be read.
@@ -64,7 +66,7 @@ def render_log(url: str, options: Namespace, now: datetime) -> str:
         _format_table(entries) if entries else ["No entries match. The log keeps 30 days: try --since 30d."]
     )
     lines += (
-        f"{outage.platform} has not accepted messages since {outage.started_at:%Y-%m-%d %H:%M} UTC."
+        f"{outage.platform_display_name} has not accepted messages since {outage.started_at:%Y-%m-%d %H:%M} UTC."
         " Queued messages are sent when it is back."
         for outage in outages
     )
@@ -83,7 +85,7 @@ def _read_log(url: str, since: datetime) -> tuple[Sequence[DeliveryLogEntry], Se
     database = Database(url)
     if database.path is not None and not database.path.exists():
         raise UnavailableError(f"There is no database at {database.path}. Specify it with --database.")
-    database.ensure_schema()
+    database.create_or_check_schema()
     store = Store(database, load_capabilities())
     try:
         return asyncio.run(

@@ -43,6 +43,8 @@ def add_arguments(parser: ArgumentParser) -> None:
 def export_calendar(url: str, name: str) -> CalendarExport:
     """Render the calendar of the group with the given name or key.
 
+    If the database is empty, its tables are created first.
+
     Raises:
         GroupLookupError: The database is missing, or the name does not identify one group.
         StorageError: The database cannot be read.
@@ -57,7 +59,7 @@ def export_calendar(url: str, name: str) -> CalendarExport:
     database = Database(url)
     if database.path is not None and not database.path.exists():
         raise GroupLookupError(f"There is no database at {database.path}. Specify it with --database.")
-    database.ensure_schema()
+    database.create_or_check_schema()
     store = Store(database, load_capabilities())
     try:
         group, events = asyncio.run(store.read(lambda tx: _load_events(tx, name)))
@@ -82,5 +84,7 @@ def _load_events(tx: UnitOfWork, name: str) -> tuple[Group, list[CalendarEvent]]
         names = ", ".join(groups.list_group_names(tx, _MAX_LISTED_GROUPS)) or "none"
         raise GroupLookupError(f"There is no group “{name}” in this database. It has: {names}.")
     group = matches[0]
-    calendars = hooks.calendar_events.select(hook for feature in load_features() for hook in feature.hooks)
+    calendars = hooks.calendar_events_hook.filter_contributions(
+        hook for feature in load_features() for hook in feature.hooks
+    )
     return group, [event for calendar in calendars for event in calendar(tx, group.id, _EPOCH)]

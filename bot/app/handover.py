@@ -33,7 +33,7 @@ def render_handover_page(
 
     layout = PageLayout(settings.operator or "")
     text = (guides.DOCS_DIR / "guides" / "handover.md").read_text("utf-8")
-    html = guides.GuidePages(layout).render_guide(text, f"{guides.HELP_PATH}/guides/handover").decode()
+    html = guides.GuidePages(layout).render_guide(text, f"{guides.HELP_URL_PATH}/guides/handover").decode()
     html = re.sub(
         r'<link rel="stylesheet" href="/help/[^>]*>',
         lambda _: f"<style>{guides.GUIDES_CSS.decode()}</style>",
@@ -58,7 +58,7 @@ def _collect_facts(
         "Sender of e-mails": settings.mail_from or "None.",
         "Mail server": _describe_account(settings.smtp_url),
         "Mailbox for answers": _describe_account(settings.imap_url),
-        "Chats": ", ".join(name for name in settings.platforms if name != "e-mail") or "None.",
+        "Chats": ", ".join(name for name in settings.configured_platforms if name != "e-mail") or "None.",
         "Database": str(database.path.resolve())
         if database.path
         else _describe_account(settings.database_url),

@@ -60,14 +60,18 @@ class Monitor:
             await asyncio.sleep(CHECK_INTERVAL_SECONDS)
 
     async def send_alerts(self) -> None:
-        """Send an alert about new failures and recoveries. If sending fails, the next call tries again."""
+        """Send an alert about new failures and recoveries. If sending fails, the next call tries again.
+
+        Failures are lasting outages, a wrong system clock and old dead letters. Nothing happens without an
+        alert URL.
+        """
         if self._send is None:
             return
         try:
             before = self._clock.now() - MIN_FAILURE_DURATION_FOR_ALERT
             backlog, current_outages = await self._read_backlog(before)
             alerts = {
-                _format_outage_alert(outage): f"{outage.platform} takes messages again."
+                _format_outage_alert(outage): f"{outage.platform_display_name} takes messages again."
                 for outage in current_outages
                 if outage.started_at <= before
             }
@@ -90,7 +94,7 @@ class Monitor:
 
     async def _read_backlog(self, before: datetime) -> tuple[QueueBacklog, list[Outage]]:
         def read(tx: UnitOfWork) -> tuple[QueueBacklog, list[Outage]]:
-            return outages.get_backlog(tx, before), outages.list_outages(tx)
+            return outages.get_queue_backlog(tx, before), outages.list_outages(tx)
 
         return await self._engine.store.read(read)
 
@@ -136,4 +140,4 @@ class Monitor:
 
 def _format_outage_alert(outage: Outage) -> str:
     since = f"{outage.started_at:%Y-%m-%d %H:%M} UTC"
-    return f"{outage.platform} takes no messages since {since}. They wait, and are posted when it answers."
+    return f"{outage.platform_display_name} takes no messages since {since}. They wait, and are posted when it answers."

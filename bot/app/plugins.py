@@ -20,8 +20,8 @@ if TYPE_CHECKING:
 
     MakePlatform = Callable[[Settings, Mapping[str, CommandSignature], Clock], Platform[UnitOfWork]]
 
-FEATURE_ENTRY_POINTS = "convenor.features"
-PLATFORM_ENTRY_POINTS = "convenor.platforms"
+FEATURE_ENTRY_POINT_GROUP = "convenor.features"
+PLATFORM_ENTRY_POINT_GROUP = "convenor.platforms"
 BUILT_IN_PLATFORMS = ("console", "discord", "slack", "web", "webhook")
 
 
@@ -42,7 +42,7 @@ def load_features() -> tuple[Feature[UnitOfWork], ...]:
     from commands import FEATURES
 
     features = FEATURES
-    for entry in list_entry_points(FEATURE_ENTRY_POINTS):
+    for entry in list_entry_points(FEATURE_ENTRY_POINT_GROUP):
         # Check before importing: clashing tables would give an obscure error.
         _require_unused_name(entry, entry.name, features)
         feature = _load_entry_point(entry)
@@ -72,7 +72,7 @@ def load_plugin_platforms(
     Raises:
         PlatformSettingsError: A plugin cannot be loaded, or its platform's name differs from that of its entry point.
     """
-    for entry in list_entry_points(PLATFORM_ENTRY_POINTS):
+    for entry in list_entry_points(PLATFORM_ENTRY_POINT_GROUP):
         make = _load_platform(entry)
         platform = make(settings, commands, clock)
         if platform.name != entry.name:
@@ -97,7 +97,7 @@ def load_capabilities() -> CapabilityRegistry:
     from adapters.web.capabilities import CAPABILITIES as WEB
 
     by_platform = {"console": CONSOLE, "discord": DISCORD, "slack": SLACK, WEB_PLATFORM: WEB}
-    for entry in list_entry_points(PLATFORM_ENTRY_POINTS):
+    for entry in list_entry_points(PLATFORM_ENTRY_POINT_GROUP):
         declared = getattr(_load_platform(entry), "capabilities", PlatformCapabilities())
         if not isinstance(declared, PlatformCapabilities):
             raise _make_plugin_error(entry, f"{entry.value}.capabilities is not a PlatformCapabilities")

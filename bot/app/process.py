@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     import logging
 
 
-DELIVERY_LOGGERS = ("bot.jobs", "storage.account.delivery_log")
+DELIVERY_LOGGER_NAMES = ("bot.jobs", "storage.account.delivery_log")
 """The loggers whose INFO lines record jobs, notifications and messages."""
 
 
@@ -25,7 +25,7 @@ class TerminatedError(Exception):
         self.signal_number = signal_number
 
 
-class OutputError(Exception):
+class StdoutWriteError(Exception):
     """Standard output cannot be written. The message says why."""
 
 
@@ -55,10 +55,10 @@ def write_output(text: str) -> None:
     except BrokenPipeError:
         raise
     except OSError as error:
-        raise OutputError(f"The output cannot be written: {error.strerror}.") from error
+        raise StdoutWriteError(f"The output cannot be written: {error.strerror}.") from error
 
 
-def discard_output() -> None:
+def redirect_stdout_to_null() -> None:
     """Redirect standard output to the null device, so that flushing it at exit cannot fail again."""
     os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
 
@@ -82,7 +82,9 @@ def create_state_directory() -> Path | None:
 
 
 def configure_logging(verbose: bool, file: Path | None = None, *, deliveries: bool = False) -> None:
-    """Configure logging to standard error. What people type is never logged.
+    """Configure logging to standard error or a file, with repeated lines rate limited.
+
+    What people type is never logged.
 
     Args:
         verbose: Log INFO lines of all modules and libraries.
@@ -98,17 +100,17 @@ def configure_logging(verbose: bool, file: Path | None = None, *, deliveries: bo
             file.chmod(0o600)  # An existing log file may have wider permissions.
             handler = logging.FileHandler(file, encoding="utf-8")
     line_format = "%(asctime)s %(levelname)s %(name)s %(action)s: %(message)s"
-    handler.addFilter(make_rate_limit_filter())
+    handler.addFilter(make_log_rate_limit_filter())
     handler.setFormatter(logging.Formatter(line_format, defaults={"action": "-"}))
     logging.basicConfig(level=logging.INFO if verbose else logging.WARNING, handlers=[handler])
     # APScheduler reports every run, and warns whenever a job outlasts its interval. Both are normal here.
     logging.getLogger("apscheduler").setLevel(logging.ERROR)
     if deliveries:
-        for name in DELIVERY_LOGGERS:
+        for name in DELIVERY_LOGGER_NAMES:
             logging.getLogger(name).setLevel(logging.INFO)
 
 
-def make_rate_limit_filter() -> Callable[[logging.LogRecord], bool]:
+def make_log_rate_limit_filter() -> Callable[[logging.LogRecord], bool]:
     """Build a log filter that passes each message five times a minute, so that a flood cannot fill the disk.
 
     Delivery lines are never dropped.
@@ -116,7 +118,7 @@ def make_rate_limit_filter() -> Callable[[logging.LogRecord], bool]:
     seen: dict[object, tuple[float, int]] = {}
 
     def should_log(record: logging.LogRecord) -> bool:
-        if record.levelname == "INFO" and record.name.startswith(DELIVERY_LOGGERS):
+        if record.levelname == "INFO" and record.name.startswith(DELIVERY_LOGGER_NAMES):
             return True
         line = (record.name, record.msg)
         since, count = seen.get(line, (record.created, 0))

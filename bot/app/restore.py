@@ -16,7 +16,7 @@ from commands.general.audit.handlers import after_restore
 from storage.account import delivery_log, linking, revocations
 from storage.db import restore_check
 from storage.db.database import Database
-from storage.db.restore_check import find_last_entry_time
+from storage.db.restore_check import find_last_audit_entry_time
 from storage.engine import outbox
 from storage.groups import groups
 from storage.integrations import recipients, tokens
@@ -36,7 +36,7 @@ class NotABackupError(Exception):
 class RestoreResult:
     """The summary of a restore."""
 
-    lost_since: datetime
+    backup_made_at: datetime
     """The time of the backup. Everything that happened later is lost."""
     group_count: int
     revoked_token_count: int
@@ -74,7 +74,7 @@ async def restore_backup(
             )
         # Read the time before moving the clock: `since` may be in the future, and new links must work.
         now = clock.now()
-        clock.advance_to(max(since, find_last_entry_time(app.database) or since))
+        clock.advance_to(max(since, find_last_audit_entry_time(app.database) or since))
         restore_check.begin_restore(app.database, since)
         revoked_tokens = await app.store.write(lambda tx: _revoke_access(tx, now))
         count = await _restore_groups(app, since)
@@ -97,13 +97,13 @@ def _revoke_access(tx: UnitOfWork, now: datetime) -> int:
 
 async def _restore_groups(app: App, since: datetime) -> int:
     """Restore and notify all groups, and return their number."""
-    await app.start()
+    await app.recover_unfinished_work()
     await app.store.write(lambda tx: outbox.mark_unposted_cards_uncertain(tx, app.clock.now()))
     group_ids = await app.store.read(groups.list_group_ids)
     for group_id in group_ids:
         await app.store.write(partial(_restore_group, app, group_id, since), long=True)
     # Run overdue jobs but drop their messages: people have had them, or get the one notice below.
-    await app.scheduler.run_pending()
+    await app.scheduler.run_until_idle()
     await app.store.write(lambda tx: outbox.delete_due_messages(tx, app.clock.now()), long=True)
     await app.store.write(lambda tx: delivery_log.drop_orphaned_notifications(tx, app.clock.now()), long=True)
     for group_id in group_ids:

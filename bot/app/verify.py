@@ -30,7 +30,7 @@ class VerificationResult:
     """The text to print, and whether no change to the audit log was found."""
 
     text: str
-    is_unchanged: bool
+    is_log_intact: bool
 
 
 def add_arguments(parser: ArgumentParser) -> None:
@@ -82,7 +82,7 @@ def verify_audit_file(text: str, older: str | None, seen: str | None, now: datet
 def _format_unchanged(log: PublishedAuditLog, count: int, now: datetime) -> str:
     from bot.i18n import catalog
 
-    last = log.find_last_timestamp(count)
+    last = log.find_last_public_entry_time(count)
     since = (
         f" since {catalog.format_abbreviated_date(last, 'en', with_year=last.year != now.year)}"
         if last
@@ -92,7 +92,7 @@ def _format_unchanged(log: PublishedAuditLog, count: int, now: datetime) -> str:
 
 
 def _format_consistent(log: PublishedAuditLog) -> str:
-    count = len(log.hashes)
+    count = len(log.chain_hashes)
     return (
         f"{'1 entry fits' if count == 1 else f'{count:,} entries fit'} together."
         f" {len(log.public_entry_times):,} can be read.\n"

@@ -13,7 +13,13 @@ from typing import Final
 
 from bot.dates.keywords import WEEKDAYS, KeywordTable
 from bot.dates.offsets import OFFSET_PATTERN, parse_offset_terms
-from bot.dates.tokenizer import MONTH_PATTERN, MONTHS, UNIT_PATTERN, WEEKDAY_PATTERN, collect_group_names
+from bot.dates.tokenizer import (
+    MONTH_PATTERN,
+    MONTHS,
+    UNIT_PATTERN,
+    WEEKDAY_PATTERN,
+    collect_regex_group_names,
+)
 
 _YEAR: Final = r"(?: (?P<year>(?:19|20)\d\d|(?:2[4-9]|[3-9]\d)(?! (?:h|[ap]m|past|less)\b)))?"
 _LONG_YEAR: Final = r"(?:(?: of)? (?P<year>20\d\d))?"
@@ -49,7 +55,7 @@ DAY_PATTERNS: Final = (
     rf"(?P<within>in |inside |\+ )(?P<span>{OFFSET_PATTERN})(?: hence)?(?: (?P<whole_days>time))?",
     rf"(?P<span>{OFFSET_PATTERN})(?: (?P<hence>hence|from))?",
 )
-DAY_PATTERN_GROUP_NAMES: Final = collect_group_names(DAY_PATTERNS)
+DAY_REGEX_GROUP_NAMES: Final = collect_regex_group_names(DAY_PATTERNS)
 _NAMED_DAY_OFFSETS: Final = {"yesterday": -1, "today": 0, "this": 0, "tomorrow": 1, "overmorrow": 2}
 _PERIOD_OFFSETS: Final = {None: 0, "this": 0, "next": 1, "coming": 1, "afternext": 2}
 _PERIOD_GROUPS: Final = frozenset({"month", "quarter", "semester", "period"})
@@ -69,7 +75,7 @@ class DayResolver:
         keywords: KeywordTable,
         weekend: frozenset[int],
     ) -> None:
-        self._parts = {name: text for name, text in parts.items() if name in DAY_PATTERN_GROUP_NAMES}
+        self._parts = {name: text for name, text in parts.items() if name in DAY_REGEX_GROUP_NAMES}
         self._today, self._is_end, self._keywords = today, is_end, keywords
         self._weekend, self._week_start = weekend, _get_first_workday(weekend)
         if parts.get("period") == "year" and parts.keys() & {"month", "quarter"}:  # "15 january next year"
@@ -275,7 +281,7 @@ class DayResolver:
         edge = parts.get("edge")
         match parts.get("period"):
             case "workday":
-                yield parse_offset_terms("1 workday")[0].add_to(self._today, self._weekend)
+                yield parse_offset_terms("1 workday")[0].add_to_date(self._today, self._weekend)
             case "week":
                 yield from self._resolve_week(_PERIOD_OFFSETS[parts.get("turn")], edge)
             case "weekend":
@@ -332,7 +338,7 @@ class DayResolver:
         for day in self._resolve_subphrase(parts):
             if earlier:
                 yield from (
-                    offset.subtract_from(day, self._weekend)
+                    offset.subtract_from_date(day, self._weekend)
                     for offset in parse_offset_terms(earlier)
                     if not offset.seconds
                 )
@@ -354,22 +360,22 @@ class DayResolver:
         if not rest:
             if parts.get("hence") != "from":
                 yield from (
-                    offset.add_to(self._today, self._weekend) for offset in offsets if not offset.seconds
+                    offset.add_to_date(self._today, self._weekend) for offset in offsets if not offset.seconds
                 )
             return
         for offset in offsets:
             if offset.seconds:
                 return
-            target = offset.add_to(self._today, self._weekend)
+            target = offset.add_to_date(self._today, self._weekend)
             if rest.keys() == {"day"} and offset.months:
                 yield from _make_date(target.year, target.month, int(rest["day"]))
             elif rest.keys() == {"weekday"}:
                 # "Friday in two weeks" is either in that week, or two weeks after the coming Friday.
                 if "within" in parts:
                     yield target + timedelta(self._get_weekday_index() - target.weekday())
-                yield offset.add_to(self._get_coming_weekday(), self._weekend)
+                yield offset.add_to_date(self._get_coming_weekday(), self._weekend)
             elif parts.get("hence") == "from" or rest.keys() == {"named"}:  # "a week tomorrow"
-                yield from (offset.add_to(day, self._weekend) for day in self._resolve_subphrase(rest))
+                yield from (offset.add_to_date(day, self._weekend) for day in self._resolve_subphrase(rest))
 
     def _resolve_subphrase(self, parts: Mapping[str, str]) -> tuple[date, ...]:
         return DayResolver(

@@ -7,7 +7,7 @@ from typing import Final
 
 from bot.dates.offsets import OFFSET_PATTERN, CalendarOffset, parse_offset_terms
 from bot.dates.tokenizer import normalize_phrase, to_grammar_terms
-from bot.i18n.input_words import cache_per_language, compile_localized, get_input_languages
+from bot.i18n.input_words import cache_per_language, compile_localized_pattern, get_input_languages
 
 _FOR: Final = r"^(?:{for}|lasting)(?:\s+|(?=[^\sa-z]))"
 _MORE: Final = r"\b(?:longer|more|extra|another)\b"
@@ -16,7 +16,7 @@ _HOUR_OF_DAY: Final = r"(?:[7-9]|1\d|2[0-3]) h(?: \d\d)?"
 _MINUTES_PER_DAY: Final = 24 * 60
 
 
-def list_grammar_translations(text: str) -> tuple[str, ...]:
+def to_grammar_terms_per_language(text: str) -> tuple[str, ...]:
     """List a text in grammar terms, once for each input language that can read it.
 
     For example, "hora y media" gives "90 min".
@@ -28,11 +28,11 @@ def list_grammar_translations(text: str) -> tuple[str, ...]:
     return tuple(re.sub(r"\b\d+/(?=\d+ day)", "", phrase) for phrase in phrases)
 
 
-def parse_offset(text: str) -> CalendarOffset | None:
+def parse_calendar_offset(text: str) -> CalendarOffset | None:
     """Parse a length of time, or return None if the text is not one or is ambiguous."""
     offsets = {
         offset
-        for phrase in list_grammar_translations(text)
+        for phrase in to_grammar_terms_per_language(text)
         if re.fullmatch(OFFSET_PATTERN, phrase)
         for offset in parse_offset_terms(phrase)
     }
@@ -40,15 +40,15 @@ def parse_offset(text: str) -> CalendarOffset | None:
 
 
 @cache_per_language(1024)
-def parse_minutes(text: str) -> int | None:
+def parse_duration_minutes(text: str) -> int | None:
     """Parse a duration such as "90", "for 2 hours", "1h30" or "half an hour" into minutes.
 
     Returns None for any other text, and for months and working days, which have no fixed length.
     """
-    text = compile_localized(_FOR).sub("", text.strip())
+    text = compile_localized_pattern(_FOR).sub("", text.strip())
     if text.isdecimal() and len(text) < 10:
         return int(text)
-    offset = None if compile_localized(_MORE).search(text) else parse_offset(text)
+    offset = None if compile_localized_pattern(_MORE).search(text) else parse_calendar_offset(text)
     if offset is None or offset.months or offset.workdays:
         return None
     return offset.days * _MINUTES_PER_DAY + offset.seconds // 60
@@ -59,12 +59,12 @@ def is_duration(phrase: str) -> bool:
 
     "90" could be any number, "15h" a time of day, and "2 days" an offset from now, so these do not count.
     """
-    minutes = parse_minutes(phrase)
+    minutes = parse_duration_minutes(phrase)
     if minutes is None or phrase.isdecimal():
         return False
-    if compile_localized(_FOR).match(phrase):
+    if compile_localized_pattern(_FOR).match(phrase):
         return not phrase.rsplit(maxsplit=1)[-1].isdecimal()
-    term_phrases = list_grammar_translations(phrase)
+    term_phrases = to_grammar_terms_per_language(phrase)
     return not any(
         re.fullmatch(_HOUR_OF_DAY, terms) or re.search("day|week", terms) for terms in term_phrases
     )

@@ -13,7 +13,7 @@ from types import MappingProxyType
 from typing import Final
 
 from bot.frozen import frozen
-from bot.i18n.catalog import SOURCE_LANGUAGE, fold_text
+from bot.i18n.catalog import SOURCE_LANGUAGE, fold_case_and_accents
 from bot.i18n.input_words import get_input_languages, load_vocabulary, with_synonyms
 
 WEEKDAYS: Final = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
@@ -220,13 +220,13 @@ class KeywordTable:
     """`terms_by_spelling`, plus the words that are accepted only where a date is expected."""
     ordinal_suffixes: frozenset[str]
     """The suffixes of ordinal numbers, such as the "th" of "15th"."""
-    start_prefixes: Mapping[str, str]
+    start_date_prefixes: Mapping[str, str]
     """Prefixes that introduce a start date ("starting on"), each with the text that replaces it."""
     timezone_prefixes: frozenset[str]
     """Words that may come between a time and the name of its time zone."""
     recurrence_prefixes: frozenset[str]
     """Words that mark the beginning of a recurrence in free text."""
-    max_keyword_words: int
+    max_words_per_keyword: int
     """The number of words in the longest spelling."""
     word_split_rewrites: Mapping[str, str]
     """Patterns and their replacements, applied before words are segmented in a script without spaces."""
@@ -257,7 +257,7 @@ class KeywordTable:
 
 
 @cache
-def get_keywords(language: str) -> KeywordTable:
+def get_date_keyword_table(language: str) -> KeywordTable:
     """Return the keyword table of a language, building it on first use."""
     if language == SOURCE_LANGUAGE:
         return _build_english_table()
@@ -277,9 +277,11 @@ def get_keywords(language: str) -> KeywordTable:
     return KeywordTable(
         MappingProxyType(spellings),
         MappingProxyType(answers),
-        max_keyword_words=max((len(spelling.split()) for spelling in answers), default=0),
+        max_words_per_keyword=max((len(spelling.split()) for spelling in answers), default=0),
         ordinal_suffixes=_parse_keyword_list(grammar.get("ordinals", "")),
-        start_prefixes={normalize_keyword(words): left for words, left in grammar.get("since", {}).items()},
+        start_date_prefixes={
+            normalize_keyword(words): left for words, left in grammar.get("since", {}).items()
+        },
         timezone_prefixes=_parse_keyword_list(grammar.get("before_zone", "")),
         recurrence_prefixes=_parse_keyword_list(grammar.get("repeats", "")),
         word_split_rewrites=grammar.get("apart", {}),
@@ -300,9 +302,9 @@ def _build_english_table() -> KeywordTable:
     return KeywordTable(
         MappingProxyType(spellings),
         MappingProxyType(answers),
-        max_keyword_words=max(len(spelling.split()) for spelling in answers),
+        max_words_per_keyword=max(len(spelling.split()) for spelling in answers),
         ordinal_suffixes=frozenset(("st", "nd", "rd", "th")),
-        start_prefixes=dict.fromkeys(ENGLISH_START_DATE_PREFIXES.split(", "), ""),
+        start_date_prefixes=dict.fromkeys(ENGLISH_START_DATE_PREFIXES.split(", "), ""),
         timezone_prefixes=frozenset(("in",)),
         recurrence_prefixes=frozenset(("every",)),
         is_month_order_ambiguous=True,
@@ -313,7 +315,7 @@ def _build_english_table() -> KeywordTable:
 
 def normalize_keyword(spelling: str) -> str:
     """Normalise a keyword for lookup: lower case, without accents, apostrophes or hyphens."""
-    return " ".join(fold_text(spelling).replace("'", " ").replace("-", " ").split())
+    return " ".join(fold_case_and_accents(spelling).replace("'", " ").replace("-", " ").split())
 
 
 def _parse_keyword_list(listed: str) -> frozenset[str]:

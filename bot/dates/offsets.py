@@ -13,7 +13,7 @@ from bot.frozen import frozen
 
 _MAX_WORKDAYS: Final = 1000
 
-UNIT_SIZES: Final = {
+TIME_UNIT_SIZES: Final = {
     "year": (12, 0, 0),
     "semester": (6, 0, 0),
     "quarter": (3, 0, 0),
@@ -27,7 +27,7 @@ UNIT_SIZES: Final = {
 }
 """The size of each unit as (months, days, seconds). A larger unit always compares as greater."""
 _NUMBER: Final = r"\d{1,9}(?:[./]\d{1,2})?"
-_UNIT: Final = "(?:" + "|".join(UNIT_SIZES) + r")\b"
+_UNIT: Final = "(?:" + "|".join(TIME_UNIT_SIZES) + r")\b"
 OFFSET_PATTERN: Final = (
     rf"(?:(?:and )?{_NUMBER} (?:half )?{_UNIT}(?: half\b)? ?)+(?:\d\d\b(?! [a-z]))?|\d+:\d\d hour|\d+ workday"
 )
@@ -48,7 +48,7 @@ class CalendarOffset:
         """Return whether the offset includes months, days or working days."""
         return bool(self.months or self.days or self.workdays)
 
-    def shift_local(self, local: datetime) -> datetime:
+    def add_to_local_datetime(self, local: datetime) -> datetime:
         """Add the months and then the days to a local time. The 31st is clamped in shorter months.
 
         Raises:
@@ -59,7 +59,7 @@ class CalendarOffset:
         day = min(local.day, monthrange(year, month + 1)[1])
         return local.replace(year=year, month=month + 1, day=day) + timedelta(days=self.days)
 
-    def add_to(self, day: date, weekend: frozenset[int] = DEFAULT_WEEKEND) -> date:
+    def add_to_date(self, day: date, weekend: frozenset[int] = DEFAULT_WEEKEND) -> date:
         """Return the date that is this offset after `day`, ignoring seconds.
 
         Working days skip the weekend, but not public holidays.
@@ -68,15 +68,15 @@ class CalendarOffset:
             day += timedelta(1)
             while day.weekday() in weekend:
                 day += timedelta(1)
-        return self.shift_local(datetime(day.year, day.month, day.day)).date()  # noqa: DTZ001 - a local date
+        return self.add_to_local_datetime(datetime(day.year, day.month, day.day)).date()  # noqa: DTZ001 - a local date
 
-    def subtract_from(self, day: date, weekend: frozenset[int] = DEFAULT_WEEKEND) -> date:
+    def subtract_from_date(self, day: date, weekend: frozenset[int] = DEFAULT_WEEKEND) -> date:
         """Return the date that is this offset before `day`, ignoring seconds."""
         for _ in range(self.workdays):
             day -= timedelta(1)
             while day.weekday() in weekend:
                 day -= timedelta(1)
-        return CalendarOffset(-self.months, -self.days).add_to(day)
+        return CalendarOffset(-self.months, -self.days).add_to_date(day)
 
 
 def parse_offset_terms(text: str) -> tuple[CalendarOffset, ...]:
@@ -92,7 +92,7 @@ def parse_offset_terms(text: str) -> tuple[CalendarOffset, ...]:
         hours, minutes = text.removesuffix(" hour").split(":")
         return (CalendarOffset(seconds=int(hours) * 3600 + int(minutes) * 60),) if int(minutes) < 60 else ()
     amounts = [(match[1], bool(match[2] or match[4]), match[3]) for match in _AMOUNT.finditer(text)]
-    units = [UNIT_SIZES[unit] for *_, unit in amounts]
+    units = [TIME_UNIT_SIZES[unit] for *_, unit in amounts]
     if any(later >= unit for unit, later in pairwise(units)):
         return ()
     trailing = re.search(r" (\d\d)$", text)  # The minutes of "2h30".
@@ -104,7 +104,9 @@ def parse_offset_terms(text: str) -> tuple[CalendarOffset, ...]:
         total = [0.0, 0.0, float(extra_seconds)]
         for digits, half, unit in amounts:
             number = float(digits.split("/")[variant if "/" in digits else 0]) + (0.5 if half else 0)
-            total = [subtotal + number * size for subtotal, size in zip(total, UNIT_SIZES[unit], strict=True)]
+            total = [
+                subtotal + number * size for subtotal, size in zip(total, TIME_UNIT_SIZES[unit], strict=True)
+            ]
         if any(not amount.is_integer() for amount in total):
             return ()
         offsets.append(CalendarOffset(*(int(amount) for amount in total)))

@@ -7,15 +7,15 @@ from collections.abc import Iterator, Mapping
 from datetime import UTC, date, datetime, time, timedelta
 from typing import Final
 
-from bot.dates.days import DAY_PATTERN_GROUP_NAMES, DAY_PATTERNS, DayResolver
-from bot.dates.keywords import get_keywords
+from bot.dates.days import DAY_PATTERNS, DAY_REGEX_GROUP_NAMES, DayResolver
+from bot.dates.keywords import get_date_keyword_table
 from bot.dates.offsets import OFFSET_PATTERN, parse_offset_terms
 from bot.dates.results import AmbiguousDateError, DateCandidate, DateParseError, DayBoundary, InvalidDateError
 from bot.dates.times import (
     END_OF_DAY,
     HOURS_BY_DAY_PART,
-    TIME_PATTERN_GROUP_NAMES,
     TIME_PATTERNS,
+    TIME_REGEX_GROUP_NAMES,
     parse_time_of_day,
 )
 from bot.dates.timezones import (
@@ -26,7 +26,7 @@ from bot.dates.timezones import (
     list_timezone_keywords,
     local_to_utc,
 )
-from bot.dates.tokenizer import UNIT_PATTERN, normalize_phrase, split_phrase, to_grammar_terms
+from bot.dates.tokenizer import UNIT_PATTERN, normalize_phrase, split_phrase_by_patterns, to_grammar_terms
 from bot.i18n.input_words import cache_per_language, get_input_languages, list_all_input_languages
 
 _EARLIEST: Final = datetime(1970, 1, 1, tzinfo=UTC)
@@ -55,7 +55,7 @@ _DAYS_AND_HOUR: Final = r"((?:in |inside )?\d+ (?:day|week|month)) ((?:[7-9]|1\d
 _REPORTING_PERIOD: Final = r"(?:q\d|#\d semester)\b"
 """A leading "Q1" or "H1", which in free text describes a report or a budget and is not a date."""
 _UNIT_ALONE: Final = rf"(?:the )?{UNIT_PATTERN}"
-SMALL_HOURS_PATTERN: Final = r"[12]:[0-5]\d"
+EARLY_MORNING_TIME_PATTERN: Final = r"[12]:[0-5]\d"
 """Times such as "2:30", which may mean the afternoon if no day is given. "Sunday 2:30" is taken literally,
 because people write it about daylight saving changes.
 """
@@ -149,13 +149,13 @@ def _order_languages(language: str) -> tuple[str, ...]:
 @cache_per_language(16)
 def get_date_words() -> frozenset[str]:
     """Return every word that can occur in a date phrase in the current input languages."""
-    tables = map(get_keywords, get_input_languages())
+    tables = map(get_date_keyword_table, get_input_languages())
     spellings = (
         words
         for table in tables
         for words in (
             *table.terms_by_spelling,
-            *table.start_prefixes,
+            *table.start_date_prefixes,
             *table.timezone_prefixes,
             *table.ordinal_suffixes,
         )
@@ -178,12 +178,12 @@ def _get_start_prefixes() -> Mapping[str, str]:
     return {
         words: replacement
         for language in get_input_languages()
-        for words, replacement in get_keywords(language).start_prefixes.items()
+        for words, replacement in get_date_keyword_table(language).start_date_prefixes.items()
     }
 
 
 def _has_time(phrase: str) -> bool:
-    spellings = [get_keywords(language).terms_by_spelling for language in get_input_languages()]
+    spellings = [get_date_keyword_table(language).terms_by_spelling for language in get_input_languages()]
     named_times = (table.get(word) in ("noon", "midnight") for table in spellings for word in phrase.split())
     return re.search(r"\d", phrase) is not None or any(named_times)
 
@@ -193,7 +193,7 @@ def _strip_timezone_prefix(before: str) -> str:
     words = before.split()
     for length in range(min(_MAX_TIMEZONE_PREFIX_WORDS, len(words) - 1), 0, -1):
         if any(
-            " ".join(words[-length:]) in get_keywords(language).timezone_prefixes
+            " ".join(words[-length:]) in get_date_keyword_table(language).timezone_prefixes
             for language in get_input_languages()
         ):
             return " ".join(words[:-length])
@@ -299,13 +299,13 @@ class _PhraseResolver:
             return False, True
         if hour >= 24 or hour < _FIRST_CLOCK_HOUR:
             return True, False
-        return not (has_minutes or get_keywords(self._language).h_suffix_means_time_of_day), True
+        return not (has_minutes or get_date_keyword_table(self._language).h_suffix_means_time_of_day), True
 
     def _resolve_offset(self, text: str) -> Iterator[tuple[str, datetime]]:
         """Add an offset to the current time. Days keep the time of day, and hours are elapsed time."""
         for offset in parse_offset_terms(text.strip()):
             start = (
-                local_to_utc(offset.shift_local(self._local_now), self._timezone)
+                local_to_utc(offset.add_to_local_datetime(self._local_now), self._timezone)
                 if offset.has_calendar_units()
                 else self._now
             )
@@ -316,7 +316,7 @@ class _PhraseResolver:
     def _match_parts(self, text: str) -> dict[str, str]:
         """Merge the groups of all parts. The result is empty if text is left over or a group repeats."""
         parts: dict[str, str] = {}
-        for groups in split_phrase(text, _PATTERNS) or ():
+        for groups in split_phrase_by_patterns(text, _PATTERNS) or ():
             if parts.keys() & groups.keys():
                 return {}
             parts |= groups
@@ -327,12 +327,12 @@ class _PhraseResolver:
         hours = self._resolve_times(parts)
         if not parts or hours is None or "now" in parts:
             return
-        if not parts.keys() & DAY_PATTERN_GROUP_NAMES:
+        if not parts.keys() & DAY_REGEX_GROUP_NAMES:
             yield from self._iter_next_occurrences(hours, parts)
         elif "before" in parts and not hours and parts.get("edge") != "end":
             days = self._list_days({**parts, "in_month": ""}, is_end=False) if self._is_end else ()
             # In some languages it is unclear whether the day itself is included.
-            days_before = (1, 0) if get_keywords(self._language).before_may_include_day else (1,)
+            days_before = (1, 0) if get_date_keyword_table(self._language).before_may_include_day else (1,)
             yield from self._keep_future(
                 _combine_all(days, tuple(END_OF_DAY - timedelta(count) for count in days_before))
             )
@@ -369,13 +369,13 @@ class _PhraseResolver:
         if "part" in parts or "half" in parts or not (bare or "." in clock):
             return _combine_all(days, hours or (self._get_default_time(),))
         as_dates: tuple[date, ...] = ()
-        if parts.keys() & DAY_PATTERN_GROUP_NAMES == {"weekday"}:
+        if parts.keys() & DAY_REGEX_GROUP_NAMES == {"weekday"}:
             date_parts = {"day": bare} if bare else {"figures": clock}
             dates = self._list_days({"weekday": parts["weekday"], **date_parts}, is_end=self._is_end)
             as_dates = dates if len(dates) == 1 else ()
         is_hour = not as_dates or clock[-1:] in "05"
         if bare:
-            is_hour = get_keywords(self._language).bare_number_means_hour and int(bare) <= 12
+            is_hour = get_date_keyword_table(self._language).bare_number_means_hour and int(bare) <= 12
         return _combine_all(as_dates, (self._get_default_time(),)) + _combine_all(
             days, hours if is_hour else ()
         )
@@ -383,11 +383,11 @@ class _PhraseResolver:
     def _normalize_parts(self, parts: Mapping[str, str]) -> Mapping[str, str]:
         """Rewrite "am", "pm" and the beginning or end of a day as times. Contradictions give no parts."""
         if half_day := parts.get("half_day"):  # "tomorrow am"
-            if not parts.keys() & DAY_PATTERN_GROUP_NAMES:
+            if not parts.keys() & DAY_REGEX_GROUP_NAMES:
                 return {}
             parts = {**parts, "part": "morning" if half_day == "am" else "afternoon"}
         if (
-            "bare" in parts and "weekday" in parts and parts.keys() & TIME_PATTERN_GROUP_NAMES
+            "bare" in parts and "weekday" in parts and parts.keys() & TIME_REGEX_GROUP_NAMES
         ):  # "mardi 16 à 10h"
             parts = {"day" if name == "bare" else name: text for name, text in parts.items()}
         edge, part = parts.get("edge"), parts.get("part")
@@ -416,7 +416,7 @@ class _PhraseResolver:
             parts,
             self._today,
             is_end=is_end,
-            keywords=get_keywords(self._language),
+            keywords=get_date_keyword_table(self._language),
             weekend=get_weekend_days(self._timezone),
         )
 
@@ -425,9 +425,9 @@ class _PhraseResolver:
 
     def _resolve_times(self, parts: Mapping[str, str]) -> tuple[timedelta, ...] | None:
         """Return the possible times of day: empty if none is stated, and None if they are invalid."""
-        named = {name: text for name, text in parts.items() if name in TIME_PATTERN_GROUP_NAMES}
+        named = {name: text for name, text in parts.items() if name in TIME_REGEX_GROUP_NAMES}
         part = parts.get("part")
-        has_day = bool(parts.keys() & DAY_PATTERN_GROUP_NAMES)
+        has_day = bool(parts.keys() & DAY_REGEX_GROUP_NAMES)
         if "bare" in parts:
             if named or not (part or (has_day and "span" not in parts)):
                 return None
@@ -449,14 +449,14 @@ class _PhraseResolver:
         hour = parse_time_of_day(named)
         if hour is None:
             return None
-        return (hour.list_in_day_part(part) if part else hour.candidate_times) or None
+        return (hour.list_times_in_part_of_day(part) if part else hour.candidate_times) or None
 
     def _resolve_day_part(self, part: str, parts: Mapping[str, str]) -> tuple[timedelta, ...] | None:
         """Return the times that a part of the day, such as "morning", stands for.
 
         In free text it needs a day: "read the news in the morning" has no date.
         """
-        if not self._is_expected and not parts.keys() & DAY_PATTERN_GROUP_NAMES:
+        if not self._is_expected and not parts.keys() & DAY_REGEX_GROUP_NAMES:
             return None
         start, end = (timedelta(hours=hour) for hour in HOURS_BY_DAY_PART[part][1:])
         if not self._is_end:
@@ -467,13 +467,16 @@ class _PhraseResolver:
         self, hours: tuple[timedelta, ...], parts: Mapping[str, str]
     ) -> Iterator[datetime]:
         """Yield the next occurrence of each time. A part of the day is the next one to begin."""
-        if "part" in parts and not parts.keys() & {*TIME_PATTERN_GROUP_NAMES, "bare"}:
+        if "part" in parts and not parts.keys() & {*TIME_REGEX_GROUP_NAMES, "bare"}:
             has_begun = self._local_now >= _combine(
                 self._today, timedelta(hours=HOURS_BY_DAY_PART[parts["part"]][1])
             )
             yield _combine(self._today + timedelta(has_begun), hours[0])
             return
-        if re.fullmatch(SMALL_HOURS_PATTERN, parts.get("clock", "")) and not parts.keys() & {"part", "half"}:
+        if re.fullmatch(EARLY_MORNING_TIME_PATTERN, parts.get("clock", "")) and not parts.keys() & {
+            "part",
+            "half",
+        }:
             hours = (*hours, *(hour + timedelta(hours=12) for hour in hours))
         for hour in hours:
             local_times = (_combine(self._today + timedelta(ahead), hour) for ahead in range(3))

@@ -9,13 +9,18 @@ from difflib import get_close_matches
 from itertools import pairwise
 from typing import Final
 
-from bot.dates.durations import list_grammar_translations
-from bot.dates.keywords import WEEKDAYS, get_keywords
+from bot.dates.durations import to_grammar_terms_per_language
+from bot.dates.keywords import WEEKDAYS, get_date_keyword_table
 from bot.dates.parser import parse_datetime
 from bot.dates.recurrence import UnknownRecurrenceError, parse_recurrence
 from bot.dates.results import AmbiguousDateError, DateParseError, InvalidDateError
 from bot.dates.tokenizer import WEEKDAY_PATTERN, normalize_phrase
-from bot.i18n.input_words import cache_per_language, compile_localized, get_input_languages, keyword_set
+from bot.i18n.input_words import (
+    cache_per_language,
+    compile_localized_pattern,
+    get_input_languages,
+    make_keyword_set,
+)
 
 ARBITRARY_REFERENCE_TIME: Final = datetime(2026, 1, 1, tzinfo=UTC)
 """An arbitrary current time. Whether a phrase is a date does not depend on the day."""
@@ -23,16 +28,16 @@ _MONTH_STARTS: Final = tuple(datetime(2026, month, 1, tzinfo=UTC) for month in (
 """Seven first days of a month, one for each day of the week."""
 _WEEKDAY_AND_NUMBER: Final = r"(?:{the} |on )?([^\W\d]{3,9}) \d{1,2}(?!\S)"
 """A phrase such as "monday 7", which is a valid date in some months only."""
-RECURRENCE_WORDS: Final = keyword_set("every each hourly daily weekly monthly")
+RECURRENCE_WORDS: Final = make_keyword_set("every each hourly daily weekly monthly")
 """Words that can begin a recurrence."""
-_EACH: Final = keyword_set("every each")
-_THROUGH: Final = keyword_set("to through until")
-START_DATE_PREPOSITIONS: Final = keyword_set("from since starting")
+_EACH: Final = make_keyword_set("every each")
+_THROUGH: Final = make_keyword_set("to through until")
+START_DATE_PREPOSITIONS: Final = make_keyword_set("from since starting")
 """Words that introduce a start date."""
-END_DATE_PREPOSITIONS: Final = keyword_set("to until till til by before")
+END_DATE_PREPOSITIONS: Final = make_keyword_set("to until till til by before")
 """Words that introduce an end date."""
 DATE_BOUNDARY_PREPOSITIONS: Final = START_DATE_PREPOSITIONS | END_DATE_PREPOSITIONS
-WORDS_MEANING_OF: Final = keyword_set("of")
+WORDS_MEANING_OF: Final = make_keyword_set("of")
 """Words after which a date is part of the text: "the minutes of friday", "la réunion de lundi"."""
 
 CHINESE_CHARACTER_PATTERN: Final = "[\u3400-\u9fff]"
@@ -53,19 +58,22 @@ _MAX_PHRASE_LENGTH: Final = 100
 
 @cache_per_language(4096)
 def is_date(phrase: str) -> bool:
-    """Return whether a whole phrase is a date, even an ambiguous or invalid one, or a choice of two."""
+    """Return whether a whole phrase is a date, even an ambiguous or invalid one, or a choice of two.
+
+    A bare number, a single character and a phrase that begins with a word such as "about" do not count.
+    """
     if len(phrase) < 2 or phrase.isdecimal() or phrase.rpartition(" ")[2].casefold() in _INVALID_LAST_WORDS:
         return False
     if phrase.partition(" ")[0].casefold() in TOPIC_PREPOSITIONS:
         return False
-    numbered = compile_localized(_WEEKDAY_AND_NUMBER).match(phrase)
+    numbered = compile_localized_pattern(_WEEKDAY_AND_NUMBER).match(phrase)
     days = _MONTH_STARTS if numbered and is_date(numbered[1]) else (ARBITRARY_REFERENCE_TIME,)
     return any(_is_recognized(phrase, day) for day in days) or split_date_alternatives(phrase) != ()
 
 
 def split_date_alternatives(phrase: str) -> tuple[str, ...]:
     """Split "16 or 17 December" into two complete dates. Any other phrase gives an empty tuple."""
-    parts = compile_localized(_OR).split(phrase) if len(phrase) <= _MAX_PHRASE_LENGTH else ()
+    parts = compile_localized_pattern(_OR).split(phrase) if len(phrase) <= _MAX_PHRASE_LENGTH else ()
     if len(parts) != 2 or not all(map(str.strip, parts)) or _is_recognized(phrase, ARBITRARY_REFERENCE_TIME):
         return ()
     (*before, first), (second, *after) = map(str.split, parts)
@@ -74,7 +82,7 @@ def split_date_alternatives(phrase: str) -> tuple[str, ...]:
         if first[-1].isdecimal() and re.fullmatch(r"(?i)[\d:.]+[ap]m", second):
             first += second[-2:]  # `2 or 3pm`
         is_weekday = any(
-            get_keywords(language).terms_by_spelling.get(normalize_phrase(word)) in WEEKDAYS
+            get_date_keyword_table(language).terms_by_spelling.get(normalize_phrase(word)) in WEEKDAYS
             for word in before[-1:]
             for language in get_input_languages()
         )
@@ -90,7 +98,7 @@ def resembles_date_word(word: str) -> bool:
     """Return whether a word may be part of a date: a term such as "in", or a typo such as "tomorow"."""
     word, tables = (
         normalize_phrase(word),
-        [get_keywords(language).terms_by_spelling for language in get_input_languages()],
+        [get_date_keyword_table(language).terms_by_spelling for language in get_input_languages()],
     )
     words = (spelling for spellings in tables for spelling, term in spellings.items() if term.isalpha())
     return any(spellings.get(word, "").isalpha() for spellings in tables) or bool(
@@ -101,14 +109,14 @@ def resembles_date_word(word: str) -> bool:
 def is_number(word: str) -> bool:
     """Return whether a word is a whole number, in digits or spelled out."""
     return word.isdecimal() or any(
-        get_keywords(language).terms_by_spelling.get(normalize_phrase(word), "").isdecimal()
+        get_date_keyword_table(language).terms_by_spelling.get(normalize_phrase(word), "").isdecimal()
         for language in get_input_languages()
     )
 
 
 def is_time_only(phrase: str) -> bool:
     """Return whether a phrase is a time without a day: "15:00" or "the afternoon", but not "2h"."""
-    if any(re.fullmatch(_FEW_HOURS, terms) for terms in list_grammar_translations(phrase)):
+    if any(re.fullmatch(_FEW_HOURS, terms) for terms in to_grammar_terms_per_language(phrase)):
         return False
     for day in _MONTH_STARTS[:2]:
         try:
@@ -157,32 +165,34 @@ def is_recurrence(phrase: str) -> bool:
         parse_recurrence(phrase)
     except ValueError as error:
         # An ambiguous recurrence counts, so that the user is asked.
-        return offers_two_recurrences(phrase) or not isinstance(error, UnknownRecurrenceError)
+        return is_choice_of_two_recurrences(phrase) or not isinstance(error, UnknownRecurrenceError)
     return True
 
 
-def offers_two_recurrences(phrase: str) -> bool:
+def is_choice_of_two_recurrences(phrase: str) -> bool:
     """Return whether a phrase offers two recurrences: "every monday or tuesday", "weekly or monthly".
 
     Such a phrase is kept together as one value, so that it is rejected as a whole.
     """
-    first, *others = compile_localized(_OR).split(phrase)
+    first, *others = compile_localized_pattern(_OR).split(phrase)
     return len(others) == 1 and is_recurrence(first) and is_date_or_recurrence(others[0])
 
 
 def _is_nth_weekday_list(phrase: str) -> bool:
     """Return whether a phrase is like "2nd and 4th tuesday", which implies every month."""
     is_short = 3 < phrase.count(" ") + 1 < _NTH_WEEKDAY_WORD_LIMIT
-    return is_short and any(re.match(_NTH_WEEKDAY_LIST, terms) for terms in list_grammar_translations(phrase))
+    return is_short and any(
+        re.match(_NTH_WEEKDAY_LIST, terms) for terms in to_grammar_terms_per_language(phrase)
+    )
 
 
 def _has_recurrence_word(words: Sequence[str]) -> bool:
     """Return whether words imply repetition: "the 15th of every month", "weekdays", "mon to fri"."""
-    spellings = [get_keywords(language).terms_by_spelling for language in get_input_languages()]
+    spellings = [get_date_keyword_table(language).terms_by_spelling for language in get_input_languages()]
     openings = words[1 : 1 + _MAX_WORDS_AFTER_NUMBER] if words[0][0].isdecimal() else words[:1]
     openings = [*openings, *(" ".join(words[:end]) for end in (2, 3))]  # `a cada`, `de segunda a`
     if any(
-        word in RECURRENCE_WORDS or word in get_keywords(language).recurrence_prefixes
+        word in RECURRENCE_WORDS or word in get_date_keyword_table(language).recurrence_prefixes
         for word in openings
         for language in get_input_languages()
     ):

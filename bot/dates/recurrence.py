@@ -12,7 +12,7 @@ from dataclasses import replace
 from datetime import UTC, date, datetime, time, timedelta
 from typing import Final, Literal
 
-from bot.dates.recurrence_parser import UnknownRecurrenceError, parse_rule_phrase
+from bot.dates.recurrence_parser import UnknownRecurrenceError, parse_recurrence_rule
 from bot.dates.recurrence_text import describe_rule
 from bot.dates.rrule import Frequency, RRule, clamp_month_day, parse_rrule
 from bot.dates.timezones import local_to_utc, to_local_date
@@ -22,7 +22,7 @@ from bot.i18n import LazyText
 __all__ = [
     "Recurrence",
     "UnknownRecurrenceError",
-    "anchor_recurrence",
+    "fill_in_recurrence_day",
     "find_first_occurrence",
     "find_next_occurrence",
     "parse_recurrence",
@@ -47,13 +47,13 @@ class Recurrence:
     rule: str
 
     @property
-    def rrule(self) -> RRule:
+    def parsed_rule(self) -> RRule:
         """The parsed rule. Raises `ParseError` if the stored text is not a supported rule."""
         return parse_rrule(self.rule)
 
     def describe(self) -> LazyText:
         """Describe the recurrence as part of a sentence: "every 2 weeks on Tuesday at 14:00"."""
-        return describe_rule(self.rrule)
+        return describe_rule(self.parsed_rule)
 
 
 def parse_recurrence(text: str, timezone: str = "") -> Recurrence:
@@ -65,7 +65,7 @@ def parse_recurrence(text: str, timezone: str = "") -> Recurrence:
         UnknownRecurrenceError: The text is not a recurrence.
         ParseError: It is ambiguous, is not supported or would never occur.
     """
-    return Recurrence(parse_rule_phrase(text, timezone).serialize())
+    return Recurrence(parse_recurrence_rule(text, timezone).serialize())
 
 
 def find_first_occurrence(recurrence: Recurrence, timezone: str, starts_at: datetime) -> datetime | None:
@@ -74,7 +74,7 @@ def find_first_occurrence(recurrence: Recurrence, timezone: str, starts_at: date
     The interval does not delay it: "every other week" begins with the coming week. An hourly rule is the
     exception if `starts_at` falls exactly on its minute, and then begins one interval later.
     """
-    rule = recurrence.rrule
+    rule = recurrence.parsed_rule
     timezone = rule.timezone or timezone
     if rule.freq is Frequency.HOURLY:
         aligned = starts_at.astimezone(UTC).replace(minute=rule.minute or 0, second=0, microsecond=0)
@@ -104,7 +104,7 @@ def find_next_occurrence(
     Returns:
         The occurrence in UTC, or None if it is beyond the supported date range.
     """
-    rule = recurrence.rrule
+    rule = recurrence.parsed_rule
     timezone = rule.timezone or timezone
     if rule.freq is Frequency.HOURLY:
         step = timedelta(hours=rule.interval)
@@ -118,9 +118,9 @@ def find_next_occurrence(
     )
 
 
-def anchor_recurrence(recurrence: Recurrence, timezone: str, anchor: datetime) -> Recurrence:
+def fill_in_recurrence_day(recurrence: Recurrence, timezone: str, anchor: datetime) -> Recurrence:
     """Fill in a missing day from the first occurrence: "weekly" becomes "every week on Friday"."""
-    rule = recurrence.rrule
+    rule = recurrence.parsed_rule
     return Recurrence(_fill_in_day(rule, to_local_date(anchor, rule.timezone or timezone)).serialize())
 
 
@@ -130,7 +130,7 @@ def _find_next(rule: RRule, timezone: str, start_day: date, after: datetime) -> 
         times = (
             local_to_utc(datetime.combine(day, time(hour, minute)), timezone)
             for day in _iter_days(rule, start_day)
-            for hour, minute in rule.times
+            for hour, minute in rule.times_of_day
         )
         return next((occurrence for occurrence in times if occurrence > after), None)
     except (OverflowError, ValueError):  # The end of the supported date range.
@@ -139,7 +139,7 @@ def _find_next(rule: RRule, timezone: str, start_day: date, after: datetime) -> 
 
 def _fill_in_day(rule: RRule, anchor: date) -> RRule:
     """Give a rule that has no day that of its anchor."""
-    if not rule.needs_anchor_day:
+    if not rule.takes_day_from_first_occurrence:
         return rule
     if rule.freq is Frequency.WEEKLY:
         return replace(rule, weekdays=((0, anchor.weekday()),))

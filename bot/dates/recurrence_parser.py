@@ -45,7 +45,7 @@ from bot.dates.tokenizer import (
     MONTHS,
     WEEKDAY_PATTERN,
     normalize_phrase,
-    split_phrase,
+    split_phrase_by_patterns,
     to_grammar_terms,
 )
 from bot.errors import ParseError
@@ -112,7 +112,7 @@ _COUNT_WITH_LIST: Final = (
 _COUNT: Final = r"\b(?:\d+ )?times\b"
 
 
-def parse_rule_phrase(text: str, timezone: str = "") -> RRule:
+def parse_recurrence_rule(text: str, timezone: str = "") -> RRule:
     """Parse a natural-language phrase or an RFC 5545 string into a validated rule.
 
     Working days are those of the country of `timezone`.
@@ -127,7 +127,7 @@ def parse_rule_phrase(text: str, timezone: str = "") -> RRule:
         phrase = to_grammar_terms(normalized, language, is_expected=is_expected)
         phrase = re.sub(_COUNT_WITH_LIST, r"every \1", phrase.replace("eod", "cob"))
         _reject_known_mistakes(text, phrase)
-        parts, matches = _RuleParts(get_weekend_days(timezone)), split_phrase(phrase, _PATTERNS)
+        parts, matches = _RuleParts(get_weekend_days(timezone)), split_phrase_by_patterns(phrase, _PATTERNS)
         if matches and all(_add_match(parts, groups) for groups in matches):
             rules = [*dict.fromkeys(validate_rule(rule) for rule in _iter_rules(parts))]
             if len(rules) > 1:
@@ -215,7 +215,7 @@ def _parse_with_timezone(text: str, default_timezone: str) -> RRule:
     for end in range(1, min(len(words), _MAX_TIMEZONE_WORDS + 1)):
         rule_text, timezone_name = " ".join(words[:-end]), " ".join(words[-end:])
         timezones = list_timezone_candidates(normalize_phrase(timezone_name))
-        rule = parse_rule_phrase(rule_text, default_timezone) if timezones else None
+        rule = parse_recurrence_rule(rule_text, default_timezone) if timezones else None
         if rule is None or not rule.hours:
             continue
         if len(timezones) > 1:  # An abbreviation such as "CET" is only correct for part of the year.
@@ -323,7 +323,9 @@ def _iter_rules(parts: _RuleParts) -> Iterator[RRule]:
         day_parts = parts.day_parts if len(parts.day_parts) > 1 else parts.day_parts * len(times)
         if len(day_parts) != len(times):
             return
-        times = [hour.list_in_day_part(part) for hour, part in zip(parts.times, day_parts, strict=True)]
+        times = [
+            hour.list_times_in_part_of_day(part) for hour, part in zip(parts.times, day_parts, strict=True)
+        ]
     elif parts.day_parts:
         times = [(timedelta(hours=HOURS_BY_DAY_PART[part][1]),) for part in parts.day_parts]
     if len(times) > 1 and parts.named_weekday_count + len(parts.month_days) + len(parts.nth_weekdays) > 1:

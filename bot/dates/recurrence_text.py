@@ -41,7 +41,7 @@ def describe_rule(rule: RRule) -> LazyText:
     description = _describe_frequency(rule)
     if rule.timezone:
         description = Text("{rhythm} {zone}", rhythm=description, zone=TimezoneCity(rule.timezone))
-    if rule.clamped_day:
+    if rule.month_day_clamped_to_month_end:
         return Text("{rhythm} (where a month is shorter, on its last day)", rhythm=description)
     if rule.skips_months_or_years:
         return Text("{rhythm} (left out where there is no such day)", rhythm=description)
@@ -49,7 +49,7 @@ def describe_rule(rule: RRule) -> LazyText:
 
 
 def _describe_frequency(rule: RRule) -> LazyText:
-    n, times = rule.interval, join_and(*(f"{hour:02}:{minute:02}" for hour, minute in rule.times))
+    n, times = rule.interval, join_and(*(f"{hour:02}:{minute:02}" for hour, minute in rule.times_of_day))
     if n == 1:
         return _describe_single_interval(rule, times)
     match rule.freq:
@@ -64,7 +64,7 @@ def _describe_frequency(rule: RRule) -> LazyText:
             return Plural("every hour, on the hour", "every {n} hours, on the hour", n=n)
         case Frequency.DAILY:
             return Plural("every day at {times}", "every {n} days at {times}", n=n, times=times)
-        case Frequency.WEEKLY if rule.needs_anchor_day:
+        case Frequency.WEEKLY if rule.takes_day_from_first_occurrence:
             return Plural(
                 "every week on the same day at {times}",
                 "every {n} weeks on the same day at {times}",
@@ -107,7 +107,7 @@ def _describe_single_interval(rule: RRule, times: TextList) -> Text:
             return Text("every hour, on the hour", context="each")
         case Frequency.DAILY:
             return Text("every day at {times}", context="each", times=times)
-        case Frequency.WEEKLY if rule.needs_anchor_day:
+        case Frequency.WEEKLY if rule.takes_day_from_first_occurrence:
             return Text("every week on the same day at {times}", context="each", times=times)
         case Frequency.WEEKLY if rule.weekdays == tuple((0, day) for day in MONDAY_TO_FRIDAY):
             return Text("Monday to Friday at {times}", times=times)
@@ -129,7 +129,7 @@ def _describe_weekdays(rule: RRule) -> TextList:
 
 def _describe_dates(rule: RRule) -> list[Text]:
     """Describe the days of a monthly rule, or the dates of a yearly rule."""
-    if rule.needs_anchor_day:
+    if rule.takes_day_from_first_occurrence:
         return [Text("the same day")]
     if rule.freq is Frequency.YEARLY:
         return [
@@ -143,7 +143,9 @@ def _describe_dates(rule: RRule) -> list[Text]:
 def _list_month_days(rule: RRule) -> tuple[int | Text, ...]:
     """List a rule's days of the month as numbers, or as text where they have no fixed number."""
     if rule.month_days:
-        numbers = (rule.clamped_day,) if rule.clamped_day else rule.month_days
+        numbers = (
+            (rule.month_day_clamped_to_month_end,) if rule.month_day_clamped_to_month_end else rule.month_days
+        )
         return tuple(Text("the last day") if day == LAST_IN_MONTH else day for day in numbers)
     if rule.set_position:
         if rule.set_position == LAST_IN_MONTH:

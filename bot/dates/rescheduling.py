@@ -12,15 +12,15 @@ from dataclasses import replace
 from datetime import date, datetime, timedelta
 from typing import Final
 
-from bot.dates.durations import list_grammar_translations, parse_offset
+from bot.dates.durations import parse_calendar_offset, to_grammar_terms_per_language
 from bot.dates.offsets import CalendarOffset
-from bot.dates.parser import SMALL_HOURS_PATTERN, parse_datetime
+from bot.dates.parser import EARLY_MORNING_TIME_PATTERN, parse_datetime
 from bot.dates.predicates import is_date, is_time_only, is_unambiguous_date, split_date_alternatives
 from bot.dates.results import AmbiguousDateError, DayBoundary
 from bot.dates.time_ranges import TimeRange, parse_time_range
 from bot.dates.timezones import get_timezone, get_weekend_days, local_to_utc, to_local_date
 from bot.frozen import frozen
-from bot.i18n.input_words import compile_localized
+from bot.i18n.input_words import compile_localized_pattern
 
 _LETTER: Final = r"[^\W\u3400-\u9fff]"
 """A letter of a script that has spaces between words."""
@@ -43,18 +43,18 @@ _NAMES_DAY: Final = r"today|tomorrow|next|this|\d (?:hour|min)"
 _MINUTE, _DAY, _WEEK = timedelta(minutes=1), timedelta(days=1), timedelta(days=7)
 
 
-def is_date_change(phrase: str) -> bool:
+def is_relative_reschedule_phrase(phrase: str) -> bool:
     """Return whether a phrase only makes sense as a change: "30 min earlier", "friday instead"."""
     if _parse_shift(phrase) is not None:
         return True
-    match = compile_localized(_INSTEAD).fullmatch(phrase)
-    match = match or compile_localized(_INSTEAD_LAST).fullmatch(phrase)
+    match = compile_localized_pattern(_INSTEAD).fullmatch(phrase)
+    match = match or compile_localized_pattern(_INSTEAD_LAST).fullmatch(phrase)
     return match is not None and all(map(parse_time_range, match.groups()))
 
 
 def is_reschedule_phrase(phrase: str) -> bool:
     """Return whether `Rescheduler` can interpret a phrase."""
-    return is_date_change(phrase) or parse_time_range(_extract_new_date(phrase)) is not None
+    return is_relative_reschedule_phrase(phrase) or parse_time_range(_extract_new_date(phrase)) is not None
 
 
 def parse_bare_number(phrase: str) -> int:
@@ -62,25 +62,25 @@ def parse_bare_number(phrase: str) -> int:
 
     The number may be an hour, a day of the month or a number of minutes.
     """
-    match = compile_localized(_TO).fullmatch(phrase)
+    match = compile_localized_pattern(_TO).fullmatch(phrase)
     number = match["new"] if match else phrase
     return int(number) if re.fullmatch(r"\d\d?|1[258]0", number) else 0
 
 
 def _parse_shift(phrase: str) -> tuple[str, CalendarOffset] | None:
     """Parse a relative change into its direction and size, such as ("earlier", 30 minutes)."""
-    direction = compile_localized(_DIRECTIONS).search(phrase)
+    direction = compile_localized_pattern(_DIRECTIONS).search(phrase)
     if direction is None:
         return None
     offset_text = f"{phrase[: direction.start()]} {phrase[direction.end() :]}".strip()
-    offset = parse_offset(compile_localized(_OFFSET_PREFIX).sub("", offset_text))
+    offset = parse_calendar_offset(compile_localized_pattern(_OFFSET_PREFIX).sub("", offset_text))
     return (direction.lastgroup or "", offset) if offset else None
 
 
 def _extract_new_date(phrase: str) -> str:
     """Extract "friday" from "to friday", "from thursday to friday" or "friday instead of thursday"."""
     for pattern in (_INSTEAD, _INSTEAD_LAST, _ARROW, _FROM_TO, _TO):
-        match = compile_localized(pattern).fullmatch(phrase)
+        match = compile_localized_pattern(pattern).fullmatch(phrase)
         if match and all(map(parse_time_range, match.groups())):
             is_range = pattern is _FROM_TO and is_time_only(match["new"])
             return phrase if is_range else match["new"]
@@ -88,7 +88,7 @@ def _extract_new_date(phrase: str) -> str:
 
 
 @frozen(kw_only=True)
-class Rescheduler:
+class ReschedulePhraseInterpreter:
     """An interpreter of new dates for something scheduled at `scheduled_at`, as seen in `timezone`."""
 
     scheduled_at: datetime
@@ -128,7 +128,7 @@ class Rescheduler:
         if self.duration_minutes and (number := parse_bare_number(text)):
             yield from self._interpret_number(number)
             return
-        until = compile_localized(_UNTIL).fullmatch(text) if self.duration_minutes else None
+        until = compile_localized_pattern(_UNTIL).fullmatch(text) if self.duration_minutes else None
         if until and is_time_only(until["end"]):
             ends_at = self._parse(f"{self._local_start:%Y-%m-%d} {until['end']}", self.now)
             yield TimeRange(self.scheduled_at.isoformat(), max(0, (ends_at - self.scheduled_at) // _MINUTE))
@@ -137,7 +137,9 @@ class Rescheduler:
         time_range = parse_time_range(new) or TimeRange(new)
         starts = [*self._iter_starts(time_range.start_phrase)]
         hours = (
-            compile_localized(_FROM_TO).fullmatch(text) if time_range.duration_minutes is not None else None
+            compile_localized_pattern(_FROM_TO).fullmatch(text)
+            if time_range.duration_minutes is not None
+            else None
         )
         if hours and (not self.duration_minutes or self._parse(starts[0], self.now) == self.scheduled_at):
             # "From 14:00 to 16:00" may move something that starts at 14:00.
@@ -165,20 +167,20 @@ class Rescheduler:
         if self.duration_minutes and direction in ("longer", "shorter"):
             minutes = self.duration_minutes + sign * (offset.days * 24 * 60 + offset.seconds // 60)
             return TimeRange(self.scheduled_at.isoformat(), max(0, minutes))
-        day = (offset.add_to if sign > 0 else offset.subtract_from)(
+        day = (offset.add_to_date if sign > 0 else offset.subtract_from_date)(
             self._local_start.date(), get_weekend_days(self.timezone)
         )
         starts_at = self._move_to_day(day) if offset.has_calendar_units() else self.scheduled_at
         return TimeRange((starts_at + sign * timedelta(seconds=offset.seconds)).isoformat())
 
     def _iter_starts(self, text: str) -> Iterator[str]:
-        term_phrases = list_grammar_translations(text)
+        term_phrases = to_grammar_terms_per_language(text)
         next_period = next(filter(None, (re.fullmatch(_NEXT, terms) for terms in term_phrases)), None)
         same_time = any("sametime" in terms for terms in term_phrases)
         if self.scheduled_at <= self.now:
             yield text  # The current date has passed, so no part of it is kept.
         elif is_time_only(text):
-            hours = (text, f"{text}pm") if re.fullmatch(SMALL_HOURS_PATTERN, text) else (text,)
+            hours = (text, f"{text}pm") if re.fullmatch(EARLY_MORNING_TIME_PATTERN, text) else (text,)
             yield from (f"{self._local_start:%Y-%m-%d} {hour}" for hour in hours)
         elif next_period and next_period[1] and self.boundary is DayBoundary.START:
             yield self._move_to_next(next_period[1])
@@ -213,12 +215,14 @@ class Rescheduler:
         either. The result is empty if the phrase is not such an offset, or if the date parser needs no help
         with it.
         """
-        units = " | ".join(list_grammar_translations(text))
+        units = " | ".join(to_grammar_terms_per_language(text))
         if not re.search(r"\b(?:day|week|month)\b", units) or re.search(_NAMES_DAY, units):
             return ()
         if not timedelta(0) < self._parse(text, self.now + _DAY) - self._parse(text, self.now) < 6 * _DAY:
             return ()  # `a week on friday`
-        if not re.search(r"\b(?:in|inside|hence)\b", units) or compile_localized("{later}").search(text):
+        if not re.search(r"\b(?:in|inside|hence)\b", units) or compile_localized_pattern("{later}").search(
+            text
+        ):
             return (self.scheduled_at,)
         if same_time or (self.duration_minutes and self._is_offset(text)):
             return (self.now,) if "hence" in units else (self.now, self.scheduled_at)
@@ -245,7 +249,7 @@ class Rescheduler:
             days=local.weekday() - self._local_start.weekday()
         )
         is_weekday = is_unambiguous_date(f"{same_week_day} {text}") and not any(
-            re.search("next|this", terms) for terms in list_grammar_translations(text)
+            re.search("next|this", terms) for terms in to_grammar_terms_per_language(text)
         )
         if self.duration_minutes and same_week_day > local.date() and is_weekday:
             return [coming, local_to_utc(datetime.combine(same_week_day, local.time()), self.timezone)]

@@ -67,7 +67,7 @@ class RRule:
     """The time zone that the user named, as in "17:00 UTC". If empty, the caller's applies."""
 
     @property
-    def clamped_day(self) -> int:
+    def month_day_clamped_to_month_end(self) -> int:
         """The day of the month that falls back to the last day in shorter months, or 0 if there is none."""
         return self.month_days[-1] if self.set_position == LAST_IN_MONTH and self.month_days else 0
 
@@ -75,16 +75,18 @@ class RRule:
     def skips_months_or_years(self) -> bool:
         """Whether some months or years have no matching day."""
         shortest = [28 if month == 2 else monthrange(_LEAP_YEAR, month)[1] for month in self.months] or [28]
-        is_missing = not self.clamped_day and any(day > min(shortest) for day in self.month_days)
+        is_missing = not self.month_day_clamped_to_month_end and any(
+            day > min(shortest) for day in self.month_days
+        )
         return is_missing or any(nth == 5 for nth, _ in self.weekdays)
 
     @property
-    def needs_anchor_day(self) -> bool:
+    def takes_day_from_first_occurrence(self) -> bool:
         """Whether no day was given, so that the rule takes it from its first occurrence."""
         return self.freq not in (Frequency.HOURLY, Frequency.DAILY) and not (self.month_days or self.weekdays)
 
     @property
-    def times(self) -> tuple[tuple[int, int], ...]:
+    def times_of_day(self) -> tuple[tuple[int, int], ...]:
         """The local times of day as sorted (hour, minute) pairs. The default is 09:00."""
         return tuple((hour, self.minute or 0) for hour in self.hours or (DEFAULT_HOUR,))
 
@@ -163,12 +165,17 @@ def _is_describable(rule: RRule) -> bool:
             return False
         case Frequency.YEARLY if bool(rule.months) != bool(rule.month_days or rule.weekdays):
             return False
-    if len(rule.months) * (1 if rule.clamped_day else len(rule.month_days or rule.weekdays)) > _MAX_DATES:
+    if (
+        len(rule.months)
+        * (1 if rule.month_day_clamped_to_month_end else len(rule.month_days or rule.weekdays))
+        > _MAX_DATES
+    ):
         return False
     if rule.set_position:
         is_working = not rule.month_days and rule.weekdays == tuple((0, day) for day in MONDAY_TO_FRIDAY)
         return is_working or (
-            not rule.weekdays and (rule.month_days, rule.set_position) == clamp_month_day(rule.clamped_day)
+            not rule.weekdays
+            and (rule.month_days, rule.set_position) == clamp_month_day(rule.month_day_clamped_to_month_end)
         )
     return not (rule.month_days and rule.weekdays) and all(nth for nth, _ in rule.weekdays)
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from bot.dates.durations import is_duration, parse_minutes
+from bot.dates.durations import is_duration, parse_duration_minutes
 from bot.dates.predicates import is_date_or_recurrence
 from bot.dates.tokenizer import normalize_phrase
 from bot.frozen import frozen
-from bot.i18n.input_words import cache_per_language, compile_localized
+from bot.i18n.input_words import cache_per_language, compile_localized_pattern
 
 _CLOCK: Final = (
     r"(?:{at} )?(\d\d?)(?:(?:[:.]| ?[h点] ?)(\d\d)(?: 分)?| 点 (半))?"
@@ -78,7 +78,7 @@ def parse_time_range(text: str) -> TimeRange | None:
         return TimeRange(text)
     for spelling, replacement in _CLOCK_REWRITE_RULES:
         normalized = re.sub(spelling, replacement, normalized)
-    for match in compile_localized(_CLOCK_RANGE).finditer(normalized):
+    for match in compile_localized_pattern(_CLOCK_RANGE).finditer(normalized):
         start_time, minutes = _resolve_clock_range(match.groups()[:4], match.groups()[4:])
         start = " ".join(f"{normalized[: match.start()]} {start_time} {normalized[match.end() :]}".split())
         if is_date_or_recurrence(start):
@@ -87,7 +87,7 @@ def parse_time_range(text: str) -> TimeRange | None:
     for index in range(1, len(words)):
         start, duration = " ".join(words[:index]), " ".join(words[index:])
         if is_duration(duration) and is_date_or_recurrence(start):
-            return TimeRange(start, parse_minutes(duration))
+            return TimeRange(start, parse_duration_minutes(duration))
     return next((TimeRange(phrase) for phrase in (text, normalized) if is_date_or_recurrence(phrase)), None)
 
 

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from datetime import timedelta
 from typing import Final
 
-from bot.dates.tokenizer import MONTH_PATTERN, collect_group_names
+from bot.dates.tokenizer import MONTH_PATTERN, collect_regex_group_names
 from bot.frozen import frozen
 
 END_OF_DAY: Final = timedelta(hours=23, minutes=59)
@@ -36,7 +36,7 @@ TIME_PATTERNS: Final = (
     r"(?:at )?(?P<name>noon|midnight|cob)(?: minus (?P<less>\d\d?))?",
 )
 """The patterns for a time of day, in grammar terms."""
-TIME_PATTERN_GROUP_NAMES: Final = collect_group_names(TIME_PATTERNS)
+TIME_REGEX_GROUP_NAMES: Final = collect_regex_group_names(TIME_PATTERNS)
 
 
 @frozen
@@ -47,7 +47,7 @@ class TimeOfDay:
     may_be_12_hour: bool = False
     """Whether it may have been given on the 12-hour clock."""
 
-    def list_in_day_part(self, part: str) -> tuple[timedelta, ...]:
+    def list_times_in_part_of_day(self, part: str) -> tuple[timedelta, ...]:
         """List the times that fall in a part of the day: nine in the evening is 21:00."""
         earliest, _, latest = (timedelta(hours=hour) for hour in HOURS_BY_DAY_PART[part])
         shifts = (timedelta(0), _HALF_DAY, -_HALF_DAY) if self.may_be_12_hour else (timedelta(0),)

@@ -10,7 +10,7 @@ from zoneinfo import ZoneInfo
 from bot.dates.timezones import (
     CITY_ALIASES,
     WINTER_AND_SUMMER_INSTANTS,
-    find_main_timezone,
+    find_main_timezone_of_country,
     find_timezone,
     list_timezone_names,
 )
@@ -28,7 +28,7 @@ _ABBREVIATION: Final = re.compile("[a-z]{1,3}t")
 """An abbreviation such as CET. It gets no suggestions, because similar names are unrelated."""
 
 
-def find_timezone_setting(text: str) -> str | None:
+def find_timezone_by_place_name(text: str) -> str | None:
     """Return the time zone for a name, city or country in any supported language, or None.
 
     A country with several time zones resolves to its main one, if `typed.toml` lists one.
@@ -41,11 +41,14 @@ def find_timezone_setting(text: str) -> str | None:
     with use_input_languages(
         *list_all_input_languages()
     ):  # Someone who is creating a group has not chosen a language yet.
-        return find_timezone(text) or find_main_timezone(normalize_phrase(text))
+        return find_timezone(text) or find_main_timezone_of_country(normalize_phrase(text))
 
 
 def suggest_timezones(text: str) -> list[str]:
-    """List up to three time zones of the named country, or those with the most similar names."""
+    """List up to three time zones of the named country, or those with the most similar names.
+
+    An abbreviation such as "EST" gets no suggestions.
+    """
     query = normalize_phrase(text).replace("_", " ").strip()[:_MAX_NAME_LENGTH]
     if _ABBREVIATION.fullmatch(query):
         return []
@@ -56,9 +59,9 @@ def suggest_timezones(text: str) -> list[str]:
     if len(query) >= _MIN_SUBSTRING_LENGTH:
         similar += [name for name in names if query in name]
     # Several names can refer to one time zone: "asia/kolkata", "delhi".
-    return list(dict.fromkeys(timezone for name in similar if (timezone := find_timezone_setting(name))))[
-        :_MAX_SUGGESTIONS
-    ]
+    return list(
+        dict.fromkeys(timezone for name in similar if (timezone := find_timezone_by_place_name(name)))
+    )[:_MAX_SUGGESTIONS]
 
 
 def _list_country_timezones(code: str) -> list[str]:

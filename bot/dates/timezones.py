@@ -8,7 +8,7 @@ from importlib.resources import files
 from typing import Final
 from zoneinfo import ZoneInfo
 
-from bot.dates.keywords import get_keywords, normalize_keyword
+from bot.dates.keywords import get_date_keyword_table, normalize_keyword
 from bot.dates.times import END_OF_DAY
 from bot.dates.tokenizer import normalize_phrase
 from bot.i18n.catalog import SOURCE_LANGUAGE, load_city_names
@@ -142,7 +142,7 @@ def list_timezone_candidates(normalized: str) -> tuple[str, ...]:
     return (named,) if "/" in named else _index_abbreviations().get(named or normalized, ())
 
 
-def find_main_timezone(normalized: str) -> str | None:
+def find_main_timezone_of_country(normalized: str) -> str | None:
     """Return the time zone that a normalised country name usually means next to a time, or None."""
     named = _load_translated_aliases().get(normalized, "")
     return named if "/" in named else None
@@ -304,7 +304,7 @@ def _load_translated_names() -> Mapping[str, str]:
     translated: dict[str, str] = {}
     for language in get_input_languages():
         if language != SOURCE_LANGUAGE:
-            spellings = get_keywords(language).lenient_terms_by_spelling
+            spellings = get_date_keyword_table(language).lenient_terms_by_spelling
             cities = {
                 normalize_keyword(city): timezone for timezone, city in load_city_names(language).items()
             }

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import cache
 from typing import Final
 
-from bot.dates.keywords import WEEKDAYS, KeywordTable, get_keywords
+from bot.dates.keywords import WEEKDAYS, KeywordTable, get_date_keyword_table
 from bot.dates.results import MAX_PHRASE_LENGTH
 from bot.i18n.input_words import get_input_languages
 
@@ -163,7 +163,7 @@ def normalize_phrase(text: str) -> str:
 
 def _segment_words(normalized: str, language: str) -> str:
     """Insert spaces between words if the language has none, preferring the longest known word."""
-    keywords = get_keywords(language)
+    keywords = get_date_keyword_table(language)
     if not keywords.has_no_word_spaces:
         return normalized
     for pattern, replacement in keywords.word_split_rewrites.items():
@@ -173,10 +173,14 @@ def _segment_words(normalized: str, language: str) -> str:
 
 @cache
 def _compile_segmenter(language: str) -> re.Pattern[str]:
-    keywords = get_keywords(language)
+    keywords = get_date_keyword_table(language)
     words = {
         word
-        for table in (keywords.lenient_terms_by_spelling, keywords.start_prefixes, keywords.timezone_prefixes)
+        for table in (
+            keywords.lenient_terms_by_spelling,
+            keywords.start_date_prefixes,
+            keywords.timezone_prefixes,
+        )
         for word in table
     }
     known = sorted((word for word in words if not word.isascii()), key=lambda word: (-len(word), word))
@@ -216,7 +220,7 @@ def to_grammar_terms(normalized: str, language: str, *, is_expected: bool = Fals
         language: The language to read it in.
         is_expected: Whether a date was asked for, in which case more words and numbers are accepted.
     """
-    keywords = get_keywords(language)
+    keywords = get_date_keyword_table(language)
     spellings = keywords.lenient_terms_by_spelling if is_expected else keywords.terms_by_spelling
     if is_expected and not keywords.is_month_order_ambiguous:
         normalized = re.sub(r"^(\d\d?)-(\d\d?)$", r"\1/\2", normalized)
@@ -237,7 +241,7 @@ def _translate_words(words: Sequence[str], spellings: Mapping[str, str], keyword
     translated: list[str] = []
     i = 0
     while i < len(words):
-        for length in range(min(keywords.max_keyword_words, len(words) - i), 0, -1):
+        for length in range(min(keywords.max_words_per_keyword, len(words) - i), 0, -1):
             term = spellings.get(" ".join(words[i : i + length]))
             if term is not None:
                 break
@@ -312,7 +316,7 @@ def _is_weekday_range(before: list[str], after: str, spellings: Mapping[str, str
     return bool(before) and spellings.get(before[-1]) in WEEKDAYS and spellings.get(after) in WEEKDAYS
 
 
-def collect_group_names(patterns: Iterable[str]) -> frozenset[str]:
+def collect_regex_group_names(patterns: Iterable[str]) -> frozenset[str]:
     """Return the names of all named groups in some regular expressions."""
     return frozenset(name for pattern in patterns for name in re.findall(r"\(\?P<(\w+)>", pattern))
 
@@ -327,7 +331,7 @@ def _compile_patterns(patterns: tuple[str, ...]) -> tuple[re.Pattern[str], ...]:
     return tuple(re.compile(rf"(?:{pattern})(?: |$)") for pattern in patterns)
 
 
-def split_phrase(phrase: str, patterns: tuple[str, ...]) -> list[dict[str, str]] | None:
+def split_phrase_by_patterns(phrase: str, patterns: tuple[str, ...]) -> list[dict[str, str]] | None:
     """Split a phrase into consecutive parts, using the first pattern that matches at each position.
 
     Returns:

@@ -13,7 +13,7 @@ from bot.engine.dispatcher import Engine
 from bot.engine.forms import list_allowed_suggestions
 from bot.errors import CommandError
 from bot.framework import drafts
-from bot.framework.buttons import CONTINUE_PATH
+from bot.framework.buttons import CONTINUE_DRAFT_PATH
 from bot.framework.params import PersonParam
 from bot.framework.permissions import require_permission
 from bot.models.interactions import Request, RequestSource, Suggestions, fields_to_arguments
@@ -24,8 +24,13 @@ from bot.ports import T, UnavailableError
 log = logging.getLogger(__name__)
 
 
-async def suggest_values(engine: Engine[T], request: Request, param_name: str, prefix: str) -> Suggestions:
-    """Suggest values for a parameter that is being typed. There are none if the caller may not use the command."""
+async def suggest_autocomplete_values(
+    engine: Engine[T], request: Request, param_name: str, prefix: str
+) -> Suggestions:
+    """Suggest values for a parameter that is being typed. There are none if the caller may not use the command.
+
+    There are also none for an unknown command or parameter, for invalid input, and after an error.
+    """
     signature = engine.signatures.get(request.path)
     if signature is None or param_name not in signature.params_by_name:
         return Suggestions(())
@@ -51,11 +56,14 @@ async def suggest_values(engine: Engine[T], request: Request, param_name: str, p
         return Suggestions(())
 
 
-async def list_user_groups(engine: Engine[T], request: Request) -> tuple[str, ...]:
-    """List the user groups and roles that a permitted request names, so that the adapter can fetch their members."""
+async def list_mentioned_user_groups(engine: Engine[T], request: Request) -> tuple[str, ...]:
+    """List the user groups and roles that a permitted request names, so that the adapter can fetch their members.
+
+    The result is empty if the request is invalid or not permitted, or if the database is unavailable.
+    """
     text = (request.path or request.line).casefold()
     # Parsing every request twice would be slow, and only a few commands accept a user group.
-    if request.path != CONTINUE_PATH and not any(
+    if request.path != CONTINUE_DRAFT_PATH and not any(
         all(word in text for word in path) for path in engine.parser.user_group_paths
     ):
         return ()
@@ -65,7 +73,7 @@ async def list_user_groups(engine: Engine[T], request: Request) -> tuple[str, ..
         prepared = await engine.parse_request(request)
         names = _list_possible_user_groups(prepared)
         if names:
-            signature, arguments = prepared.signature, prepared.arguments
+            signature, arguments = prepared.signature, prepared.raw_arguments
             await engine.store.read(
                 lambda tx: require_permission(
                     engine.make_context(tx, prepared.request, arguments), signature, arguments
@@ -80,7 +88,7 @@ def _list_possible_user_groups(prepared: PreparedCommand[T]) -> tuple[str, ...]:
     names: list[str] = []
     for param in prepared.signature.params:
         if param.takes_user_group:
-            value = prepared.values.get(param.attribute, ())
+            value = prepared.converted_values.get(param.attribute_name, ())
             words = (value,) if isinstance(value, str) else value
             is_single_name = isinstance(param.type, PersonParam) and len(words) == 1
             names += [word for word in words if is_single_name or word.startswith("@")]
@@ -99,7 +107,7 @@ async def save_paged_request(engine: Engine[T], request: Request) -> str:
             return ""
         return await engine.store.write(
             lambda tx: drafts.save_draft(
-                engine.make_context(tx, prepared.request, {}), prepared.signature, prepared.arguments
+                engine.make_context(tx, prepared.request, {}), prepared.signature, prepared.raw_arguments
             )
         )
     except CommandError:

@@ -7,13 +7,18 @@ from bot.errors import MembershipRequiredError
 from bot.framework import drafts
 from bot.framework.context import CommandContext
 from bot.framework.error_replies import render_command_error
-from bot.framework.joining import JOIN_PATH, defer_draft, render_join_control, render_participation_policy
+from bot.framework.joining import (
+    JOIN_COMMAND_PATH,
+    defer_draft_until_approved,
+    render_join_control,
+    render_participation_policy,
+)
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.signature import (
     GROUP_PARAM,
-    INEXACT_FLAG,
     JOIN_DRAFT_ARGUMENT,
     JOIN_SECRET_ARGUMENT,
+    NEEDS_REVIEW_FLAG,
     OPEN_FORM_FLAG,
 )
 from bot.i18n import Text
@@ -29,12 +34,14 @@ def offer_to_join(
 
     A command that needs confirmation is not saved. For a caller who is already awaiting approval, the
     command is deferred until then.
+
+    The error is shown instead if there is no group or join command, or if the command cannot be deferred.
     """
-    if JOIN_PATH not in ctx.registry.commands or ctx.group_or_none is None:
+    if JOIN_COMMAND_PATH not in ctx.registry.commands or ctx.group_or_none is None:
         return render_command_error(error, ctx.locale)
     reason, draft = error.text, _make_draft(ctx, prepared, error)
-    if ctx.person.is_pending:
-        if error.has_secret_argument or not defer_draft(ctx, draft):
+    if ctx.person.is_awaiting_approval:
+        if error.has_secret_argument or not defer_draft_until_approved(ctx, draft):
             return render_command_error(error, ctx.locale)
         text = Text("{why} {waits}", why=reason, waits=prepared.handler.join_prompt.awaiting_approval_notice)
         return Reply((Paragraph(text),), error.code, locale=ctx.locale)
@@ -45,7 +52,7 @@ def offer_to_join(
         if error.has_secret_argument:
             values |= (
                 (JOIN_SECRET_ARGUMENT, value)
-                for _, value in drafts.list_secret_values(prepared.signature, prepared.arguments)
+                for _, value in drafts.list_secret_values(prepared.signature, prepared.raw_arguments)
             )
     join_control = render_join_control(ctx.tx, ctx.group.id, Text("Choose"), **values)
     text = Text("{why} Whom do you represent?", why=reason)
@@ -63,14 +70,14 @@ def _make_draft(
 ) -> Draft:
     """Make a draft of the command's arguments, without the value of a secret."""
     arguments = dict(error.hidden_values) | drafts.make_draft_values(
-        ctx.request, prepared.signature, prepared.arguments
+        ctx.request, prepared.signature, prepared.raw_arguments
     )
-    for name in drafts.list_secret_params(prepared.signature) & prepared.arguments.keys():
-        arguments[name] = "" if error.has_secret_argument else prepared.arguments[name]
+    for name in drafts.list_secret_param_names(prepared.signature) & prepared.raw_arguments.keys():
+        arguments[name] = "" if error.has_secret_argument else prepared.raw_arguments[name]
     arguments[GROUP_PARAM] = f"{ENTITY_KEY_PREFIX}{ctx.group.id}"
     if not prepared.is_unambiguous:
-        arguments[INEXACT_FLAG] = "yes"
-    if prepared.wants_form:
+        arguments[NEEDS_REVIEW_FLAG] = "yes"
+    if prepared.is_form_requested:
         arguments[OPEN_FORM_FLAG] = "yes"
     saved_at = max(ctx.now, error.keep_command_until or ctx.now)
     return Draft(str(ctx.account), prepared.signature.path, arguments, saved_at)

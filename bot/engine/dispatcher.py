@@ -25,30 +25,37 @@ from typing import Final, Generic
 from bot.addresses import AccountRef
 from bot.blocks import Paragraph
 from bot.engine import auto_join, prompts
-from bot.engine.entity_finder import find_lookup_for_omitted_id, infer_id
-from bot.engine.execution import CommandExecutor, execute_once, sync_membership
-from bot.engine.forms import has_only_missing_values
+from bot.engine.entity_finder import find_lookup_for_omitted_id, infer_omitted_entity_id
+from bot.engine.execution import CommandExecutor, execute_idempotently, sync_membership
+from bot.engine.forms import is_missing_arguments_error
 from bot.engine.profile_sync import ProfileSync
 from bot.engine.user_queue import PerUserQueue
 from bot.errors import CommandError, FieldError, FormRequired, MembershipRequiredError
 from bot.framework import delivery_status, drafts, error_replies
-from bot.framework.buttons import CANCEL_PATH, CONTINUE_PATH, EDIT_PATH, make_details_button
+from bot.framework.buttons import (
+    CANCEL_CONFIRMATION_PATH,
+    CONTINUE_DRAFT_PATH,
+    EDIT_DRAFT_PATH,
+    make_details_button,
+)
 from bot.framework.context import CommandContext
 from bot.framework.pagination import SHOW_MORE_PATH
 from bot.framework.registry import Registry
 from bot.framework.signature import GROUP_PARAM
 from bot.i18n import Text
-from bot.i18n.catalog import find_language
+from bot.i18n.catalog import find_supported_language
 from bot.models.auth import AuthLevel
 from bot.models.interactions import Form, Reply, Request, RequestSource, Response, UserLocale
 from bot.models.members import Person, resolve_locale
 from bot.parse.parser import CommandParser, PreparedCommand
 from bot.parse.values import parse_group_argument, require_valid_input
-from bot.ports import Clock, CommitUnknownError, QueuedMessage, Store, T, UnavailableError
+from bot.ports import Clock, CommitOutcomeUnknownError, QueuedMessage, Store, T, UnavailableError
 
 log = logging.getLogger(__name__)
 
-DRAFT_BUTTON_PATHS: Final = frozenset((EDIT_PATH, SHOW_MORE_PATH, CONTINUE_PATH, CANCEL_PATH))
+DRAFT_BUTTON_PATHS: Final = frozenset(
+    (EDIT_DRAFT_PATH, SHOW_MORE_PATH, CONTINUE_DRAFT_PATH, CANCEL_CONFIRMATION_PATH)
+)
 """The paths of buttons that continue or abandon a draft instead of naming a command."""
 _LONG_LINE_LENGTH: Final = 500
 """Characters. Longer lines are parsed in a thread, so that other users do not wait for them."""
@@ -95,7 +102,7 @@ class Engine(Generic[T]):
         """Answer a request. It never raises: every error becomes a reply."""
         async with self.user_queue.acquire(request.actor):
             try:
-                if request.path == CANCEL_PATH:
+                if request.path == CANCEL_CONFIRMATION_PATH:
                     locale = await self._get_locale(request)
                     return Reply((Paragraph(Text("Nothing was changed.")),), locale=locale)
                 return await self.run_command(await self.parse_request(request))
@@ -125,7 +132,7 @@ class Engine(Generic[T]):
         try:
             if prompts.may_show_overview(prepared) and (overview := await self._show_overview(prepared)):
                 return overview
-            prepared = await self.resolve_entity(prepared)
+            prepared = await self.resolve_omitted_entity_id(prepared)
             if prompt := await self.prompt_user(prepared):
                 return prompt
             result = await self.execute_command(prepared)
@@ -144,7 +151,7 @@ class Engine(Generic[T]):
         require_valid_input(request)
         path = request.path
         if path in DRAFT_BUTTON_PATHS or request.draft_key:
-            request = await drafts.restore_request(self.store, request, self._clock.now())
+            request = await drafts.restore_request_from_draft(self.store, request, self._clock.now())
         if request.source is not RequestSource.CLICK and not self.parser.language_cache.is_cached(request):
             await self._get_locale(request)  # This teaches the parser the caller's languages.
         if len(request.line) < _LONG_LINE_LENGTH:
@@ -153,9 +160,9 @@ class Engine(Generic[T]):
             prepared = await asyncio.to_thread(self.parser.parse, request)
         if path == SHOW_MORE_PATH and not prepared.signature.command.read_only:
             raise drafts.draft_expired_error(path)
-        return replace(prepared, wants_form=True) if path == EDIT_PATH else prepared
+        return replace(prepared, is_form_requested=True) if path == EDIT_DRAFT_PATH else prepared
 
-    async def resolve_entity(self, prepared: PreparedCommand[T]) -> PreparedCommand[T]:
+    async def resolve_omitted_entity_id(self, prepared: PreparedCommand[T]) -> PreparedCommand[T]:
         """Step 2: supply an omitted id, or list the candidates for it.
 
         Raises:
@@ -165,7 +172,7 @@ class Engine(Generic[T]):
         if lookup is None:
             return prepared
         return await self.store.read(
-            lambda tx: infer_id(self._make_prompt_context(tx, prepared), prepared, lookup)
+            lambda tx: infer_omitted_entity_id(self._make_prompt_context(tx, prepared), prepared, lookup)
         )
 
     async def prompt_user(self, prepared: PreparedCommand[T]) -> Response | None:
@@ -190,6 +197,8 @@ class Engine(Generic[T]):
     async def execute_command(self, prepared: PreparedCommand[T]) -> ExecutionResult:
         """Step 4: execute the command in one transaction.
 
+        A writing command with a `language` parameter also clears the cache of input languages.
+
         Raises:
             CommandError: The command was refused, and nothing was changed.
             FormRequired: The handler needs more input.
@@ -197,7 +206,9 @@ class Engine(Generic[T]):
         request, command = prepared.request, prepared.signature.command
 
         def execute(tx: T) -> ExecutionResult:
-            return execute_once(tx, prepared, partial(self.make_context, tx, request, prepared.arguments))
+            return execute_idempotently(
+                tx, prepared, partial(self.make_context, tx, request, prepared.raw_arguments)
+            )
 
         if command.read_only:
             return await self.store.read(execute, long=command.long_running)
@@ -211,12 +222,17 @@ class Engine(Generic[T]):
     async def build_reply(
         self, prepared: PreparedCommand[T], result: ExecutionResult | CommandError | FormRequired
     ) -> Response:
-        """Step 5: turn the result of the other steps into the response."""
+        """Step 5: turn the result of the other steps into the response.
+
+        An error is explained, and a request for a form opens it. Otherwise the reply gains the delivery
+        status of the queued messages, which may involve a short wait, and for API tokens the messages
+        themselves.
+        """
         request = prepared.request
         if isinstance(result, CommandError):
             return await self._explain_error(prepared, result)
         if isinstance(result, FormRequired):
-            own_arguments = prepared.arguments if result.path == prepared.signature.path else {}
+            own_arguments = prepared.raw_arguments if result.path == prepared.signature.path else {}
             form_request = replace(
                 request, line="", path=result.path, arguments={**own_arguments, **result.arguments}
             )
@@ -224,7 +240,7 @@ class Engine(Generic[T]):
         reply, messages = result
         if reply.draft_key_to_open:  # The caller has just joined, and continues what they had begun.
             resumed = await self.parse_request(
-                replace(request, path=EDIT_PATH, arguments={"draft": reply.draft_key_to_open})
+                replace(request, path=EDIT_DRAFT_PATH, arguments={"draft": reply.draft_key_to_open})
             )
             return await self._run_steps(resumed)
         if not messages or not isinstance(request.actor, AccountRef):
@@ -259,7 +275,7 @@ class Engine(Generic[T]):
     ) -> Response:
         try:
             prepared = replace(
-                self.parser.parse(replace(request, draft_key="")), errors=errors, wants_form=True
+                self.parser.parse(replace(request, draft_key="")), errors=errors, is_form_requested=True
             )
             if save_draft and (prompt := await self.prompt_user(prepared)):
                 return prompt
@@ -270,7 +286,7 @@ class Engine(Generic[T]):
             return await self._report_error(error, request, request.path)
 
     async def _show_overview(self, prepared: PreparedCommand[T]) -> Reply | None:
-        request, arguments = prepared.request, prepared.arguments
+        request, arguments = prepared.request, prepared.raw_arguments
         return await self.store.read(
             lambda tx: prompts.show_overview(self.make_context(tx, request, arguments), prepared)
         )
@@ -279,21 +295,23 @@ class Engine(Generic[T]):
 
     async def _explain_error(self, prepared: PreparedCommand[T], error: CommandError) -> Response:
         """Explain an error, and offer a way forward: to join, to supply what is missing, or to edit the input."""
-        request, arguments = prepared.request, prepared.arguments
+        request, arguments = prepared.request, prepared.raw_arguments
         if isinstance(error, MembershipRequiredError):
             return await self.store.write(
                 lambda tx: auto_join.offer_to_join(self.make_context(tx, request, arguments), prepared, error)
             )
         reply = error_replies.render_command_error(error, await self._get_locale(request))
         try:
-            if request.source is RequestSource.CLICK and has_only_missing_values(
+            if request.source is RequestSource.CLICK and is_missing_arguments_error(
                 prepared.signature, arguments, error
             ):
                 return (
-                    await self.prompt_user(replace(prepared, errors=error.field_errors, wants_form=True))
+                    await self.prompt_user(
+                        replace(prepared, errors=error.field_errors, is_form_requested=True)
+                    )
                     or reply
                 )
-            if prompts.can_be_corrected(reply, prepared):
+            if prompts.is_correctable_input_error(reply, prepared):
                 fresh = replace(request, draft_key="")
                 return await self.store.write(
                     lambda tx: prompts.offer_corrections(self.make_context(tx, fresh, {}), reply, prepared)
@@ -308,12 +326,12 @@ class Engine(Generic[T]):
             return error_replies.render_command_error(error, await self._get_locale(request))
         if isinstance(error, UnavailableError):
             log.error("store unavailable: %s", error, extra={"action": "store_unavailable"})
-            locale = UserLocale(find_language(request.platform_info.locale) or "en")
-            if isinstance(error, CommitUnknownError):
-                return error_replies.render_commit_unknown(
+            locale = UserLocale(find_supported_language(request.platform_info.locale) or "en")
+            if isinstance(error, CommitOutcomeUnknownError):
+                return error_replies.render_unknown_commit_outcome(
                     locale, make_details_button(self.signatures, request, path)
                 )
-            return error_replies.render_unavailable(locale, error)
+            return error_replies.render_database_unavailable(locale, error)
         reference = error_replies.make_error_reference(self._make_key())
         log.error(
             "internal error in %s, reference %s", path, reference, exc_info=error, extra={"action": "fault"}
@@ -351,17 +369,17 @@ class Engine(Generic[T]):
             person=person,
             locale=locale,
             generate_key=self._make_key,
-            generate_seed=self._make_seed,
+            generate_draw_seed=self._make_seed,
             registry=self.registry,
             group_or_none=group,
-            membership_or_none=caller.membership.as_of(now) if caller.membership else None,
+            membership_or_none=caller.membership.without_expired_role(now) if caller.membership else None,
             executor=self._executor,
         )
 
     def _make_prompt_context(self, tx: T, prepared: PreparedCommand[T]) -> CommandContext[T]:
         """Make a context whose request has the parsed arguments, because they determine what is offered."""
         return self.make_context(
-            tx, replace(prepared.request, arguments=prepared.arguments), prepared.arguments
+            tx, replace(prepared.request, arguments=prepared.raw_arguments), prepared.raw_arguments
         )
 
     async def _get_locale(self, request: Request) -> UserLocale:

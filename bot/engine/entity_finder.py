@@ -6,10 +6,10 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
-from bot.engine.forms import list_allowed_suggestions, make_group_form
+from bot.engine.forms import list_allowed_suggestions, make_group_choice_form
 from bot.errors import CommandError
 from bot.framework.context import CommandContext
-from bot.framework.feature import EntityLookup, accept_all
+from bot.framework.feature import EntityLookup, accept_all_entities
 from bot.framework.params import EntityParam
 from bot.framework.permissions import membership_required_error
 from bot.framework.registry import Registry
@@ -23,7 +23,11 @@ from bot.ports import T
 def find_lookup_for_omitted_id(
     registry: Registry[T], prepared: PreparedCommand[T]
 ) -> EntityLookup[T, Any] | None:
-    """Return the lookup for the first missing argument, if that is a short id that was not typed."""
+    """Return the lookup for the first missing argument, if that is a short id that was not typed.
+
+    Returns None for any other argument, for a request with errors, and for one that was not a typed
+    command.
+    """
     if (
         not prepared.missing_param_names
         or prepared.errors
@@ -35,35 +39,40 @@ def find_lookup_for_omitted_id(
     return lookup if lookup and lookup.short_id_prefix else None
 
 
-def infer_id(
+def infer_omitted_entity_id(
     ctx: CommandContext[T], prepared: PreparedCommand[T], lookup: EntityLookup[T, Any]
 ) -> PreparedCommand[T]:
     """Supply the omitted id if only one entity is possible, or else list the candidates.
+
+    The command is returned unchanged if its group must be chosen first. If no entity suits the command, an
+    unsuitable one is supplied, so that the handler can explain why it is refused.
 
     Raises:
         CommandError: There is no such entity, or the caller may not use the command.
     """
     signature = prepared.signature
-    if make_group_form(ctx, signature):
+    if make_group_choice_form(ctx, signature):
         return prepared  # The form asks for the group first.
     # In `action drop "Book the room"` the text may be meant as the action's name, and not as the reason.
-    has_text = any(signature.params_by_name[name].needs_quotes for name in prepared.arguments)
+    has_text = any(signature.params_by_name[name].needs_quotes for name in prepared.raw_arguments)
     is_exact = prepared.is_unambiguous and not (signature.command.confirm.ends_entity and has_text)
     candidates = _list_suitable(ctx, prepared)
     if len(candidates) > 1:
         return replace(prepared, is_unambiguous=is_exact, entity_candidates=candidates)
     if not candidates:
         # The command or its form can say why the most relevant entity does not qualify.
-        candidates = lookup.suggest(ctx, "", accept_all) if len(prepared.missing_param_names) == 1 else ()
+        candidates = (
+            lookup.suggest(ctx, "", accept_all_entities) if len(prepared.missing_param_names) == 1 else ()
+        )
         is_exact &= len(candidates) == 1
     if not candidates:
         raise _make_nothing_to_do_error(ctx, prepared)
-    arguments = {**prepared.arguments, prepared.missing_param_names[0]: candidates[0].value}
+    arguments = {**prepared.raw_arguments, prepared.missing_param_names[0]: candidates[0].value}
     values, missing, _ = convert_arguments(signature, arguments)
     return replace(
         prepared,
-        arguments=arguments,
-        values=values,
+        raw_arguments=arguments,
+        converted_values=values,
         missing_param_names=missing,
         is_unambiguous=is_exact,
         has_inferred_id=True,
@@ -73,7 +82,7 @@ def infer_id(
 def _list_suitable(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Sequence[Suggestion]:
     """List the entities that the command applies to. Other arguments narrow them: only one poll offers "Rome"."""
     param = prepared.signature.params_by_name[prepared.missing_param_names[0]]
-    for arguments in (prepared.arguments, {}):
+    for arguments in (prepared.raw_arguments, {}):
         attempt = replace(ctx, request=replace(ctx.request, arguments=arguments))
         if candidates := list_allowed_suggestions(attempt, prepared.signature, param, ""):
             return candidates

@@ -8,15 +8,15 @@ from typing import Final
 
 from bot.addresses import AccountRef
 from bot.blocks import Button, Paragraph
-from bot.engine.forms import has_only_missing_values
+from bot.engine.forms import is_missing_arguments_error
 from bot.errors import CommandError, ErrorCode, NothingChanged
 from bot.framework import drafts
-from bot.framework.buttons import mark_as_undone
+from bot.framework.buttons import prefix_reply_with_undone
 from bot.framework.commands import Command, Modal
 from bot.framework.context import CommandContext
 from bot.framework.error_replies import render_command_error, summarize_field_errors
 from bot.framework.events import FirstCommandUsed
-from bot.framework.joining import is_first_action
+from bot.framework.joining import is_first_change_in_group
 from bot.framework.member_events import MemberStatusReported
 from bot.framework.permissions import require_permission
 from bot.i18n import Text
@@ -34,7 +34,7 @@ ContextFactory = Callable[[], CommandContext[T]]
 """Reads the caller's context afresh, for use after an event may have changed their membership."""
 
 
-def execute_once(
+def execute_idempotently(
     tx: T, prepared: PreparedCommand[T], make_context: ContextFactory[T]
 ) -> tuple[Reply, Sequence[QueuedMessage]]:
     """Execute a request, or repeat the stored reply if the platform has delivered it before.
@@ -46,7 +46,7 @@ def execute_once(
         The reply, and the messages that the command added to the outbox.
 
     Raises:
-        CommandError: As `execute_prepared` does.
+        CommandError: As `execute_prepared_command` does.
     """
     command, first_message = prepared.signature.command, len(tx.queued_messages)
     ctx = make_context() if command.read_only else sync_membership(make_context)
@@ -54,10 +54,10 @@ def execute_once(
         reply = deserialize_reply(stored) if stored else Reply.from_text(Text("This was done already."))
         return replace(reply, locale=ctx.locale), ()
     greetings = []
-    if is_first_action(ctx, command) and not _is_anonymous(ctx, prepared):
-        greetings = ctx.emit(FirstCommandUsed(command.path))
+    if is_first_change_in_group(ctx, command) and not _is_anonymous(ctx, prepared):
+        greetings = ctx.emit_event(FirstCommandUsed(command.path))
         ctx = make_context()
-    reply = execute_prepared(ctx, prepared)
+    reply = execute_prepared_command(ctx, prepared)
     messages = tx.queued_messages[first_message:]
     if greetings:
         reply = replace(reply, blocks=(*map(Paragraph, greetings), *reply.blocks))
@@ -66,24 +66,24 @@ def execute_once(
     return _add_context(ctx, command, reply), messages
 
 
-def execute_prepared(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Reply:
+def execute_prepared_command(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Reply:
     """Check permissions, resolve the arguments and call the handler, for every command of the batch.
 
     Raises:
         CommandError: The caller lacks the permission, an argument is invalid, or the handler refuses.
     """
-    require_permission(ctx, prepared.signature, prepared.arguments)
+    require_permission(ctx, prepared.signature, prepared.raw_arguments)
     try:
         reply, is_undone = prepared.handler.execute(ctx, _make_command(ctx, prepared)), ctx.is_undo
     except NothingChanged as unchanged:
         reply, is_undone = Reply(tuple(map(Paragraph, unchanged.lines))), False
     for other in prepared.batched_commands:
-        reply = replace(reply, blocks=(*reply.blocks, *execute_prepared(ctx, other).blocks))
-    return mark_as_undone(reply) if is_undone else reply
+        reply = replace(reply, blocks=(*reply.blocks, *execute_prepared_command(ctx, other).blocks))
+    return prefix_reply_with_undone(reply) if is_undone else reply
 
 
 class CommandExecutor:
-    """The engine's implementation of `bot.framework.context.Executor`."""
+    """The engine's implementation of `bot.framework.context.NestedCommandExecutor`."""
 
     def invoke_button(self, ctx: CommandContext[T], button: Button) -> Reply:
         """Execute a button's command within the current transaction."""
@@ -91,15 +91,19 @@ class CommandExecutor:
             ctx.request, source=RequestSource.CLICK, line="", path=button.path, arguments=dict(button.values)
         )
         prepared = prepare_command(request, ctx.registry.commands[button.path], request.arguments)
-        return execute_prepared(replace(ctx, request=request), prepared)
+        return execute_prepared_command(replace(ctx, request=request), prepared)
 
     def resume_draft(self, ctx: CommandContext[T], request: Request, draft: Draft, key: str) -> Reply:
-        """Execute the command in a draft for the caller, who has just become a member."""
-        request = drafts.reopen_draft(request, draft, key)
+        """Execute the command in a draft for the caller, who has just become a member.
+
+        If arguments are missing or need review, the reply opens the form instead. Any other `CommandError`
+        is returned as a reply.
+        """
+        request = drafts.make_request_from_draft(request, draft, key)
         prepared = prepare_command(request, ctx.registry.commands[draft.path], request.arguments)
         signature, arguments, open_form = (
             prepared.signature,
-            prepared.arguments,
+            prepared.raw_arguments,
             Reply((), draft_key_to_open=key),
         )
         caller = ctx.tx.load_caller_info(ctx.account, request.channel, ctx.group.id)
@@ -109,18 +113,18 @@ class CommandExecutor:
             return (
                 open_form
                 if prepared.missing_param_names or prepared.needs_form
-                else execute_prepared(member_ctx, prepared)
+                else execute_prepared_command(member_ctx, prepared)
             )
         except CommandError as error:
             return (
                 open_form
-                if has_only_missing_values(signature, arguments, error)
+                if is_missing_arguments_error(signature, arguments, error)
                 else render_command_error(error, ctx.locale)
             )
 
 
 def _make_command(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Command:
-    values, unresolved, code = resolve_arguments(ctx, prepared.signature, prepared.values)
+    values, unresolved, code = resolve_arguments(ctx, prepared.signature, prepared.converted_values)
     if not (prepared.errors or unresolved):
         return prepared.signature.command(**values)
     # Check the entity first, so that nobody is asked which day they mean and is refused afterwards.
@@ -135,10 +139,10 @@ def _make_command(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Comma
 
 
 def _is_anonymous(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> bool:
-    if prepared.handler.is_anonymous is None or ctx.membership_or_none is None:
+    if prepared.handler.is_caller_anonymous is None or ctx.membership_or_none is None:
         return False
-    require_permission(ctx, prepared.signature, prepared.arguments)
-    return prepared.handler.is_anonymous(ctx, _make_command(ctx, prepared))
+    require_permission(ctx, prepared.signature, prepared.raw_arguments)
+    return prepared.handler.is_caller_anonymous(ctx, _make_command(ctx, prepared))
 
 
 def _add_context(ctx: CommandContext[T], command: type[Command], reply: Reply) -> Reply:
@@ -153,11 +157,11 @@ def _add_context(ctx: CommandContext[T], command: type[Command], reply: Reply) -
         error_code=reply.error_code,
         field_errors=reply.field_errors,
         locale=ctx.locale if reply.locale is UNSET_LOCALE else reply.locale,
-        blocks_to_store_instead=reply.blocks_to_store_instead,
+        blocks_for_repeated_request=reply.blocks_for_repeated_request,
         modal_title=reply.modal_title or (_DEFAULT_TITLE if command.find_entry_point(Modal) else None),
         group_name=sanitize_text(group.name) if group else "",
         group_slug=group.slug if group else "",
-        group_participation_policy=group.terms if group else "",
+        group_participation_policy=group.participation_policy if group else "",
         group_timezone=group.timezone if group else "UTC",
         list_item=reply.list_item,
         attachment=reply.attachment,
@@ -175,7 +179,7 @@ def sync_membership(make_context: ContextFactory[T]) -> CommandContext[T]:
     ctx = make_context()
     if not may_change_membership(ctx):
         return ctx
-    ctx.emit(MemberStatusReported())
+    ctx.emit_event(MemberStatusReported())
     return make_context()
 
 
@@ -189,7 +193,7 @@ def may_change_membership(ctx: CommandContext[T]) -> bool:
     if group is None or not isinstance(ctx.request.actor, AccountRef):
         return False
     if group.role_sync_mode is RoleSyncMode.OFF:
-        return has_status_changed(ctx)
+        return has_membership_status_changed(ctx)
     if membership is None or status is None:
         return membership is None
     return (
@@ -198,7 +202,7 @@ def may_change_membership(ctx: CommandContext[T]) -> bool:
     )
 
 
-def has_status_changed(ctx: CommandContext[T]) -> bool:
+def has_membership_status_changed(ctx: CommandContext[T]) -> bool:
     """Return whether the platform reports that a deactivated caller is back, or that a member lost their role."""
     status, membership = ctx.request.platform_info.member_status, ctx.membership_or_none
     if status is None:

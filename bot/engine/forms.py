@@ -10,7 +10,7 @@ from typing import Any, Final, Generic
 from bot.dates import AmbiguousDateError, parse_datetime
 from bot.errors import CommandError, FieldError
 from bot.framework import visibility
-from bot.framework.commands import Scope
+from bot.framework.commands import GroupScope
 from bot.framework.context import CommandContext
 from bot.framework.form_limits import (
     MAX_CHECKBOXES,
@@ -45,7 +45,7 @@ from bot.models.interactions import (
     FormField,
     RequestSource,
     Suggestion,
-    list_field_params,
+    list_param_names_of_field,
 )
 from bot.parse.resolver import resolve_arguments
 from bot.parse.schedule import make_ambiguity_prompt
@@ -89,7 +89,7 @@ def generate_form(
     field_groups = _group_by_field(
         param for param in dict.fromkeys(declared) if not (builder.is_preset(param) or param.type.hidden)
     )
-    max_fields = None if ctx.tx.capabilities.get(ctx.request.channel).has_pages else MAX_FORM_FIELDS
+    max_fields = None if ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages else MAX_FORM_FIELDS
     shown = sorted(field_groups, key=builder.get_sort_key)[:max_fields]
     left_out = {param.name for params in field_groups if params not in shown for param in params}
     form = replace(
@@ -118,7 +118,7 @@ def generate_form(
     typed_fields = [
         field
         for field in form.fields
-        if field.value and any(map(arguments.get, list_field_params(field.name)))
+        if field.value and any(map(arguments.get, list_param_names_of_field(field.name)))
     ]
     return _restore_fields(handler.customize_form(ctx, values, form), typed_fields, max_fields)
 
@@ -128,12 +128,12 @@ def _restore_fields(form: Form, typed_fields: Sequence[FormField], max_fields: i
 
     If there is no room for a field, its value is quoted in a message.
     """
-    shown = {name for field in form.fields for name in list_field_params(field.name)} | dict(
+    shown = {name for field in form.fields for name in list_param_names_of_field(field.name)} | dict(
         form.draft_values
     ).keys()
     fields = (
         *form.fields,
-        *(field for field in typed_fields if shown.isdisjoint(list_field_params(field.name))),
+        *(field for field in typed_fields if shown.isdisjoint(list_param_names_of_field(field.name))),
     )
     quoted = (
         FieldError("", Text("You wrote: “{text}”", text=field.value[:_MAX_QUOTED_LENGTH]))
@@ -226,7 +226,7 @@ class _FormBuilder(Generic[T]):
             case LongTextParam():
                 return replace(field, field_type=FieldType.LONG_TEXT, max_length=param_type.max_length)
             case ListParam():
-                lines = "\n".join(self.values.get(param.attribute, ())) or text
+                lines = "\n".join(self.values.get(param.attribute_name, ())) or text
                 return replace(
                     field,
                     field_type=FieldType.LONG_TEXT,
@@ -239,7 +239,7 @@ class _FormBuilder(Generic[T]):
                     field_type=FieldType.LONG_TEXT if param_type.multiple else FieldType.TEXT,
                     max_length=1000 if param_type.multiple else 100,
                 )
-            case DateTimeParam() if (at := self.values.get(param.attribute)) or not text:
+            case DateTimeParam() if (at := self.values.get(param.attribute_name)) or not text:
                 return replace(
                     field,
                     field_type=FieldType.DAY if param_type.date_only else FieldType.DATETIME,
@@ -296,9 +296,11 @@ class _FormBuilder(Generic[T]):
     def _format_values(self, param: Param) -> tuple[str, ...]:
         """Return a parameter's values, or else its defaults, as they would be typed."""
         default = (
-            None if self.arguments.get(param.name) else getattr(self.signature.command, param.attribute, None)
+            None
+            if self.arguments.get(param.name)
+            else getattr(self.signature.command, param.attribute_name, None)
         )
-        value = self.values.get(param.attribute, default)
+        value = self.values.get(param.attribute_name, default)
         # An entity can itself be a tuple.
         is_single_entity = isinstance(param.type, EntityParam) and not param.type.multiple
         if value is None:
@@ -309,7 +311,7 @@ class _FormBuilder(Generic[T]):
         return tuple("yes" if item is True else "no" if item is False else str(item) for item in values)
 
 
-def make_group_form(ctx: CommandContext[T], signature: CommandSignature) -> Form | None:
+def make_group_choice_form(ctx: CommandContext[T], signature: CommandSignature) -> Form | None:
     """Make a form that asks only for the group, because all other fields depend on it.
 
     Returns:
@@ -318,7 +320,7 @@ def make_group_form(ctx: CommandContext[T], signature: CommandSignature) -> Form
     """
     request = ctx.request
     if (
-        signature.command.scope is not Scope.GROUP
+        signature.command.scope is not GroupScope.GROUP
         or ctx.group_or_none is not None
         or request.arguments.get(GROUP_PARAM)
     ):
@@ -327,7 +329,7 @@ def make_group_form(ctx: CommandContext[T], signature: CommandSignature) -> Form
     if not request.channel.is_private and request.source is not RequestSource.SHORTCUT:
         return None
     choices = tuple(
-        Suggestion(name, verbatim_text(name)) for name in ctx.tx.list_own_group_names(ctx.account)
+        Suggestion(name, verbatim_text(name)) for name in ctx.tx.list_group_names_of_account(ctx.account)
     )
     if not choices:
         return None
@@ -345,7 +347,7 @@ def _fits_in_menu(choices: Sequence[Suggestion]) -> bool:
     )
 
 
-def has_only_missing_values(
+def is_missing_arguments_error(
     signature: CommandSignature, arguments: Mapping[str, str], error: CommandError
 ) -> bool:
     """Return whether an error concerns only omitted arguments, which a form can ask for."""
@@ -367,7 +369,7 @@ def list_allowed_suggestions(
         CommandError: The caller may not use the command.
     """
     if param.name == GROUP_PARAM:
-        names = ctx.tx.list_own_group_names(ctx.account, prefix)
+        names = ctx.tx.list_group_names_of_account(ctx.account, prefix)
         return [Suggestion(name, verbatim_text(name)) for name in names[:MAX_MENU_OPTIONS]]
     require_permission(ctx, signature, ctx.request.arguments)
     return list_suggestions(ctx, signature, param, prefix)
@@ -376,7 +378,11 @@ def list_allowed_suggestions(
 def list_suggestions(
     ctx: CommandContext[T], signature: CommandSignature, param: Param, prefix: str
 ) -> Sequence[Suggestion]:
-    """List the values of a parameter that match what has been typed so far, up to `MAX_SUGGESTIONS`."""
+    """List the values of a parameter that match what has been typed so far, up to `MAX_MENU_OPTIONS`.
+
+    Only choices, entities, people and dates have suggestions. A boolean always gives "yes" and "no".
+    Entities must be visible to the caller and applicable to the command.
+    """
     param_type = param.type
     folded = prefix.casefold()
     match param_type:
@@ -396,10 +402,12 @@ def list_suggestions(
         case BoolParam():
             choices = [Suggestion("yes", Text("yes")), Suggestion("no", Text("no"))]
         case EntityParam():
-            is_applicable = partial(ctx.registry.commands[signature.path].is_applicable, ctx, param.name)
+            is_applicable = partial(
+                ctx.registry.commands[signature.path].is_applicable_to_entity, ctx, param.name
+            )
 
             def is_suitable(entity: object) -> bool:
-                return visibility.is_visible(ctx, param_type.kind, entity) and is_applicable(entity)
+                return visibility.is_entity_visible(ctx, param_type.kind, entity) and is_applicable(entity)
 
             choices = ctx.registry.entities[param_type.kind].suggest(ctx, prefix, is_suitable)
         case PersonParam():

@@ -50,7 +50,7 @@ HttpHandler = Callable[[HttpRequest], Awaitable[HttpResponse]]
 
 
 @frozen(kw_only=True)
-class Services(Generic[T]):
+class PlatformServices(Generic[T]):
     """The application's services that a platform may use while it runs."""
 
     engine: Engine[T]
@@ -85,7 +85,7 @@ class Platform(Protocol[T]):
         It never raises: problems are returned as results.
         """
 
-    async def run(self, services: Services[T]) -> None:
+    async def run(self, services: PlatformServices[T]) -> None:
         """Serve requests until cancelled, reconnecting when necessary.
 
         Raises:

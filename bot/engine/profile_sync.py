@@ -10,7 +10,7 @@ from contextlib import suppress
 from typing import Generic, Protocol
 
 from bot.addresses import AccountRef
-from bot.engine.execution import has_status_changed, may_change_membership
+from bot.engine.execution import has_membership_status_changed, may_change_membership
 from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.framework.member_events import MemberStatusReported, ProfileReported
@@ -24,7 +24,7 @@ from bot.ports import Store, T, UnavailableError
 class MembershipStatusVerifier(Protocol):
     """A source of one account's current status on a platform, implemented by `MemberSync`."""
 
-    async def verify_account(self, account: AccountRef, skip_workspace: str | None) -> bool:
+    async def refresh_account_status(self, account: AccountRef, skip_workspace: str | None) -> bool:
         """Ask the platform about an account's memberships, and store any change.
 
         Args:
@@ -77,11 +77,11 @@ class ProfileSync(Generic[T]):
         if verifier is None:
             return False
         if request.platform_info.member_status is None:
-            return await verifier.verify_account(account, None)
+            return await verifier.refresh_account_status(account, None)
         may_be_elsewhere = not prepared.is_card_click and (
-            request.source is RequestSource.CLICK or GROUP_PARAM in prepared.arguments
+            request.source is RequestSource.CLICK or GROUP_PARAM in prepared.raw_arguments
         )
-        return may_be_elsewhere and await verifier.verify_account(account, request.channel.workspace)
+        return may_be_elsewhere and await verifier.refresh_account_status(account, request.channel.workspace)
 
     async def _store_changes(
         self, account: AccountRef, prepared: PreparedCommand[T], *, may_join: bool
@@ -92,8 +92,8 @@ class ProfileSync(Generic[T]):
             return
 
         def detect_changes(tx: T) -> tuple[CommandContext[T], bool, bool]:
-            ctx = self._make_context(tx, request, prepared.arguments)
-            has_new_status = may_change_membership(ctx) if may_join else has_status_changed(ctx)
+            ctx = self._make_context(tx, request, prepared.raw_arguments)
+            has_new_status = may_change_membership(ctx) if may_join else has_membership_status_changed(ctx)
             return (
                 ctx,
                 has_new_status,
@@ -103,9 +103,9 @@ class ProfileSync(Generic[T]):
         def write(tx: T) -> None:
             ctx, has_new_status, has_new_profile = detect_changes(tx)
             if has_new_status:
-                ctx.emit(MemberStatusReported())
+                ctx.emit_event(MemberStatusReported())
             if has_new_profile:
-                ctx.emit(ProfileReported(account))
+                ctx.emit_event(ProfileReported(account))
 
         with suppress(UnavailableError, CommandError):  # The reply to the command reports the problem.
             if await self._store.read(lambda tx: any(detect_changes(tx)[1:])):

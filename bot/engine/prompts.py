@@ -10,12 +10,12 @@ from dataclasses import replace
 
 from bot.addresses import AccountRef
 from bot.blocks import Block, Button, ButtonRow, Paragraph
-from bot.engine.forms import generate_form, make_group_form
+from bot.engine.forms import generate_form, make_group_choice_form
 from bot.errors import ErrorCode
 from bot.framework import drafts
 from bot.framework.buttons import (
-    CONTINUE_PATH,
-    EDIT_PATH,
+    CONTINUE_DRAFT_PATH,
+    EDIT_DRAFT_PATH,
     ButtonValues,
     make_details_button,
     render_confirmation,
@@ -27,38 +27,41 @@ from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.permissions import require_permission
 from bot.framework.signature import (
     GROUP_PARAM,
-    INEXACT_FLAG,
+    NEEDS_REVIEW_FLAG,
     SKIP_CONFIRMATION_PARAM,
     UNBOUND_WORDS_ARGUMENT,
     CommandSignature,
 )
 from bot.i18n import Code, Text
-from bot.models.arguments import format_line
+from bot.models.arguments import format_command_line
 from bot.models.interactions import Form, Reply, RequestSource, Response
 from bot.parse.parser import PreparedCommand
 from bot.parse.resolver import validate_arguments
-from bot.parse.usage import add_unbound_words, render_usage
+from bot.parse.usage import add_unbound_words_to_text_argument, render_usage
 from bot.ports import T
 
 
 def may_show_overview(prepared: PreparedCommand[T]) -> bool:
     """Return whether the command was sent without arguments, and may show an overview instead of its form."""
     is_bare = bool(prepared.missing_param_names) and not (
-        prepared.errors or prepared.arguments.keys() - {GROUP_PARAM}
+        prepared.errors or prepared.raw_arguments.keys() - {GROUP_PARAM}
     )
     return (
         is_bare
-        and prepared.handler.overview is not None
+        and prepared.handler.render_overview_without_arguments is not None
         and prepared.request.source is not RequestSource.FORM
     )
 
 
 def show_overview(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Reply | None:
-    """Return the overview, such as the open polls for `/vote`, or None if there is nothing to show. It only reads."""
-    assert prepared.handler.overview is not None
+    """Return the overview, such as the open polls for `/vote`, or None if there is nothing to show. It only reads.
+
+    Buttons for closed groups are removed. A non-member who may not use the command gets a `CommandError`.
+    """
+    assert prepared.handler.render_overview_without_arguments is not None
     if ctx.group_or_none is not None and ctx.membership_or_none is None:
-        require_permission(ctx, prepared.signature, prepared.arguments)
-    reply = prepared.handler.overview(ctx)
+        require_permission(ctx, prepared.signature, prepared.raw_arguments)
+    reply = prepared.handler.render_overview_without_arguments(ctx)
     if reply is None:
         return None
     return replace(
@@ -69,10 +72,10 @@ def show_overview(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Reply
 
 
 def ask_which_entity(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Reply:
-    """Offer a menu of the entities that an omitted id may mean."""
+    """Save the arguments in a draft, and offer a menu of the entities that an omitted id may mean."""
     param = prepared.signature.params_by_name[prepared.missing_param_names[0]]
     assert isinstance(param.type, EntityParam)
-    question = ctx.registry.entities[param.type.kind].choice_prompt
+    question = ctx.registry.entities[param.type.kind].which_entity_question
     reply = render_entity_menu(question, param.name, prepared.entity_candidates, _save_draft(ctx, prepared))
     return replace(reply, locale=ctx.locale)
 
@@ -80,27 +83,30 @@ def ask_which_entity(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Re
 def ask_confirmation(
     ctx: CommandContext[T], prepared: PreparedCommand[T], signatures: Mapping[str, CommandSignature]
 ) -> Reply | None:
-    """Ask before an action that cannot be undone.
+    """Save the arguments in a draft, and ask before an action that cannot be undone.
+
+    The permission, the precondition and the arguments are checked first, and a failure raises
+    `CommandError`.
 
     Returns:
         The question, or the entity's current state if the clicked button no longer applies. None if a typed command
         does not apply: its handler explains why.
     """
     signature, handler = prepared.signature, prepared.handler
-    require_permission(ctx, signature, prepared.arguments)
+    require_permission(ctx, signature, prepared.raw_arguments)
     if handler.precondition is not None:
         handler.precondition(ctx)
-    resolved = validate_arguments(ctx, signature, prepared.values)
-    if not all(handler.is_applicable(ctx, name, value) for name, value in resolved.items()):
+    resolved = validate_arguments(ctx, signature, prepared.converted_values)
+    if not all(handler.is_applicable_to_entity(ctx, name, value) for name, value in resolved.items()):
         if prepared.request.source is RequestSource.CLICK:
             details = ctx.invoke_button(make_details_button(signatures, prepared.request, signature.path))
             changed = Paragraph(Text("This has changed since. Here is the new state."))
             return Reply((changed, *details.blocks), ErrorCode.CONFLICT, locale=ctx.locale)
         if not (prepared.batched_commands or prepared.has_inferred_id):
             return None
-    arguments, ids = {**prepared.arguments, SKIP_CONFIRMATION_PARAM: f"{ENTITY_KEY_PREFIX}yes"}, []
+    arguments, ids = {**prepared.raw_arguments, SKIP_CONFIRMATION_PARAM: f"{ENTITY_KEY_PREFIX}yes"}, []
     if prepared.batched_commands and (param := signature.entity_param):
-        ids = [command.arguments[param.name] for command in (prepared, *prepared.batched_commands)]
+        ids = [command.raw_arguments[param.name] for command in (prepared, *prepared.batched_commands)]
         arguments[param.name] = ", ".join(ids)
     return replace(
         render_confirmation(signature.command, drafts.save_draft(ctx, signature, arguments), ids),
@@ -111,21 +117,26 @@ def ask_confirmation(
 def make_form(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Form:
     """Make the command's form, filled in with the arguments. It only reads, and the form has no draft.
 
+    If the group must be chosen first, the form asks only for that.
+
     Raises:
         CommandError: The caller may not use the command, or an exact line has an invalid argument.
     """
-    if form := make_group_form(ctx, prepared.signature):
+    if form := make_group_choice_form(ctx, prepared.signature):
         return form
-    require_permission(ctx, prepared.signature, prepared.arguments)
+    require_permission(ctx, prepared.signature, prepared.raw_arguments)
     if prepared.handler.precondition is not None:
         prepared.handler.precondition(ctx)
     if prepared.request.line and prepared.is_unambiguous:
-        validate_arguments(ctx, prepared.signature, prepared.values)
-    return generate_form(ctx, prepared.signature, prepared.arguments, prepared.errors, "")
+        validate_arguments(ctx, prepared.signature, prepared.converted_values)
+    return generate_form(ctx, prepared.signature, prepared.raw_arguments, prepared.errors, "")
 
 
 def ask_with_form(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Response:
-    """Open the filled-in form. Where there are no forms, an inexact but complete line is confirmed with a button."""
+    """Save the arguments in a draft, and return the filled-in form.
+
+    Where there are no forms, an inexact but complete line is confirmed with a button instead.
+    """
     form = make_form(ctx, prepared)
     is_complete = not (
         prepared.missing_param_names or prepared.errors or any(field.error for field in form.fields)
@@ -133,7 +144,7 @@ def ask_with_form(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Respo
     if is_complete and not (prepared.is_unambiguous or ctx.request.platform_info.has_forms):
         return _ask_for_review(ctx, prepared, form)
     return replace(
-        form, draft_key=drafts.save_draft(ctx, prepared.signature, prepared.arguments, form.hidden_values)
+        form, draft_key=drafts.save_draft(ctx, prepared.signature, prepared.raw_arguments, form.hidden_values)
     )
 
 
@@ -141,21 +152,23 @@ def _ask_for_review(ctx: CommandContext[T], prepared: PreparedCommand[T], form: 
     """Show the exact line that the button will execute."""
     signature, warning = prepared.signature, prepared.signature.command.confirm.question
     visible = {
-        name: value for name, value in prepared.arguments.items() if not value.startswith(ENTITY_KEY_PREFIX)
+        name: value
+        for name, value in prepared.raw_arguments.items()
+        if not value.startswith(ENTITY_KEY_PREFIX)
     }
     arguments = {
-        **prepared.arguments,
+        **prepared.raw_arguments,
         **dict(form.hidden_values),
         **({SKIP_CONFIRMATION_PARAM: f"{ENTITY_KEY_PREFIX}yes"} if warning else {}),
     }
-    payload = _save_draft(ctx, replace(prepared, arguments=arguments, is_unambiguous=True))
-    question = Text("Is this what you mean? {line}", line=Code(format_line(signature.path, visible)))
+    payload = _save_draft(ctx, replace(prepared, raw_arguments=arguments, is_unambiguous=True))
+    question = Text("Is this what you mean? {line}", line=Code(format_command_line(signature.path, visible)))
     paragraphs = (Paragraph(text) for text in (question, warning) if text)
-    button = Button(Text("Confirm"), CONTINUE_PATH, payload)
+    button = Button(Text("Confirm"), CONTINUE_DRAFT_PATH, payload)
     return Reply((*paragraphs, ButtonRow((button,))), ErrorCode.INCOMPLETE, locale=ctx.locale)
 
 
-def can_be_corrected(reply: Reply, prepared: PreparedCommand[T]) -> bool:
+def is_correctable_input_error(reply: Reply, prepared: PreparedCommand[T]) -> bool:
     """Return whether an error concerns arguments that a user typed."""
     is_typed = (
         isinstance(prepared.request.actor, AccountRef) and prepared.request.source is not RequestSource.CLICK
@@ -163,28 +176,36 @@ def can_be_corrected(reply: Reply, prepared: PreparedCommand[T]) -> bool:
     return (
         is_typed
         and bool(reply.field_errors)
-        and bool(prepared.arguments or prepared.errors or reply.field_errors[0].suggestions)
+        and bool(prepared.raw_arguments or prepared.errors or reply.field_errors[0].suggestions)
     )
 
 
 def offer_corrections(ctx: CommandContext[T], reply: Reply, prepared: PreparedCommand[T]) -> Reply:
-    """Add to an error a button for each value that may be meant, or **Edit**, and the usage if a line did not parse."""
+    """Add to an error a button for each value that may be meant, or **Edit**, and the usage if a line did not parse.
+
+    The arguments for each button are saved in a draft, so this needs a writing transaction.
+    """
     signature, error = prepared.signature, reply.field_errors[0]
     buttons: list[Button] = []
     for label, value in error.suggestions if len(reply.field_errors) == 1 else ():
-        arguments = {**prepared.arguments, error.field: value} if error.field else prepared.arguments
-        buttons.append(Button(label, CONTINUE_PATH, _save_draft(ctx, replace(prepared, arguments=arguments))))
+        arguments = {**prepared.raw_arguments, error.field: value} if error.field else prepared.raw_arguments
+        buttons.append(
+            Button(label, CONTINUE_DRAFT_PATH, _save_draft(ctx, replace(prepared, raw_arguments=arguments)))
+        )
     has_fields = (
-        bool(signature.form_params or prepared.arguments.keys() - {GROUP_PARAM}) or not prepared.unbound_words
+        bool(signature.form_params or prepared.raw_arguments.keys() - {GROUP_PARAM})
+        or not prepared.unbound_words
     )
     if has_fields and (error.has_edit_button or not buttons):
-        arguments = dict(prepared.arguments)
-        if prepared.unbound_words and not drafts.has_secrets(signature):  # Unbound words may be the secret.
-            arguments = add_unbound_words(signature, arguments, prepared.unbound_words) | {
+        arguments = dict(prepared.raw_arguments)
+        if prepared.unbound_words and not drafts.has_secret_params(
+            signature
+        ):  # Unbound words may be the secret.
+            arguments = add_unbound_words_to_text_argument(signature, arguments, prepared.unbound_words) | {
                 UNBOUND_WORDS_ARGUMENT: prepared.unbound_words
             }
         buttons.append(
-            Button(Text("Edit"), EDIT_PATH, (("draft", drafts.save_draft(ctx, signature, arguments)),))
+            Button(Text("Edit"), EDIT_DRAFT_PATH, (("draft", drafts.save_draft(ctx, signature, arguments)),))
         )
     blocks: list[Block] = [*reply.blocks]
     if prepared.request.line and prepared.errors:
@@ -194,6 +215,10 @@ def offer_corrections(ctx: CommandContext[T], reply: Reply, prepared: PreparedCo
 
 def _save_draft(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> ButtonValues:
     """Save the arguments, and return the payload of a button that continues with them."""
-    arguments = prepared.arguments if prepared.is_unambiguous else {**prepared.arguments, INEXACT_FLAG: "yes"}
+    arguments = (
+        prepared.raw_arguments
+        if prepared.is_unambiguous
+        else {**prepared.raw_arguments, NEEDS_REVIEW_FLAG: "yes"}
+    )
     key = drafts.save_draft(ctx, prepared.signature, arguments)
     return (("draft", key), *drafts.list_secret_values(prepared.signature, arguments))

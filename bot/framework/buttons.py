@@ -26,7 +26,7 @@ from bot.blocks import (
     make_button,
 )
 from bot.errors import CommandError, ErrorCode
-from bot.framework.commands import Command, Scope
+from bot.framework.commands import Command, GroupScope
 from bot.framework.params import EntityParam
 from bot.framework.payloads import PayloadTooLongError, encode_payload
 from bot.framework.signature import GROUP_PARAM, UNDO_FLAG, CommandSignature
@@ -36,11 +36,11 @@ from bot.models.interactions import Reply, Request, RequestSource, Suggestion
 ButtonValues = tuple[tuple[str, str], ...]
 """The arguments on a button, as `(name, value)` pairs."""
 # Paths that the engine handles itself. They name no command.
-CONTINUE_PATH: Final = "yes"
+CONTINUE_DRAFT_PATH: Final = "yes"
 """Continues with a draft, adding any value that was picked from a menu."""
-EDIT_PATH: Final = "edit"
+EDIT_DRAFT_PATH: Final = "edit"
 """Reopens a form with the values in a draft."""
-CANCEL_PATH: Final = "no"
+CANCEL_CONFIRMATION_PATH: Final = "no"
 """Declines a confirmation."""
 COMMAND_MENU_PATH: Final = "pick"
 """Runs the command that was picked from a menu of commands (`make_command_menu`)."""
@@ -48,25 +48,25 @@ INBOX_PATH: Final = "me"
 """The command that shows the caller's pending items. Every platform supports it."""
 LINK_ACCOUNT_PATH: Final = "member link"
 """The command that links two accounts with a code."""
-INVITATION_PATH: Final = "member invitation"
+SHOW_INVITATION_COMMAND_PATH: Final = "member invitation"
 """The command that shows an invited person who invited them."""
 VOTE_PATH: Final = "poll vote"
 """The command that casts a ballot."""
-EMAIL_TEXT_PATH: Final = "letter text"
+RENDER_POLL_EMAIL_COMMAND_PATH: Final = "letter text"
 """The command that renders a poll for an email, with instructions for replying."""
-EMAIL_REPLY_PATH: Final = "letter answer"
+PROCESS_EMAIL_REPLY_COMMAND_PATH: Final = "letter answer"
 """The command that processes a reply to an email."""
-EMAIL_COMMENT_PATH: Final = "letter comment"
+MAILING_LIST_REPLY_COMMAND_PATH: Final = "letter comment"
 """The command that processes a reply on a mailing list."""
-EMAIL_EXPOSED_PATH: Final = "letter exposed"
+REPORT_LEAKED_EMAIL_COMMAND_PATH: Final = "letter exposed"
 """The command that reports that a personal email has reached a mailing list."""
 CREATE_GROUP_PATH: Final = "group create"
 """The command that creates a group."""
-SIGN_IN_LINK_KIND: Final = "sign-in link"
+SIGN_IN_LINK_MESSAGE_KIND: Final = "sign-in link"
 """The kind of message that emails someone a link to their own inbox."""
 SIGN_OUT_PATH: Final = "account signout"
 CHANGE_EMAIL_PATH: Final = "account email"
-REVERT_EMAIL_PATH: Final = "account revert"
+REVERT_EMAIL_CHANGE_COMMAND_PATH: Final = "account revert"
 COMMAND_MENU_PARAM: Final = "button"
 """The parameter of `COMMAND_MENU_PATH`. Its value is the payload of the picked button."""
 
@@ -107,14 +107,14 @@ def render_confirmation(command: type[Command], draft_key: str, short_ids: Seque
     if short_ids:
         text, label = Text("{title}: {things}?", title=title, things=join_and(*short_ids)), title
         cancel_label = Text("Keep them")
-    confirm_button = Button(label, CONTINUE_PATH, (("draft", draft_key),), ButtonStyle.DANGER)
+    confirm_button = Button(label, CONTINUE_DRAFT_PATH, (("draft", draft_key),), ButtonStyle.DANGER)
     return Reply(
-        (Paragraph(text), ButtonRow((confirm_button, Button(cancel_label, CANCEL_PATH)))),
+        (Paragraph(text), ButtonRow((confirm_button, Button(cancel_label, CANCEL_CONFIRMATION_PATH)))),
         ErrorCode.INCOMPLETE,
     )
 
 
-def make_inverse_command_buttons(path: str, *values: tuple[str, str]) -> tuple[Button, ...]:
+def make_undo_buttons_for_inverse_command(path: str, *values: tuple[str, str]) -> tuple[Button, ...]:
     """Make an **Undo** button that runs the opposite command.
 
     Args:
@@ -137,8 +137,12 @@ def undo_expired_error(reason: LazyText, *alternatives: Button) -> CommandError:
     return CommandError(Text("Too late to undo this. {why}", why=reason), buttons=alternatives)
 
 
-def mark_as_undone(reply: Reply) -> Reply:
-    """Return a reply whose first line begins with "Undone", as the answer to an **Undo** button."""
+def prefix_reply_with_undone(reply: Reply) -> Reply:
+    """Return a reply whose first line begins with "Undone", as the answer to an **Undo** button.
+
+    If the reply does not begin with a paragraph or a status line, "Undone." is added as a paragraph of its
+    own.
+    """
     match reply.blocks:
         case (StatusLine() as original, *others):
             first: Block = StatusLine(Text("Undone:"), original.text)
@@ -161,7 +165,7 @@ def render_entity_menu(
         values: The values that identify the draft with the other arguments.
     """
     options = tuple(SelectOption(candidate.label, candidate.value) for candidate in candidates)
-    select = Select(Text("Choose one"), CONTINUE_PATH, values, param, options)
+    select = Select(Text("Choose one"), CONTINUE_DRAFT_PATH, values, param, options)
     return Reply((Paragraph(question), select), ErrorCode.INCOMPLETE)
 
 
@@ -209,7 +213,7 @@ def make_form_link(label: LazyText, group_slug: str, path: str, **arguments: str
 
     Args:
         label: The text of the link.
-        group_slug: The group's web address.
+        group_slug: The slug of the group's web page.
         path: The command's path.
         **arguments: Values to fill in.
     """
@@ -232,7 +236,7 @@ def make_page_link(label: TextArg, address: str, page: str = "") -> LazyText:
     return Text("{link}", link=Link(label, target) if address else label)
 
 
-def make_members_button(group_id: int) -> Button:
+def make_member_list_button(group_id: int) -> Button:
     """Make the button that lists a group's members."""
     return Button(Text("Members"), "member list", (("group", str(group_id)),))
 
@@ -253,12 +257,12 @@ def render_search_field(path: str) -> ButtonRow:
 
 # Closed groups
 
-CommandFinder = Callable[[str], type[Command] | None]
+FindCommandByPath = Callable[[str], type[Command] | None]
 """A function that returns the command with a given path, or None."""
 
 
 def remove_closed_group_buttons(
-    blocks: tuple[Block, ...], find_command: CommandFinder, is_closed: Callable[[int], bool]
+    blocks: tuple[Block, ...], find_command: FindCommandByPath, is_closed: Callable[[int], bool]
 ) -> tuple[Block, ...]:
     """Remove the buttons and menus that would change a closed group, because they would be refused.
 
@@ -297,20 +301,20 @@ def _list_buttons(block: Block) -> tuple[Button, ...]:
         case ButtonRow():
             return block.buttons
         case Select():
-            return (block.form_button,)
+            return (block.open_form_button,)
         case Expandable():
             return (block.button,)
         case _:
             return ()
 
 
-def _find_changed_group_id(button: Button, find_command: CommandFinder) -> int | None:
+def _find_changed_group_id(button: Button, find_command: FindCommandByPath) -> int | None:
     """Return the id of the group that a button would change, or None if it changes none."""
     command = find_command(button.path)
     if (
         command is None
         or command.read_only
-        or command.scope not in (Scope.GROUP, Scope.GROUP_OR_ALL_OWN_GROUPS)
+        or command.scope not in (GroupScope.GROUP, GroupScope.GROUP_OR_ALL_OWN_GROUPS)
     ):
         return None
     group_id = dict(button.values).get("group", "")

@@ -43,7 +43,7 @@ class Permission(Enum):
         return self is not Permission.PLATFORM
 
 
-class Scope(Enum):
+class GroupScope(Enum):
     """How a command relates to a group."""
 
     GROUP = "group"
@@ -72,14 +72,14 @@ class Menu(Enum):
 
 
 @frozen
-class Slash:
+class SlashCommand:
     """A dedicated slash command, which platforms list: `Slash("vote")` for /vote."""
 
     name: str
 
 
 @frozen
-class Sentence:
+class SentenceSyntax:
     """A sentence form of the command, in which its text needs no quotes (`bot.parse.sentences`)."""
 
     template: str
@@ -133,7 +133,7 @@ class NewMenuItem:
     """The position in the menu. Lower numbers come first."""
 
 
-EntryPoint = Slash | Sentence | MenuItem | NewMenuItem | Page | Modal | Shortcut
+EntryPoint = SlashCommand | SentenceSyntax | MenuItem | NewMenuItem | Page | Modal | Shortcut
 E = TypeVar("E", bound=EntryPoint)
 
 
@@ -209,7 +209,7 @@ class Command:
     aliases: ClassVar[tuple[str, ...]] = ()
     permission: ClassVar[Permission] = Permission.MEMBER
     min_auth: ClassVar[AuthLevel] = AuthLevel.READ_TOKEN
-    scope: ClassVar[Scope] = Scope.GROUP
+    scope: ClassVar[GroupScope] = GroupScope.GROUP
     read_only: ClassVar[bool] = False
     long_running: ClassVar[bool] = False
     form: ClassVar[FormSpec] = FormSpec()
@@ -235,7 +235,7 @@ class Command:
     @classmethod
     def get_slash_name(cls) -> str:
         """Return the name of its own slash command, or "" if it has none."""
-        slash = cls.find_entry_point(Slash)
+        slash = cls.find_entry_point(SlashCommand)
         return slash.name if slash else ""
 
     @classmethod

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Generic, Protocol
 
 from bot.addresses import AccountRef
 from bot.blocks import Button
-from bot.errors import permission_denied
+from bot.errors import permission_denied_error
 from bot.framework.events import Event
 from bot.framework.payloads import is_undo
 from bot.framework.summaries import BEGINNING_OF_TIME
@@ -18,14 +18,14 @@ from bot.i18n import LazyText, Text
 from bot.models.auth import AuthLevel
 from bot.models.interactions import Reply, Request, RequestSource, SystemActor, UserLocale
 from bot.models.members import CallerInfo, Group, Membership, Person, resolve_locale
-from bot.ports import Draft, T, WebLinks
+from bot.ports import Draft, T, WebServices
 from bot.system import generate_key
 
 if TYPE_CHECKING:
     from bot.framework.registry import Registry
 
 
-class Executor(Protocol):
+class NestedCommandExecutor(Protocol):
     """The part of the engine that lets one command execute another, in the same transaction."""
 
     def invoke_button(self, ctx: CommandContext[T], button: Button) -> Reply:
@@ -55,17 +55,17 @@ class CommandContext(Generic[T]):
     generate_key: Callable[[], str]
     """Returns a new unguessable 128-bit key."""
     registry: Registry[T]
-    generate_seed: Callable[[], str] = generate_key
+    generate_draw_seed: Callable[[], str] = generate_key
     """Returns a 128-bit seed for a public draw. Unlike a key, it is published in the audit log for verification."""
     group_or_none: Group | None = None
     """The group, for code that also runs without one. Otherwise use `group`."""
     membership_or_none: Membership | None = None
     """The caller's membership, for code that also serves non-members. Otherwise use `membership`."""
-    executor: Executor | None = None
+    executor: NestedCommandExecutor | None = None
     """None in a context that was made only to read, such as that of the notification planner."""
 
     @property
-    def web_links(self) -> WebLinks | None:
+    def web_links(self) -> WebServices | None:
         """The web adapter's services, or None if its pages are not available to other people."""
         return self.registry.web
 
@@ -78,11 +78,11 @@ class CommandContext(Generic[T]):
         """
         if isinstance(self.request.actor, AccountRef):
             return self.request.actor
-        raise permission_denied(Text("I cannot see who you are here. Please sign in first."))
+        raise permission_denied_error(Text("I cannot see who you are here. Please sign in first."))
 
     @property
     def group(self) -> Group:
-        """The group that the command concerns. It always exists for `Scope.GROUP`."""
+        """The group that the command concerns. It always exists for `GroupScope.GROUP`."""
         assert self.group_or_none is not None
         return self.group_or_none
 
@@ -96,7 +96,11 @@ class CommandContext(Generic[T]):
     def auth_level(self) -> AuthLevel:
         """How the caller was authenticated. An account that a coordinator issued never exceeds `DELEGATED`."""
         level, account = self.request.platform_info.auth_level, self.request.actor
-        if isinstance(account, AccountRef) and account.is_email and self.tx.is_delegated(account):
+        if (
+            isinstance(account, AccountRef)
+            and account.is_email_account
+            and self.tx.is_account_delegated(account)
+        ):
             return min(level, AuthLevel.DELEGATED)
         return level
 
@@ -133,7 +137,7 @@ class CommandContext(Generic[T]):
         return self.request.source is RequestSource.PAGE
 
     @property
-    def is_for_notification_planner(self) -> bool:
+    def is_planning_notifications(self) -> bool:
         """Whether inbox items are listed for the notification planner, which looks further ahead and back."""
         return self.request.source is RequestSource.SCHEDULER
 
@@ -145,7 +149,7 @@ class CommandContext(Generic[T]):
         )
 
     @property
-    def is_outsider(self) -> bool:
+    def sees_only_public_content(self) -> bool:
         """Whether the caller may see only what the group has published.
 
         This applies to non-members on the web, even when they take part there, and to non-members who
@@ -158,7 +162,7 @@ class CommandContext(Generic[T]):
             or not isinstance(self.request.actor, AccountRef)
         ):
             return self.is_public_visitor
-        if self.is_web_page_request or self.tx.capabilities.get(channel).has_pages:
+        if self.is_web_page_request or self.tx.capabilities.get(channel).renders_web_pages:
             return True
         return group.public_from is not None and not self.tx.is_group_channel(group.id, channel)
 
@@ -173,16 +177,16 @@ class CommandContext(Generic[T]):
 
         For an outsider this is when the group became public. For everyone else it is `BEGINNING_OF_TIME`.
         """
-        since = self.group.public_from if self.is_outsider else None
+        since = self.group.public_from if self.sees_only_public_content else None
         return since or BEGINNING_OF_TIME
 
-    def emit(self, event: Event) -> list[LazyText]:
+    def emit_event(self, event: Event) -> list[LazyText]:
         """Call every feature's listener for an event, in this transaction.
 
         Returns:
             The texts that the listeners want to show to the caller.
         """
-        return self.registry.emit(self, event)
+        return self.registry.emit_event(self, event)
 
     def invoke_button(self, button: Button) -> Reply:
         """Execute a button's command in this transaction, as if the caller had clicked it.

@@ -14,11 +14,11 @@ from typing import Final, TypeGuard
 
 from bot.addresses import AccountRef, ChannelRef, format_platform_name
 from bot.blocks import Block, ButtonRow, Paragraph, StatusLine
-from bot.errors import RECOVERABLE_FAILURES, DeliveryFailure, parse_failure_reason
+from bot.errors import RECOVERABLE_DELIVERY_FAILURES, DeliveryFailure, parse_failure_reason
 from bot.framework.messages import MIN_CARD_EDIT_INTERVAL, render_message
 from bot.framework.registry import Registry
 from bot.framework.signature import UNDO_FLAG
-from bot.i18n import Code, LazyText, Plural, ShortDateTime, Text, replace_args
+from bot.i18n import Code, LazyText, Plural, ShortDateTime, Text, replace_text_args
 from bot.models.interactions import CapabilityRegistry, MessageContent, Reply
 from bot.ports import Clock, Outage, OutboxMessage, PendingDelivery, QueuedMessage, Store, T, UnavailableError
 
@@ -63,7 +63,7 @@ async def attach_queued_messages(
         for queued in dict.fromkeys(messages):
             channel = ChannelRef.parse(queued.address)
             if channel.is_private:
-                may_read = channel == ChannelRef.private(account)
+                may_read = channel == ChannelRef.for_private_conversation(account)
             else:
                 may_read = tx.load_caller_info(account, channel, None).membership is not None
             outbox_message = OutboxMessage(
@@ -77,7 +77,7 @@ async def attach_queued_messages(
                 yield channel, content, queued.is_edit
 
     try:
-        return replace(reply, messages=await store.read(lambda tx: tuple(render_readable(tx))))
+        return replace(reply, queued_messages=await store.read(lambda tx: tuple(render_readable(tx))))
     except UnavailableError:
         return reply  # The command was committed, so its reply is still true.
 
@@ -106,7 +106,7 @@ async def add_delivery_status(
     due = [
         message
         for message, channel in channels.items()
-        if not (channel.is_role or channel.is_scheduled_events)
+        if not (channel.is_platform_role or channel.is_scheduled_events)
     ]
     in_channels = [message for message in due if not channels[message].is_private]
 
@@ -181,7 +181,7 @@ def _reword_as_saved(text: LazyText) -> LazyText:
     if not isinstance(text, Text):
         return text
     args = {name: _reword_as_saved(arg) if isinstance(arg, Text) else arg for name, arg in text.args.items()}
-    return replace_args(_SAVED_TEXTS.get(text.source, text), args)
+    return replace_text_args(_SAVED_TEXTS.get(text.source, text), args)
 
 
 def add_undelivered_notes(
@@ -220,7 +220,7 @@ def add_undelivered_notes(
         ),
         *(
             _format_outage_note(outage, now)
-            for outage in {delivery.platform: delivery for delivery in outages}.values()
+            for outage in {delivery.platform_display_name: delivery for delivery in outages}.values()
         ),
         *(
             _format_delay_note(delivery, now)
@@ -264,15 +264,15 @@ def explain_delivery_failure(
     failure, detail = parse_failure_reason(failure_reason)
     platform, declared = format_platform_name(channel.platform), capabilities.get(channel)
     match failure:
-        case _ if failure in RECOVERABLE_FAILURES and is_dead_letter:
+        case _ if failure in RECOVERABLE_DELIVERY_FAILURES and is_dead_letter:
             return Text(
                 "I could not post in {channel} for a month. Let me post there first.", channel=channel
             )
-        case DeliveryFailure.NO_ACCESS if declared.invite_command:
+        case DeliveryFailure.NO_ACCESS if declared.invite_bot_command:
             return Text(
                 "I am not in {channel}. Type {invite} there, and it comes by itself.",
                 channel=channel,
-                invite=Code(declared.invite_command),
+                invite=Code(declared.invite_bot_command),
             )
         case DeliveryFailure.LOCKED if declared.can_lock_threads:
             return Text(
@@ -326,7 +326,7 @@ def can_be_posted_again(failure_reason: str, *, is_dead_letter: bool) -> bool:
     It is not offered where it cannot help, or while an archived channel is still being retried automatically.
     """
     failure, _ = parse_failure_reason(failure_reason)
-    return failure not in _PERMANENT_FAILURES or (failure in RECOVERABLE_FAILURES and is_dead_letter)
+    return failure not in _PERMANENT_FAILURES or (failure in RECOVERABLE_DELIVERY_FAILURES and is_dead_letter)
 
 
 def _find_outage(delivery: PendingDelivery, outages: Iterable[Outage]) -> Outage | None:
@@ -335,7 +335,8 @@ def _find_outage(delivery: PendingDelivery, outages: Iterable[Outage]) -> Outage
 
 def _format_outage_note(outage: Outage, now: datetime) -> Text:
     problem = Text(
-        "{platform} does not answer now. I post this there as soon as it does.", platform=outage.platform
+        "{platform} does not answer now. I post this there as soon as it does.",
+        platform=outage.platform_display_name,
     )
     return Text("{said} {sentence}", said=problem, sentence=_format_next_attempt(outage.retry_at, now))
 

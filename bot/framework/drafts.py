@@ -17,7 +17,7 @@ from urllib.parse import quote
 from bot.addresses import AccountRef
 from bot.blocks import Block, Button, ButtonRow
 from bot.errors import CommandError, ErrorCode
-from bot.framework.buttons import CONTINUE_PATH, EDIT_PATH
+from bot.framework.buttons import CONTINUE_DRAFT_PATH, EDIT_DRAFT_PATH
 from bot.framework.context import CommandContext
 from bot.framework.events import PrivateButtonClicked
 from bot.framework.member_events import ProfileReported
@@ -82,14 +82,14 @@ def make_draft_values(
     permalink and mentions are added, because a form does not send them back.
     """
     if request.source is RequestSource.CLICK:
-        key_params = {param.name for param in signature.params if param.is_passed_by_key}
+        key_params = {param.name for param in signature.params if param.is_passed_by_key_in_buttons}
         values = {
             name: ENTITY_KEY_PREFIX + value if name in key_params else value
             for name, value in arguments.items()
         }
     else:
         values = {
-            name: value for name, value in arguments.items() if name not in list_secret_params(signature)
+            name: value for name, value in arguments.items() if name not in list_secret_param_names(signature)
         }
     kinds = ((param.name, param.type) for param in signature.params if param.name in values)
     values |= {name: kind.redact(values[name]) for name, kind in kinds if isinstance(kind, LongTextParam)}
@@ -100,7 +100,7 @@ def make_draft_values(
     return values
 
 
-def list_secret_params(signature: CommandSignature) -> Collection[str]:
+def list_secret_param_names(signature: CommandSignature) -> Collection[str]:
     """Return the names of the parameters whose values may be secret, and are therefore not saved in drafts."""
     return {
         param.name
@@ -109,10 +109,10 @@ def list_secret_params(signature: CommandSignature) -> Collection[str]:
     }
 
 
-def has_secrets(signature: CommandSignature) -> bool:
+def has_secret_params(signature: CommandSignature) -> bool:
     """Return whether some input of the command must never be stored in a draft."""
     kinds = (param.type for param in signature.params)
-    return bool(list_secret_params(signature)) or any(
+    return bool(list_secret_param_names(signature)) or any(
         isinstance(kind, LongTextParam) and kind.redact is not str for kind in kinds
     )
 
@@ -124,7 +124,9 @@ def list_secret_values(
 
     A value that is too long for the button is omitted, so the user is asked for it again.
     """
-    secrets = [(name, value) for name, value in arguments.items() if name in list_secret_params(signature)]
+    secrets = [
+        (name, value) for name, value in arguments.items() if name in list_secret_param_names(signature)
+    ]
     return tuple((name, value) for name, value in secrets if len(quote(value)) <= _MAX_SECRET_LENGTH)
 
 
@@ -162,7 +164,7 @@ def _restore_mentions(info: PlatformInfo, serialized: str) -> PlatformInfo:
     )
 
 
-async def restore_request(store: Store[T], request: Request, now: datetime) -> Request:
+async def restore_request_from_draft(store: Store[T], request: Request, now: datetime) -> Request:
     """Return the request that a form submission or a draft's button continues.
 
     Raises:
@@ -173,13 +175,13 @@ async def restore_request(store: Store[T], request: Request, now: datetime) -> R
     if draft is None:
         raise draft_expired_error(request.path)
     return (
-        reopen_draft(request, draft, key)
-        if request.path in (EDIT_PATH, SHOW_MORE_PATH, CONTINUE_PATH)
-        else merge_draft(request, draft)
+        make_request_from_draft(request, draft, key)
+        if request.path in (EDIT_DRAFT_PATH, SHOW_MORE_PATH, CONTINUE_DRAFT_PATH)
+        else merge_draft_into_request(request, draft)
     )
 
 
-def merge_draft(request: Request, draft: Draft) -> Request:
+def merge_draft_into_request(request: Request, draft: Draft) -> Request:
     """Return a submitted form's request, completed with the values in its draft."""
     arguments = {**draft.arguments, **fields_to_arguments(request.arguments)}
     link = arguments.pop(_PERMALINK_FIELD, request.platform_info.permalink)
@@ -189,14 +191,16 @@ def merge_draft(request: Request, draft: Draft) -> Request:
     return replace(request, path=draft.path, arguments=arguments, platform_info=info)
 
 
-def reopen_draft(request: Request, draft: Draft, key: str) -> Request:
+def make_request_from_draft(request: Request, draft: Draft, key: str) -> Request:
     """Return the request that a draft holds, adding the clicked button's values unless it only turns a page."""
     added = {name: value for name, value in request.arguments.items() if name != "draft"}
     if (
         request.path == SHOW_MORE_PATH
     ):  # Its `page` value selects a page of the reply, and is not an argument.
         added = {}
-    return merge_draft(replace(request, arguments=added, draft_key=key, source=RequestSource.FORM), draft)
+    return merge_draft_into_request(
+        replace(request, arguments=added, draft_key=key, source=RequestSource.FORM), draft
+    )
 
 
 def _find_undo_button(blocks: Iterable[Block]) -> Button | None:
@@ -213,7 +217,7 @@ def _serialize_undo_button(button: Button | None) -> str:
     return serialize_reply(Reply((ButtonRow((button,) if button else ()),)))
 
 
-def save_last_undo(ctx: CommandContext[T], reply: Reply) -> None:
+def save_last_undo_button(ctx: CommandContext[T], reply: Reply) -> None:
     """Save a reply's **Undo** button for the typed command `undo`. A reply without one clears the previous button."""
     serialized = _serialize_undo_button(_find_undo_button(reply.blocks) or reply.undo_button)
     account = str(ctx.account)
@@ -221,7 +225,7 @@ def save_last_undo(ctx: CommandContext[T], reply: Reply) -> None:
     ctx.tx.save_draft(key, Draft(account, "undo", {"step": serialized}), ctx.now)
 
 
-def find_last_undo(ctx: CommandContext[T], group_ids: Iterable[int]) -> tuple[Button, ...] | None:
+def find_last_undo_button(ctx: CommandContext[T], group_ids: Iterable[int]) -> tuple[Button, ...] | None:
     """Return the **Undo** button of the caller's most recent change.
 
     Args:
@@ -256,9 +260,9 @@ def record_reply(ctx: CommandContext[T], reply: Reply) -> None:
     if isinstance(request.actor, AccountRef) and has_profile_changed(
         request.actor, ctx.person, request.platform_info
     ):
-        ctx.emit(ProfileReported(request.actor))
+        ctx.emit_event(ProfileReported(request.actor))
     ctx.tx.store_reply(request.id, ctx.now, serialize_reply(reply))
     if request.channel.is_private and request.source in (RequestSource.CLICK, RequestSource.FORM):
-        ctx.emit(PrivateButtonClicked(reply))
+        ctx.emit_event(PrivateButtonClicked(reply))
     if isinstance(request.actor, AccountRef) and not reply.is_user_erased:
-        save_last_undo(ctx, reply)
+        save_last_undo_button(ctx, reply)

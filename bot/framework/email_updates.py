@@ -29,7 +29,7 @@ class EmailUpdate:
     """The essential content. If it changes, the update is sent again."""
     blocks: tuple[Block, ...]
     """The body below the title. If `is_public` is set, it says nothing about the recipient."""
-    button: Button
+    show_entity_button: Button
     """The button that shows the entity."""
     group_id: int
     short_id: str = ""
@@ -40,7 +40,7 @@ class EmailUpdate:
     """Whether all of it is public, so that the email can safely be forwarded."""
     summary_line: LazyText | None = None
     """The update in one line, for the weekly digest."""
-    section: SummarySection | None = None
+    digest_section: SummarySection | None = None
     """Its section of the weekly digest, or None if it is the digest itself."""
     is_answerable_by_reply: bool = False
     """Whether a reply of "yes" to the email could refer to this update."""
@@ -50,10 +50,10 @@ class EmailUpdate:
     @property
     def is_weekly_digest(self) -> bool:
         """Whether this is the weekly digest."""
-        return self.section is None
+        return self.digest_section is None
 
 
-def link_title(title: TextArg, group_id: int, short_id: str) -> TextArg:
+def link_title_to_entity_page(title: TextArg, group_id: int, short_id: str) -> TextArg:
     """Link a title to its entity's page, or return it unchanged if there is no short id.
 
     In an email, the link leads to the public page or uses the recipient's personal link.

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from bot.blocks import Block, Button, ButtonRow, Paragraph
-from bot.errors import CommandError, ErrorCode, FieldError, not_found
+from bot.errors import CommandError, ErrorCode, FieldError, not_found_error
 from bot.framework.context import CommandContext
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.signature import GROUP_PARAM
@@ -49,13 +49,13 @@ def unknown_command_error(
     )
 
 
-def render_unavailable(locale: UserLocale, error: UnavailableError) -> Reply:
+def render_database_unavailable(locale: UserLocale, error: UnavailableError) -> Reply:
     """Render the reply for a database that is unavailable."""
     text = Text("Convenor cannot reach its database right now. Nothing was changed. Please try again soon.")
     return Reply((Paragraph(error.user_message or text),), ErrorCode.BUSY, locale=locale)
 
 
-def render_commit_unknown(locale: UserLocale, details_button: Button) -> Reply:
+def render_unknown_commit_outcome(locale: UserLocale, details_button: Button) -> Reply:
     """Render the reply for a commit whose outcome is unknown. `details_button` shows the current state."""
     text = Text("I cannot tell whether this was done. Please look before you try again.")
     return Reply((Paragraph(text), ButtonRow((details_button,))), ErrorCode.BUSY, locale=locale)
@@ -121,7 +121,7 @@ def no_group_error(ctx: CommandContext[Any], group_name: str) -> CommandError:
         and ctx.request.source is not RequestSource.CLICK
         and not group_name.startswith(ENTITY_KEY_PREFIX)
     ):
-        return not_found(
+        return not_found_error(
             Text(
                 "I cannot tell which group “{typed}” is. To see yours: {list}",
                 typed=group_name,
@@ -130,18 +130,18 @@ def no_group_error(ctx: CommandContext[Any], group_name: str) -> CommandError:
         )
     if not ctx.request.channel.is_private:
         # Anyone who has a group may want to add this channel to it, which `manage` also offers.
-        path = "manage" if ctx.tx.list_own_group_names(ctx.account) else "group create"
+        path = "manage" if ctx.tx.list_group_names_of_account(ctx.account) else "group create"
         buttons = (
             make_remedy_buttons(ctx, Text("Start a group"), path)
             if ctx.request.platform_info.can_create_group
             else ()
         )
-        return not_found(Text("No group meets in this channel."), *buttons)
-    if own_groups := ctx.tx.list_own_group_names(ctx.account):
+        return not_found_error(Text("No group meets in this channel."), *buttons)
+    if own_groups := ctx.tx.list_group_names_of_account(ctx.account):
         text = Text("Which group do you mean?")
         suggestions = tuple((verbatim_text(name), name) for name in own_groups[:_MAX_GROUP_BUTTONS])
         return CommandError(text, ErrorCode.NOT_FOUND, (FieldError(GROUP_PARAM, text, suggestions),))
-    return not_found(Text("You are in no group yet. Type this in the channel of a group."))
+    return not_found_error(Text("You are in no group yet. Type this in the channel of a group."))
 
 
 def explain_required_role(ctx: CommandContext[Any], min_role: Role) -> LazyText:

@@ -1,6 +1,6 @@
 """Events, by which features react to each other without importing each other.
 
-A handler calls `CommandContext.emit`, and every `Feature.listeners` entry runs in the same transaction.
+A handler calls `CommandContext.emit_event`, and every `Feature.listeners` entry runs in the same transaction.
 """
 
 from __future__ import annotations
@@ -48,14 +48,14 @@ class ChannelAdded(Event):
 class MemberLeft(Event):
     """The event that a member has left the group, so that their duties must be reassigned."""
 
-    participant: int
+    participant_number: int
 
 
 @frozen(kw_only=True)
 class MembersRemoved(Event):
     """The event that a coordinator removed members. `MemberLeft` has already been emitted for each."""
 
-    participants: tuple[int, ...]
+    participant_numbers: tuple[int, ...]
     were_never_eligible: bool
     """Whether they should never have been members. Their contributions to open polls then do not count."""
     should_cancel_posts: bool
@@ -63,11 +63,11 @@ class MembersRemoved(Event):
 
 
 @frozen
-class MembershipClaimed(Event):
+class PlaceholderMembershipClaimed(Event):
     """The event that a person who had joined by themselves took over the membership created for them."""
 
-    old_participant: int
-    new_participant: int
+    old_participant_number: int
+    new_participant_number: int
 
 
 @frozen
@@ -77,7 +77,7 @@ class FirstCommandUsed(Event):
     Listeners may return a greeting.
     """
 
-    path: str
+    command_path: str
     """The path of the command."""
 
 
@@ -85,7 +85,7 @@ class FirstCommandUsed(Event):
 class MembersChanged(Event):
     """The event that members joined, or that their role, stakeholder group or absences changed."""
 
-    participants: tuple[int, ...]
+    participant_numbers: tuple[int, ...]
     is_through_platform_role: bool = False
     """Whether they are members through a platform role, which also lets them vote in polls that are already open."""
     joined_server_at: datetime | None = None
@@ -123,7 +123,7 @@ class DatabaseRestored(Event):
 
 
 @frozen
-class EntityMissing(Event):
+class ClickedEntityNotFound(Event):
     """The event that a clicked button refers to an entity that does not exist. Listeners may explain why."""
 
 
@@ -134,7 +134,7 @@ class ProposalPosted(Event):
     poll_id: int
 
 
-class PollEnding(StrEnum):
+class PollEndReason(StrEnum):
     """How a poll ended."""
 
     PASSED = "passed"
@@ -152,4 +152,4 @@ class PollEnded(Event):
     short_id: str
     """The id that users type, such as P-12."""
     group_id: int
-    ending: PollEnding
+    end_reason: PollEndReason

@@ -32,16 +32,16 @@ SuggestionFilter = Callable[[Any], bool]
 """A predicate that tells whether an entity should be suggested for a parameter."""
 
 
-def accept_all(entity: Any) -> bool:
+def accept_all_entities(entity: Any) -> bool:
     """Return True for any entity. This is the `SuggestionFilter` that filters nothing."""
     return True
 
 
-Guard = Callable[[CommandContext[Any], Any], object]
+EntityGuard = Callable[[CommandContext[Any], Any], object]
 """`(ctx, entity)`: raises `CommandError` if a command cannot be used on the entity now. The handler calls it too."""
 
 
-def passes_guard(guard: Guard, ctx: CommandContext[Any], entity: Any) -> bool:
+def passes_guard(guard: EntityGuard, ctx: CommandContext[Any], entity: Any) -> bool:
     """Return whether a guard accepts an entity, instead of raising its `CommandError`."""
     try:
         guard(ctx, entity)
@@ -76,7 +76,7 @@ class Handler(Generic[T]):
     It should check first and write last. It must have no effects outside `ctx.tx`, because it runs again if
     another command in its batch fails.
     """
-    guards: Mapping[str, Guard] = field(default_factory=dict)
+    guards: Mapping[str, EntityGuard] = field(default_factory=dict)
     """Guards by parameter name. Entities that they refuse are not suggested, and no form opens for them."""
     suggestion_filters: Mapping[str, Callable[[CommandContext[T], Any], bool]] = field(default_factory=dict)
     """By parameter name, `(ctx, entity)`: whether an entity that the guard allows is worth suggesting."""
@@ -86,14 +86,14 @@ class Handler(Generic[T]):
     It might show a poll's question, a menu for each rank, or the current settings. `values` are the
     arguments that have been resolved so far.
     """
-    overview: Callable[[CommandContext[T]], Reply | None] | None = None
+    render_overview_without_arguments: Callable[[CommandContext[T]], Reply | None] | None = None
     """`(ctx)`: the reply to the command without arguments, such as the open polls. None opens the form."""
     precondition: Callable[[CommandContext[T]], object] | None = None
     """`(ctx)`: raises `CommandError` if the command is impossible now, before any confirmation or form is shown."""
     undo: Callable[[CommandContext[T], Mapping[str, Any]], Reply] | None = None
     """`(ctx, previous_state)`: reverses the command, using the state that it passed to `make_undo_buttons`."""
 
-    is_anonymous: Callable[[CommandContext[T], Any], bool] | None = None
+    is_caller_anonymous: Callable[[CommandContext[T], Any], bool] | None = None
     """`(ctx, command)`: whether the caller acts anonymously.
 
     An invited member then keeps that status, because others could identify them by seeing them join at the
@@ -101,7 +101,7 @@ class Handler(Generic[T]):
     """
     join_prompt: JoinPrompt = _DEFAULT_JOIN_PROMPT
 
-    def is_applicable(self, ctx: CommandContext[T], param: str, entity: Any) -> bool:
+    def is_applicable_to_entity(self, ctx: CommandContext[T], param: str, entity: Any) -> bool:
         """Return whether an entity passes both the guard and the suggestion filter of the parameter `param`."""
         guard, is_suitable = self.guards.get(param), self.suggestion_filters.get(param)
         return (guard is None or passes_guard(guard, ctx, entity)) and (
@@ -122,7 +122,7 @@ class Job(Generic[T]):
     """
 
     kind: str
-    """The name that is stored with each scheduled job, such as "poll close due"."""
+    """The name that is stored with each scheduled job, such as "poll deadline"."""
     entity_kind: str | None
     """The `EntityLookup.kind` of the entity whose key is the job's subject.
 
@@ -178,7 +178,7 @@ class EntityLookup(Generic[T, Entity]):
     """The letter of its short ids, such as "P" for P-1, or "" if it has none."""
     card_message_kind: str = ""
     """The kind of message that shows the entity, and is edited when the entity changes."""
-    choice_prompt: Text = _DEFAULT_CHOICE_PROMPT
+    which_entity_question: Text = _DEFAULT_CHOICE_PROMPT
     """The question to ask when the id is omitted and several entities are possible."""
     related_details: Mapping[str, Callable[[CommandContext[T], Any], RelatedDetails]] = field(
         default_factory=dict
@@ -207,7 +207,7 @@ class OutboxMessageType(Generic[T]):
     kind: str
     render: Callable[[MessageContext[T]], MessageContent | None]
     """`(context)`: renders the message from current data, or returns None if it is no longer needed."""
-    uncertain_delivery: UncertainDeliveryPolicy = UncertainDeliveryPolicy.REPEAT
+    uncertain_delivery_policy: UncertainDeliveryPolicy = UncertainDeliveryPolicy.REPEAT
     starts_thread: bool = False
     """Whether it starts its own thread in a forum. Other messages go into the thread of the pinned card."""
     can_repost: bool = False
@@ -242,8 +242,8 @@ class Feature(Generic[T]):
     description: Text
     commands: tuple[Handler[T], ...] = ()
     jobs: tuple[Job[T], ...] = ()
-    entities: tuple[EntityLookup[T, Any], ...] = ()
-    messages: tuple[OutboxMessageType[T], ...] = ()
+    entity_lookups: tuple[EntityLookup[T, Any], ...] = ()
+    message_types: tuple[OutboxMessageType[T], ...] = ()
     audit_descriptions: Mapping[str, Text | AnonymousAuditText | PublicAuditText] = field(
         default_factory=dict
     )

@@ -19,9 +19,9 @@ from bot.framework.context import CommandContext
 from bot.framework.email_updates import EmailUpdate
 from bot.framework.inbox import InboxItem
 from bot.framework.summaries import (
+    CountsByStakeholderGroup,
     DecisionSummary,
     MinutesLine,
-    StakeholderShare,
     SummaryContext,
     SummaryItem,
     SummarySection,
@@ -36,7 +36,7 @@ C = TypeVar("C")
 class Hook:
     """One feature's contribution to an extension point. Call the extension point to make one."""
 
-    point: ExtensionPoint[Any]
+    extension_point: ExtensionPoint[Any]
     contribution: Any
 
 
@@ -47,9 +47,9 @@ class ExtensionPoint(Generic[C]):
         """Make the entry of `Feature.hooks` that contributes this value."""
         return Hook(self, contribution)
 
-    def select(self, hooks: Iterable[Hook]) -> list[C]:
+    def filter_contributions(self, hooks: Iterable[Hook]) -> list[C]:
         """Return the contributions to this extension point among `hooks`, in order."""
-        return [hook.contribution for hook in hooks if hook.point is self]
+        return [hook.contribution for hook in hooks if hook.extension_point is self]
 
 
 ListInboxItems = Callable[[CommandContext[Any]], Iterable[InboxItem]]
@@ -59,15 +59,15 @@ ListInboxItems = Callable[[CommandContext[Any]], Iterable[InboxItem]]
 class InboxSource:
     """A feature's part of the inbox. See `inbox`."""
 
-    functions: tuple[ListInboxItems, ...]
-    precheck: tuple[object, ...]
+    list_item_functions: tuple[ListInboxItems, ...]
+    precheck_queries: tuple[object, ...]
 
 
-inbox_source: Final = ExtensionPoint[InboxSource]()
+inbox_source_hook: Final = ExtensionPoint[InboxSource]()
 """What is pending for the caller. Features contribute with `inbox`."""
 
 
-def inbox(*functions: ListInboxItems, precheck: tuple[object, ...] = ()) -> Hook:
+def make_inbox_hook(*functions: ListInboxItems, precheck: tuple[object, ...] = ()) -> Hook:
     """Contribute items to the inbox.
 
     Args:
@@ -76,31 +76,33 @@ def inbox(*functions: ListInboxItems, precheck: tuple[object, ...] = ()) -> Hook
             called. The prechecks of all features run as one query, which keeps the inbox fast. Without any, the
             functions are always called.
     """
-    return inbox_source(InboxSource(functions, precheck))
+    return inbox_source_hook(InboxSource(functions, precheck))
 
 
-summary_items: Final = ExtensionPoint[
+summary_items_hook: Final = ExtensionPoint[
     Mapping[SummarySection, Callable[[SummaryContext[Any]], Iterable[SummaryItem]]]
 ]()
 """Lines for the pinned card, digests, agendas and reports, by section."""
 
-calendar_events: Final = ExtensionPoint[Callable[[Any, int, datetime], Iterable[CalendarEvent]]]()
+calendar_events_hook: Final = ExtensionPoint[Callable[[Any, int, datetime], Iterable[CalendarEvent]]]()
 """`(tx, group_id, since)`: the group's events that end after `since`."""
 
-minutes_lines: Final = ExtensionPoint[Mapping[str, Callable[[Any, int, str, str], MinutesLine | None]]]()
+minutes_lines_hook: Final = ExtensionPoint[Mapping[str, Callable[[Any, int, str, str], MinutesLine | None]]]()
 """By kind of audit entry, `(tx, group_id, short_id, actor_name)`: its line in a meeting's minutes. Never a vote."""
 
-decision_summary: Final = ExtensionPoint[Callable[[CommandContext[Any], str], DecisionSummary | None]]()
+decision_summary_hook: Final = ExtensionPoint[Callable[[CommandContext[Any], str], DecisionSummary | None]]()
 """`(ctx, short_id)`: the current state of a decision, for webhooks."""
 
-stakeholder_shares: Final = ExtensionPoint[Callable[[SummaryContext[Any]], Iterable[StakeholderShare]]]()
+stakeholder_shares_hook: Final = ExtensionPoint[
+    Callable[[SummaryContext[Any]], Iterable[CountsByStakeholderGroup]]
+]()
 """How votes, turns or action items were shared between the stakeholder groups in the context's period."""
 
-group_page: Final = ExtensionPoint[Callable[[CommandContext[Any]], Iterable[Block]]]()
+group_page_section_hook: Final = ExtensionPoint[Callable[[CommandContext[Any]], Iterable[Block]]]()
 """A section of the group's web page. A leading `FieldList` or `ButtonRow` goes to the sidebar."""
 
-email_updates: Final = ExtensionPoint[Callable[[SummaryContext[Any]], Iterable[EmailUpdate]]]()
+email_updates_hook: Final = ExtensionPoint[Callable[[SummaryContext[Any]], Iterable[EmailUpdate]]]()
 """What the channel was told after `since`, for members who take part by email."""
 
-permission_grant: Final = ExtensionPoint[Callable[[CommandContext[Any], str], bool]]()
+permission_grant_hook: Final = ExtensionPoint[Callable[[CommandContext[Any], str], bool]]()
 """`(ctx, path)`: whether the group's own rules let the caller use a command that needs a higher role."""

@@ -31,18 +31,18 @@ class InboxItem:
     """The push notification and email subject if it is the only item: what to do by when. Defaults to `text`."""
     notify_immediately: bool = True
     """Announce it privately when it is new, and again when its text changes."""
-    has_reminder: bool = False
+    needs_deadline_reminder: bool = False
     """Remind the person before `due_at`.
 
     The feature must list it, and wake the planner, `MAX_REMINDER_LEAD_TIME` ahead.
     """
-    has_card: bool = False
+    is_announced_by_channel_card: bool = False
     """A channel's card announces it. Members by email see no cards, so they are always told when it is new."""
     expires_at: datetime | None = None
     """When it disappears by itself. It is announced before then, and is never overdue."""
     change_fingerprint: str = ""
     """What counts as a change instead of the text, where the text also changes for other reasons."""
-    reminder_variant: InboxItem | None = None
+    item_shown_in_reminder: InboxItem | None = None
     """What its reminder shows, if that differs."""
     entity_key_override: str = ""
     """The key of the entity that it is about, if its first button is about another one."""
@@ -61,7 +61,7 @@ class InboxItem:
 
         Args:
             now: The current time.
-            group_slug: The web address of the item's group, if the list spans several groups.
+            group_slug: The slug of the item's group, if the list spans several groups.
         """
         title, *rest = split_lines(self.text)
         item = ListItem("", title, join_lines(*rest or (verbatim_text(""),)), now)
@@ -71,7 +71,7 @@ class InboxItem:
             case str():
                 item = replace(item, short_id=self.web_link_target)
             case _:
-                item = replace(item, show_button=self.web_link_target)
+                item = replace(item, title_link_button=self.web_link_target)
         buttons = (
             replace(button, screen_reader_context=button.screen_reader_context or item.title)
             for button in item.buttons or self.buttons

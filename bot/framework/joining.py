@@ -24,7 +24,7 @@ from bot.ports import Draft, T
 from bot.rendering.phrases import format_participation_policy
 from bot.rendering.role_labels import capitalize_first, format_stakeholder
 
-JOIN_PATH: Final = "member join"
+JOIN_COMMAND_PATH: Final = "member join"
 _MAX_DEFERRED_DRAFTS: Final = 10
 """The number of commands that are kept for a person who is awaiting approval."""
 _EXPIRED: Final = datetime(1970, 1, 1, tzinfo=UTC)
@@ -42,12 +42,12 @@ def render_join_control(tx: T, group_id: int, label: LazyText, **values: str) ->
     """
     stakeholders = tx.list_joinable_stakeholders(group_id)
     if not stakeholders:
-        return ButtonRow((make_button(Text("Join"), JOIN_PATH, group_id, **values),))
+        return ButtonRow((make_button(Text("Join"), JOIN_COMMAND_PATH, group_id, **values),))
     options = (
         (format_stakeholder(capitalize_first(name)), str(stakeholder_id))
         for stakeholder_id, name in stakeholders
     )
-    return make_select(label, JOIN_PATH, group_id, "stakeholder", options, **values)
+    return make_select(label, JOIN_COMMAND_PATH, group_id, "stakeholder", options, **values)
 
 
 def render_participation_policy(group: Group) -> tuple[Footnote, ...]:
@@ -56,7 +56,11 @@ def render_participation_policy(group: Group) -> tuple[Footnote, ...]:
     It is shown wherever people join or take part. There is no checkbox: as at the IETF, taking part implies
     acceptance.
     """
-    return (Footnote(format_participation_policy(group.terms)),) if group.terms else ()
+    return (
+        (Footnote(format_participation_policy(group.participation_policy)),)
+        if group.participation_policy
+        else ()
+    )
 
 
 def resume_after_join(ctx: CommandContext[T]) -> Reply | None:
@@ -69,13 +73,13 @@ def resume_after_join(ctx: CommandContext[T]) -> Reply | None:
     draft = ctx.tx.find_draft(key, str(ctx.account), ctx.now) if key else None
     if draft is None:
         return None
-    secret_params = drafts.list_secret_params(get_signature(ctx.registry.commands[draft.path].command))
+    secret_params = drafts.list_secret_param_names(get_signature(ctx.registry.commands[draft.path].command))
     secret = ctx.request.arguments.get(JOIN_SECRET_ARGUMENT)
     arguments = dict.fromkeys(secret_params, secret) if secret else {}
     return _resume_draft(ctx, replace(ctx.request, arguments=arguments), draft, key)
 
 
-def defer_until_approved(ctx: CommandContext[T]) -> LazyText | None:
+def defer_attempted_command(ctx: CommandContext[T]) -> LazyText | None:
     """Keep the command that the caller attempted, so that it runs when a coordinator approves them.
 
     Returns:
@@ -83,12 +87,16 @@ def defer_until_approved(ctx: CommandContext[T]) -> LazyText | None:
             argument, or too many are kept already.
     """
     draft = ctx.tx.find_draft(ctx.request.arguments.get(JOIN_DRAFT_ARGUMENT, ""), str(ctx.account), ctx.now)
-    if draft is None or JOIN_SECRET_ARGUMENT in ctx.request.arguments or not defer_draft(ctx, draft):
+    if (
+        draft is None
+        or JOIN_SECRET_ARGUMENT in ctx.request.arguments
+        or not defer_draft_until_approved(ctx, draft)
+    ):
         return None
     return ctx.registry.commands[draft.path].join_prompt.awaiting_approval_notice
 
 
-def defer_draft(ctx: CommandContext[T], draft: Draft) -> bool:
+def defer_draft_until_approved(ctx: CommandContext[T], draft: Draft) -> bool:
     """Keep a draft until the caller is approved, and return whether there was room for it."""
     for key in _list_deferred_keys(ctx, ctx.account):
         if ctx.tx.find_draft(key, draft.account, ctx.now) is None:
@@ -109,7 +117,7 @@ def run_deferred_commands(ctx: CommandContext[T], accounts: Iterable[AccountRef]
         accounts: The member's accounts.
     """
     for account in accounts:
-        channel = ChannelRef.private(account)
+        channel = ChannelRef.for_private_conversation(account)
         request = Request(ctx.request.id, account, channel, RequestSource.FORM, platform_info=PlatformInfo())
         for key in _list_deferred_keys(ctx, account):
             draft = ctx.tx.find_draft(key, str(account), ctx.now)
@@ -119,11 +127,11 @@ def run_deferred_commands(ctx: CommandContext[T], accounts: Iterable[AccountRef]
             _resume_draft(replace(ctx, request=request), request, draft, key)
 
 
-def is_first_action(ctx: CommandContext[T], command: type[Command]) -> bool:
+def is_first_change_in_group(ctx: CommandContext[T], command: type[Command]) -> bool:
     """Return whether a non-member, or a member who was added by others, is making their first change."""
     if command.read_only or ctx.group_or_none is None or not isinstance(ctx.request.actor, AccountRef):
         return False
-    return ctx.membership_or_none is None or ctx.membership.added_by != 0
+    return ctx.membership_or_none is None or ctx.membership.added_by_participant_number != 0
 
 
 def _resume_draft(ctx: CommandContext[T], request: Request, draft: Draft, key: str) -> Reply:

@@ -7,7 +7,7 @@ from datetime import datetime
 from bot.addresses import AccountRef
 from bot.framework.events import Event
 from bot.frozen import frozen
-from bot.models.interactions import UserGroup
+from bot.models.interactions import PlatformUserGroup
 from bot.models.members import Role
 
 
@@ -18,7 +18,7 @@ class MemberDeactivated(Event):
     They are inactive until a `MembersChanged` event lists them.
     """
 
-    participant: int
+    participant_number: int
 
 
 @frozen
@@ -45,7 +45,7 @@ class RoleHoldersCounted(Event):
 class RoleMappingRemoved(Event):
     """The event that a platform role or user group no longer confers membership."""
 
-    platform_role: UserGroup
+    platform_role: PlatformUserGroup
 
 
 @frozen
@@ -55,7 +55,7 @@ class RoleMappingAdded(Event):
     The listener that synchronises it returns how many people are affected.
     """
 
-    platform_role: UserGroup
+    platform_role: PlatformUserGroup
     stakeholder: str
     """The stakeholder group that its holders represent, or "" for none."""
     group_role: Role = Role.MEMBER
@@ -66,7 +66,7 @@ class RoleMappingAdded(Event):
 class StakeholderChosen(Event):
     """The event that a member with several mapped roles has chosen another stakeholder group to represent."""
 
-    participant: int
+    participant_number: int
     platform_role_name: str
     """The name of the role on the platform."""
     stakeholder: str

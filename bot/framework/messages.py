@@ -44,7 +44,7 @@ def render_message(
         and not (message_type and message_type.starts_thread)
     ):
         parent_thread = content.reply_to.channel.thread if content.reply_to else ""
-        content = replace(content, thread=parent_thread or tx.get_pinned_thread(message.address))
+        content = replace(content, thread=parent_thread or tx.get_pinned_card_thread_id(message.address))
     return replace(
         content,
         blocks=registry.drop_closed_group_buttons(tx, content.blocks),

@@ -10,11 +10,11 @@ from bot.addresses import AccountRef
 from bot.dates import DayBoundary
 from bot.frozen import frozen
 from bot.i18n import Text
-from bot.i18n.catalog import fold_text
-from bot.i18n.input_words import get_folded_translations, normalize_input, to_english_keywords
+from bot.i18n.catalog import fold_case_and_accents
+from bot.i18n.input_words import fold_and_expand_contractions, get_folded_translations, to_english_keywords
 
 
-class Syntax(Enum):
+class ValueSyntax(Enum):
     """How a value is written in a typed line (docs/grammar.md). Each parameter type has a default."""
 
     TEXT = "text"
@@ -56,7 +56,7 @@ class BaseParam:
     """Its words need no quotes, because they are looked up or checked: a stakeholder group, a vote, a code."""
     is_keyword_only: bool = False
     """A line must give it as `name:value`, because a value without a name would be taken for another parameter."""
-    syntax: Syntax | None = None
+    syntax: ValueSyntax | None = None
     """Overrides how its values are recognised in a line."""
 
 
@@ -128,12 +128,12 @@ class ChoiceParam(BaseParam):
         english = [(member, label.source, label.context) for member, label in self.labels]
         english += [(member, member.value.replace("-", " ").capitalize(), "") for member in self.choices]
         english += [(member, word, "") for member, words in self.aliases for word in words.split(", ")]
-        folded = fold_text(normalize_input(text))
+        folded = fold_case_and_accents(fold_and_expand_contractions(text))
         return next((member for member, *words in english if folded in get_folded_translations(*words)), None)
 
 
 def _normalize_choice(word: str) -> str:
-    return normalize_input(word).replace("_", " ").replace("-", " ")
+    return fold_and_expand_contractions(word).replace("_", " ").replace("-", " ")
 
 
 @frozen(kw_only=True)
@@ -185,11 +185,11 @@ class PersonParam(BaseParam):
     """A mention or a member's name. The value is a `PersonRef`."""
 
     multiple: bool = False
-    """Also accepts several people, as a tuple, or a user group of the platform, as a `UserGroup`."""
+    """Also accepts several people, as a tuple, or a user group of the platform, as a `PlatformUserGroup`."""
     allow_nobody: bool = False
     """Also accepts "nobody", as None."""
     allow_user_group: bool = False
-    """Also accepts a user group or role of the platform, as a `UserGroup`."""
+    """Also accepts a user group or role of the platform, as a `PlatformUserGroup`."""
     allow_unknown_names: bool = False
     """Also accepts unknown names, as a `PersonRef` with only a name. With `multiple`, the value is always a tuple."""
 

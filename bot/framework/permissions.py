@@ -7,10 +7,10 @@ from dataclasses import replace
 
 from bot.addresses import AccountRef
 from bot.blocks import Button
-from bot.errors import CommandError, MembershipRequiredError, permission_denied
+from bot.errors import CommandError, MembershipRequiredError, permission_denied_error
 from bot.framework import hooks
 from bot.framework.buttons import make_page_link
-from bot.framework.commands import Command, Menu, NewMenuItem, Permission, Scope
+from bot.framework.commands import Command, GroupScope, Menu, NewMenuItem, Permission
 from bot.framework.context import CommandContext
 from bot.framework.error_replies import (
     explain_required_role,
@@ -47,7 +47,7 @@ def can_see_command(permission: Permission, actor: AccountRef | SystemActor) -> 
 def platform_role_required_error(ctx: CommandContext[T]) -> CommandError:
     """Make the error for a caller who has none of the platform roles that confer a vote."""
     roles = ctx.tx.list_voting_role_names(ctx.group.id)
-    return permission_denied(Text("Only {roles} can vote here.", roles=join_and(*roles)))
+    return permission_denied_error(Text("Only {roles} can vote here.", roles=join_and(*roles)))
 
 
 def membership_required_error(ctx: CommandContext[T], command: type[Command]) -> CommandError:
@@ -57,10 +57,10 @@ def membership_required_error(ctx: CommandContext[T], command: type[Command]) ->
         A `MembershipRequiredError` if they can join or are awaiting approval. A plain `CommandError` if
             they are deactivated, or if membership depends on a platform role.
     """
-    if ctx.person.is_pending:
+    if ctx.person.is_awaiting_approval:
         return MembershipRequiredError(AWAITING_APPROVAL_TEXT)
     if ctx.person.is_deactivated:
-        return permission_denied(
+        return permission_denied_error(
             format_deactivation_notice(ctx.group.name, lost_role=ctx.person.has_lost_platform_role)
         )
     if ctx.group.join_policy is JoinPolicy.ROLES:
@@ -90,7 +90,7 @@ def list_menu_buttons(ctx: CommandContext[T], menu: Menu) -> tuple[Button, ...]:
     return tuple(buttons)
 
 
-def list_new_menu_items(ctx: CommandContext[T]) -> list[tuple[str, NewMenuItem]]:
+def list_allowed_create_menu_items(ctx: CommandContext[T]) -> list[tuple[str, NewMenuItem]]:
     """List the entries of the **New** menu that the caller may use. Non-members get none.
 
     Returns:
@@ -120,23 +120,25 @@ def _require_not_excluded(ctx: CommandContext[T], command: type[Command]) -> Non
     """
     person = ctx.person
     reads_in_channel = (
-        command.read_only and ctx.request.platform_info.is_present and not ctx.request.channel.is_private
+        command.read_only
+        and ctx.request.platform_info.is_author_present
+        and not ctx.request.channel.is_private
     )
     if (
         person.is_deactivated
         and not reads_in_channel
         and not (person.has_lost_platform_role and command.path in _PATHS_AFTER_ROLE_LOSS)
     ):
-        raise permission_denied(
+        raise permission_denied_error(
             format_deactivation_notice(ctx.group.name, lost_role=person.has_lost_platform_role)
         )
     if (
-        ctx.person.is_pending
+        ctx.person.is_awaiting_approval
         and command.read_only
         and ctx.request.channel.is_private
         and not can_read_pages(ctx)
     ):
-        raise permission_denied(AWAITING_APPROVAL_TEXT)
+        raise permission_denied_error(AWAITING_APPROVAL_TEXT)
 
 
 def _get_min_auth(command: type[Command]) -> AuthLevel:
@@ -147,7 +149,7 @@ def _get_min_auth(command: type[Command]) -> AuthLevel:
     return max(command.min_auth, AuthLevel.LINK if is_privileged else AuthLevel.WRITE_TOKEN)
 
 
-def require_auth(ctx: CommandContext[T], min_level: AuthLevel) -> None:
+def require_auth_level(ctx: CommandContext[T], min_level: AuthLevel) -> None:
     """Check that the caller's credential is at least as strong as `min_level`.
 
     Raises:
@@ -156,14 +158,14 @@ def require_auth(ctx: CommandContext[T], min_level: AuthLevel) -> None:
     # The account can lower the level only to DELEGATED, so votes are spared its query.
     level = ctx.auth_level if min_level > AuthLevel.DELEGATED else ctx.request.platform_info.auth_level
     if level < min_level:
-        raise permission_denied(_explain_auth(level, min_level))
+        raise permission_denied_error(_explain_auth(level, min_level))
     # Otherwise a thief could move the account to their own mailbox, and sign in from there.
     if min_level is AuthLevel.VERIFIED and (changed_at := ctx.tx.find_email_changed_at(ctx.account, ctx.now)):
         text = Text(
             "Your email address was changed recently, and the change can still be reversed. Try again after {when}.",
             when=RelativeTime(changed_at + EMAIL_CHANGE_REVERT_PERIOD),
         )
-        raise permission_denied(text)
+        raise permission_denied_error(text)
 
 
 def _explain_auth(level: AuthLevel, min_level: AuthLevel) -> Text:
@@ -205,9 +207,9 @@ def require_permission(
     command = signature.command
     if not can_see_command(command.permission, ctx.request.actor):
         raise unknown_command_error(signature.path)
-    require_auth(ctx, _get_min_auth(command))
+    require_auth_level(ctx, _get_min_auth(command))
     if ctx.is_public_visitor:
-        is_hidden = command.scope is Scope.GROUP and not can_read_pages(ctx)
+        is_hidden = command.scope is GroupScope.GROUP and not can_read_pages(ctx)
         if not command.list_page_paths() or (
             is_hidden and not ctx.registry.is_granted_by_group_rules(ctx, signature.path)
         ):
@@ -215,12 +217,12 @@ def require_permission(
         return
     if command.permission is Permission.PLATFORM:
         return
-    if command.scope not in (Scope.GROUP, Scope.GROUP_OR_ALL_OWN_GROUPS):
+    if command.scope not in (GroupScope.GROUP, GroupScope.GROUP_OR_ALL_OWN_GROUPS):
         return
     if ctx.group_or_none is None:
         group_name = arguments.get(GROUP_PARAM, "")
         if (
-            command.scope is Scope.GROUP_OR_ALL_OWN_GROUPS
+            command.scope is GroupScope.GROUP_OR_ALL_OWN_GROUPS
             and ctx.request.channel.is_private
             and not group_name
         ):
@@ -244,7 +246,7 @@ def require_permission(
         return
     if membership is None or min_role is None:
         raise membership_required_error(ctx, command)
-    raise permission_denied(explain_required_role(ctx, min_role))
+    raise permission_denied_error(explain_required_role(ctx, min_role))
 
 
 def find_readable_calendar(ctx: CommandContext[T]) -> tuple[Group, list[CalendarEvent]] | None:
@@ -257,9 +259,9 @@ def find_readable_calendar(ctx: CommandContext[T]) -> tuple[Group, list[Calendar
     if group is None or not can_read_pages(ctx):
         return None
     since = ctx.visible_since
-    calendars = ctx.registry.get_hooks(hooks.calendar_events)
+    calendars = ctx.registry.get_hooks(hooks.calendar_events_hook)
     events = (event for calendar in calendars for event in calendar(ctx.tx, group.id, since))
     readable = [event for event in events if event.created_at >= since]
-    if ctx.is_outsider:  # Outsiders must not get the link to a meeting.
+    if ctx.sees_only_public_content:  # Outsiders must not get the link to a meeting.
         readable = [replace(event, location="") for event in readable]
     return group, readable

@@ -40,10 +40,13 @@ class DailyQuota:
         return self.new_member_limit if is_new else self.member_limit
 
 
-def require_quota(
+def require_remaining_quota(
     ctx: CommandContext[T], quota: DailyQuota, *buttons: Button, used: int | None = None
 ) -> None:
     """Check that the caller has not used up a daily quota.
+
+    Coordinators are exempt, and so is everyone if the registry does not enforce quotas. Non-members have
+    the limit for new members.
 
     Args:
         ctx: The caller's context, which must have a group.

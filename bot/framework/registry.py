@@ -19,7 +19,7 @@ from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
 from bot.i18n import LazyText, Text
 from bot.models.interactions import Request, RequestSource, UserLocale
 from bot.models.members import Group, GroupStatus, Person
-from bot.ports import T, WebLinks
+from bot.ports import T, WebServices
 from bot.system import generate_key
 
 V = TypeVar("V")
@@ -50,7 +50,7 @@ class Registry(Generic[T]):
     def __init__(
         self,
         features: tuple[Feature[T], ...],
-        web: WebLinks | None = None,
+        web: WebServices | None = None,
         *,
         has_quotas: bool = True,
         retention_period: timedelta | None = None,
@@ -62,15 +62,17 @@ class Registry(Generic[T]):
         )
         self.jobs = _index_unique((job.kind, job) for feature in features for job in feature.jobs)
         self.entities = _index_unique(
-            (lookup.kind, lookup) for feature in features for lookup in feature.entities
+            (lookup.kind, lookup) for feature in features for lookup in feature.entity_lookups
         )
         self.messages = _index_unique(
-            (message_type.kind, message_type) for feature in features for message_type in feature.messages
+            (message_type.kind, message_type)
+            for feature in features
+            for message_type in feature.message_types
         )
         self.entity_types_by_id_prefix = _index_unique(
             (lookup.short_id_prefix.casefold(), (lookup.kind, feature.name))
             for feature in features
-            for lookup in feature.entities
+            for lookup in feature.entity_lookups
             if lookup.short_id_prefix
         )
         """By the lower-case letter of a short id: the kind of entity, and the name of its feature."""
@@ -89,9 +91,11 @@ class Registry(Generic[T]):
         """The kinds of audit entry that the public may read in full."""
         self._hooks: dict[hooks.ExtensionPoint[Any], list[Any]] = {}
         for hook in (hook for feature in features for hook in feature.hooks):
-            self._hooks.setdefault(hook.point, []).append(hook.contribution)
+            self._hooks.setdefault(hook.extension_point, []).append(hook.contribution)
         self.inbox_prechecks = tuple(
-            source.precheck for source in self.get_hooks(hooks.inbox_source) if source.precheck
+            source.precheck_queries
+            for source in self.get_hooks(hooks.inbox_source_hook)
+            if source.precheck_queries
         )
         """The statements of each inbox source that has a precheck."""
 
@@ -101,10 +105,10 @@ class Registry(Generic[T]):
 
     def list_summary_items(self, section: SummarySection, context: SummaryContext[T]) -> list[SummaryItem]:
         """Return the lines that all features contribute to a section, in the order of the features."""
-        sources = (by_section.get(section) for by_section in self.get_hooks(hooks.summary_items))
+        sources = (by_section.get(section) for by_section in self.get_hooks(hooks.summary_items_hook))
         return [item for source in sources if source for item in source(context)]
 
-    def emit(self, ctx: CommandContext[T], event: Event) -> list[LazyText]:
+    def emit_event(self, ctx: CommandContext[T], event: Event) -> list[LazyText]:
         """Call every feature's listener for an event, and return the texts that they have for the caller."""
         results = (
             feature.listeners[type(event)](ctx, event)
@@ -129,10 +133,10 @@ class Registry(Generic[T]):
 
     def is_granted_by_group_rules(self, ctx: CommandContext[T], path: str) -> bool:
         """Return whether the group's own rules let the caller use a command that their role does not allow."""
-        return any(grants(ctx, path) for grants in self.get_hooks(hooks.permission_grant))
+        return any(grants(ctx, path) for grants in self.get_hooks(hooks.permission_grant_hook))
 
     def list_inbox_items(self, ctx: CommandContext[T]) -> list[InboxItem]:
-        """List the caller's pending items, most urgent first.
+        """List the caller's pending items: problems first, then by due time.
 
         Items are omitted if their buttons would change a closed group, or if the caller's membership in
         their group is awaiting approval or deactivated.
@@ -142,12 +146,12 @@ class Registry(Generic[T]):
         items = [
             item
             for source in self._list_inbox_sources(ctx.tx, ctx.person.id)
-            for list_items in source.functions
+            for list_items in source.list_item_functions
             for item in list_items(ctx)
             if not item.buttons
             or self.drop_closed_group_buttons(ctx.tx, (ButtonRow(item.buttons),), ctx.group_or_none)
         ]
-        if items and (inactive_ids := ctx.tx.list_inactive_group_ids(ctx.person.id)):
+        if items and (inactive_ids := ctx.tx.list_group_ids_with_inactive_membership(ctx.person.id)):
             items = [item for item in items if item.group_id not in inactive_ids]
         return sorted(items, key=lambda item: item.sort_key)
 
@@ -157,7 +161,9 @@ class Registry(Generic[T]):
             tx.run_inbox_prechecks(self.inbox_prechecks, person_id) if self.inbox_prechecks else ()
         )
         return [
-            source for source in self.get_hooks(hooks.inbox_source) if not source.precheck or next(results)
+            source
+            for source in self.get_hooks(hooks.inbox_source_hook)
+            if not source.precheck_queries or next(results)
         ]
 
     def list_inbox_items_for_notification(
@@ -180,7 +186,10 @@ class Registry(Generic[T]):
             group: A group whose items need not name it, or None.
         """
         request = Request(
-            id="", actor=account, channel=ChannelRef.private(account), source=RequestSource.SCHEDULER
+            id="",
+            actor=account,
+            channel=ChannelRef.for_private_conversation(account),
+            source=RequestSource.SCHEDULER,
         )
         ctx = CommandContext(
             tx=tx,

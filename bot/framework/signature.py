@@ -10,7 +10,7 @@ from functools import cache, cached_property
 from types import SimpleNamespace
 from typing import Any, Final, get_args, get_type_hints
 
-from bot.framework.commands import Command, Scope
+from bot.framework.commands import Command, GroupScope
 from bot.framework.params import (
     BoolParam,
     ChoiceParam,
@@ -23,11 +23,11 @@ from bot.framework.params import (
     LongTextParam,
     ParamType,
     PersonParam,
-    Syntax,
     TextParam,
+    ValueSyntax,
 )
 from bot.i18n import Text
-from bot.i18n.catalog import fold_text
+from bot.i18n.catalog import fold_case_and_accents
 from bot.i18n.input_words import cache_per_language, get_folded_translations, to_english_keywords
 
 # Parameters that the engine adds to a declaration.
@@ -39,7 +39,7 @@ SKIP_CONFIRMATION_PARAM: Final = "sure"
 # Control values that buttons and drafts carry besides the arguments.
 OPEN_FORM_FLAG: Final = "window"
 """Opens the form although no argument is missing, as **Change settings** does."""
-INEXACT_FLAG: Final = "inexact"
+NEEDS_REVIEW_FLAG: Final = "inexact"
 """The arguments come from an inexact line, and the user has not reviewed them yet."""
 UNBOUND_WORDS_ARGUMENT: Final = "unbound"
 """The words of a line that no parameter took."""
@@ -52,7 +52,7 @@ JOIN_SECRET_ARGUMENT: Final = "chosen"  # noqa: S105
 CONTROL_ARGUMENT_NAMES: Final = frozenset(
     (
         OPEN_FORM_FLAG,
-        INEXACT_FLAG,
+        NEEDS_REVIEW_FLAG,
         UNBOUND_WORDS_ARGUMENT,
         UNDO_FLAG,
         JOIN_DRAFT_ARGUMENT,
@@ -60,20 +60,20 @@ CONTROL_ARGUMENT_NAMES: Final = frozenset(
     )
 )
 
-_DEFAULT_SYNTAX: Final[Mapping[type, Syntax]] = {
-    TextParam: Syntax.TEXT,
-    LongTextParam: Syntax.TEXT,
-    CustomParam: Syntax.TEXT,
-    ListParam: Syntax.LIST,
-    EntityParam: Syntax.ID,
-    PersonParam: Syntax.PEOPLE,
-    DateTimeParam: Syntax.DATE,
-    DurationParam: Syntax.DURATION,
-    IntParam: Syntax.NUMBER,
-    ChoiceParam: Syntax.CHOICE,
-    BoolParam: Syntax.FLAG,
+_DEFAULT_SYNTAX: Final[Mapping[type, ValueSyntax]] = {
+    TextParam: ValueSyntax.TEXT,
+    LongTextParam: ValueSyntax.TEXT,
+    CustomParam: ValueSyntax.TEXT,
+    ListParam: ValueSyntax.LIST,
+    EntityParam: ValueSyntax.ID,
+    PersonParam: ValueSyntax.PEOPLE,
+    DateTimeParam: ValueSyntax.DATE,
+    DurationParam: ValueSyntax.DURATION,
+    IntParam: ValueSyntax.NUMBER,
+    ChoiceParam: ValueSyntax.CHOICE,
+    BoolParam: ValueSyntax.FLAG,
 }
-_FREE_TEXT_SYNTAXES: Final = frozenset((Syntax.TEXT, Syntax.LIST, Syntax.WORDS))
+_FREE_TEXT_SYNTAXES: Final = frozenset((ValueSyntax.TEXT, ValueSyntax.LIST, ValueSyntax.WORDS))
 _MIN_SIMILARITY: Final = 0.7
 """How closely a mistyped name must resemble a parameter to be suggested, from 0 to 1 (difflib)."""
 
@@ -84,15 +84,15 @@ class Param:
 
     name: str
     """The name that users type."""
-    attribute: str
+    attribute_name: str
     """The field of the declaration, which may end in an underscore."""
     type: ParamType
     required: bool
 
     @cached_property
-    def syntax(self) -> Syntax:
+    def syntax(self) -> ValueSyntax:
         """How its value is written in a line."""
-        return self.type.syntax or (Syntax.WORDS if self.type.bare else _DEFAULT_SYNTAX[type(self.type)])
+        return self.type.syntax or (ValueSyntax.WORDS if self.type.bare else _DEFAULT_SYNTAX[type(self.type)])
 
     @cached_property
     def is_recognizable_by_syntax(self) -> bool:
@@ -102,10 +102,10 @@ class Param:
     @cached_property
     def is_date(self) -> bool:
         """Whether it takes a date or a recurrence."""
-        return self.syntax in (Syntax.DATE, Syntax.RECURRENCE, Syntax.SCHEDULE)
+        return self.syntax in (ValueSyntax.DATE, ValueSyntax.RECURRENCE, ValueSyntax.SCHEDULE)
 
     @cached_property
-    def range_start_name(self) -> str:
+    def range_start_param_name(self) -> str:
         """The name of the first day's parameter if this one is the last day and accepts a whole range, or else ""."""
         return self.type.range_start_param if isinstance(self.type, DateTimeParam) and self.required else ""
 
@@ -114,10 +114,10 @@ class Param:
         """Whether arbitrary words would be saved as they are, so that their ends must be marked."""
         if isinstance(self.type, PersonParam):
             return self.type.allow_unknown_names
-        return self.syntax in (Syntax.TEXT, Syntax.LIST)
+        return self.syntax in (ValueSyntax.TEXT, ValueSyntax.LIST)
 
     @cached_property
-    def is_passed_by_key(self) -> bool:
+    def is_passed_by_key_in_buttons(self) -> bool:
         """Whether buttons identify its value by a unique key."""
         return isinstance(self.type, EntityParam) or self.name == GROUP_PARAM
 
@@ -157,7 +157,7 @@ class CommandSignature:
         return (*required, *(self.params_by_name[name] for name in form))
 
     @cached_property
-    def resolution_order(self) -> Sequence[Param]:
+    def params_in_resolution_order(self) -> Sequence[Param]:
         """The declared parameters, with the end of a date range last because it depends on the start."""
         return sorted(
             self.declared_params,
@@ -194,18 +194,20 @@ class CommandSignature:
             param
             for param in self.positional_params
             if (param.required and param in entities)
-            or (param.is_recognizable_by_syntax and (param.required or param.syntax is not Syntax.NUMBER))
+            or (
+                param.is_recognizable_by_syntax and (param.required or param.syntax is not ValueSyntax.NUMBER)
+            )
         ]
 
     @cached_property
-    def rest_param(self) -> Param | None:
+    def remaining_words_param(self) -> Param | None:
         """The one optional text, list or name that takes what remains of a line."""
         optional = (param for param in self.positional_params if not param.required)
         return next(
             (
                 param
                 for param in optional
-                if (not param.is_recognizable_by_syntax or param.syntax is Syntax.PEOPLE)
+                if (not param.is_recognizable_by_syntax or param.syntax is ValueSyntax.PEOPLE)
                 and not isinstance(param.type, CustomParam | ChoiceParam)
             ),
             None,
@@ -219,7 +221,7 @@ class CommandSignature:
     @cached_property
     def has_list_param(self) -> bool:
         """Whether any parameter takes a list."""
-        return any(param.syntax is Syntax.LIST for param in self.params)
+        return any(param.syntax is ValueSyntax.LIST for param in self.params)
 
     @cached_property
     def accepts_pasted_table(self) -> bool:
@@ -231,16 +233,20 @@ class CommandSignature:
         if not name or name in self.params_by_name:
             return self.params_by_name.get(name)
         names = (
-            _translate_names(tuple(self.params_by_name)).get(fold_text(name), ""),
-            *to_english_keywords(fold_text(name)),
+            _translate_names(tuple(self.params_by_name)).get(fold_case_and_accents(name), ""),
+            *to_english_keywords(fold_case_and_accents(name)),
         )
         return next((self.params_by_name[name] for name in names if name in self.params_by_name), None)
 
-    def find_similar_name(self, name: str) -> str | None:
+    def find_similar_param_name(self, name: str) -> str | None:
         """Return the parameter name that most resembles a mistyped one, if any does."""
         names = _translate_names(tuple(self.params_by_name))
         return next(
-            (names[match] for match in get_close_matches(fold_text(name), names, 1, _MIN_SIMILARITY)), None
+            (
+                names[match]
+                for match in get_close_matches(fold_case_and_accents(name), names, 1, _MIN_SIMILARITY)
+            ),
+            None,
         )
 
 
@@ -279,8 +285,8 @@ def _make_signature(command: type[Command]) -> CommandSignature:
                 required=False,
             )
         )
-    if command.scope is not Scope.NONE:
-        group = TextParam(description=Text("the group, by name"), max_length=100, syntax=Syntax.NAME)
+    if command.scope is not GroupScope.NONE:
+        group = TextParam(description=Text("the group, by name"), max_length=100, syntax=ValueSyntax.NAME)
         params.append(Param(GROUP_PARAM, GROUP_PARAM, group, required=False))
     return CommandSignature(command, tuple(declared), tuple(params))
 

@@ -113,7 +113,7 @@ class SummaryItem:
     """When it opened, if it is in `SummarySection.OPEN`."""
 
 
-class MeetingOutput(StrEnum):
+class MeetingOutcomeKind(StrEnum):
     """A kind of result that a meeting produces, which its card counts."""
 
     DECISION = "decision"
@@ -129,11 +129,11 @@ class MinutesLine:
     text: LazyText
     short_id: str
     """The entity that it concerns. The line appears under that entity's agenda item, if there is one."""
-    output: MeetingOutput | None = None
+    outcome_kind: MeetingOutcomeKind | None = None
 
 
 @frozen
-class StakeholderShare:
+class CountsByStakeholderGroup:
     """A count of votes, turns or action items by stakeholder group. It is never broken down by person."""
 
     label: LazyText
@@ -153,7 +153,7 @@ class DecisionSummary:
     implementation_status: str
     """A status such as "under-way", or "" if there is nothing to implement."""
     is_done: bool
-    item_statuses: Mapping[str, str]
+    implementation_statuses_by_item: Mapping[str, str]
     """The implementation status of each adopted item of a multipart poll, by item number."""
 
 

@@ -4,8 +4,8 @@ A handler replies with `render_undoable_change` and `make_undo_buttons`, which s
 where it cannot be forged. `execute_undo` checks the time and the permissions again, and passes that state
 to `Handler.undo`.
 
-If an opposite command exists, use `buttons.make_inverse_command_buttons` instead. `storage.account.change_notices`
-notifies the people affected.
+If an opposite command exists, use `buttons.make_undo_buttons_for_inverse_command` instead.
+`storage.account.change_notices` notifies the people affected.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from typing import Any, Final
 
 from bot.blocks import Block, Button, ButtonRow, Paragraph, StatusLine
 from bot.errors import CommandError
-from bot.framework.buttons import make_inverse_command_buttons, undo_expired_error
+from bot.framework.buttons import make_undo_buttons_for_inverse_command, undo_expired_error
 from bot.framework.commands import Command
 from bot.framework.context import CommandContext
 from bot.framework.permissions import require_permission
@@ -25,7 +25,7 @@ from bot.framework.signature import get_signature
 from bot.i18n import LazyText, Text
 from bot.models.interactions import Reply
 from bot.ports import Draft, T
-from bot.rendering.phrases import text_or_erased
+from bot.rendering.phrases import format_text_or_erased_placeholder
 
 UNDO_PERIOD: Final = timedelta(hours=1)
 _UNDO_PATH_PREFIX: Final = "before "
@@ -43,7 +43,11 @@ def render_undoable_change(
         reason: The reason that the caller gave, or "".
         buttons: What can be done next, usually **Undo**.
     """
-    reason_blocks = (Paragraph(Text("Reason: {reason}", reason=text_or_erased(reason))),) if reason else ()
+    reason_blocks = (
+        (Paragraph(Text("Reason: {reason}", reason=format_text_or_erased_placeholder(reason))),)
+        if reason
+        else ()
+    )
     row = tuple(buttons)
     return StatusLine(label, subject), *reason_blocks, *((ButtonRow(row),) if row else ())
 
@@ -65,11 +69,13 @@ def make_undo_buttons(
         return ()
     key, values = ctx.generate_key(), {"before": json.dumps(previous_state, default=datetime.isoformat)}
     ctx.tx.save_draft(key, Draft(str(ctx.account), _UNDO_PATH_PREFIX + command.path, values), ctx.now)
-    return make_inverse_command_buttons("undo", *ctx.group.button_values, ("step", key))
+    return make_undo_buttons_for_inverse_command("undo", *ctx.group.button_values, ("step", key))
 
 
 def execute_undo(ctx: CommandContext[T], draft_key: str) -> Reply:
     """Reverse the command whose previous state is in a draft, and return the reply.
+
+    The draft is emptied, so that it cannot be used twice.
 
     Raises:
         CommandError: The undo period is over, it was undone already, or the caller has lost the permission.

@@ -1,8 +1,8 @@
 """The rules for what outsiders may see of a group, used by pages, feeds, files, search, minutes and calendars.
 
 Outsiders see no individual ballot, and nothing from before the group became public. Lists filter by
-`CommandContext.visible_since`, poll results are restricted if `CommandContext.is_outsider`, and a reference
-to another entity is checked with `is_id_visible`.
+`CommandContext.visible_since`, poll results are restricted if `CommandContext.sees_only_public_content`,
+and a reference to another entity is checked with `is_short_id_visible`.
 """
 
 from __future__ import annotations
@@ -18,25 +18,29 @@ from bot.models.members import Group, Person
 from bot.ports import T
 
 
-def is_visible(ctx: CommandContext[T], kind: str, entity: object) -> bool:
-    """Return whether the caller may see an entity of the given `EntityLookup.kind`."""
-    if not ctx.is_outsider:
+def is_entity_visible(ctx: CommandContext[T], kind: str, entity: object) -> bool:
+    """Return whether the caller may see an entity of the given `EntityLookup.kind`.
+
+    Only outsiders are restricted. They see what began after the group became public. An entity without a
+    start time is hidden only from public visitors.
+    """
+    if not ctx.sees_only_public_content:
         return True
     started_at = ctx.registry.entities[kind].get_start_time(entity)
     # An entity without a start time, such as a stakeholder group, has no public page.
     return not ctx.is_public_visitor if started_at is None else started_at >= ctx.visible_since
 
 
-def is_id_visible(ctx: CommandContext[T], short_id: str) -> bool:
+def is_short_id_visible(ctx: CommandContext[T], short_id: str) -> bool:
     """Return whether the caller may see the entity with a short id such as P-1.
 
     For an outsider, this is also False if there is no such entity.
     """
-    if not ctx.is_outsider:
+    if not ctx.sees_only_public_content:
         return True
     kind, _ = ctx.registry.entity_types_by_id_prefix[short_id[0].casefold()]
     try:
-        return is_visible(ctx, kind, ctx.registry.entities[kind].get(ctx, short_id, False))
+        return is_entity_visible(ctx, kind, ctx.registry.entities[kind].get(ctx, short_id, False))
     except CommandError:
         return False
 

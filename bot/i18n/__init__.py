@@ -82,7 +82,7 @@ class ShortDay:
     timezone: str = ""
 
 
-ShortDate = RelativeTime | ShortDateTime | DueDate | ShortDay
+ShortDateArg = RelativeTime | ShortDateTime | DueDate | ShortDay
 """Any of the short date arguments."""
 
 
@@ -165,7 +165,7 @@ def make_text_from_trusted_source(source: str) -> Text:
     return Text(source)
 
 
-def replace_args(text: Text, args: Mapping[str, TextArg]) -> Text:
+def replace_text_args(text: Text, args: Mapping[str, TextArg]) -> Text:
     """Return a copy of a message with different arguments."""
     return _make_text(text.source, dict(args), text.context)
 
@@ -195,7 +195,7 @@ TextArg = (
     | Fraction
     | datetime
     | timedelta
-    | ShortDate
+    | ShortDateArg
     | LongDate
     | Deadline
     | AccountRef
@@ -213,13 +213,13 @@ TextArg = (
 LazyText = Text | Plural
 
 
-def map_args(message: LazyText, transform: Callable[[TextArg], TextArg]) -> LazyText:
+def map_text_args(message: LazyText, transform: Callable[[TextArg], TextArg]) -> LazyText:
     """Return a copy of a message with `transform` applied to every leaf argument, at any depth."""
 
     def visit(arg: TextArg) -> TextArg:
         match arg:
             case Text() | Plural():
-                return map_args(arg, transform)
+                return map_text_args(arg, transform)
             case Bold() | Quoted():
                 return type(arg)(visit(arg.content))
             case Link():
@@ -231,7 +231,7 @@ def map_args(message: LazyText, transform: Callable[[TextArg], TextArg]) -> Lazy
 
     args = {name: visit(arg) for name, arg in message.args.items()}
     if isinstance(message, Text):
-        return replace_args(message, args)
+        return replace_text_args(message, args)
     del args["n"]
     return Plural(message.singular, message.plural, n=message.n, **args)
 

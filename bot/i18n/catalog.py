@@ -31,7 +31,7 @@ CONTEXT_SEPARATOR = "\4"
 """The character that gettext puts between a message's context and its text."""
 Translation = str | tuple[str, ...]
 """A translated text, or all its plural forms."""
-LABEL_TEMPLATE = "{label}:"
+LABEL_WITH_COLON_TEMPLATE = "{label}:"
 """The message whose translation defines how a language writes a colon."""
 
 _ENGLISH_LOCALE = "en_IE"
@@ -66,7 +66,7 @@ class TranslationCatalog:
     """The translations for one language. `plural_index` selects the plural form for a number."""
 
     messages: Mapping[str, Translation]
-    plural_index: Callable[[int], int]
+    select_plural_form: Callable[[int], int]
 
 
 def parse_catalog(po_text: str) -> TranslationCatalog:
@@ -105,7 +105,11 @@ def _load_catalog(folder: Path, language: str) -> TranslationCatalog | None:
 
 
 def translate_text(source: str, language: str, context: str = "") -> str:
-    """Return the translation of an English text, or the text itself if there is none."""
+    """Return the translation of an English text, or the text itself if there is none.
+
+    A text that only adds a capital letter or a colon to a translated one gets a translation derived from
+    that.
+    """
     translations = None if language == SOURCE_LANGUAGE else _load_catalog(LOCALES_DIR, language)
     if translations is None:
         return source
@@ -140,7 +144,8 @@ def _derive_translation(source: str, context: str, messages: Mapping[str, Transl
     translation = _get_first_form(messages.get(find_base_message_key(source, context, messages) or ""))
     if translation and source.endswith(":"):
         translation = (
-            _get_first_form(messages.get(LABEL_TEMPLATE)).replace("{label}", translation) or f"{translation}:"
+            _get_first_form(messages.get(LABEL_WITH_COLON_TEMPLATE)).replace("{label}", translation)
+            or f"{translation}:"
         )
     return translation[:1].upper() + translation[1:]
 
@@ -154,7 +159,7 @@ def translate_plural(singular: str, plural: str, n: int, language: str) -> str:
     translations = None if language == SOURCE_LANGUAGE else _load_catalog(LOCALES_DIR, language)
     translation = translations.messages.get(singular) if translations else None
     if translations and isinstance(translation, tuple):
-        form = translations.plural_index(abs(n))
+        form = translations.select_plural_form(abs(n))
         translation = translation[form] if form < len(translation) else None
     return _get_first_form(translation) or (singular if n == 1 else plural)
 
@@ -174,7 +179,7 @@ def negotiate_language(language: str) -> str:
     return _find_by_code(LOCALES_DIR, language) or SOURCE_LANGUAGE
 
 
-def find_language(text: str) -> str | None:
+def find_supported_language(text: str) -> str | None:
     """Return the supported language that a code or a name refers to, or None.
 
     The name may be in any supported language: "French", "français" or "francés".
@@ -182,7 +187,9 @@ def find_language(text: str) -> str | None:
     if not text:
         return None
     return _find_by_code(LOCALES_DIR, text) or (
-        _index_supported_names(LOCALES_DIR).get(fold_text(text)) if len(text) <= _MAX_NAME_LENGTH else None
+        _index_supported_names(LOCALES_DIR).get(fold_case_and_accents(text))
+        if len(text) <= _MAX_NAME_LENGTH
+        else None
     )
 
 
@@ -191,9 +198,9 @@ def find_any_language(text: str) -> str | None:
 
     For example, "Swahili", "souahéli" and "Kiswahili" all give "sw".
     """
-    if (supported := find_language(text)) or len(text) > _MAX_NAME_LENGTH:
+    if (supported := find_supported_language(text)) or len(text) > _MAX_NAME_LENGTH:
         return supported
-    name = fold_text(text)
+    name = fold_case_and_accents(text)
     return _index_all_names().get(name) or _index_native_names().get(name)
 
 
@@ -207,13 +214,15 @@ def _index_all_names() -> Mapping[str, str]:
         for code, name in _parse_locale(language).languages.items()
     ]
     codes = {code for _, code in named if code.isalpha() and localedata.exists(code)}
-    return {fold_text(name): code for name, code in named if code in codes} | {code: code for code in codes}
+    return {fold_case_and_accents(name): code for name, code in named if code in codes} | {
+        code: code for code in codes
+    }
 
 
 @lru_cache
 def _index_native_names() -> Mapping[str, str]:
     """Map the native names of widely spoken languages to their codes. Loading all would take seconds."""
-    return {fold_text(get_native_name(code)): code for code in _WIDELY_SPOKEN.split()}
+    return {fold_case_and_accents(get_native_language_name(code)): code for code in _WIDELY_SPOKEN.split()}
 
 
 @lru_cache(maxsize=512)
@@ -235,7 +244,7 @@ def _index_supported_names(folder: Path) -> dict[str, str]:
         for language in supported
         for display_language in supported
     ]
-    spoken = {fold_text(name): language for name, language in names if name}
+    spoken = {fold_case_and_accents(name): language for name, language in names if name}
     # Chinese has separate names for a spoken and a written language: 英语, 英文.
     written = {f"{name[:-1]}文": language for name, language in spoken.items() if name[-1] == "语"}
     return written | spoken
@@ -244,7 +253,7 @@ def _index_supported_names(folder: Path) -> dict[str, str]:
 def get_country_code(text: str) -> str:
     """Return the code of a country named in a supported language ("SN" for "Sénégal"), or ""."""
     return (
-        load_country_codes().get(fold_text(text.replace("'", "’")), "")
+        load_country_codes().get(fold_case_and_accents(text.replace("'", "’")), "")
         if len(text) <= _MAX_NAME_LENGTH
         else ""
     )
@@ -254,7 +263,9 @@ def get_country_code(text: str) -> str:
 def load_country_codes() -> Mapping[str, str]:
     """Return the country codes by normalised country name, in all supported languages."""
     named = [_parse_locale(language).territories for language in list_languages()]
-    return {fold_text(name): code for names in named for code, name in names.items() if code.isalpha()}
+    return {
+        fold_case_and_accents(name): code for names in named for code, name in names.items() if code.isalpha()
+    }
 
 
 def load_city_names(language: str) -> Mapping[str, str]:
@@ -266,14 +277,14 @@ def load_city_names(language: str) -> Mapping[str, str]:
     }
 
 
-def get_native_name(language: str) -> str:
+def get_native_language_name(language: str) -> str:
     """Return the name of a language in that language: "français"."""
     if language == SOURCE_LANGUAGE:
         return "English"
     return _parse_locale(language).get_display_name(language) or language
 
 
-def fold_text(text: str) -> str:
+def fold_case_and_accents(text: str) -> str:
     """Normalise text for comparison: lower case, without accents or surrounding whitespace."""
     if text.isascii():  # Fast path.
         return text.strip().lower()

@@ -36,7 +36,7 @@ _FALSE_MARKERS: Final = frozenset(
 _MAX_LEADING_WORDS: Final = 3
 """How many words at the start of a text may be a command or a poll option."""
 _WORD: Final = r"[^\W\d_]+"
-_ACCENTS: Final = {letter: catalog.fold_text(chr(letter)) for letter in range(0xE0, 0x180)}
+_ACCENTS: Final = {letter: catalog.fold_case_and_accents(chr(letter)) for letter in range(0xE0, 0x180)}
 _KEYWORD_PLACEHOLDER: Final = re.compile(r"\{([a-z][a-z ]*)\}")
 _CONTRACTIONS: Final = (
     (r"\bcan(?:'?t| not)\b", "cannot"),
@@ -53,7 +53,10 @@ ENGLISH_SYNONYMS: Final = {
     "hello": ("hi", "hey"),
     "i mean": ("i meant",),
 }
-"""Polite words and their English variants. `compile_localized` and `keyword_set` expand each key to its variants."""
+"""Polite words and their English variants.
+
+`compile_localized_pattern` and `make_keyword_set` expand each key to its variants.
+"""
 _INPUT_LANGUAGES: ContextVar[tuple[str, ...] | None] = ContextVar("languages of what is typed", default=None)
 
 
@@ -65,7 +68,7 @@ class InputVocabulary:
     """The English keywords for each word or phrase of the language."""
     words_by_english: Mapping[str, tuple[str, ...]]
     """The language's words and phrases for each English keyword."""
-    poll_options: Mapping[str, frozenset[str]]
+    poll_option_translations: Mapping[str, frozenset[str]]
     """The translations of each fixed poll option."""
     parsed_toml: Mapping[str, Any]
     """The whole parsed file. `bot.dates.keywords` reads the date sections from it."""
@@ -93,7 +96,7 @@ def _split_variants(words: str) -> tuple[str, ...]:
     """Split a comma-separated list, adding each word's variants without accents and hyphens."""
     variants: dict[str, None] = {}
     for word in words.split(", "):
-        normalized = catalog.fold_text(word)
+        normalized = catalog.fold_case_and_accents(word)
         unaccented = (
             (normalized, normalized.replace("-", " ")) if len(normalized) >= _MIN_UNACCENTED_LENGTH else ()
         )
@@ -144,7 +147,7 @@ def extend_input_languages(text: str) -> bool:
     Returns:
         Whether any language was added.
     """
-    normalized = catalog.fold_text(text)
+    normalized = catalog.fold_case_and_accents(text)
     words = (normalized, *re.findall(_WORD, normalized)[:_MAX_LEADING_WORDS])
     additional = [
         language
@@ -228,9 +231,9 @@ def cache_per_language(max_size: int) -> Callable[[Callable[P, R]], Callable[P, 
 
 
 @lru_cache(4096)
-def normalize_input(text: str) -> str:
+def fold_and_expand_contractions(text: str) -> str:
     """Remove case and accents, and expand English contractions: "I can’t" becomes "i cannot"."""
-    normalized = catalog.fold_text(text).replace("’", "'")
+    normalized = catalog.fold_case_and_accents(text).replace("’", "'")
     for contraction, expansion in _CONTRACTIONS:
         normalized = re.sub(contraction, expansion, normalized)
     return normalized
@@ -245,7 +248,7 @@ def to_english_keywords(text: str) -> tuple[str, ...]:
     )
 
 
-def list_spellings(*english: str) -> tuple[str, ...]:
+def list_keyword_spellings(*english: str) -> tuple[str, ...]:
     """List English keywords with their synonyms and their equivalents in the input languages."""
     translations = (
         load_vocabulary(language).words_by_english.get(word, ())
@@ -255,7 +258,7 @@ def list_spellings(*english: str) -> tuple[str, ...]:
     return (*with_synonyms(*english), *(word for words in translations for word in words))
 
 
-def list_sentence_words(keyword: str) -> tuple[str, ...]:
+def list_sentence_keyword_spellings(keyword: str) -> tuple[str, ...]:
     """List the spellings of a keyword of a `Sentence` template in the active languages."""
     tables = (
         load_vocabulary(language).parsed_toml.get("sentence", {})
@@ -263,7 +266,11 @@ def list_sentence_words(keyword: str) -> tuple[str, ...]:
     )
     return (
         keyword,
-        *(catalog.fold_text(word) for table in tables for word in table.get(keyword, "").split(", ")),
+        *(
+            catalog.fold_case_and_accents(word)
+            for table in tables
+            for word in table.get(keyword, "").split(", ")
+        ),
     )
 
 
@@ -274,14 +281,14 @@ def with_synonyms(*english: str) -> tuple[str, ...]:
 
 def matches_any_translation(text: str, source: str, context: str = "") -> bool:
     """Return whether input equals an English message or a translation of it, ignoring case and accents."""
-    return catalog.fold_text(text) in get_folded_translations(source, context)
+    return catalog.fold_case_and_accents(text) in get_folded_translations(source, context)
 
 
 @cache_per_language(4096)
 def get_folded_translations(source: str, context: str = "") -> frozenset[str]:
     """Return an English message and its translations in the input languages, without case or accents."""
     return frozenset(
-        catalog.fold_text(catalog.translate_text(source, language, context))
+        catalog.fold_case_and_accents(catalog.translate_text(source, language, context))
         for language in (catalog.SOURCE_LANGUAGE, *get_input_languages())
     )
 
@@ -303,21 +310,21 @@ class KeywordSet(frozenset[str]):
         return any(word in self for word in words)
 
 
-def keyword_set(listed: str) -> KeywordSet:
+def make_keyword_set(listed: str) -> KeywordSet:
     """Make a `KeywordSet`, with synonyms, from space-separated words or comma-separated phrases."""
     return KeywordSet(with_synonyms(*(listed.split(", ") if ", " in listed else listed.split())))
 
 
-def list_option_words(option: str) -> set[str]:
+def list_poll_option_spellings(option: str) -> set[str]:
     """List a fixed poll option, such as "stand aside", and its translations in the input languages."""
     translations = (
-        load_vocabulary(language).poll_options.get(option, ())
+        load_vocabulary(language).poll_option_translations.get(option, ())
         for language in _without_english(get_input_languages())
     )
     return {option}.union(*translations)
 
 
-def compile_localized(template: str) -> re.Pattern[str]:
+def compile_localized_pattern(template: str) -> re.Pattern[str]:
     """Compile a case-insensitive pattern in which `{for}` matches "for" in any input language."""
     return _compile_template(frozenset(get_input_languages()), template)
 
@@ -325,7 +332,7 @@ def compile_localized(template: str) -> re.Pattern[str]:
 @lru_cache(512)
 def _compile_template(_: frozenset[str], template: str) -> re.Pattern[str]:
     def expand(placeholder: re.Match[str]) -> str:
-        longest_first = sorted(list_spellings(placeholder[1]), key=len, reverse=True)
+        longest_first = sorted(list_keyword_spellings(placeholder[1]), key=len, reverse=True)
         patterns = (re.escape(word).replace("'", "[’']") for word in longest_first)
         return f"(?:{'|'.join(patterns)})"
 

@@ -40,7 +40,7 @@ def get_language_code(locale: str) -> str:
     return locale.replace("_", "-").partition("-")[0].lower()
 
 
-def list_text_versions(text: str) -> tuple[str, ...]:
+def list_original_and_translations(text: str) -> tuple[str, ...]:
     """List the original of a text, followed by its translations."""
     return (str(text), *text.translations.values()) if isinstance(text, TranslatedString) else (text,)
 

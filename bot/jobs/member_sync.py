@@ -16,7 +16,7 @@ from typing import Final, Generic, Protocol
 from bot.addresses import AccountRef, ChannelRef
 from bot.engine.dispatcher import Engine
 from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource, SystemActor
-from bot.models.member_sync import SyncRequest
+from bot.models.member_sync import MemberSyncRequest
 from bot.ports import Clock, T, UnavailableError
 from bot.system import generate_key
 
@@ -26,14 +26,14 @@ SYNC_CHECK_INTERVAL_SECONDS: Final = 5.0
 """The pause between checks for due sync requests."""
 SYNC_RETRY_DELAY: Final = timedelta(hours=1)
 """The delay before a sync that failed or was incomplete is repeated."""
-VERIFY_TIMEOUT_SECONDS: Final = 10.0
+ACCOUNT_STATUS_TIMEOUT_SECONDS: Final = 10.0
 """How long a user's request waits for each answer from the platform about them."""
 _WORKER_COUNT: Final = 3
 """A large group takes minutes to sync, and must not delay the others."""
 _NO_INFO: Final = PlatformInfo()
 
 
-class MemberSource(Protocol):
+class PlatformMemberDirectory(Protocol):
     """A platform's directory of members and roles.
 
     Both methods wait for rate limits. They raise `UnavailableError` if the platform cannot answer,
@@ -44,20 +44,22 @@ class MemberSource(Protocol):
     has_role_events: bool
     """Whether the platform sends an event when someone gains or loses a role."""
 
-    async def count_role_members(self, request: SyncRequest) -> Mapping[str, int | None]:
+    async def count_role_members(self, request: MemberSyncRequest) -> Mapping[str, int | None]:
         """Return how many people have each of the request's roles.
 
         The count is 0 if `fetch_member_statuses` reports all of them, and None if the role was deleted.
         """
 
-    def fetch_member_statuses(self, request: SyncRequest) -> AsyncIterator[tuple[ChannelRef, PlatformInfo]]:
+    def fetch_member_statuses(
+        self, request: MemberSyncRequest
+    ) -> AsyncIterator[tuple[ChannelRef, PlatformInfo]]:
         """Yield whether the request's accounts are present, in the channel or in the whole workspace."""
 
 
 class MemberSync(Generic[T]):
     """The background task that synchronises memberships with one platform."""
 
-    def __init__(self, engine: Engine[T], clock: Clock, source: MemberSource) -> None:
+    def __init__(self, engine: Engine[T], clock: Clock, source: PlatformMemberDirectory) -> None:
         self._engine = engine
         self._store = engine.store
         self._clock = clock
@@ -67,7 +69,11 @@ class MemberSync(Generic[T]):
         """
 
     async def run(self, interval_seconds: float = SYNC_CHECK_INTERVAL_SECONDS) -> None:
-        """Process due sync requests until cancelled."""
+        """Register with the engine, make every channel due, and process due sync requests until cancelled.
+
+        Errors do not end the loop: it tries again after `interval_seconds`. On exit it unregisters from the
+        engine.
+        """
 
         async def work(*, needs_start: bool) -> None:
             while True:
@@ -106,12 +112,12 @@ class MemberSync(Generic[T]):
         """
         platform, now = self._source.platform, self._clock.now
         self._recently_verified.clear()
-        while await self._store.read(lambda tx: tx.is_sync_due(platform, now())):
+        while await self._store.read(lambda tx: tx.is_member_sync_due(platform, now())):
             for request in await self._store.write(lambda tx: tx.claim_sync_requests(platform, now())):
                 if not await self._sync(request):
                     await self._schedule_retry(request)
 
-    async def verify_account(self, account: AccountRef, skip_workspace: str | None) -> bool:
+    async def refresh_account_status(self, account: AccountRef, skip_workspace: str | None) -> bool:
         """Ask the platform whether an account has returned or has lost a role, before its request is handled.
 
         If the platform does not answer in time, the account keeps its status.
@@ -127,21 +133,23 @@ class MemberSync(Generic[T]):
             not self._source.has_role_events,
         )
         requests = await self._store.read(
-            lambda tx: tx.list_sync_requests(account, deactivated=include_deactivated, by_role=by_role)
+            lambda tx: tx.list_sync_requests_for_account(
+                account, deactivated=include_deactivated, by_role=by_role
+            )
         )
         requests = [request for request in requests if request.channel.workspace != skip_workspace]
         for request in requests:
             self._recently_verified.add(account)
             with suppress(TimeoutError):
-                await asyncio.wait_for(self._sync(request), VERIFY_TIMEOUT_SECONDS)
+                await asyncio.wait_for(self._sync(request), ACCOUNT_STATUS_TIMEOUT_SECONDS)
         return bool(requests)
 
-    async def _schedule_retry(self, request: SyncRequest) -> None:
+    async def _schedule_retry(self, request: MemberSyncRequest) -> None:
         await self._store.write(
             lambda tx: tx.request_channel_sync(str(request.channel), self._clock.now() + SYNC_RETRY_DELAY)
         )
 
-    async def _sync(self, request: SyncRequest) -> bool:
+    async def _sync(self, request: MemberSyncRequest) -> bool:
         """Report the platform's roles and members to the engine, and return whether the answer was complete."""
         workspace, counts, is_complete = (
             ChannelRef(request.channel.platform, request.channel.workspace, ""),
@@ -184,11 +192,11 @@ class MemberSync(Generic[T]):
             platform_info=info,
         )
         response = await self._engine.handle(request)
-        if isinstance(response, Reply) and not response.accepted:
+        if isinstance(response, Reply) and not response.is_successful:
             raise UnavailableError(f"{path} was not stored")
 
 
-def _log_failure(request: SyncRequest, error: Exception) -> None:
+def _log_failure(request: MemberSyncRequest, error: Exception) -> None:
     unexpected = None if isinstance(error, UnavailableError) else error
     extra = {"action": "look_failed"}
     log.warning("cannot list the members of %s: %s", request.channel, error, exc_info=unexpected, extra=extra)

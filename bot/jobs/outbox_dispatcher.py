@@ -17,7 +17,7 @@ from typing import Final, Generic
 
 from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import Footnote
-from bot.errors import RECOVERABLE_FAILURES, DeliveryFailure, DeliveryOutcome, GatewayError
+from bot.errors import RECOVERABLE_DELIVERY_FAILURES, DeliveryFailure, DeliveryOutcome, GatewayError
 from bot.framework.feature import UncertainDeliveryPolicy
 from bot.framework.messages import MIN_CARD_EDIT_INTERVAL, render_message
 from bot.framework.registry import Registry
@@ -27,14 +27,14 @@ from bot.ports import (
     OUTAGE_SUMMARY_KIND,
     Clock,
     ConversationGateway,
-    DueTimes,
     Gateway,
     JobQueue,
+    MessageSearchUnsupportedError,
+    NextDueTimes,
     Outage,
     OutboxMessage,
     PartialDeliveryError,
-    Priority,
-    SearchUnsupportedError,
+    QueuePriority,
     Store,
     T,
 )
@@ -49,14 +49,14 @@ MAX_SEND_ATTEMPTS: Final = 12
 """A message is given up after this many failures, which takes half an hour."""
 MIN_RETRY_SECONDS: Final = 1.0
 MAX_RETRY_SECONDS: Final = 300.0
-OUTAGE_TRIGGER_RETRY_DELAY: Final = timedelta(seconds=1)
+RETRY_DELAY_AFTER_DETECTING_OUTAGE: Final = timedelta(seconds=1)
 """The message that revealed an outage is retried after the others, because it may have been the cause."""
 SEND_TIMEOUT: Final = timedelta(seconds=30)
 """After this time the outcome of an attempt is unknown. It must be shorter than a lease."""
 BLOCKED_CHANNEL_RETRY_DELAYS: Final = tuple(timedelta(minutes=minutes) for minutes in (1, 5, 30, 60))
-"""For a channel in which the bot may not write. The last delay repeats for `BLOCKED_CHANNEL_RETRY_PERIOD`."""
-BLOCKED_CHANNEL_RETRY_PERIOD: Final = timedelta(days=30)
-MIN_LIMITED_CHANNELS_TO_PAUSE_PLATFORM: Final = BATCH_SIZE // 2
+"""For a channel in which the bot may not write. The last delay repeats for `BLOCKED_CHANNEL_GIVE_UP_AFTER`."""
+BLOCKED_CHANNEL_GIVE_UP_AFTER: Final = timedelta(days=30)
+MIN_LIMITED_CHANNELS_FOR_PLATFORM_PAUSE: Final = BATCH_SIZE // 2
 """If this many private conversations of one batch are rate limited, the limit applies to the whole platform."""
 MAX_RATE_LIMIT_PAUSE: Final = timedelta(minutes=1)
 
@@ -88,13 +88,13 @@ class OutboxDispatcher(Generic[T]):
         self._timeout_seconds = send_timeout.total_seconds()
         self._rate_limited: dict[str, datetime] = {}
         """When each rate-limited channel is free again."""
-        self._paused: dict[tuple[str, Priority], datetime] = {}
+        self._paused: dict[tuple[str, QueuePriority], datetime] = {}
         """Until when nothing is claimed, by platform and priority."""
         self._outages: dict[str, Outage] = {}
         """Known outages, by address prefix."""
         self._blocked: dict[str, tuple[datetime, DeliveryFailure]] = {}
         """Channels in which the bot may not write: the time of the next attempt, and the reason."""
-        self._in_flight: dict[str, dict[str, Priority]] = {platform: {} for platform in gateways}
+        self._in_flight: dict[str, dict[str, QueuePriority]] = {platform: {} for platform in gateways}
         """By platform, the channels being sent to. Nothing more is claimed for them, which keeps their order."""
         self._claiming: set[str] = set()
         """Platforms for which messages are being claimed, or whose outage is being probed."""
@@ -120,7 +120,7 @@ class OutboxDispatcher(Generic[T]):
         finally:
             await asyncio.gather(*batches, return_exceptions=True)
 
-    def find_next_send_time(self, platform: str, due: DueTimes) -> datetime | None:
+    def find_next_send_time(self, platform: str, due: NextDueTimes) -> datetime | None:
         """Return when `dispatch` next has work for a platform, allowing for rate limits."""
         times = [
             outage.retry_at for outage in due.outages if outage.address_prefix.startswith(f"{platform}:")
@@ -156,12 +156,12 @@ class OutboxDispatcher(Generic[T]):
         await self._send_batch(platform, messages, now)
         return len(messages)
 
-    def _count_free_slots(self, platform: str, now: datetime) -> dict[Priority, int]:
+    def _count_free_slots(self, platform: str, now: datetime) -> dict[QueuePriority, int]:
         """Return how many messages of each priority may be claimed. Less urgent ones in flight take up no slot."""
         in_flight = self._in_flight[platform].values()
         return {
             priority: BATCH_SIZE - sum(other <= priority for other in in_flight)
-            for priority in Priority
+            for priority in QueuePriority
             if self._paused.get((platform, priority), now) <= now
         }
 
@@ -226,7 +226,9 @@ class OutboxDispatcher(Generic[T]):
             raise error
         self._pause_on_shared_limit(platform, priority, [*by_channel])
 
-    def _pause_on_shared_limit(self, platform: str, priority: Priority, addresses: Sequence[str]) -> None:
+    def _pause_on_shared_limit(
+        self, platform: str, priority: QueuePriority, addresses: Sequence[str]
+    ) -> None:
         """Pause this and all lower priorities if enough private conversations of a batch were rate limited.
 
         A private conversation gets too few messages to reach a limit of its own, so many of them reveal a
@@ -237,9 +239,9 @@ class OutboxDispatcher(Generic[T]):
             for address in addresses
             if address in self._rate_limited and ChannelRef.parse(address).is_private
         ]
-        if len(limits) >= MIN_LIMITED_CHANNELS_TO_PAUSE_PLATFORM:
+        if len(limits) >= MIN_LIMITED_CHANNELS_FOR_PLATFORM_PAUSE:
             until = min(*limits, self._clock.now() + MAX_RATE_LIMIT_PAUSE)
-            self._paused.update({(platform, other): until for other in Priority if other >= priority})
+            self._paused.update({(platform, other): until for other in QueuePriority if other >= priority})
 
     async def _send_in_order(
         self, platform: str, address: str, messages: Sequence[OutboxMessage], claimed_at: datetime
@@ -255,9 +257,9 @@ class OutboxDispatcher(Generic[T]):
                         message, until, message.first_uncertain_attempt_at, counted=False
                     )
                 elif (blocked := self._blocked.get(address)) is not None:
-                    await self._jobs.hold_message(message, *blocked, counted=False)
+                    await self._jobs.hold_message_for_blocked_channel(message, *blocked, counted=False)
                 elif now - claimed_at > SEND_TIMEOUT:  # The lease could expire during the attempt.
-                    await self._jobs.release_message(message)
+                    await self._jobs.requeue_unattempted_message(message)
                 elif (until := await self._send(message)) is not None:
                     self._rate_limited[address] = until
                 else:
@@ -271,7 +273,7 @@ class OutboxDispatcher(Generic[T]):
 
     def _get_address_prefix(self, message: OutboxMessage) -> str:
         """Return the prefix of all addresses that share an outage with this message."""
-        return self._get_gateway(message).get_address_prefix(ChannelRef.parse(message.address))
+        return self._get_gateway(message).get_outage_address_prefix(ChannelRef.parse(message.address))
 
     async def _send(self, message: OutboxMessage) -> datetime | None:
         """Render one message, post or edit it, and record the outcome. If it is no longer needed, delete it.
@@ -299,7 +301,7 @@ class OutboxDispatcher(Generic[T]):
                 message_ref = await self._post_or_edit(message, content)
             was_sent = True
             if message_ref is None:
-                await self._jobs.give_up_message(message, DeliveryFailure.UNCERTAIN, started_at)
+                await self._jobs.mark_dead_letter(message, DeliveryFailure.UNCERTAIN, started_at)
                 return None
             now = self._clock.now()
             next_edit_at = now + self._card_edit_interval if message.is_card else now
@@ -343,11 +345,11 @@ class OutboxDispatcher(Generic[T]):
         if message.first_uncertain_attempt_at is not None:
             try:
                 found = await gateway.find(channel, message.nonce, message.first_uncertain_attempt_at)
-            except SearchUnsupportedError:
+            except MessageSearchUnsupportedError:
                 message_type = self._registry.messages.get(message.kind)
                 if (
                     message_type is not None
-                    and message_type.uncertain_delivery is UncertainDeliveryPolicy.DEAD_LETTER
+                    and message_type.uncertain_delivery_policy is UncertainDeliveryPolicy.DEAD_LETTER
                 ):
                     return None
                 outgoing = replace(outgoing, blocks=(*outgoing.blocks, _REPEAT_NOTE))
@@ -378,7 +380,7 @@ class OutboxDispatcher(Generic[T]):
                 await self._jobs.postpone_message(message, until, uncertain_at, counted=False)
             else:  # If it fails again after others have arrived, the platform is not the cause.
                 await self._jobs.postpone_message(
-                    message, until + OUTAGE_TRIGGER_RETRY_DELAY, uncertain_at, counted=True
+                    message, until + RETRY_DELAY_AFTER_DETECTING_OUTAGE, uncertain_at, counted=True
                 )
             return None
         level = logging.ERROR if error.failure is DeliveryFailure.INVALID_MESSAGE else logging.WARNING
@@ -393,12 +395,12 @@ class OutboxDispatcher(Generic[T]):
             return None if error.delays_only_this_message else until
         max_attempts = (
             len(BLOCKED_CHANNEL_RETRY_DELAYS)
-            + BLOCKED_CHANNEL_RETRY_PERIOD // BLOCKED_CHANNEL_RETRY_DELAYS[-1]
+            + BLOCKED_CHANNEL_GIVE_UP_AFTER // BLOCKED_CHANNEL_RETRY_DELAYS[-1]
         )
         is_private = ChannelRef.parse(message.address).is_private
         if (
             error.failure
-            and error.failure in RECOVERABLE_FAILURES
+            and error.failure in RECOVERABLE_DELIVERY_FAILURES
             and not is_private
             and message.attempts < max_attempts
         ):
@@ -407,7 +409,7 @@ class OutboxDispatcher(Generic[T]):
                 + BLOCKED_CHANNEL_RETRY_DELAYS[min(message.attempts, len(BLOCKED_CHANNEL_RETRY_DELAYS)) - 1]
             )
             self._blocked[message.address] = until, error.failure
-            await self._jobs.hold_message(message, until, error.failure, counted=True)
+            await self._jobs.hold_message_for_blocked_channel(message, until, error.failure, counted=True)
             return None
         message_type = self._registry.messages.get(message.kind)
         if (
@@ -420,7 +422,7 @@ class OutboxDispatcher(Generic[T]):
             await self._jobs.repost_card(message, now)
             return None
         if error.permanent or message.attempts >= MAX_SEND_ATTEMPTS:
-            await self._jobs.give_up_message(message, error.failure_reason, now)
+            await self._jobs.mark_dead_letter(message, error.failure_reason, now)
             return None
         delay_seconds = max(min(2.0**message.attempts, MAX_RETRY_SECONDS), error.retry_after or 0.0)
         until = now + timedelta(seconds=delay_seconds)

@@ -11,7 +11,7 @@ from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.framework.feature import Job
 from bot.models.interactions import Request, RequestSource, SystemActor
-from bot.parse.values import ConversionError
+from bot.parse.values import ArgumentConversionError
 from bot.ports import ScheduledJob, T
 
 log = logging.getLogger(__name__)
@@ -24,6 +24,8 @@ async def run_scheduled_job(engine: Engine[T], scheduled: ScheduledJob) -> None:
     """Run a scheduled job, and delete it in the same transaction.
 
     Any exception is passed on to the scheduler, which retries later.
+
+    It is skipped if it was cancelled, has already run, is past its grace time or has lost its entity.
     """
     job = engine.registry.jobs[scheduled.kind]
     delay = await engine.store.write(
@@ -65,7 +67,7 @@ def _run_once(engine: Engine[T], tx: T, job: Job[T], scheduled: ScheduledJob) ->
     else:
         job.run(ctx, entity)
         has_run = True
-    tx.finish_job(scheduled.id)
+    tx.delete_finished_job(scheduled.id)
     return delay if has_run else None
 
 
@@ -75,6 +77,6 @@ def _find_entity(ctx: CommandContext[T], job: Job[T], subject: str) -> object | 
         return subject
     try:
         entity: object = ctx.registry.entities[job.entity_kind].get(ctx, subject, True)
-    except (CommandError, ConversionError):
+    except (CommandError, ArgumentConversionError):
         return None
     return entity

@@ -12,7 +12,7 @@ that it runs:
 
     reminder due                         a reminder that a user set
     digest send                          a coordinators' digest, or the weekly digest for a mailing list
-    poll open scheduled, poll close due  a poll opens or closes
+    poll opening, poll deadline          a poll opens or closes
     poll plan reminders, meeting remind  a poll or a meeting comes close enough to plan its reminders
     action overdue, liaison follow up    an action item or a liaison request becomes due or overdue
     turn offer, turn start, turn finish  a turn in a rotation is offered, begins or ends
@@ -21,7 +21,7 @@ that it runs:
 
 These and the less common kinds are listed in each `Feature.jobs`, and their functions are in the feature's `jobs.py`.
 
-On a virtual clock the scheduler is never started, and `Scheduler.run_pending` calls the same jobs directly.
+On a virtual clock the scheduler is never started, and `Scheduler.run_until_idle` calls the same jobs directly.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ from typing import TYPE_CHECKING, Final, Generic
 from bot.engine.dispatcher import Engine
 from bot.jobs.outbox_dispatcher import OutboxDispatcher
 from bot.jobs.runner import run_scheduled_job
-from bot.ports import Clock, JobQueue, Priority, ScheduledJob, T, UnavailableError
+from bot.ports import Clock, JobQueue, QueuePriority, ScheduledJob, T, UnavailableError
 from bot.system import SystemClock
 
 if TYPE_CHECKING:
@@ -53,7 +53,7 @@ PURGE_EXPIRED_JOB_ID: Final = "purge_expired"
 JOB_INTERVAL_SECONDS = 30.0
 START_DELAY_SECONDS = 0.5
 """Importing APScheduler is slow, so commands that arrived during start-up are answered first."""
-JOB_BATCH_SIZES: Final = {Priority.HIGH: 50, Priority.NORMAL: 10, Priority.LOW: 10}
+JOB_BATCH_SIZES: Final = {QueuePriority.HIGH: 50, QueuePriority.NORMAL: 10, QueuePriority.LOW: 10}
 """A batch shares a transaction, and votes wait for it. Digests and planner runs are slow, so they get small ones."""
 MIN_RETRY_DELAY: Final = timedelta(minutes=1)
 MAX_RETRY_DELAY: Final = timedelta(minutes=15)
@@ -95,7 +95,7 @@ class Scheduler(Generic[T]):
         for platform in sorted(self._dispatcher.platforms):
             job_id = DISPATCH_OUTBOX_JOB_ID.format(platform=platform)
             scheduler.add_job(self.dispatch_outbox, interval, args=(platform,), id=job_id, name=job_id)
-        scheduler.add_job(self.recover_leases, interval, id=RECOVER_LEASES_JOB_ID)
+        scheduler.add_job(self.requeue_expired_leases, interval, id=RECOVER_LEASES_JOB_ID)
         scheduler.add_job(self.purge_expired, CronTrigger(minute=17, timezone=UTC), id=PURGE_EXPIRED_JOB_ID)
         scheduler.add_listener(self._on_job_submitted, EVENT_JOB_SUBMITTED)
         scheduler.add_listener(self._on_job_executed, EVENT_JOB_EXECUTED)
@@ -105,7 +105,11 @@ class Scheduler(Generic[T]):
     # Jobs
 
     async def run_due_jobs(self) -> int:
-        """Run the scheduled jobs that are due, by priority and then by due time, and return how many there were."""
+        """Run the scheduled jobs that are due, by priority and then by due time, and return how many there were.
+
+        Jobs that fail are postponed, and are counted too. No job starts while the clock is unreliable or
+        the scheduler is stopping.
+        """
         count = 0
         async with self._locks[RUN_DUE_JOBS_JOB_ID]:
             while not self._stopping.is_set() and self._is_clock_reliable():
@@ -122,9 +126,9 @@ class Scheduler(Generic[T]):
         async with self._locks[DISPATCH_OUTBOX_JOB_ID.format(platform=platform)]:
             await self._dispatcher.dispatch(platform, self._stopping)
 
-    async def recover_leases(self) -> None:
+    async def requeue_expired_leases(self) -> None:
         """Requeue the messages that an instance was sending when it died."""
-        await self._jobs.recover_leases(self._clock.now())
+        await self._jobs.requeue_expired_leases(self._clock.now())
 
     async def purge_expired(self) -> None:
         """Delete everything that is past its retention period, including the delivery log."""
@@ -149,7 +153,7 @@ class Scheduler(Generic[T]):
 
     # Running jobs directly
 
-    async def run_pending(self) -> None:
+    async def run_until_idle(self) -> None:
         """Run scheduled jobs and send messages until nothing is due any more."""
         await self.run_due_jobs()
         while True:
@@ -183,9 +187,9 @@ class Scheduler(Generic[T]):
         await asyncio.to_thread(import_module, "apscheduler.schedulers.asyncio")
         self.apscheduler = self._make_apscheduler()
         self.apscheduler.start()
-        self.wake()
+        self.reschedule_for_new_work()
 
-    def wake(self) -> None:
+    def reschedule_for_new_work(self) -> None:
         """Move APScheduler's jobs forward to when they have work. Call this after committing a job or message."""
         self._is_schedule_stale = True
         if self.apscheduler is None or self._stopping.is_set():
@@ -213,7 +217,7 @@ class Scheduler(Generic[T]):
 
     def _on_job_executed(self, event: JobExecutionEvent) -> None:
         self._running.pop(event.job_id).set()
-        self.wake()
+        self.reschedule_for_new_work()
 
     def _on_job_error(self, event: JobExecutionEvent) -> None:
         # The job is not moved forward: if the error persists, that would be a busy loop.

@@ -33,7 +33,7 @@ def quote_argument(value: str) -> str:
     return '"' + value.replace("\\", "\\\\").replace('"', '\\"') + '"'
 
 
-def format_line(path: str, arguments: Mapping[str, str]) -> str:
+def format_command_line(path: str, arguments: Mapping[str, str]) -> str:
     """Format the line that is parsed as exactly this command with these arguments.
 
     Args:

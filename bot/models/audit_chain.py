@@ -54,7 +54,7 @@ def format_actor(number: int | None) -> str:
     return "time" if number is None else f"participant {number}"
 
 
-def make_entry_body(content: Mapping[str, AuditValue]) -> str:
+def make_salted_entry_body(content: Mapping[str, AuditValue]) -> str:
     """Build the body of a new entry by adding a random salt.
 
     Args:

@@ -51,8 +51,8 @@ def parse_checkpoint(text: str) -> AuditCheckpoint | None:
 class PublishedAuditLog:
     """The content of an audit log file. `digests` and `hashes` have one value for each entry."""
 
-    digests: Sequence[str]
-    hashes: Sequence[str]
+    entry_digests: Sequence[str]
+    chain_hashes: Sequence[str]
     public_entry_times: Mapping[int, datetime]
     """The time of each public entry, by its number."""
 
@@ -60,12 +60,12 @@ class PublishedAuditLog:
     def head_checkpoint(self) -> AuditCheckpoint:
         """The checkpoint of the last entry, or the genesis hash if the log is empty."""
         return (
-            AuditCheckpoint(self.hashes[-1], len(self.hashes))
-            if self.hashes
+            AuditCheckpoint(self.chain_hashes[-1], len(self.chain_hashes))
+            if self.chain_hashes
             else AuditCheckpoint(audit_chain.GENESIS_HASH)
         )
 
-    def find_last_timestamp(self, max_seq: int) -> datetime | None:
+    def find_last_public_entry_time(self, max_seq: int) -> datetime | None:
         """Find the time of the last public entry up to a given one.
 
         Args:
@@ -118,7 +118,7 @@ def parse_audit_file(text: str) -> PublishedAuditLog:
 
     Raises:
         InvalidAuditFileError: The text is not an audit log.
-        AuditLogChangedError: The entries are misnumbered, or do not lead to the hash in the file.
+        AuditLogTamperedError: The entries are misnumbered, or do not lead to the hash in the file.
     """
     try:
         content = json.loads(
@@ -194,14 +194,14 @@ def compare_with_checkpoint(log: PublishedAuditLog, checkpoint: AuditCheckpoint)
         The number of entries that are proven to be unchanged.
 
     Raises:
-        AuditLogChangedError: No entry has this hash.
+        AuditLogTamperedError: No entry has this hash.
     """
-    if checkpoint.hash in log.hashes:
-        return log.hashes.index(checkpoint.hash) + 1
+    if checkpoint.hash in log.chain_hashes:
+        return log.chain_hashes.index(checkpoint.hash) + 1
     if checkpoint.seq is None:
         raise AuditLogTamperedError("no entry has this fingerprint")
-    if checkpoint.seq > len(log.hashes):
-        raise AuditLogTamperedError(f"entry {len(log.hashes) + 1} is missing")
+    if checkpoint.seq > len(log.chain_hashes):
+        raise AuditLogTamperedError(f"entry {len(log.chain_hashes) + 1} is missing")
     raise AuditLogTamperedError(f"entry {checkpoint.seq}, or one before it")
 
 
@@ -216,13 +216,15 @@ def compare_with_older_log(log: PublishedAuditLog, older: PublishedAuditLog) -> 
         The number of entries that are proven to be unchanged.
 
     Raises:
-        AuditLogChangedError: An entry differs, is missing, or is no longer public.
+        AuditLogTamperedError: An entry differs, is missing, or is no longer public.
     """
-    for seq, (digest, older_digest) in enumerate(zip(log.digests, older.digests, strict=False), 1):
+    for seq, (digest, older_digest) in enumerate(
+        zip(log.entry_digests, older.entry_digests, strict=False), 1
+    ):
         if digest != older_digest:
             raise AuditLogTamperedError(f"entry {seq}")
         if seq in older.public_entry_times and seq not in log.public_entry_times:
             raise AuditLogTamperedError(f"entry {seq} could be read, and is hidden now")
-    if len(log.digests) < len(older.digests):
-        raise AuditLogTamperedError(f"entry {len(log.digests) + 1} is missing")
-    return len(older.digests)
+    if len(log.entry_digests) < len(older.entry_digests):
+        raise AuditLogTamperedError(f"entry {len(log.entry_digests) + 1} is missing")
+    return len(older.entry_digests)

@@ -8,7 +8,7 @@ from typing import Final
 
 EMAIL_CHANGE_REVERT_PERIOD: Final = timedelta(days=7)
 """How long the previous email address of an account can reverse a change."""
-LINK_DELAY_AFTER_REVOCATION: Final = timedelta(seconds=2)
+NEW_LINK_DELAY_AFTER_REVOCATION: Final = timedelta(seconds=2)
 """Links carry their age in whole seconds. A link that is sent this much later is not ended by a revocation."""
 
 

@@ -66,18 +66,18 @@ class AppealStage:
 class QuorumRule:
     """The quorum for a decision: a `share` of the group, which may drop to a smaller number after some time."""
 
-    share: Fraction
-    reduced_after: timedelta | None = None
+    required_share_of_members: Fraction
+    time_until_reduced_quorum: timedelta | None = None
     """How long a poll must be open before the reduced quorum applies. None means that it never does."""
     reduced_quorum: int = 0
     """The number of voters that is then enough. 0 means the default for the group's size."""
 
     def __str__(self) -> str:
         """Return the text that `parse_quorum_rule` accepts: "1/2, or 3 after 3 days"."""
-        if self.reduced_after is None:
-            return str(self.share)
-        delay = serialize_charter_value(self.reduced_after)
-        return f"{self.share}, or {self.reduced_quorum or _DEFAULT_QUORUM_TEXT} after {delay}"
+        if self.time_until_reduced_quorum is None:
+            return str(self.required_share_of_members)
+        delay = serialize_charter_value(self.time_until_reduced_quorum)
+        return f"{self.required_share_of_members}, or {self.reduced_quorum or _DEFAULT_QUORUM_TEXT} after {delay}"
 
 
 _DEFAULT_QUORUM_TEXT: Final = "the usual number"
@@ -126,7 +126,7 @@ def serialize_charter_value(value: Any) -> str | int | list[str]:
 _DURATION: Final = r"([1-9][0-9]{0,4}) ?(h|hours?|d|days?|w|weeks?)"
 _SHARE: Final = r"([0-9]{1,6})(?:/([1-9][0-9]{0,5})|(%))?"
 _HOURS_PER_UNIT: Final = {"h": 1, "d": 24, "w": 168}
-MAX_CHARTER_DURATION: Final = timedelta(days=400)
+MAX_DURATION_SETTING: Final = timedelta(days=400)
 
 
 def _parse_text(value: Any) -> str:
@@ -149,8 +149,8 @@ def _parse_duration(value: Any) -> timedelta:
     if match is None:
         raise ValueError("is a number of hours, days or weeks, such as: 14 days")
     duration = timedelta(hours=int(match[1]) * _HOURS_PER_UNIT[match[2][0]])
-    if duration > MAX_CHARTER_DURATION:
-        raise ValueError(f"is at most {MAX_CHARTER_DURATION.days} days")
+    if duration > MAX_DURATION_SETTING:
+        raise ValueError(f"is at most {MAX_DURATION_SETTING.days} days")
     return duration
 
 
@@ -273,7 +273,7 @@ def parse_quorum_rule(value: Any) -> QuorumRule:
     )
 
 
-PARSERS_BY_TYPE: Final[Mapping[Any, Callable[[Any], Any]]] = {
+SETTING_PARSERS_BY_TYPE: Final[Mapping[Any, Callable[[Any], Any]]] = {
     str: _parse_text,
     int | None: _parse_positive_int,
     bool | None: _parse_bool,
@@ -286,10 +286,10 @@ PARSERS_BY_TYPE: Final[Mapping[Any, Callable[[Any], Any]]] = {
     tuple[AppealStage, ...]: _parse_appeal_stages,
 }
 """The parser for each type of setting. It accepts a value from a preset file or a user, and raises ValueError."""
-PARSERS_BY_NAME: Final[Mapping[str, Callable[[Any], Any]]] = {
+SPECIAL_SETTING_PARSERS_BY_NAME: Final[Mapping[str, Callable[[Any], Any]]] = {
     "visibility": _make_choice_parser("open", "after", "secret"),
     "reasons": _make_choice_parser("optional", "required"),
     "openers": _make_choice_parser("member", "facilitator"),
     "ratio": _normalize_ratio,
 }
-"""The parsers for individual settings, which take precedence over `PARSERS_BY_TYPE`."""
+"""The parsers for individual settings, which take precedence over `SETTING_PARSERS_BY_TYPE`."""

@@ -18,8 +18,8 @@ from typing import Any, Final, get_type_hints
 
 from bot.frozen import frozen
 from bot.models.charter_values import (
-    PARSERS_BY_NAME,
-    PARSERS_BY_TYPE,
+    SETTING_PARSERS_BY_TYPE,
+    SPECIAL_SETTING_PARSERS_BY_NAME,
     AbstentionPolicy,
     AppealStage,
     NonResponsePolicy,
@@ -30,7 +30,7 @@ from bot.models.charter_values import (
 PollRuleValues = Mapping[str, str | int]
 """The rules of a poll by name: {"method": "vote", "threshold": ">=2/3 of voting"}."""
 
-OVERRIDE_CITATION: Final = "override"
+GROUP_OVERRIDE_CITATION: Final = "override"
 """The source of a value that the group chose itself."""
 
 
@@ -114,13 +114,16 @@ class PollPolicy:
     def to_rule_values(self, method: str) -> PollRuleValues:
         """Convert the counting settings to the rules of a poll.
 
+        Flags are added for policies that offer no abstention, count silence as assent, or let a facilitator
+        declare the outcome.
+
         Args:
             method: The poll's voting method, such as "vote".
 
         Returns:
             The method and the specified counting rules, by name.
         """
-        values = {name: getattr(self, name) for name in COUNTING_SETTINGS}
+        values = {name: getattr(self, name) for name in VOTE_COUNTING_SETTING_NAMES}
         rules = {
             name: value if isinstance(value, int) else str(value) for name, value in values.items() if value
         }
@@ -143,7 +146,7 @@ class PollPolicy:
             **{
                 name: value
                 for name, value in self.get_specified_settings().items()
-                if name not in COUNTING_SETTINGS
+                if name not in VOTE_COUNTING_SETTING_NAMES
             }
         )
 
@@ -160,11 +163,11 @@ class PollPolicy:
 
 
 SETTING_PARSERS: Final = {
-    name: PARSERS_BY_NAME.get(name) or PARSERS_BY_TYPE[kind]
+    name: SPECIAL_SETTING_PARSERS_BY_NAME.get(name) or SETTING_PARSERS_BY_TYPE[kind]
     for name, kind in get_type_hints(PollPolicy).items()
 }
 """The parser for each charter setting, by name. Each raises ValueError for an invalid value."""
-COUNTING_SETTINGS: Final = (
+VOTE_COUNTING_SETTING_NAMES: Final = (
     "threshold",
     "quorum",
     "group_threshold",
@@ -198,7 +201,7 @@ class Charter:
     preset: str
     title: str
     source_document: str
-    policy: PollPolicy
+    default_poll_policy: PollPolicy
     """The settings for all polls."""
     policies_by_poll_kind: Mapping[str, PollPolicy] = field(default_factory=dict)
     """The settings that differ for each kind of poll."""
@@ -219,13 +222,15 @@ class Charter:
             KeyError: The charter has no such kind.
         """
         if not kind:
-            return self.policy
+            return self.default_poll_policy
         kind_policy = self.policies_by_poll_kind[kind]
         return kind_policy.with_defaults(
-            self.policy.without_counting_rules() if kind_policy.methods else self.policy
+            self.default_poll_policy.without_counting_rules()
+            if kind_policy.methods
+            else self.default_poll_policy
         )
 
-    def get_source(self, name: str, kind: str = "") -> str:
+    def get_setting_citation(self, name: str, kind: str = "") -> str:
         """Return the source of the setting that applies to a kind of poll.
 
         Args:
@@ -252,7 +257,11 @@ class Charter:
         key = f"{kind}.{name}" if kind else name
         sources = {**self.citations_by_setting, key: source}
         if not kind:
-            return replace(self, policy=replace(self.policy, **{name: value}), citations_by_setting=sources)
+            return replace(
+                self,
+                default_poll_policy=replace(self.default_poll_policy, **{name: value}),
+                citations_by_setting=sources,
+            )
         kinds = {
             **self.policies_by_poll_kind,
             kind: replace(self.policies_by_poll_kind[kind], **{name: value}),
@@ -265,7 +274,7 @@ class Charter:
             "preset": self.preset,
             "title": self.title,
             "document": self.source_document,
-            **self._serialize_policy(self.policy, ""),
+            **self._serialize_policy(self.default_poll_policy, ""),
         }
         if self.policies_by_poll_kind:
             data["kinds"] = {
@@ -349,7 +358,9 @@ def parse_charter(data: Mapping[str, Any], file: str) -> Charter:
         preset=get_text("preset"),
         title=get_text("title"),
         source_document=get_text("document"),
-        policy=parse_policy({name: value for name, value in data.items() if name not in _METADATA_KEYS}, ""),
+        default_poll_policy=parse_policy(
+            {name: value for name, value in data.items() if name not in _METADATA_KEYS}, ""
+        ),
         policies_by_poll_kind={kind: parse_policy(table, f"{kind}.") for kind, table in kinds.items()},
         notes=tuple(
             CharterNote(str(unwrap_value(note, "notes", "text")), note["from"])
@@ -364,7 +375,7 @@ def parse_charter(data: Mapping[str, Any], file: str) -> Charter:
 def _validate_charter(charter: Charter, file: str) -> None:
     """Raise InvalidCharterError if a required setting is missing or the durations contradict each other."""
     for name in ("methods", "silence", "abstention"):
-        if not getattr(charter.policy, name):
+        if not getattr(charter.default_poll_policy, name):
             raise InvalidCharterError(file, name, "is needed")
     for kind in ("", *charter.policies_by_poll_kind):
         policy, key = charter.get_policy(kind), f"{kind}.usual" if kind else "usual"
@@ -377,7 +388,7 @@ _KIND_NAME: Final = r"[a-z][a-z0-9-]{0,29}"
 
 
 @lru_cache(maxsize=64)
-def load_charter(stored: str) -> Charter:
+def parse_stored_charter(stored: str) -> Charter:
     """Parse a stored charter. The result is cached.
 
     Args:

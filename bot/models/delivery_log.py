@@ -18,11 +18,11 @@ from bot.models.notifications import DAY, NotificationFrequency, NotificationSch
 WEEK: Final = timedelta(days=7)
 MAX_REMINDER_LEAD_TIME: Final = timedelta(days=6)
 """The planner must see an inbox item this long before its deadline. Reminders are never sent earlier."""
-NEW_ITEM_PLANNING_PERIOD: Final = timedelta(days=8)
+NEW_ITEM_NOTIFICATION_WINDOW: Final = timedelta(days=8)
 """The planner must see a new inbox item for this long, because some people get one message a week."""
-MAX_PLANNED_ITEMS: Final = 200
+MAX_ITEMS_FOR_NOTIFICATION_PLANNING: Final = 200
 """The maximum number of items of one kind that a feature lists for the planner. The inbox shows far fewer."""
-MIN_TIME_TO_ACT: Final = timedelta(hours=2)
+MIN_NOTICE_BEFORE_DEADLINE: Final = timedelta(hours=2)
 """A regular message that leaves less time before the deadline is too late."""
 MIN_DELAY_LOGGED_AS_LATE: Final = timedelta(minutes=10)
 """A delay from which the delivery log names downtime or an outage as the reason."""
@@ -79,14 +79,17 @@ class DeliveryReason(StrEnum):
     REJECTED = "rejected"
 
 
-SendTime = tuple[datetime, DeliveryReason]
+SendTimeWithReason = tuple[datetime, DeliveryReason]
 
 
-def get_reminder_time(schedule: NotificationSchedule, after: datetime, deadline: datetime) -> SendTime:
+def get_reminder_time(
+    schedule: NotificationSchedule, after: datetime, deadline: datetime
+) -> SendTimeWithReason:
     """Return the least disturbing time for a reminder that leaves time to act.
 
     This is the first that is still ahead of: the last regular message before the day of the deadline; the last day
-    before it that is not quiet; the next such day that leaves `MIN_TIME_TO_ACT`; the same on a quiet day; and `after`.
+    before it that is not quiet; the next such day that leaves `MIN_NOTICE_BEFORE_DEADLINE`;
+    the same on a quiet day; and `after`.
 
     Args:
         schedule: The person's schedule.
@@ -98,17 +101,19 @@ def get_reminder_time(schedule: NotificationSchedule, after: datetime, deadline:
     """
     after = max(after, deadline - MAX_REMINDER_LEAD_TIME)
     working_days = replace(schedule, frequency=NotificationFrequency.DAILY)
-    all_days = replace(working_days, quiet_days=frozenset())
+    all_days = replace(working_days, quiet_weekdays=frozenset())
     # A deadline at midnight belongs to the day that it ends.
     day_before = schedule.get_local_date(deadline - datetime.resolution) - DAY
     candidates = (
-        (schedule.get_last_send_time_by(day_before), DeliveryReason.BEFORE_DEADLINE),
-        (working_days.get_last_send_time_by(day_before), DeliveryReason.BEFORE_DEADLINE),
+        (schedule.get_last_send_time_on_or_before(day_before), DeliveryReason.BEFORE_DEADLINE),
+        (working_days.get_last_send_time_on_or_before(day_before), DeliveryReason.BEFORE_DEADLINE),
         (working_days.get_next_send_time(after), DeliveryReason.DEADLINE_NEAR),
-        (all_days.get_last_send_time_by(day_before), DeliveryReason.DEADLINE_NEAR),
+        (all_days.get_last_send_time_on_or_before(day_before), DeliveryReason.DEADLINE_NEAR),
         (all_days.get_next_send_time(after), DeliveryReason.DEADLINE_NEAR),
     )
-    in_time = (candidate for candidate in candidates if after < candidate[0] <= deadline - MIN_TIME_TO_ACT)
+    in_time = (
+        candidate for candidate in candidates if after < candidate[0] <= deadline - MIN_NOTICE_BEFORE_DEADLINE
+    )
     return next(in_time, (after, DeliveryReason.DEADLINE_NEAR))
 
 
@@ -124,9 +129,9 @@ def counts_as_reminder(schedule: NotificationSchedule, sent_at: datetime, deadli
     return schedule.get_local_date(sent_at) >= schedule.get_local_date(planned_at) - DAY
 
 
-def advance_for_deadline(
-    schedule: NotificationSchedule, after: datetime, deadline: datetime | None, preferred: SendTime
-) -> SendTime:
+def get_send_time_before_deadline(
+    schedule: NotificationSchedule, after: datetime, deadline: datetime | None, preferred: SendTimeWithReason
+) -> SendTimeWithReason:
     """Return the preferred time, or the time for a reminder if that is earlier.
 
     Args:
@@ -142,7 +147,7 @@ def advance_for_deadline(
 
 def get_regular_send_time(
     schedule: NotificationSchedule, after: datetime, rest_after: datetime | None = None
-) -> SendTime:
+) -> SendTimeWithReason:
     """Return the time of the next regular message.
 
     Args:
@@ -162,7 +167,7 @@ def get_regular_send_time(
 
 def get_urgent_send_time(
     schedule: NotificationSchedule, after: datetime, last_message_at: datetime | None
-) -> SendTime:
+) -> SendTimeWithReason:
     """Return the time for an item that someone else is waiting for.
 
     It is sent immediately, except at night or if the person has already had a message that day.
@@ -181,7 +186,7 @@ def get_urgent_send_time(
 
 def get_result_send_time(
     schedule: NotificationSchedule, after: datetime, last_message_at: datetime | None
-) -> SendTime:
+) -> SendTimeWithReason:
     """Return the time for emailing a result.
 
     It is sent immediately if today's regular message was not needed, and otherwise with the next one.
@@ -191,7 +196,7 @@ def get_result_send_time(
         after: The earliest acceptable time.
         last_message_at: The time of their last message, or None if they have had none.
     """
-    today = schedule.get_last_send_time_by(schedule.get_local_date(after))
+    today = schedule.get_last_send_time_on_or_before(schedule.get_local_date(after))
     is_unused = _is_same_day(schedule, today, after) and not _is_same_day(schedule, last_message_at, after)
     if is_unused and today <= after and is_daytime(schedule, after):
         return after, DeliveryReason.NEXT_MESSAGE
@@ -200,7 +205,7 @@ def get_result_send_time(
 
 def get_overdue_repeat_time(
     schedule: NotificationSchedule, after: datetime, last_notified_at: datetime
-) -> SendTime:
+) -> SendTimeWithReason:
     """Return the last regular message within a week of the previous notice, or the next one if that has passed.
 
     Args:
@@ -210,7 +215,7 @@ def get_overdue_repeat_time(
     """
     day = schedule.get_local_date(last_notified_at) + WEEK
     return max(
-        schedule.get_last_send_time_by(day), schedule.get_next_send_time(after)
+        schedule.get_last_send_time_on_or_before(day), schedule.get_next_send_time(after)
     ), DeliveryReason.NEXT_MESSAGE
 
 

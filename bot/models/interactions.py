@@ -43,7 +43,7 @@ class SystemActor(StrEnum):
     """A platform that reports an event in a workspace."""
 
 
-class UserGroupFailure(StrEnum):
+class UserGroupLookupFailure(StrEnum):
     """The reason why the members of a user group could not be listed."""
 
     UNSUPPORTED = "never"
@@ -63,18 +63,18 @@ MAX_USER_GROUP_SIZE = 2000
 
 
 @frozen(kw_only=True)
-class UserGroup:
+class PlatformUserGroup:
     """A Slack user group or Discord role, as it was fetched for one request."""
 
     name: str
     """The name by which people mention it: "@civil"."""
     accounts: Mapping[AccountRef, str] = field(default_factory=dict)
     """The members who can take part, with their display names."""
-    excluded_names: tuple[str, ...] = ()
+    bot_and_deactivated_names: tuple[str, ...] = ()
     """The names of the bots and deactivated users in it."""
     unidentified_member_count: int = 0
     """The number of further members whom the platform did not identify."""
-    failure: UserGroupFailure | None = None
+    lookup_failure: UserGroupLookupFailure | None = None
     """Why its members could not be listed, or None if they were."""
     missing_permission: str = ""
     """The platform's name for the permission that the bot needs to list the members."""
@@ -98,7 +98,7 @@ class PlatformCapabilities:
     """People can type commands."""
     has_mentions: bool = True
     """People can pick somebody with an @-mention."""
-    has_pages: bool = False
+    renders_web_pages: bool = False
     """Replies and forms are whole pages, with room for tables and for any number of fields."""
     has_message_links: bool = False
     """A button can link to a posted message."""
@@ -108,7 +108,7 @@ class PlatformCapabilities:
     """A thread can be locked while its channel stays open."""
     requires_opt_in: bool = False
     """Nobody gets private messages before agreeing to them."""
-    invite_command: str = ""
+    invite_bot_command: str = ""
     """What to type in a channel to let the bot post there. Empty where channel permissions decide."""
     role_assignment_oauth_scope: str = ""
     """The OAuth scope that the bot needs to assign roles. Empty where the order of roles decides."""
@@ -190,11 +190,11 @@ class PlatformInfo:
     """The mentioned accounts that are bots, if the platform reports it."""
     mentioned_deactivated_accounts: frozenset[AccountRef] = frozenset()
     """The mentioned accounts that are deactivated."""
-    user_groups: Mapping[str, UserGroup] = field(default_factory=dict)
+    user_groups: Mapping[str, PlatformUserGroup] = field(default_factory=dict)
     """The mentioned user groups, keyed by their text. They are fetched only for commands that accept one."""
 
     @property
-    def is_present(self) -> bool:
+    def is_author_present(self) -> bool:
         """Whether the platform confirms that the author is in the channel or workspace."""
         return self.member_status is not None and self.member_status.is_present is True
 
@@ -207,7 +207,7 @@ class PlatformInfo:
         return self.mentioned_names.get(account) or account.user
 
 
-def format_handle(name: str) -> str:
+def format_mention_handle(name: str) -> str:
     """Format a display name as a one-word handle.
 
     Args:
@@ -219,7 +219,7 @@ def format_handle(name: str) -> str:
     return "@" + _INVALID_IN_HANDLE.sub("-", name).strip("-.")
 
 
-def assign_handle(
+def assign_mention_handle(
     account: AccountRef, name: str, mentions: dict[str, AccountRef], taken: Container[str] = ()
 ) -> str:
     """Choose a unique handle for a mentioned account, and record it.
@@ -233,7 +233,7 @@ def assign_handle(
     Returns:
         The handle, with a numeric suffix if another account has the same one.
     """
-    base = format_handle(name)
+    base = format_mention_handle(name)
     if base == "@":
         base = f"@{account.user}"
     candidate, number = base, 1
@@ -262,7 +262,7 @@ class Request:
     arguments: Mapping[str, str] = field(default_factory=dict)
     """Unparsed values by parameter name."""
     platform_info: PlatformInfo = PlatformInfo()
-    card: MessageRef | None = None
+    clicked_message: MessageRef | None = None
     """The message whose button was clicked, if any."""
     draft_key: str = ""
     """The key of the draft that a submitted form continues."""
@@ -308,7 +308,7 @@ class Reply:
     field_errors: tuple[FieldError, ...] = ()
     locale: UserLocale = UNSET_LOCALE
     """Set by the engine. A handler sets it only if it has just changed the language or the time zone."""
-    blocks_to_store_instead: tuple[Block, ...] = ()
+    blocks_for_repeated_request: tuple[Block, ...] = ()
     """What is stored in place of a reply that may be shown only once. A repeated request gets these blocks."""
     modal_title: LazyText | None = None
     """The title of the Slack modal that shows the reply, at most 24 characters. None sends a message."""
@@ -334,7 +334,7 @@ class Reply:
     """The key of a draft whose form opens instead of this reply."""
     is_user_erased: bool = False
     """Whether the request erased its author, so that nothing more may be stored about them."""
-    messages: tuple[tuple[ChannelRef, MessageContent, bool], ...] = ()
+    queued_messages: tuple[tuple[ChannelRef, MessageContent, bool], ...] = ()
     """For API clients: the new messages that the token's owner may read, as (channel, content, is an edit)."""
 
     @classmethod
@@ -348,7 +348,7 @@ class Reply:
         return cls((Paragraph(text), ButtonRow(buttons)) if buttons else (Paragraph(text),))
 
     @property
-    def accepted(self) -> bool:
+    def is_successful(self) -> bool:
         """Whether the request succeeded."""
         return self.error_code is None
 
@@ -411,7 +411,7 @@ class FormField:
     """In characters."""
 
 
-def list_field_params(field: str) -> tuple[str, ...]:
+def list_param_names_of_field(field: str) -> tuple[str, ...]:
     """List the parameters that a form field fills.
 
     Args:
@@ -431,7 +431,7 @@ def fields_to_arguments(fields: Mapping[str, str]) -> dict[str, str]:
     """
     arguments: dict[str, str] = {}
     for name, value in fields.items():
-        params = list_field_params(name)
+        params = list_param_names_of_field(name)
         if name.startswith("+"):
             checked = split_list(value)
             arguments |= {param: "yes" if param in checked else "no" for param in params}
@@ -494,7 +494,7 @@ Response = Reply | Form
 
 
 @frozen
-class DirectEmail:
+class EmailWithoutAccount:
     """The recipient of an email, and the label and target of its only link."""
 
     to: str = field(repr=False)
@@ -546,13 +546,13 @@ class MessageContent:
     """The thread in which a new message is posted. In a forum, a message without a thread starts one."""
     status_tone: Tone | None = None
     """The status of a poll, which a forum shows on its post."""
-    role_holders: tuple[AccountRef, ...] = ()
+    accounts_to_hold_role: tuple[AccountRef, ...] = ()
     """For a role assignment: exactly the accounts that should have the role."""
     notified_role_ids: tuple[str, ...] = ()
     """The roles or user groups that a new message notifies."""
-    is_sign_in: bool = False
+    has_sign_in_link: bool = False
     """The link of this email starts a session at `AuthLevel.VERIFIED`."""
-    direct_email: DirectEmail | None = None
+    direct_email: EmailWithoutAccount | None = None
     """Set for an email to an address that belongs to no account."""
     webhook: WebhookRequest | None = None
     """For a webhook: the request that is sent instead of the blocks."""

@@ -37,7 +37,7 @@ class MemberStatus:
 
 
 @frozen
-class SyncRequest:
+class MemberSyncRequest:
     """A query to a platform: how many people have these roles, and which of these accounts are in the channel."""
 
     channel: ChannelRef

@@ -12,7 +12,7 @@ from typing import Final
 from bot.addresses import AccountRef
 from bot.frozen import frozen
 from bot.i18n import Text
-from bot.i18n.catalog import find_language
+from bot.i18n.catalog import find_supported_language
 from bot.models.interactions import PlatformInfo, UserLocale
 
 
@@ -168,17 +168,17 @@ class Person:
     platform_locale: str = ""
     platform_timezone: str = ""
     """Like `platform_locale`, what a platform last reported, or ""."""
-    is_pending: bool = False
+    is_awaiting_approval: bool = False
     """Whether their request to join this group awaits approval. Until then they have no membership."""
     is_deactivated: bool = False
     """Whether they left the group's workspace or channel, or lost its role. They have no membership meanwhile."""
     has_lost_platform_role: bool = False
-    default_locale: UserLocale = UserLocale()
+    first_group_locale: UserLocale = UserLocale()
     """The locale of their first group. It is loaded only for requests without a group."""
 
 
 def is_active_member(is_pending: bool, is_deactivated: bool) -> bool:
-    """Return whether a current membership is active. The SQL equivalent is `IS_ACTIVE`.
+    """Return whether a current membership is active. It must be neither pending nor deactivated.
 
     Args:
         is_pending: Whether it awaits approval.
@@ -205,7 +205,7 @@ class Group:
     slug: str = ""
     """The name of its web page in URLs, such as "harmattan"."""
     role_sync_mode: RoleSyncMode = RoleSyncMode.OFF
-    terms: str = ""
+    participation_policy: str = ""
     """Its participation policy: a sentence or a link that contributors are shown."""
 
     @property
@@ -213,7 +213,7 @@ class Group:
         """The language and time zone of the group's channel messages."""
         return UserLocale(self.language, self.timezone)
 
-    def was_public(self, when: datetime) -> bool:
+    def was_public_at(self, when: datetime) -> bool:
         """Return whether the group was public at a given time.
 
         Args:
@@ -232,7 +232,7 @@ class Membership:
     """A person's membership of a group."""
 
     id: int
-    number: int
+    participant_number: int
     """The member's pseudonym in the audit log: "participant 7"."""
     stakeholder: str
     role: Role
@@ -242,8 +242,8 @@ class Membership:
     """None if the temporary role lasts until it is revoked."""
     can_vote: bool
     """False for the group's staff."""
-    added_by: int
-    """Who added the member. It is kept only until the member first acts."""
+    added_by_participant_number: int
+    """The participant number of whoever added the member, or 0 if nobody did or the member has since acted."""
     platform_role_id: str
     """The platform role or user group on which the membership depends, or "" if it depends on none."""
 
@@ -257,7 +257,7 @@ class Membership:
         """Whether the effective role is coordinator."""
         return self.effective_role is Role.COORDINATOR
 
-    def as_of(self, now: datetime) -> Membership:
+    def without_expired_role(self, now: datetime) -> Membership:
         """Return the membership without its temporary role if that has expired.
 
         Args:
@@ -302,13 +302,13 @@ def resolve_locale(
         The locale in which to render text for them.
     """
     locale = platform_info.locale or person.platform_locale
-    language = person.language or (locale and find_language(locale))
-    fallback = group or person.default_locale
-    timezone = get_own_timezone(person, platform_info) or fallback.timezone
+    language = person.language or (locale and find_supported_language(locale))
+    fallback = group or person.first_group_locale
+    timezone = get_personal_timezone(person, platform_info) or fallback.timezone
     return UserLocale(language or fallback.language, timezone, now, "" if language else locale)
 
 
-def get_own_timezone(person: Person, platform_info: PlatformInfo) -> str:
+def get_personal_timezone(person: Person, platform_info: PlatformInfo) -> str:
     """Return the time zone that a person chose or their platform reported, or "" if there is none.
 
     Args:
@@ -321,12 +321,15 @@ def get_own_timezone(person: Person, platform_info: PlatformInfo) -> str:
 def has_profile_changed(account: AccountRef, person: Person, platform_info: PlatformInfo) -> bool:
     """Return whether the platform reports a name, locale or time zone that differs from the stored one.
 
+    A different name counts only if it should replace the stored one. A browser's locale and time zone are
+    ignored.
+
     Args:
         account: The account that sent the request.
         person: The stored person.
         platform_info: What the platform reports with the request.
     """
-    is_new = get_reported_locale(account, person, platform_info) != (
+    is_new = get_reported_locale_and_timezone(account, person, platform_info) != (
         person.platform_locale,
         person.platform_timezone,
     )
@@ -346,7 +349,9 @@ def should_update_stored_name(account: AccountRef, person: Person, platform_info
     )
 
 
-def get_reported_locale(account: AccountRef, person: Person, platform_info: PlatformInfo) -> tuple[str, str]:
+def get_reported_locale_and_timezone(
+    account: AccountRef, person: Person, platform_info: PlatformInfo
+) -> tuple[str, str]:
     """Return the locale and time zone to store for a person's notifications.
 
     A browser's settings apply only to its own pages, so they are ignored for email accounts.
@@ -359,5 +364,5 @@ def get_reported_locale(account: AccountRef, person: Person, platform_info: Plat
     Returns:
         The locale code and the IANA time zone. Either may be "".
     """
-    reported = _NO_PLATFORM_INFO if account.is_email else platform_info
+    reported = _NO_PLATFORM_INFO if account.is_email_account else platform_info
     return reported.locale or person.platform_locale, reported.timezone or person.platform_timezone

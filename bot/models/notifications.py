@@ -35,7 +35,7 @@ class NotificationSchedule:
     timezone: str
     frequency: NotificationFrequency = NotificationFrequency.DAILY
     hour: int = DEFAULT_NOTIFICATION_HOUR
-    quiet_days: frozenset[int] = WEEKEND
+    quiet_weekdays: frozenset[int] = WEEKEND
     """The weekdays without messages. Monday is 0."""
 
     def get_local_date(self, when: datetime) -> date:
@@ -57,7 +57,7 @@ class NotificationSchedule:
             day += DAY
         return self._get_send_time(day)
 
-    def get_last_send_time_by(self, day: date) -> datetime:
+    def get_last_send_time_on_or_before(self, day: date) -> datetime:
         """Return the time of the last message on or before a given day, in UTC.
 
         Args:
@@ -71,7 +71,7 @@ class NotificationSchedule:
         """Return whether a message is sent on a day. If all days are quiet, Monday has one."""
         weekday, working_days = (
             day.weekday(),
-            [number for number in range(7) if number not in self.quiet_days] or [0],
+            [number for number in range(7) if number not in self.quiet_weekdays] or [0],
         )
         return (
             weekday == working_days[0]
@@ -89,7 +89,7 @@ def make_default_schedule(timezone: str) -> NotificationSchedule:
     Args:
         timezone: An IANA time zone, which also determines the weekend.
     """
-    return NotificationSchedule(timezone, quiet_days=get_weekend_days(timezone))
+    return NotificationSchedule(timezone, quiet_weekdays=get_weekend_days(timezone))
 
 
 def get_evening_in_a_week(now: datetime, timezone: str) -> datetime:

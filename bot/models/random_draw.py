@@ -20,7 +20,7 @@ from decimal import Decimal
 from hashlib import md5
 from typing import Final
 
-from bot.errors import invalid_argument
+from bot.errors import invalid_argument_error
 from bot.frozen import frozen
 from bot.i18n import Code, Text
 
@@ -62,7 +62,7 @@ def normalize_source_numbers(text: str) -> str:
     """
     excerpt = Code(text if len(text) <= 80 else f"{text[:80]}…")
     if _GROUPED_DIGITS.fullmatch(text.strip()):
-        raise invalid_argument(
+        raise invalid_argument_error(
             "source",
             Text(
                 "{source} may be one number or several. Write one number without commas, or several with"
@@ -72,7 +72,7 @@ def normalize_source_numbers(text: str) -> str:
         )
     values = text.replace(",", " ").split() if len(text) <= _MAX_SOURCE_LENGTH else []
     if not values or not all(map(_NUMBER.fullmatch, values)):
-        raise invalid_argument(
+        raise invalid_argument_error(
             "source",
             Text("{source} is no source. Give its numbers with blanks between them.", source=excerpt),
         )
@@ -144,7 +144,7 @@ def parse_pool(text: str) -> tuple[str, ...]:
     for number, line in enumerate(text.replace("\r\n", "\n").split("\n"), 1):
         name = " ".join(line.split())
         if name in lines:
-            raise invalid_argument(
+            raise invalid_argument_error(
                 "pool",
                 Text(
                     "In line {line}: {name} is already in line {first}. Write the two"
@@ -157,13 +157,13 @@ def parse_pool(text: str) -> tuple[str, ...]:
         if name:
             lines[name] = number
     if not 1 <= len(lines) <= MAX_POOL_SIZE:
-        raise invalid_argument(
+        raise invalid_argument_error(
             "pool", Text("A pool has 1 to {most} names, one on a line.", most=MAX_POOL_SIZE)
         )
     return tuple(lines)
 
 
-def draw_order(sources: Sequence[str], pool_size: int) -> tuple[int, ...]:
+def draw_random_order(sources: Sequence[str], pool_size: int) -> tuple[int, ...]:
     """Draw a whole pool into a random order.
 
     Args:
@@ -179,7 +179,7 @@ def draw_order(sources: Sequence[str], pool_size: int) -> tuple[int, ...]:
     return tuple(pick.selected for pick in draw_picks(make_draw_key(sources), pool_size, pool_size))
 
 
-def count_entropy_bits(pool_size: int, count: int) -> int:
+def compute_required_entropy_bits(pool_size: int, count: int) -> int:
     """Compute the entropy that the sources of a draw should have (RFC 3797, section 3.3).
 
     Args:

@@ -9,8 +9,8 @@ from typing import Final
 
 from bot.frozen import frozen
 
-SECRET_PREFIX: Final = "whsec_"  # noqa: S105 - Standard Webhooks begins each secret so
-Networks = tuple[IPv4Network | IPv6Network, ...]
+SIGNING_SECRET_PREFIX: Final = "whsec_"  # noqa: S105 - Standard Webhooks begins each secret so
+IpNetworks = tuple[IPv4Network | IPv6Network, ...]
 _GLOBAL_IPV6: Final = IPv6Network("2000::/3")
 """Addresses outside this range, such as NAT64, may map to any IPv4 address."""
 
@@ -28,7 +28,7 @@ class WebhookRequest:
     """Whether it becomes a dead letter, to be sent when a coordinator resumes the webhook."""
 
 
-def is_allowed_destination(address: str, allowed: Networks, *, is_encrypted: bool) -> bool:
+def is_allowed_destination(address: str, allowed: IpNetworks, *, is_encrypted: bool) -> bool:
     """Return whether a webhook may be sent to an IP address.
 
     Args:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
-from bot.errors import CommandError, invalid_argument
+from bot.errors import CommandError, invalid_argument_error
 from bot.i18n import Code, Text
 from bot.models.random_draw import normalize_source_numbers
 
@@ -20,16 +20,16 @@ def parse_sources(text: str) -> tuple[str, ...]:
     """
     sources = tuple(" ".join(source.split()) for source in text.split("|") if source.strip())
     if len(sources) > MAX_DRAW_SOURCES:
-        raise invalid_argument("sources", Text("At most {most} sources fit.", most=MAX_DRAW_SOURCES))
+        raise invalid_argument_error("sources", Text("At most {most} sources fit.", most=MAX_DRAW_SOURCES))
     return sources
 
 
-def make_announcement_example(command: str) -> Code:
+def make_source_announcement_example(command: str) -> Code:
     """Build an example line that announces a source with the given command."""
     return Code(Text('{command} "EuroMillions of next friday"', command=command))
 
 
-def are_source_numbers(values: Sequence[str], announced: Sequence[str], example: Code) -> bool:
+def are_numbers_of_announced_sources(values: Sequence[str], announced: Sequence[str], example: Code) -> bool:
     """Return whether the values are the numbers of the announced sources, rather than new sources.
 
     Args:
@@ -43,7 +43,7 @@ def are_source_numbers(values: Sequence[str], announced: Sequence[str], example:
     if not any(_is_numeric_source(value) for value in values):
         return False
     if not announced:
-        raise invalid_argument(
+        raise invalid_argument_error(
             "sources",
             Text(
                 "No sources were announced yet, so nobody could check these numbers. First say where they will"
@@ -52,7 +52,7 @@ def are_source_numbers(values: Sequence[str], announced: Sequence[str], example:
             ),
         )
     if len(values) != len(announced):
-        raise invalid_argument(
+        raise invalid_argument_error(
             "sources",
             Text(
                 "{n} sources were announced, and these are numbers of {given}. Give those of each source in the"

@@ -10,7 +10,9 @@ from bot.framework.context import CommandContext
 from bot.ports import T
 
 
-def resolve_due_date(ctx: CommandContext[T], field: str, requested: datetime, timezone: str) -> datetime:
+def resolve_due_date_in_group_timezone(
+    ctx: CommandContext[T], field: str, requested: datetime, timezone: str
+) -> datetime:
     """Move an all-day due date from the caller's time zone to the group's, unless that puts it in the past.
 
     An exact time is returned unchanged. So is any date that **Undo** restores, even a past one.

@@ -33,7 +33,11 @@ class InputLanguageCache:
         self.activate(request)
 
     def activate(self, request: Request) -> None:
-        """Make the current task or thread parse input in the languages of this request."""
+        """Make the current task or thread parse input in the languages of this request.
+
+        These are the cached languages, or else the current ones, plus English and any detected in the
+        request's text.
+        """
         languages = self._languages.get((request.actor, request.channel), input_words.get_input_languages())
         input_words.set_input_languages(
             *languages,

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from string import ascii_lowercase
 from typing import Final
 
-from bot.i18n.input_words import compile_localized
+from bot.i18n.input_words import compile_localized_pattern
 from bot.models.arguments import split_list
 
 _ASCII_PUNCTUATION: Final = str.maketrans("，、،；؛", ",,,;;")
@@ -40,7 +40,7 @@ def parse_list(text: str) -> tuple[str, ...]:
 def list_possible_splits(text: str) -> tuple[tuple[str, ...], ...]:
     """Return each way to read a list. There are two if it ends like `Pizza, Fish and chips`."""
     items = parse_list(text)
-    conjunction = compile_localized(r"(?:^|\s+)(?:{and}|{or})\s+")
+    conjunction = compile_localized_pattern(r"(?:^|\s+)(?:{and}|{or})\s+")
     is_prose = (
         len(items) > 1 and not re.search(r'[|\n\t"“«]', text) and not any(map(conjunction.search, items[:-1]))
     )

@@ -12,34 +12,34 @@ from typing import Final
 from bot.dates.durations import is_duration
 from bot.dates.predicates import (
     START_DATE_PREPOSITIONS,
+    is_choice_of_two_recurrences,
     is_date,
     is_date_or_recurrence,
     is_recurrence,
-    offers_two_recurrences,
     split_date_alternatives,
 )
 from bot.dates.rescheduling import is_reschedule_phrase
 from bot.dates.time_ranges import TimeRange, parse_time_range
-from bot.framework.params import ChoiceParam, CustomParam, DateTimeParam, EntityParam, Syntax
+from bot.framework.params import ChoiceParam, CustomParam, DateTimeParam, EntityParam, ValueSyntax
 from bot.framework.signature import Param
-from bot.i18n.input_words import compile_localized, keyword_set
+from bot.i18n.input_words import compile_localized_pattern, make_keyword_set
 from bot.models.arguments import LIST_SEPARATORS
 from bot.parse.date_ranges import parse_date_range
 from bot.parse.lists import parse_list
-from bot.parse.tokenizer import SHORT_ID_PATTERN, Token, join_tokens
+from bot.parse.tokenizer import SHORT_ID_PATTERN, Token, join_tokens_unquoted
 from bot.parse.values import parse_yes_no
 
-SELF_KEYWORDS: Final = keyword_set("me myself")
+SELF_KEYWORDS: Final = make_keyword_set("me myself")
 MAX_WORDS_PER_VALUE: Final = 11
 """The longest date has this many words: `el martes 15 de diciembre a las 10 de la mañana`."""
-_AND: Final = keyword_set("and &")
+_AND: Final = make_keyword_set("and &")
 _MENTION: Final = re.compile(r"@[^\s,;?!:'’]+|<[@!][^\s>]+>")
 _LINK: Final = re.compile(r"<?https?://\S+")
 _TRAILING: Final = f" :{LIST_SEPARATORS}"
 """Punctuation that may follow a value without belonging to it: `@chloe: book the room`."""
 
 
-def is_id(token: Token) -> bool:
+def is_short_id(token: Token) -> bool:
     """Return whether a token is a short id. In quotes an id needs its hyphen, because `"Q4"` is a text."""
     is_candidate = not token.name and ("-" in token.value or not token.is_quoted)
     return is_candidate and SHORT_ID_PATTERN.fullmatch(token.value.rstrip(_TRAILING)) is not None
@@ -50,9 +50,9 @@ def is_mention(word: str) -> bool:
     return _MENTION.fullmatch(word.rstrip(_TRAILING)) is not None
 
 
-def can_be_in_enumeration(token: Token) -> bool:
+def can_be_in_people_or_id_list(token: Token) -> bool:
     """Return whether a token can be part of an enumeration of people or ids, which may have any length."""
-    return is_id(token) or _is_person(token.raw) or _is_conjunction(token.raw)
+    return is_short_id(token) or _is_person(token.raw) or _is_conjunction(token.raw)
 
 
 def match_value(param: Param, tokens: Sequence[Token], *, is_named: bool = False) -> str | None:
@@ -66,16 +66,16 @@ def match_value(param: Param, tokens: Sequence[Token], *, is_named: bool = False
     kind = param.type
     if (tokens[1:] or tokens[0].name) and any(token.is_quoted for token in tokens):
         return None
-    if isinstance(kind, EntityParam) and param.syntax is not Syntax.PEOPLE:
+    if isinstance(kind, EntityParam) and param.syntax is not ValueSyntax.PEOPLE:
         return _match_ids(kind, tokens)
-    phrase = join_tokens(tokens).rstrip(_TRAILING)
+    phrase = join_tokens_unquoted(tokens).rstrip(_TRAILING)
     if isinstance(kind, ChoiceParam):
         items = parse_list(phrase) if kind.multiple else (phrase,)
         if items and all(kind.find_choice(item) is not None for item in items):
             return phrase
-    if param.syntax is Syntax.PEOPLE:
+    if param.syntax is ValueSyntax.PEOPLE:
         return _match_people(phrase.split())
-    if is_id(tokens[0]) and not is_named:
+    if is_short_id(tokens[0]) and not is_named:
         return None  # An id is never the beginning of another value.
     if param.is_date:
         return phrase if _is_date_value(param, phrase, is_named=is_named) else None
@@ -103,7 +103,7 @@ def _match_ids(kind: EntityParam, tokens: Sequence[Token]) -> str | None:
     letter = kind.id_prefix or tokens[0].value[:1].upper()
     ids: list[str] = []
     for index, token in enumerate(tokens):
-        if token.value[:1].upper() == letter and is_id(token):
+        if token.value[:1].upper() == letter and is_short_id(token):
             ids.append(token.value.rstrip(_TRAILING))
         elif not (0 < index < len(tokens) - 1 and _is_conjunction(token.raw)):
             return None
@@ -112,11 +112,11 @@ def _match_ids(kind: EntityParam, tokens: Sequence[Token]) -> str | None:
 
 def _is_date_value(param: Param, phrase: str, *, is_named: bool) -> bool:
     kind = param.type
-    if param.range_start_name and parse_date_range(phrase, periods=True):
+    if param.range_start_param_name and parse_date_range(phrase, periods=True):
         return True
     if not is_named and phrase.partition(" ")[0].casefold() in START_DATE_PREPOSITIONS:
         return False  # `from monday` is a beginning, and a beginning needs its name.
-    if param.syntax is Syntax.RECURRENCE:  # Where a recurrence is expected, `monday` means every Monday.
+    if param.syntax is ValueSyntax.RECURRENCE:  # Where a recurrence is expected, `monday` means every Monday.
         return is_recurrence(phrase) or ((param.required or is_named) and _is_parsable(param, phrase))
     if not isinstance(kind, DateTimeParam):
         return is_date_or_recurrence(phrase)
@@ -125,24 +125,24 @@ def _is_date_value(param: Param, phrase: str, *, is_named: bool) -> bool:
     return bool(
         is_date(phrase)
         or (kind.rescheduled_attribute and is_reschedule_phrase(phrase))
-        or (kind.multiple and split_times(phrase))
+        or (kind.multiple and split_time_list(phrase))
         or (kind.duration and is_recurrence(phrase))
     )
 
 
 def _is_simple_value(param: Param, phrase: str) -> bool:
     match param.syntax:
-        case Syntax.FLAG:
+        case ValueSyntax.FLAG:
             return parse_yes_no(phrase) is not None
-        case Syntax.DURATION:
+        case ValueSyntax.DURATION:
             return is_duration(phrase)
-        case Syntax.NUMBER:
+        case ValueSyntax.NUMBER:
             return phrase.isdecimal()
-        case Syntax.LINK:
+        case ValueSyntax.LINK:
             return _LINK.fullmatch(phrase) is not None
-        case Syntax.NAME:
+        case ValueSyntax.NAME:
             return len(phrase.split()) == 1
-        case Syntax.KEYWORD:
+        case ValueSyntax.KEYWORD:
             return _is_parsable(param, phrase)
         case _:
             return False
@@ -157,12 +157,12 @@ def _is_parsable(param: Param, phrase: str) -> bool:
     return True
 
 
-def split_times(phrase: str) -> tuple[str, ...]:
+def split_time_list(phrase: str) -> tuple[str, ...]:
     """Return the times in a list such as `monday 9:00, 14:00 or friday 10:00`, or () if an item is not a time."""
-    if (time_range := parse_time_range(phrase)) and not offers_two_recurrences(time_range.start_phrase):
+    if (time_range := parse_time_range(phrase)) and not is_choice_of_two_recurrences(time_range.start_phrase):
         return tuple(
             str(TimeRange(start, time_range.duration_minutes))
             for start in split_date_alternatives(time_range.start_phrase)
         ) or (phrase,)
-    items = parse_list(compile_localized(r",? {or} ").sub(", ", phrase))
+    items = parse_list(compile_localized_pattern(r",? {or} ").sub(", ", phrase))
     return items if all(map(parse_time_range, items)) else ()

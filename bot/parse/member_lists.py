@@ -17,20 +17,20 @@ from bot.addresses import QUOTATION_MARKS, parse_email_address
 from bot.errors import CommandError
 from bot.frozen import frozen
 from bot.i18n import Code, Text, join_and
-from bot.i18n.catalog import find_language, fold_text
+from bot.i18n.catalog import find_supported_language, fold_case_and_accents
 from bot.i18n.input_words import (
-    compile_localized,
+    compile_localized_pattern,
     get_folded_translations,
     matches_any_translation,
     to_english_keywords,
 )
 from bot.models.members import ROLE_ALIASES, SELECTABLE_STAKEHOLDER_NAMES, Role
 from bot.parse.table_columns import (
+    ACCOUNT_STATUS_COLUMN,
     EMAIL_PATTERN,
-    STATUS_COLUMN,
-    find_column,
+    find_column_for_heading,
     identify_columns,
-    is_heading,
+    is_header_row,
     is_inactive_account_status,
 )
 from bot.rendering.role_labels import format_role
@@ -58,7 +58,7 @@ _HAN: Final = re.compile(r"[\u3400-\u9fff]+")
 """Chinese names have the family name first, and no space."""
 _RECIPIENT_HEADER: Final = r"\s*\b(?:{to}|{at}|cc|{bcc})\s*:\s*"
 
-StakeholderNameTest = Callable[[str], bool]
+StakeholderNamePredicate = Callable[[str], bool]
 """A test of whether the group has a stakeholder group of a given name."""
 
 
@@ -74,7 +74,7 @@ class ListedPerson:
     affiliation: str = ""
     email: str = ""
     language: str = ""
-    until: str = ""
+    term_end_text: str = ""
     """The last day of their term of office, unparsed."""
     exclusion_reason: str = ""
     """Why the table excludes them, such as "deactivated". Empty if it does not."""
@@ -109,7 +109,11 @@ class PastedMemberList:
         return bool(self._columns) or any("\t" in line for _, line in self.lines)
 
     def without_passwords(self) -> str:
-        """Return the list with its password column blanked. OpenSlides exports initial passwords."""
+        """Return the list with its password column blanked. OpenSlides exports initial passwords.
+
+        Returns "" if a password heading is present but there are no rows, or its column cannot be
+        identified.
+        """
         if "password" not in self._columns or not self.lines:
             # Without its rows or heading, a table's passwords cannot be located.
             return "" if "password" in self._columns or _PASSWORD_HEADING.search(self._text) else self._text
@@ -127,7 +131,7 @@ class PastedMemberList:
         return f"{self._heading}\n{output.getvalue()}"
 
     def parse_line(
-        self, line: str, is_stakeholder: StakeholderNameTest = lambda name: False
+        self, line: str, is_stakeholder: StakeholderNamePredicate = lambda name: False
     ) -> list[ListedPerson]:
         """Parse a row, which holds one person, or several with an email address each.
 
@@ -136,7 +140,7 @@ class PastedMemberList:
         """
         max_length = _MAX_LINE_LENGTH if line.count("@") < 2 else _MAX_ADDRESS_LINE_LENGTH
         fields = (
-            _split_cells(compile_localized(_RECIPIENT_HEADER).sub("", line, count=1), self._separator)
+            _split_cells(compile_localized_pattern(_RECIPIENT_HEADER).sub("", line, count=1), self._separator)
             if len(line) <= max_length
             else []
         )
@@ -151,7 +155,9 @@ class PastedMemberList:
             )
         ]
 
-    def _parse_by_heading(self, fields: Sequence[str], is_stakeholder: StakeholderNameTest) -> ListedPerson:
+    def _parse_by_heading(
+        self, fields: Sequence[str], is_stakeholder: StakeholderNamePredicate
+    ) -> ListedPerson:
         if any(fields[len(self._columns) :]):
             raise CommandError(Text("There are more than {most} values.", most=len(self._columns)))
         values = dict(zip(self._columns, fields, strict=False))
@@ -176,7 +182,7 @@ class PastedMemberList:
     def _find_exclusion(self, fields: Sequence[str]) -> str:
         heading = _split_cells(self._heading[:_MAX_LINE_LENGTH], self._separator)
         for label, column, value in zip(heading, self._columns, fields, strict=False):
-            if column in (STATUS_COLUMN, "role", "active") and is_inactive_account_status(value):
+            if column in (ACCOUNT_STATUS_COLUMN, "role", "active") and is_inactive_account_status(value):
                 return value.casefold()
             if column == "active" and value.casefold() in _NO:
                 return "deactivated"
@@ -196,10 +202,10 @@ def _join_name(first: str, name: str, last: str) -> str:
     return name if is_whole else " ".join(filter(None, (first, name, last)))
 
 
-Rows = list[tuple[int, str]]
+NumberedLines = list[tuple[int, str]]
 
 
-def _extract_loomio_members(rows: Rows) -> Rows:
+def _extract_loomio_members(rows: NumberedLines) -> NumberedLines:
     """Reduce a Loomio export to the memberships of its main group. Other lists are returned unchanged.
 
     Loomio exports a group as one file, with a table for each type of entity.
@@ -212,9 +218,9 @@ def _extract_loomio_members(rows: Rows) -> Rows:
     return [heading, *(row for row, group in zip(table, groups, strict=True) if group == groups[0])]
 
 
-def _join_multiline_rows(rows: Rows, separator: str) -> Rows:
+def _join_multiline_rows(rows: NumberedLines, separator: str) -> NumberedLines:
     """Join the lines of a row in which a quoted cell, such as a comment, contains line breaks."""
-    joined: Rows = []
+    joined: NumberedLines = []
     is_open = False
     for number, line in rows:
         if is_open:
@@ -226,7 +232,7 @@ def _join_multiline_rows(rows: Rows, separator: str) -> Rows:
     return joined
 
 
-def _find_heading(rows: Rows) -> int | None:
+def _find_heading(rows: NumberedLines) -> int | None:
     """Return the index of the heading, which may follow a title, or None if the list has none."""
     lines = [line for _, line in rows[:_SAMPLE_LINES]]
     heading_index = None
@@ -234,10 +240,10 @@ def _find_heading(rows: Rows) -> int | None:
         cells, *below = _split_rows(lines[index:])
         if "@" in line:
             break
-        known_count = sum(bool(find_column(cell)) for cell in cells)
+        known_count = sum(bool(find_column_for_heading(cell)) for cell in cells)
         # A list without a heading may begin with somebody who has no address.
         is_person = not known_count and any(map(_is_role_or_stakeholder, cells))
-        if not is_person and is_heading(cells, below) and (index == 0 or len(cells) > 1):
+        if not is_person and is_header_row(cells, below) and (index == 0 or len(cells) > 1):
             heading_index = index
             if known_count > 1:
                 break
@@ -246,7 +252,7 @@ def _find_heading(rows: Rows) -> int | None:
 
 def _is_role_or_stakeholder(cell: str) -> bool:
     return _is_role(cell) or any(
-        fold_text(cell) in get_folded_translations(stakeholder.source)
+        fold_case_and_accents(cell) in get_folded_translations(stakeholder.source)
         for stakeholder in SELECTABLE_STAKEHOLDER_NAMES
     )
 
@@ -288,7 +294,7 @@ def _split_name_and_email(field: str) -> tuple[str, str]:
     return f"{first.strip()} {last}" if comma else name, address
 
 
-def _split_people(fields: Sequence[str], is_stakeholder: StakeholderNameTest) -> list[Sequence[str]]:
+def _split_people(fields: Sequence[str], is_stakeholder: StakeholderNamePredicate) -> list[Sequence[str]]:
     """Group the cells of a row by person. Several people in one row must each end with an address."""
     if sum(field.count("@") for field in fields) < 2:
         return [fields]
@@ -306,7 +312,7 @@ def _split_people(fields: Sequence[str], is_stakeholder: StakeholderNameTest) ->
     return people
 
 
-def _parse_by_position(fields: Sequence[str], is_stakeholder: StakeholderNameTest) -> ListedPerson:
+def _parse_by_position(fields: Sequence[str], is_stakeholder: StakeholderNamePredicate) -> ListedPerson:
     """Parse cells in the order of `_DEFAULT_COLUMNS`. Only the name is required, and an address may be anywhere."""
     email_index = next(
         (index for index, field in enumerate(fields) if "@" in field and EMAIL_PATTERN.search(field)), None
@@ -347,7 +353,11 @@ def _make_person(
                 )
             )
     return ListedPerson(
-        name, role=_parse_role(role), email=address, language=find_language(language) or "", **values
+        name,
+        role=_parse_role(role),
+        email=address,
+        language=find_supported_language(language) or "",
+        **values,
     )
 
 
@@ -377,7 +387,10 @@ def remove_passwords(text: str) -> str:
 
 
 def list_invited_stakeholders(text: str) -> list[str]:
-    """List the distinct stakeholder groups of the people with an email address, for creating a group."""
+    """List the distinct stakeholder groups of the people with an email address, for creating a group.
+
+    Rows that cannot be parsed are skipped.
+    """
     offered = {
         translation
         for stakeholder in SELECTABLE_STAKEHOLDER_NAMES
@@ -386,7 +399,7 @@ def list_invited_stakeholders(text: str) -> list[str]:
     member_list, stakeholders = PastedMemberList(text), dict[str, str]()
     for _, line in member_list.lines:
         with suppress(CommandError):  # Invalid rows are reported when the invitations are sent.
-            for person in member_list.parse_line(line, lambda name: fold_text(name) in offered):
+            for person in member_list.parse_line(line, lambda name: fold_case_and_accents(name) in offered):
                 if person.email and person.stakeholder:
-                    stakeholders.setdefault(fold_text(person.stakeholder), person.stakeholder)
+                    stakeholders.setdefault(fold_case_and_accents(person.stakeholder), person.stakeholder)
     return [*stakeholders.values()]

@@ -24,7 +24,7 @@ def format_ambiguous_name(ctx: CommandContext[Any], text: str, candidates: Seque
     people = []
     for candidate in candidates[:_MAX_CANDIDATES]:
         note = join_commas([candidate.name, *filter(None, [candidate.stakeholder])])
-        people.append(Text("{name} ({note})", name=Code(f"#{candidate.participant}"), note=note))
+        people.append(Text("{name} ({note})", name=Code(f"#{candidate.participant_number}"), note=note))
     return Text(
         "Several people are called “{typed}”. Write the number of the one you mean: {people}",
         typed=text,

@@ -18,7 +18,7 @@ from bot.framework.permissions import can_see_command
 from bot.framework.registry import Registry
 from bot.framework.signature import (
     CONTROL_ARGUMENT_NAMES,
-    INEXACT_FLAG,
+    NEEDS_REVIEW_FLAG,
     OPEN_FORM_FLAG,
     SKIP_CONFIRMATION_PARAM,
     UNBOUND_WORDS_ARGUMENT,
@@ -35,12 +35,12 @@ from bot.parse.tokenizer import (
     MAX_LINE_LENGTH,
     SHORT_ID_PATTERN,
     UnclosedQuoteError,
-    join_raw,
-    parse_item_id,
+    join_tokens_as_typed,
+    parse_short_id_with_item,
     tokenize_line,
 )
-from bot.parse.usage import make_excess_words_error, make_unbound_error
-from bot.parse.values import convert_arguments, normalize_input
+from bot.parse.usage import make_excess_words_error, make_unbound_tokens_error
+from bot.parse.values import convert_arguments, normalize_line_breaks
 from bot.ports import T
 
 _MAX_BATCH_SIZE: Final = 20
@@ -56,9 +56,9 @@ class PreparedCommand(Generic[T]):
     request: Request
     signature: CommandSignature
     handler: Handler[T]
-    arguments: Mapping[str, str]
+    raw_arguments: Mapping[str, str]
     """What was typed or selected, by parameter name."""
-    values: Mapping[str, Any]
+    converted_values: Mapping[str, Any]
     """The converted arguments, by attribute."""
     missing_param_names: tuple[str, ...]
     """The names of required parameters without an argument."""
@@ -67,7 +67,7 @@ class PreparedCommand(Generic[T]):
     """The words that no parameter took. They are the subject of the first error."""
     is_unambiguous: bool = True
     """False if the user has to review the arguments before the command is executed."""
-    wants_form: bool = False
+    is_form_requested: bool = False
     """The user asked for the form, as with **Edit**."""
     entity_candidates: Sequence[Suggestion] = ()
     """The entities that an omitted id may mean, if there are several."""
@@ -79,7 +79,7 @@ class PreparedCommand(Generic[T]):
     @property
     def needs_form(self) -> bool:
         """Whether the form opens instead of the command being executed."""
-        return self.wants_form or (
+        return self.is_form_requested or (
             not self.errors and (bool(self.missing_param_names) or not self.is_unambiguous)
         )
 
@@ -87,10 +87,10 @@ class PreparedCommand(Generic[T]):
     def needs_confirmation(self) -> bool:
         """Whether the user must confirm first. A form asks the same question itself."""
         if (
-            self.wants_form
+            self.is_form_requested
             or self.errors
             or not self.is_unambiguous
-            or self.values.get(SKIP_CONFIRMATION_PARAM)
+            or self.converted_values.get(SKIP_CONFIRMATION_PARAM)
             or is_undo(self.request)
         ):
             return False
@@ -134,7 +134,7 @@ class CommandParser(Generic[T]):
             CommandError: The request names no command, or its line cannot be tokenized.
         """
         if request.path == COMMAND_MENU_PATH:
-            request = unpack_menu_choice(request)
+            request = convert_menu_choice_to_click(request)
         if request.source is not RequestSource.CLICK:  # Button payloads are always in English.
             self.language_cache.activate(request)
         prepared = self._parse_line(request) if request.line else self._parse_arguments(request)
@@ -150,7 +150,11 @@ class CommandParser(Generic[T]):
         """
         if len(line) > MAX_LINE_LENGTH:
             raise CommandError(Text("This is too long to be read. Please shorten it."), ErrorCode.MALFORMED)
-        line = _INLINE_CODE.sub(r"\1\2", normalize_input(line)) if "`" in line else normalize_input(line)
+        line = (
+            _INLINE_CODE.sub(r"\1\2", normalize_line_breaks(line))
+            if "`" in line
+            else normalize_line_breaks(line)
+        )
         try:
             return self._finder.find_command(tokenize_line(line.lstrip().removeprefix("/")))
         except UnclosedQuoteError as error:
@@ -161,11 +165,13 @@ class CommandParser(Generic[T]):
 
     def _parse_line(self, request: Request) -> PreparedCommand[T]:
         match = self.find_command(request.line)
-        signature, binding = match.signature, bind_tokens(match.signature, match.tokens)
+        signature, binding = match.signature, bind_tokens(match.signature, match.argument_tokens)
         prepared = prepare_command(request, self._handlers[signature.path], binding.arguments)
         if binding.unbound_tokens:
-            errors = (make_unbound_error(signature, binding.unbound_tokens), *prepared.errors)
-            prepared = replace(prepared, errors=errors, unbound_words=join_raw(binding.unbound_tokens))
+            errors = (make_unbound_tokens_error(signature, binding.unbound_tokens), *prepared.errors)
+            prepared = replace(
+                prepared, errors=errors, unbound_words=join_tokens_as_typed(binding.unbound_tokens)
+            )
         return prepared if binding.is_unambiguous else replace(prepared, is_unambiguous=False)
 
     def _parse_arguments(self, request: Request) -> PreparedCommand[T]:
@@ -183,13 +189,13 @@ def prepare_command(
     values, missing, errors = convert_arguments(signature, arguments)
     if UNBOUND_WORDS_ARGUMENT in raw_arguments:
         errors = (make_excess_words_error(raw_arguments[UNBOUND_WORDS_ARGUMENT]), *errors)
-    is_exact, wants_form = not raw_arguments.get(INEXACT_FLAG), bool(raw_arguments.get(OPEN_FORM_FLAG))
+    is_exact, wants_form = not raw_arguments.get(NEEDS_REVIEW_FLAG), bool(raw_arguments.get(OPEN_FORM_FLAG))
     return PreparedCommand(
         request, signature, handler, arguments, values, missing, errors, "", is_exact, wants_form
     )
 
 
-def unpack_menu_choice(request: Request) -> Request:
+def convert_menu_choice_to_click(request: Request) -> Request:
     """Turn a choice from a menu of commands into a click on that command's button.
 
     Raises:
@@ -207,21 +213,21 @@ def _expand_batch(prepared: PreparedCommand[T]) -> PreparedCommand[T]:
     param = prepared.signature.entity_param
     if (
         param is None
-        or ", " not in prepared.arguments.get(param.name, "")
+        or ", " not in prepared.raw_arguments.get(param.name, "")
         or getattr(param.type, "multiple", False)
     ):
         return prepared
-    ids = prepared.arguments[param.name].split(", ")
+    ids = prepared.raw_arguments[param.name].split(", ")
     is_complete = not (prepared.needs_form or prepared.errors or prepared.signature.command.read_only)
     if not (is_complete and len(ids) <= _MAX_BATCH_SIZE and all(map(SHORT_ID_PATTERN.fullmatch, ids))):
         return prepared
     first, *others = (
-        prepare_command(prepared.request, prepared.handler, {**prepared.arguments, param.name: short_id})
+        prepare_command(prepared.request, prepared.handler, {**prepared.raw_arguments, param.name: short_id})
         for short_id in sorted(ids, key=_get_sort_key)
     )
     return replace(first, batched_commands=others)
 
 
 def _get_sort_key(short_id: str) -> tuple[int, ...]:
-    number, item = parse_item_id(short_id, short_id[0].casefold())
+    number, item = parse_short_id_with_item(short_id, short_id[0].casefold())
     return number, *map(int, filter(None, item.split(".")))

@@ -5,12 +5,18 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.dates import find_timezone
-from bot.dates.timezone_lookup import find_timezone_setting, suggest_timezones
+from bot.dates.timezone_lookup import find_timezone_by_place_name, suggest_timezones
 from bot.dates.timezones import get_city_name
 from bot.errors import ParseError
 from bot.framework.params import CustomParam
 from bot.i18n import Code, Text, join_and, join_or, verbatim_text
-from bot.i18n.catalog import find_language, fold_text, get_native_name, list_languages, negotiate_language
+from bot.i18n.catalog import (
+    find_supported_language,
+    fold_case_and_accents,
+    get_native_language_name,
+    list_languages,
+    negotiate_language,
+)
 from bot.i18n.input_words import to_english_keywords
 from bot.models.interactions import FieldType, FormField, Suggestion
 
@@ -25,10 +31,12 @@ def parse_language(text: str) -> str:
         ParseError: The language is not supported.
     """
     # Language names are also input keywords: «عربي» translates to "arabic".
-    codes = (find_language(name) for name in (text, *to_english_keywords(fold_text(text))))
+    codes = (
+        find_supported_language(name) for name in (text, *to_english_keywords(fold_case_and_accents(text)))
+    )
     language_code = "" if text.casefold() == AUTO_KEYWORD else next((code for code in codes if code), None)
     if language_code is None:
-        names = join_and(*(verbatim_text(get_native_name(code)) for code in list_languages()))
+        names = join_and(*(verbatim_text(get_native_language_name(code)) for code in list_languages()))
         raise ParseError(Text("I do not speak “{typed}” yet. I speak {names}.", typed=text, names=names))
     return language_code
 
@@ -39,7 +47,7 @@ def parse_timezone(text: str) -> str:
     Raises:
         ParseError: The time zone is unknown. The message suggests similar names.
     """
-    timezone = "" if text.casefold() == AUTO_KEYWORD else find_timezone_setting(text)
+    timezone = "" if text.casefold() == AUTO_KEYWORD else find_timezone_by_place_name(text)
     if timezone is None:
         similar = join_or(*(Code(name) for name in suggest_timezones(text) or ["Nairobi", "Europe/Paris"]))
         raise ParseError(Text("I do not know the time zone “{typed}”. Try {near}.", typed=text, near=similar))
@@ -65,10 +73,15 @@ def make_timezone_param(description: Text, label: Text | None = None) -> CustomP
 
 
 def prefill_locale_field(field: FormField, language: str, timezone: str) -> FormField:
-    """Make a language or time zone field required, and fill it with the current setting if it is empty."""
+    """Make a language or time zone field required, and fill it with the current setting if it is empty.
+
+    Its hint is removed, and a language field becomes a menu of the supported languages.
+    """
     field = replace(field, hint=None, required=True)
     if field.name == "language":
-        choices = tuple(Suggestion(code, verbatim_text(get_native_name(code))) for code in list_languages())
+        choices = tuple(
+            Suggestion(code, verbatim_text(get_native_language_name(code))) for code in list_languages()
+        )
         return replace(
             field,
             field_type=FieldType.SELECT,

@@ -17,7 +17,9 @@ from bot.models.interactions import FieldType, FormField, Suggestion
 
 DEFAULT_QUORUM: Final = QuorumRule(Fraction(1, 2), timedelta(days=3))
 HALF_QUORUM: Final = QuorumRule(Fraction(1, 2))
-CUSTOM_QUORUM_PLACEHOLDER: Final = QuorumRule(Fraction(1, 2), DEFAULT_QUORUM.reduced_after, reduced_quorum=-1)
+CUSTOM_QUORUM_PLACEHOLDER: Final = QuorumRule(
+    Fraction(1, 2), DEFAULT_QUORUM.time_until_reduced_quorum, reduced_quorum=-1
+)
 """The placeholder for the choice **Another number**. A second form asks for the number."""
 MAX_QUORUM: Final = 99_999
 
@@ -28,7 +30,11 @@ _CHOICES: Final = {
     "half": (Text("Half"), HALF_QUORUM),
     "three": (
         Text("Three people"),
-        QuorumRule(DEFAULT_QUORUM.share, DEFAULT_QUORUM.reduced_after, MIN_VOTERS_FOR_DECISION),
+        QuorumRule(
+            DEFAULT_QUORUM.required_share_of_members,
+            DEFAULT_QUORUM.time_until_reduced_quorum,
+            MIN_VOTERS_FOR_DECISION,
+        ),
     ),
     "another": (Text("Another number"), CUSTOM_QUORUM_PLACEHOLDER),
 }
@@ -40,7 +46,9 @@ def _parse_choice(text: str) -> QuorumRule:
             return rule
     if not text.isdecimal() or not MIN_VOTERS_FOR_DECISION <= int(text) <= MAX_QUORUM:
         raise ValueError(text)
-    return QuorumRule(DEFAULT_QUORUM.share, DEFAULT_QUORUM.reduced_after, int(text))
+    return QuorumRule(
+        DEFAULT_QUORUM.required_share_of_members, DEFAULT_QUORUM.time_until_reduced_quorum, int(text)
+    )
 
 
 def format_quorum_argument(rule: QuorumRule) -> str:
@@ -60,7 +68,7 @@ QUORUM_PARAM: Final = CustomParam(
 )
 
 
-def make_menu_field(current: QuorumRule | None, default_count: int | None = None) -> FormField:
+def make_quorum_menu_field(current: QuorumRule | None, default_count: int | None = None) -> FormField:
     """Build the quorum menu for a parameter called `turnout`.
 
     Args:
@@ -76,7 +84,7 @@ def make_menu_field(current: QuorumRule | None, default_count: int | None = None
     return FormField("turnout", QUORUM_LABEL, FieldType.SELECT, required=True, value=value, choices=choices)
 
 
-def make_number_field(text: str = "", current: QuorumRule | None = None) -> FormField:
+def make_custom_quorum_field(text: str = "", current: QuorumRule | None = None) -> FormField:
     """Build the field that asks for a custom quorum.
 
     Args:
@@ -88,6 +96,6 @@ def make_number_field(text: str = "", current: QuorumRule | None = None) -> Form
     return FormField("turnout", QUORUM_LABEL, required=True, hint=_NUMBER_HINT, value=text, max_length=40)
 
 
-def needs_number_field(text: str) -> bool:
+def needs_custom_quorum_field(text: str) -> bool:
     """Return whether an argument needs the number field, because the menu cannot show it."""
     return bool(text) and (text == "another" or text not in _CHOICES)

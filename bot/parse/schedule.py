@@ -20,35 +20,41 @@ from bot.dates import (
     InvalidDateError,
     parse_datetime,
 )
-from bot.dates.durations import is_duration, list_grammar_translations
+from bot.dates.durations import is_duration, to_grammar_terms_per_language
 from bot.dates.predicates import is_date, is_recurrence, is_time_only, split_date_alternatives
 from bot.dates.recurrence import (
     Recurrence,
     UnknownRecurrenceError,
-    anchor_recurrence,
+    fill_in_recurrence_day,
     find_first_occurrence,
     parse_recurrence,
 )
-from bot.dates.rescheduling import Rescheduler
+from bot.dates.rescheduling import ReschedulePhraseInterpreter
 from bot.dates.rrule import Frequency
 from bot.dates.time_ranges import TimeRange, parse_time_range
 from bot.dates.timezones import get_timezone
-from bot.errors import CommandError, ParseError, format_invalid_day, invalid_argument, past_date_error
+from bot.errors import (
+    CommandError,
+    ParseError,
+    format_nonexistent_date_error,
+    invalid_argument_error,
+    past_date_error,
+)
 from bot.framework.context import CommandContext
 from bot.framework.params import DateTimeParam
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, ShortDateTime, ShortDay, Text, join_or, verbatim_text
 from bot.i18n.catalog import format_month_day
-from bot.i18n.input_words import compile_localized
+from bot.i18n.input_words import compile_localized_pattern
 from bot.models.interactions import UserLocale
-from bot.parse.matchers import split_times
-from bot.parse.values import ConversionError, validate_duration
+from bot.parse.matchers import split_time_list
+from bot.parse.values import ArgumentConversionError, validate_duration
 from bot.ports import T
 
 MAX_SCHEDULE_TIME_AHEAD: Final = timedelta(days=366 * 5)
-YEAR_ROLLOVER_THRESHOLD: Final = timedelta(days=300)
+ASK_IF_NEXT_YEAR_THRESHOLD: Final = timedelta(days=300)
 """A date that is further away than this may be meant as one that has just passed."""
-YEAR_ROLLOVER_LOOKBACK: Final = timedelta(days=65)
+JUST_PASSED_DATE_LOOKBACK: Final = timedelta(days=65)
 """How far back to look for such a date."""
 _NUMERIC_DATE: Final = r"\d\s*[./-]\s*\d"
 """A date such as 01/02, in which either number may be the month."""
@@ -90,13 +96,13 @@ def parse_datetime_argument(phrase: str, locale: UserLocale, now: datetime, purp
             )
         return _parse_time(phrase, locale, now, purpose)
     except AmbiguousDateError as error:
-        raise ConversionError(*make_ambiguity_prompt(error, locale)) from error
+        raise ArgumentConversionError(*make_ambiguity_prompt(error, locale)) from error
     except InvalidDateError as error:
-        raise ConversionError(format_invalid_day(phrase)) from error
+        raise ArgumentConversionError(format_nonexistent_date_error(phrase)) from error
     except DateParseError as error:
         example = Code(Text("friday 15:00"))
         text = Text("I do not understand the date “{typed}”. Try {example}.", typed=phrase, example=example)
-        raise ConversionError(text) from error
+        raise ArgumentConversionError(text) from error
 
 
 def _list_candidates(
@@ -109,7 +115,7 @@ def _list_candidates(
     """
     try:
         return [(text, DateCandidate(parse_datetime_argument(text, locale, now, purpose), locale.timezone))]
-    except ConversionError as error:
+    except ArgumentConversionError as error:
         if not isinstance(error.__cause__, AmbiguousDateError):
             raise
         return error.__cause__.candidates
@@ -135,7 +141,7 @@ def make_ambiguity_prompt(
     if len(suggestions) > 2 and split_date_alternatives(error.text):
         return Text("Which one do you mean?"), suggestions
     if len(suggestions) > 2:
-        period = compile_localized(PERIOD_PREPOSITION_PATTERN).sub("", error.text)
+        period = compile_localized_pattern(PERIOD_PREPOSITION_PATTERN).sub("", error.text)
         return Text("Which day do you mean by “{period}”?", period=period), suggestions
     return Text("Do you mean {first} or {second}?", first=labels[0], second=labels[1]), suggestions
 
@@ -149,7 +155,7 @@ def make_next_year_prompt(
     return question, ((day, f"{next_year:%Y-%m-%dT%H:%MZ}"),)
 
 
-def complete_new_time(ctx: CommandContext[T], kind: DateTimeParam, text: str, entity: object) -> str:
+def complete_reschedule_phrase(ctx: CommandContext[T], kind: DateTimeParam, text: str, entity: object) -> str:
     """Complete a new time such as "one hour later" from the current time of the entity that is being moved.
 
     Raises:
@@ -158,7 +164,7 @@ def complete_new_time(ctx: CommandContext[T], kind: DateTimeParam, text: str, en
     if not kind.rescheduled_attribute or not (current := getattr(entity, kind.rescheduled_attribute, None)):
         return text
     minutes = getattr(entity, "duration_minutes", None)
-    move = Rescheduler(
+    move = ReschedulePhraseInterpreter(
         scheduled_at=current,
         now=ctx.now,
         timezone=ctx.locale.timezone,
@@ -174,7 +180,7 @@ def complete_new_time(ctx: CommandContext[T], kind: DateTimeParam, text: str, en
             starts, n = ShortDateTime(candidate.instant), time_range.duration_minutes
             label = Text("{starts}, {n} minutes", starts=starts, n=n) if n else Text("{at}", at=starts)
             suggestions.append((label, str(TimeRange(start, n))))
-    raise ConversionError(Text("Which one do you mean?"), tuple(suggestions))
+    raise ArgumentConversionError(Text("Which one do you mean?"), tuple(suggestions))
 
 
 def parse_schedules(
@@ -187,20 +193,20 @@ def parse_schedules(
     Raises:
         ConversionError: A time or a duration is invalid or ambiguous.
     """
-    times, schedules = (kind.multiple and split_times(text)) or (text,), list[ParsedSchedule]()
+    times, schedules = (kind.multiple and split_time_list(text)) or (text,), list[ParsedSchedule]()
     for index, phrase in enumerate(times):
         time_range = parse_time_range(phrase) or TimeRange(phrase)
         start, minutes = time_range.start_phrase, time_range.duration_minutes
         if schedules and is_time_only(start):
             start = f"{schedules[-1].due_at.astimezone(get_timezone(ctx.locale.timezone)):%Y-%m-%d} {start}"
         if minutes == 0 and not is_duration(" ".join(phrase.split()[-2:])):
-            raise ConversionError(
+            raise ArgumentConversionError(
                 Text("It would end before it begins. Try {example}.", example=Code("14:00-15:30"))
             )
         if minutes is not None and kind.duration:
             validate_duration(minutes, kind.duration)
         unchanged = _find_unchanged_start(ctx, start, getattr(entity, kind.rescheduled_attribute, None))
-        if unchanged or list_grammar_translations(start)[:1] == ("now",):
+        if unchanged or to_grammar_terms_per_language(start)[:1] == ("now",):
             schedules.append(
                 ParsedSchedule(unchanged or ctx.now, has_time=True, text=start, duration_minutes=minutes)
             )
@@ -220,7 +226,7 @@ def parse_schedules(
             suggestions = tuple(
                 (label, "\n".join((*before, argument, *after))) for label, argument in candidates
             )
-            raise ConversionError(error.text, suggestions) from error
+            raise ArgumentConversionError(error.text, suggestions) from error
     return tuple(schedules) if kind.multiple else schedules[0]
 
 
@@ -245,9 +251,9 @@ def parse_schedule(text: str, locale: UserLocale, timezone: str, now: datetime) 
     """
     try:
         due = parse_datetime_argument(text, locale, now, DayBoundary.START)
-    except ConversionError as error:
+    except ArgumentConversionError as error:
         if error.suggestions or isinstance(error.__cause__, InvalidDateError):
-            raise invalid_argument("when", error.text, *error.suggestions) from error
+            raise invalid_argument_error("when", error.text, *error.suggestions) from error
         if is_date(text) and not is_recurrence(text):  # "viernes 5", if the 5th is not a Friday
             raise _make_unparsed_error() from error
         return _parse_recurring(text, timezone, now)
@@ -257,18 +263,20 @@ def parse_schedule(text: str, locale: UserLocale, timezone: str, now: datetime) 
             or _ask_time_today(text, locale, now)
             or past_date_error("when", due)
         )
-    if compile_localized(_OF_MONTH).search(text) and (prompt := _ask_once_or_monthly(text, timezone, now)):
+    if compile_localized_pattern(_OF_MONTH).search(text) and (
+        prompt := _ask_once_or_monthly(text, timezone, now)
+    ):
         raise prompt
     if due - now > MAX_SCHEDULE_TIME_AHEAD:
-        raise invalid_argument(
+        raise invalid_argument_error(
             "when", Text("{due} is more than 5 years away. Choose an earlier time.", due=due)
         )
     if (
-        due - now > YEAR_ROLLOVER_THRESHOLD
-        and (passed := _parse_time(text, locale, now - YEAR_ROLLOVER_LOOKBACK, DayBoundary.START)) < now
+        due - now > ASK_IF_NEXT_YEAR_THRESHOLD
+        and (passed := _parse_time(text, locale, now - JUST_PASSED_DATE_LOOKBACK, DayBoundary.START)) < now
     ):
         question, suggestions = make_next_year_prompt(passed, due)
-        raise invalid_argument("when", question, *suggestions)
+        raise invalid_argument_error("when", question, *suggestions)
     return ParsedSchedule(due, _has_time_of_day(text, locale, now, due), text)
 
 
@@ -280,7 +288,7 @@ def _ask_once_or_monthly(text: str, timezone: str, now: datetime) -> CommandErro
         return None
     first = (
         find_first_occurrence(recurrence, timezone, now)
-        if recurrence.rrule.freq is Frequency.MONTHLY
+        if recurrence.parsed_rule.freq is Frequency.MONTHLY
         else None
     )
     if first is None:
@@ -289,7 +297,7 @@ def _ask_once_or_monthly(text: str, timezone: str, now: datetime) -> CommandErro
         (Text("Once, {day}", day=ShortDay(first)), first.isoformat()),
         (Text("Every month"), f"every {text}"),
     )
-    return invalid_argument("when", Text("Once, or every month?"), once, always)
+    return invalid_argument_error("when", Text("Once, or every month?"), once, always)
 
 
 def _ask_time_today(text: str, locale: UserLocale, now: datetime) -> CommandError | None:
@@ -299,7 +307,7 @@ def _ask_time_today(text: str, locale: UserLocale, now: datetime) -> CommandErro
         with suppress(ValueError):
             due = _parse_time(f"{text} {hour}", locale, now, DayBoundary.START)
             suggestions += [(Text("{at}", at=ShortDateTime(due)), f"{text} {hour}")] if due > now else []
-    return invalid_argument("when", Text("At what time?"), *suggestions) if suggestions else None
+    return invalid_argument_error("when", Text("At what time?"), *suggestions) if suggestions else None
 
 
 def _parse_time(text: str, locale: UserLocale, now: datetime, purpose: DayBoundary) -> datetime:
@@ -319,7 +327,9 @@ def _has_time_of_day(text: str, locale: UserLocale, now: datetime, due: datetime
 def _make_unparsed_error() -> CommandError:
     """Build the error for an unrecognised time. It quotes no input, because either of two texts may be the date."""
     examples = join_or(Code(Text("friday 15:00")), Code(Text("in 2 hours")), Code(Text("every tuesday")))
-    return invalid_argument("when", Text("I do not understand when. Try {examples}.", examples=examples))
+    return invalid_argument_error(
+        "when", Text("I do not understand when. Try {examples}.", examples=examples)
+    )
 
 
 def _parse_recurring(text: str, timezone: str, now: datetime) -> ParsedSchedule:
@@ -328,14 +338,14 @@ def _parse_recurring(text: str, timezone: str, now: datetime) -> ParsedSchedule:
     except UnknownRecurrenceError as error:
         raise _make_unparsed_error() from error
     except ParseError as error:
-        raise invalid_argument("when", error.text, *error.suggestions) from error
-    if recurrence.rrule.needs_anchor_day:
+        raise invalid_argument_error("when", error.text, *error.suggestions) from error
+    if recurrence.parsed_rule.takes_day_from_first_occurrence:
         weekly, monthly = Text("{rhythm} on friday", rhythm=text), Text("{rhythm} on the 1st", rhythm=text)
-        example = weekly if recurrence.rrule.freq is Frequency.WEEKLY else monthly
-        raise invalid_argument("when", Text("On which day? Write {example}.", example=Code(example)))
+        example = weekly if recurrence.parsed_rule.freq is Frequency.WEEKLY else monthly
+        raise invalid_argument_error("when", Text("On which day? Write {example}.", example=Code(example)))
     due = find_first_occurrence(recurrence, timezone, now)
     if due is None:
-        raise invalid_argument("when", Text("That never comes. Choose a day that the calendar has."))
+        raise invalid_argument_error("when", Text("That never comes. Choose a day that the calendar has."))
     return ParsedSchedule(
-        due, bool(recurrence.rrule.hours), text, anchor_recurrence(recurrence, timezone, due)
+        due, bool(recurrence.parsed_rule.hours), text, fill_in_recurrence_day(recurrence, timezone, due)
     )

@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
-from bot.dates.durations import parse_offset
+from bot.dates.durations import parse_calendar_offset
 from bot.dates.predicates import (
     DATE_BOUNDARY_PREPOSITIONS,
     is_date,
@@ -17,23 +17,29 @@ from bot.dates.predicates import (
     is_number,
     resembles_date_word,
 )
-from bot.framework.commands import Sentence
-from bot.framework.params import Syntax
+from bot.framework.commands import SentenceSyntax
+from bot.framework.params import ValueSyntax
 from bot.framework.signature import CommandSignature, Param
-from bot.i18n.catalog import fold_text
-from bot.i18n.input_words import keyword_set, list_sentence_words
+from bot.i18n.catalog import fold_case_and_accents
+from bot.i18n.input_words import list_sentence_keyword_spellings, make_keyword_set
 from bot.parse.matchers import MAX_WORDS_PER_VALUE, match_value
-from bot.parse.tokenizer import Token, is_quoted_text, join_raw, join_tokens, tokenize_line
+from bot.parse.tokenizer import (
+    Token,
+    is_quoted_text,
+    join_tokens_as_typed,
+    join_tokens_unquoted,
+    tokenize_line,
+)
 
 _MAX_TEXT_WORDS: Final = 40
-_CONJUNCTIONS: Final = keyword_set("and or &")
+_CONJUNCTIONS: Final = make_keyword_set("and or &")
 _PREPOSITIONS: Final = DATE_BOUNDARY_PREPOSITIONS | {"of", "about", "for"}
 """A date that follows one of these may belong to the text: `prepare for thursday`."""
 _DATE_MODIFIERS: Final = _PREPOSITIONS | _CONJUNCTIONS | {"not", "no"}
 """A text that ends with one of these may have taken it from the date: `call not friday`."""
 _ELISION: Final = re.compile(r"(\w['’])(\w.*)")
 
-Element = Param | str
+TemplateElement = Param | str
 """A part of a template: a parameter or a keyword."""
 
 
@@ -51,7 +57,7 @@ def match_sentence(
         The arguments and whether they are exact, or None if no template matches. They are not exact if the text
         contains a mention or another date, or if a word at its ends may belong to a neighbour.
     """
-    for template in (sentence.template for sentence in signature.command.list_entry_points(Sentence)):
+    for template in (sentence.template for sentence in signature.command.list_entry_points(SentenceSyntax)):
         conditions = {token.name: token.value for token in tokenize_line(template) if token.name}
         words = [word for word in template.split() if ":" not in word]
         elements = [signature.params_by_name[word[1:-1]] if word.startswith("{") else word for word in words]
@@ -59,18 +65,19 @@ def match_sentence(
             continue
         for spans in _match_elements(elements, tokens):
             arguments = {
-                param.name: match_value(param, span) or join_tokens(span) for param, span in spans.items()
+                param.name: match_value(param, span) or join_tokens_unquoted(span)
+                for param, span in spans.items()
             }
             return arguments, _is_exact(spans, elements)
     return None
 
 
-def _is_text(element: Element) -> bool:
-    return isinstance(element, Param) and element.syntax is Syntax.TEXT
+def _is_text(element: TemplateElement) -> bool:
+    return isinstance(element, Param) and element.syntax is ValueSyntax.TEXT
 
 
 def _match_elements(
-    elements: Sequence[Element], tokens: Sequence[Token]
+    elements: Sequence[TemplateElement], tokens: Sequence[Token]
 ) -> Iterator[dict[Param, Sequence[Token]]]:
     """Yield each way to divide the tokens, working from both ends towards the text, longest values first."""
     first, last = elements[0], elements[-1]
@@ -88,7 +95,9 @@ def _match_elements(
         if isinstance(element, Param):
             if match_value(element, span):
                 yield from ({element: span, **spans} for spans in _match_elements(others, rest))
-        elif fold_text(join_raw(span)).replace("’", "'") in list_sentence_words(element):
+        elif fold_case_and_accents(join_tokens_as_typed(span)).replace(
+            "’", "'"
+        ) in list_sentence_keyword_spellings(element):
             yield from _match_elements(others, rest)
 
 
@@ -100,7 +109,7 @@ def _split_elision(tokens: Sequence[Token]) -> Sequence[Token]:
     return [Token(match[1], match[1]), Token(match[2], match[2], leading_whitespace=""), *tokens[1:]]
 
 
-def _is_exact(spans: Mapping[Param, Sequence[Token]], elements: Sequence[Element]) -> bool:
+def _is_exact(spans: Mapping[Param, Sequence[Token]], elements: Sequence[TemplateElement]) -> bool:
     """Return whether the text is certain: nothing in it or at its ends could belong to another parameter."""
     param = next(filter(_is_text, spans))
     text = spans[param]
@@ -113,7 +122,9 @@ def _is_exact(spans: Mapping[Param, Sequence[Token]], elements: Sequence[Element
         and not any("@" in token.raw or token.name for token in text)
         and text[0].raw.casefold() not in _CONJUNCTIONS  # `@ben and Cleo draft it`
         and text[-1].raw.casefold() not in _DATE_MODIFIERS
-        and not any(parse_offset(join_raw(span)) for span in spans.values())  # `shorten it by 10 minutes`
+        and not any(
+            parse_calendar_offset(join_tokens_as_typed(span)) for span in spans.values()
+        )  # `shorten it by 10 minutes`
         and all(_has_clear_start(date, text[-1]) for date in dates)
         and not _contains_date(text)
     )
@@ -125,13 +136,13 @@ def _has_clear_start(date: Sequence[Token], previous: Token) -> bool:
     return not (
         resembles_date_word(previous.raw)  # `call Ben tomorow 3pm`, `call between 3 and 5pm`
         or first in _PREPOSITIONS
-        or (is_number(first) and is_date(join_raw(date[1:])))  # `read chapter 3 friday`
+        or (is_number(first) and is_date(join_tokens_as_typed(date[1:])))  # `read chapter 3 friday`
     )
 
 
 def _contains_date(tokens: Sequence[Token]) -> bool:
     return any(
-        is_date_or_recurrence(join_raw(tokens[start:end]).rstrip(",;:"))
+        is_date_or_recurrence(join_tokens_as_typed(tokens[start:end]).rstrip(",;:"))
         for start in range(len(tokens))
         for end in range(start + 1, min(start + MAX_WORDS_PER_VALUE, len(tokens)) + 1)
     )

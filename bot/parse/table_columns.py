@@ -9,7 +9,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from bot.i18n.catalog import fold_text
+from bot.i18n.catalog import fold_case_and_accents
 
 EMAIL_PATTERN: Final = re.compile(r"<?\"?(?:['‘“]?mailto:)?([^\s<>()\[\],;:\"@]+@[^\s<>()\[\],;:\"]*)\"?>?")
 """Anything that is meant as an address. Malformed ones match too, so that they are refused and not taken as names."""
@@ -48,32 +48,32 @@ _HEADINGS: Final[Mapping[str, str]] = {
 }
 """What each column is called, in all our languages and in the exports of Loomio, OpenSlides and Slack."""
 _COLUMNS: Final = {
-    fold_text(word): column for column, words in _HEADINGS.items() for word in words.split("|")
+    fold_case_and_accents(word): column for column, words in _HEADINGS.items() for word in words.split("|")
 }
 _INACTIVE: Final = frozenset(
     map(
-        fold_text,
+        fold_case_and_accents,
         "deactivated|inactive|disabled|deleted|bot|banned|blocked|suspended|unsubscribed|bouncing"
         "|désactivé|désactivée|inactif|banni|suspendu|desactivado|desactivada|inactivo|bloqueado|suspendido"
         "|desativado|desativada|inativo|banido|suspenso|деактивирован|неактивен|заблокирован|бот"
         "|已停用|停用|已封禁|机器人|معطل|غير نشط|محظور".split("|"),
     )
 )
-STATUS_COLUMN: Final = "status"
+ACCOUNT_STATUS_COLUMN: Final = "status"
 """A column that marks accounts which are not to be imported."""
 
 
-def find_column(heading: str) -> str:
+def find_column_for_heading(heading: str) -> str:
     """Return the column that a heading names, or an empty string."""
-    return _COLUMNS.get(fold_text(heading.replace("_", " ").replace("’", "'").strip(" *:")), "")
+    return _COLUMNS.get(fold_case_and_accents(heading.replace("_", " ").replace("’", "'").strip(" *:")), "")
 
 
 def is_inactive_account_status(value: str) -> bool:
     """Return whether a cell marks an account as deactivated, banned or a bot."""
-    return fold_text(value) in _INACTIVE
+    return fold_case_and_accents(value) in _INACTIVE
 
 
-def is_heading(cells: Sequence[str], below: Sequence[Sequence[str]]) -> bool:
+def is_header_row(cells: Sequence[str], below: Sequence[Sequence[str]]) -> bool:
     """Return whether a row is the heading of the rows below it.
 
     It is if it has known headings, or if it labels a column in which all those rows have an address.
@@ -81,7 +81,7 @@ def is_heading(cells: Sequence[str], below: Sequence[Sequence[str]]) -> bool:
     labels = [cell for cell in cells if cell]
     if not labels or any("@" in label for label in labels):
         return False
-    known_count = sum(bool(find_column(label)) for label in labels)
+    known_count = sum(bool(find_column_for_heading(label)) for label in labels)
     if known_count > 1 or known_count == len(cells):
         return True
     address_counts = (_count_addresses(below, index) for index, cell in enumerate(cells) if cell)
@@ -91,7 +91,7 @@ def is_heading(cells: Sequence[str], below: Sequence[Sequence[str]]) -> bool:
 
 def identify_columns(heading: Sequence[str], rows: Sequence[Sequence[str]]) -> tuple[str, ...]:
     """Return the meaning of each column, or an empty string for one that is not used."""
-    columns = [find_column(cell) for cell in heading]
+    columns = [find_column_for_heading(cell) for cell in heading]
     best = max(
         range(len(columns)), key=lambda index: (_count_addresses(rows, index), columns[index] == "address")
     )
@@ -104,7 +104,7 @@ def identify_columns(heading: Sequence[str], rows: Sequence[Sequence[str]]) -> t
         is_repeated = column in columns[:index] and column not in ("password", "locked")
         if not column or is_repeated:
             is_status = any(is_inactive_account_status(row[index]) for row in rows if index < len(row))
-            columns[index] = STATUS_COLUMN if is_status else ""
+            columns[index] = ACCOUNT_STATUS_COLUMN if is_status else ""
     return tuple(columns)
 
 

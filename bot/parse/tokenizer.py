@@ -1,7 +1,7 @@
 """The lexical level of a typed line: words, quoted texts, `name:value` pairs, lists and short ids.
 
 Quotes may be straight, typographic or guillemets. Within straight quotes, a backslash escapes a quote or a backslash.
-`bot.models.arguments.format_line` is the inverse of `tokenize_line`.
+`bot.models.arguments.format_command_line` is the inverse of `tokenize_line`.
 """
 
 from __future__ import annotations
@@ -104,14 +104,14 @@ def _read_word(line: str, start: int) -> tuple[str, int]:
     ) else word, match.end()
 
 
-def join_raw(tokens: Sequence[Token]) -> str:
+def join_tokens_as_typed(tokens: Sequence[Token]) -> str:
     """Return tokens as they were typed, with their quotes and line breaks."""
     return "".join(token.leading_whitespace + token.raw for token in tokens).lstrip()
 
 
-def join_tokens(tokens: Sequence[Token]) -> str:
+def join_tokens_unquoted(tokens: Sequence[Token]) -> str:
     """Return the text of tokens: as typed, but without the quotes around a single quoted text."""
-    return tokens[0].value if is_quoted_text(tokens) else join_raw(tokens)
+    return tokens[0].value if is_quoted_text(tokens) else join_tokens_as_typed(tokens)
 
 
 def is_quoted_text(tokens: Sequence[Token]) -> bool:
@@ -119,13 +119,13 @@ def is_quoted_text(tokens: Sequence[Token]) -> bool:
     return len(tokens) == 1 and tokens[0].is_quoted and not tokens[0].name
 
 
-def parse_id_number(raw: str, letter: str) -> int:
+def parse_short_id_number(raw: str, letter: str) -> int:
     """Return the number of a short id: 12 for `P-12`, `p 12` or `12`, and 0 for anything else."""
-    number, item = parse_item_id(raw, letter)
+    number, item = parse_short_id_with_item(raw, letter)
     return 0 if item else number
 
 
-def parse_item_id(raw: str, letter: str) -> tuple[int, str]:
+def parse_short_id_with_item(raw: str, letter: str) -> tuple[int, str]:
     """Return the number and the item of a short id: (7, "35.2") for `P-7.35.2`, and (0, "") for anything else."""
     short_id = raw.strip()
     if short_id[:1].casefold() == letter:

@@ -8,7 +8,7 @@ from typing import Final
 from bot.blocks import Block, Footnote
 from bot.i18n import Text
 from bot.models.delivery_log import DeliveryReason
-from bot.rendering.phrases import list_with_overflow
+from bot.rendering.phrases import join_with_overflow_count
 
 MAX_LISTED_NAMES: Final = 5
 
@@ -36,11 +36,14 @@ REASON_LABELS: Final[Mapping[DeliveryReason, Text]] = {
 
 
 def render_no_email_notice(names: Sequence[str]) -> tuple[Block, ...]:
-    """Render a footnote that names the members who will not be emailed, without individual reasons."""
+    """Render a footnote that names the members who will not be emailed, without individual reasons.
+
+    At most `MAX_LISTED_NAMES` are named and the rest are counted. Without names, the result is empty.
+    """
     if not names:
         return ()
     text = Text(
         "No e-mail about this goes to {names}. They have not accepted their invitation, or cannot be reached.",
-        names=list_with_overflow(names, MAX_LISTED_NAMES),
+        names=join_with_overflow_count(names, MAX_LISTED_NAMES),
     )
     return (Footnote(text),)

@@ -30,7 +30,7 @@ from bot.i18n import (
     Plural,
     Quoted,
     RelativeTime,
-    ShortDate,
+    ShortDateArg,
     ShortDateTime,
     ShortDay,
     StakeholderName,
@@ -76,7 +76,7 @@ _SELF_PUNCTUATED_TYPES = (RelativeTime, ShortDateTime, DueDate, ShortDay, Text)
 class Markup(Protocol):
     """A platform's way of rendering the parts of a message. Every result is safe to send as it is."""
 
-    def render_literal(self, text: str, locale: UserLocale) -> str:
+    def render_trusted_text(self, text: str, locale: UserLocale) -> str:
         """Render the bot's own words, numbers and punctuation."""
         ...
 
@@ -114,7 +114,7 @@ class Markup(Protocol):
         """Render the full date of an instant in the recipient's time zone."""
         ...
 
-    def render_short_date(self, date: ShortDate, locale: UserLocale) -> str:
+    def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         """Render a short date argument as compactly as the platform allows."""
         ...
 
@@ -128,7 +128,7 @@ class PlainMarkup:
     shows_relative_time: bool = False
     """Whether to add relative times. They suit text that is read at once, but would go stale on a button."""
 
-    def render_literal(self, text: str, locale: UserLocale) -> str:
+    def render_trusted_text(self, text: str, locale: UserLocale) -> str:
         """Return the text unchanged."""
         return text
 
@@ -170,7 +170,7 @@ class PlainMarkup:
         """Render a date with its weekday and year."""
         return catalog.format_full_date(localize_datetime(instant, locale)[0], locale.language)
 
-    def render_short_date(self, date: ShortDate, locale: UserLocale) -> str:
+    def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         """Render a short date, followed by the relative time in brackets if `shows_relative_time` is set."""
         relative = format_relative_date(date, locale) if self.shows_relative_time else ""
         if not relative:
@@ -196,7 +196,7 @@ def format_text(message: LazyText, locale: UserLocale, markup: Markup) -> str:
         before, rest = _split_template(message.source)
     else:
         before, rest = _split_template(_get_template(message, locale.language))
-    rendered, args = markup.render_literal(before, locale) if before else "", message.args
+    rendered, args = markup.render_trusted_text(before, locale) if before else "", message.args
     for name, after in rest:
         if name not in args:
             raise ValueError(f"no argument {name!r} for {get_source_text(message)!r}")
@@ -211,7 +211,7 @@ def format_text(message: LazyText, locale: UserLocale, markup: Markup) -> str:
                 after = after[1:]  # "8 déc." or a question already ends the sentence.
             if after[:1] == " " and _should_omit_space(rendered[-1:], after[1:2], locale):
                 after = after[1:]
-            rendered += markup.render_literal(after, locale)
+            rendered += markup.render_trusted_text(after, locale)
     return rendered
 
 
@@ -234,7 +234,7 @@ def _render_argument(arg: TextArg, locale: UserLocale, markup: Markup) -> str:
             )
             return _isolate_direction(text, markup.render_user_text(text), locale)
         case int():
-            return markup.render_literal(catalog.format_number(arg, locale.language), locale)
+            return markup.render_trusted_text(catalog.format_number(arg, locale.language), locale)
         case Text() | Plural():
             return format_text(arg, locale, markup)
         case Code():
@@ -242,7 +242,7 @@ def _render_argument(arg: TextArg, locale: UserLocale, markup: Markup) -> str:
                 arg.text if isinstance(arg.text, str) else format_text(arg.text, locale, _PLAIN)
             )
             return _isolate_direction(
-                code, markup.render_code(translate_parameters(code, locale.language), locale), locale
+                code, markup.render_code(translate_parameter_names(code, locale.language), locale), locale
             )
         case Bold():
             return markup.render_bold(_render_argument(arg.content, locale, markup))
@@ -253,7 +253,7 @@ def _render_argument(arg: TextArg, locale: UserLocale, markup: Markup) -> str:
         case datetime():
             return markup.render_datetime(arg, locale)
         case timedelta():
-            return markup.render_literal(_format_delta(arg, locale), locale)
+            return markup.render_trusted_text(_format_delta(arg, locale), locale)
         case RelativeTime() | ShortDateTime() | DueDate() | ShortDay():
             return markup.render_short_date(arg, locale)
         case LongDate():
@@ -276,18 +276,18 @@ def _render_argument(arg: TextArg, locale: UserLocale, markup: Markup) -> str:
             items = [_render_argument(item, locale, markup) for item in arg.items]
             return catalog.join_localized(items, locale.language, alternatives=arg.joins_with_or)
         case Fraction():  # Checked last, because `isinstance` is slow for `Fraction`.
-            return markup.render_literal(catalog.format_number(arg, locale.language), locale)
+            return markup.render_trusted_text(catalog.format_number(arg, locale.language), locale)
         case _:
             assert_never(arg)
 
 
 def _translate_stakeholder(name: str, language: str) -> str:
     """Translate the name of a standard stakeholder group, and return any other name unchanged."""
-    source = _index_stakeholder_names().get(catalog.fold_text(name))
+    source = _index_stakeholder_names().get(catalog.fold_case_and_accents(name))
     if source is None:
         return name
     translated = catalog.translate_text(source, language)
-    if catalog.fold_text(name) == catalog.fold_text(translated):
+    if catalog.fold_case_and_accents(name) == catalog.fold_case_and_accents(translated):
         return name
     return translated if name[:1].isupper() else translated[:1].lower() + translated[1:]
 
@@ -300,10 +300,13 @@ def _index_stakeholder_names() -> dict[str, str]:
         for stakeholder in SELECTABLE_STAKEHOLDER_NAMES
         for language in catalog.list_languages()
     ]
-    return {catalog.fold_text(catalog.translate_text(source, language)): source for source, language in pairs}
+    return {
+        catalog.fold_case_and_accents(catalog.translate_text(source, language)): source
+        for source, language in pairs
+    }
 
 
-def translate_parameters(line: str, language: str) -> str:
+def translate_parameter_names(line: str, language: str) -> str:
     """Translate the parameter names in a command line, and leave their values alone: `clôture:"due:friday"`.
 
     The line must be plain text, because markup escapes the quotes.
@@ -337,10 +340,10 @@ def _append_timezone(formatted: str, instant: datetime, locale: UserLocale) -> s
     return f"{text} (UTC{local.isoformat()[-6:]})" if is_repeated else text
 
 
-def format_short_date(date: ShortDate, locale: UserLocale) -> str:
+def format_short_date(date: ShortDateArg, locale: UserLocale) -> str:
     """Format a date as "Tue 8 Dec, 12:00" or "Tue 8 Dec", adding the year unless it is the current one."""
     local = (
-        localize_day(date, locale)
+        localize_date_argument(date, locale)
         if isinstance(date, DueDate | ShortDay)
         else localize_datetime(date.instant, locale)[0]
     )
@@ -354,7 +357,7 @@ def format_short_date(date: ShortDate, locale: UserLocale) -> str:
     return format_text(Text("{day}, {time}", day=day, time=time), locale, _PLAIN)
 
 
-def format_date_with_city(date: ShortDate, locale: UserLocale) -> str:
+def format_date_with_city(date: ShortDateArg, locale: UserLocale) -> str:
     """Format a short date, adding the time zone's city to a time: "Tue 15 Dec, 18:00 in Accra".
 
     This form is used in notifications and outside chat platforms.
@@ -370,7 +373,7 @@ def format_timezone(timezone: str, locale: UserLocale) -> str:
     return catalog.get_localized_city(timezone, locale.language)
 
 
-def format_relative_date(date: ShortDate, locale: UserLocale) -> str:
+def format_relative_date(date: ShortDateArg, locale: UserLocale) -> str:
     """Format how far a date is from now: "in 7 days", "today".
 
     Returns "" for date types that are never shown as relative, or if the locale has no current time.
@@ -385,11 +388,11 @@ def format_relative_date(date: ShortDate, locale: UserLocale) -> str:
                 - localize_datetime(locale.now, locale)[0].date()
             )
         return _format_delta(delta, locale)
-    days = localize_day(date, locale).date() - localize_datetime(locale.now, locale)[0].date()
+    days = localize_date_argument(date, locale).date() - localize_datetime(locale.now, locale)[0].date()
     return _format_delta(days, locale) if days else format_text(_TODAY, locale, _PLAIN)
 
 
-def localize_day(date: DueDate | ShortDay, locale: UserLocale) -> datetime:
+def localize_date_argument(date: DueDate | ShortDay, locale: UserLocale) -> datetime:
     """Convert a date argument to its own time zone, or to the recipient's if it has none."""
     return localize_datetime(
         date.instant, replace(locale, timezone=date.timezone) if date.timezone else locale
@@ -401,7 +404,7 @@ def _render_deadline(instant: datetime, locale: UserLocale, markup: Markup) -> s
     rendered = markup.render_datetime(instant, locale)
     if localize_datetime(instant, locale)[1] == "UTC" and "UTC" in rendered:
         return rendered
-    return rendered + markup.render_literal(f" ({instant.astimezone(UTC):%Y-%m-%d %H:%M} UTC)", locale)
+    return rendered + markup.render_trusted_text(f" ({instant.astimezone(UTC):%Y-%m-%d %H:%M} UTC)", locale)
 
 
 def localize_datetime(instant: datetime, locale: UserLocale) -> tuple[datetime, str]:

@@ -24,7 +24,7 @@ from bot.rendering.role_labels import capitalize_first
 from bot.rendering.text_width import FIRST_WIDE_CHARACTER
 
 
-def format_open_counts(polls: int, action_items: int, requests: int) -> LazyText:
+def format_open_item_counts(polls: int, action_items: int, requests: int) -> LazyText:
     """Summarise a group's open polls, action items and liaison requests, omitting counts of zero."""
     poll_text = Plural("{n} poll", "{n} polls", n=polls)
     action_item_text = Plural("{n} action", "{n} actions", n=action_items)
@@ -49,7 +49,7 @@ def format_charter_title(charter: Charter) -> Text:
     return make_text_from_trusted_source(charter.title)
 
 
-def format_appeal_body(name: str) -> LazyText:
+def format_appeal_deciding_body(name: str) -> LazyText:
     """Name the body that decides an appeal, capitalised. The default is "A neutral facilitator"."""
     return verbatim_text(capitalize_first(name)) if name else Text("A neutral facilitator")
 
@@ -67,12 +67,12 @@ def with_group_name(group_name: str, message: LazyText) -> LazyText:
     return join_lines(Text("{group}: {need}", group=group_name, need=first), *rest)
 
 
-def name_or_erased(name: str) -> LazyText:
+def format_name_or_placeholder(name: str) -> LazyText:
     """Return a name as a message, or a placeholder if it has been erased."""
     return verbatim_text(name) if name else Text("Somebody")
 
 
-def text_or_erased(text: str, *, standalone: bool = False) -> LazyText:
+def format_text_or_erased_placeholder(text: str, *, standalone: bool = False) -> LazyText:
     """Return user text as a message, or a placeholder if it has been erased.
 
     Text with several lines is marked as quoted, unless it is `standalone` in a block such as `Quote`.
@@ -87,7 +87,7 @@ def with_badge(text: TextArg, badge: LazyText) -> Text:
     return Text("{text} ⟦{mark}⟧", text=text, mark=badge)
 
 
-def disable_links(text: str) -> str:
+def prevent_url_autolinking(text: str) -> str:
     """Insert an invisible character into each URL, so that browsers, chats and email do not link it."""
     return re.sub(r"(?i):(?=//)|\bwww(?=\.)", "\\g<0>\u2060", text)
 
@@ -125,7 +125,7 @@ def join_lines(first: LazyText, *more: LazyText) -> LazyText:
     return first
 
 
-def list_with_overflow(items: Sequence[TextArg], limit: int) -> TextArg:
+def join_with_overflow_count(items: Sequence[TextArg], limit: int) -> TextArg:
     """Join the first `limit` items and count the rest: "Ana, Ben and 3 more"."""
     more = [Plural("{n} more", "{n} more", n=len(items) - limit)] if len(items) > limit else []
     return join_and(*items[:limit], *more)
@@ -169,8 +169,8 @@ def format_comment_count(count: int) -> LazyText:
     return Plural("{n} comment.", "{n} comments.", n=count) if count else Text("Nobody has commented.")
 
 
-def format_response_counts(answered: int, changes: int, pending: int) -> LazyText:
-    """Say how many public comments have a response, led to a change, and are still pending."""
+def format_comment_response_counts(answered: int, changes: int, pending: int) -> LazyText:
+    """Say how many public comments have a response and, unless zero, led to a change or are still pending."""
     text = Text("Answered: {n}.", n=answered)
     if changes:
         text = Text("{word} {text}", word=text, text=Text("Led to a change: {n}.", n=changes))

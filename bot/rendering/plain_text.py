@@ -19,10 +19,10 @@ from bot.blocks import (
     FieldList,
     Footnote,
     Heading,
+    NonInteractiveBlock,
     Paragraph,
     Quote,
     Select,
-    StaticBlock,
     StatusLine,
     Table,
     to_chat_blocks,
@@ -30,7 +30,7 @@ from bot.blocks import (
 from bot.errors import FieldError
 from bot.frozen import frozen
 from bot.i18n import Bold, Code, LazyText, Plural, Text, TextArg, TextList, join_and
-from bot.models.arguments import format_line, join_list, quote_argument
+from bot.models.arguments import format_command_line, join_list, quote_argument
 from bot.models.interactions import (
     Form,
     FormField,
@@ -39,17 +39,17 @@ from bot.models.interactions import (
     Suggestion,
     UserLocale,
     fields_to_arguments,
-    list_field_params,
+    list_param_names_of_field,
 )
-from bot.rendering.formatter import Markup, PlainMarkup, format_text, translate_parameters
+from bot.rendering.formatter import Markup, PlainMarkup, format_text, translate_parameter_names
 from bot.rendering.text_width import (
     COLUMN_GAP,
     CONTENT_WIDTH,
     FIRST_WIDE_CHARACTER,
-    NO_BREAK_SPACE,
+    NO_BREAK_SPACE_PLACEHOLDER,
     display_width,
-    fill_lines,
     fit_column_widths,
+    pack_into_lines,
     pad_to_width,
     wrap_lines,
 )
@@ -72,7 +72,7 @@ class _SingleLineMarkup:
 
     def render_code(self, text: str, locale: UserLocale) -> str:
         return self._markup.render_code(
-            _WHITESPACE.sub(lambda match: NO_BREAK_SPACE * len(match[0]), text), locale
+            _WHITESPACE.sub(lambda match: NO_BREAK_SPACE_PLACEHOLDER * len(match[0]), text), locale
         )
 
 
@@ -106,18 +106,20 @@ def render_plain_text(
 ) -> str:
     """Render blocks as plain text.
 
-    Buttons and select options are numbered from `first_number`, in the order of `list_buttons`. Pass
+    Buttons and select options are numbered from `first_number`, in the order of `list_numbered_buttons`. Pass
     `buttons=False` to omit them where they cannot be clicked.
+
+    The short ids in footnotes are placed at the very beginning. Link buttons are omitted.
     """
     formatter = _make_formatter(locale, markup)
     lines: list[str] = []
     chat_blocks = to_chat_blocks(blocks)
     for block in chat_blocks:
         if isinstance(block, ButtonRow | Select):
-            block_buttons = list_buttons((block,)) if buttons else ()
+            block_buttons = list_numbered_buttons((block,)) if buttons else ()
             if not block_buttons:
                 continue
-            if isinstance(block, Select) and block_buttons != (block.form_button,):
+            if isinstance(block, Select) and block_buttons != (block.open_form_button,):
                 lines.append(formatter.format_line(Text("{label}:", label=block.label)))
             lines.append(_render_buttons(block_buttons, first_number, formatter))
             first_number += len(block_buttons)
@@ -127,10 +129,10 @@ def render_plain_text(
         lines.append(_render_block(block, formatter))
     # The short id comes first because users need to type it.
     ids = (block.short_id for block in chat_blocks if isinstance(block, Footnote) and block.short_id)
-    return "  ".join((*ids, "\n".join(lines))).replace(NO_BREAK_SPACE, " ")
+    return "  ".join((*ids, "\n".join(lines))).replace(NO_BREAK_SPACE_PLACEHOLDER, " ")
 
 
-def render_notification(content: MessageContent, markup: Markup) -> str:
+def render_push_notification_text(content: MessageContent, markup: Markup) -> str:
     """Render the one-line text of a push notification: the message's own, or else its first block."""
     if content.notification_text is not None:
         text = format_text(content.notification_text, content.locale, markup)
@@ -139,7 +141,7 @@ def render_notification(content: MessageContent, markup: Markup) -> str:
     return " ".join(text.split())
 
 
-def list_buttons(blocks: Iterable[Block]) -> tuple[Button, ...]:
+def list_numbered_buttons(blocks: Iterable[Block]) -> tuple[Button, ...]:
     """List a message's buttons, except links, in the order in which `render_plain_text` numbers them.
 
     A select has one button for each option, or a single button if it allows several choices.
@@ -150,7 +152,7 @@ def list_buttons(blocks: Iterable[Block]) -> tuple[Button, ...]:
             buttons += (button for button in block.buttons if button.link_target is None)
         elif isinstance(block, Select):
             buttons += (
-                (block.form_button,)
+                (block.open_form_button,)
                 if block.max_selected > 1
                 else map(block.make_option_button, block.options)
             )
@@ -176,7 +178,10 @@ def render_plain_form(form: Form, locale: UserLocale, *, markup: Markup = _PLAIN
     """Render a form for a text-only client: the fields to fill in, and the equivalent command line."""
     formatter = _make_formatter(locale, markup)
     invalid_params = {
-        param for field in form.fields if field.error is not None for param in list_field_params(field.name)
+        param
+        for field in form.fields
+        if field.error is not None
+        for param in list_param_names_of_field(field.name)
     }
     unanswered = [field for field in form.fields if field.error is not None or not field.value]
     # Fields with a value appear in the command line, so they are listed only if nothing is missing.
@@ -192,15 +197,15 @@ def render_plain_form(form: Form, locale: UserLocale, *, markup: Markup = _PLAIN
         _render_fields(Text("You may add:"), [field for field in shown if field not in required], formatter),
         formatter.format(Text("Type this, with your own words instead of the dots:"))
         + "\n"
-        + translate_parameters(_format_command_line(form), locale.language),
+        + translate_parameter_names(_format_command_line(form), locale.language),
     ]
-    return "\n\n".join(part for part in parts if part).replace(NO_BREAK_SPACE, " ")
+    return "\n\n".join(part for part in parts if part).replace(NO_BREAK_SPACE_PLACEHOLDER, " ")
 
 
 # Blocks
 
 
-def _render_block(block: StaticBlock, formatter: _Formatter) -> str:
+def _render_block(block: NonInteractiveBlock, formatter: _Formatter) -> str:
     match block:
         case Heading():
             return formatter.format_line(block.text)
@@ -209,9 +214,9 @@ def _render_block(block: StaticBlock, formatter: _Formatter) -> str:
         case Footnote():
             return formatter.format_line(block.text)
         case StatusLine():
-            return formatter.format(block.line_with_symbol)
+            return formatter.format(block.full_text_with_symbol)
         case FieldList():
-            return "\n".join(render_rows(block, formatter.format_line))
+            return "\n".join(render_table_rows_as_lines(block, formatter.format_line))
         case Breakdown():
             return _render_breakdown(block, formatter)
         case Table():
@@ -228,12 +233,14 @@ def _render_block(block: StaticBlock, formatter: _Formatter) -> str:
             assert_never(block)
 
 
-def render_rows(
+def render_table_rows_as_lines(
     block: FieldList | Breakdown | Table, render_line: Callable[[LazyText], str]
 ) -> Iterator[str]:
     """Render tabular data as one line per row, for chats, where columns would not align on a phone.
 
     `render_line` renders a message on a single line.
+
+    Tables with more than two columns lose their empty columns and cells.
     """
     match block:
         case FieldList():
@@ -244,7 +251,7 @@ def render_rows(
                 counts = ", ".join(_format_counts(block.categories, numbers, render_line))
                 yield f"{render_line(_with_colon(label))} {counts}"
         case Table() if len(block.header) == 2:
-            yield from render_rows(
+            yield from render_table_rows_as_lines(
                 FieldList(tuple((label, value) for label, value in block.rows)), render_line
             )
         case Table():
@@ -297,7 +304,7 @@ def _render_buttons(buttons: Sequence[Button], first_number: int, formatter: _Fo
         f"[{number}] {formatter.format_line(button.label)}"
         for number, button in enumerate(buttons, first_number)
     ]
-    return "\n".join(fill_lines(labels, CONTENT_WIDTH, COLUMN_GAP))
+    return "\n".join(pack_into_lines(labels, CONTENT_WIDTH, COLUMN_GAP))
 
 
 def _render_table(table: Table, formatter: _Formatter) -> str:
@@ -363,7 +370,7 @@ def _arg_contains_message(arg: TextArg, target: LazyText) -> bool:
 def _render_fields(title: Text, fields: Sequence[FormField], formatter: _Formatter) -> str:
     if not fields:
         return ""
-    params = [list_field_params(field.name)[0] for field in fields]
+    params = [list_param_names_of_field(field.name)[0] for field in fields]
     names = [formatter.format_line(Text("{name}", name=Code(f"{param}:"))) for param in params]
     widest = max(map(display_width, names))
     lines = [formatter.format(title)]
@@ -400,7 +407,7 @@ def _format_command_line(form: Form) -> str:
     """Format the command that is equivalent to a form, with an ellipsis for each missing value."""
     arguments = dict(form.draft_values)
     needed = {
-        list_field_params(field.name)[0]
+        list_param_names_of_field(field.name)[0]
         for field in form.fields
         if field.required or field.error is not None or len(form.fields) == 1
     }
@@ -408,4 +415,4 @@ def _format_command_line(form: Form) -> str:
         if value or name in needed:
             # A form separates list items by line breaks, which a command line does not allow.
             arguments[name] = join_list(value.split("\n")) or "…"
-    return format_line(form.path, arguments)
+    return format_command_line(form.path, arguments)

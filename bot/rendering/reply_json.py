@@ -109,7 +109,7 @@ def serialize_reply(reply: Reply) -> str:
     If the reply has `blocks_to_store_instead`, those replace its blocks.
     """
     return _serialize(
-        tuple(reply.blocks_to_store_instead or reply.blocks),
+        tuple(reply.blocks_for_repeated_request or reply.blocks),
         reply.error_code,
         reply.field_errors,
         reply.is_user_erased,

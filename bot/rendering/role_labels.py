@@ -70,7 +70,7 @@ def with_term_end(role: LazyText, until: datetime | None) -> LazyText:
     return role if until is None else Text("{role} until {day}", role=role, day=format_term_end(until))
 
 
-def format_ended_terms(days: Iterable[datetime | None]) -> LazyText:
+def format_ended_term_count(days: Iterable[datetime | None]) -> LazyText:
     """Say how many terms of office have ended, with the date if they all ended at the same time."""
     ended = [day for day in days if day is not None]
     if len({*ended}) > 1:

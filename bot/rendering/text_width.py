@@ -15,7 +15,7 @@ FIRST_WIDE_CHARACTER = "\u2e80"
 """The code point at which Chinese and Japanese characters begin."""
 
 # `format_text` never outputs control characters, so NUL is free to stand for a space.
-NO_BREAK_SPACE = "\x00"
+NO_BREAK_SPACE_PLACEHOLDER = "\x00"
 """A placeholder for a space at which a line must not be wrapped."""
 
 _MIN_COLUMN_WIDTH = 8
@@ -30,7 +30,7 @@ def display_width(text: str) -> int:
         return len(text)
     from wcwidth import width
 
-    return width(text.replace(NO_BREAK_SPACE, " "))
+    return width(text.replace(NO_BREAK_SPACE_PLACEHOLDER, " "))
 
 
 def pad_to_width(text: str, width: int) -> str:
@@ -50,10 +50,10 @@ def wrap_lines(text: str, width: int) -> list[str]:
     pieces: list[str] = []
     for word in text.split(" "):
         pieces += _split_wide_word(word, width)
-    return fill_lines(pieces, width, " ") or [""]
+    return pack_into_lines(pieces, width, " ") or [""]
 
 
-def fill_lines(pieces: Iterable[str], width: int, separator: str) -> list[str]:
+def pack_into_lines(pieces: Iterable[str], width: int, separator: str) -> list[str]:
     """Join pieces into lines, putting as many on each line as fit within `width`."""
     lines: list[str] = []
     remaining = 0

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Final
 
-from bot.i18n import LazyText, Text, TextArg, map_args, replace_args
+from bot.i18n import LazyText, Text, TextArg, map_text_args, replace_text_args
 from bot.i18n.translated import select_translation
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
@@ -23,7 +23,7 @@ def format_one_line(message: LazyText, locale: UserLocale, max_length: int) -> s
     if len(line) <= max_length:
         return line
     languages = locale.unsupported_locale, locale.language
-    message = map_args(
+    message = map_text_args(
         message, lambda arg: select_translation(arg, *languages) if isinstance(arg, str) else arg
     )
     longest = max(_iter_user_texts(message), key=len, default="")
@@ -61,4 +61,4 @@ def _replace_user_text(message: LazyText, original: str, replacement: str) -> La
             args[name] = _replace_user_text(value, original, replacement)
         else:
             args[name] = value
-    return replace_args(message, args)
+    return replace_text_args(message, args)

@@ -25,17 +25,17 @@ feature = Feature[UnitOfWork](
             handlers.add_action_item,
             {
                 "decision": permissions.require_decision_in_force,
-                "poll": permissions.require_can_follow_up_poll,
+                "poll": permissions.require_poll_allows_follow_up,
             },
             customize_form=handlers.customize_action_item_form,
-            overview=handlers.list_own_action_items,
+            render_overview_without_arguments=handlers.show_own_action_items,
         ),
         Handler(
             commands.RequestMediation,
             handlers.request_mediation,
             customize_form=handlers.customize_mediation_form,
         ),
-        Handler(commands.ListActionItems, handlers.list_action_items),
+        Handler(commands.ListActionItems, handlers.show_action_item_list),
         Handler(commands.ShowActionItem, handlers.show_action_item),
         Handler(
             commands.EditActionItem,
@@ -76,53 +76,57 @@ feature = Feature[UnitOfWork](
             commands.ReopenActionItem, handlers.reopen_action_item, {"action": permissions.require_can_reopen}
         ),
         Handler(
-            commands.RemindAssignees, handlers.remind_assignees, {"action": permissions.require_can_remind}
+            commands.RemindAssignees,
+            handlers.remind_assignees,
+            {"action": permissions.require_can_remind_assignees},
         ),
     ),
     jobs=(Job(jobs.MARK_OVERDUE_JOB, "action", jobs.mark_overdue),),
-    entities=(
+    entity_lookups=(
         EntityLookup(
             "action",
             lookup.get_action_item,
             lookup.suggest_action_items,
             short_id_prefix="A",
-            choice_prompt=Text("Which action do you mean?"),
+            which_entity_question=Text("Which action do you mean?"),
             related_details={"poll": summaries.render_poll_follow_ups},
             get_start_time=lambda item: item.created_at,
         ),
-        EntityLookup("owners", lookup.resolve_assignees, lookup.suggest_assignees, lookup.format_assignees),
+        EntityLookup(
+            "owners", lookup.resolve_assignees, lookup.suggest_assignees, lookup.format_assignees_as_argument
+        ),
         EntityLookup(
             "owners or group",
             lookup.resolve_assignees_or_group,
             lookup.suggest_assignees_or_group,
-            lookup.format_assignees,
+            lookup.format_assignees_as_argument,
         ),
     ),
     listeners={
-        DecisionSuspensionEnded: handlers.on_suspension_ended,
-        MemberLeft: handlers.on_member_left,
-        MembersRemoved: handlers.on_members_removed,
+        DecisionSuspensionEnded: handlers.resume_or_cancel_suspended_items,
+        MemberLeft: handlers.unassign_departed_member,
+        MembersRemoved: handlers.cancel_removed_members_items,
     },
     hooks=(
-        hooks.inbox(
+        hooks.make_inbox_hook(
             notifications.list_inbox_items, precheck=(action_items.make_inbox_query(ActionItemStatus.OPEN),)
         ),
-        hooks.summary_items(
+        hooks.summary_items_hook(
             {
                 SummarySection.UPCOMING: summaries.list_long_overdue_digest_items,
                 SummarySection.ASSIGNMENTS: summaries.list_pinned_card_items,
-                SummarySection.AGENDA_ITEMS: summaries.list_agenda_items,
+                SummarySection.AGENDA_ITEMS: summaries.list_overdue_agenda_items,
             }
         ),
-        hooks.minutes_lines(
+        hooks.minutes_lines_hook(
             {
-                "action.added": summaries.make_added_minutes_line,
-                "action.completed": summaries.make_done_minutes_line,
+                "action.added": summaries.make_minutes_line_for_added_item,
+                "action.completed": summaries.make_minutes_line_for_completed_item,
             }
         ),
-        hooks.calendar_events(summaries.list_calendar_events),
-        hooks.group_page(summaries.render_group_page_section),
-        hooks.stakeholder_shares(summaries.list_stakeholder_shares),
+        hooks.calendar_events_hook(summaries.list_calendar_events),
+        hooks.group_page_section_hook(summaries.render_group_page_section),
+        hooks.stakeholder_shares_hook(summaries.list_item_counts_by_stakeholder),
     ),
     audit_descriptions={
         "action.added": PublicAuditText(Text("Action added")),

@@ -14,9 +14,9 @@ from bot.framework.commands import (
     NewMenuItem,
     Page,
     Permission,
-    Sentence,
+    SentenceSyntax,
     Shortcut,
-    Slash,
+    SlashCommand,
 )
 from bot.framework.params import (
     ChoiceParam,
@@ -24,8 +24,8 @@ from bot.framework.params import (
     EntityParam,
     IntParam,
     LongTextParam,
-    Syntax,
     TextParam,
+    ValueSyntax,
 )
 from bot.i18n import Text
 from storage.action_items import ActionItemStatus, ActionItemView
@@ -35,7 +35,7 @@ from storage.members.memberships import Member
 from storage.objections.objections import Objection
 from storage.polls.polls import Poll
 
-Assignees = tuple[Member, ...]
+AssignedMembers = tuple[Member, ...]
 _LABEL_PARAM = TextParam(
     description=Text("a label to gather actions by"), max_length=60, is_keyword_only=True
 )
@@ -65,9 +65,9 @@ class AddActionItem(Command):
     example = Text('/action add "Draft the summary" who:@ben due:friday')
     form = FormSpec(Text("Add action"), ("who", "due"))
     entry_points = (
-        Slash("action"),
-        Sentence("{who} to {text} by {due}"),
-        Sentence("{who} {text} by {due}"),
+        SlashCommand("action"),
+        SentenceSyntax("{who} to {text} by {due}"),
+        SentenceSyntax("{who} {text} by {due}"),
         NewMenuItem(Text("Action"), Text("Somebody does something by a day."), order=4),
         Shortcut(
             name=Text("Make action"), description=Text("Make this message an action"), message_param="text"
@@ -79,13 +79,13 @@ class AddActionItem(Command):
         TextParam(description=Text("what is to be done"), label=Text("What needs to be done?")),
     ]
     who: Annotated[
-        Assignees | LiaisonRecipient | None,
+        AssignedMembers | LiaisonRecipient | None,
         EntityParam(
             "owners or group",
             description=Text("who does it, or nobody for you"),
             label=Text("Who does it?"),
             hint=Text("Leave empty if it is you."),
-            syntax=Syntax.PEOPLE,
+            syntax=ValueSyntax.PEOPLE,
         ),
     ] = None
     due: Annotated[
@@ -128,13 +128,13 @@ class RequestMediation(Command):
         str, TextParam(description=Text("what is to be done"), label=Text("What needs to be done?"))
     ]
     who: Annotated[
-        Assignees | LiaisonRecipient,
+        AssignedMembers | LiaisonRecipient,
         EntityParam(
             "owners or group",
             description=Text("who does it"),
             label=Text("Who mediates?"),
             hint=Text("The name of a member, or of another group."),
-            syntax=Syntax.PEOPLE,
+            syntax=ValueSyntax.PEOPLE,
         ),
     ]
     due: Annotated[
@@ -161,8 +161,8 @@ class ListActionItems(Command):
     entry_points = (MenuItem(Menu.PAGES), Page("actions"), Modal())
 
     who: Annotated[
-        Assignees | None,
-        EntityParam("owners", description=Text("only those of one person"), syntax=Syntax.PEOPLE),
+        AssignedMembers | None,
+        EntityParam("owners", description=Text("only those of one person"), syntax=ValueSyntax.PEOPLE),
     ] = None
     state: Annotated[
         ActionItemStatus,
@@ -237,12 +237,12 @@ class AssignActionItem(ActionItemCommand):
     form = FormSpec(Text("Reassign"))
 
     who: Annotated[
-        Assignees | LiaisonRecipient,
+        AssignedMembers | LiaisonRecipient,
         EntityParam(
             "owners or group",
             description=Text("who does it"),
             label=Text("Who does it?"),
-            syntax=Syntax.PEOPLE,
+            syntax=ValueSyntax.PEOPLE,
         ),
     ]
 

@@ -8,18 +8,18 @@ from typing import Any
 
 from bot.blocks import ButtonRow, make_button
 from bot.dates.timezones import is_end_of_day
-from bot.errors import CommandError, ErrorCode, FormRequired, invalid_argument, require_change
+from bot.errors import CommandError, ErrorCode, FormRequired, invalid_argument_error, require_change
 from bot.framework.buttons import make_next_page_button
 from bot.framework.context import CommandContext
 from bot.framework.events import ActionItemChanged, DecisionSuspensionEnded, MemberLeft, MembersRemoved
 from bot.framework.form_limits import MAX_FORM_FIELDS
-from bot.framework.quotas import get_quota_day_start, require_quota
+from bot.framework.quotas import get_quota_day_start, require_remaining_quota
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.i18n import LazyText, ShortDateTime, ShortDay, Text
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, FormField, Reply, RequestSource
-from bot.parse.due_dates import resolve_due_date
+from bot.parse.due_dates import resolve_due_date_in_group_timezone
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import join_lines
 from commands.action_items import views
@@ -37,7 +37,7 @@ from commands.action_items.commands import (
     RescheduleActionItem,
     ShowActionItem,
 )
-from commands.action_items.jobs import schedule_follow_up
+from commands.action_items.jobs import reschedule_reminders_and_refresh_card
 from commands.action_items.lookup import resolve_assignees
 from commands.action_items.notifications import notify_assignees_of_change, render_unreachable_assignee_notes
 from commands.action_items.permissions import (
@@ -48,11 +48,11 @@ from commands.action_items.permissions import (
     require_can_cancel,
     require_can_decline,
     require_can_edit,
-    require_can_follow_up_poll,
-    require_can_remind,
+    require_can_remind_assignees,
     require_can_reopen,
     require_decision_in_force,
     require_open_and_editable,
+    require_poll_allows_follow_up,
 )
 from commands.action_items.rules import WEEK
 from storage import action_items, audit, liaisons
@@ -79,20 +79,28 @@ def add_action_item(ctx: CommandContext[UnitOfWork], command: AddActionItem) -> 
     """Add an action item, assigned to the caller unless others are named.
 
     If another group is named instead of members, a liaison request is sent to that group.
+
+    Raises:
+        CommandError: An assignee has left, the due date is invalid, the daily quota is used up, or the poll
+            or decision cannot be followed up.
     """
     if isinstance(command.who, LiaisonRecipient):
         return _send_liaison_request(ctx, command, command.who)
     tx, group = ctx.tx, ctx.group
     assignees = command.who or resolve_assignees(ctx, "me", False)
     require_assignees_are_members(assignees)
-    due_at = None if command.due is None else resolve_due_date(ctx, "due", command.due, group.timezone)
-    if any(member.number != ctx.membership.number for member in assignees):
+    due_at = (
+        None
+        if command.due is None
+        else resolve_due_date_in_group_timezone(ctx, "due", command.due, group.timezone)
+    )
+    if any(member.participant_number != ctx.membership.participant_number for member in assignees):
         assigned_today = action_items.count_assigned_to_others(
-            tx, group.id, ctx.membership.number, get_quota_day_start(ctx)
+            tx, group.id, ctx.membership.participant_number, get_quota_day_start(ctx)
         )
-        require_quota(ctx, ASSIGNMENT_QUOTA, used=assigned_today)
+        require_remaining_quota(ctx, ASSIGNMENT_QUOTA, used=assigned_today)
     poll_short_id = _resolve_source_poll(ctx, command)
-    numbers = [member.number for member in assignees]
+    numbers = [member.participant_number for member in assignees]
     row = ActionItem(
         key=ctx.generate_key(),
         group_id=group.id,
@@ -103,15 +111,15 @@ def add_action_item(ctx: CommandContext[UnitOfWork], command: AddActionItem) -> 
         poll_short_id=poll_short_id,
         link=ctx.request.platform_info.permalink,
         due_at=due_at,
-        creator_number=ctx.membership.number,
+        creator_number=ctx.membership.participant_number,
         created_at=ctx.now,
-        assigner_number=ctx.membership.number,
+        assigner_number=ctx.membership.participant_number,
         assigned_at=ctx.now,
         changed_at=ctx.now,
         assignees=[ActionAssignee(participant=number) for number in numbers],
     )
     tx.add(row)
-    item = action_items.get_view(tx, row)
+    item = action_items.get_action_item_view(tx, row)
     optional_facts = {
         "due": audit_chain.format_timestamp(due_at) if due_at else "",
         "line": item.label,
@@ -120,7 +128,7 @@ def add_action_item(ctx: CommandContext[UnitOfWork], command: AddActionItem) -> 
     details = {name: value for name, value in optional_facts.items() if value}
     facts: dict[str, AuditValue] = {"text": item.text, "owners": list(numbers), **details}
     _log_status_change(ctx, "action.added", item, facts, link=item.link)
-    schedule_follow_up(ctx, item)
+    reschedule_reminders_and_refresh_card(ctx, item)
     meeting_blocks = (
         ctx.invoke_button(views.make_return_to_meeting_button(command.meeting)).blocks
         if command.meeting
@@ -146,12 +154,12 @@ def _resolve_source_poll(ctx: CommandContext[UnitOfWork], command: AddActionItem
         require_decision_in_force(ctx, command.decision)
         poll = polls.find_in_any_group(ctx.tx, command.decision.poll_key)
     if poll is None and part:
-        raise invalid_argument("poll", Text("Which poll has this part?"))
+        raise invalid_argument_error("poll", Text("Which poll has this part?"))
     if poll is None:
         return ""
-    require_can_follow_up_poll(ctx, poll)
+    require_poll_allows_follow_up(ctx, poll)
     if part and polls.find_by_number(ctx.tx, poll.group_id, poll.number, None, part) is None:
-        raise invalid_argument("part", Text("There is no part {part} here.", part=part))
+        raise invalid_argument_error("part", Text("There is no part {part} here.", part=part))
     return f"P-{poll.number}.{part}" if part else poll.short_id
 
 
@@ -262,7 +270,9 @@ def show_action_item(ctx: CommandContext[UnitOfWork], command: ShowActionItem) -
     """Show an action item, with buttons for the changes that the caller may make."""
     item = command.action
     if ctx.membership_or_none is None:
-        blocks = views.render_details(item, can_edit=False, can_cancel=False, is_public=ctx.is_outsider)
+        blocks = views.render_details(
+            item, can_edit=False, can_cancel=False, is_public=ctx.sees_only_public_content
+        )
     else:
         is_manager = is_creator_or_facilitator(ctx, item)
         blocks = views.render_details(
@@ -273,11 +283,11 @@ def show_action_item(ctx: CommandContext[UnitOfWork], command: ShowActionItem) -
     )
 
 
-def list_action_items(ctx: CommandContext[UnitOfWork], command: ListActionItems) -> Reply:
+def show_action_item_list(ctx: CommandContext[UnitOfWork], command: ListActionItems) -> Reply:
     """Show one page of the group's action items, filtered by status, assignee and label."""
     if command.who and len(command.who) > 1:
-        raise invalid_argument("who", Text("Name one person."))
-    participant = command.who[0].number if command.who else 0
+        raise invalid_argument_error("who", Text("Name one person."))
+    participant = command.who[0].participant_number if command.who else 0
     group_id, state = ctx.group.id, command.state
     page_size = WEB_PAGE_SIZE if ctx.is_web_page_request else CHAT_PAGE_SIZE
     offset = (command.page - 1) * page_size
@@ -300,12 +310,12 @@ def list_action_items(ctx: CommandContext[UnitOfWork], command: ListActionItems)
         blocks = views.render_web_list(matches[:page_size], state, ctx.now, next_page)
     else:
         blocks = views.render_chat_list(matches[:page_size], state, group_id, ctx.now, next_page)
-    if liaisons.list_requests(ctx.tx, group_id, True, 1, 0, ctx.visible_since, ctx.is_outsider):
+    if liaisons.list_requests(ctx.tx, group_id, True, 1, 0, ctx.visible_since, ctx.sees_only_public_content):
         blocks += (ButtonRow((make_button(Text("Show requests"), "request list", group_id),)),)
     return Reply(blocks)
 
 
-def list_own_action_items(ctx: CommandContext[UnitOfWork]) -> Reply | None:
+def show_own_action_items(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     """Answer `/action` without arguments by listing the caller's open action items.
 
     Returns:
@@ -314,7 +324,11 @@ def list_own_action_items(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     if ctx.membership_or_none is None or ctx.request.source is RequestSource.CLICK:
         return None
     items = action_items.list_action_items(
-        ctx.tx, ctx.group.id, ActionItemStatus.OPEN, CHAT_PAGE_SIZE, participant=ctx.membership.number
+        ctx.tx,
+        ctx.group.id,
+        ActionItemStatus.OPEN,
+        CHAT_PAGE_SIZE,
+        participant=ctx.membership.participant_number,
     )
     return (
         Reply(views.render_chat_list(items, ActionItemStatus.OPEN, ctx.group.id, ctx.now, None))
@@ -329,15 +343,19 @@ def edit_action_item(ctx: CommandContext[UnitOfWork], command: EditActionItem) -
     require_change(command.action.text, command.text, views.format_item_summary(command.action))
     row = action_items.get_row_for_edit(ctx.tx, command.action, ctx.now)
     row.text = command.text
-    item = action_items.get_view(ctx.tx, row)
+    item = action_items.get_action_item_view(ctx.tx, row)
     audit.log_event(ctx, "action.edited", item, {"text": item.text})
-    schedule_follow_up(ctx, item)
+    reschedule_reminders_and_refresh_card(ctx, item)
     undo = make_undo_buttons(ctx, EditActionItem, action=item.key, was=command.action.text, now=item.text)
     return Reply(views.render_confirmation(Text("Changed:"), views.format_item_summary(item), *undo))
 
 
 def undo_action_item_edit(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]) -> Reply:
-    """Undo an edit of an action item's text, unless the text has changed again since."""
+    """Undo an edit of an action item's text, unless the text has changed again since.
+
+    Raises:
+        CommandError: The text has changed again, the item has ended, or the caller may not edit it.
+    """
     item = action_items.find_by_key(ctx.tx, undo_data["action"])
     if item is None or item.text != undo_data["now"]:
         raise undo_conflict_error()
@@ -345,7 +363,10 @@ def undo_action_item_edit(ctx: CommandContext[UnitOfWork], undo_data: Mapping[st
 
 
 def complete_action_item(ctx: CommandContext[UnitOfWork], command: CompleteActionItem) -> Reply:
-    """Mark an action item as done, or set the result of one that is already done."""
+    """Mark an action item as done, or set the result of one that is already done.
+
+    The other assignees are notified.
+    """
     item, note = command.action, command.note
     if item.state == ActionItemStatus.DONE and note:
         require_can_edit(ctx, item)
@@ -385,36 +406,39 @@ def reopen_action_item(ctx: CommandContext[UnitOfWork], command: ReopenActionIte
     require_can_reopen(ctx, command.action)
     row = action_items.get_row_for_edit(ctx.tx, command.action, ctx.now)
     row.state, row.result, row.ended_at, row.suspending_decision_key = ActionItemStatus.OPEN, "", None, ""
-    item = action_items.get_view(ctx.tx, row)
+    item = action_items.get_action_item_view(ctx.tx, row)
     for kind in ("action.completed", "action.cancelled"):
         if entry := audit.find_latest_of_kind(ctx.tx, item.group_id, item.short_id, kind):
             change_notices.retract_change_notice(ctx.tx, item.group_id, entry.seq, ctx.now)
     _log_status_change(ctx, "action.reopened", item)
-    schedule_follow_up(ctx, item)
+    reschedule_reminders_and_refresh_card(ctx, item)
     return Reply(
         views.render_confirmation(Text("Open again:", context="done"), views.format_item_summary(item))
     )
 
 
 def reschedule_action_item(ctx: CommandContext[UnitOfWork], command: RescheduleActionItem) -> Reply:
-    """Change an action item's due date, or offer some later dates if none was given."""
+    """Change an action item's due date, or offer some later dates if none was given.
+
+    The other assignees are notified of a new date.
+    """
     require_open_and_editable(ctx, command.action)
     if command.when is None:
-        return Reply(views.render_due_date_extensions(command.action, ctx.locale.timezone, ctx.now))
+        return Reply(views.render_due_date_extension_buttons(command.action, ctx.locale.timezone, ctx.now))
     previous_due_at, due_at = (
         command.action.due_at,
-        resolve_due_date(ctx, "when", command.when, ctx.group.timezone),
+        resolve_due_date_in_group_timezone(ctx, "when", command.when, ctx.group.timezone),
     )
     require_change(previous_due_at, due_at, views.format_item_summary(command.action))
     row = action_items.get_row_for_edit(ctx.tx, command.action, ctx.now)
     row.due_at = due_at
-    item = action_items.get_view(ctx.tx, row)
+    item = action_items.get_action_item_view(ctx.tx, row)
     facts = {"from": audit_chain.format_timestamp(previous_due_at)} if previous_due_at else {}
     audit_seq = audit.log_event(
         ctx, "action.rescheduled", item, {**facts, "to": audit_chain.format_timestamp(due_at)}
     )
     notify_assignees_of_change(ctx, audit_seq, item)
-    schedule_follow_up(ctx, item)
+    reschedule_reminders_and_refresh_card(ctx, item)
     undo = (
         views.make_item_undo_buttons(item, "action due", when=f"{previous_due_at:%Y-%m-%dT%H:%M}Z")
         if previous_due_at
@@ -439,9 +463,11 @@ def assign_action_item(ctx: CommandContext[UnitOfWork], command: AssignActionIte
         raise _make_liaison_form(ctx, {"text": command.action.text, "who": command.who.unique_name})
     require_assignees_are_members(command.who)
     previous = action_items.list_assignee_numbers(ctx.tx, command.action.id)
-    assignees = [member.number for member in command.who]
+    assignees = [member.participant_number for member in command.who]
     require_change({*previous}, {*assignees}, views.format_item_summary(command.action))
-    item = _set_assignees(ctx, command.action, assignees, "action.assigned", ctx.membership.number)
+    item = _set_assignees(
+        ctx, command.action, assignees, "action.assigned", ctx.membership.participant_number
+    )
     # A former assignee may not take the item back, and a button's payload holds only three members.
     can_undo = is_creator_or_facilitator(ctx, item) and len(previous) <= 3
     undo = views.make_item_undo_buttons(
@@ -454,10 +480,13 @@ def assign_action_item(ctx: CommandContext[UnitOfWork], command: AssignActionIte
 
 
 def decline_action_item(ctx: CommandContext[UnitOfWork], command: DeclineActionItem) -> Reply:
-    """Remove the caller from an action item. If no assignee is left, it returns to its creator."""
+    """Remove the caller from an action item. If no assignee is left, it returns to its creator.
+
+    If the creator has left the group, a coordinator gets it instead.
+    """
     require_can_decline(ctx, command.action)
     was_only_assignee = len(action_items.list_assignee_numbers(ctx.tx, command.action.id)) == 1
-    item = _remove_assignee(ctx, command.action, ctx.membership.number)
+    item = _remove_assignee(ctx, command.action, ctx.membership.participant_number)
     return Reply(
         views.render_declined_confirmation(item)
         if was_only_assignee
@@ -467,9 +496,11 @@ def decline_action_item(ctx: CommandContext[UnitOfWork], command: DeclineActionI
 
 def remind_assignees(ctx: CommandContext[UnitOfWork], command: RemindAssignees) -> Reply:
     """Send the assignees of an action item an immediate reminder."""
-    require_can_remind(ctx, command.action)
+    require_can_remind_assignees(ctx, command.action)
     person_ids = action_items.list_assignee_person_ids(ctx.tx, command.action.id)
-    delivery_log.wake_planners(ctx.tx, person_ids, ctx.now, urgent=True, repeat=command.action.key)
+    delivery_log.schedule_bulk_notification_planning(
+        ctx.tx, person_ids, ctx.now, urgent=True, repeat=command.action.key
+    )
     text = Text(
         "{owners}. {text}.",
         owners=command.action.assignee_names,
@@ -486,26 +517,26 @@ def remind_assignees(ctx: CommandContext[UnitOfWork], command: RemindAssignees) 
 # Event listeners
 
 
-def on_member_left(ctx: CommandContext[UnitOfWork], event: MemberLeft) -> None:
+def unassign_departed_member(ctx: CommandContext[UnitOfWork], event: MemberLeft) -> None:
     """Remove a departed member from their open action items, as if they had declined them."""
     for item in action_items.list_action_items(
-        ctx.tx, ctx.group.id, ActionItemStatus.OPEN, 1000, participant=event.participant
+        ctx.tx, ctx.group.id, ActionItemStatus.OPEN, 1000, participant=event.participant_number
     ):
-        _remove_assignee(ctx, item, event.participant)
+        _remove_assignee(ctx, item, event.participant_number)
 
 
-def on_members_removed(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
+def cancel_removed_members_items(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
     """Cancel the open items that removed members created, if the removal also cancels what they posted."""
     if not event.should_cancel_posts:
         return
-    for participant in event.participants:
+    for participant in event.participant_numbers:
         for item in action_items.list_created_by(ctx.tx, ctx.group.id, ActionItemStatus.OPEN, participant):
             _log_status_change(
                 ctx, "action.cancelled", _close_item(ctx, item, ActionItemStatus.CANCELLED, "")
             )
 
 
-def on_suspension_ended(ctx: CommandContext[UnitOfWork], event: DecisionSuspensionEnded) -> None:
+def resume_or_cancel_suspended_items(ctx: CommandContext[UnitOfWork], event: DecisionSuspensionEnded) -> None:
     """Resume or cancel the action items that were suspended together with a decision."""
     for suspended in action_items.list_suspended(ctx.tx, ctx.group.id, event.decision_key):
         item = action_items.resume_action_item(ctx.tx, suspended)
@@ -513,7 +544,7 @@ def on_suspension_ended(ctx: CommandContext[UnitOfWork], event: DecisionSuspensi
             item = _close_item(ctx, item, ActionItemStatus.CANCELLED, "")
             notify_assignees_of_change(ctx, _log_status_change(ctx, "action.cancelled", item), item)
         else:
-            schedule_follow_up(ctx, item)
+            reschedule_reminders_and_refresh_card(ctx, item)
 
 
 # Helpers
@@ -529,7 +560,7 @@ def _log_status_change(
     """Write an audit entry and return its number. If the item follows up a poll, emit `ActionItemChanged`."""
     audit_seq = audit.log_event(ctx, kind, item, facts, **texts)
     if item.poll_short_id:
-        ctx.emit(ActionItemChanged(item.group_id, item.poll_short_id))
+        ctx.emit_event(ActionItemChanged(item.group_id, item.poll_short_id))
     return audit_seq
 
 
@@ -538,8 +569,8 @@ def _close_item(
 ) -> ActionItemView:
     row = action_items.get_row_for_edit(ctx.tx, item, ctx.now)
     row.state, row.result, row.ended_at = state, result, row.ended_at or ctx.now
-    item = action_items.get_view(ctx.tx, row)
-    schedule_follow_up(ctx, item)
+    item = action_items.get_action_item_view(ctx.tx, row)
+    reschedule_reminders_and_refresh_card(ctx, item)
     return item
 
 
@@ -552,7 +583,7 @@ def _remove_assignee(ctx: CommandContext[UnitOfWork], item: ActionItemView, numb
     if not assignees:
         creator = memberships.find_by_number(tx, group_id, item.creator_number)
         assignees = [
-            member.number
+            member.participant_number
             for member in (creator, *memberships.list_coordinators(tx, group_id))
             if member is not None
         ][:1]
@@ -570,7 +601,7 @@ def _set_assignees(
             ctx,
             audit_seq,
             item.text,
-            notifications.list_person_ids(ctx.tx, item.group_id, {*previous} - {*assignees}),
+            notifications.list_person_ids_for_participants(ctx.tx, item.group_id, {*previous} - {*assignees}),
         )
-    schedule_follow_up(ctx, item)
+    reschedule_reminders_and_refresh_card(ctx, item)
     return item

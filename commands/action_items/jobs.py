@@ -28,17 +28,19 @@ def mark_overdue(ctx: CommandContext[UnitOfWork], item: ActionItemView) -> None:
     current = action_items.find_by_key(tx, item.key)
     assert current is not None
     if current.is_overdue(now) and people.get_group(tx, item.group_id).status is not GroupStatus.CLOSED:
-        schedule_follow_up(ctx, current)
+        reschedule_reminders_and_refresh_card(ctx, current)
 
 
-def schedule_follow_up(ctx: CommandContext[UnitOfWork], item: ActionItemView) -> None:
-    """Reschedule the overdue job, wake the assignees' notification planners and refresh the pinned card.
+def reschedule_reminders_and_refresh_card(ctx: CommandContext[UnitOfWork], item: ActionItemView) -> None:
+    """Reschedule the overdue job and the assignees' notification planning, and refresh the pinned card.
 
-    Call this after every change to an action item.
+    Call this after every change to an action item. An item that has ended or has no due date gets no overdue job.
     """
     tx, now, due_at = ctx.tx, ctx.now, item.due_at
     outbox.cancel_jobs(tx, MARK_OVERDUE_JOB, item.key)
     if item.ended_at is None and due_at is not None:
         outbox.schedule_job(tx, MARK_OVERDUE_JOB, item.key, get_next_overdue_reminder_time(due_at, now))
-    delivery_log.wake_planners(tx, action_items.list_assignee_person_ids(tx, item.id), now)
+    delivery_log.schedule_bulk_notification_planning(
+        tx, action_items.list_assignee_person_ids(tx, item.id), now
+    )
     pinned_card.refresh_pinned_card(tx, item.group_id)

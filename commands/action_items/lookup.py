@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Sequence
 from itertools import chain
 
-from bot.errors import CommandError, ErrorCode, invalid_argument, not_found
+from bot.errors import CommandError, ErrorCode, invalid_argument_error, not_found_error
 from bot.framework.context import CommandContext
-from bot.framework.feature import SuggestionFilter, accept_all
+from bot.framework.feature import SuggestionFilter, accept_all_entities
 from bot.i18n import Code, Text, verbatim_text
-from bot.i18n.input_words import compile_localized, keyword_set
+from bot.i18n.input_words import compile_localized_pattern, make_keyword_set
 from bot.models.arguments import split_list
 from bot.models.interactions import Suggestion
 from bot.parse.member_names import format_ambiguous_name, format_unknown_name
-from bot.parse.tokenizer import parse_id_number
+from bot.parse.tokenizer import parse_short_id_number
 from commands.action_items import views
-from commands.action_items.commands import Assignees
+from commands.action_items.commands import AssignedMembers
 from storage import action_items, liaisons
 from storage.action_items import ActionItemStatus, ActionItemView
 from storage.db.normalize import filter_matches, normalize_name
@@ -24,8 +24,8 @@ from storage.members import memberships, people
 from storage.session import UnitOfWork
 
 MAX_SUGGESTIONS = 25
-_SELF_WORDS = keyword_set("me myself mine")
-_EVERYONE_WORDS = keyword_set("everybody everyone all us @everyone @here @channel")
+_SELF_WORDS = make_keyword_set("me myself mine")
+_EVERYONE_WORDS = make_keyword_set("everybody everyone all us @everyone @here @channel")
 _MAX_ASSIGNEES = 200
 """The limit on assignees of one item. Each lengthens a write transaction that votes have to wait for."""
 _MAX_SIZE_FOR_EVERYONE = 20
@@ -42,21 +42,21 @@ def get_action_item(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) ->
     if is_key:
         item = action_items.find_by_key(ctx.tx, text)
     else:
-        item = action_items.find_by_number(ctx.tx, ctx.group.id, parse_id_number(text, "a"))
+        item = action_items.find_by_number(ctx.tx, ctx.group.id, parse_short_id_number(text, "a"))
     if item is not None and (ctx.group_or_none is None or item.group_id == ctx.group.id):
         return item
     if (
         not is_key
         and text[:1] in "qQ"
-        and (request := liaisons.find_by_number(ctx.tx, ctx.group.id, parse_id_number(text, "q")))
-        and not ctx.is_outsider
+        and (request := liaisons.find_by_number(ctx.tx, ctx.group.id, parse_short_id_number(text, "q")))
+        and not ctx.sees_only_public_content
     ):
         command = Code(f"/request show {request.short_id}")
-        raise not_found(
+        raise not_found_error(
             Text("{id} is a request between groups. To see it: {line}", id=request.short_id, line=command)
         )
     reference = Text("this action") if is_key else Text("“{typed}”", typed=text)
-    raise not_found(
+    raise not_found_error(
         Text("I cannot find {action} here. To see all: {list}", action=reference, list=Code("/action list"))
     )
 
@@ -80,19 +80,23 @@ def suggest_action_items(
 # Assignees
 
 
-def resolve_assignees(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Assignees:
+def resolve_assignees(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> AssignedMembers:
     """Resolve a comma-separated list of names to members.
 
     A stakeholder group stands for all its members. Former members are found only by a mention.
 
+    "me" means the caller. "Everyone" is refused, with an offer to name all members if the group is small.
+
     Raises:
         CommandError: A name is unknown or ambiguous, or the list has no members or too many.
     """
-    assignees = {member.number: member for name in split_list(text) for member in _resolve_name(ctx, name)}
+    assignees = {
+        member.participant_number: member for name in split_list(text) for member in _resolve_name(ctx, name)
+    }
     if not assignees:
-        raise invalid_argument("who", Text("Nobody is in this stakeholder group. Name somebody."))
+        raise invalid_argument_error("who", Text("Nobody is in this stakeholder group. Name somebody."))
     if len(assignees) > _MAX_ASSIGNEES:
-        raise invalid_argument(
+        raise invalid_argument_error(
             "who", Text("An action has {most} people at most. Name who does it.", most=_MAX_ASSIGNEES)
         )
     return tuple(assignees.values())
@@ -100,7 +104,7 @@ def resolve_assignees(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) 
 
 def resolve_assignees_or_group(
     ctx: CommandContext[UnitOfWork], text: str, is_key: bool
-) -> Assignees | LiaisonRecipient:
+) -> AssignedMembers | LiaisonRecipient:
     """Resolve the input to members or, if no member matches, to another group.
 
     Raises:
@@ -117,7 +121,7 @@ def resolve_assignees_or_group(
             if no_group.code is not ErrorCode.NOT_FOUND:
                 raise
             hint = Text("A group without a public page is found only by people who are in it.")
-            raise not_found(
+            raise not_found_error(
                 Text("{said} {sentence}", said=nobody.text, sentence=hint)
                 if " " in text and "," not in text
                 else nobody.text
@@ -125,12 +129,12 @@ def resolve_assignees_or_group(
         return recipient
 
 
-def format_assignees(assignees: Assignees | LiaisonRecipient) -> str:
+def format_assignees_as_argument(assignees: AssignedMembers | LiaisonRecipient) -> str:
     """Format assignees or a group as they would be typed in a command, such as "#3, #7"."""
     return (
         assignees.unique_name
         if isinstance(assignees, LiaisonRecipient)
-        else ", ".join(f"#{member.number}" for member in assignees)
+        else ", ".join(f"#{member.participant_number}" for member in assignees)
     )
 
 
@@ -138,56 +142,62 @@ def suggest_assignees_or_group(
     ctx: CommandContext[UnitOfWork], text: str, is_suitable: SuggestionFilter
 ) -> Sequence[Suggestion]:
     """Suggest assignees and, once the input is not empty, other groups."""
-    other_groups = ctx.registry.entities["receiver"].suggest(ctx, text, accept_all) if text else ()
+    other_groups = ctx.registry.entities["receiver"].suggest(ctx, text, accept_all_entities) if text else ()
     return [*suggest_assignees(ctx, text, is_suitable), *other_groups][:MAX_SUGGESTIONS]
 
 
-def _resolve_name(ctx: CommandContext[UnitOfWork], name: str) -> Assignees:
+def _resolve_name(ctx: CommandContext[UnitOfWork], name: str) -> AssignedMembers:
     tx, group = ctx.tx, ctx.group
     if normalize_name(name) in _SELF_WORDS and ctx.membership_or_none is not None:
-        rows = ctx.tx.list_matching_people(group.id, f"#{ctx.membership.number}", None)
+        rows = ctx.tx.list_matching_people(group.id, f"#{ctx.membership.participant_number}", None)
     else:
         mention = ctx.request.platform_info.mentions.get(name)
         rows = ctx.tx.list_matching_people(group.id, name, mention, members_only=True)
     if len(rows) > 1:
-        raise invalid_argument("who", format_ambiguous_name(ctx, name, rows))
+        raise invalid_argument_error("who", format_ambiguous_name(ctx, name, rows))
     if not rows:
         return _resolve_collective_name(ctx, name)
     (row,) = rows
     if row.membership_id is not None:
         member = memberships.find_member(tx, row.membership_id)
     else:
-        member = memberships.find_latest(tx, group.id, row.person_id) if row.person_id else None
+        member = memberships.find_latest_for_person(tx, group.id, row.person_id) if row.person_id else None
     if member is None:
         display_name = (
             ctx.request.platform_info.get_display_name(row.account)
             if row.account and not row.person_id
             else row.name
         )
-        raise not_found(Text("{name} is not a member of {group}.", name=display_name, group=group.name))
+        raise not_found_error(Text("{name} is not a member of {group}.", name=display_name, group=group.name))
     return (member,)
 
 
-def _resolve_collective_name(ctx: CommandContext[UnitOfWork], name: str) -> Assignees:
+def _resolve_collective_name(ctx: CommandContext[UnitOfWork], name: str) -> AssignedMembers:
     """Resolve a name that is not one member's: a stakeholder group, "everyone", or "Ana and Ben"."""
     if normalize_name(name) in _EVERYONE_WORDS:
         raise _make_everyone_error(ctx)
     try:
         stakeholder = ctx.registry.entities["stakeholder"].get(ctx, name, False)
     except CommandError as unknown:
-        if len(names := compile_localized(_AND_PATTERN).split(name)) > 1:
+        if len(names := compile_localized_pattern(_AND_PATTERN).split(name)) > 1:
             return tuple(member for part in names for member in _resolve_name(ctx, part))
-        raise not_found(format_unknown_name(ctx, name)) from unknown
+        raise not_found_error(format_unknown_name(ctx, name)) from unknown
     return tuple(memberships.list_in_stakeholder_group(ctx.tx, ctx.group.id, stakeholder.id))
 
 
 def _make_everyone_error(ctx: CommandContext[UnitOfWork]) -> CommandError:
     """Build the error that asks whether all members are really meant, since such items tend to be neglected."""
-    if memberships.count_members(ctx.tx, ctx.group.id) > _MAX_SIZE_FOR_EVERYONE:
-        return invalid_argument("who", Text("The group is too large to share one action. Name who does it."))
-    members = [member.number for member in memberships.list_current(ctx.tx, ctx.group.id) if member.is_active]
+    if memberships.count_active_members(ctx.tx, ctx.group.id) > _MAX_SIZE_FOR_EVERYONE:
+        return invalid_argument_error(
+            "who", Text("The group is too large to share one action. Name who does it.")
+        )
+    members = [
+        member.participant_number
+        for member in memberships.list_current(ctx.tx, ctx.group.id)
+        if member.is_active
+    ]
     everyone_choice = Text("All {n} members", n=len(members)), ", ".join(f"#{number}" for number in members)
-    return invalid_argument(
+    return invalid_argument_error(
         "who",
         Text("Do all {n} members do this together?", n=len(members)),
         everyone_choice,
@@ -207,5 +217,5 @@ def suggest_assignees(
     names += people.suggest_member_names(ctx.tx, ctx.group.id, last.strip(), MAX_SUGGESTIONS)
     suggestions = [Suggestion(prefix + name, verbatim_text(prefix + name)) for name in names]
     if not comma:
-        suggestions += ctx.registry.entities["stakeholder"].suggest(ctx, text, accept_all)
+        suggestions += ctx.registry.entities["stakeholder"].suggest(ctx, text, accept_all_entities)
     return [suggestion for suggestion in suggestions if len(suggestion.value) <= 100][:MAX_SUGGESTIONS]

@@ -7,9 +7,9 @@ from collections.abc import Iterable
 from bot.blocks import Block
 from bot.framework.context import CommandContext
 from bot.framework.inbox import InboxItem
-from bot.models.delivery_log import MAX_PLANNED_ITEMS, NEW_ITEM_PLANNING_PERIOD
+from bot.models.delivery_log import MAX_ITEMS_FOR_NOTIFICATION_PLANNING, NEW_ITEM_NOTIFICATION_WINDOW
 from commands.action_items import views
-from commands.action_items.rules import INBOX_HORIZON
+from commands.action_items.rules import INBOX_DUE_OR_NEW_PERIOD
 from storage import action_items
 from storage.account import change_notices, notifications
 from storage.action_items import ActionItemStatus, ActionItemView
@@ -29,26 +29,29 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
         return
     now = ctx.now
     new_since, limit = (
-        (now - NEW_ITEM_PLANNING_PERIOD, MAX_PLANNED_ITEMS)
-        if ctx.is_for_notification_planner
-        else (now - INBOX_HORIZON, MAX_INBOX_ITEMS)
+        (now - NEW_ITEM_NOTIFICATION_WINDOW, MAX_ITEMS_FOR_NOTIFICATION_PLANNING)
+        if ctx.is_planning_notifications
+        else (now - INBOX_DUE_OR_NEW_PERIOD, MAX_INBOX_ITEMS)
     )
-    for item in action_items.list_for_person(
+    for item in action_items.list_assigned_to_person(
         ctx.tx,
         ctx.person.id,
         ActionItemStatus.OPEN,
-        now + INBOX_HORIZON,
+        now + INBOX_DUE_OR_NEW_PERIOD,
         new_since,
         limit,
-        ctx.is_for_notification_planner,
+        ctx.is_planning_notifications,
     ):
         yield views.make_inbox_item(
-            item, now, groups.get_name_unless_current(ctx.tx, ctx.group_or_none, item.group_id)
+            item, now, groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, item.group_id)
         )
 
 
 def notify_assignees_of_change(ctx: CommandContext[UnitOfWork], audit_seq: int, item: ActionItemView) -> None:
-    """Tell the assignees that someone else has closed or rescheduled their item. Undo sends no notice."""
+    """Tell the assignees that someone else has closed or rescheduled their item. Undo sends no notice.
+
+    The caller is never notified.
+    """
     if not ctx.is_undo:
         change_notices.add_change_notice(
             ctx, audit_seq, item.text, action_items.list_assignee_person_ids(ctx.tx, item.id)
@@ -66,7 +69,7 @@ def render_unreachable_assignee_notes(
     )
     unreachable, away = [], []
     for settings in filter(None, (notifications.find_settings(ctx.tx, person_id) for person_id in others)):
-        if until := dict(memberships.list_absences_by_group(ctx.tx, settings.person_id, ctx.now)).get(
+        if until := dict(memberships.list_absence_ends_by_group(ctx.tx, settings.person_id, ctx.now)).get(
             item.group_id
         ):
             away.append((settings.name, until))

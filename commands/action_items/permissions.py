@@ -5,11 +5,7 @@ Handlers, buttons and autocomplete share these guards, so a step that would fail
 
 from __future__ import annotations
 
-from bot.errors import (
-    CommandError,
-    invalid_argument,
-    permission_denied,
-)
+from bot.errors import CommandError, invalid_argument_error, permission_denied_error
 from bot.framework.buttons import undo_expired_error
 from bot.framework.context import CommandContext
 from bot.framework.quotas import DailyQuota
@@ -17,7 +13,7 @@ from bot.framework.undo import undo_conflict_error
 from bot.i18n import Code, Plural, Text
 from bot.models.members import Role
 from commands.action_items import views
-from commands.action_items.commands import Assignees, LinkedDecision
+from commands.action_items.commands import AssignedMembers, LinkedDecision
 from commands.action_items.rules import DAY
 from storage import action_items, audit
 from storage.action_items import ActionItemView
@@ -39,25 +35,25 @@ ASSIGNMENT_QUOTA = DailyQuota(
 
 def is_assignee(ctx: CommandContext[UnitOfWork], item: ActionItemView) -> bool:
     """Return whether the action item is assigned to the caller."""
-    return ctx.membership.number in action_items.list_assignee_numbers(ctx.tx, item.id)
+    return ctx.membership.participant_number in action_items.list_assignee_numbers(ctx.tx, item.id)
 
 
 def is_creator_or_facilitator(ctx: CommandContext[UnitOfWork], item: ActionItemView) -> bool:
     """Return whether the caller created the action item, or is a facilitator or coordinator."""
     return (
-        ctx.membership.number == item.creator_number
+        ctx.membership.participant_number == item.creator_number
         or ctx.membership.effective_role.rank >= Role.FACILITATOR.rank
     )
 
 
-def require_can_follow_up_poll(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_poll_allows_follow_up(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the poll has closed, so that action items can follow it up.
 
     An open poll also qualifies if a meeting has agreed on it: work starts at once, while those who were
     absent can still object.
     """
     if poll.state != "closed" and not (poll.meeting_short_id and poll.state == "open"):
-        raise invalid_argument(
+        raise invalid_argument_error(
             "poll", Text("{poll} is still open. Add the action once it has closed.", poll=poll.short_id)
         )
 
@@ -65,7 +61,7 @@ def require_can_follow_up_poll(ctx: CommandContext[UnitOfWork], poll: Poll) -> N
 def require_decision_in_force(ctx: CommandContext[UnitOfWork], decision: LinkedDecision) -> None:
     """Check that the decision to be implemented still applies."""
     if not decision.is_in_force:
-        raise invalid_argument("decision", Text("This decision no longer counts."))
+        raise invalid_argument_error("decision", Text("This decision no longer counts."))
 
 
 def require_can_edit(ctx: CommandContext[UnitOfWork], item: ActionItemView) -> None:
@@ -76,12 +72,13 @@ def require_can_edit(ctx: CommandContext[UnitOfWork], item: ActionItemView) -> N
             made by someone else.
     """
     if ctx.is_undo and ctx.now - item.changed_at > DAY:
-        raise undo_expired_error(Text("A day has passed."), views.make_undo_fallback_button(item))
+        raise undo_expired_error(Text("A day has passed."), views.make_button_for_expired_undo(item))
     if not (is_assignee(ctx, item) or is_creator_or_facilitator(ctx, item)):
-        raise permission_denied(views.format_who_can_edit(item))
+        raise permission_denied_error(views.format_who_can_edit(item))
     if (
         ctx.is_undo
-        and audit.get_last_actor_number(ctx.tx, item.group_id, item.short_id) != ctx.membership.number
+        and audit.get_last_actor_number(ctx.tx, item.group_id, item.short_id)
+        != ctx.membership.participant_number
     ):
         raise undo_conflict_error()
 
@@ -94,10 +91,15 @@ def require_open_and_editable(ctx: CommandContext[UnitOfWork], item: ActionItemV
 
 
 def require_can_decline(ctx: CommandContext[UnitOfWork], item: ActionItemView) -> None:
-    """Check that the action item is open, is assigned to the caller, and was created by someone else."""
+    """Check that the action item is open, is assigned to the caller, and was created by someone else.
+
+    Raises:
+        CommandError: The item has ended, is not assigned to the caller or is their own creation, or an Undo
+            is no longer possible.
+    """
     require_open_and_editable(ctx, item)
-    if not is_assignee(ctx, item) or item.creator_number == ctx.membership.number:
-        raise permission_denied(Text("You can only give back what somebody gave to you."))
+    if not is_assignee(ctx, item) or item.creator_number == ctx.membership.participant_number:
+        raise permission_denied_error(Text("You can only give back what somebody gave to you."))
 
 
 def require_can_cancel(ctx: CommandContext[UnitOfWork], item: ActionItemView) -> None:
@@ -107,10 +109,10 @@ def require_can_cancel(ctx: CommandContext[UnitOfWork], item: ActionItemView) ->
         text = Text(
             "Only {name} or a facilitator can cancel this. You can reassign it.", name=item.creator_name
         )
-        raise permission_denied(text)
+        raise permission_denied_error(text)
 
 
-def require_can_remind(ctx: CommandContext[UnitOfWork], item: ActionItemView) -> None:
+def require_can_remind_assignees(ctx: CommandContext[UnitOfWork], item: ActionItemView) -> None:
     """Check that the caller may edit the action item, and that it is open and not suspended."""
     require_open_and_editable(ctx, item)
     if item.suspending_decision_key:
@@ -129,10 +131,10 @@ def require_can_reopen(ctx: CommandContext[UnitOfWork], item: ActionItemView) ->
         raise CommandError(Text("This action is open already."))
 
 
-def require_assignees_are_members(assignees: Assignees) -> None:
+def require_assignees_are_members(assignees: AssignedMembers) -> None:
     """Check that none of the proposed assignees has left the group."""
     for member in assignees:
         if member.ended_at is not None:
-            raise invalid_argument(
+            raise invalid_argument_error(
                 "who", Text("{name} has left the group. Name somebody else.", name=member.name)
             )

@@ -7,7 +7,7 @@ from typing import Final
 
 DAY: Final = timedelta(days=1)
 WEEK: Final = timedelta(days=7)
-INBOX_HORIZON: Final = timedelta(days=4)
+INBOX_DUE_OR_NEW_PERIOD: Final = timedelta(days=4)
 """Items that are due or were assigned within this time are in the inbox. It spans a weekend."""
 
 

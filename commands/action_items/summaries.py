@@ -8,12 +8,18 @@ from datetime import UTC, datetime, timedelta
 from bot.blocks import Block, Heading
 from bot.framework.context import CommandContext
 from bot.framework.feature import RelatedDetails
-from bot.framework.summaries import MeetingOutput, MinutesLine, StakeholderShare, SummaryContext, SummaryItem
+from bot.framework.summaries import (
+    CountsByStakeholderGroup,
+    MeetingOutcomeKind,
+    MinutesLine,
+    SummaryContext,
+    SummaryItem,
+)
 from bot.i18n import Text, verbatim_text
 from bot.i18n.catalog import translate_text
 from bot.models.calendar_event import CalendarEvent
-from bot.parse.tokenizer import parse_id_number
-from bot.rendering.phrases import list_with_overflow
+from bot.parse.tokenizer import parse_short_id_number
+from bot.rendering.phrases import join_with_overflow_count
 from commands.action_items import views
 from commands.action_items.rules import WEEK
 from storage import action_items
@@ -31,7 +37,7 @@ MAX_SUMMARY_ITEMS = 100
 """The number of open items that are read for the pinned card or an agenda."""
 _NO_DUE_DATE = datetime.max.replace(tzinfo=UTC)
 """A sort key that puts items without a due date last."""
-ADDED_BY_MISTAKE_PERIOD = timedelta(hours=1)
+MISTAKEN_ITEM_CANCELLATION_PERIOD = timedelta(hours=1)
 """An item that is cancelled within this time was added by mistake, and is left out of the minutes."""
 
 
@@ -49,7 +55,7 @@ def list_long_overdue_digest_items(context: SummaryContext[UnitOfWork]) -> Itera
                 yield SummaryItem(
                     item.due_at,
                     views.format_long_overdue_line(item, context.now),
-                    views.make_overdue_buttons(item),
+                    views.make_remind_and_reassign_buttons(item),
                     is_urgent=True,
                 )
 
@@ -67,7 +73,7 @@ def list_pinned_card_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summ
         )
 
 
-def list_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_overdue_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield one agenda item that covers all overdue action items, if there are any."""
     overdue = action_items.list_overdue(
         context.tx, context.group.id, ActionItemStatus.OPEN, context.now, MAX_SUMMARY_ITEMS
@@ -88,7 +94,7 @@ def list_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryIt
             for overdue_item in overdue
         ]
         title = translate_text(_OVERDUE_TITLE.source, context.group.language)
-        text = Text("{names}.", names=list_with_overflow(lines, MAX_OVERDUE_ITEMS_LISTED))
+        text = Text("{names}.", names=join_with_overflow_count(lines, MAX_OVERDUE_ITEMS_LISTED))
     yield SummaryItem(
         context.now,
         text,
@@ -99,32 +105,37 @@ def list_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryIt
     )
 
 
-def make_added_minutes_line(
+def make_minutes_line_for_added_item(
     tx: UnitOfWork, group_id: int, short_id: str, actor_name: str
 ) -> MinutesLine | None:
-    """Build the minutes line for a new action item, or return None if it was cancelled soon after."""
-    item = action_items.find_by_number(tx, group_id, parse_id_number(short_id, "a"))
+    """Build the minutes line for a new action item, or return None if it was cancelled soon after.
+
+    It is also None if the item does not exist.
+    """
+    item = action_items.find_by_number(tx, group_id, parse_short_id_number(short_id, "a"))
     if item is None or (
         item.state == ActionItemStatus.CANCELLED
-        and item.changed_at - item.created_at < ADDED_BY_MISTAKE_PERIOD
+        and item.changed_at - item.created_at < MISTAKEN_ITEM_CANCELLATION_PERIOD
     ):
         return None
-    return MinutesLine(views.format_added_for_minutes(item), short_id, MeetingOutput.ACTION_ITEM)
+    return MinutesLine(views.format_added_item_for_minutes(item), short_id, MeetingOutcomeKind.ACTION_ITEM)
 
 
-def make_done_minutes_line(
+def make_minutes_line_for_completed_item(
     tx: UnitOfWork, group_id: int, short_id: str, actor_name: str
 ) -> MinutesLine | None:
     """Build the minutes line for a completed action item, or return None if it is no longer done."""
-    item = action_items.find_by_number(tx, group_id, parse_id_number(short_id, "a"))
+    item = action_items.find_by_number(tx, group_id, parse_short_id_number(short_id, "a"))
     return (
-        MinutesLine(views.format_done_for_minutes(item, actor_name), short_id)
+        MinutesLine(views.format_completed_item_for_minutes(item, actor_name), short_id)
         if item and item.state == ActionItemStatus.DONE
         else None
     )
 
 
-def list_stakeholder_shares(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:
+def list_item_counts_by_stakeholder(
+    context: SummaryContext[UnitOfWork],
+) -> Iterable[CountsByStakeholderGroup]:
     """Yield each stakeholder group's number of action items that are open or were closed in the period."""
     counts = dict(
         action_items.count_by_stakeholder(
@@ -132,11 +143,14 @@ def list_stakeholder_shares(context: SummaryContext[UnitOfWork]) -> Iterable[Sta
         )
     )
     if counts:
-        yield StakeholderShare(Text("Actions"), counts)
+        yield CountsByStakeholderGroup(Text("Actions"), counts)
 
 
 def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
-    """Yield a calendar event for each action item that is due after `since`."""
+    """Yield a calendar event for each action item that is due after `since`.
+
+    Cancelled items are included, and marked as cancelled.
+    """
     for item in action_items.list_due_after(tx, group_id, since):
         assert item.due_at is not None
         yield CalendarEvent(
@@ -161,9 +175,12 @@ def render_group_page_section(ctx: CommandContext[UnitOfWork]) -> Iterable[Block
 
 
 def render_poll_follow_ups(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
-    """Render the action items that follow up a closed poll, for that poll's web page."""
+    """Render the action items that follow up a closed poll, for that poll's web page.
+
+    The result is empty in a chat, and while the poll is open.
+    """
     if not ctx.is_web_page_request or poll.ended_at is None:
         return RelatedDetails()
-    items = action_items.list_for_poll(ctx.tx, poll.group_id, poll.short_id, MAX_POLL_FOLLOW_UPS_SHOWN)
+    items = action_items.list_open_for_poll(ctx.tx, poll.group_id, poll.short_id, MAX_POLL_FOLLOW_UPS_SHOWN)
     entries = [views.make_web_list_item(item, ctx.now) for item in items]
     return RelatedDetails(leading_blocks=(Heading(Text("Who does what")), *entries) if entries else ())

@@ -21,16 +21,16 @@ from bot.blocks import (
     make_select,
 )
 from bot.dates.timezones import get_timezone
-from bot.framework.buttons import make_inverse_command_buttons
-from bot.framework.email_updates import link_title
+from bot.framework.buttons import make_undo_buttons_for_inverse_command
+from bot.framework.email_updates import link_title_to_entity_page
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, DueDate, LazyText, Plural, ShortDay, Text, join_and, verbatim_text
 from bot.rendering.delivery_log import MAX_LISTED_NAMES
 from bot.rendering.phrases import (
+    format_name_or_placeholder,
     format_saved_notice,
     join_lines,
-    list_with_overflow,
-    name_or_erased,
+    join_with_overflow_count,
     with_group_name,
     with_label,
 )
@@ -89,7 +89,9 @@ def make_item_button(item: ActionItemView, label: LazyText, path: str, **argumen
 
 def make_item_undo_buttons(item: ActionItemView, path: str, **arguments: str) -> tuple[Button, ...]:
     """Build an Undo button that runs the inverse command `path` on this action item."""
-    return make_inverse_command_buttons(path, *make_item_button(item, Text(""), path, **arguments).values)
+    return make_undo_buttons_for_inverse_command(
+        path, *make_item_button(item, Text(""), path, **arguments).values
+    )
 
 
 def _make_done_button(item: ActionItemView) -> Button:
@@ -109,7 +111,7 @@ def make_reopen_button(item: ActionItemView) -> Button:
     return make_item_button(item, Text("Open again"), "action reopen")
 
 
-def make_undo_fallback_button(item: ActionItemView) -> Button:
+def make_button_for_expired_undo(item: ActionItemView) -> Button:
     """Build the button offered when Undo has expired: reopen a closed item, or show an open one."""
     return (
         make_reopen_button(item) if item.ended_at else make_item_button(item, Text("Details"), "action show")
@@ -269,7 +271,9 @@ def format_who_can_edit(item: ActionItemView) -> LazyText:
     return Text("Only {names} or a facilitator can change this.", names=names)
 
 
-def render_due_date_extensions(item: ActionItemView, timezone: str, now: datetime) -> tuple[Block, ...]:
+def render_due_date_extension_buttons(
+    item: ActionItemView, timezone: str, now: datetime
+) -> tuple[Block, ...]:
     """Render buttons that extend the due date, counted from now if it has passed or is not set."""
     start = max(item.due_at or now, now).astimezone(get_timezone(timezone))
     extensions = ((Text("1 day"), DAY), (Text("3 days"), 3 * DAY), (Text("1 week"), WEEK))
@@ -316,15 +320,15 @@ def render_unreachable_assignees(
         for name, until in away[:MAX_LISTED_NAMES]
     ]
     if n := len(not_joined):
-        names = list_with_overflow(not_joined, MAX_LISTED_NAMES)
+        names = join_with_overflow_count(not_joined, MAX_LISTED_NAMES)
         texts.append(Plural("{names} has not come yet.", "{names} have not all come yet.", n=n, names=names))
     if n := len(in_channel):
-        names = list_with_overflow(in_channel, MAX_LISTED_NAMES)
+        names = join_with_overflow_count(in_channel, MAX_LISTED_NAMES)
         texts.append(
             Plural("{names} is told in the channel.", "{names} are told in the channel.", n=n, names=names)
         )
     if n := len(in_inbox):
-        names = list_with_overflow(in_inbox, MAX_LISTED_NAMES)
+        names = join_with_overflow_count(in_inbox, MAX_LISTED_NAMES)
         texts.append(
             Plural("{names} sees it in the inbox.", "{names} see it in the inbox.", n=n, names=names)
         )
@@ -356,7 +360,7 @@ def make_inbox_item(item: AssignedActionItem, now: datetime, group_name: str) ->
             due_at=due,
             mention_if_unreachable=True,
             notify_immediately=item.is_new,
-            has_reminder=due is not None,
+            needs_deadline_reminder=due is not None,
             change_fingerprint=item.assigned_at.isoformat(),
             web_link_target=replace(list_item, text=with_group_name(group_name, list_item.text)),
         )
@@ -374,7 +378,7 @@ def make_inbox_item(item: AssignedActionItem, now: datetime, group_name: str) ->
         return new_item
     due_on = Bold(Text("Due {due}.", due=DueDate(due, item.timezone)))
     reminder = build(Text("{text}. {due}", text=text, due=due_on), _make_more_time_button(item))
-    return replace(new_item, reminder_variant=reminder) if item.is_new else reminder
+    return replace(new_item, item_shown_in_reminder=reminder) if item.is_new else reminder
 
 
 def _format_assigner(item: AssignedActionItem) -> LazyText:
@@ -408,7 +412,7 @@ def format_long_overdue_line(item: ActionItemView, now: datetime) -> LazyText:
     )
 
 
-def make_overdue_buttons(item: ActionItemView) -> tuple[Button, ...]:
+def make_remind_and_reassign_buttons(item: ActionItemView) -> tuple[Button, ...]:
     """Build a coordinator's buttons for an overdue action item: remind the assignees, or reassign it."""
     ask = Text("Ask them") if "," in item.assignee_names else Text("Ask {name}", name=item.assignee_names)
     return make_item_button(item, ask, "action remind"), make_item_button(
@@ -419,7 +423,7 @@ def make_overdue_buttons(item: ActionItemView) -> tuple[Button, ...]:
 # Minutes
 
 
-def format_added_for_minutes(item: ActionItemView) -> LazyText:
+def format_added_item_for_minutes(item: ActionItemView) -> LazyText:
     """Format the line of the minutes that records a new action item."""
     text, assignees = shorten_item_text(item), item.assignee_names
     added = Text("{text}. {owners}", text=text, owners=assignees)
@@ -430,10 +434,14 @@ def format_added_for_minutes(item: ActionItemView) -> LazyText:
             owners=assignees,
             day=ShortDay(item.due_at, item.timezone),
         )
-    return with_label(Text("New action:"), link_title(added, item.group_id, item.short_id))
+    return with_label(Text("New action:"), link_title_to_entity_page(added, item.group_id, item.short_id))
 
 
-def format_done_for_minutes(item: ActionItemView, actor_name: str) -> LazyText:
+def format_completed_item_for_minutes(item: ActionItemView, actor_name: str) -> LazyText:
     """Format the line of the minutes that records who completed an action item."""
-    done = Text("{name} has done it: {text}.", name=name_or_erased(actor_name), text=shorten_item_text(item))
-    return Text("{link}", link=link_title(done, item.group_id, item.short_id))
+    done = Text(
+        "{name} has done it: {text}.",
+        name=format_name_or_placeholder(actor_name),
+        text=shorten_item_text(item),
+    )
+    return Text("{link}", link=link_title_to_entity_page(done, item.group_id, item.short_id))

@@ -20,11 +20,11 @@ feature = Feature[UnitOfWork](
     name="digest",
     description=Text("the week of the group, and the digest for coordinators"),
     commands=(
-        Handler(commands.ScheduleDigest, handlers.schedule_digest),
+        Handler(commands.ScheduleDigest, handlers.set_digest_schedule),
         Handler(commands.ShowDigest, handlers.show_digest),
     ),
     jobs=(Job(jobs.SEND_DIGEST_JOB, "digest", jobs.send_digest),),
-    entities=(
+    entity_lookups=(
         EntityLookup(
             "digest",
             lookup.get_schedule_and_lock_group,
@@ -32,11 +32,11 @@ feature = Feature[UnitOfWork](
             lambda schedule: str(schedule.key),
         ),
     ),
-    messages=(
+    message_types=(
         OutboxMessageType(
-            issues.WEEKLY_DIGEST_MESSAGE, issues.render_digest_issue, is_sent_to_mailing_lists=True
+            issues.WEEKLY_DIGEST_MESSAGE, issues.render_digest_message, is_sent_to_mailing_lists=True
         ),
-        OutboxMessageType(issues.COORDINATOR_DIGEST_MESSAGE, issues.render_digest_issue),
+        OutboxMessageType(issues.COORDINATOR_DIGEST_MESSAGE, issues.render_digest_message),
         OutboxMessageType(
             pinned_card_storage.PINNED_CARD_KIND,
             pinned_card.render_pinned_card,
@@ -45,7 +45,10 @@ feature = Feature[UnitOfWork](
         ),
         OutboxMessageType(outbox.DELETION_MESSAGE_KIND, lambda context: None),
     ),
-    listeners={GroupCreated: handlers.on_group_created, GroupTimezoneChanged: handlers.on_timezone_changed},
-    hooks=(hooks.email_updates(weekly_email.list_weekly_updates),),
+    listeners={
+        GroupCreated: handlers.schedule_default_digests,
+        GroupTimezoneChanged: handlers.reschedule_digests_for_timezone,
+    },
+    hooks=(hooks.email_updates_hook(weekly_email.list_due_weekly_digests),),
     audit_descriptions={"digest.scheduled": Text("Rhythm of the digest changed")},
 )

@@ -7,11 +7,11 @@ from bot.dates.recurrence import Recurrence, parse_recurrence
 from bot.dates.rrule import Frequency
 from bot.errors import ParseError
 from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Modal, Permission
-from bot.framework.params import ChoiceParam, CustomParam, IntParam, Syntax, TextParam
+from bot.framework.params import ChoiceParam, CustomParam, IntParam, TextParam, ValueSyntax
 from bot.i18n import Code, Text, join_or
-from bot.i18n.input_words import keyword_set
+from bot.i18n.input_words import make_keyword_set
 
-_NEVER_WORDS = keyword_set("never no none stop")
+_NEVER_WORDS = make_keyword_set("never no none stop")
 
 
 class DigestAudience(StrEnum):
@@ -30,8 +30,8 @@ def parse_digest_schedule(text: str) -> Recurrence | None:
     if text.strip().casefold() in _NEVER_WORDS:
         return None
     recurrence = parse_recurrence(text)
-    rule = recurrence.rrule
-    if rule.freq is Frequency.HOURLY or len(rule.times) > 1:
+    rule = recurrence.parsed_rule
+    if rule.freq is Frequency.HOURLY or len(rule.times_of_day) > 1:
         raise ParseError(
             Text("It comes once a day at most. Try {example}.", example=Code(Text("every monday 9:00")))
         )
@@ -55,7 +55,7 @@ class ScheduleDigest(Command):
             hint=Text(
                 "Try {examples}.", examples=join_or(Code(Text("every monday 9:00")), Code(Text("never")))
             ),
-            syntax=Syntax.RECURRENCE,
+            syntax=ValueSyntax.RECURRENCE,
         ),
     ]
     to: Annotated[

@@ -3,8 +3,13 @@
 from __future__ import annotations
 
 from bot.blocks import make_button
-from bot.dates.recurrence import Recurrence, anchor_recurrence, find_first_occurrence, find_next_occurrence
-from bot.errors import invalid_argument, require_change
+from bot.dates.recurrence import (
+    Recurrence,
+    fill_in_recurrence_day,
+    find_first_occurrence,
+    find_next_occurrence,
+)
+from bot.errors import invalid_argument_error, require_change
 from bot.framework.context import CommandContext
 from bot.framework.events import GroupCreated, GroupTimezoneChanged
 from bot.i18n import Text
@@ -13,8 +18,8 @@ from bot.models.members import Role
 from commands.digests import views
 from commands.digests.commands import DigestAudience, ScheduleDigest, ShowDigest
 from commands.digests.jobs import schedule_digest_job
-from commands.digests.lookup import get_audience_schedule, list_coordinator_notification_settings
-from commands.digests.notifications.issues import render_coordinator_issue
+from commands.digests.lookup import get_digest_schedule_for_audience, list_coordinator_notification_settings
+from commands.digests.notifications.issues import render_coordinator_digest_with_tip
 from commands.digests.rules import DEFAULT_RECURRENCE_RULE, WEEK, is_weekly
 from commands.digests.summaries import collect_digest, format_audit_checkpoint_or_url
 from storage import audit
@@ -22,7 +27,7 @@ from storage.digests import schedules
 from storage.session import UnitOfWork
 
 
-def on_group_created(ctx: CommandContext[UnitOfWork], event: GroupCreated) -> None:
+def schedule_default_digests(ctx: CommandContext[UnitOfWork], event: GroupCreated) -> None:
     """Schedule both digests of a new group for Monday mornings."""
     for audience in DigestAudience:
         key, due_at = (
@@ -35,10 +40,10 @@ def on_group_created(ctx: CommandContext[UnitOfWork], event: GroupCreated) -> No
         schedule_digest_job(ctx.tx, key, due_at)
 
 
-def on_timezone_changed(ctx: CommandContext[UnitOfWork], event: GroupTimezoneChanged) -> None:
+def reschedule_digests_for_timezone(ctx: CommandContext[UnitOfWork], event: GroupTimezoneChanged) -> None:
     """Move the next digests to their usual hour in the group's new time zone."""
     for audience in DigestAudience:
-        schedule = get_audience_schedule(ctx.tx, ctx.group.id, audience)
+        schedule = get_digest_schedule_for_audience(ctx.tx, ctx.group.id, audience)
         if schedule.due_at is not None:
             schedule.due_at = find_next_occurrence(
                 Recurrence(schedule.recurrence), event.timezone, ctx.now, schedule.starts_at
@@ -46,7 +51,7 @@ def on_timezone_changed(ctx: CommandContext[UnitOfWork], event: GroupTimezoneCha
             schedule_digest_job(ctx.tx, schedule.key, schedule.due_at)
 
 
-def schedule_digest(ctx: CommandContext[UnitOfWork], command: ScheduleDigest) -> Reply:
+def set_digest_schedule(ctx: CommandContext[UnitOfWork], command: ScheduleDigest) -> Reply:
     """Change when the coordinators' digest is sent, or turn it off.
 
     The reply names the coordinators who cannot be reached. The channel's schedule is fixed, so a request to
@@ -62,18 +67,18 @@ def schedule_digest(ctx: CommandContext[UnitOfWork], command: ScheduleDigest) ->
         )
     due_at = find_first_occurrence(recurrence, group.timezone, ctx.now) if recurrence else None
     if recurrence and due_at is None:
-        raise invalid_argument("every", Text("This date never comes."))
+        raise invalid_argument_error("every", Text("This date never comes."))
     recurrence = (
-        anchor_recurrence(recurrence, group.timezone, due_at) if recurrence and due_at else recurrence
+        fill_in_recurrence_day(recurrence, group.timezone, due_at) if recurrence and due_at else recurrence
     )
-    schedule = get_audience_schedule(tx, group.id, command.to)
+    schedule = get_digest_schedule_for_audience(tx, group.id, command.to)
     require_change((schedule.recurrence, schedule.due_at), (recurrence.rule if recurrence else "", due_at))
     audit.append_entry(
         tx,
         group.id,
         "digest.scheduled",
         ctx.now,
-        actor=ctx.membership.number,
+        actor=ctx.membership.participant_number,
         facts={"to": command.to.value, "every": recurrence.rule if recurrence else "never"},
     )
     schedule.recurrence, schedule.starts_at, schedule.due_at = (
@@ -97,7 +102,10 @@ def show_digest(ctx: CommandContext[UnitOfWork], command: ShowDigest) -> Reply:
             make_button(Text("Report"), "report show", ctx.group.id, period=command.period)
         )
     is_coordinator = ctx.membership.effective_role is Role.COORDINATOR
-    schedule, since = get_audience_schedule(ctx.tx, ctx.group.id, DigestAudience.COORDINATORS), ctx.now - WEEK
+    schedule, since = (
+        get_digest_schedule_for_audience(ctx.tx, ctx.group.id, DigestAudience.COORDINATORS),
+        ctx.now - WEEK,
+    )
     if is_coordinator and not is_weekly(schedule):
         since = min(since, schedule.period_end)
     content = collect_digest(
@@ -113,7 +121,7 @@ def show_digest(ctx: CommandContext[UnitOfWork], command: ShowDigest) -> Reply:
         page=command.page,
     )
     if is_coordinator:
-        return Reply(render_coordinator_issue(ctx.registry, ctx.tx, content, schedule))
+        return Reply(render_coordinator_digest_with_tip(ctx.registry, ctx.tx, content, schedule))
     return Reply(
         views.render_weekly_digest(content, format_audit_checkpoint_or_url(ctx.registry, ctx.tx, ctx.group))
     )

@@ -18,7 +18,7 @@ from bot.dates.recurrence import (
 from bot.framework.context import CommandContext
 from bot.models.delivery_log import DeliveryReason, NotificationKind
 from bot.models.members import GroupStatus
-from bot.ports import Priority
+from bot.ports import QueuePriority
 from commands.digests.commands import DigestAudience
 from commands.digests.lookup import list_coordinator_notification_settings
 from commands.digests.notifications.issues import COORDINATOR_DIGEST_MESSAGE, WEEKLY_DIGEST_MESSAGE
@@ -32,7 +32,7 @@ from storage.groups import groups
 from storage.members import people
 from storage.session import UnitOfWork
 
-ISSUE_RETENTION_PERIOD = timedelta(days=60)
+SENT_DIGEST_RETENTION_PERIOD = timedelta(days=60)
 """How long an issue is kept: until its messages have been sent, or purged as dead letters."""
 SEND_DIGEST_JOB: Final = "digest send"
 """The kind of the job that sends a digest. It is stored, so changing it needs a migration."""
@@ -44,6 +44,9 @@ def send_digest(ctx: CommandContext[UnitOfWork], schedule: DigestSchedule) -> No
     An issue covers the time since the previous one, so digests missed during downtime are combined. Nothing
     is sent if there is nothing to report. Chat channels get no issue; their pinned card is reposted if
     later messages have buried it.
+
+    Mailing lists get the weekly digest, and members by email have their own planned. The job does nothing
+    if the digest is not due or the group is closed.
     """
     tx, now = ctx.tx, ctx.now
     group = people.get_group(tx, schedule.group_id)
@@ -72,8 +75,8 @@ def send_digest(ctx: CommandContext[UnitOfWork], schedule: DigestSchedule) -> No
     )
     issue = None
     if content.has_reportable_content:
-        issue = schedules.add_issue(tx, ctx.generate_key(), schedule, now, results)
-        schedules.purge_issues(tx, schedule.id, now - ISSUE_RETENTION_PERIOD)
+        issue = schedules.add_digest_issue(tx, ctx.generate_key(), schedule, now, results)
+        schedules.purge_issues(tx, schedule.id, now - SENT_DIGEST_RETENTION_PERIOD)
     entry = Notification(
         person_id=None,
         group_id=group.id,
@@ -103,7 +106,7 @@ def send_digest(ctx: CommandContext[UnitOfWork], schedule: DigestSchedule) -> No
     pinned_card.refresh_pinned_card(tx, group.id)  # The card's links to reports depend on the date.
     # Email members get the weekly digest from their own planners, at their own hour. Make sure that each
     # planner is running.
-    delivery_log.wake_email_only_planners(tx, group.id, now)
+    delivery_log.schedule_email_only_notification_planning(tx, group.id, now)
 
 
 def _enqueue_issue(
@@ -119,7 +122,7 @@ def _enqueue_issue(
     elif issue is None:
         entry = entry.as_dropped(DeliveryReason.NOTHING_TO_REPORT)
     else:
-        outbox.enqueue_message(ctx.tx, kind, issue.key, destination, ctx.now, Priority.NORMAL)
+        outbox.enqueue_message(ctx.tx, kind, issue.key, destination, ctx.now, QueuePriority.NORMAL)
         entry = entry.as_queued(issue.key, destination, ctx.now)
     delivery_log.save_notification(ctx.tx, entry, ctx.now)
 
@@ -128,4 +131,4 @@ def schedule_digest_job(tx: UnitOfWork, key: str, due_at: datetime | None) -> No
     """Schedule the job that sends a digest, replacing any earlier one. A `due_at` of None only cancels it."""
     outbox.cancel_jobs(tx, SEND_DIGEST_JOB, key)
     if due_at is not None:
-        outbox.schedule_job(tx, SEND_DIGEST_JOB, key, due_at, Priority.NORMAL)
+        outbox.schedule_job(tx, SEND_DIGEST_JOB, key, due_at, QueuePriority.NORMAL)

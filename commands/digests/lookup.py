@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from bot.errors import not_found
+from bot.errors import not_found_error
 from bot.framework.context import CommandContext
 from bot.i18n import Text
 from commands.digests.commands import DigestAudience
@@ -23,13 +23,15 @@ def get_schedule_and_lock_group(ctx: CommandContext[UnitOfWork], key: str, is_ke
     """
     schedule = schedules.find_by_key(ctx.tx, key)
     if schedule is None:
-        raise not_found(Text("There is no such digest."))
+        raise not_found_error(Text("There is no such digest."))
     people.lock_group(ctx.tx, schedule.group_id)
     ctx.tx.refresh(schedule)  # The schedule may have changed while this job waited for the lock.
     return schedule
 
 
-def get_audience_schedule(tx: UnitOfWork, group_id: int, audience: DigestAudience) -> DigestSchedule:
+def get_digest_schedule_for_audience(
+    tx: UnitOfWork, group_id: int, audience: DigestAudience
+) -> DigestSchedule:
     """Return a group's digest schedule for one audience. Every group has one for each."""
     return next(
         schedule for schedule in schedules.list_schedules(tx, group_id) if schedule.audience == audience

@@ -37,12 +37,12 @@ class DigestContent:
     """Everything that a digest reports about a group for one period."""
 
     group: Group
-    period: tuple[datetime, datetime]
-    oldest_result_at: datetime | None
+    period_start_and_end: tuple[datetime, datetime]
+    oldest_poll_result_at: datetime | None
     decided_polls: DigestSection
-    undecided_polls: DigestSection
+    polls_ended_without_decision: DigestSection
     inquorate_polls: DigestSection
-    """Polls that missed their quorum, for coordinators. Other members find them in `undecided_polls`."""
+    """Polls that missed their quorum, for coordinators. Other members find them in `polls_ended_without_decision`."""
     open_polls: DigestSection
     """Polls that are open for voting."""
     status_lines: tuple[tuple[LazyText, LazyText], ...]
@@ -53,7 +53,7 @@ class DigestContent:
     """Open polls and coming events, earliest first."""
     get_feature_tips: Callable[[], DigestSection]
     """A function that returns suggestions of features that coordinators could set up."""
-    get_turnout: Callable[[], LazyText | None]
+    get_turnout_text: Callable[[], LazyText | None]
     """A function that describes the turnout. It is called only when needed, being slow in large groups."""
     has_reportable_content: bool
     """Whether there is enough to report for a message to be sent."""

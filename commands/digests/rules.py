@@ -17,5 +17,5 @@ def is_weekly(schedule: DigestSchedule) -> bool:
     """Return whether a digest is sent once a week. One that is turned off also counts as weekly."""
     if not schedule.recurrence:
         return True
-    rule = Recurrence(schedule.recurrence).rrule
+    rule = Recurrence(schedule.recurrence).parsed_rule
     return rule.freq is Frequency.WEEKLY and rule.interval == 1 and len(rule.weekdays) <= 1

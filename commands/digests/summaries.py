@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 
 from bot.addresses import ChannelRef
-from bot.framework.email_updates import link_title
+from bot.framework.email_updates import link_title_to_entity_page
 from bot.framework.registry import Registry
 from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
 from bot.i18n import LazyText, Link, Text, TextArg
@@ -25,7 +25,7 @@ MAX_LINES_PER_SECTION = 3
 """The number of open polls, coming events or urgent matters that a section shows."""
 MAX_RESULTS_PER_SECTION = 10
 """The number of poll results that a section names. The rest are only counted."""
-RESULT_LOOKBACK_MARGIN = timedelta(minutes=1)
+POLL_RESULT_LOOKBACK_MARGIN = timedelta(minutes=1)
 """How far before its period a digest looks for results.
 
 A poll that closes while a digest is being issued may be dated within that digest's period, yet be missing from it.
@@ -83,7 +83,7 @@ def collect_digest(
     ) -> DigestSection:
         shown = items[page * limit :][:limit]
         formatted = (
-            _make_email_line(item, group) if is_email else make_chat_line(tx, item, channels)
+            _make_email_line(item, group) if is_email else make_digest_line_with_card_link(tx, item, channels)
             for item in shown
         )
         return DigestSection(tuple(formatted), len(items[page * limit :]) - len(shown))
@@ -92,7 +92,7 @@ def collect_digest(
         if results is None:
             return list_section_items(registry, context, section)
         candidates = list_section_items(
-            registry, replace(context, since=since - RESULT_LOOKBACK_MARGIN), section
+            registry, replace(context, since=since - POLL_RESULT_LOOKBACK_MARGIN), section
         )
         return [item for item in candidates if _get_key(item) in results]
 
@@ -112,10 +112,10 @@ def collect_digest(
 
     return DigestContent(
         group=group,
-        period=(since, now),
-        oldest_result_at=min((item.timestamp for item in (*decided, *undecided)), default=None),
+        period_start_and_end=(since, now),
+        oldest_poll_result_at=min((item.timestamp for item in (*decided, *undecided)), default=None),
         decided_polls=make_section(decided, page, MAX_RESULTS_PER_SECTION),
-        undecided_polls=make_section(
+        polls_ended_without_decision=make_section(
             [item for item in undecided if not item.is_urgent], page, MAX_RESULTS_PER_SECTION
         ),
         inquorate_polls=make_section(
@@ -132,7 +132,7 @@ def collect_digest(
         get_feature_tips=lambda: make_section(
             list_section_items(registry, context, SummarySection.SETUP_TIPS)
         ),
-        get_turnout=get_turnout,
+        get_turnout_text=get_turnout,
         has_reportable_content=bool(decided or undecided or open_polls or urgent)
         or any(since < item.timestamp <= now for item in status_items),
     )
@@ -167,7 +167,7 @@ def select_unreported_poll_keys(
             for item in list_section_items(registry, context, section)
         }
 
-    keys = list_keys(since - RESULT_LOOKBACK_MARGIN)
+    keys = list_keys(since - POLL_RESULT_LOOKBACK_MARGIN)
     if not keys.isdisjoint(reported):
         keys = keys.difference(reported) | list_keys(since)
     return tuple(sorted(keys))
@@ -193,7 +193,7 @@ def make_audit_log_url(registry: Registry[UnitOfWork], tx: UnitOfWork, group: Gr
 
 def format_audit_checkpoint(tx: UnitOfWork, group: Group) -> str:
     """Format the number of entries and the full latest hash of the group's audit log."""
-    count, head = audit.get_head(tx, group.id)
+    count, head = audit.get_chain_head(tx, group.id)
     return str(AuditCheckpoint(head, count))
 
 
@@ -203,8 +203,11 @@ def list_same_platform_channels(addresses: list[str], channel: ChannelRef) -> li
     return sorted(on_platform, key=lambda address: address != str(channel))
 
 
-def make_chat_line(tx: UnitOfWork, item: SummaryItem, channels: list[str]) -> DigestLine:
-    """Build a digest line whose title links to the item's card, in the first of `channels` that has one."""
+def make_digest_line_with_card_link(tx: UnitOfWork, item: SummaryItem, channels: list[str]) -> DigestLine:
+    """Build a digest line whose title links to the item's card, in the first of `channels` that has one.
+
+    The title stays plain if no channel has the card. An item without a title keeps its text.
+    """
     if not item.title:
         return DigestLine(item.text, item.buttons)
     cards = (
@@ -219,7 +222,7 @@ def make_chat_line(tx: UnitOfWork, item: SummaryItem, channels: list[str]) -> Di
 
 
 def _make_email_line(item: SummaryItem, group: Group) -> DigestLine:
-    title = link_title(ensure_full_stop(item.title), group.id, item.short_id)
+    title = link_title_to_entity_page(ensure_full_stop(item.title), group.id, item.short_id)
     return DigestLine(
         Text("{title} {text}", title=title, text=item.text) if item.title else item.text, item.buttons
     )

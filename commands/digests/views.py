@@ -10,7 +10,7 @@ from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Paragraph, m
 from bot.dates.recurrence import Recurrence
 from bot.i18n import Bold, LazyText, ShortDateTime, ShortDay, Text, TimezoneCity
 from bot.rendering.delivery_log import MAX_LISTED_NAMES
-from bot.rendering.phrases import join_lines, list_with_overflow, with_label
+from bot.rendering.phrases import join_lines, join_with_overflow_count, with_label
 from commands.digests.models import DigestContent, DigestLine, DigestSection
 
 _DECIDED, _UNDECIDED = Text("Decided"), Text("Not decided")
@@ -27,7 +27,7 @@ def render_weekly_digest(content: DigestContent, audit_reference: str) -> tuple[
     texts: list[LazyText] = []
     sections = (
         (_DECIDED, content.decided_polls),
-        (_UNDECIDED, content.undecided_polls),
+        (_UNDECIDED, content.polls_ended_without_decision),
         (Text("Vote now"), content.open_polls),
     )
     for label, section in sections:
@@ -38,12 +38,12 @@ def render_weekly_digest(content: DigestContent, audit_reference: str) -> tuple[
     if not texts:
         return Heading(Text("This week")), Paragraph(Text("Nothing happened."))
     buttons: tuple[Button, ...] = (Button(Text("My inbox"), "me"),)
-    if content.decided_polls.omitted_count or content.undecided_polls.omitted_count:
+    if content.decided_polls.omitted_count or content.polls_ended_without_decision.omitted_count:
         buttons += (make_button(Text("All decisions"), "decision list", content.group.id),)
     return (
         Heading(Text("This week")),
         Paragraph(join_lines(*texts)),
-        Footnote(format_period(*content.period)),
+        Footnote(format_period(*content.period_start_and_end)),
         ButtonRow(buttons),
         _render_audit_footnote(audit_reference),
     )
@@ -63,7 +63,7 @@ def _render_audit_footnote(audit_reference: str) -> Footnote:
     return Footnote(Text("Record: {fingerprint}", fingerprint=audit_reference))
 
 
-def format_push_text(content: DigestContent) -> LazyText:
+def format_push_notification_text(content: DigestContent) -> LazyText:
     """Format the one-line preview of a weekly digest, with its numbers of decisions and open polls."""
     return Text(
         "This week in {group}: {decided} decided, {open} to vote on.",
@@ -99,7 +99,10 @@ def render_coordinator_digest(
         else Text("Digest for {group}", group=name)
     )
     blocks: list[Block] = [Heading(title)]
-    for label, section in ((_DECIDED, content.decided_polls), (_UNDECIDED, content.undecided_polls)):
+    for label, section in (
+        (_DECIDED, content.decided_polls),
+        (_UNDECIDED, content.polls_ended_without_decision),
+    ):
         if section.lines:
             blocks.append(Paragraph(join_lines(Text("{label}", label=Bold(label)), *_list_texts(section))))
     if urgent := (*map(DigestLine, _list_texts(content.inquorate_polls)), *content.urgent_items.lines):
@@ -122,18 +125,18 @@ def render_coordinator_digest(
         blocks.append(Paragraph(Text("Nothing happened.")))
     blocks += _render_lines(tips)
     schedule_text = _format_schedule(recurrence, is_default=is_default)
-    turnout = content.get_turnout()
+    turnout = content.get_turnout_text()
     footnote = Text("{turnout} {often}", turnout=turnout, often=schedule_text) if turnout else schedule_text
     balance = make_button(Text("Balance"), "report balance", content.group.id)
     change = make_button(Text("Change digest"), "digest schedule", content.group.id)
     buttons: tuple[Button, ...] = (balance, change)
     if (
         content.decided_polls.omitted_count
-        or content.undecided_polls.omitted_count
+        or content.polls_ended_without_decision.omitted_count
         or content.inquorate_polls.omitted_count
     ):
         buttons += (make_button(Text("All decisions"), "decision list", content.group.id),)
-    footnote = Text("{said} {sentence}", said=format_period(*content.period), sentence=footnote)
+    footnote = Text("{said} {sentence}", said=format_period(*content.period_start_and_end), sentence=footnote)
     return (*blocks, Footnote(footnote), ButtonRow(buttons), _render_audit_footnote(audit_reference))
 
 
@@ -176,12 +179,12 @@ def render_schedule_confirmation(
         Text("{changed} the digest comes {rhythm}.", changed=changed, rhythm=recurrence.describe()),
         Text(
             "Time zone: {zone}. Next digest: {at}.",
-            zone=TimezoneCity(recurrence.rrule.timezone or timezone),
+            zone=TimezoneCity(recurrence.parsed_rule.timezone or timezone),
             at=ShortDateTime(due_at),
         ),
     ]
     if unreached:
-        names = list_with_overflow(unreached, MAX_LISTED_NAMES)
+        names = join_with_overflow_count(unreached, MAX_LISTED_NAMES)
         texts.append(
             Text("It will not reach {names}, because I cannot send them private messages.", names=names)
         )

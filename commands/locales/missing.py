@@ -9,8 +9,8 @@ from collections.abc import Iterable
 
 from bot.i18n.catalog import list_languages
 from commands.locales.update import (
-    MessageId,
-    build_template,
+    EnglishMessageForms,
+    build_message_template,
     get_message_id,
     list_translated_forms,
     read_catalog,
@@ -19,10 +19,10 @@ from commands.locales.update import (
 MAX_MESSAGES_LISTED = 40
 
 
-def list_untranslated(languages: Iterable[str]) -> dict[MessageId, list[str]]:
+def list_untranslated(languages: Iterable[str]) -> dict[EnglishMessageForms, list[str]]:
     """Map each message that is missing from one of the languages to the languages that lack it."""
-    template = [message for message in build_template() if message.id]
-    missing: dict[MessageId, list[str]] = {}
+    template = [message for message in build_message_template() if message.id]
+    missing: dict[EnglishMessageForms, list[str]] = {}
     for language in languages:
         translated = {
             (entry.context, get_message_id(entry))

@@ -18,8 +18,8 @@ from bot.framework.events import (
     ChannelAdded,
     DatabaseRestored,
     MembersChanged,
-    MembershipClaimed,
     MembersRemoved,
+    PlaceholderMembershipClaimed,
 )
 from bot.framework.feature import (
     AnonymousAuditText,
@@ -56,8 +56,8 @@ from commands.polls.handlers.voting import (
 )
 from commands.polls.open_letters import handlers as letters
 from commands.polls.open_letters.commands import RemoveSignature, SignLetter, VerifySignature
-from commands.polls.open_letters.notifications import list_signature_inbox_items
-from commands.polls.open_letters.permissions import require_can_sign, require_open_letter
+from commands.polls.open_letters.notifications import list_edited_letter_inbox_items
+from commands.polls.open_letters.permissions import require_can_sign, require_poll_is_letter
 from commands.polls.summaries import calendars, digests, email_updates, minutes, participation
 from storage.polls import binding_polls, polls
 from storage.polls import ties as stored_ties
@@ -70,14 +70,14 @@ feature = Feature[UnitOfWork](
     commands=(
         Handler(
             commands.OpenPoll,
-            consensus_calls.open_poll_checking_comments,
-            suggestion_filters={"like": permissions.can_repeat},
+            consensus_calls.open_poll_after_comment_period_check,
+            suggestion_filters={"like": permissions.can_repeat_poll},
             customize_form=create.customize_new_poll_form,
         ),
         Handler(
-            commands.OpenCall,
+            commands.OpenConsensusOrPublicCall,
             consensus_calls.open_consensus_or_public_call,
-            suggestion_filters={"like": permissions.can_repeat},
+            suggestion_filters={"like": permissions.can_repeat_poll},
             customize_form=create.customize_new_poll_form,
         ),
         Handler(
@@ -85,11 +85,11 @@ feature = Feature[UnitOfWork](
             vote.cast_vote,
             suggestion_filters={"poll": vote.can_cast_typed_choice},
             customize_form=vote.customize_vote_form,
-            overview=show.show_polls_to_vote_on,
-            join_prompt=commands.VOTE_JOIN_PROMPT,
+            render_overview_without_arguments=show.show_polls_to_vote_on,
+            join_prompt=commands.JOIN_TO_VOTE_PROMPT,
         ),
         Handler(commands.ShowPoll, show.show_poll),
-        Handler(commands.ListPolls, show.list_polls),
+        Handler(commands.ListPolls, show.show_poll_list),
         Handler(
             commands.EditPoll,
             editing.edit_poll,
@@ -112,7 +112,7 @@ feature = Feature[UnitOfWork](
             commands.ClosePoll,
             close.close_poll_now,
             {"poll": permissions.require_can_close},
-            overview=close.require_only_open_poll_closable,
+            render_overview_without_arguments=close.require_can_close_sole_open_poll,
         ),
         Handler(commands.CancelPoll, cancelling.cancel_poll, {"poll": permissions.require_can_cancel}),
         Handler(commands.ReopenPoll, cancelling.reopen_poll, {"poll": permissions.require_can_reopen}),
@@ -129,11 +129,11 @@ feature = Feature[UnitOfWork](
             customize_form=letters.customize_signature_form,
             undo=letters.restore_signatures,
         ),
-        Handler(VerifySignature, letters.verify_signature, {"poll": require_open_letter}),
+        Handler(VerifySignature, letters.verify_signature, {"poll": require_poll_is_letter}),
         Handler(
             RemoveSignature,
             letters.remove_signature,
-            {"poll": require_open_letter},
+            {"poll": require_poll_is_letter},
             undo=letters.restore_signatures,
         ),
         Handler(commands.ReassignPoll, reassigning.reassign_poll, {"poll": permissions.require_can_reassign}),
@@ -149,25 +149,32 @@ feature = Feature[UnitOfWork](
         # Closes a poll at its deadline.
         Job(models.CLOSE_POLL_JOB, "poll", jobs.close_due_poll, long_running=True),
         Job(models.BREAK_TIE_JOB, "poll", jobs.break_overdue_tie, long_running=True),
-        Job(models.CHECK_FINISHED_VOTERS_JOB, "poll", jobs.check_finished_voters, long_running=True),
+        Job(
+            models.MARK_FINISHED_VOTERS_JOB, "poll", jobs.continue_marking_finished_voters, long_running=True
+        ),
         Job("poll restart secret", "poll", jobs.restart_unreadable_secret_poll, long_running=True),
-        Job(models.PLAN_REMINDERS_JOB, "poll", jobs.wake_planners_of_non_voters, long_running=True),
-        Job(models.REPORT_LATE_CARD_JOB, "poll", jobs.report_late_card, long_running=True),
+        Job(
+            models.PLAN_REMINDERS_JOB,
+            "poll",
+            jobs.schedule_non_voter_notification_planning,
+            long_running=True,
+        ),
+        Job(models.NOTIFY_OF_LATE_CARD_JOB, "poll", jobs.notify_proposer_of_late_card, long_running=True),
         Job(models.FINALIZE_CANCELLATION_JOB, "poll", jobs.finalize_cancellation, long_running=True),
     ),
-    entities=(
+    entity_lookups=(
         EntityLookup(
             "poll",
             lookup.get_poll,
             lookup.suggest_polls,
             short_id_prefix="P",
             card_message_kind=models.POLL_CARD_KIND,
-            choice_prompt=Text("Which poll do you mean?"),
-            related_details={"removed members": removals.render_affected_decisions},
+            which_entity_question=Text("Which poll do you mean?"),
+            related_details={"removed members": removals.render_decisions_with_removed_voters},
             get_start_time=lambda poll: poll.opens_at,
         ),
     ),
-    messages=(
+    message_types=(
         OutboxMessageType(
             models.POLL_CARD_KIND,
             notifications.render_poll_card,
@@ -183,45 +190,45 @@ feature = Feature[UnitOfWork](
     listeners={
         ChannelAdded: create.post_cards_in_new_channel,
         MemberDeactivated: departures.exclude_departed_voter,
-        MembersChanged: eligibility.update_rolls,
+        MembersChanged: eligibility.update_rolls_after_member_change,
         MembersRemoved: removals.handle_removed_members,
-        RoleHoldersCounted: role_counts.update_reserved_votes,
-        DatabaseRestored: revote.restart_open_polls,
-        MembershipClaimed: eligibility.merge_claimed_voter,
+        RoleHoldersCounted: role_counts.update_votes_reserved_for_role_holders,
+        DatabaseRestored: revote.restart_open_polls_after_restore,
+        PlaceholderMembershipClaimed: eligibility.merge_roll_entries_after_claim,
         StakeholderChosen: role_counts.move_voter_to_stakeholder,
     },
     hooks=(
-        hooks.inbox(
-            notifications.list_vote_inbox_items,
+        hooks.make_inbox_hook(
+            notifications.list_voter_and_proposer_inbox_items,
             notifications.list_reassigned_inbox_items,
             notifications.list_tie_inbox_items,
             notifications.list_execution_failure_inbox_items,
-            list_signature_inbox_items,
+            list_edited_letter_inbox_items,
             precheck=(
                 polls.make_inbox_query(PollStatus.OPEN),
-                stored_ties.INBOX_QUERY,
-                binding_polls.INBOX_QUERY,
+                stored_ties.UNBROKEN_TIE_INBOX_QUERY,
+                binding_polls.FAILED_BINDING_POLL_INBOX_QUERY,
             ),
         ),
-        hooks.summary_items(
+        hooks.summary_items_hook(
             {
                 SummarySection.DECIDED: digests.list_decided_polls,
                 SummarySection.UNDECIDED: digests.list_undecided_polls,
                 SummarySection.OPEN: digests.list_open_poll_summary_items,
                 SummarySection.STATUS: digests.summarize_public_comments,
                 SummarySection.AGENDA_ITEMS: digests.list_agenda_suggestions,
-                SummarySection.UPCOMING: digests.list_upcoming_polls,
+                SummarySection.UPCOMING: digests.list_upcoming_polls_and_warnings,
                 SummarySection.PARTICIPATION: participation.summarize_turnout,
             }
         ),
-        hooks.minutes_lines(
+        hooks.minutes_lines_hook(
             {"poll.opened": minutes.make_opened_minutes_line, "poll.closed": minutes.make_closed_minutes_line}
         ),
-        hooks.calendar_events(calendars.list_deadline_events),
-        hooks.email_updates(email_updates.list_result_updates),
-        hooks.group_page(show.render_group_page_polls),
-        hooks.stakeholder_shares(participation.count_stakeholder_votes),
-        hooks.permission_grant(show.can_former_member_open_ballot),
+        hooks.calendar_events_hook(calendars.list_deadline_events),
+        hooks.email_updates_hook(email_updates.list_result_updates),
+        hooks.group_page_section_hook(show.render_open_polls_for_group_page),
+        hooks.stakeholder_shares_hook(participation.summarize_votes_by_stakeholder),
+        hooks.permission_grant_hook(show.can_former_member_open_ballot),
     ),
     privileged_acts={
         "ballot.entered": PrivilegedAct(

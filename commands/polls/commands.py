@@ -19,7 +19,7 @@ from bot.framework.commands import (
     Page,
     Permission,
     Shortcut,
-    Slash,
+    SlashCommand,
 )
 from bot.framework.feature import JoinPrompt
 from bot.framework.params import (
@@ -33,8 +33,8 @@ from bot.framework.params import (
     LongTextParam,
     PersonParam,
     PersonRef,
-    Syntax,
     TextParam,
+    ValueSyntax,
 )
 from bot.i18n import Code, Text, join_or
 from bot.i18n.catalog import find_any_language
@@ -67,7 +67,9 @@ LongReasonParam = Annotated[
 TextDigestParam = Annotated[
     str, TextParam(description=Text("the digest of the text that was shown"), hidden=True, max_length=40)
 ]
-PageNumber = Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=100_000)]
+PageNumberParam = Annotated[
+    int, IntParam(description=Text("page of a long list"), min_value=1, max_value=100_000)
+]
 QuorumParam = Annotated[
     Fraction | int | Threshold | None,
     CustomParam(
@@ -104,7 +106,7 @@ class PollCommand(Command):
     poll: Annotated[Poll, EntityParam("poll", description=Text("which poll, such as P-1"))]
 
 
-class CallType(StrEnum):
+class CallTypeChoice(StrEnum):
     """What a call asks for: consensus from members, or comments or signatures from the public."""
 
     CONSENSUS = "consensus"
@@ -146,7 +148,7 @@ class PollTextCommand(Command):
             description=Text("a link to what it is about"),
             label=Text("Link"),
             max_length=MAX_LINK_LENGTH,
-            syntax=Syntax.LINK,
+            syntax=ValueSyntax.LINK,
         ),
     ] = ""
 
@@ -164,7 +166,7 @@ class NewPollCommand(PollTextCommand):
             label=Text("Parts"),
             hint=Text("One per line. Longer texts: on the web."),
             max_length=MAX_ITEM_LIST_LENGTH,
-            syntax=Syntax.LIST,
+            syntax=ValueSyntax.LIST,
             is_keyword_only=True,
         ),
     ] = ""
@@ -202,7 +204,7 @@ class OpenPoll(NewPollCommand):
         Text("Post poll"), ("question", "options", "method", "closes", "secret", "advisory", "mention")
     )
     entry_points = (
-        Slash("poll"),
+        SlashCommand("poll"),
         NewMenuItem(Text("Question"), Text("Members vote on it."), order=1),
         Shortcut(name=Text("New poll"), description=Text("Put a question to the group")),
     )
@@ -263,7 +265,7 @@ class OpenPoll(NewPollCommand):
                 "Try {examples}.",
                 examples=join_or(Code(Text("every monday")), Code(Text("every month"))),
             ),
-            syntax=Syntax.RECURRENCE,
+            syntax=ValueSyntax.RECURRENCE,
         ),
     ] = None
     secret: Annotated[
@@ -331,30 +333,30 @@ class OpenPoll(NewPollCommand):
     ] = False
 
 
-class OpenCall(NewPollCommand):
+class OpenConsensusOrPublicCall(NewPollCommand):
     path = "call"
     description = Text("Ask for consensus: members who do not reply count as agreeing")
     title = Text("Call for consensus")
     example = Text('/call "Adopt the draft?" closes:friday')
     form = FormSpec(Text("Post call"), ("question", "parts", "asks", "closes"))
     entry_points = (
-        Slash("call"),
+        SlashCommand("call"),
         NewMenuItem(
             Text("Call for comments"),
             Text("Everybody can answer, also without an account."),
-            (("asks", CallType.COMMENTS.value),),
+            (("asks", CallTypeChoice.COMMENTS.value),),
             order=2,
         ),
         NewMenuItem(
             Text("Call for consensus"),
             Text("Members who do not reply count as agreeing."),
-            (("asks", CallType.CONSENSUS.value),),
+            (("asks", CallTypeChoice.CONSENSUS.value),),
             order=5,
         ),
         NewMenuItem(
             Text("Open letter"),
             Text("Everybody can sign it."),
-            (("asks", CallType.SIGNATURES.value),),
+            (("asks", CallTypeChoice.SIGNATURES.value),),
             order=6,
         ),
     )
@@ -369,22 +371,22 @@ class OpenCall(NewPollCommand):
         ),
     ]
     asks_: Annotated[
-        CallType,
+        CallTypeChoice,
         ChoiceParam(
             description=Text("everybody for comments, or members for consensus"),
             label=Text("Who is asked?"),
-            choices=CallType,
+            choices=CallTypeChoice,
             labels=(
-                (CallType.CONSENSUS, Text("Members, for consensus")),
-                (CallType.COMMENTS, Text("Everybody, for comments")),
-                (CallType.SIGNATURES, Text("Everybody, to sign")),
+                (CallTypeChoice.CONSENSUS, Text("Members, for consensus")),
+                (CallTypeChoice.COMMENTS, Text("Everybody, for comments")),
+                (CallTypeChoice.SIGNATURES, Text("Everybody, to sign")),
             ),
             aliases=(
-                (CallType.COMMENTS, "comment, public comment, public comments"),
-                (CallType.SIGNATURES, "signature, sign, to sign, signatories"),
+                (CallTypeChoice.COMMENTS, "comment, public comment, public comments"),
+                (CallTypeChoice.SIGNATURES, "signature, sign, to sign, signatories"),
             ),
         ),
-    ] = CallType.CONSENSUS
+    ] = CallTypeChoice.CONSENSUS
     answers: Annotated[
         CommentResponseTiming,
         ChoiceParam(
@@ -393,7 +395,7 @@ class OpenCall(NewPollCommand):
     ] = CommentResponseTiming.PUBLISH_IMMEDIATELY
 
 
-VOTE_JOIN_PROMPT = JoinPrompt(Text("Only members can vote."), Text("Your vote waits for that."))
+JOIN_TO_VOTE_PROMPT = JoinPrompt(Text("Only members can vote."), Text("Your vote waits for that."))
 
 
 class CastVote(Command):
@@ -403,7 +405,7 @@ class CastVote(Command):
     permission = Permission.ANYONE
     example = Text("/vote P-1 yes")
     form = FormSpec(Text("Vote"), ("reason",))
-    entry_points = (Slash("vote"),)
+    entry_points = (SlashCommand("vote"),)
 
     poll: Annotated[
         Poll, EntityParam("poll", description=Text("which poll, such as P-1"), label=Text("Poll"))
@@ -431,7 +433,7 @@ class CastVote(Command):
     place: Annotated[int, IntParam(description=Text("from which place on a window goes on"), hidden=True)] = 0
 
 
-class PollSection(StrEnum):
+class PollSectionChoice(StrEnum):
     """A section that `/poll show` can display instead of the details."""
 
     VOTERS = "voters"
@@ -455,26 +457,26 @@ class ShowPoll(PollCommand):
     entry_points = (Page("P-"), Modal())
 
     part: Annotated[
-        PollSection | None,
+        PollSectionChoice | None,
         ChoiceParam(
             description=Text("only this part of it"),
-            choices=PollSection,
+            choices=PollSectionChoice,
             labels=(
-                (PollSection.VOTERS, Text("voters: who can vote")),
-                (PollSection.VOTES, Text("votes: who voted what")),
-                (PollSection.MINUTES, Text("minutes: the text for the minutes")),
-                (PollSection.OBJECTIONS, Text("objections: all of them")),
-                (PollSection.ITEMS, Text("parts: each with its outcome")),
-                (PollSection.BALLOT_FILE, Text("file: all votes, to count them again")),
+                (PollSectionChoice.VOTERS, Text("voters: who can vote")),
+                (PollSectionChoice.VOTES, Text("votes: who voted what")),
+                (PollSectionChoice.MINUTES, Text("minutes: the text for the minutes")),
+                (PollSectionChoice.OBJECTIONS, Text("objections: all of them")),
+                (PollSectionChoice.ITEMS, Text("parts: each with its outcome")),
+                (PollSectionChoice.BALLOT_FILE, Text("file: all votes, to count them again")),
             ),
             aliases=(
-                (PollSection.VOTERS, "who, participants"),
-                (PollSection.VOTES, "ballots"),
-                (PollSection.BALLOT_FILE, "csv, export, download"),
+                (PollSectionChoice.VOTERS, "who, participants"),
+                (PollSectionChoice.VOTES, "ballots"),
+                (PollSectionChoice.BALLOT_FILE, "csv, export, download"),
             ),
         ),
     ] = None
-    page: PageNumber = 1
+    page: PageNumberParam = 1
 
 
 class ListPolls(Command):
@@ -509,7 +511,7 @@ class ListPolls(Command):
         ),
     ] = None
     search: Annotated[str, TextParam(description=Text("words of the question"), max_length=100)] = ""
-    page: PageNumber = 1
+    page: PageNumberParam = 1
 
 
 class EditPoll(PollTextCommand, PollCommand):
@@ -686,7 +688,7 @@ class TranslatePoll(PollCommand):
             parse=parse_poll_language,
             hint=Text("Such as French or Swahili."),
             max_length=60,
-            syntax=Syntax.KEYWORD,
+            syntax=ValueSyntax.KEYWORD,
         ),
     ]
     question: Annotated[

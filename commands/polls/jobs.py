@@ -13,12 +13,12 @@ from commands.polls.handlers.closing.ties import AUTOMATIC_DRAW_SOURCE_LABEL, br
 from commands.polls.handlers.details import compute_result, get_rules
 from commands.polls.handlers.opening import charter_limits, multipart
 from commands.polls.handlers.opening.create import start_voting
-from commands.polls.handlers.opening.multipart import update_finished_voters
+from commands.polls.handlers.opening.multipart import mark_voters_with_all_items_voted
 from commands.polls.handlers.opening.scheduled import cancel_unopenable_poll
 from commands.polls.handlers.opening.validation import MIN_POLL_DURATION
-from commands.polls.handlers.voting.eligibility import count_current_roll
+from commands.polls.handlers.voting.eligibility import compute_current_roll_sizes
 from commands.polls.handlers.voting.revote import restart_voting
-from commands.polls.models import CLOSE_POLL_JOB, POLL_CARD_KIND, is_card_late
+from commands.polls.models import CLOSE_POLL_JOB, POLL_CARD_KIND, is_past_half_of_voting_period
 from commands.polls.rules.poll_rules import MIN_VOTES_FOR_SECRET_RESULT, sum_roll_sizes
 from storage.account import delivery_log
 from storage.charters import charters
@@ -43,7 +43,7 @@ def open_scheduled_poll(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
         # After downtime, voters still get the period that was announced.
         poll = poll.model_copy(update={"closes_at": ctx.now + (poll.closes_at - poll.opens_at)})
     tx, rules, limits = ctx.tx, get_rules(poll), charter_limits.get_scheduled_poll_limits(ctx.tx, poll)
-    roll = count_current_roll(tx, poll.group_id, ctx.now, poll.closes_at)
+    roll = compute_current_roll_sizes(tx, poll.group_id, ctx.now, poll.closes_at)
     if not charter_limits.is_scheduled_poll_allowed(limits, poll, rules, poll.closes_at - ctx.now, roll):
         cancel_unopenable_poll(ctx, poll, PollChangeKind.CHARTER_CONFLICT)
         return
@@ -84,7 +84,7 @@ def break_overdue_tie(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """
     tie = ties.find_tie(ctx.tx, poll.id)
     if tie is not None and not tie.drawn_order:
-        seed = int(sha256(ctx.generate_seed().encode()).hexdigest()[:12], 16)
+        seed = int(sha256(ctx.generate_draw_seed().encode()).hexdigest()[:12], 16)
         sources = (
             translate_text(
                 AUTOMATIC_DRAW_SOURCE_LABEL.source, people.get_group(ctx.tx, poll.group_id).language
@@ -96,10 +96,10 @@ def break_overdue_tie(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
         break_tie(ctx, poll, tie, (str(seed),), None)
 
 
-def check_finished_voters(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def continue_marking_finished_voters(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Continue checking who has voted on every item of a large multipart poll."""
     if poll.state == PollStatus.OPEN:
-        update_finished_voters(ctx, poll, poll.last_checked_membership_id)
+        mark_voters_with_all_items_voted(ctx, poll, poll.last_checked_membership_id)
 
 
 def restart_unreadable_secret_poll(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
@@ -108,20 +108,25 @@ def restart_unreadable_secret_poll(ctx: CommandContext[UnitOfWork], poll: Poll) 
         restart_voting(ctx, poll)
 
 
-def wake_planners_of_non_voters(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Wake the notification planner of every voter who has not voted.
+def schedule_non_voter_notification_planning(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+    """Schedule notification planning for everyone who has not voted in a poll, if it is still open.
 
     Absent voters are included, so that the delivery log records why they were not reminded.
     """
     if poll.state == PollStatus.OPEN:
-        delivery_log.wake_planners(ctx.tx, participation.list_non_voter_person_ids(ctx.tx, poll.id), ctx.now)
+        delivery_log.schedule_bulk_notification_planning(
+            ctx.tx, participation.list_non_voter_person_ids(ctx.tx, poll.id), ctx.now
+        )
 
 
-def report_late_card(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Mark a poll as posted late and notify its proposer, unless it was extended or has another card."""
+def notify_proposer_of_late_card(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+    """Mark a poll as posted late and notify its proposer, if less than half of its time is left.
+
+    Nothing happens if it is not open, was extended, is already marked, or has another card.
+    """
     tx = ctx.tx
     if (
-        not is_card_late(poll, ctx.now)
+        not is_past_half_of_voting_period(poll, ctx.now)
         or poll.is_extended
         or poll.was_posted_late
         or outbox.count_posted_cards(tx, POLL_CARD_KIND, poll.key) > 1
@@ -130,7 +135,7 @@ def report_late_card(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     polls.get_poll_row(tx, poll.id).was_posted_late = True
     proposer = polls.find_proposer_person_id(tx, poll)
     if proposer is not None:
-        delivery_log.wake_planner(tx, proposer, ctx.now, urgent=True)
+        delivery_log.schedule_notification_planning(tx, proposer, ctx.now, urgent=True)
 
 
 def finalize_cancellation(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
@@ -142,10 +147,14 @@ def finalize_cancellation(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     if poll.state != PollStatus.WITHDRAWN:
         return
     if poll.visibility == VoteVisibility.SECRET:
-        secret_ballots.destroy_secret(tx, poll.id)
+        secret_ballots.destroy_secret_and_ballots(tx, poll.id)
     else:
         result = compute_result(tx, poll, objections.summarize_objections(tx, poll.id))
         polls.get_poll_row(tx, poll.id).result = result_json.dump_result(result)
         log_poll_event(
-            ctx, poll, "poll.counted", None, member_facts={"tally": result_json.to_audit_facts(result)}
+            ctx,
+            poll,
+            "poll.counted",
+            None,
+            member_facts={"tally": result_json.make_full_result_facts(result)},
         )

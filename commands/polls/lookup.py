@@ -7,11 +7,11 @@ from collections.abc import Sequence
 from itertools import islice
 
 from bot.blocks import Button
-from bot.errors import not_found
+from bot.errors import not_found_error
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
 from bot.i18n import Text
-from bot.i18n.translated import list_text_versions
+from bot.i18n.translated import list_original_and_translations
 from bot.models.arguments import SHORT_ID_ITEM_SUFFIX_PATTERN
 from bot.models.interactions import Suggestion, SystemActor
 from commands.polls.views import lists
@@ -44,7 +44,7 @@ def get_poll(ctx: CommandContext[UnitOfWork], raw: str, is_key: bool) -> Poll:
     if poll is None:
         text = Text("There is no poll “{typed}” in this group.", typed=raw)
         show = Button(Text("Show polls"), "poll list")
-        raise not_found(Text("That poll is not in this group.") if is_key else text, show)
+        raise not_found_error(Text("That poll is not in this group.") if is_key else text, show)
     return poll
 
 
@@ -61,7 +61,7 @@ def suggest_polls(
     match = re.fullmatch(_SHORT_ID_PATTERN, query.rstrip("."))
     if match and "." in query:  # A dot after a short id asks for the items of that poll.
         parent = polls.find_by_number(ctx.tx, ctx.group.id, int(match[1]), None)
-        items = polls.list_items(ctx.tx, parent.id, ctx.person.id) if parent else ()
+        items = polls.list_poll_items(ctx.tx, parent.id, ctx.person.id) if parent else ()
         matching_items = (
             item
             for item in items
@@ -83,7 +83,9 @@ def suggest_polls(
         if not query
         or (match and str(poll.number).startswith(match[1]))
         or poll.short_id.casefold().startswith(query)
-        or any(query in normalize_name(question) for question in list_text_versions(poll.question))
+        or any(
+            query in normalize_name(question) for question in list_original_and_translations(poll.question)
+        )
     ]
     matches = [poll for poll in matches if is_suitable(poll)]
     matches.sort(
@@ -95,27 +97,27 @@ def suggest_polls(
     ]
 
 
-def list_polls_awaiting_vote(
+def list_awaiting_and_proposed_polls(
     ctx: CommandContext[UnitOfWork], *, include_edited: bool = False
 ) -> tuple[list[tuple[Poll, str]], list[Poll]]:
-    """List the open polls that need the caller's attention, in all their groups.
+    """List the open polls that await the caller's vote, and those that they proposed, in all their groups.
 
-    These are polls in which they have not voted, or in which a vote was entered for them that they should check.
+    A poll awaits them if they have not voted, or if a vote was entered for them that they should check,
+    unless they have objected or its deadline has passed.
 
     Args:
         ctx: The caller's context.
         include_edited: Whether to add polls whose text has changed although the caller's vote still counts.
 
     Returns:
-        Those polls, each with its group's name ("" for the current group), and the open polls that the
-            caller proposed.
+        The awaiting polls, each with its group's name ("" for the current group), and the proposed polls.
     """
     if ctx.person.id is None:
         return [], []
     on_roll, proposed = polls.list_open_for_person(ctx.tx, ctx.person.id)
     objected_ids = participation.list_objected_poll_ids(ctx.tx, ctx.person.id) if on_roll else ()
     awaiting = [
-        (poll, groups.get_name_unless_current(ctx.tx, ctx.group_or_none, poll.group_id))
+        (poll, groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, poll.group_id))
         for poll in on_roll
         if (
             not poll.has_voted

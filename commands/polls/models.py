@@ -9,7 +9,7 @@ from datetime import datetime, timedelta
 from typing import Final
 
 from bot.blocks import Block, Quote, StatusLine, Tone
-from bot.framework.events import Event, PollEnding
+from bot.framework.events import Event, PollEndReason
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text, TextArg
 from commands.polls.rules.poll_rules import PollRules, RollSize
@@ -28,17 +28,17 @@ RESULT_MESSAGE_KIND: Final = "poll result"
 DRAW_MESSAGE_KIND: Final = "poll draw"
 REMINDER_MESSAGE_KIND: Final = "poll reminder"
 
-MIN_DURATION_FOR_REMINDER = timedelta(days=1)
+MIN_POLL_DURATION_FOR_REMINDER = timedelta(days=1)
 """A poll has a reminder only if it is open for longer than this."""
 MIN_TIME_OPEN_AFTER_VOTER_REMOVAL = timedelta(days=1)
 """The minimum time that a poll stays open after voters were removed from it."""
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-OPEN_POLL_JOB: Final = "poll open scheduled"
-CLOSE_POLL_JOB: Final = "poll close due"
+OPEN_POLL_JOB: Final = "poll opening"
+CLOSE_POLL_JOB: Final = "poll deadline"
 BREAK_TIE_JOB: Final = "poll break tie"
-CHECK_FINISHED_VOTERS_JOB: Final = "poll check voters"
+MARK_FINISHED_VOTERS_JOB: Final = "poll check voters"
 PLAN_REMINDERS_JOB: Final = "poll plan reminders"
-REPORT_LATE_CARD_JOB: Final = "poll report late card"
+NOTIFY_OF_LATE_CARD_JOB: Final = "poll report late card"
 FINALIZE_CANCELLATION_JOB: Final = "poll finalize cancellation"
 
 
@@ -82,7 +82,7 @@ class VoteChanged(Event):
     """A vote was cast, changed or removed in a way that may raise or withdraw an objection."""
 
     poll: Poll
-    participant: int
+    participant_number: int
     old_objection_reason: str | None
     """The reason of the previous vote if it was an objection, otherwise None."""
     new_objection_reason: str | None
@@ -91,24 +91,20 @@ class VoteChanged(Event):
 
 @frozen
 class BindingPollEnded(Event):
-    """A poll with a `purpose` has ended, and any tie is broken. The feature that owns the purpose acts on it.
+    """A poll whose result a feature carries out has ended, and any tie is broken.
 
-    The context is in the poll's group and has the proposer's latest membership, which may have ended.
-
-    A listener that cannot carry out the result raises `CommandError` before it writes anything. The poll
-    still closes and shows the error's text, and the proposer also gets its buttons. The text should say
-    what to do next. It is stored permanently, so it must not name anyone.
+    The feature that `poll.purpose` names acts on it.
     """
 
     poll: Poll
-    ending: PollEnding
+    ending: PollEndReason
     winner_indexes: tuple[int, ...] = ()
     """For a ranking that passed, the indexes in `poll.options` of the winning options."""
     is_quorate: bool = False
     """Whether enough members voted for the result to be a decision, whichever way it went."""
-    passed_over_indexes: tuple[int, ...] = ()
+    seat_limited_option_indexes: tuple[int, ...] = ()
     """For a ranking that passed, the indexes of the options that would have won but for a seat limit."""
-    runner_up_tiers: tuple[tuple[int, ...], ...] = ()
+    runner_up_index_tiers: tuple[tuple[int, ...], ...] = ()
     """The indexes of the other options, best first. Tied options share a tuple."""
 
 
@@ -145,14 +141,14 @@ class PollOutcome:
     """The short id of the resulting decision, such as D-1, or "" if there is none."""
     result: PollResult | None = None
     """The counted votes, as far as the viewer may see them."""
-    is_label_self_contained: bool = False
+    is_label_clear_without_question: bool = False
     """Whether the label makes sense without the question, as when it says who was elected to what."""
 
     def format_headline(self, question: TextArg) -> LazyText:
         """Format a push notification or an email subject: "Passed: Adopt the draft"."""
         return (
             self.label
-            if self.is_label_self_contained
+            if self.is_label_clear_without_question
             else Text("{word}: {question}", word=self.label, question=question)
         )
 
@@ -167,7 +163,7 @@ class PollOutcome:
         return (self.status_line, self.rationale) if self.rationale else (self.status_line,)
 
     @property
-    def short_text(self) -> LazyText:
+    def label_as_sentence(self) -> LazyText:
         """The label as a sentence, for lists: "Passed." Differing levels of consensus follow it."""
         label = Text("{word}.", word=self.label)
         return (
@@ -177,7 +173,7 @@ class PollOutcome:
         )
 
     @property
-    def full_text(self) -> LazyText:
+    def label_with_explanation(self) -> LazyText:
         """The label and the explanation as running text: "Passed. Yes: 5. No: 2"."""
         return Text("{word} {text}", word=Text("{word}.", word=self.label), text=self.explanation)
 
@@ -191,7 +187,7 @@ class PollDetails:
     proposer_name: str
     roll_sizes: tuple[RollSize, ...]
     """The size of each stakeholder group on the roll. Empty until the poll opens."""
-    votes_by_stakeholder: Mapping[str, int]
+    vote_counts_by_stakeholder: Mapping[str, int]
     """The number of counted votes in each stakeholder group."""
     votes_needed: int
     """The number of votes that the poll currently needs, or 0 unless it is open."""
@@ -216,7 +212,7 @@ class PollDetails:
     declared_interest_count: int
     """The number of members who declared an interest in the poll."""
     recusal_count: int
-    departure_count: int
+    departed_voter_count: int
     """The number of voters who left the channel during the vote."""
     comment_counts: CommentCounts | None
     """For a public comment period, the comments so far."""
@@ -224,7 +220,7 @@ class PollDetails:
     """For an open letter, the signatures so far."""
     candidates: tuple[Candidate, ...] = ()
     """The candidates, if the poll is an election."""
-    reassignment_names: tuple[tuple[str, str], ...]
+    reassigned_from_to_names: tuple[tuple[str, str], ...]
     """The names of the previous and the new manager, for each reassignment."""
 
     @property
@@ -245,7 +241,7 @@ class PollDetails:
     @property
     def vote_count(self) -> int:
         """The number of people who have voted."""
-        return sum(self.votes_by_stakeholder.values())
+        return sum(self.vote_counts_by_stakeholder.values())
 
 
 @frozen
@@ -263,7 +259,7 @@ class CallerVote:
     """Descriptions of the edits made since the caller voted."""
 
 
-def is_card_late(poll: PollBase, now: datetime) -> bool:
+def is_past_half_of_voting_period(poll: PollBase, now: datetime) -> bool:
     """Return whether an open poll has less than half of its time left.
 
     If its card is only posted by then, the proposer is offered an extension.

@@ -17,13 +17,18 @@ from bot.models.interactions import MessageContent
 from bot.models.members import Group
 from bot.rendering.phrases import with_group_name
 from commands.polls.handlers.closing.announcing import get_card_thread
-from commands.polls.handlers.closing.binding_polls import list_failure_recipient_ids
+from commands.polls.handlers.closing.binding_polls import list_person_ids_to_notify_of_failure
 from commands.polls.handlers.closing.outcome import get_outcome, load_execution_failure
-from commands.polls.handlers.details import build_details
+from commands.polls.handlers.details import build_poll_details
 from commands.polls.handlers.opening import mentions
 from commands.polls.handlers.voting import pending_voters, text_version
-from commands.polls.lookup import list_polls_awaiting_vote
-from commands.polls.models import POLL_CARD_KIND, REPORT_LATE_CARD_JOB, PollDetails, is_card_late
+from commands.polls.lookup import list_awaiting_and_proposed_polls
+from commands.polls.models import (
+    NOTIFY_OF_LATE_CARD_JOB,
+    POLL_CARD_KIND,
+    PollDetails,
+    is_past_half_of_voting_period,
+)
 from commands.polls.permissions import is_candidate_or_subject, require_can_close_early
 from commands.polls.public_comment.lookup import format_public_url
 from commands.polls.views import announcement, card, consultation, draws, lists
@@ -55,13 +60,13 @@ def render_poll_card(context: MessageContext[UnitOfWork]) -> MessageContent | No
 
 
 def _render_card(context: MessageContext[UnitOfWork], poll: Poll, group: Group) -> MessageContent | None:
-    details = build_details(context.tx, poll, group)
+    details = build_poll_details(context.tx, poll, group)
     if details.is_posting_undone or (
         poll.is_check_in and details.has_ended and poll_series.find_next_poll_key(context.tx, poll.id)
     ):
         return None  # None deletes the card.
     if ChannelRef.parse(context.address).is_mailing_list:
-        items = polls.list_items(context.tx, poll.id) if poll.item_count else ()
+        items = polls.list_poll_items(context.tx, poll.id) if poll.item_count else ()
         return MessageContent(
             card.render_mailing_list_card(details, items),
             group.locale,
@@ -82,7 +87,7 @@ def _render_card(context: MessageContext[UnitOfWork], poll: Poll, group: Group) 
         thread=thread,
         status_tone=_get_status_tone(details),
         notified_role_ids=mentions.list_mentioned_role_ids(context.tx, poll, context.address),
-        on_posted_command=REPORT_LATE_CARD_JOB if is_card_late(poll, context.now) else "",
+        on_posted_command=NOTIFY_OF_LATE_CARD_JOB if is_past_half_of_voting_period(poll, context.now) else "",
     )
 
 
@@ -110,7 +115,7 @@ def _get_card_thread(context: MessageContext[UnitOfWork], poll: Poll) -> str:
     origin = ChannelRef.parse(poll.thread_address) if poll.thread_address else None
     if origin is not None and str(origin.without_thread) == context.address:
         return origin.thread
-    return context.tx.get_pinned_thread(context.address) if poll.is_check_in else ""
+    return context.tx.get_pinned_card_thread_id(context.address) if poll.is_check_in else ""
 
 
 def render_result_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
@@ -118,7 +123,7 @@ def render_result_message(context: MessageContext[UnitOfWork]) -> MessageContent
 
     Polls whose outcome has yet to be determined by a person are left out.
     """
-    ended_polls = polls.list_by_result_subject(context.tx, context.subject)
+    ended_polls = polls.list_by_result_message_subject(context.tx, context.subject)
     return _render_announcement(
         context, [poll for poll in ended_polls if pending_outcomes.find_for_poll(context.tx, poll.id) is None]
     )
@@ -154,7 +159,7 @@ def render_draw_message(context: MessageContext[UnitOfWork]) -> MessageContent |
     if poll is None:
         return None
     group = people.get_group(context.tx, poll.group_id)
-    details = build_details(context.tx, poll, group)
+    details = build_poll_details(context.tx, poll, group)
     if details.tie is None:
         return None
     thread = get_card_thread(context.tx, poll.key, context.address)
@@ -180,20 +185,21 @@ def render_reminder_message(context: MessageContext[UnitOfWork]) -> MessageConte
     )
 
 
-def list_vote_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """Yield inbox items for the polls that await the caller's vote, earliest deadline first.
+def list_voter_and_proposer_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+    """Yield inbox items for the polls that await the caller's vote, and for their own polls that need action.
 
-    They are followed by the caller's own polls whose card was posted late, or which can be closed because
-    everyone has voted.
+    The former come first, earliest deadline first, and include edited polls and votes entered for the
+    caller. The latter are polls whose card was posted late, or which can be closed because everyone has
+    voted.
     """
-    awaiting, proposed = list_polls_awaiting_vote(ctx, include_edited=True)
+    awaiting, proposed = list_awaiting_and_proposed_polls(ctx, include_edited=True)
     for poll, other_group in awaiting:
         assert poll.voter is not None, "the person is on the roll"
         entered_by_name = (
             _get_participant_name(ctx, poll, poll.voter.entered_by_number) if poll.has_voted else ""
         )
         alternate_for, edit_notices = (
-            _get_participant_name(ctx, poll, poll.voter.represented_participant),
+            _get_participant_name(ctx, poll, poll.voter.represented_participant_number),
             text_version.describe_edits_since_vote(ctx, poll),
         )
         if edit_notices or entered_by_name or not poll.has_voted:
@@ -209,7 +215,7 @@ def list_vote_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem
         can_extend = not poll.is_extended and not office_votes.is_about_office(poll)
         if poll.was_posted_late and can_extend and ctx.now < poll.closes_at:
             yield lists.make_late_card_inbox_item(
-                poll, groups.get_name_unless_current(ctx.tx, ctx.group_or_none, poll.group_id)
+                poll, groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, poll.group_id)
             )
         if (
             ctx.now < poll.closes_at
@@ -219,7 +225,7 @@ def list_vote_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem
             and passes_guard(require_can_close_early, ctx, poll)
         ):
             yield lists.make_all_voted_inbox_item(
-                poll, groups.get_name_unless_current(ctx.tx, ctx.group_or_none, poll.group_id)
+                poll, groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, poll.group_id)
             )
 
 
@@ -237,7 +243,7 @@ def list_reassigned_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[Inb
         if poll is None or poll.state != PollStatus.OPEN:
             continue
         text = Text("You look after this now: {question}", question=Bold(poll.question))
-        other_group = groups.get_name_unless_current(ctx.tx, ctx.group_or_none, poll.group_id)
+        other_group = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, poll.group_id)
         yield InboxItem(
             with_group_name(other_group, text),
             (make_poll_button(poll, Text("Details"), "poll show"),),
@@ -252,10 +258,10 @@ def list_tie_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]
     """Yield an inbox item for each unbroken tie that the caller can break as an impartial facilitator."""
     for tie in ties.list_open_ties(ctx.tx, ctx.person.id, MAX_TIE_INBOX_ITEMS) if ctx.person.id else ():
         poll = polls.find_in_any_group(ctx.tx, tie.poll_key)
-        membership = memberships.find_latest(ctx.tx, tie.group_id, ctx.person.id or 0)
-        if poll and membership and is_candidate_or_subject(ctx.tx, poll, membership.number):
+        membership = memberships.find_latest_for_person(ctx.tx, tie.group_id, ctx.person.id or 0)
+        if poll and membership and is_candidate_or_subject(ctx.tx, poll, membership.participant_number):
             continue
-        other_group = groups.get_name_unless_current(ctx.tx, ctx.group_or_none, tie.group_id)
+        other_group = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, tie.group_id)
         yield draws.make_tie_inbox_item(tie, other_group)
 
 
@@ -266,15 +272,17 @@ def list_execution_failure_inbox_items(ctx: CommandContext[UnitOfWork]) -> Itera
     """
     tx, person_id = ctx.tx, ctx.person.id
     for poll in (
-        binding_polls.list_failed_since(tx, person_id, ctx.now - EXECUTION_FAILURE_INBOX_PERIOD)
+        binding_polls.list_failed_to_execute_since(tx, person_id, ctx.now - EXECUTION_FAILURE_INBOX_PERIOD)
         if person_id
         else ()
     ):
-        if person_id in list_failure_recipient_ids(tx, poll):
+        if person_id in list_person_ids_to_notify_of_failure(tx, poll):
             reason, buttons = load_execution_failure(poll)
             text = Text("Not done: {question} {why}", question=Bold(poll.question), why=reason)
             yield InboxItem(
-                with_group_name(groups.get_name_unless_current(tx, ctx.group_or_none, poll.group_id), text),
+                with_group_name(
+                    groups.get_name_unless_current_group(tx, ctx.group_or_none, poll.group_id), text
+                ),
                 (*buttons, make_poll_button(poll, Text("Details"), "poll show")),
                 is_problem=True,
                 mention_if_unreachable=True,

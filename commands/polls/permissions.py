@@ -6,26 +6,26 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 
 from bot.blocks import Button
-from bot.errors import CommandError, FormRequired, invalid_argument, permission_denied
+from bot.errors import CommandError, FormRequired, invalid_argument_error, permission_denied_error
 from bot.framework.buttons import VOTE_PATH, undo_expired_error
 from bot.framework.context import CommandContext
-from bot.framework.permissions import can_use_command, require_auth
+from bot.framework.permissions import can_use_command, require_auth_level
 from bot.framework.signature import get_signature
 from bot.framework.undo import UNDO_PERIOD
 from bot.i18n import Code, LazyText, Plural, RelativeTime, ShortDateTime, Text
 from bot.models.auth import AuthLevel
-from bot.models.charters import load_charter
+from bot.models.charters import parse_stored_charter
 from bot.models.members import Role
 from commands.polls.commands import OpenPoll
 from commands.polls.handlers.details import count_people_who_voted, get_rules, is_poll_result_certain
 from commands.polls.handlers.opening import multipart
-from commands.polls.handlers.opening.charter_limits import format_rule_source, get_time_to_read_edit
+from commands.polls.handlers.opening.charter_limits import format_rule_source, get_min_time_open_after_edit
 from commands.polls.handlers.voting import pending_voters
 from commands.polls.models import MIN_TIME_OPEN_AFTER_VOTER_REMOVAL
 from commands.polls.rules.methods import OBJECT, VotingMethod
 from commands.polls.views import confirmations
 from commands.polls.views.elections import make_nominate_button
-from commands.polls.views.labels import make_consensus_call_button, make_poll_button, make_repeat_button
+from commands.polls.views.labels import make_consensus_call_button, make_poll_button, make_repeat_poll_button
 from storage import audit, elections
 from storage.charters import charters
 from storage.db.base import format_short_id
@@ -49,7 +49,7 @@ _MANAGE_MENU_PATHS = (
     "poll strike",
 )
 """The commands in the menu "Manage this poll", in order."""
-MIN_DURATION_BEFORE_EARLY_CLOSE = timedelta(days=1)
+MIN_TIME_OPEN_BEFORE_EARLY_CLOSE = timedelta(days=1)
 """How long a poll stays open while votes are missing, even if its result is certain."""
 MIN_REMINDER_INTERVAL = timedelta(hours=24)
 """The minimum time between two reminders of the same poll."""
@@ -62,23 +62,26 @@ def is_poll_manager(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Return whether the caller is the poll's proposer or a facilitator."""
     membership = ctx.membership_or_none
     return membership is not None and (
-        membership.number == poll.proposer_number or membership.effective_role.rank >= Role.FACILITATOR.rank
+        membership.participant_number == poll.proposer_number
+        or membership.effective_role.rank >= Role.FACILITATOR.rank
     )
 
 
 def require_can_manage(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Check that the caller may manage a poll.
+    """Check that the caller may manage a poll, as its proposer or as a facilitator.
 
-    Only the proposer manages a poll with a purpose, so that no facilitator can hold it up.
+    Only the proposer manages a poll whose result a feature carries out, so that no facilitator can hold it up.
 
     Raises:
-        CommandError: The caller is not a manager of the poll, or is not impartial.
+        CommandError: The caller is not a manager of the poll or, except in an undo, is not impartial.
     """
     name = polls.get_proposer_name(ctx.tx, poll)
     if not is_poll_manager(ctx, poll):
-        raise permission_denied(Text("Only {name} or a facilitator can change this poll.", name=name))
-    if ctx.membership.number != poll.proposer_number and poll.purpose:
-        raise permission_denied(Text("Only {name} can change this poll. Members decide the rest.", name=name))
+        raise permission_denied_error(Text("Only {name} or a facilitator can change this poll.", name=name))
+    if ctx.membership.participant_number != poll.proposer_number and poll.purpose:
+        raise permission_denied_error(
+            Text("Only {name} can change this poll. Members decide the rest.", name=name)
+        )
     if not ctx.is_undo:
         require_impartial(ctx, poll)
 
@@ -88,8 +91,8 @@ def is_candidate_or_subject(tx: UnitOfWork, poll: Poll, participant: int) -> boo
     if not office_votes.is_about_office(poll):
         return False
     return (
-        participant in poll.participants
-        or participant in office_votes.get_office_vote(tx, poll).party_numbers
+        participant in poll.parsed_participant_numbers
+        or participant in office_votes.get_office_vote(tx, poll).affected_participant_numbers
     )
 
 
@@ -100,13 +103,15 @@ def require_impartial(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
         CommandError: They are, or the poll is about an office and a candidate could hold their link or token.
     """
     if office_votes.is_about_office(poll):
-        require_auth(ctx, AuthLevel.LINK)
-    if ctx.membership_or_none is not None and is_candidate_or_subject(ctx.tx, poll, ctx.membership.number):
+        require_auth_level(ctx, AuthLevel.LINK)
+    if ctx.membership_or_none is not None and is_candidate_or_subject(
+        ctx.tx, poll, ctx.membership.participant_number
+    ):
         text = Text("This vote is about you, so you cannot manage it. It runs its course without you.")
-        raise permission_denied(text, make_poll_button(poll, Text("Details"), "poll show"))
+        raise permission_denied_error(text, make_poll_button(poll, Text("Details"), "poll show"))
 
 
-def require_not_about_office(poll: Poll) -> None:
+def require_not_election_or_recall(poll: Poll) -> None:
     """Check that a poll's schedule and management can be changed.
 
     Raises:
@@ -114,10 +119,10 @@ def require_not_about_office(poll: Poll) -> None:
     """
     if office_votes.is_about_office(poll):
         text = Text("A vote about an office runs as it was announced. If it fails, you can start a new one.")
-        raise permission_denied(text, make_poll_button(poll, Text("Details"), "poll show"))
+        raise permission_denied_error(text, make_poll_button(poll, Text("Details"), "poll show"))
 
 
-def require_not_item(poll: Poll) -> None:
+def require_not_multipart_item(poll: Poll) -> None:
     """Check that a poll is not an item, because items share the schedule of their parent."""
     if poll.parent_id is not None:
         raise CommandError(
@@ -136,13 +141,13 @@ def require_poll_open(poll: Poll, now: datetime) -> None:
         CommandError: The poll has not opened, was cancelled, or is past its deadline.
     """
     if poll.state != PollStatus.OPEN or now >= poll.closes_at:
-        raise poll_not_open_error(poll)
+        raise make_poll_not_open_error(poll)
 
 
 def require_votable_method(poll: Poll) -> None:
     """Check that a poll is a vote, and not a call for nominations, comments or signatures."""
     if poll.method == VotingMethod.NOMINATIONS:
-        raise nomination_period_error(poll)
+        raise make_nomination_period_error(poll)
     if poll.is_open_call:
         comment = make_poll_button(poll, Text("Comment"), "objection raise", kind="comment")
         if poll.method == VotingMethod.SIGNATURES:
@@ -151,17 +156,17 @@ def require_votable_method(poll: Poll) -> None:
         raise CommandError(Text("Nobody votes on this: everybody can comment."), buttons=(comment,))
 
 
-def nomination_period_error(nominations: Poll) -> CommandError:
+def make_nomination_period_error(nominations: Poll) -> CommandError:
     """Return the error for an attempt to vote on or sign a call for nominations."""
     if nominations.state != PollStatus.OPEN:
-        return poll_not_open_error(nominations)
+        return make_poll_not_open_error(nominations)
     text = Text(
         "People can stand until {closes}. Then members vote.", closes=ShortDateTime(nominations.closes_at)
     )
     return CommandError(text, buttons=(make_nominate_button(nominations),))
 
 
-def poll_not_open_error(poll: Poll) -> CommandError:
+def make_poll_not_open_error(poll: Poll) -> CommandError:
     """Return the error that explains why a poll is not open: it is scheduled, cancelled or closed."""
     if poll.state == PollStatus.SCHEDULED:
         return CommandError(Text("Voting opens {opens}.", opens=RelativeTime(poll.opens_at)))
@@ -187,7 +192,7 @@ def can_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     return poll.state == PollStatus.OPEN and ctx.now < poll.closes_at and poll.voter is not None
 
 
-def can_repeat(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
+def can_repeat_poll(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Return whether a poll has ended, so that it can be suggested for asking again."""
     return poll.state in (PollStatus.CLOSED, PollStatus.WITHDRAWN)
 
@@ -201,10 +206,14 @@ def list_manage_buttons(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Bu
         return ()
     buttons = []
     if poll.state == PollStatus.CLOSED and not poll.purpose and can_use_command(ctx, get_signature(OpenPoll)):
-        buttons.append(make_consensus_call_button(poll) if poll.is_open_call else make_repeat_button(poll))
+        buttons.append(
+            make_consensus_call_button(poll) if poll.is_open_call else make_repeat_poll_button(poll)
+        )
     for path in _MANAGE_MENU_PATHS:
         handler = ctx.registry.commands[path]
-        if handler.is_applicable(ctx, "poll", poll) and can_use_command(ctx, get_signature(handler.command)):
+        if handler.is_applicable_to_entity(ctx, "poll", poll) and can_use_command(
+            ctx, get_signature(handler.command)
+        ):
             # Editing and cancelling have no required argument, so they would run without a form.
             arguments = {"window": "yes"} if path in ("poll amend", "poll withdraw") else {}
             buttons.append(
@@ -215,9 +224,9 @@ def list_manage_buttons(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Bu
     return tuple(buttons)
 
 
-def invalid_vote_error(ctx: CommandContext[UnitOfWork], explanation: LazyText) -> Exception:
+def make_invalid_vote_error(ctx: CommandContext[UnitOfWork], explanation: LazyText) -> Exception:
     """Return what to raise for an invalid vote. A typed vote opens the ballot, with the explanation on it."""
-    error = invalid_argument("choice", explanation)
+    error = invalid_argument_error("choice", explanation)
     return FormRequired(VOTE_PATH, errors=error.field_errors) if ctx.is_typed_command else error
 
 
@@ -244,20 +253,30 @@ def require_can_reword(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
 
 
 def require_can_extend(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Check that the caller may extend a poll: it is open, not an item or an office vote, and not yet extended."""
+    """Check that the caller may extend a poll.
+
+    Raises:
+        CommandError: They do not manage it, or it is not open, is an item, is about an office or was
+            already extended.
+    """
     require_poll_open(poll, ctx.now)
-    require_not_item(poll)
+    require_not_multipart_item(poll)
     require_can_manage(ctx, poll)
-    require_not_about_office(poll)
+    require_not_election_or_recall(poll)
     if poll.is_extended:
         raise CommandError(Text("This poll got more time already. That is possible once."))
 
 
 def require_can_close(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Check that the caller may close a poll now, which before its deadline has further conditions."""
+    """Check that the caller may close a poll now.
+
+    Raises:
+        CommandError: They do not manage it, it is not open, it is an item, or its deadline is still ahead
+            and `require_can_close_early` refuses.
+    """
     if poll.state != PollStatus.OPEN:
-        raise poll_not_open_error(poll)
-    require_not_item(poll)
+        raise make_poll_not_open_error(poll)
+    require_not_multipart_item(poll)
     require_can_manage(ctx, poll)
     if ctx.now < poll.closes_at:
         require_can_close_early(ctx, poll)
@@ -280,9 +299,11 @@ def _require_time_after_recount(ctx: CommandContext[UnitOfWork], poll: Poll) -> 
 def require_can_close_early(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that an open poll may close before its deadline.
 
-    Everyone must have voted, or the missing votes must be unable to change the result. No objection may be
-    awaiting a response, voters must have had time to see recent changes, and the charter's minimum duration
-    must have passed. Polls with a purpose and calls to the public never close early.
+    Everyone must have voted, or the missing votes must be unable to change the result of a poll that has
+    been open for a day, has no open objection and is not counted in batches. No objection may block the
+    poll or await a response, voters must have had time to see recent changes, and the charter's minimum
+    duration must have passed. Calls to the public and polls whose result a feature carries out never close
+    early.
 
     Raises:
         CommandError: The poll has to stay open. The message says why.
@@ -303,7 +324,7 @@ def require_can_close_early(ctx: CommandContext[UnitOfWork], poll: Poll) -> None
             text, buttons=(make_poll_button(poll, Text("Cancel poll"), "poll withdraw", window="yes"),)
         )
     pending_count = pending_voters.count_pending_voters(tx, poll, ctx.now)
-    is_early = ctx.now - poll.opens_at < MIN_DURATION_BEFORE_EARLY_CLOSE
+    is_early = ctx.now - poll.opens_at < MIN_TIME_OPEN_BEFORE_EARLY_CLOSE
     if pending_count and (
         is_early
         or objection_summary.open_short_ids
@@ -324,7 +345,7 @@ def require_can_close_early(ctx: CommandContext[UnitOfWork], poll: Poll) -> None
         text = Text("An objection is open. This poll closes {closes}.", closes=RelativeTime(poll.closes_at))
         raise CommandError(text, buttons=(make_poll_button(poll, Text("Details"), "poll show"),))
     if poll.corrected_at is not None and ctx.now < (
-        until := poll.corrected_at + get_time_to_read_edit(tx, poll)
+        until := poll.corrected_at + get_min_time_open_after_edit(tx, poll)
     ):
         text = Text(
             "The spelling was corrected. Voters can check it until {until}.", until=ShortDateTime(until)
@@ -335,7 +356,7 @@ def require_can_close_early(ctx: CommandContext[UnitOfWork], poll: Poll) -> None
     if poll.item_count and get_rules(poll).silence_is_assent:
         _require_time_to_read_items(ctx, poll)
     poll_charter = charters.get_poll_charter(tx, poll.id)
-    charter = load_charter(poll_charter.rules_json)
+    charter = parse_stored_charter(poll_charter.rules_json)
     minimum = charter.get_policy(poll_charter.poll_kind).minimum if poll_charter.is_binding_on_poll else None
     if minimum and ctx.now - poll.opens_at < minimum:
         earliest, citation = (
@@ -353,8 +374,8 @@ def _require_time_to_read_items(ctx: CommandContext[UnitOfWork], parent: Poll) -
 
     Someone who voted on the other items agrees to such an item by silence.
     """
-    tx, reading_time = ctx.tx, get_time_to_read_edit(ctx.tx, parent)
-    for item in polls.list_items(tx, parent.id):
+    tx, reading_time = ctx.tx, get_min_time_open_after_edit(ctx.tx, parent)
+    for item in polls.list_poll_items(tx, parent.id):
         reopened_times = (
             change.created_at
             for change in polls.list_changes(tx, item.id)
@@ -377,8 +398,8 @@ def require_can_cancel(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller can cancel a poll.
 
     Raises:
-        CommandError: They do not manage it, it is over, or it is a vote about an office in which others have
-            taken part.
+        CommandError: They do not manage it or are not impartial, it is over, or it is an election or
+            another vote about an office that has a candidate or a ballot.
     """
     require_can_edit(ctx, poll)
     if not office_votes.is_about_office(poll):
@@ -386,11 +407,15 @@ def require_can_cancel(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     has_candidates = any(
         candidate.is_standing for candidate in elections.list_candidates_for_poll(ctx.tx, poll)
     )
-    if poll.purpose == elections.ELECTION_PURPOSE or has_candidates or ballots.has_ballots(ctx.tx, poll.id):
+    if (
+        poll.purpose == elections.ELECTION_BINDING_POLL_KIND
+        or has_candidates
+        or ballots.has_ballots(ctx.tx, poll.id)
+    ):
         text = Text(
             "A vote about an office cannot be cancelled once it has a candidate or a ballot. Members decide it."
         )
-        raise permission_denied(text, make_poll_button(poll, Text("Details"), "poll show"))
+        raise permission_denied_error(text, make_poll_button(poll, Text("Details"), "poll show"))
     if ctx.is_undo and ctx.now - poll.opens_at >= UNDO_PERIOD:
         require_impartial(ctx, poll)
 
@@ -399,11 +424,12 @@ def require_can_reopen(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller may reopen a poll.
 
     Raises:
-        CommandError: They do not manage it, it was not cancelled by a person, it is too late, or another
+        CommandError: They do not manage it, it is about an office, its parent has ended, it was not
+            cancelled by a person, the undo period has passed, too little time is left to vote, or another
             poll on the same subject has opened.
     """
     require_can_manage(ctx, poll)
-    require_not_about_office(poll)
+    require_not_election_or_recall(poll)
     if (
         poll.parent_id is not None
         and (parent := polls.get_parent_poll(ctx.tx, poll)).state != PollStatus.SCHEDULED
@@ -414,14 +440,14 @@ def require_can_reopen(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     if poll.state != PollStatus.WITHDRAWN or kinds.isdisjoint(
         (PollChangeKind.WITHDRAWN, PollChangeKind.UNDONE)
     ):
-        raise CommandError(Text("This poll was not cancelled."), buttons=(make_repeat_button(poll),))
+        raise CommandError(Text("This poll was not cancelled."), buttons=(make_repeat_poll_button(poll),))
     if ctx.now >= poll.closes_at:
-        raise undo_expired_error(Text("It would be closed by now."), make_repeat_button(poll))
+        raise undo_expired_error(Text("It would be closed by now."), make_repeat_poll_button(poll))
     if poll.ended_at is None or ctx.now - poll.ended_at >= UNDO_PERIOD:
-        raise undo_expired_error(Text("An hour has passed."), make_repeat_button(poll))
+        raise undo_expired_error(Text("An hour has passed."), make_repeat_poll_button(poll))
     # Otherwise a proposer could hide a poll until it is too late to object.
     if poll.closes_at - ctx.now < _sum_cancelled_time(changes, ctx.now):
-        raise undo_expired_error(Text("Too little time is left to vote."), make_repeat_button(poll))
+        raise undo_expired_error(Text("Too little time is left to vote."), make_repeat_poll_button(poll))
     if poll.purpose and binding_polls.find_conflicting_poll(
         ctx.tx, poll.group_id, poll.purpose, poll.subject
     ):
@@ -441,11 +467,16 @@ def _sum_cancelled_time(changes: Sequence[PollChange], now: datetime) -> timedel
 
 
 def require_can_remind(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Check that the caller may post a reminder: votes are missing, and the last one is not recent."""
+    """Check that the caller may post a reminder to vote.
+
+    Raises:
+        CommandError: They do not manage the poll, it is not an open vote, it is an item, the last reminder
+            was within `MIN_REMINDER_INTERVAL`, or everyone has voted.
+    """
     tx = ctx.tx
     require_votable_method(poll)
     require_poll_open(poll, ctx.now)
-    require_not_item(poll)
+    require_not_multipart_item(poll)
     require_can_manage(ctx, poll)
     if poll.reminded_at is not None and ctx.now - poll.reminded_at < MIN_REMINDER_INTERVAL:
         raise CommandError(
@@ -458,7 +489,7 @@ def require_can_remind(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
 def require_can_reassign(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller may manage a scheduled or open poll, and that it is not about an office."""
     require_can_edit(ctx, poll)
-    require_not_about_office(poll)
+    require_not_election_or_recall(poll)
 
 
 def get_unbroken_tie(ctx: CommandContext[UnitOfWork], poll: Poll) -> PollTie:
@@ -489,17 +520,21 @@ def require_delegated_vote_allowed(ctx: CommandContext[UnitOfWork], poll: Poll) 
             has a stake.
     """
     voter = poll.voter
-    if voter and voter.has_voted_secretly and secret_ballots.is_final(ctx.tx, poll.id, voter.membership_id):
+    if (
+        voter
+        and voter.has_voted_secretly
+        and secret_ballots.has_final_ballot(ctx.tx, poll.id, voter.membership_id)
+    ):
         advice = Text("If you have not voted, tell the other members.")
         counted = Text(
             "{said} {sentence}",
             said=Text("Your secret vote is counted."),
             sentence=DELEGATED_VOTE_IS_FINAL_NOTICE,
         )
-        raise permission_denied(Text("{said} {sentence}", said=counted, sentence=advice))
+        raise permission_denied_error(Text("{said} {sentence}", said=counted, sentence=advice))
     if poll.participant_numbers and ctx.auth_level is AuthLevel.DELEGATED:
         text = Text(
             "A link from a coordinator cannot vote in an election or a recall, because the coordinator can open it too."
             " For later ones, ask a coordinator to add your email address."
         )
-        raise permission_denied(text)
+        raise permission_denied_error(text)

@@ -25,7 +25,7 @@ feature = Feature[UnitOfWork](
             {"instead": permissions.require_can_edit},
             customize_form=handlers.customize_reminder_form,
         ),
-        Handler(commands.ListReminders, handlers.list_reminders),
+        Handler(commands.ListReminders, handlers.show_reminder_list),
         Handler(commands.SnoozeReminder, handlers.snooze_reminder, undo=handlers.undo_snooze_or_cancellation),
         Handler(commands.CompleteReminder, handlers.complete_reminder),
         Handler(
@@ -36,18 +36,18 @@ feature = Feature[UnitOfWork](
         ),
     ),
     jobs=(Job(jobs.FIRE_REMINDER_JOB, "reminder", jobs.fire_reminder),),
-    entities=(
+    entity_lookups=(
         EntityLookup(
             "reminder",
             lookup.get_reminder,
             lookup.suggest_reminders,
             short_id_prefix="N",
-            choice_prompt=Text("Which reminder do you mean?"),
+            which_entity_question=Text("Which reminder do you mean?"),
         ),
     ),
-    messages=(OutboxMessageType(notifications.REMINDER_MESSAGE, notifications.render_reminder_message),),
-    listeners={MembersRemoved: handlers.on_members_removed},
-    hooks=(hooks.inbox(notifications.list_inbox_items, precheck=(reminders.make_inbox_query(),)),),
+    message_types=(OutboxMessageType(notifications.REMINDER_MESSAGE, notifications.render_reminder_message),),
+    listeners={MembersRemoved: handlers.cancel_removed_members_reminders},
+    hooks=(hooks.make_inbox_hook(notifications.list_inbox_items, precheck=(reminders.make_inbox_query(),)),),
     audit_descriptions={
         "reminder.added": Text("Reminder set"),
         "reminder.cancelled": Text("Reminder stopped"),

@@ -10,15 +10,15 @@ from bot.framework.commands import (
     Confirm,
     ConfirmWhen,
     FormSpec,
+    GroupScope,
     Menu,
     MenuItem,
     Modal,
     Permission,
-    Scope,
-    Sentence,
-    Slash,
+    SentenceSyntax,
+    SlashCommand,
 )
-from bot.framework.params import ChoiceParam, DateTimeParam, EntityParam, Syntax, TextParam
+from bot.framework.params import ChoiceParam, DateTimeParam, EntityParam, TextParam, ValueSyntax
 from bot.i18n import Text
 from storage.reminders import Reminder
 
@@ -48,7 +48,7 @@ _AUDIENCE_PARAM = ChoiceParam(
             ),
         ),
     ),
-    syntax=Syntax.PEOPLE,
+    syntax=ValueSyntax.PEOPLE,
 )
 
 
@@ -58,10 +58,14 @@ class AddReminder(Command):
     title = Text("New reminder")
     description = Text("Remind yourself or the group")
     permission = Permission.OBSERVER
-    scope = Scope.GROUP_OR_ALL_OWN_GROUPS
+    scope = GroupScope.GROUP_OR_ALL_OWN_GROUPS
     example = Text('/reminder add "Send the agenda" "every tuesday 14:00" to:group')
     form = FormSpec(Text("Remind"), ("text", "when", "to"))
-    entry_points = (Slash("remind"), Sentence("to:me {when} to {text}"), Sentence("to:me to {text} {when}"))
+    entry_points = (
+        SlashCommand("remind"),
+        SentenceSyntax("to:me {when} to {text}"),
+        SentenceSyntax("to:me to {text} {when}"),
+    )
 
     text: Annotated[str, TextParam(description=Text("what about"), label=Text("What about?"))]
     when: Annotated[
@@ -70,7 +74,7 @@ class AddReminder(Command):
             description=Text("such as friday 15:00, or every tuesday"),
             label=Text("When?"),
             max_length=100,
-            syntax=Syntax.SCHEDULE,
+            syntax=ValueSyntax.SCHEDULE,
         ),
     ]
     to: Annotated[ReminderAudience, _AUDIENCE_PARAM] = ReminderAudience.ME
@@ -86,7 +90,7 @@ class ListReminders(Command):
     title = Text("My reminders")
     description = Text("See what you will be reminded of")
     permission = Permission.OBSERVER
-    scope = Scope.GROUP_OR_ALL_OWN_GROUPS
+    scope = GroupScope.GROUP_OR_ALL_OWN_GROUPS
     read_only = True
     example = "/reminder list"
     entry_points = (MenuItem(Menu.MORE), Modal())

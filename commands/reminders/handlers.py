@@ -10,7 +10,7 @@ from typing import Any
 from bot.blocks import Block, Button, ButtonRow
 from bot.dates.rrule import Frequency
 from bot.dates.timezones import get_timezone
-from bot.errors import invalid_argument, require_change
+from bot.errors import invalid_argument_error, require_change
 from bot.framework.buttons import undo_expired_error
 from bot.framework.commands import Command
 from bot.framework.context import CommandContext
@@ -72,9 +72,13 @@ def add_reminder(ctx: CommandContext[UnitOfWork], command: AddReminder) -> Reply
 
     timezone = ctx.group.timezone if for_group else ctx.locale.timezone
     schedule = parse_schedule(command.when, ctx.locale, timezone, ctx.now)
-    if for_group and schedule.recurrence is not None and schedule.recurrence.rrule.freq is Frequency.HOURLY:
+    if (
+        for_group
+        and schedule.recurrence is not None
+        and schedule.recurrence.parsed_rule.freq is Frequency.HOURLY
+    ):
         example = Code(Text("every day 9:00"))
-        raise invalid_argument(
+        raise invalid_argument_error(
             "when", Text("A group is reminded once a day at most. Write {example}.", example=example)
         )
 
@@ -96,7 +100,7 @@ def add_reminder(ctx: CommandContext[UnitOfWork], command: AddReminder) -> Reply
             key=ctx.generate_key(),
             group_id=ctx.group.id,
             number=allocate_number(ctx.tx, ctx.group.id, "reminder"),
-            author_number=ctx.membership.number,
+            author_number=ctx.membership.participant_number,
             **values,
         )
         ctx.tx.add(reminder)
@@ -111,7 +115,7 @@ def _warn_if_unreachable(ctx: CommandContext[UnitOfWork], reminder: Reminder) ->
     is_unreachable = settings is not None and (
         settings.account is None or settings.has_recent_refusal(ctx.now)
     )
-    return (views.UNREACHABLE_WARNING,) if is_unreachable else ()
+    return (views.CANNOT_MESSAGE_AUTHOR_WARNING,) if is_unreachable else ()
 
 
 def customize_reminder_form(
@@ -165,7 +169,7 @@ def customize_reminder_form(
     return form.map_fields(customize_field)
 
 
-def list_reminders(ctx: CommandContext[UnitOfWork], command: ListReminders) -> Reply:
+def show_reminder_list(ctx: CommandContext[UnitOfWork], command: ListReminders) -> Reply:
     """List the upcoming reminders that the caller can see, earliest first.
 
     Outside a group, the list covers all of the caller's groups.
@@ -175,7 +179,10 @@ def list_reminders(ctx: CommandContext[UnitOfWork], command: ListReminders) -> R
     contexts = _iter_group_contexts(ctx) if ctx.group_or_none is None else (ctx,)
     for group_ctx in contexts:
         in_group = reminders.list_upcoming(
-            ctx.tx, group_ctx.group.id, group_ctx.membership.number, views.MAX_REMINDERS_PER_MESSAGE + 1
+            ctx.tx,
+            group_ctx.group.id,
+            group_ctx.membership.participant_number,
+            views.MAX_REMINDERS_PER_MESSAGE + 1,
         )
         editable_ids |= {reminder.id for reminder in in_group if can_edit(group_ctx, reminder)}
         upcoming += in_group
@@ -187,7 +194,7 @@ def list_reminders(ctx: CommandContext[UnitOfWork], command: ListReminders) -> R
 
 def _iter_group_contexts(ctx: CommandContext[UnitOfWork]) -> Iterator[CommandContext[UnitOfWork]]:
     """Yield a copy of the context for each group that the caller belongs to."""
-    for caller in groups.iter_caller_infos(ctx.tx, ctx.account, ctx.person.id):
+    for caller in groups.iter_caller_info_per_group(ctx.tx, ctx.account, ctx.person.id):
         yield ctx.for_group(caller)
 
 
@@ -195,10 +202,13 @@ def snooze_reminder(ctx: CommandContext[UnitOfWork], command: SnoozeReminder) ->
     """Make a reminder fire at the chosen time.
 
     A recurring reminder cannot be snoozed beyond its next regular occurrence.
+
+    Raises:
+        CommandError: The time is not within the next year, or is the current due time.
     """
     reminder, until = command.reminder, command.until
     if not ctx.now < until <= ctx.now + MAX_SNOOZE_DURATION:
-        raise invalid_argument("until", Text("Choose a time within the next year."))
+        raise invalid_argument_error("until", Text("Choose a time within the next year."))
     until = min(until, find_next_due_time(reminder, ctx.now) or until)
     previous_due_at = reminder.snooze_from
     require_change(previous_due_at, until)
@@ -256,6 +266,9 @@ def cancel_reminder(ctx: CommandContext[UnitOfWork], command: CancelReminder) ->
     """Cancel a reminder and all its future occurrences.
 
     If a coordinator cancels another member's group reminder, its author is notified.
+
+    Raises:
+        CommandError: The caller is neither the author nor a coordinator, or the reminder fired before an Undo.
     """
     require_can_edit(ctx, command.reminder)
     if ctx.is_undo and command.reminder.fired_at is not None:
@@ -263,17 +276,19 @@ def cancel_reminder(ctx: CommandContext[UnitOfWork], command: CancelReminder) ->
     reminder, previous_due_at = command.reminder, command.reminder.due_at
     audit_seq = _cancel(ctx, reminder)
     if audit_seq:
-        recipients = notifications.list_person_ids(ctx.tx, reminder.group_id, [reminder.author_number])
+        recipients = notifications.list_person_ids_for_participants(
+            ctx.tx, reminder.group_id, [reminder.author_number]
+        )
         change_notices.add_change_notice(ctx, audit_seq, reminder.text, recipients)
     undo = _make_undo_buttons(ctx, CancelReminder, reminder, previous_due_at, audit_seq)
     return Reply(render_undoable_change(Text("Cancelled:"), Text("{text}", text=reminder.text), buttons=undo))
 
 
-def on_members_removed(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
+def cancel_removed_members_reminders(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
     """Cancel the group reminders of removed members, if the removal also cancels what they posted."""
     if not event.should_cancel_posts:
         return
-    for participant in event.participants:
+    for participant in event.participant_numbers:
         for reminder in reminders.list_group_reminders(ctx.tx, ctx.group.id, participant):
             _cancel(ctx, reminder)
 

@@ -19,7 +19,7 @@ from storage.members import memberships, people
 from storage.reminders import Reminder
 from storage.session import UnitOfWork
 
-FORMER_MEMBER_RETENTION_PERIOD = timedelta(days=30)
+FORMER_MEMBER_REMINDER_RETENTION_PERIOD = timedelta(days=30)
 """How long a former member's recurring reminders are kept, in case they rejoin the group."""
 FIRE_REMINDER_JOB: Final = "reminder due"
 """The kind of the job that fires a reminder. It is stored, so changing it needs a migration."""
@@ -94,7 +94,7 @@ def _has_author_left_recently(tx: UnitOfWork, reminder: Reminder, now: datetime)
     return (
         membership is not None
         and membership.ended_at is not None
-        and now - membership.ended_at < FORMER_MEMBER_RETENTION_PERIOD
+        and now - membership.ended_at < FORMER_MEMBER_REMINDER_RETENTION_PERIOD
     )
 
 

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from bot.errors import not_found
+from bot.errors import not_found_error
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
 from bot.i18n import Code, Text
 from bot.models.interactions import Suggestion
-from bot.parse.tokenizer import parse_id_number
+from bot.parse.tokenizer import parse_short_id_number
 from storage import reminders
 from storage.db.normalize import filter_matches
 from storage.reminders import Reminder
@@ -28,16 +28,20 @@ def get_reminder(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Re
     if is_key:
         reminder = reminders.find_by_key(ctx.tx, text)
     else:
-        reminder = reminders.find_by_number(ctx.tx, ctx.group.id, parse_id_number(text, "n"))
+        reminder = reminders.find_by_number(ctx.tx, ctx.group.id, parse_short_id_number(text, "n"))
     if reminder is not None and _is_visible(ctx, reminder):
         return reminder
-    raise not_found(Text("I cannot find this reminder. To see yours: {list}", list=Code("/reminder list")))
+    raise not_found_error(
+        Text("I cannot find this reminder. To see yours: {list}", list=Code("/reminder list"))
+    )
 
 
 def _is_visible(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> bool:
     if ctx.group_or_none is None:  # Jobs run outside any group.
         return True
-    is_author = ctx.membership_or_none is not None and ctx.membership.number == reminder.author_number
+    is_author = (
+        ctx.membership_or_none is not None and ctx.membership.participant_number == reminder.author_number
+    )
     return reminder.group_id == ctx.group.id and (reminder.is_for_group or is_author)
 
 
@@ -47,7 +51,9 @@ def suggest_reminders(
     """Suggest the upcoming reminders that the caller can see and whose id or text matches the input."""
     if ctx.membership_or_none is None:
         return ()
-    upcoming = reminders.list_upcoming(ctx.tx, ctx.group.id, ctx.membership.number, MAX_SUGGESTION_CANDIDATES)
+    upcoming = reminders.list_upcoming(
+        ctx.tx, ctx.group.id, ctx.membership.participant_number, MAX_SUGGESTION_CANDIDATES
+    )
     matches = filter_matches(
         upcoming, text, is_suitable, lambda reminder: f"{reminder.short_id} {reminder.text}"
     )

@@ -19,7 +19,7 @@ from storage.session import UnitOfWork
 
 REMINDER_MESSAGE = "reminder message"
 """The kind of the outbox message that delivers due reminders."""
-UNDELIVERED_INBOX_PERIOD = timedelta(days=8)
+UNDELIVERED_REMINDER_INBOX_PERIOD = timedelta(days=8)
 """How long a reminder that could not be delivered stays in the inbox."""
 
 
@@ -70,7 +70,9 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
 
     The notification planner gets none of them, because reminders send their own messages.
     """
-    if ctx.person.id is None or ctx.is_for_notification_planner:
+    if ctx.person.id is None or ctx.is_planning_notifications:
         return
-    for reminder in reminders.list_undelivered(ctx.tx, ctx.person.id, ctx.now - UNDELIVERED_INBOX_PERIOD):
+    for reminder in reminders.list_undelivered(
+        ctx.tx, ctx.person.id, ctx.now - UNDELIVERED_REMINDER_INBOX_PERIOD
+    ):
         yield views.make_inbox_item(reminder)

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from bot.errors import CommandError, permission_denied
+from bot.errors import CommandError, permission_denied_error
 from bot.framework.context import CommandContext
-from bot.framework.quotas import DailyQuota, require_quota
+from bot.framework.quotas import DailyQuota, require_remaining_quota
 from bot.i18n import Code, Plural, Text
 from bot.models.members import NEW_MEMBER_PERIOD, Role
 from storage import reminders
@@ -50,7 +50,8 @@ GROUP_REMINDER_QUOTA = DailyQuota(
 def can_edit(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> bool:
     """Return whether the caller is the reminder's author or a coordinator."""
     return (
-        ctx.membership.number == reminder.author_number or ctx.membership.effective_role is Role.COORDINATOR
+        ctx.membership.participant_number == reminder.author_number
+        or ctx.membership.effective_role is Role.COORDINATOR
     )
 
 
@@ -61,7 +62,7 @@ def require_can_edit(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> Non
         CommandError: The caller is neither its author nor a coordinator.
     """
     if not can_edit(ctx, reminder):
-        raise permission_denied(Text("Only who set this reminder or a coordinator can change it."))
+        raise permission_denied_error(Text("Only who set this reminder or a coordinator can change it."))
 
 
 def require_can_remind_group(ctx: CommandContext[UnitOfWork]) -> None:
@@ -71,7 +72,7 @@ def require_can_remind_group(ctx: CommandContext[UnitOfWork]) -> None:
         CommandError: The caller is an observer, or the group has no channel to post in.
     """
     if ctx.membership.effective_role.rank < Role.MEMBER.rank:
-        raise permission_denied(Text("Observers can only remind themselves."))
+        raise permission_denied_error(Text("Observers can only remind themselves."))
     if not groups.list_channel_addresses(ctx.tx, ctx.group.id):
         raise CommandError(Text("This group has no channel. I can remind only you."))
 
@@ -82,7 +83,7 @@ def require_reminder_quota(ctx: CommandContext[UnitOfWork], *, for_group: bool) 
     Raises:
         CommandError: They have too many upcoming reminders, or have used today's quota of group reminders.
     """
-    upcoming = reminders.count_upcoming(ctx.tx, ctx.group.id, ctx.membership.number)
+    upcoming = reminders.count_upcoming(ctx.tx, ctx.group.id, ctx.membership.participant_number)
     if upcoming >= MAX_REMINDERS_PER_MEMBER:  # This limit also applies to callers who are exempt from quotas.
         raise CommandError(
             Text(
@@ -91,6 +92,6 @@ def require_reminder_quota(ctx: CommandContext[UnitOfWork], *, for_group: bool) 
                 list=Code("/reminder list"),
             )
         )
-    require_quota(ctx, UPCOMING_REMINDER_QUOTA, used=upcoming)
+    require_remaining_quota(ctx, UPCOMING_REMINDER_QUOTA, used=upcoming)
     if for_group:
-        require_quota(ctx, GROUP_REMINDER_QUOTA)
+        require_remaining_quota(ctx, GROUP_REMINDER_QUOTA)

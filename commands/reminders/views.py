@@ -10,7 +10,7 @@ from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Paragraph, S
 from bot.dates.recurrence import Recurrence
 from bot.dates.recurrence_text import describe_rule
 from bot.dates.rrule import Frequency
-from bot.framework.buttons import make_inverse_command_buttons
+from bot.framework.buttons import make_undo_buttons_for_inverse_command
 from bot.framework.inbox import InboxItem
 from bot.i18n import LazyText, RelativeTime, ShortDateTime, Text, verbatim_text
 from bot.rendering.phrases import with_label
@@ -20,7 +20,7 @@ MAX_REMINDERS_PER_MESSAGE = 8
 """The maximum number of reminders in one message. Discord allows 40 components in a message."""
 LATE_DELIVERY_THRESHOLD = timedelta(hours=1)
 """The delay after which a message mentions when the reminder was due."""
-UNREACHABLE_WARNING = Paragraph(
+CANNOT_MESSAGE_AUTHOR_WARNING = Paragraph(
     Text("I cannot send you private messages at present. If that fails, look in your inbox.")
 )
 
@@ -47,7 +47,7 @@ def _format_schedule(reminder: Reminder, viewer_timezone: str) -> LazyText:
     """Describe when a reminder fires. A recurrence names its time zone if it is not the viewer's."""
     if not reminder.recurrence:
         return _format_next_time(reminder)
-    rule = Recurrence(reminder.recurrence).rrule
+    rule = Recurrence(reminder.recurrence).parsed_rule
     if not rule.timezone and rule.freq is not Frequency.HOURLY and reminder.timezone != viewer_timezone:
         rule = replace(rule, timezone=reminder.timezone)
     return describe_rule(rule)
@@ -62,7 +62,7 @@ def render_added(reminder: Reminder, viewer_timezone: str) -> tuple[Block, ...]:
     stop = _make_command_button(reminder, Text("Stop"), "reminder cancel")
     confirmation = _render_confirmation(reminder, _format_schedule(reminder, viewer_timezone))
     return confirmation, ButtonRow(
-        (*make_inverse_command_buttons(stop.path, *stop.values), _make_edit_button(reminder))
+        (*make_undo_buttons_for_inverse_command(stop.path, *stop.values), _make_edit_button(reminder))
     )
 
 

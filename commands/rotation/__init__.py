@@ -24,7 +24,7 @@ feature = Feature[UnitOfWork](
         Handler(
             commands.CreateRotation, create.create_rotation, customize_form=create.customize_rotation_form
         ),
-        Handler(commands.ExplainOrder, show.explain_order),
+        Handler(commands.ExplainTurnOrder, show.explain_turn_order),
         Handler(commands.ShowRotation, show.show_rotation),
         Handler(
             commands.ConfirmTurn, turns.confirm_turn, {"turn": permissions.require_can_accept_or_decline}
@@ -35,19 +35,25 @@ feature = Feature[UnitOfWork](
         Handler(
             commands.SwapTurn,
             turns.request_swap,
-            {"turn": permissions.require_can_swap, "for": permissions.require_can_take_in_exchange},
+            {"turn": permissions.require_can_swap, "for": permissions.require_can_receive_turn_in_swap},
             suggestion_filters={"turn": lookup.is_callers_next_turn},
             customize_form=turns.customize_swap_form,
         ),
         Handler(
-            commands.OverrideTurn, participants.override_turn, {"turn": permissions.require_can_override}
+            commands.OverrideTurn,
+            participants.override_turn,
+            {"turn": permissions.require_turn_can_be_overridden},
         ),
         Handler(
             commands.OptOutOfRotation,
             participants.set_rotation_opt_out,
             {"rota": permissions.require_active_rotation},
         ),
-        Handler(commands.DrawOrder, draw.draw_rotation_order, {"rota": permissions.require_active_rotation}),
+        Handler(
+            commands.DrawTurnOrderByLot,
+            draw.draw_rotation_order,
+            {"rota": permissions.require_active_rotation},
+        ),
         Handler(
             commands.EndRotation,
             create.end_rotation,
@@ -62,57 +68,62 @@ feature = Feature[UnitOfWork](
     ),
     jobs=(
         Job(platform_role.CHECK_ROLE_SYNC_JOB, "rota", jobs.report_failed_role_sync),
-        Job(planning.OFFER_TURN_JOB, "turn", jobs.offer_turn, long_running=True),
+        Job(planning.OFFER_TURN_JOB, "turn", jobs.ask_holders_to_confirm_turn, long_running=True),
         Job(planning.START_TURN_JOB, "turn", jobs.start_turn, long_running=True),
         Job(planning.FINISH_TURN_JOB, "turn", jobs.finish_turn, long_running=True),
     ),
-    entities=(
+    entity_lookups=(
         EntityLookup(
             "rota",
             lookup.get_rotation,
             lookup.suggest_rotations,
             short_id_prefix="R",
-            choice_prompt=Text("Which rotation do you mean?"),
+            which_entity_question=Text("Which rotation do you mean?"),
         ),
         EntityLookup(
             "turn",
             lookup.get_turn,
             lookup.suggest_turns,
             short_id_prefix="T",
-            choice_prompt=Text("Which turn do you mean?"),
+            which_entity_question=Text("Which turn do you mean?"),
         ),
         EntityLookup(
             "rota or turn",
             lookup.get_rotation_or_turn,
             lookup.suggest_rotations,
-            get_start_time=lookup.get_visibility_cutoff_time,
+            get_start_time=lookup.get_public_visibility_cutoff_time,
         ),
     ),
-    messages=(
-        OutboxMessageType(notifications.DRAW_MESSAGE, notifications.render_draw_message),
-        OutboxMessageType(notifications.PLATFORM_ROLE_MESSAGE, notifications.render_platform_role_update),
+    message_types=(
+        OutboxMessageType(notifications.DRAW_ANNOUNCEMENT_MESSAGE, notifications.render_draw_message),
+        OutboxMessageType(
+            notifications.ASSIGN_PLATFORM_ROLE_MESSAGE, notifications.render_platform_role_update
+        ),
     ),
-    listeners={MemberLeft: participants.on_member_left, MembersChanged: participants.on_members_changed},
+    listeners={
+        MemberLeft: participants.release_departed_members_turns,
+        MembersChanged: participants.replan_turns_for_changed_members,
+    },
     hooks=(
-        hooks.inbox(
+        hooks.make_inbox_hook(
             notifications.list_inbox_items,
-            notifications.list_role_sync_failures,
+            notifications.list_role_sync_failure_inbox_items,
             precheck=(
                 make_inbox_query(TurnStatus.PLANNED, TurnStatus.ASSIGNED, TurnStatus.RUNNING),
-                rotations.INBOX_QUERY,
+                rotations.FAILED_ROLE_SYNC_INBOX_QUERY,
             ),
         ),
-        hooks.summary_items(
+        hooks.summary_items_hook(
             {
-                SummarySection.STATUS: summaries.list_current_holders,
+                SummarySection.STATUS: summaries.list_current_holder_digest_items,
                 SummarySection.CURRENT_TURNS: summaries.list_pinned_card_items,
-                SummarySection.UPCOMING: summaries.list_upcoming_turns,
-                SummarySection.SETUP_TIPS: summaries.list_feature_tips,
+                SummarySection.UPCOMING: summaries.list_upcoming_turn_digest_items,
+                SummarySection.SETUP_TIPS: summaries.list_rotation_setup_tips,
             }
         ),
-        hooks.calendar_events(summaries.list_calendar_events),
-        hooks.group_page(summaries.render_group_page_section),
-        hooks.stakeholder_shares(summaries.list_stakeholder_shares),
+        hooks.calendar_events_hook(summaries.list_calendar_events),
+        hooks.group_page_section_hook(summaries.render_group_page_section),
+        hooks.stakeholder_shares_hook(summaries.list_turn_counts_by_stakeholder),
     ),
     privileged_acts={
         "turn.overridden": PrivilegedAct(lambda n: Plural("{n} turn changed", "{n} turns changed", n=n)),

@@ -28,8 +28,8 @@ from bot.framework.params import (
     LongTextParam,
     PersonParam,
     PersonRef,
-    Syntax,
     TextParam,
+    ValueSyntax,
 )
 from bot.i18n import Code, Text, join_or
 from commands.rotation.rules.order import TurnSharingRule
@@ -48,7 +48,7 @@ _TURN_PARAM = EntityParam("turn", description=Text("T-1"), label=Text("Which tur
 _REASON_LABEL = Text("Why?")
 
 
-PLATFORM_ROLE_LABEL = Text("Role or user group for the facilitator")
+PLATFORM_ROLE_FIELD_LABEL = Text("Role or user group for the facilitator")
 
 
 class CreateRotation(Command):
@@ -82,7 +82,7 @@ class CreateRotation(Command):
                 "Try {examples}.",
                 examples=join_or(Code(Text("every monday")), Code(Text("every month"))),
             ),
-            syntax=Syntax.RECURRENCE,
+            syntax=ValueSyntax.RECURRENCE,
         ),
     ]
     starts: Annotated[
@@ -120,7 +120,7 @@ class CreateRotation(Command):
         tuple[str, ...],
         ListParam(
             description=Text("a role or user group that moves with each turn"),
-            label=PLATFORM_ROLE_LABEL,
+            label=PLATFORM_ROLE_FIELD_LABEL,
             max_items=1,
             allow_user_groups=True,
         ),
@@ -128,7 +128,7 @@ class CreateRotation(Command):
     sure: Annotated[bool, BoolParam(description=Text("yes: start without showing the turns first"))] = False
 
 
-class ExplainOrder(Command):
+class ExplainTurnOrder(Command):
     path = "rota show"
     description = Text("Show why it is whose turn")
     title = Text("Why this order?")
@@ -229,7 +229,7 @@ class OptOutOfRotation(Command):
     who: Annotated[PersonRef | None, PersonParam(description=Text("for coordinators: somebody else"))] = None
 
 
-class DrawOrder(Command):
+class DrawTurnOrderByLot(Command):
     path = "rota draw"
     description = Text("Draw the order in public")
     title = Text("Draw the order")

@@ -7,7 +7,10 @@ from __future__ import annotations
 
 from bot.framework.context import CommandContext
 from bot.models.members import GroupStatus
-from commands.rotation.handlers.participants import update_absent_holders, update_temporary_roles
+from commands.rotation.handlers.participants import (
+    update_holders_away_status,
+    update_temporary_facilitator_roles,
+)
 from commands.rotation.handlers.planning import FINISH_TURN_JOB, cancel_turn_jobs_and_swaps, replan_turns
 from storage import audit
 from storage.account import delivery_log
@@ -19,12 +22,12 @@ from storage.rotation.turns import Turn, TurnStatus
 from storage.session import UnitOfWork
 
 
-def offer_turn(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+def ask_holders_to_confirm_turn(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Replan a turn's rotation, so that its holders or its backup are asked to confirm.
 
     This also runs when a holder's absence starts or ends during the turn.
     """
-    update_absent_holders(ctx, turn)
+    update_holders_away_status(ctx, turn)
     if people.get_group(ctx.tx, turn.group_id).status is not GroupStatus.CLOSED:
         replan_turns(ctx, turn.rotation_id)
 
@@ -52,8 +55,8 @@ def start_turn(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     )
     if holders:
         outbox.schedule_job(tx, FINISH_TURN_JOB, turn.key, turn.ends_at)
-        update_temporary_roles(ctx, group.id)
-        delivery_log.wake_participant_planners(tx, group.id, holders, now)
+        update_temporary_facilitator_roles(ctx, group.id)
+        delivery_log.schedule_participant_notification_planning(tx, group.id, holders, now)
     replan_turns(ctx, turn.rotation_id, members)
 
 
@@ -62,7 +65,7 @@ def finish_turn(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     if turn.state == TurnStatus.RUNNING:
         turns.get_row_for_edit(ctx.tx, turn.id, ctx.now).state = TurnStatus.ENDED
         audit.log_event(ctx, "turn.ended", turn, actor=None)
-        update_temporary_roles(ctx, turn.group_id)
+        update_temporary_facilitator_roles(ctx, turn.group_id)
 
 
 def report_failed_role_sync(ctx: CommandContext[UnitOfWork], rotation: Rotation) -> None:
@@ -72,4 +75,4 @@ def report_failed_role_sync(ctx: CommandContext[UnitOfWork], rotation: Rotation)
         failure.rotation_key == rotation.key for failure in rotations.list_failed_role_syncs(ctx.tx, group_id)
     ):
         for coordinator in memberships.list_coordinators(ctx.tx, group_id):
-            delivery_log.wake_planner(ctx.tx, coordinator.person_id, ctx.now)
+            delivery_log.schedule_notification_planning(ctx.tx, coordinator.person_id, ctx.now)

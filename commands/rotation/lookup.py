@@ -8,15 +8,15 @@ from datetime import UTC, datetime
 
 from bot.dates import DayBoundary
 from bot.dates.predicates import is_date
-from bot.errors import CommandError, ErrorCode, not_found
+from bot.errors import CommandError, ErrorCode, not_found_error
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
 from bot.framework.params import PersonRef
 from bot.i18n import Code, ShortDay, Text, join_and, verbatim_text
 from bot.models.interactions import Suggestion, SystemActor
 from bot.parse.schedule import parse_datetime_argument
-from bot.parse.tokenizer import parse_id_number
-from bot.parse.values import ConversionError
+from bot.parse.tokenizer import parse_short_id_number
+from bot.parse.values import ArgumentConversionError
 from commands.rotation import views
 from commands.rotation.rules.role_input import list_role_synonyms, normalize_role_name
 from storage.db.normalize import filter_matches, normalize_name
@@ -40,12 +40,12 @@ def get_rotation(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Ro
     is_job = ctx.request.actor is SystemActor.SCHEDULER
     if is_key or is_job:
         rotation = rotations.find_by_key(ctx.tx, text)
-    elif number := parse_id_number(text, "r"):
+    elif number := parse_short_id_number(text, "r"):
         rotation = rotations.find_by_number(ctx.tx, ctx.group.id, number)
     else:
         rotation = _find_by_role(ctx, text)
     if rotation is None or not (is_job or rotation.group_id == ctx.group.id):
-        raise not_found(Text("There is no such rotation in this group."))
+        raise not_found_error(Text("There is no such rotation in this group."))
     return rotation
 
 
@@ -76,9 +76,9 @@ def get_turn(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Turn:
     if is_key or is_job:
         turn = turns.find_by_key(ctx.tx, text)
     else:
-        turn = turns.find_by_number(ctx.tx, ctx.group.id, parse_id_number(text, "t"))
+        turn = turns.find_by_number(ctx.tx, ctx.group.id, parse_short_id_number(text, "t"))
     if turn is None or not (is_job or turn.group_id == ctx.group.id):
-        raise not_found(Text("There is no such turn in this group."))
+        raise not_found_error(Text("There is no such turn in this group."))
     if is_job:
         people.lock_group(ctx.tx, turn.group_id)
         return turns.get_by_id(ctx.tx, turn.id)
@@ -88,12 +88,14 @@ def get_turn(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Turn:
 def get_rotation_or_turn(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Rotation | Turn:
     """Return a turn if the input is a turn's short id or key, and otherwise a rotation."""
     is_turn = (
-        turns.find_by_key(ctx.tx, text) if is_key else text.strip()[:1] in "tT" and parse_id_number(text, "t")
+        turns.find_by_key(ctx.tx, text)
+        if is_key
+        else text.strip()[:1] in "tT" and parse_short_id_number(text, "t")
     )
     return get_turn(ctx, text, is_key) if is_turn else get_rotation(ctx, text, is_key)
 
 
-def get_visibility_cutoff_time(entity: Rotation | Turn) -> datetime:
+def get_public_visibility_cutoff_time(entity: Rotation | Turn) -> datetime:
     """Return the time at which the group must have been public for outsiders to see a turn or rotation.
 
     For a turn this is its end. A rotation is always shown as it is now, so it gets the latest possible time.
@@ -130,21 +132,24 @@ def suggest_turns(
     """Suggest running and upcoming turns, the caller's own first. A date matches the turns that include it."""
     if ctx.group_or_none is None:
         return ()
-    number = ctx.membership_or_none.number if ctx.membership_or_none else 0
+    number = ctx.membership_or_none.participant_number if ctx.membership_or_none else 0
     candidates = turns.list_ending_after(ctx.tx, ctx.group.id, ctx.now)
     remaining = (turn for turn in candidates if turn.is_upcoming or turn.state == TurnStatus.RUNNING)
     day = _parse_day(ctx, text)
     remaining = (turn for turn in remaining if day is None or turn.starts_at <= day < turn.ends_at)
     matches = filter_matches(remaining, "" if day else text, is_suitable, lambda turn: turn.short_id)
     matches.sort(key=lambda turn: turn.find_holder(number) is None)
-    return [Suggestion(turn.short_id, views.format_suggestion(turn)) for turn in matches[:MAX_SUGGESTIONS]]
+    return [
+        Suggestion(turn.short_id, views.format_turn_autocomplete_label(turn))
+        for turn in matches[:MAX_SUGGESTIONS]
+    ]
 
 
 def _parse_day(ctx: CommandContext[UnitOfWork], text: str) -> datetime | None:
     """Parse the input as a date, or return None. A range such as "next week" means its first day."""
     if not is_date(text):
         return None
-    with suppress(ConversionError):
+    with suppress(ArgumentConversionError):
         return parse_datetime_argument(text, ctx.locale, ctx.now, DayBoundary.START)
     return None
 
@@ -158,7 +163,7 @@ def get_pool_member(ctx: CommandContext[UnitOfWork], rotation_id: int, number: i
     member = pools.find_pool_member(ctx.tx, rotations.get_by_id(ctx.tx, rotation_id), ctx.now, number)
     if member is not None:
         return member
-    if groups.list_open_stakeholders(ctx.tx, ctx.group.id):
+    if groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id):
         raise CommandError(Text("Only members with a stakeholder group take turns."))
     raise CommandError(Text("Only members who can vote take turns."))
 
@@ -175,9 +180,11 @@ def get_member_available_for_turn(
         memberships.find_member(ctx.tx, person.membership_id) if person.membership_id is not None else None
     )
     if membership is None:
-        raise not_found(Text("{name} is not a member of {group}.", name=person.name, group=ctx.group.name))
-    member = get_pool_member(ctx, turn.rotation_id, membership.number)
-    if turn.find_holder(member.number):
+        raise not_found_error(
+            Text("{name} is not a member of {group}.", name=person.name, group=ctx.group.name)
+        )
+    member = get_pool_member(ctx, turn.rotation_id, membership.participant_number)
+    if turn.find_holder(member.participant_number):
         raise CommandError(Text("{name} has this turn already.", name=member.name))
     if until := member.find_absence_end(max(turn.starts_at, ctx.now)):
         raise CommandError(Text("{name} is away until {day}.", name=member.name, day=ShortDay(until)))
@@ -190,6 +197,6 @@ def is_callers_next_turn(ctx: CommandContext[UnitOfWork], turn: Turn) -> bool:
     own_ids = (
         candidate.id
         for candidate in candidates
-        if candidate.is_upcoming and candidate.find_holder(ctx.membership.number)
+        if candidate.is_upcoming and candidate.find_holder(ctx.membership.participant_number)
     )
     return next(own_ids, 0) == turn.id

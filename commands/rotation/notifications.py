@@ -15,8 +15,8 @@ from bot.rendering.phrases import with_group_name
 from commands.rotation import views
 from commands.rotation.rules.confirmation import (
     DAY,
-    TurnOffer,
-    find_turn_offer,
+    TurnOfferKind,
+    find_turn_offer_kind,
     get_working_day_before,
     list_replaceable_holders,
 )
@@ -31,9 +31,9 @@ from storage.rotation.rotations import Rotation, parse_numbers
 from storage.rotation.turns import AssigneeStatus, Turn, TurnStatus
 from storage.session import UnitOfWork
 
-DRAW_MESSAGE = "rota draw"
+DRAW_ANNOUNCEMENT_MESSAGE = "rota draw"
 """The kind of the message that announces a draw or its result."""
-PLATFORM_ROLE_MESSAGE = "rota badge"
+ASSIGN_PLATFORM_ROLE_MESSAGE = "rota badge"
 """The kind of the message that sets who has a platform role. Its address is the role."""
 
 
@@ -42,10 +42,10 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     if ctx.person.id is None:
         return
     for turn in turns.list_active_for_person(ctx.tx, ctx.person.id, ctx.now):
-        member = memberships.find_latest(ctx.tx, turn.group_id, ctx.person.id)
+        member = memberships.find_latest_for_person(ctx.tx, turn.group_id, ctx.person.id)
         item = _find_inbox_item(ctx, turn, member) if member else None
         if item is not None:
-            group_name = groups.get_name_unless_current(ctx.tx, ctx.group_or_none, turn.group_id)
+            group_name = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, turn.group_id)
             yield replace(item, text=with_group_name(group_name, item.text))
 
 
@@ -53,15 +53,15 @@ def _find_inbox_item(ctx: CommandContext[UnitOfWork], turn: Turn, member: Member
     """Return what a member needs to answer or know about a turn, if anything."""
     now, assignment, kind = (
         ctx.now,
-        turn.find_assignment(member.number),
-        find_turn_offer(turn, member.number, ctx.now),
+        turn.find_assignment(member.participant_number),
+        find_turn_offer_kind(turn, member.participant_number, ctx.now),
     )
-    if kind is TurnOffer.SWAP:
-        return views.make_swap_request(
+    if kind is TurnOfferKind.SWAP:
+        return views.make_swap_request_inbox_item(
             turn, turns.get_by_id(ctx.tx, turn.swap_turn_id) if turn.swap_turn_id else None
         )
-    if kind is TurnOffer.BACKUP:
-        return views.make_backup_request(turn, list_replaceable_holders(turn, now))
+    if kind is TurnOfferKind.BACKUP:
+        return views.make_backup_takeover_inbox_item(turn, list_replaceable_holders(turn, now))
     if member.is_coordinator and (
         not turn.holders or (not turn.backup_number and list_replaceable_holders(turn, now))
     ):
@@ -71,7 +71,7 @@ def _find_inbox_item(ctx: CommandContext[UnitOfWork], turn: Turn, member: Member
     expires_at = assignment.changed_at + DAY
     if assignment.state in (AssigneeStatus.TAKEN_OVER, AssigneeStatus.OVERRIDDEN):
         return (
-            replace(views.make_replaced_notice(turn), expires_at=expires_at)
+            replace(views.make_holder_replaced_notice(turn), expires_at=expires_at)
             if now < expires_at and turn.holders
             else None
         )
@@ -84,20 +84,22 @@ def _find_inbox_item(ctx: CommandContext[UnitOfWork], turn: Turn, member: Member
             replace(views.make_turn_started_notice(turn), expires_at=expires_at) if now < expires_at else None
         )
     if assignment.state == AssigneeStatus.AWAITING_CONFIRMATION:
-        return replace(views.make_confirmation_request(turn), has_reminder=True)
+        return replace(views.make_turn_confirmation_inbox_item(turn), needs_deadline_reminder=True)
     is_swapped = turn.former_holder is not None and turn.former_holder.state == AssigneeStatus.SWAPPED
     is_shown = (is_swapped and now < expires_at) or now >= get_working_day_before(
         turn.starts_at, 1, turn.timezone
     )
-    ready = replace(views.make_turn_reminder(turn), notify_immediately=is_swapped, has_reminder=True)
-    return ready if is_shown or ctx.is_for_notification_planner else None
+    ready = replace(
+        views.make_turn_reminder(turn), notify_immediately=is_swapped, needs_deadline_reminder=True
+    )
+    return ready if is_shown or ctx.is_planning_notifications else None
 
 
-def list_role_sync_failures(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_role_sync_failure_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield a coordinator's inbox item for each platform role that the bot is not allowed to assign."""
     if ctx.person.id is None:
         return
-    for group in groups.list_for_person(ctx.tx, ctx.person.id):
+    for group in groups.list_joined_groups(ctx.tx, ctx.person.id):
         for failure in (
             rotations.list_failed_role_syncs(ctx.tx, group.group_id) if group.is_coordinator else ()
         ):
@@ -110,7 +112,7 @@ def list_role_sync_failures(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxIt
                     role=failure.platform_role_name,
                     permissions=scope,
                 )
-            group_name = groups.get_name_unless_current(ctx.tx, ctx.group_or_none, group.group_id)
+            group_name = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, group.group_id)
             retry = make_button(Text("Try again"), "rota badge", group.group_id, rota=failure.rotation_key)
             details = make_button(Text("Details"), "rota show", group.group_id, rota=failure.rotation_key)
             yield InboxItem(
@@ -151,7 +153,9 @@ def render_platform_role_update(context: MessageContext[UnitOfWork]) -> MessageC
     names = join_and(*(holder.name for holder in holders)) if holders else Text("Nobody")
     text = Text("{role}: {names}", role=rotation.platform_role_name, names=names)
     return MessageContent(
-        (Paragraph(text),), people.get_group(tx, rotation.group_id).locale, role_holders=role_accounts
+        (Paragraph(text),),
+        people.get_group(tx, rotation.group_id).locale,
+        accounts_to_hold_role=role_accounts,
     )
 
 
@@ -199,4 +203,6 @@ def render_current_draw(tx: UnitOfWork, rotation: Rotation) -> tuple[Block, ...]
 
 def notify_coordinators_of_vacancy(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Notify the coordinators that a turn needs a holder, urgently if it has already started."""
-    delivery_log.wake_coordinator_planners(ctx.tx, turn.group_id, ctx.now, urgent=turn.starts_at <= ctx.now)
+    delivery_log.schedule_coordinator_notification_planning(
+        ctx.tx, turn.group_id, ctx.now, urgent=turn.starts_at <= ctx.now
+    )

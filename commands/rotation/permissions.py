@@ -6,7 +6,7 @@ from bot.errors import CommandError
 from bot.framework.buttons import undo_expired_error
 from bot.framework.context import CommandContext
 from bot.i18n import Text
-from commands.rotation.rules.confirmation import find_turn_offer
+from commands.rotation.rules.confirmation import find_turn_offer_kind
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import Turn, TurnStatus
 from storage.session import UnitOfWork
@@ -18,7 +18,7 @@ def require_active_rotation(ctx: CommandContext[UnitOfWork], rotation: Rotation)
         raise CommandError(Text("This rotation has ended."))
 
 
-def require_can_override(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+def require_turn_can_be_overridden(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Check that the turn is upcoming or still running, so that its holders can be replaced."""
     if not (turn.is_upcoming or turn.state == TurnStatus.RUNNING) or ctx.now >= turn.ends_at:
         raise CommandError(Text("Too late: this turn is over, or was cancelled."))
@@ -26,7 +26,7 @@ def require_can_override(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
 
 def require_can_accept_or_decline(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Check that the caller can currently accept or decline the turn."""
-    if find_turn_offer(turn, ctx.membership.number, ctx.now) is None:
+    if find_turn_offer_kind(turn, ctx.membership.participant_number, ctx.now) is None:
         _require_upcoming(ctx, turn)
         if ctx.is_undo:
             raise undo_expired_error(Text("Somebody else has answered."))
@@ -36,14 +36,14 @@ def require_can_accept_or_decline(ctx: CommandContext[UnitOfWork], turn: Turn) -
 def require_can_swap(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Check that the turn is the caller's own and has not started."""
     _require_upcoming(ctx, turn)
-    if turn.find_holder(ctx.membership.number) is None:
+    if turn.find_holder(ctx.membership.participant_number) is None:
         raise CommandError(Text("This is not your turn."))
 
 
-def require_can_take_in_exchange(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+def require_can_receive_turn_in_swap(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Check that the turn is another member's and has not started, so that it can be had in exchange."""
     _require_upcoming(ctx, turn)
-    if turn.find_holder(ctx.membership.number) or not turn.holders:
+    if turn.find_holder(ctx.membership.participant_number) or not turn.holders:
         raise CommandError(Text("This is your own turn, or nobody's."))
 
 

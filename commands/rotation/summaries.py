@@ -9,7 +9,7 @@ from datetime import datetime
 from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import Block
 from bot.framework.context import CommandContext
-from bot.framework.summaries import StakeholderShare, SummaryContext, SummaryItem
+from bot.framework.summaries import CountsByStakeholderGroup, SummaryContext, SummaryItem
 from bot.i18n import Text
 from bot.models.calendar_event import CalendarEvent
 from bot.models.members import GroupStatus
@@ -21,12 +21,14 @@ from storage.rotation.turns import Turn, TurnStatus
 from storage.session import UnitOfWork
 
 
-def list_current_holders(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_current_holder_digest_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a labelled line for each running turn that has a holder, for the weekly digest."""
     for turn in turns.list_in_state(context.tx, context.group.id, TurnStatus.RUNNING):
         if turn.holders:
             yield SummaryItem(
-                turn.starts_at, views.format_holders_until(turn), label=views.format_role_label(turn.role)
+                turn.starts_at,
+                views.format_holders_and_last_day(turn),
+                label=views.format_role_label(turn.role),
             )
 
 
@@ -37,7 +39,7 @@ def list_pinned_card_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summ
             yield SummaryItem(turn.starts_at, views.format_running_turn(turn))
 
 
-def list_upcoming_turns(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_upcoming_turn_digest_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a digest line for each turn that starts soon. Only coordinators see turns without a holder."""
     for turn in turns.list_ending_after(context.tx, context.group.id, context.now):
         if turn.is_upcoming and context.now < turn.starts_at <= context.until:
@@ -51,19 +53,21 @@ def list_upcoming_turns(context: SummaryContext[UnitOfWork]) -> Iterable[Summary
 
 
 def _list_holder_person_ids(context: SummaryContext[UnitOfWork], turn: Turn) -> list[int]:
-    return notifications.list_person_ids(
+    return notifications.list_person_ids_for_participants(
         context.tx, turn.group_id, [holder.participant for holder in turn.holders]
     )
 
 
-def list_feature_tips(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_rotation_setup_tips(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield the suggestion to set up a rotation, if the group has never had one."""
     if not rotations.list_rotations(context.tx, context.group.id):
         create = views.make_create_button(context.group.id)
         yield SummaryItem(context.now, Text("Do you want to rotate the facilitator?"), (create,))
 
 
-def list_stakeholder_shares(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:
+def list_turn_counts_by_stakeholder(
+    context: SummaryContext[UnitOfWork],
+) -> Iterable[CountsByStakeholderGroup]:
     """Yield the number of turns that each stakeholder group started in the period."""
     begun = [
         turn
@@ -72,7 +76,7 @@ def list_stakeholder_shares(context: SummaryContext[UnitOfWork]) -> Iterable[Sta
         and context.since < turn.starts_at <= context.until
     ]
     stakeholders = (holder.stakeholder for turn in begun for holder in turn.holders)
-    yield StakeholderShare(Text("Had a turn"), Counter(filter(None, stakeholders)))
+    yield CountsByStakeholderGroup(Text("Had a turn"), Counter(filter(None, stakeholders)))
 
 
 def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:

@@ -21,7 +21,12 @@ from bot.blocks import (
     make_button,
 )
 from bot.dates.recurrence import Recurrence
-from bot.framework.buttons import CONTINUE_PATH, EDIT_PATH, make_command_menu, make_inverse_command_buttons
+from bot.framework.buttons import (
+    CONTINUE_DRAFT_PATH,
+    EDIT_DRAFT_PATH,
+    make_command_menu,
+    make_undo_buttons_for_inverse_command,
+)
 from bot.framework.inbox import InboxItem
 from bot.framework.undo import render_undoable_change
 from bot.i18n import (
@@ -46,7 +51,7 @@ from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignee, TurnStatu
 
 MAX_TURNS_SHOWN: Final = 4
 """The number of turns that the overview of a rotation names."""
-PreviewTurn = tuple[datetime, tuple[str, ...]]
+TurnStartAndHolderNames = tuple[datetime, tuple[str, ...]]
 """The start of a turn in a preview, and the names of its holders."""
 _NOBODY = Text("nobody yet")
 
@@ -93,7 +98,7 @@ def _format_request(turn: Turn) -> LazyText:
     return Text("Can you take this role from {day}: {role}?", role=turn.role, day=day)
 
 
-def format_holders_until(turn: Turn) -> LazyText:
+def format_holders_and_last_day(turn: Turn) -> LazyText:
     """Format a turn's holders and its last day, without the role."""
     return Text(
         "{who}, until {day}.", who=_format_names(turn.holders), day=ShortDay(get_noon_of_last_day(turn))
@@ -112,7 +117,7 @@ def format_upcoming_turn(turn: Turn) -> LazyText:
     return Text("{role} from {day}: {who}.", role=role, day=day, who=_format_names(turn.holders))
 
 
-def format_suggestion(turn: Turn) -> LazyText:
+def format_turn_autocomplete_label(turn: Turn) -> LazyText:
     """Format a turn's short id, holders and first day for autocomplete."""
     return Text(
         "{turn} {who}, {day}",
@@ -169,7 +174,7 @@ def _make_inbox_item(turn: Turn, text: LazyText, *buttons: Button) -> InboxItem:
     )
 
 
-def make_confirmation_request(turn: Turn) -> InboxItem:
+def make_turn_confirmation_inbox_item(turn: Turn) -> InboxItem:
     """Build the inbox item that asks a holder to confirm their turn."""
     return _make_inbox_item(
         turn,
@@ -178,7 +183,7 @@ def make_confirmation_request(turn: Turn) -> InboxItem:
     )
 
 
-def make_backup_request(turn: Turn, replaceable: Sequence[TurnAssignee]) -> InboxItem:
+def make_backup_takeover_inbox_item(turn: Turn, replaceable: Sequence[TurnAssignee]) -> InboxItem:
     """Build the inbox item that asks the backup to replace holders who have not answered or are away."""
     names = _format_names(replaceable)
     reason: LazyText = Text("{who} has not answered.", who=names)
@@ -232,13 +237,13 @@ def make_turn_reminder(turn: Turn) -> InboxItem:
     )
 
 
-def make_replaced_notice(turn: Turn) -> InboxItem:
+def make_holder_replaced_notice(turn: Turn) -> InboxItem:
     """Build the inbox item that tells a former holder who has their turn now."""
     text = Text("{turn} It is not your turn.", turn=Bold(format_upcoming_turn(turn)))
     return _make_inbox_item(turn, text, _make_explain_button(turn.group_id, Text("Why?"), turn.key))
 
 
-def make_swap_request(turn: Turn, other: Turn | None) -> InboxItem:
+def make_swap_request_inbox_item(turn: Turn, other: Turn | None) -> InboxItem:
     """Build the inbox item that asks a member to take `turn`, in exchange for `other` if given."""
     requester = turn.find_assignment(turn.swap_requester_number)
     name = requester.name if requester else ""
@@ -258,7 +263,7 @@ def _format_exchange(turn: Turn, other: Turn, name: str) -> LazyText:
 # Confirmations
 
 
-def render_confirmed(turn: Turn, now: datetime) -> tuple[Block, ...]:
+def render_turn_confirmed(turn: Turn, now: datetime) -> tuple[Block, ...]:
     """Render the reply to a confirmation, promising a reminder if the turn is more than a day away."""
     is_soon = turn.starts_at - now <= DAY
     text = Text("Thank you.") if is_soon else Text("Thank you. You get a reminder the day before.")
@@ -297,29 +302,31 @@ def render_takeover_confirmation(turn: Turn) -> tuple[Block, ...]:
     return Paragraph(notice.text), ButtonRow(notice.buttons)
 
 
-def render_declined(turn: Turn, reason: str) -> tuple[Block, ...]:
+def render_turn_declined(turn: Turn, reason: str) -> tuple[Block, ...]:
     """Render the reply to a holder who has declined, saying who is asked next and offering Undo."""
     name = turn.holders[-1].name if turn.holders else ""
     text = Text("No problem. {asked}", asked=_format_who_is_asked(name))
     description = Text("{role} from {day}.", role=format_role_label(turn.role), day=ShortDay(turn.starts_at))
-    undo = make_inverse_command_buttons("rota confirm", ("group", str(turn.group_id)), ("turn", turn.key))
+    undo = make_undo_buttons_for_inverse_command(
+        "rota confirm", ("group", str(turn.group_id)), ("turn", turn.key)
+    )
     return Paragraph(text), *render_undoable_change(Text("Not you:"), description, reason, undo)
 
 
-def format_request_declined(turn: Turn) -> LazyText:
+def format_swap_or_backup_declined(turn: Turn) -> LazyText:
     """Format the reply to a declined swap or backup request: who keeps the turn, or who is asked next."""
     if turn.state == TurnStatus.RUNNING:
         return Text("No problem. {asked}", asked=_format_who_is_asked(turn.backup_name))
     return Text("No problem. {who} keeps the turn.", who=_format_names(turn.holders))
 
 
-def format_swapped(turn: Turn, other: Turn | None, requester_name: str) -> LazyText:
+def format_swap_confirmation(turn: Turn, other: Turn | None, requester_name: str) -> LazyText:
     """Format the confirmation of a swap in which the viewer has taken `turn` and given up `other`."""
     turns = format_own_turn(turn) if other is None else _format_exchange(turn, other, requester_name)
     return Text("{done} {turns}", done=Bold(Text("Swapped:")), turns=turns)
 
 
-def format_overridden(turn: Turn, name: str) -> LazyText:
+def format_override_confirmation(turn: Turn, name: str) -> LazyText:
     """Format the confirmation of an override. An empty `name` means that the turn is skipped."""
     changed, day = Bold(Text("Changed:")), ShortDay(turn.starts_at)
     if name:
@@ -349,20 +356,20 @@ def render_opt_out(rotation: Rotation, other: PoolMember | None, *, is_returning
         ("back", "no" if is_returning else "yes"),
     )
     if other is not None:
-        member_value = ("who", f"#{other.number}")
+        member_value = ("who", f"#{other.participant_number}")
         return Paragraph(format_opt_out_status(other.name, is_returning=is_returning)), ButtonRow(
-            make_inverse_command_buttons("rota leave", *values, member_value)
+            make_undo_buttons_for_inverse_command("rota leave", *values, member_value)
         )
-    return Paragraph(text), ButtonRow(make_inverse_command_buttons("rota leave", *values))
+    return Paragraph(text), ButtonRow(make_undo_buttons_for_inverse_command("rota leave", *values))
 
 
 # Rotations
 
 
-def render_preview(role: str, turns: Sequence[PreviewTurn], draft: str) -> tuple[Block, ...]:
+def render_preview(role: str, turns: Sequence[TurnStartAndHolderNames], draft: str) -> tuple[Block, ...]:
     """Render the first turns of a rotation that is not saved yet, with buttons to start or change it."""
     key = ("draft", draft)
-    start = Button(Text("Start rotation"), CONTINUE_PATH, (key,), ButtonStyle.PRIMARY)
+    start = Button(Text("Start rotation"), CONTINUE_DRAFT_PATH, (key,), ButtonStyle.PRIMARY)
     return (
         Heading(_format_title(role)),
         FieldList(
@@ -374,7 +381,7 @@ def render_preview(role: str, turns: Sequence[PreviewTurn], draft: str) -> tuple
                 for starts_at, names in turns
             )
         ),
-        ButtonRow((start, Button(Text("Change"), EDIT_PATH, (key,)))),
+        ButtonRow((start, Button(Text("Change"), EDIT_DRAFT_PATH, (key,)))),
     )
 
 
@@ -399,7 +406,9 @@ def render_rotation_started(
         if has_stakeholders:
             text = Text("{started} Members choose a stakeholder group first.", started=text)
     return Paragraph(text), ButtonRow(
-        make_inverse_command_buttons("rota end", ("group", str(rotation.group_id)), ("rota", rotation.key))
+        make_undo_buttons_for_inverse_command(
+            "rota end", ("group", str(rotation.group_id)), ("rota", rotation.key)
+        )
     )
 
 

@@ -17,7 +17,7 @@ from enum import StrEnum
 from html import escape, unescape
 from pathlib import Path
 
-from adapters.console.layout import format_step
+from adapters.console.layout import format_transcript_step
 from adapters.console.play import run_script_line
 from adapters.console.script import CommandLine, parse_script
 from adapters.console.simulation import Simulation, StepResult
@@ -141,7 +141,9 @@ async def _iter_terminal_lines(simulation: Simulation, script: str) -> AsyncIter
                     has_omitted = False
                 last_detail = detail
                 channel = line.channel_name if isinstance(line, CommandLine) else MAIN_CHANNEL
-                for text in format_step(visible, channel, is_first=False).removesuffix("\n").split("\n"):
+                for text in (
+                    format_transcript_step(visible, channel, is_first=False).removesuffix("\n").split("\n")
+                ):
                     yield TerminalLine(text, _choose_color(text))
             has_omitted = has_omitted or visible != step
 

@@ -8,18 +8,18 @@ import sqlalchemy as sa
 from sqlmodel import Field, col, delete, select, update
 
 from bot.i18n import Text
-from bot.models.delivery_log import NEW_ITEM_PLANNING_PERIOD
+from bot.models.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW
 from bot.models.members import Group, Person
 from storage.account import delivery_log
 from storage.account.notifications import NotifiedItemRow
-from storage.audit import AUDIT_ENTRY, personal_text_column
+from storage.audit import AUDIT_ENTRY_TABLE, make_personal_text_expression
 from storage.db.base import Model, ReadModel, RetainedText, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore
-from storage.members.memberships import participant_name_column
+from storage.members.memberships import make_participant_name_expression
 
 INBOX_DISPLAY_PERIOD: Final = timedelta(days=4)
-"""How long the inbox shows a change. The planner sees it for `NEW_ITEM_PLANNING_PERIOD`."""
+"""How long the inbox shows a change. The planner sees it for `NEW_ITEM_NOTIFICATION_WINDOW`."""
 
 
 class ChangeNoticeRow(Model, table=True):
@@ -56,9 +56,9 @@ class ChangeNotice(ReadModel):
     reason: str
 
 
-CHANGE_NOTICE = get_table(ChangeNoticeRow)
-INBOX_QUERY = sa.select(CHANGE_NOTICE.c.person_id).where(
-    CHANGE_NOTICE.c.person_id == sa.bindparam("person", type_=sa.Integer)
+CHANGE_NOTICE_TABLE = get_table(ChangeNoticeRow)
+CHANGE_NOTICE_INBOX_QUERY = sa.select(CHANGE_NOTICE_TABLE.c.person_id).where(
+    CHANGE_NOTICE_TABLE.c.person_id == sa.bindparam("person", type_=sa.Integer)
 )
 """The inbox query for the person's notices."""
 
@@ -79,9 +79,9 @@ class _CommandContext(Protocol):
 def add_change_notice(
     ctx: _CommandContext, seq: int, title: str, person_ids: Iterable[int], buttons: str = ""
 ) -> None:
-    """Store a notice of the audit entry `seq` for each person except the caller, and wake their planners.
+    """Store a notice of the audit entry `seq` for each person except the caller.
 
-    The group's expired notices are deleted at the same time.
+    Notification planning is scheduled for them.
     """
     others = sorted({person_id for person_id in person_ids if person_id != ctx.person.id})
     if not others:
@@ -89,7 +89,7 @@ def add_change_notice(
     session, group_id = ctx.tx, ctx.group.id
     expired = (
         col(ChangeNoticeRow.group_id) == group_id,
-        col(ChangeNoticeRow.created_at) < ctx.now - NEW_ITEM_PLANNING_PERIOD,
+        col(ChangeNoticeRow.created_at) < ctx.now - NEW_ITEM_NOTIFICATION_WINDOW,
     )
     session.exec(delete(ChangeNoticeRow).where(*expired))
     notice = {
@@ -105,11 +105,14 @@ def add_change_notice(
         insert_or_ignore(session, ChangeNoticeRow, on=("person_id", "entity_key")),
         params=[{"person_id": person_id, **notice} for person_id in others],
     )
-    delivery_log.wake_planners(session, others, ctx.now)
+    delivery_log.schedule_bulk_notification_planning(session, others, ctx.now)
 
 
 def retract_change_notice(session: Session, group_id: int, seq: int, now: datetime) -> None:
-    """Mark a change as undone. People who have not been notified yet hear of neither the change nor its undoing."""
+    """Mark a change as undone, and schedule urgent notification planning for those who heard of it.
+
+    The notices of people who have not been notified yet are deleted, so they hear of neither.
+    """
     is_about = col(ChangeNoticeRow.entity_key) == f"{group_id}/{seq}"
     was_notified = sa.exists().where(
         col(NotifiedItemRow.person_id) == ChangeNoticeRow.person_id,
@@ -118,38 +121,40 @@ def retract_change_notice(session: Session, group_id: int, seq: int, now: dateti
     session.exec(delete(ChangeNoticeRow).where(is_about, ~was_notified))
     session.exec(update(ChangeNoticeRow).where(is_about).values(is_undone=True))
     notified = session.exec(select(ChangeNoticeRow.person_id).where(is_about)).all()
-    delivery_log.wake_planners(session, notified, now, urgent=True)
+    delivery_log.schedule_bulk_notification_planning(session, notified, now, urgent=True)
 
 
 def list_change_notices(session: Session, person_id: int, since: datetime, limit: int) -> list[ChangeNotice]:
-    """List a person's notices from after a given time, newest first."""
+    """List up to `limit` of a person's notices from after `since`, newest first."""
     texts = (
-        personal_text_column(AUDIT_ENTRY.c.group_id, AUDIT_ENTRY.c.seq, field)
+        make_personal_text_expression(AUDIT_ENTRY_TABLE.c.group_id, AUDIT_ENTRY_TABLE.c.seq, field)
         for field in ("reason", "ruling", "note")
     )
     reason = sa.func.coalesce(*(sa.func.nullif(text, "") for text in texts), "").label("reason")
     name = sa.func.coalesce(
-        participant_name_column(AUDIT_ENTRY.c.group_id, AUDIT_ENTRY.c.actor_number), ""
+        make_participant_name_expression(AUDIT_ENTRY_TABLE.c.group_id, AUDIT_ENTRY_TABLE.c.actor_number), ""
     ).label("actor_name")
     own = (
-        CHANGE_NOTICE.c.entity_key,
-        CHANGE_NOTICE.c.group_id,
-        CHANGE_NOTICE.c.title,
-        CHANGE_NOTICE.c.is_undone,
-        CHANGE_NOTICE.c.buttons,
+        CHANGE_NOTICE_TABLE.c.entity_key,
+        CHANGE_NOTICE_TABLE.c.group_id,
+        CHANGE_NOTICE_TABLE.c.title,
+        CHANGE_NOTICE_TABLE.c.is_undone,
+        CHANGE_NOTICE_TABLE.c.buttons,
     )
-    entry = (AUDIT_ENTRY.c.group_id == CHANGE_NOTICE.c.group_id) & (AUDIT_ENTRY.c.seq == CHANGE_NOTICE.c.seq)
+    entry = (AUDIT_ENTRY_TABLE.c.group_id == CHANGE_NOTICE_TABLE.c.group_id) & (
+        AUDIT_ENTRY_TABLE.c.seq == CHANGE_NOTICE_TABLE.c.seq
+    )
     query = (
         sa.select(
             *own,
-            AUDIT_ENTRY.c.kind.label("audit_kind"),
-            AUDIT_ENTRY.c.subject.label("audit_subject"),
+            AUDIT_ENTRY_TABLE.c.kind.label("audit_kind"),
+            AUDIT_ENTRY_TABLE.c.subject.label("audit_subject"),
             name,
             reason,
         )
-        .join_from(CHANGE_NOTICE, AUDIT_ENTRY, entry)
-        .where(CHANGE_NOTICE.c.person_id == person_id, CHANGE_NOTICE.c.created_at > since)
-        .order_by(CHANGE_NOTICE.c.created_at.desc())
+        .join_from(CHANGE_NOTICE_TABLE, AUDIT_ENTRY_TABLE, entry)
+        .where(CHANGE_NOTICE_TABLE.c.person_id == person_id, CHANGE_NOTICE_TABLE.c.created_at > since)
+        .order_by(CHANGE_NOTICE_TABLE.c.created_at.desc())
         .limit(limit)
     )
     return [ChangeNotice.model_validate(row) for row in session.exec(query).all()]

@@ -13,7 +13,7 @@ import sqlalchemy as sa
 
 from bot.frozen import frozen
 from bot.models import audit_chain
-from storage.audit import AUDIT_ENTRY, MEMBERS_ONLY_FIELD, PERSONAL_VALUE, PersonalValue
+from storage.audit import AUDIT_ENTRY_TABLE, MEMBERS_ONLY_FACTS_FIELD, PERSONAL_VALUE_TABLE, PersonalValue
 from storage.db.session import Session
 
 SUBJECT_ATTRIBUTE_FIELDS = frozenset(("name", "region", "affiliation"))
@@ -36,33 +36,35 @@ def _concerns(group_id: int, number: int) -> sa.ColumnElement[bool]:
     """Return the condition that an audit entry is by or about a participant."""
     # Quotes within typed text are escaped, so this matches only the fact itself.
     fact = f'"participant":{number}'
-    is_about = AUDIT_ENTRY.c.body.contains(fact + ",") | AUDIT_ENTRY.c.body.contains(fact + "}")
-    return (AUDIT_ENTRY.c.group_id == group_id) & ((AUDIT_ENTRY.c.actor_number == number) | is_about)
+    is_about = AUDIT_ENTRY_TABLE.c.body.contains(fact + ",") | AUDIT_ENTRY_TABLE.c.body.contains(fact + "}")
+    return (AUDIT_ENTRY_TABLE.c.group_id == group_id) & (
+        (AUDIT_ENTRY_TABLE.c.actor_number == number) | is_about
+    )
 
 
 def select_audit_subjects(group_id: int, number: int) -> sa.Select[str]:
     """Return a query for the subjects, such as short ids, of the audit entries by or about a participant."""
-    return sa.select(AUDIT_ENTRY.c.subject).where(_concerns(group_id, number))
+    return sa.select(AUDIT_ENTRY_TABLE.c.subject).where(_concerns(group_id, number))
 
 
 def iter_participant_values(session: Session, group_id: int, number: int) -> Iterator[PersonalValue]:
     """Yield a participant's personal values that have not been erased."""
     query = (
         sa.select(
-            PERSONAL_VALUE.c.seq,
-            PERSONAL_VALUE.c.field,
-            PERSONAL_VALUE.c.salt,
-            PERSONAL_VALUE.c.value,
-            AUDIT_ENTRY.c.body,
+            PERSONAL_VALUE_TABLE.c.seq,
+            PERSONAL_VALUE_TABLE.c.field,
+            PERSONAL_VALUE_TABLE.c.salt,
+            PERSONAL_VALUE_TABLE.c.value,
+            AUDIT_ENTRY_TABLE.c.body,
         )
         .join_from(
-            PERSONAL_VALUE,
-            AUDIT_ENTRY,
-            (PERSONAL_VALUE.c.group_id == AUDIT_ENTRY.c.group_id)
-            & (PERSONAL_VALUE.c.seq == AUDIT_ENTRY.c.seq),
+            PERSONAL_VALUE_TABLE,
+            AUDIT_ENTRY_TABLE,
+            (PERSONAL_VALUE_TABLE.c.group_id == AUDIT_ENTRY_TABLE.c.group_id)
+            & (PERSONAL_VALUE_TABLE.c.seq == AUDIT_ENTRY_TABLE.c.seq),
         )
         .where(_concerns(group_id, number))
-        .order_by(PERSONAL_VALUE.c.seq, PERSONAL_VALUE.c.field)
+        .order_by(PERSONAL_VALUE_TABLE.c.seq, PERSONAL_VALUE_TABLE.c.field)
     )
     for row in session.exec(query).all():
         if belongs_to_participant(json.loads(row.body), row.field, number):
@@ -71,7 +73,7 @@ def iter_participant_values(session: Session, group_id: int, number: int) -> Ite
 
 def belongs_to_participant(body: dict[str, Any], field: str, number: int) -> bool:
     """Return whether the personal value `field` of an audit entry belongs to a participant."""
-    if field == MEMBERS_ONLY_FIELD:
+    if field == MEMBERS_ONLY_FACTS_FIELD:
         return False
     subject_number = body.get("facts", {}).get("participant")
     if field in SUBJECT_ATTRIBUTE_FIELDS and subject_number is not None:
@@ -82,9 +84,14 @@ def belongs_to_participant(body: dict[str, Any], field: str, number: int) -> boo
 def list_participant_entries(session: Session, group_id: int, number: int) -> list[ParticipantAuditEntry]:
     """List the audit entries by or about a participant, in order."""
     query = sa.select(
-        AUDIT_ENTRY.c.seq, AUDIT_ENTRY.c.created_at, AUDIT_ENTRY.c.kind, AUDIT_ENTRY.c.subject
+        AUDIT_ENTRY_TABLE.c.seq,
+        AUDIT_ENTRY_TABLE.c.created_at,
+        AUDIT_ENTRY_TABLE.c.kind,
+        AUDIT_ENTRY_TABLE.c.subject,
     ).where(_concerns(group_id, number))
-    return [ParticipantAuditEntry(*row) for row in session.exec(query.order_by(AUDIT_ENTRY.c.seq)).all()]
+    return [
+        ParticipantAuditEntry(*row) for row in session.exec(query.order_by(AUDIT_ENTRY_TABLE.c.seq)).all()
+    ]
 
 
 def erase_contributions(session: Session, group_id: int, number: int) -> None:
@@ -100,9 +107,10 @@ def erase_contributions(session: Session, group_id: int, number: int) -> None:
     if keys := [{"seq": value.seq, "field": value.field} for value in erased]:
         # One execution for each value, because there may be more of them than a statement can have parameters.
         is_value = (
-            PERSONAL_VALUE.c.seq == sa.bindparam("seq"),
-            PERSONAL_VALUE.c.field == sa.bindparam("field"),
+            PERSONAL_VALUE_TABLE.c.seq == sa.bindparam("seq"),
+            PERSONAL_VALUE_TABLE.c.field == sa.bindparam("field"),
         )
         session.exec(
-            sa.delete(PERSONAL_VALUE).where(PERSONAL_VALUE.c.group_id == group_id, *is_value), params=keys
+            sa.delete(PERSONAL_VALUE_TABLE).where(PERSONAL_VALUE_TABLE.c.group_id == group_id, *is_value),
+            params=keys,
         )

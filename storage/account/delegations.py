@@ -13,7 +13,7 @@ from bot.i18n import Text
 from storage.account import linking, revocations
 from storage.db.base import Model, get_table, personal_column
 from storage.db.session import Session
-from storage.groups.tables import ACCOUNT, HAS_ACCOUNT
+from storage.groups.tables import ACCOUNT_TABLE, HAS_ACCOUNT_CONDITION
 
 
 class Delegation(Model, table=True):
@@ -26,10 +26,12 @@ class Delegation(Model, table=True):
     """The participant number of that coordinator."""
 
 
-DELEGATION = get_table(Delegation)
-IS_DELEGATED = sa.exists().where(DELEGATION.c.account == ACCOUNT.c.ref).correlate_except(DELEGATION)
+DELEGATION_TABLE = get_table(Delegation)
+IS_DELEGATED_CONDITION = (
+    sa.exists().where(DELEGATION_TABLE.c.account == ACCOUNT_TABLE.c.ref).correlate_except(DELEGATION_TABLE)
+)
 """The condition that an `ACCOUNT` row is delegated."""
-HAS_UNDELEGATED_ACCOUNT = HAS_ACCOUNT.where(~IS_DELEGATED)
+HAS_UNDELEGATED_ACCOUNT_CONDITION = HAS_ACCOUNT_CONDITION.where(~IS_DELEGATED_CONDITION)
 """The condition that the holder of a `MEMBERSHIP` row has a chat account or an email address."""
 
 
@@ -60,5 +62,5 @@ def revoke_delegations(session: Session, person_id: int, now: datetime) -> None:
     """Revoke the links and sessions of a person's delegated accounts, and delete the person's link code."""
     for account in linking.list_accounts(session, person_id):
         if is_delegated(session, account):
-            revocations.revoke_account(session, account, now)
+            revocations.revoke_account_links_and_sessions(session, account, now)
             linking.delete_code(session, person_id)

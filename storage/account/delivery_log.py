@@ -1,12 +1,12 @@
-"""The delivery log, and the jobs that wake the notification planner.
+"""The delivery log, and the jobs that run the notification planner.
 
 Features send no private messages about pending work. They list it as an `InboxItem`, and call
-`wake_planner` when something changes:
+`schedule_notification_planning` when something changes:
 
     delivery_log.wake_planner(tx, person_id, ctx.now)                     # there is something new
     delivery_log.wake_planner(tx, person_id, deadline - REMINDER_WINDOW)  # a deadline approaches
 
-Waking is always harmless. The planner decides what is sent and when, and records that here. Requested
+An extra run is harmless. The planner decides what is sent and when, and records that here. Requested
 reminders and digests have jobs and messages of their own, and only their log entries are kept here.
 """
 
@@ -24,22 +24,29 @@ from sqlmodel import Field, col, delete, update
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.delivery_log import MIN_DELAY_LOGGED_AS_LATE, DeliveryReason, DeliveryState, NotificationKind
-from bot.ports import Priority
+from bot.ports import QueuePriority
 from storage.account import notifications
 from storage.db.base import Model, RetainedText, datetime_column, enum_column, get_table, personal_column
 from storage.db.session import Session
 from storage.engine import outbox
 from storage.engine.outbox import OutboxRow
-from storage.groups.tables import GROUP, IS_ACTIVE, IS_EMAIL_ONLY, MEMBERSHIP, PERSON, is_current_membership
+from storage.groups.tables import (
+    ACTIVE_MEMBERSHIP_CONDITION,
+    GROUP_TABLE,
+    IS_EMAIL_ONLY_CONDITION,
+    MEMBERSHIP_TABLE,
+    PERSON_TABLE,
+    current_membership_condition,
+)
 from storage.members import memberships, people
 
 log = logging.getLogger(__name__)
 
-PLANNER_JOB_KIND: Final = "notification plan"
-URGENT_PLANNER_JOB_KIND: Final = "notification plan urgent"
-WAKE_BATCH_JOB_KIND: Final = "notification plan batch"
-"""Job kinds: run one person's planner, do so for something urgent, and wake a `PlannerWakeBatch`."""
-WAKE_BATCH_SIZE = 100
+NOTIFICATION_PLANNING_JOB_KIND: Final = "notification plan"
+URGENT_NOTIFICATION_PLANNING_JOB_KIND: Final = "notification plan urgent"
+NOTIFICATION_PLANNING_BATCH_JOB_KIND: Final = "notification plan batch"
+"""Job kinds: run one person's planner, do so for something urgent, and schedule it for a batch of people."""
+NOTIFICATION_PLANNING_BATCH_SIZE = 100
 DELIVERY_LOG_RETENTION: Final = timedelta(days=30)
 BOUNCE_MATCH_PERIOD: Final = timedelta(minutes=1)
 """A bounce is attributed to what was logged as sent within this time after the email was written."""
@@ -106,19 +113,19 @@ class Notification:
         return replace(self, state=DeliveryState.DROPPED, reason=reason)
 
 
-NOTIFICATION = get_table(NotificationRow)
+NOTIFICATION_TABLE = get_table(NotificationRow)
 _FIELDS: Final = tuple(field.name for field in fields(Notification))
-_IS_HELD = NOTIFICATION.c.state == DeliveryState.HELD
-_IS_QUEUED = NOTIFICATION.c.state == DeliveryState.QUEUED
+_IS_HELD = NOTIFICATION_TABLE.c.state == DeliveryState.HELD
+_IS_QUEUED = NOTIFICATION_TABLE.c.state == DeliveryState.QUEUED
 
 # The planner and the dispatcher run these for each message, so they are built once. No row is loaded into the session.
-_ENTRIES = sa.select(NOTIFICATION)
-_INSERT = sa.insert(NOTIFICATION).returning(NOTIFICATION.c.id)
-_UPDATE = sa.update(NOTIFICATION).where(NOTIFICATION.c.id == sa.bindparam("entry_id"))
+_ENTRIES = sa.select(NOTIFICATION_TABLE)
+_INSERT = sa.insert(NOTIFICATION_TABLE).returning(NOTIFICATION_TABLE.c.id)
+_UPDATE = sa.update(NOTIFICATION_TABLE).where(NOTIFICATION_TABLE.c.id == sa.bindparam("entry_id"))
 _UNSENT = _ENTRIES.where(
-    NOTIFICATION.c.address == sa.bindparam("address"),
-    NOTIFICATION.c.message_subject == sa.bindparam("message_subject"),
-    _IS_QUEUED | (NOTIFICATION.c.state == DeliveryState.FAILED),  # A dead letter can be sent again.
+    NOTIFICATION_TABLE.c.address == sa.bindparam("address"),
+    NOTIFICATION_TABLE.c.message_subject == sa.bindparam("message_subject"),
+    _IS_QUEUED | (NOTIFICATION_TABLE.c.state == DeliveryState.FAILED),  # A dead letter can be sent again.
 )
 
 
@@ -196,9 +203,9 @@ def delete_for_person(session: Session, person_id: int) -> None:
 def mark_bounced(session: Session, address: str, written_at: datetime, now: datetime) -> None:
     """Mark the entries sent to an address just after `written_at` as bounced, and their items as undelivered."""
     query = _ENTRIES.where(
-        NOTIFICATION.c.address == address,
-        NOTIFICATION.c.state == DeliveryState.SENT,
-        NOTIFICATION.c.updated_at.between(written_at, written_at + BOUNCE_MATCH_PERIOD),
+        NOTIFICATION_TABLE.c.address == address,
+        NOTIFICATION_TABLE.c.state == DeliveryState.SENT,
+        NOTIFICATION_TABLE.c.updated_at.between(written_at, written_at + BOUNCE_MATCH_PERIOD),
     )
     _fail(session, [_make_notification(row) for row in session.exec(query)], DeliveryReason.BOUNCED, now)
 
@@ -215,7 +222,7 @@ def _list_unsent(session: Session, message_subject: str, address: str) -> list[N
     return [_make_notification(row) for row in rows]
 
 
-def readdress_queued(session: Session, old_address: str, new_address: str) -> None:
+def readdress_queued_notifications(session: Session, old_address: str, new_address: str) -> None:
     """Make queued entries follow their outbox messages to another account of the same person."""
     is_moved = sa.exists().where(
         col(OutboxRow.address) == new_address, col(OutboxRow.subject) == NotificationRow.message_subject
@@ -241,27 +248,27 @@ def purge_notifications(session: Session, before: datetime) -> None:
 
 
 _PLANNED = _ENTRIES.where(
-    NOTIFICATION.c.person_id == sa.bindparam("person_id"),
+    NOTIFICATION_TABLE.c.person_id == sa.bindparam("person_id"),
     _IS_HELD,
-    NOTIFICATION.c.kind != NotificationKind.REQUESTED,
+    NOTIFICATION_TABLE.c.kind != NotificationKind.REQUESTED,
 )
 
 
-def list_planned(session: Session, person_id: int) -> list[Notification]:
+def list_planned_notifications(session: Session, person_id: int) -> list[Notification]:
     """List a person's held entries, except those for reminders that they requested."""
     return [_make_notification(row) for row in session.exec(_PLANNED, params={"person_id": person_id})]
 
 
 def find_held_notification(session: Session, entity_key: str) -> Notification | None:
     """Return the held entry for an entity, such as the next occurrence of a reminder, or None."""
-    row = session.exec(_ENTRIES.where(NOTIFICATION.c.entity_key == entity_key, _IS_HELD)).first()
+    row = session.exec(_ENTRIES.where(NOTIFICATION_TABLE.c.entity_key == entity_key, _IS_HELD)).first()
     return _make_notification(row) if row else None
 
 
-def list_latest(session: Session, person_id: int, limit: int) -> list[Notification]:
+def list_latest_for_person(session: Session, person_id: int, limit: int) -> list[Notification]:
     """List a person's most recently changed entries, newest first."""
-    theirs = _ENTRIES.where(NOTIFICATION.c.person_id == person_id)
-    query = theirs.order_by(NOTIFICATION.c.updated_at.desc(), NOTIFICATION.c.id.desc())
+    theirs = _ENTRIES.where(NOTIFICATION_TABLE.c.person_id == person_id)
+    query = theirs.order_by(NOTIFICATION_TABLE.c.updated_at.desc(), NOTIFICATION_TABLE.c.id.desc())
     return [_make_notification(row) for row in session.exec(query.limit(limit))]
 
 
@@ -273,18 +280,25 @@ class DeliveryOutcomeCount(NamedTuple):
     person_count: int
 
 
-_ENTRY = NOTIFICATION.alias("entry")
+_ENTRY = NOTIFICATION_TABLE.alias("entry")
 
 
 def count_latest_outcomes(session: Session, entity_key: str) -> list[DeliveryOutcomeCount]:
-    """Count the people notified about something, by the state and reason of their latest entry that is not a plan."""
-    is_plan = _IS_HELD & (NOTIFICATION.c.reason != DeliveryReason.AWAY)
+    """Count the people notified about an entity, by the state and reason of their latest entry.
+
+    Entries that were not needed are ignored, as are held ones unless the person is away.
+    """
+    is_plan = _IS_HELD & (NOTIFICATION_TABLE.c.reason != DeliveryReason.AWAY)
     counted = (
-        NOTIFICATION.c.entity_key == entity_key,
+        NOTIFICATION_TABLE.c.entity_key == entity_key,
         ~is_plan,
-        NOTIFICATION.c.reason != DeliveryReason.NOT_NEEDED,
+        NOTIFICATION_TABLE.c.reason != DeliveryReason.NOT_NEEDED,
     )
-    latest = sa.select(sa.func.max(NOTIFICATION.c.id)).where(*counted).group_by(NOTIFICATION.c.person_id)
+    latest = (
+        sa.select(sa.func.max(NOTIFICATION_TABLE.c.id))
+        .where(*counted)
+        .group_by(NOTIFICATION_TABLE.c.person_id)
+    )
     outcome = _ENTRY.c.state, _ENTRY.c.reason
     query = sa.select(*outcome, sa.func.count()).where(_ENTRY.c.id.in_(latest)).group_by(*outcome)
     return [DeliveryOutcomeCount(*row) for row in session.exec(query).all()]
@@ -300,13 +314,13 @@ class DeliveryLogEntry:
 
 
 def list_log_entries(session: Session, since: datetime) -> list[DeliveryLogEntry]:
-    """List the entries that are planned for, or were changed at, a given time or later, oldest first."""
+    """List all held and queued entries, and those changed at or after `since`, by planned time."""
     query = (
-        _ENTRIES.add_columns(PERSON.c.name.label("person_name"), GROUP.c.name.label("group_name"))
-        .outerjoin_from(NOTIFICATION, PERSON, PERSON.c.id == NOTIFICATION.c.person_id)
-        .outerjoin(GROUP, GROUP.c.id == NOTIFICATION.c.group_id)
-        .where((NOTIFICATION.c.updated_at >= since) | _IS_HELD | _IS_QUEUED)
-        .order_by(NOTIFICATION.c.send_at, NOTIFICATION.c.id)
+        _ENTRIES.add_columns(PERSON_TABLE.c.name.label("person_name"), GROUP_TABLE.c.name.label("group_name"))
+        .outerjoin_from(NOTIFICATION_TABLE, PERSON_TABLE, PERSON_TABLE.c.id == NOTIFICATION_TABLE.c.person_id)
+        .outerjoin(GROUP_TABLE, GROUP_TABLE.c.id == NOTIFICATION_TABLE.c.group_id)
+        .where((NOTIFICATION_TABLE.c.updated_at >= since) | _IS_HELD | _IS_QUEUED)
+        .order_by(NOTIFICATION_TABLE.c.send_at, NOTIFICATION_TABLE.c.id)
     )
     return [
         DeliveryLogEntry(_make_notification(row), row.person_name or "", row.group_name or "")
@@ -314,12 +328,12 @@ def list_log_entries(session: Session, since: datetime) -> list[DeliveryLogEntry
     ]
 
 
-# Waking the planner
+# Scheduling the planner
 
 
 @frozen(kw_only=True)
-class PlannerWakeBatch:
-    """People whose notification planners are to be woken. Its JSON is the subject of a job."""
+class NotificationPlanningBatch:
+    """People whose notifications are to be planned. Its JSON is the subject of a job."""
 
     person_ids: Sequence[int] = ()
     email_only_group_id: int | None = None
@@ -336,7 +350,7 @@ class PlannerWakeBatch:
         return cls(**json.loads(text))
 
 
-def wake_planner(
+def schedule_notification_planning(
     session: Session, person_id: int, due_at: datetime, *, urgent: bool = False, repeat: str = ""
 ) -> None:
     """Run a person's planner at a given time.
@@ -349,60 +363,77 @@ def wake_planner(
         repeat: The key of a need to announce even if the person has heard of it.
     """
     if repeat:
-        notifications.request_repeat(session, person_id, repeat, due_at)
+        notifications.request_repeat_notification(session, person_id, repeat, due_at)
     outbox.schedule_job(
-        session, URGENT_PLANNER_JOB_KIND if urgent else PLANNER_JOB_KIND, str(person_id), due_at, Priority.LOW
+        session,
+        URGENT_NOTIFICATION_PLANNING_JOB_KIND if urgent else NOTIFICATION_PLANNING_JOB_KIND,
+        str(person_id),
+        due_at,
+        QueuePriority.LOW,
     )
 
 
-def wake_planners(
+def schedule_bulk_notification_planning(
     session: Session, person_ids: Iterable[int], due_at: datetime, *, urgent: bool = False, repeat: str = ""
 ) -> None:
-    """Call `wake_planner` for several people. Jobs wake a crowd in batches, so that votes do not wait for it."""
+    """Schedule notification planning for several people at `due_at`.
+
+    More than one batch of people is handed to low-priority jobs, so that votes do not wait for it.
+    """
     ids = list(person_ids)
-    if len(ids) <= WAKE_BATCH_SIZE:
+    if len(ids) <= NOTIFICATION_PLANNING_BATCH_SIZE:
         for person_id in ids:
-            wake_planner(session, person_id, due_at, urgent=urgent, repeat=repeat)
+            schedule_notification_planning(session, person_id, due_at, urgent=urgent, repeat=repeat)
         return
-    for start in range(0, len(ids), WAKE_BATCH_SIZE):
-        batch = PlannerWakeBatch(
-            person_ids=ids[start : start + WAKE_BATCH_SIZE], is_urgent=urgent, repeat_entity_key=repeat
+    for start in range(0, len(ids), NOTIFICATION_PLANNING_BATCH_SIZE):
+        batch = NotificationPlanningBatch(
+            person_ids=ids[start : start + NOTIFICATION_PLANNING_BATCH_SIZE],
+            is_urgent=urgent,
+            repeat_entity_key=repeat,
         )
-        outbox.schedule_job(session, WAKE_BATCH_JOB_KIND, str(batch), due_at, Priority.LOW)
+        outbox.schedule_job(
+            session, NOTIFICATION_PLANNING_BATCH_JOB_KIND, str(batch), due_at, QueuePriority.LOW
+        )
 
 
-def wake_batch_planners(session: Session, batch: PlannerWakeBatch, due_at: datetime) -> None:
-    """Wake the people of a batch whose job is due."""
+def schedule_notification_planning_for_batch(
+    session: Session, batch: NotificationPlanningBatch, due_at: datetime
+) -> None:
+    """Schedule notification planning for each person in a batch whose job is due."""
     ids = (
         batch.person_ids
         if batch.email_only_group_id is None
         else people.list_email_only_person_ids(session, batch.email_only_group_id)
     )
-    wake_planners(session, ids, due_at, urgent=batch.is_urgent, repeat=batch.repeat_entity_key)
+    schedule_bulk_notification_planning(
+        session, ids, due_at, urgent=batch.is_urgent, repeat=batch.repeat_entity_key
+    )
 
 
-def wake_participant_planners(
+def schedule_participant_notification_planning(
     session: Session, group_id: int, participants: Iterable[int], due_at: datetime, *, urgent: bool = False
 ) -> None:
     """Schedule the notification planners of participants, given by number. Those who have left are skipped."""
     numbers = set(participants)
-    if len(numbers) > WAKE_BATCH_SIZE:
+    if len(numbers) > NOTIFICATION_PLANNING_BATCH_SIZE:
         ids = [person_id for number, person_id in _list_members(session, group_id) if number in numbers]
     else:
-        ids = notifications.list_person_ids(session, group_id, sorted(numbers))
-    wake_planners(session, ids, due_at, urgent=urgent)
+        ids = notifications.list_person_ids_for_participants(session, group_id, sorted(numbers))
+    schedule_bulk_notification_planning(session, ids, due_at, urgent=urgent)
 
 
-def wake_member_planners(session: Session, group_id: int, due_at: datetime) -> None:
+def schedule_member_notification_planning(session: Session, group_id: int, due_at: datetime) -> None:
     """Schedule the notification planners of all current members of a group."""
-    wake_planners(session, (person_id for _, person_id in _list_members(session, group_id)), due_at)
+    schedule_bulk_notification_planning(
+        session, (person_id for _, person_id in _list_members(session, group_id)), due_at
+    )
 
 
-def wake_coordinator_planners(
+def schedule_coordinator_notification_planning(
     session: Session, group_id: int, due_at: datetime, *, urgent: bool = False
 ) -> None:
     """Schedule the notification planners of a group's coordinators."""
-    wake_planners(
+    schedule_bulk_notification_planning(
         session,
         (member.person_id for member in memberships.list_coordinators(session, group_id)),
         due_at,
@@ -410,24 +441,31 @@ def wake_coordinator_planners(
     )
 
 
-def wake_email_only_planners(session: Session, group_id: int, due_at: datetime) -> None:
-    """Schedule a job that wakes the planners of a group's email-only members, if it may have any."""
+def schedule_email_only_notification_planning(session: Session, group_id: int, due_at: datetime) -> None:
+    """Schedule notification planning for a group's email-only members, if it may have any.
+
+    They are looked up later, by a batch job.
+    """
     # Any large group is assumed to have some, because making sure would take too long.
-    is_candidate = (MEMBERSHIP.c.number > WAKE_BATCH_SIZE) | (IS_ACTIVE & IS_EMAIL_ONLY)
-    query = sa.select(MEMBERSHIP.c.id).where(MEMBERSHIP.c.group_id == group_id, is_candidate).limit(1)
+    is_candidate = (MEMBERSHIP_TABLE.c.number > NOTIFICATION_PLANNING_BATCH_SIZE) | (
+        ACTIVE_MEMBERSHIP_CONDITION & IS_EMAIL_ONLY_CONDITION
+    )
+    query = (
+        sa.select(MEMBERSHIP_TABLE.c.id).where(MEMBERSHIP_TABLE.c.group_id == group_id, is_candidate).limit(1)
+    )
     if session.scalar(query) is not None:
         outbox.schedule_job(
             session,
-            WAKE_BATCH_JOB_KIND,
-            str(PlannerWakeBatch(email_only_group_id=group_id)),
+            NOTIFICATION_PLANNING_BATCH_JOB_KIND,
+            str(NotificationPlanningBatch(email_only_group_id=group_id)),
             due_at,
-            Priority.LOW,
+            QueuePriority.LOW,
         )
 
 
 def _list_members(session: Session, group_id: int) -> list[tuple[int, int]]:
     """List the participant number and person id of each current member."""
-    query = sa.select(MEMBERSHIP.c.number, MEMBERSHIP.c.person_id).where(
-        MEMBERSHIP.c.group_id == group_id, is_current_membership(MEMBERSHIP)
+    query = sa.select(MEMBERSHIP_TABLE.c.number, MEMBERSHIP_TABLE.c.person_id).where(
+        MEMBERSHIP_TABLE.c.group_id == group_id, current_membership_condition(MEMBERSHIP_TABLE)
     )
     return [(number, person_id) for number, person_id in session.exec(query).all()]

@@ -10,9 +10,9 @@ from bot.i18n import Text
 from bot.models.auth import EMAIL_CHANGE_REVERT_PERIOD
 from storage.db.base import Model, datetime_column, get_table, personal_column
 from storage.db.session import Session
-from storage.engine.outbox import IS_CARD, OutboxRow
+from storage.engine.outbox import IS_CARD_CONDITION, OutboxRow
 
-NOTICE_MESSAGE_KIND: Final = "email changed"
+EMAIL_CHANGED_MESSAGE_KIND: Final = "email changed"
 """The kind of message to the previous address. Its subject is the key of the change."""
 
 
@@ -32,7 +32,7 @@ class EmailChange(Model, table=True):
         return self.changed_at + EMAIL_CHANGE_REVERT_PERIOD
 
 
-EMAIL_CHANGE = get_table(EmailChange)
+EMAIL_CHANGE_TABLE = get_table(EmailChange)
 
 
 def add_email_change(session: Session, key: str, account: AccountRef, now: datetime) -> None:
@@ -45,14 +45,16 @@ def find_by_key(session: Session, key: str) -> EmailChange | None:
     return session.exec(select(EmailChange).where(EmailChange.key == key)).first()
 
 
-def find_reversible_change_time(session: Session, account: AccountRef, now: datetime) -> datetime | None:
+def find_latest_reversible_change_time(
+    session: Session, account: AccountRef, now: datetime
+) -> datetime | None:
     """Return the time of the account's latest change, if it can still be reversed."""
     query = select(EmailChange).where(EmailChange.account == str(account))
     latest = session.exec(query.order_by(col(EmailChange.id).desc()).limit(1)).first()
     return latest.changed_at if latest and now < latest.expires_at else None
 
 
-def delete_change_and_later(session: Session, account: str, first_id: int) -> None:
+def delete_this_and_later_changes(session: Session, account: str, first_id: int) -> None:
     """Delete a change and all later ones of its account."""
     changes = col(EmailChange.account) == account, col(EmailChange.id) >= first_id
     session.exec(delete(EmailChange).where(*changes))
@@ -62,6 +64,10 @@ def purge_expired(session: Session, now: datetime) -> None:
     """Delete the changes that have expired, and their notices."""
     has_expired = col(EmailChange.changed_at) < now - EMAIL_CHANGE_REVERT_PERIOD
     keys = select(EmailChange.key).where(has_expired)
-    notices = col(OutboxRow.kind) == NOTICE_MESSAGE_KIND, col(OutboxRow.subject).in_(keys), IS_CARD
+    notices = (
+        col(OutboxRow.kind) == EMAIL_CHANGED_MESSAGE_KIND,
+        col(OutboxRow.subject).in_(keys),
+        IS_CARD_CONDITION,
+    )
     session.exec(delete(OutboxRow).where(*notices))
     session.exec(delete(EmailChange).where(has_expired))

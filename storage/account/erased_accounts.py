@@ -32,8 +32,8 @@ class ErasureSecret(Model, table=True):
     secret: RetainedText
 
 
-ERASED_ACCOUNT = get_table(ErasedAccount)
-ERASURE_SECRET = get_table(ErasureSecret)
+ERASED_ACCOUNT_TABLE = get_table(ErasedAccount)
+ERASURE_SECRET_TABLE = get_table(ErasureSecret)
 _SECRET_ID = 1
 
 
@@ -63,12 +63,12 @@ def add_erased_accounts(
         session.exec(insert_or_ignore(session, ErasedAccount, on=("hash",)), params=rows)
 
 
-def was_removed_from_group(session: Session, accounts: Iterable[AccountRef], group_id: int) -> bool:
+def was_erased_after_removal(session: Session, accounts: Iterable[AccountRef], group_id: int) -> bool:
     """Return whether any of the accounts was erased or unlinked after the group had removed its person."""
     return bool(_list_with_stored_hash(session, accounts, group_id))
 
 
-def filter_erased(session: Session, accounts: Iterable[AccountRef]) -> frozenset[AccountRef]:
+def filter_erased_accounts(session: Session, accounts: Iterable[AccountRef]) -> frozenset[AccountRef]:
     """Return those of the accounts that have been erased before."""
     return frozenset(_list_with_stored_hash(session, accounts, None))
 

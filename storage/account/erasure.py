@@ -11,32 +11,32 @@ import sqlalchemy as sa
 
 from storage.account import contributions, erased_accounts, personal_data
 from storage.account.personal_data import (
-    Condition,
-    belongs_to_person,
-    list_person_columns,
+    SqlCondition,
+    belongs_to_person_condition,
+    list_person_reference_columns,
     list_personal_text_columns,
-    refers_to_person,
+    refers_to_person_condition,
 )
-from storage.action_items import ACTION_ITEM
-from storage.audit import AUDIT_ENTRY, PERSONAL_VALUE
+from storage.action_items import ACTION_ITEM_TABLE
+from storage.audit import AUDIT_ENTRY_TABLE, PERSONAL_VALUE_TABLE
 from storage.db.base import (
     EPOCH,
+    make_short_id_expression,
     make_synchronized_delete,
     make_synchronized_update,
     metadata,
-    short_id_column,
 )
 from storage.db.session import Session
 from storage.engine import idempotency, vault
-from storage.engine.outbox import JOB, OUTBOX, OutboxState
-from storage.groups.tables import ACCOUNT, MEMBERSHIP, PERSON
+from storage.engine.outbox import JOB_TABLE, OUTBOX_TABLE, OutboxState
+from storage.groups.tables import ACCOUNT_TABLE, MEMBERSHIP_TABLE, PERSON_TABLE
 from storage.members import people
 from storage.polls import personnel
-from storage.polls.ballots import BALLOT
-from storage.polls.polls import POLL
-from storage.polls.voter_rolls import ROLL_ENTRY
+from storage.polls.ballots import BALLOT_TABLE
+from storage.polls.polls import POLL_TABLE
+from storage.polls.voter_rolls import ROLL_ENTRY_TABLE
 
-CARD_TABLE_PREFIXES = {POLL: "P", ACTION_ITEM: "A"}
+SHORT_ID_PREFIX_BY_CARD_TABLE = {POLL_TABLE: "P", ACTION_ITEM_TABLE: "A"}
 """The tables whose cards can show names, with the prefix of their short ids."""
 CHOICES_SHOWN_WITH_NAME = ("object", "step-8", "sign", "organisation")
 """The choices that a poll's card shows with a name."""
@@ -74,18 +74,20 @@ def erase_person(
     _refresh_cards(session, _select_cards_with_name(person_id))
     for account in accounts:
         session.exec(
-            make_synchronized_delete(OUTBOX).where(
-                OUTBOX.c.address == personal_data.get_private_outbox_address(account)
+            make_synchronized_delete(OUTBOX_TABLE).where(
+                OUTBOX_TABLE.c.address == personal_data.get_private_outbox_address(account)
             )
         )
         vault.delete_in_all_namespaces(session, str(account))
     for participation in participations:
-        _refresh_cards(session, _select_cards_with_text(participation.group_id, participation.participant))
-        _erase_results(session, participation.group_id, participation.participant)
-        contributions.erase_contributions(session, participation.group_id, participation.participant)
+        _refresh_cards(
+            session, _select_cards_with_text(participation.group_id, participation.participant_number)
+        )
+        _erase_results(session, participation.group_id, participation.participant_number)
+        contributions.erase_contributions(session, participation.group_id, participation.participant_number)
     # Everything else is found by the person and their accounts, so these go last.
     for table in reversed(metadata.sorted_tables):
-        if table not in (ACCOUNT, PERSON):
+        if table not in (ACCOUNT_TABLE, PERSON_TABLE):
             _erase_rows(session, table, person_id)
     person = people.find_person(session, person_id)
     for (group_id, number), pseudonym in pseudonyms.items():
@@ -93,54 +95,58 @@ def erase_person(
             session, "", now, timezone=(person.timezone or person.platform_timezone) if person else ""
         )
         theirs = (
-            MEMBERSHIP.c.person_id == person_id,
-            MEMBERSHIP.c.group_id == group_id,
-            MEMBERSHIP.c.number == number,
+            MEMBERSHIP_TABLE.c.person_id == person_id,
+            MEMBERSHIP_TABLE.c.group_id == group_id,
+            MEMBERSHIP_TABLE.c.number == number,
         )
         session.exec(
-            make_synchronized_update(MEMBERSHIP).where(*theirs).values(person_id=anonymous_id, name=pseudonym)
+            make_synchronized_update(MEMBERSHIP_TABLE)
+            .where(*theirs)
+            .values(person_id=anonymous_id, name=pseudonym)
         )
         personnel.erase_name(session, group_id, number, pseudonym)
-        erase_unneeded_attributes(session, group_id)
+        clear_erased_member_attributes(session, group_id)
     erased_accounts.add_erased_accounts(session, accounts, removed_from, new_key, erased=is_requested)
-    for table in (ACCOUNT, PERSON):
+    for table in (ACCOUNT_TABLE, PERSON_TABLE):
         _erase_rows(session, table, person_id)
 
 
 def _erase_rows(session: Session, table: sa.Table, person_id: int) -> None:
     """Delete a person's rows of a table, with their jobs, and empty the personal texts of rows that are kept."""
-    references = list_person_columns(table)
+    references = list_person_reference_columns(table)
     if deleted := [
-        refers_to_person(column, person_id)
+        refers_to_person_condition(column, person_id)
         for column in references
         if not column.info["personal"].survives_erasure
     ]:
         if "key" in table.c:
             keys = sa.select(table.c.key).where(sa.or_(*deleted))
-            session.exec(make_synchronized_delete(JOB).where(JOB.c.subject.in_(keys)))
+            session.exec(make_synchronized_delete(JOB_TABLE).where(JOB_TABLE.c.subject.in_(keys)))
         session.exec(make_synchronized_delete(table).where(sa.or_(*deleted)))
     if references and (empty := {column.name: "" for column in list_personal_text_columns(table)}):
-        session.exec(make_synchronized_update(table).where(belongs_to_person(table, person_id)).values(empty))
+        session.exec(
+            make_synchronized_update(table).where(belongs_to_person_condition(table, person_id)).values(empty)
+        )
 
 
 def _erase_results(session: Session, group_id: int, number: int) -> None:
     """Empty the results of action items that a participant typed. The action items belong to the group."""
-    action = short_id_column(ACTION_ITEM, CARD_TABLE_PREFIXES[ACTION_ITEM])
-    has_value = (PERSONAL_VALUE.c.group_id == AUDIT_ENTRY.c.group_id) & (
-        PERSONAL_VALUE.c.seq == AUDIT_ENTRY.c.seq
+    action = make_short_id_expression(ACTION_ITEM_TABLE, SHORT_ID_PREFIX_BY_CARD_TABLE[ACTION_ITEM_TABLE])
+    has_value = (PERSONAL_VALUE_TABLE.c.group_id == AUDIT_ENTRY_TABLE.c.group_id) & (
+        PERSONAL_VALUE_TABLE.c.seq == AUDIT_ENTRY_TABLE.c.seq
     )
     theirs = (
         sa.exists()
         .where(
-            AUDIT_ENTRY.c.group_id == group_id,
-            AUDIT_ENTRY.c.actor_number == number,
-            AUDIT_ENTRY.c.subject == action,
+            AUDIT_ENTRY_TABLE.c.group_id == group_id,
+            AUDIT_ENTRY_TABLE.c.actor_number == number,
+            AUDIT_ENTRY_TABLE.c.subject == action,
         )
-        .where(has_value, PERSONAL_VALUE.c.value == ACTION_ITEM.c.result)
+        .where(has_value, PERSONAL_VALUE_TABLE.c.value == ACTION_ITEM_TABLE.c.result)
     )
     session.exec(
-        make_synchronized_update(ACTION_ITEM)
-        .where(ACTION_ITEM.c.group_id == group_id, theirs)
+        make_synchronized_update(ACTION_ITEM_TABLE)
+        .where(ACTION_ITEM_TABLE.c.group_id == group_id, theirs)
         .values(result="")
     )
 
@@ -148,35 +154,41 @@ def _erase_results(session: Session, group_id: int, number: int) -> None:
 # Data that open polls still need
 
 
-def erase_unneeded_attributes(session: Session, group_id: int) -> None:
+def clear_erased_member_attributes(session: Session, group_id: int) -> None:
     """Empty the regions, affiliations and time zones of a group's erased people, once no open poll needs them."""
     _erase_from_rolls(session, group_id)
     _erase_timezones(session, group_id)
 
 
 def _erase_from_rolls(session: Session, group_id: int) -> None:
-    ended = sa.select(POLL.c.id).where(POLL.c.group_id == group_id, POLL.c.ended_at.is_not(None))
-    anonymous = (
-        sa.select(MEMBERSHIP.c.id)
-        .join(PERSON, PERSON.c.id == MEMBERSHIP.c.person_id)
-        .where(MEMBERSHIP.c.group_id == group_id, PERSON.c.name == "")
+    ended = sa.select(POLL_TABLE.c.id).where(
+        POLL_TABLE.c.group_id == group_id, POLL_TABLE.c.ended_at.is_not(None)
     )
-    rows = ROLL_ENTRY.c.poll_id.in_(ended), ROLL_ENTRY.c.membership_id.in_(anonymous)
-    session.exec(make_synchronized_update(ROLL_ENTRY).where(*rows).values(region="", affiliation=""))
+    anonymous = (
+        sa.select(MEMBERSHIP_TABLE.c.id)
+        .join(PERSON_TABLE, PERSON_TABLE.c.id == MEMBERSHIP_TABLE.c.person_id)
+        .where(MEMBERSHIP_TABLE.c.group_id == group_id, PERSON_TABLE.c.name == "")
+    )
+    rows = ROLL_ENTRY_TABLE.c.poll_id.in_(ended), ROLL_ENTRY_TABLE.c.membership_id.in_(anonymous)
+    session.exec(make_synchronized_update(ROLL_ENTRY_TABLE).where(*rows).values(region="", affiliation=""))
 
 
 def _erase_timezones(session: Session, group_id: int) -> None:
     # An availability poll counts by time zone.
     is_needed = sa.exists().where(
-        MEMBERSHIP.c.person_id == PERSON.c.id,
-        ROLL_ENTRY.c.membership_id == MEMBERSHIP.c.id,
-        POLL.c.id == ROLL_ENTRY.c.poll_id,
-        POLL.c.method == "availability",
-        POLL.c.ended_at.is_(None),
+        MEMBERSHIP_TABLE.c.person_id == PERSON_TABLE.c.id,
+        ROLL_ENTRY_TABLE.c.membership_id == MEMBERSHIP_TABLE.c.id,
+        POLL_TABLE.c.id == ROLL_ENTRY_TABLE.c.poll_id,
+        POLL_TABLE.c.method == "availability",
+        POLL_TABLE.c.ended_at.is_(None),
     )
-    of_group = PERSON.c.id.in_(sa.select(MEMBERSHIP.c.person_id).where(MEMBERSHIP.c.group_id == group_id))
+    of_group = PERSON_TABLE.c.id.in_(
+        sa.select(MEMBERSHIP_TABLE.c.person_id).where(MEMBERSHIP_TABLE.c.group_id == group_id)
+    )
     session.exec(
-        make_synchronized_update(PERSON).where(PERSON.c.name == "", of_group, ~is_needed).values(timezone="")
+        make_synchronized_update(PERSON_TABLE)
+        .where(PERSON_TABLE.c.name == "", of_group, ~is_needed)
+        .values(timezone="")
     )
 
 
@@ -186,21 +198,22 @@ def _erase_timezones(session: Session, group_id: int) -> None:
 def _select_cards_with_name(person_id: int) -> list[sa.Select[str]]:
     """Return queries for the keys of the cards that may show a person's name."""
     # Cards show only these ballots by name. With all others, a hundred cards would be edited for nothing.
-    ballots = sa.select(BALLOT.c.poll_id).where(
-        belongs_to_person(BALLOT, person_id), BALLOT.c.choice.in_(CHOICES_SHOWN_WITH_NAME)
+    ballots = sa.select(BALLOT_TABLE.c.poll_id).where(
+        belongs_to_person_condition(BALLOT_TABLE, person_id),
+        BALLOT_TABLE.c.choice.in_(CHOICES_SHOWN_WITH_NAME),
     )
-    queries = [sa.select(POLL.c.key).where(POLL.c.id.in_(ballots))]
+    queries = [sa.select(POLL_TABLE.c.key).where(POLL_TABLE.c.id.in_(ballots))]
     for table in metadata.tables.values():
-        if any(not column.foreign_keys for column in list_person_columns(table)):
-            queries += _select_cards(table, belongs_to_person(table, person_id))
+        if any(not column.foreign_keys for column in list_person_reference_columns(table)):
+            queries += _select_cards(table, belongs_to_person_condition(table, person_id))
     return queries
 
 
-def _select_cards(table: sa.Table, rows: Condition) -> Iterator[sa.Select[str]]:
+def _select_cards(table: sa.Table, rows: SqlCondition) -> Iterator[sa.Select[str]]:
     """Yield queries for the keys of the cards that show these rows: their own, or those of their parents."""
     if "key" in table.c:
         yield sa.select(table.c.key).where(rows)
-    if table in CARD_TABLE_PREFIXES:
+    if table in SHORT_ID_PREFIX_BY_CARD_TABLE:
         return
     for key in table.foreign_keys:
         if key.column.table is not table:
@@ -212,15 +225,17 @@ def _select_cards_with_text(group_id: int, number: int) -> list[sa.Select[str]]:
     subjects = sa.select(contributions.select_audit_subjects(group_id, number).cte("about"))
     return [
         sa.select(table.c.key).where(
-            table.c.group_id == group_id, short_id_column(table, prefix).in_(subjects)
+            table.c.group_id == group_id, make_short_id_expression(table, prefix).in_(subjects)
         )
-        for table, prefix in CARD_TABLE_PREFIXES.items()
+        for table, prefix in SHORT_ID_PREFIX_BY_CARD_TABLE.items()
     ]
 
 
 def _refresh_cards(session: Session, keys: list[sa.Select[str]]) -> None:
-    state = sa.case((OUTBOX.c.state == OutboxState.SENT, OutboxState.PENDING), else_=OUTBOX.c.state)
-    cards = make_synchronized_update(OUTBOX).where(
-        OUTBOX.c.is_card, OUTBOX.c.subject.in_(sa.union_all(*keys))
+    state = sa.case(
+        (OUTBOX_TABLE.c.state == OutboxState.SENT, OutboxState.PENDING), else_=OUTBOX_TABLE.c.state
+    )
+    cards = make_synchronized_update(OUTBOX_TABLE).where(
+        OUTBOX_TABLE.c.is_card, OUTBOX_TABLE.c.subject.in_(sa.union_all(*keys))
     )
     session.exec(cards.values(is_stale=True, state=state))

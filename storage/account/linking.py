@@ -15,8 +15,8 @@ from bot.i18n import Text
 from storage.db.base import Model, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.db.upsert import upsert
-from storage.engine.outbox import OUTBOX, OutboxState
-from storage.groups.tables import IS_CURRENT, Account, MembershipRow
+from storage.engine.outbox import OUTBOX_TABLE, OutboxState
+from storage.groups.tables import MEMBERSHIP_NOT_ENDED_CONDITION, Account, MembershipRow
 
 
 class LinkCodeRow(Model, table=True):
@@ -63,8 +63,8 @@ class LinkedParticipant(Model, table=True):
     number: int = Field(primary_key=True)
 
 
-LINK_CODE, LINK_ATTEMPT = get_table(LinkCodeRow), get_table(LinkAttempt)
-LINKED_ACCOUNT, LINKED_PARTICIPANT = get_table(LinkedAccountRow), get_table(LinkedParticipant)
+LINK_CODE_TABLE, LINK_ATTEMPT_TABLE = get_table(LinkCodeRow), get_table(LinkAttempt)
+LINKED_ACCOUNT_TABLE, LINKED_PARTICIPANT_TABLE = get_table(LinkedAccountRow), get_table(LinkedParticipant)
 
 
 @frozen
@@ -87,12 +87,12 @@ class LinkedAccount:
 # Private conversations
 
 
-def find_conversation(session: Session, account: AccountRef) -> str | None:
+def find_private_conversation_id(session: Session, account: AccountRef) -> str | None:
     """Return the stored id of the private conversation with an account."""
     return session.exec(select(Account.conversation_id).where(Account.ref == str(account))).first() or None
 
 
-def set_conversation(session: Session, account: AccountRef, conversation_id: str) -> None:
+def set_private_conversation_id(session: Session, account: AccountRef, conversation_id: str) -> None:
     """Store the id of the private conversation with an account, if the account is known."""
     statement = sa.update(Account).where(col(Account.ref) == str(account))
     session.exec(statement.values(conversation_id=conversation_id))
@@ -185,7 +185,9 @@ def list_participant_accounts(session: Session, group_id: int, number: int) -> l
     query = (
         select(Account.ref)
         .join(MembershipRow, col(MembershipRow.person_id) == Account.person_id)
-        .where(MembershipRow.group_id == group_id, MembershipRow.number == number, IS_CURRENT)
+        .where(
+            MembershipRow.group_id == group_id, MembershipRow.number == number, MEMBERSHIP_NOT_ENDED_CONDITION
+        )
     )
     return [AccountRef.parse(ref) for ref in session.exec(query).all()]
 
@@ -199,14 +201,21 @@ def set_preferred_account(session: Session, person_id: int, account: AccountRef)
 def redirect_pending_messages(
     session: Session, person_id: int, account: AccountRef, not_before: datetime
 ) -> None:
-    """Redirect a person's pending private messages to one of their accounts, to be sent from a given time."""
-    target = ChannelRef.private(account)
+    """Redirect the pending private messages to a person's other accounts to `account`, except cards.
+
+    They are sent from `not_before` on, and their attempt counts are reset.
+    """
+    target = ChannelRef.for_private_conversation(account)
     others = [
-        str(ChannelRef.private(other)) for other in list_accounts(session, person_id) if other != account
+        str(ChannelRef.for_private_conversation(other))
+        for other in list_accounts(session, person_id)
+        if other != account
     ]
     # Cards stay where they were posted, and a message that is being sent is not interrupted.
-    pending = sa.update(OUTBOX).where(
-        OUTBOX.c.address.in_(others), ~OUTBOX.c.is_card, OUTBOX.c.state == OutboxState.PENDING
+    pending = sa.update(OUTBOX_TABLE).where(
+        OUTBOX_TABLE.c.address.in_(others),
+        ~OUTBOX_TABLE.c.is_card,
+        OUTBOX_TABLE.c.state == OutboxState.PENDING,
     )
     session.should_wake_scheduler = True
     if others:

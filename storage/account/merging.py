@@ -14,37 +14,44 @@ from bot.addresses import AccountRef
 from bot.frozen import frozen
 from bot.models.members import GroupStatus
 from storage.account import linking
-from storage.account.change_notices import CHANGE_NOTICE
-from storage.account.delivery_log import NOTIFICATION
+from storage.account.change_notices import CHANGE_NOTICE_TABLE
+from storage.account.delivery_log import NOTIFICATION_TABLE
 from storage.account.linking import (
-    LINK_CODE,
-    LINKED_ACCOUNT,
-    LINKED_PARTICIPANT,
+    LINK_CODE_TABLE,
+    LINKED_ACCOUNT_TABLE,
+    LINKED_PARTICIPANT_TABLE,
     LinkCode,
     LinkedAccount,
     LinkedAccountRow,
     LinkedParticipant,
 )
-from storage.account.notifications import NOTIFICATION_SETTINGS, NOTIFIED_ITEM
-from storage.account.retention import RETENTION_COUNTDOWN
-from storage.db.base import make_synchronized_delete, short_id_column
+from storage.account.notifications import NOTIFICATION_SETTINGS_TABLE, NOTIFIED_ITEM_TABLE
+from storage.account.retention import RETENTION_COUNTDOWN_TABLE
+from storage.db.base import make_short_id_expression, make_synchronized_delete
 from storage.db.session import Session
-from storage.digests.mentions import CARD_MENTION
-from storage.engine.sent_emails import INVITATION_QUOTA
-from storage.groups.tables import GROUP, IS_EMAIL_ONLY, MEMBERSHIP, Account, MembershipRow, PersonRow
+from storage.digests.mentions import CARD_MENTION_TABLE
+from storage.engine.sent_emails import INVITATION_QUOTA_TABLE
+from storage.groups.tables import (
+    GROUP_TABLE,
+    IS_EMAIL_ONLY_CONDITION,
+    MEMBERSHIP_TABLE,
+    Account,
+    MembershipRow,
+    PersonRow,
+)
 from storage.members import people
-from storage.polls.polls import IS_TOP_LEVEL, POLL
-from storage.polls.voter_rolls import ROLL_ENTRY
+from storage.polls.polls import IS_TOP_LEVEL_CONDITION, POLL_TABLE
+from storage.polls.voter_rolls import ROLL_ENTRY_TABLE
 
 PER_PERSON_TABLES = (
-    RETENTION_COUNTDOWN,
-    NOTIFICATION_SETTINGS,
-    NOTIFIED_ITEM,
-    CARD_MENTION,
-    LINK_CODE,
-    CHANGE_NOTICE,
-    NOTIFICATION,
-    INVITATION_QUOTA,
+    RETENTION_COUNTDOWN_TABLE,
+    NOTIFICATION_SETTINGS_TABLE,
+    NOTIFIED_ITEM_TABLE,
+    CARD_MENTION_TABLE,
+    LINK_CODE_TABLE,
+    CHANGE_NOTICE_TABLE,
+    NOTIFICATION_TABLE,
+    INVITATION_QUOTA_TABLE,
 )
 """Personal settings and state. The first person's rows are kept, and the second's are deleted."""
 
@@ -75,14 +82,14 @@ def lock_people(session: Session, first_id: int, second_id: int | None = None) -
 
 def list_duplicate_memberships(session: Session, first_id: int, second_id: int) -> list[DuplicateMembership]:
     """List the groups of which both people are current members."""
-    kept, duplicate = MEMBERSHIP.alias("kept"), MEMBERSHIP.alias("duplicate")
+    kept, duplicate = MEMBERSHIP_TABLE.alias("kept"), MEMBERSHIP_TABLE.alias("duplicate")
     query = (
-        sa.select(GROUP.c.name, GROUP.c.status, duplicate.c.id)
+        sa.select(GROUP_TABLE.c.name, GROUP_TABLE.c.status, duplicate.c.id)
         .join_from(duplicate, kept, kept.c.group_id == duplicate.c.group_id)
-        .join(GROUP, GROUP.c.id == duplicate.c.group_id)
+        .join(GROUP_TABLE, GROUP_TABLE.c.id == duplicate.c.group_id)
         .where(kept.c.person_id == first_id, kept.c.ended_at.is_(None))
         .where(duplicate.c.person_id == second_id, duplicate.c.ended_at.is_(None))
-        .order_by(GROUP.c.id)
+        .order_by(GROUP_TABLE.c.id)
     )
     return [DuplicateMembership(*row) for row in session.exec(query).all()]
 
@@ -94,13 +101,22 @@ def list_polls_with_both_on_roll(session: Session, first_id: int, second_id: int
     """
 
     def is_on_roll(person_id: int) -> sa.Exists:
-        is_own = MEMBERSHIP.c.id == ROLL_ENTRY.c.membership_id, MEMBERSHIP.c.person_id == person_id
-        return sa.exists().where(ROLL_ENTRY.c.poll_id == POLL.c.id, *is_own)
+        is_own = (
+            MEMBERSHIP_TABLE.c.id == ROLL_ENTRY_TABLE.c.membership_id,
+            MEMBERSHIP_TABLE.c.person_id == person_id,
+        )
+        return sa.exists().where(ROLL_ENTRY_TABLE.c.poll_id == POLL_TABLE.c.id, *is_own)
 
-    is_unfinished = POLL.c.ended_at.is_(None), IS_TOP_LEVEL, GROUP.c.status != GroupStatus.CLOSED
-    query = sa.select(short_id_column(POLL, "P"), GROUP.c.name).join(GROUP, GROUP.c.id == POLL.c.group_id)
+    is_unfinished = (
+        POLL_TABLE.c.ended_at.is_(None),
+        IS_TOP_LEVEL_CONDITION,
+        GROUP_TABLE.c.status != GroupStatus.CLOSED,
+    )
+    query = sa.select(make_short_id_expression(POLL_TABLE, "P"), GROUP_TABLE.c.name).join(
+        GROUP_TABLE, GROUP_TABLE.c.id == POLL_TABLE.c.group_id
+    )
     statement = query.where(*is_unfinished, is_on_roll(first_id), is_on_roll(second_id)).order_by(
-        GROUP.c.name, POLL.c.number
+        GROUP_TABLE.c.name, POLL_TABLE.c.number
     )
     return [(short_id, group) for short_id, group in session.exec(statement).all()]
 
@@ -115,7 +131,9 @@ def link_account(
     first_id, ref = code.person_id, str(account)
     preferred = linking.list_accounts(session, first_id)[0]
     either = col(MembershipRow.person_id).in_([first_id] if second_id is None else [first_id, second_id])
-    session.exec(sa.update(MembershipRow).where(either, IS_EMAIL_ONLY).values(started_by_email=True))
+    session.exec(
+        sa.update(MembershipRow).where(either, IS_EMAIL_ONLY_CONDITION).values(started_by_email=True)
+    )
     session.add(LinkedAccountRow(account=ref, issuer_account=str(code.account), name=name, linked_at=now))
     if second_id is None:
         people.add_account(session, first_id, account)
@@ -133,21 +151,25 @@ def link_account(
     linking.set_preferred_account(session, first_id, preferred)
 
 
-def absorb_person(session: Session, first_id: int, second_id: int) -> None:
+def merge_and_delete_person(session: Session, first_id: int, second_id: int) -> None:
     """Give the second person's memberships to the first, and delete the second person with their accounts."""
     session.exec(sa.delete(Account).where(col(Account.person_id) == second_id))
     _merge_into(session, first_id, second_id)
 
 
 def unlink_account(session: Session, person_id: int, linked: LinkedAccount, now: datetime) -> int:
-    """Unlink an account with the memberships that it brought, and return the id of its new person."""
+    """Move a linked account and the memberships that it brought to a new person, and return their id.
+
+    Its link record and link code are deleted. If it received the private messages, a remaining account does
+    from now on.
+    """
     ref = str(linked.account)
     preferred = linking.list_accounts(session, person_id)[0]
     new_person_id = people.add_placeholder_person(session, linked.former_person_name, now)
     was_brought = sa.exists().where(
-        LINKED_PARTICIPANT.c.account == ref,
-        LINKED_PARTICIPANT.c.group_id == MEMBERSHIP.c.group_id,
-        LINKED_PARTICIPANT.c.number == MEMBERSHIP.c.number,
+        LINKED_PARTICIPANT_TABLE.c.account == ref,
+        LINKED_PARTICIPANT_TABLE.c.group_id == MEMBERSHIP_TABLE.c.group_id,
+        LINKED_PARTICIPANT_TABLE.c.number == MEMBERSHIP_TABLE.c.number,
     )
     session.exec(
         sa.update(MembershipRow)
@@ -155,7 +177,7 @@ def unlink_account(session: Session, person_id: int, linked: LinkedAccount, now:
         .values(person_id=new_person_id)
     )
     _move_account(session, ref, new_person_id)
-    for table in (LINKED_PARTICIPANT, LINKED_ACCOUNT, LINK_CODE):
+    for table in (LINKED_PARTICIPANT_TABLE, LINKED_ACCOUNT_TABLE, LINK_CODE_TABLE):
         session.exec(make_synchronized_delete(table).where(table.c.account == ref))
     if preferred == linked.account:
         remaining = linking.list_accounts(session, person_id)

@@ -27,19 +27,19 @@ from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore, upsert
 from storage.engine import outbox
 from storage.groups.tables import (
-    ACCOUNT,
-    HAS_ACCOUNT,
-    IS_ACTIVE,
-    IS_COORDINATOR,
-    IS_CURRENT,
-    IS_EMAIL_ONLY,
-    IS_REACHABLE,
-    MEMBERSHIP,
-    PERSON,
-    is_current_membership,
-    select_in_own_groups,
+    ACCOUNT_TABLE,
+    ACTIVE_MEMBERSHIP_CONDITION,
+    HAS_ACCOUNT_CONDITION,
+    IS_COORDINATOR_CONDITION,
+    IS_EMAIL_ONLY_CONDITION,
+    MEMBERSHIP_NOT_ENDED_CONDITION,
+    MEMBERSHIP_TABLE,
+    PERSON_TABLE,
+    REACHABLE_ACCOUNT_CONDITION,
+    current_membership_condition,
+    select_rows_in_person_groups,
 )
-from storage.members.invitations import WAS_INVITED
+from storage.members.invitations import WAS_INVITED_CONDITION
 from storage.members.people import PERSON_COLUMNS, make_person
 
 MESSAGE_REFUSED_JOB_KIND: Final = "notification refused"
@@ -119,7 +119,9 @@ class NotificationSettings:
     @property
     def email_update_schedule(self) -> NotificationSchedule:
         """The schedule for questions and results by email. Only quiet days that the person chose hold those back."""
-        return self.schedule if self.has_chosen_frequency else replace(self.schedule, quiet_days=frozenset())
+        return (
+            self.schedule if self.has_chosen_frequency else replace(self.schedule, quiet_weekdays=frozenset())
+        )
 
     @property
     def weekly_digest_schedule(self) -> NotificationSchedule:
@@ -151,48 +153,61 @@ class NotificationSettings:
     @property
     def is_email_only(self) -> bool:
         """Whether the person uses email only, and so sees no cards in a channel."""
-        return self.account is not None and self.account.is_email
+        return self.account is not None and self.account.is_email_account
 
     @property
     def outbox_address(self) -> str:
         """The outbox address of the private conversation. The person must have an account."""
         assert self.account is not None
-        return str(ChannelRef.private(self.account))
+        return str(ChannelRef.for_private_conversation(self.account))
 
 
-NOTIFICATION_SETTINGS, NOTIFIED_ITEM = get_table(NotificationSettingsRow), get_table(NotifiedItemRow)
+NOTIFICATION_SETTINGS_TABLE, NOTIFIED_ITEM_TABLE = (
+    get_table(NotificationSettingsRow),
+    get_table(NotifiedItemRow),
+)
 
 
 @cache  # Votes and planner jobs run it, so it is built once.
 def _select_settings(opt_in_platforms: tuple[str, ...]) -> sa.Select[*tuple[Any, ...]]:
     # An invited person who has not joined anywhere gets nothing but the invitation, unless they opt in.
-    invitation = sa.select(sa.func.min(MEMBERSHIP.c.invitation_status)).where(
-        MEMBERSHIP.c.person_id == PERSON.c.id
+    invitation = sa.select(sa.func.min(MEMBERSHIP_TABLE.c.invitation_status)).where(
+        MEMBERSHIP_TABLE.c.person_id == PERSON_TABLE.c.id
     )
-    is_member = sa.exists().where(MEMBERSHIP.c.person_id == PERSON.c.id, IS_CURRENT).correlate(PERSON)
-    has_opted_in = (sa.func.coalesce(NOTIFICATION_SETTINGS.c.frequency, "") != "") & is_member
-    has_joined = (sa.func.coalesce(invitation.correlate(PERSON).scalar_subquery(), "") == "") | has_opted_in
+    is_member = (
+        sa.exists()
+        .where(MEMBERSHIP_TABLE.c.person_id == PERSON_TABLE.c.id, MEMBERSHIP_NOT_ENDED_CONDITION)
+        .correlate(PERSON_TABLE)
+    )
+    has_opted_in = (sa.func.coalesce(NOTIFICATION_SETTINGS_TABLE.c.frequency, "") != "") & is_member
+    has_joined = (
+        sa.func.coalesce(invitation.correlate(PERSON_TABLE).scalar_subquery(), "") == ""
+    ) | has_opted_in
     # Platforms that need an opt-in come last, so that a person with another account need not be asked.
-    needs_opt_in = [ACCOUNT.c.ref.startswith(f"{name}:") for name in opt_in_platforms]
+    needs_opt_in = [ACCOUNT_TABLE.c.ref.startswith(f"{name}:") for name in opt_in_platforms]
     account = (
-        sa.select(ACCOUNT.c.ref)
-        .where(ACCOUNT.c.person_id == PERSON.c.id, IS_REACHABLE, has_joined)
-        .order_by(ACCOUNT.c.is_preferred.desc(), *needs_opt_in, ACCOUNT.c.id)
+        sa.select(ACCOUNT_TABLE.c.ref)
+        .where(ACCOUNT_TABLE.c.person_id == PERSON_TABLE.c.id, REACHABLE_ACCOUNT_CONDITION, has_joined)
+        .order_by(ACCOUNT_TABLE.c.is_preferred.desc(), *needs_opt_in, ACCOUNT_TABLE.c.id)
         .limit(1)
     )
     stored = (
-        NOTIFICATION_SETTINGS.c.frequency,
-        NOTIFICATION_SETTINGS.c.delivery_hour,
-        NOTIFICATION_SETTINGS.c.quiet_days,
-        NOTIFICATION_SETTINGS.c.was_asked_to_opt_in,
-        NOTIFICATION_SETTINGS.c.notified_at,
-        NOTIFICATION_SETTINGS.c.refused_at,
-        NOTIFICATION_SETTINGS.c.is_first_message,
+        NOTIFICATION_SETTINGS_TABLE.c.frequency,
+        NOTIFICATION_SETTINGS_TABLE.c.delivery_hour,
+        NOTIFICATION_SETTINGS_TABLE.c.quiet_days,
+        NOTIFICATION_SETTINGS_TABLE.c.was_asked_to_opt_in,
+        NOTIFICATION_SETTINGS_TABLE.c.notified_at,
+        NOTIFICATION_SETTINGS_TABLE.c.refused_at,
+        NOTIFICATION_SETTINGS_TABLE.c.is_first_message,
     )
     return (
         sa.select(*stored, account.scalar_subquery(), *PERSON_COLUMNS)
-        .outerjoin_from(PERSON, NOTIFICATION_SETTINGS, NOTIFICATION_SETTINGS.c.person_id == PERSON.c.id)
-        .where(PERSON.c.id == sa.bindparam("person"))
+        .outerjoin_from(
+            PERSON_TABLE,
+            NOTIFICATION_SETTINGS_TABLE,
+            NOTIFICATION_SETTINGS_TABLE.c.person_id == PERSON_TABLE.c.id,
+        )
+        .where(PERSON_TABLE.c.id == sa.bindparam("person"))
     )
 
 
@@ -230,20 +245,22 @@ def find_settings(session: Session, person_id: int) -> NotificationSettings | No
 
 # FOR NO KEY UPDATE, so that commands can still insert rows that refer to the person.
 _LOCK_PERSON = (
-    sa.select(PERSON.c.id).where(PERSON.c.id == sa.bindparam("person")).with_for_update(key_share=True)
+    sa.select(PERSON_TABLE.c.id)
+    .where(PERSON_TABLE.c.id == sa.bindparam("person"))
+    .with_for_update(key_share=True)
 )
 
 
-def lock_settings(session: Session, person_id: int) -> NotificationSettings | None:
+def lock_and_find_settings(session: Session, person_id: int) -> NotificationSettings | None:
     """Return a person's settings, after waiting for any other instance that is planning for them."""
     if session.is_postgresql:
         session.scalar(_LOCK_PERSON, {"person": person_id})
     return find_settings(session, person_id)
 
 
-REFUSED_INBOX_QUERY = sa.select(NOTIFICATION_SETTINGS.c.person_id).where(
-    NOTIFICATION_SETTINGS.c.person_id == sa.bindparam("person", type_=sa.Integer),
-    NOTIFICATION_SETTINGS.c.refused_at.is_not(None),
+REFUSED_MESSAGE_INBOX_QUERY = sa.select(NOTIFICATION_SETTINGS_TABLE.c.person_id).where(
+    NOTIFICATION_SETTINGS_TABLE.c.person_id == sa.bindparam("person", type_=sa.Integer),
+    NOTIFICATION_SETTINGS_TABLE.c.refused_at.is_not(None),
 )
 """The inbox query for a refused private message to the person."""
 
@@ -256,49 +273,60 @@ def has_refused_message(session: Session, person_id: int) -> bool:
 
 def _has_refused(person_id: sa.ColumnElement[int]) -> sa.ColumnElement[bool]:
     return sa.exists().where(
-        NOTIFICATION_SETTINGS.c.person_id == person_id, NOTIFICATION_SETTINGS.c.refused_at.is_not(None)
+        NOTIFICATION_SETTINGS_TABLE.c.person_id == person_id,
+        NOTIFICATION_SETTINGS_TABLE.c.refused_at.is_not(None),
     )
 
 
-_OTHER = MEMBERSHIP.alias("other")
-UNREACHABLE_INBOX_QUERY = select_in_own_groups(
-    _OTHER, IS_COORDINATOR, is_current_membership(_OTHER), _has_refused(_OTHER.c.person_id)
+_OTHER = MEMBERSHIP_TABLE.alias("other")
+UNREACHABLE_MEMBERS_INBOX_QUERY = select_rows_in_person_groups(
+    _OTHER, IS_COORDINATOR_CONDITION, current_membership_condition(_OTHER), _has_refused(_OTHER.c.person_id)
 )
 """The inbox query for members who refuse messages, in the groups that the person coordinates."""
 
 
 def list_bouncing_members(session: Session, group_id: int) -> list[tuple[int, str]]:
     """List the number and name of each member without a chat whose email address bounces."""
-    query = sa.select(MEMBERSHIP.c.number, MEMBERSHIP.c.name).where(
-        MEMBERSHIP.c.group_id == group_id, IS_CURRENT, IS_EMAIL_ONLY, _has_refused(MEMBERSHIP.c.person_id)
+    query = sa.select(MEMBERSHIP_TABLE.c.number, MEMBERSHIP_TABLE.c.name).where(
+        MEMBERSHIP_TABLE.c.group_id == group_id,
+        MEMBERSHIP_NOT_ENDED_CONDITION,
+        IS_EMAIL_ONLY_CONDITION,
+        _has_refused(MEMBERSHIP_TABLE.c.person_id),
     )
     return [(number, name) for number, name in session.exec(query).all()]
 
 
 def count_bounced_invitations(session: Session, group_id: int) -> int:
     """Count a group's invited email-only members whose address bounces."""
-    refused = WAS_INVITED, IS_EMAIL_ONLY, _has_refused(MEMBERSHIP.c.person_id)
-    query = sa.select(sa.func.count()).where(MEMBERSHIP.c.group_id == group_id, IS_CURRENT, *refused)
+    refused = WAS_INVITED_CONDITION, IS_EMAIL_ONLY_CONDITION, _has_refused(MEMBERSHIP_TABLE.c.person_id)
+    query = sa.select(sa.func.count()).where(
+        MEMBERSHIP_TABLE.c.group_id == group_id, MEMBERSHIP_NOT_ENDED_CONDITION, *refused
+    )
     return session.scalars(query).one()
 
 
 _HAS_STOPPED_EMAIL = sa.exists().where(
-    NOTIFICATION_SETTINGS.c.person_id == MEMBERSHIP.c.person_id,
-    NOTIFICATION_SETTINGS.c.refused_at.is_not(None)
-    | (NOTIFICATION_SETTINGS.c.frequency == NotificationFrequency.CHANNEL_ONLY.value),
+    NOTIFICATION_SETTINGS_TABLE.c.person_id == MEMBERSHIP_TABLE.c.person_id,
+    NOTIFICATION_SETTINGS_TABLE.c.refused_at.is_not(None)
+    | (NOTIFICATION_SETTINGS_TABLE.c.frequency == NotificationFrequency.CHANNEL_ONLY.value),
 )
-_IS_INVITED = MEMBERSHIP.c.invitation_status != ""
-IS_UNREACHABLE: Final = (_IS_INVITED | _HAS_STOPPED_EMAIL) & IS_EMAIL_ONLY
+_IS_INVITED = MEMBERSHIP_TABLE.c.invitation_status != ""
+IS_UNREACHABLE_CONDITION: Final = (_IS_INVITED | _HAS_STOPPED_EMAIL) & IS_EMAIL_ONLY_CONDITION
 """Members without a chat who have not accepted their invitation, have turned emails off, or whose address bounces."""
 
 
 def list_unreachable_names(session: Session, group_id: int, has_channel: bool) -> list[str]:
     """List the members who neither get email nor can see the group's cards."""
-    is_unreachable = IS_UNREACHABLE if has_channel else IS_UNREACHABLE | ~HAS_ACCOUNT
-    query = sa.select(MEMBERSHIP.c.name).where(
-        MEMBERSHIP.c.group_id == group_id, is_current_membership(MEMBERSHIP), IS_ACTIVE, is_unreachable
+    is_unreachable = (
+        IS_UNREACHABLE_CONDITION if has_channel else IS_UNREACHABLE_CONDITION | ~HAS_ACCOUNT_CONDITION
     )
-    return list(session.scalars(query.order_by(MEMBERSHIP.c.number)))
+    query = sa.select(MEMBERSHIP_TABLE.c.name).where(
+        MEMBERSHIP_TABLE.c.group_id == group_id,
+        current_membership_condition(MEMBERSHIP_TABLE),
+        ACTIVE_MEMBERSHIP_CONDITION,
+        is_unreachable,
+    )
+    return list(session.scalars(query.order_by(MEMBERSHIP_TABLE.c.number)))
 
 
 def save_settings(session: Session, settings: NotificationSettings) -> None:
@@ -313,7 +341,7 @@ def _to_columns(settings: NotificationSettings) -> dict[str, object]:
         "person_id": settings.person_id,
         "frequency": schedule.frequency if settings.has_chosen_frequency else "",
         "delivery_hour": schedule.hour,
-        "quiet_days": "".join(map(str, sorted(schedule.quiet_days))),
+        "quiet_days": "".join(map(str, sorted(schedule.quiet_weekdays))),
         "was_asked_to_opt_in": settings.was_asked_to_opt_in,
         "notified_at": settings.notified_at,
         "refused_at": settings.refused_at,
@@ -337,10 +365,10 @@ def mark_asked_to_opt_in(session: Session, person_id: int) -> NotificationSchedu
     return settings.schedule
 
 
-_PERSON_OF_PARTICIPANT = sa.select(MEMBERSHIP.c.person_id).where(
-    MEMBERSHIP.c.group_id == sa.bindparam("group_id"),
-    MEMBERSHIP.c.number == sa.bindparam("number"),
-    IS_CURRENT | (MEMBERSHIP.c.join_method == JoinMethod.GUEST.value),
+_PERSON_OF_PARTICIPANT = sa.select(MEMBERSHIP_TABLE.c.person_id).where(
+    MEMBERSHIP_TABLE.c.group_id == sa.bindparam("group_id"),
+    MEMBERSHIP_TABLE.c.number == sa.bindparam("number"),
+    MEMBERSHIP_NOT_ENDED_CONDITION | (MEMBERSHIP_TABLE.c.join_method == JoinMethod.GUEST.value),
 )
 
 
@@ -349,7 +377,9 @@ def find_participant_person_id(session: Session, group_id: int, participant: int
     return session.scalars(_PERSON_OF_PARTICIPANT, {"group_id": group_id, "number": participant}).first()
 
 
-def list_person_ids(session: Session, group_id: int, participants: Iterable[int]) -> list[int]:
+def list_person_ids_for_participants(
+    session: Session, group_id: int, participants: Iterable[int]
+) -> list[int]:
     """List the person ids of those participants who have not left."""
     persons = (find_participant_person_id(session, group_id, number) for number in participants)
     return [person_id for person_id in persons if person_id is not None]
@@ -410,7 +440,7 @@ _DISPLAYED = _ITEMS_OF_PERSON.where(col(NotifiedItemRow.position).is_not(None)).
 )
 
 
-def list_displayed_items(session: Session, person_id: int) -> list[NotifiedItem]:
+def list_daily_message_items(session: Session, person_id: int) -> list[NotifiedItem]:
     """List the items of a person's daily messages that are still queued or edited, in their order."""
     return _list_items(session, _DISPLAYED, person_id=person_id)
 
@@ -418,14 +448,14 @@ def list_displayed_items(session: Session, person_id: int) -> list[NotifiedItem]
 def list_notified_person_ids(session: Session, group_id: int, entity_key: str, since: datetime) -> list[int]:
     """List the ids of a group's people who were notified of something at or after a given time."""
     was_notified = (
-        (NOTIFIED_ITEM.c.person_id == MEMBERSHIP.c.person_id)
-        & (NOTIFIED_ITEM.c.entity_key == entity_key)
-        & (NOTIFIED_ITEM.c.notified_at >= since)
+        (NOTIFIED_ITEM_TABLE.c.person_id == MEMBERSHIP_TABLE.c.person_id)
+        & (NOTIFIED_ITEM_TABLE.c.entity_key == entity_key)
+        & (NOTIFIED_ITEM_TABLE.c.notified_at >= since)
     )
     query = (
-        sa.select(MEMBERSHIP.c.person_id)
-        .join(NOTIFIED_ITEM, was_notified)
-        .where(MEMBERSHIP.c.group_id == group_id)
+        sa.select(MEMBERSHIP_TABLE.c.person_id)
+        .join(NOTIFIED_ITEM_TABLE, was_notified)
+        .where(MEMBERSHIP_TABLE.c.group_id == group_id)
     )
     return list(session.scalars(query))
 
@@ -437,22 +467,22 @@ def save_notified_item(session: Session, person_id: int, item: NotifiedItem) -> 
 
 
 # Each daily message runs these statements, so they are built once.
-_MARK_NOTIFIED = sa.update(NOTIFICATION_SETTINGS).where(
-    NOTIFICATION_SETTINGS.c.person_id == sa.bindparam("person")
+_MARK_NOTIFIED = sa.update(NOTIFICATION_SETTINGS_TABLE).where(
+    NOTIFICATION_SETTINGS_TABLE.c.person_id == sa.bindparam("person")
 )
-_IS_OWN_ITEM = NOTIFIED_ITEM.c.person_id == sa.bindparam("person")
-_DELETE_EXPIRED_ITEMS = sa.delete(NOTIFIED_ITEM).where(
-    _IS_OWN_ITEM, NOTIFIED_ITEM.c.notified_at < sa.bindparam("before")
+_IS_OWN_ITEM = NOTIFIED_ITEM_TABLE.c.person_id == sa.bindparam("person")
+_DELETE_EXPIRED_ITEMS = sa.delete(NOTIFIED_ITEM_TABLE).where(
+    _IS_OWN_ITEM, NOTIFIED_ITEM_TABLE.c.notified_at < sa.bindparam("before")
 )
-_HAS_CARD = sa.exists().where(outbox.OUTBOX.c.subject == NOTIFIED_ITEM.c.message_subject)
+_HAS_CARD = sa.exists().where(outbox.OUTBOX_TABLE.c.subject == NOTIFIED_ITEM_TABLE.c.message_subject)
 _CLOSE_ITEMS = (
-    sa.update(NOTIFIED_ITEM)
-    .where(_IS_OWN_ITEM, NOTIFIED_ITEM.c.position.is_not(None), ~_HAS_CARD)
+    sa.update(NOTIFIED_ITEM_TABLE)
+    .where(_IS_OWN_ITEM, NOTIFIED_ITEM_TABLE.c.position.is_not(None), ~_HAS_CARD)
     .values(position=None, replacement_text="")
 )
 
 
-def start_daily_message(session: Session, settings: NotificationSettings, now: datetime) -> None:
+def record_daily_message_queued(session: Session, settings: NotificationSettings, now: datetime) -> None:
     """Record that a daily message is queued, stop editing earlier ones, and delete the person's expired items.
 
     Earlier messages that are still queued remain so.
@@ -480,7 +510,7 @@ def _update_item(person_id: int, entity_key: str) -> sa.Update:
     )
 
 
-def request_repeat(session: Session, person_id: int, entity_key: str, now: datetime) -> None:
+def request_repeat_notification(session: Session, person_id: int, entity_key: str, now: datetime) -> None:
     """Make the planner announce something, even if the person has heard of it or it is not normally announced."""
     was_notified = session.exec(
         _update_item(person_id, entity_key).values(text_hash="", is_delivered=True)

@@ -13,15 +13,22 @@ from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models import audit_chain
 from storage.account import contributions
-from storage.db.base import metadata, short_id_column
+from storage.db.base import make_short_id_expression, metadata
 from storage.db.session import Session
-from storage.engine.outbox import OUTBOX
-from storage.groups.tables import ACCOUNT, GROUP, HAS_EMAIL_ADDRESS, MEMBERSHIP, PERSON, Account
-from storage.polls.ballots import BALLOT, is_hidden_from_holder
-from storage.polls.polls import POLL
+from storage.engine.outbox import OUTBOX_TABLE
+from storage.groups.tables import (
+    ACCOUNT_TABLE,
+    GROUP_TABLE,
+    HAS_EMAIL_ADDRESS_CONDITION,
+    MEMBERSHIP_TABLE,
+    PERSON_TABLE,
+    Account,
+)
+from storage.polls.ballots import BALLOT_TABLE, is_hidden_from_holder_condition
+from storage.polls.polls import POLL_TABLE
 
-Condition = sa.ColumnElement[bool]
-INTERNAL_COLUMNS = frozenset(
+SqlCondition = sa.ColumnElement[bool]
+UNEXPORTED_COLUMN_NAMES = frozenset(
     {
         "id",
         "key",
@@ -35,7 +42,7 @@ INTERNAL_COLUMNS = frozenset(
     }
 )
 """Columns that are not exported: they identify the row, repeat another column for searching, or are the group's."""
-EXPORTED_REFERENCE_PREFIXES = {
+SHORT_ID_PREFIX_BY_FOREIGN_KEY = {
     "group": "",
     "stakeholder": "",
     "poll": "P",
@@ -63,13 +70,13 @@ class Participation:
 
     group_id: int
     group_name: str
-    participant: int
+    participant_number: int
 
 
 # Finding the rows of a person in any table
 
 
-def list_person_columns(table: sa.Table) -> list[sa.Column[Any]]:
+def list_person_reference_columns(table: sa.Table) -> list[sa.Column[Any]]:
     """List the marked columns of a table that refer to a person."""
     return [column for column in table.c if "personal" in column.info and _is_reference(column)]
 
@@ -83,29 +90,35 @@ def _is_reference(column: sa.Column[Any]) -> bool:
     return isinstance(column.type, sa.Integer) or column.name == "account"
 
 
-def belongs_to_person(table: sa.Table, person_id: int) -> Condition:
+def belongs_to_person_condition(table: sa.Table, person_id: int) -> SqlCondition:
     """Return the condition that any marked column of a row refers to a person."""
-    return sa.or_(*(refers_to_person(column, person_id) for column in list_person_columns(table)))
+    return sa.or_(
+        *(refers_to_person_condition(column, person_id) for column in list_person_reference_columns(table))
+    )
 
 
-def refers_to_person(column: sa.Column[Any], person_id: int) -> Condition:
+def refers_to_person_condition(column: sa.Column[Any], person_id: int) -> SqlCondition:
     """Return the condition that a column refers to a person: directly, or by a membership, account or number."""
-    if column.table is PERSON:
+    if column.table is PERSON_TABLE:
         return column == person_id
     for key in column.foreign_keys:
-        if key.column.table is PERSON:
+        if key.column.table is PERSON_TABLE:
             return column == person_id
-        theirs = column.in_(sa.select(key.column).where(belongs_to_person(key.column.table, person_id)))
-        if key.column.table is MEMBERSHIP and "poll_id" in column.table.primary_key.columns:
+        theirs = column.in_(
+            sa.select(key.column).where(belongs_to_person_condition(key.column.table, person_id))
+        )
+        if key.column.table is MEMBERSHIP_TABLE and "poll_id" in column.table.primary_key.columns:
             # Votes have no index by membership, which would slow each down. They are found by their polls.
-            polls = sa.select(POLL.c.id).join(MEMBERSHIP, MEMBERSHIP.c.group_id == POLL.c.group_id)
+            polls = sa.select(POLL_TABLE.c.id).join(
+                MEMBERSHIP_TABLE, MEMBERSHIP_TABLE.c.group_id == POLL_TABLE.c.group_id
+            )
             return theirs & column.table.c.poll_id.in_(
-                polls.where(MEMBERSHIP.c.person_id == person_id).correlate(None)
+                polls.where(MEMBERSHIP_TABLE.c.person_id == person_id).correlate(None)
             )
         return theirs
     if column.name == "account":
-        return column.in_(sa.select(ACCOUNT.c.ref).where(ACCOUNT.c.person_id == person_id))
-    membership = MEMBERSHIP.alias()
+        return column.in_(sa.select(ACCOUNT_TABLE.c.ref).where(ACCOUNT_TABLE.c.person_id == person_id))
+    membership = MEMBERSHIP_TABLE.alias()
     is_them = (membership.c.person_id == person_id) & (membership.c.number == column)
     # Here and below, automatic correlation would reach only the directly enclosing query.
     return (
@@ -136,22 +149,24 @@ def list_person_accounts(session: Session, person_id: int) -> list[AccountRef]:
 
 def list_email_account_ids(session: Session, person_id: int) -> list[int]:
     """List the ids of a person's accounts that have an email address. Only the web adapter can decrypt it."""
-    return list(session.exec(select(Account.id).where(Account.person_id == person_id, HAS_EMAIL_ADDRESS)))
+    return list(
+        session.exec(select(Account.id).where(Account.person_id == person_id, HAS_EMAIL_ADDRESS_CONDITION))
+    )
 
 
 def list_participations(session: Session, person_id: int) -> list[Participation]:
     """List a person's participant numbers in their current and former groups, by group id."""
-    query = sa.select(MEMBERSHIP.c.group_id, GROUP.c.name, MEMBERSHIP.c.number).join(
-        GROUP, GROUP.c.id == MEMBERSHIP.c.group_id
+    query = sa.select(MEMBERSHIP_TABLE.c.group_id, GROUP_TABLE.c.name, MEMBERSHIP_TABLE.c.number).join(
+        GROUP_TABLE, GROUP_TABLE.c.id == MEMBERSHIP_TABLE.c.group_id
     )
-    own = query.where(MEMBERSHIP.c.person_id == person_id).distinct()
-    statement = own.order_by(MEMBERSHIP.c.group_id, MEMBERSHIP.c.number)
+    own = query.where(MEMBERSHIP_TABLE.c.person_id == person_id).distinct()
+    statement = own.order_by(MEMBERSHIP_TABLE.c.group_id, MEMBERSHIP_TABLE.c.number)
     return [Participation(*row) for row in session.exec(statement).all()]
 
 
 def get_private_outbox_address(account: AccountRef) -> str:
     """Return the outbox address of the private conversation with an account."""
-    return str(ChannelRef.private(account))
+    return str(ChannelRef.for_private_conversation(account))
 
 
 # Export
@@ -159,14 +174,14 @@ def get_private_outbox_address(account: AccountRef) -> str:
 
 def export_personal_data(session: Session, person_id: int) -> Iterator[ExportedRow]:
     """Yield everything that is stored about a person, table by table."""
-    for table in sorted(metadata.sorted_tables, key=lambda table: table is not PERSON):
-        if columns := list_person_columns(table):
+    for table in sorted(metadata.sorted_tables, key=lambda table: table is not PERSON_TABLE):
+        if columns := list_person_reference_columns(table):
             title = columns[0].info["personal"].export_title
             for row in session.exec(_select_exported(table, person_id)).mappings().all():
                 yield _make_exported_row(table.name, title, dict(row))
     for participation in list_participations(session, person_id):
         for entry in contributions.list_participant_entries(
-            session, participation.group_id, participation.participant
+            session, participation.group_id, participation.participant_number
         ):
             values = {
                 "group": participation.group_name,
@@ -177,7 +192,7 @@ def export_personal_data(session: Session, person_id: int) -> Iterator[ExportedR
             title = Text("what the record says that you did")
             yield _make_exported_row("audit_entry", title, {**values, "subject": entry.subject})
         for personal_value in contributions.iter_participant_values(
-            session, participation.group_id, participation.participant
+            session, participation.group_id, participation.participant_number
         ):
             values = {
                 "group": participation.group_name,
@@ -191,8 +206,12 @@ def export_personal_data(session: Session, person_id: int) -> Iterator[ExportedR
                 {**values, "value": personal_value.value, "salt": personal_value.salt},
             )
     for account in list_person_accounts(session, person_id):
-        query = sa.select(OUTBOX.c.kind, OUTBOX.c.address, OUTBOX.c.state, OUTBOX.c.not_before)
-        query = query.where(OUTBOX.c.address == get_private_outbox_address(account)).order_by(OUTBOX.c.id)
+        query = sa.select(
+            OUTBOX_TABLE.c.kind, OUTBOX_TABLE.c.address, OUTBOX_TABLE.c.state, OUTBOX_TABLE.c.not_before
+        )
+        query = query.where(OUTBOX_TABLE.c.address == get_private_outbox_address(account)).order_by(
+            OUTBOX_TABLE.c.id
+        )
         for row in session.exec(query).mappings().all():
             yield _make_exported_row("outbox", Text("private messages to you"), dict(row))
 
@@ -202,21 +221,21 @@ def _select_exported(table: sa.Table, person_id: int) -> sa.Select[*tuple[Any, .
     columns_by_name: dict[str, sa.ColumnElement[Any]] = {}
     for column in table.c:
         target = column.name.removesuffix("_id")
-        if column.name.endswith("_id") and target in EXPORTED_REFERENCE_PREFIXES:
+        if column.name.endswith("_id") and target in SHORT_ID_PREFIX_BY_FOREIGN_KEY:
             columns_by_name[target] = _reference_column(column, target).label(target)
-        elif not column.foreign_keys and column.name not in INTERNAL_COLUMNS:
+        elif not column.foreign_keys and column.name not in UNEXPORTED_COLUMN_NAMES:
             columns_by_name[column.name] = column
-    theirs = belongs_to_person(table, person_id)
-    if table is BALLOT:
-        theirs &= ~is_hidden_from_holder(BALLOT)
+    theirs = belongs_to_person_condition(table, person_id)
+    if table is BALLOT_TABLE:
+        theirs &= ~is_hidden_from_holder_condition(BALLOT_TABLE)
     return sa.select(*columns_by_name.values()).where(theirs).order_by(*table.primary_key.columns)
 
 
 def _reference_column(column: sa.Column[Any], target: str) -> sa.ColumnElement[str]:
     parent = metadata.tables[target].alias()
     identifier = (
-        short_id_column(parent, EXPORTED_REFERENCE_PREFIXES[target])
-        if EXPORTED_REFERENCE_PREFIXES[target]
+        make_short_id_expression(parent, SHORT_ID_PREFIX_BY_FOREIGN_KEY[target])
+        if SHORT_ID_PREFIX_BY_FOREIGN_KEY[target]
         else parent.c.name
     )
     return sa.select(identifier).where(parent.c.id == column).scalar_subquery()

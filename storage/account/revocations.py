@@ -27,14 +27,14 @@ class Revocation(Model, table=True):
     revoked_at: datetime = datetime_column()
 
 
-REVOCATION = get_table(Revocation)
+REVOCATION_TABLE = get_table(Revocation)
 
 
 def _hash(account: AccountRef) -> str:
     return sha256(str(account).encode()).hexdigest()
 
 
-def revoke_account(
+def revoke_account_links_and_sessions(
     session: Session, account: AccountRef, now: datetime, *, includes_sessions: bool = True
 ) -> None:
     """End the links of an account, and by default its sessions and calendar subscriptions."""

@@ -11,7 +11,7 @@ from bot.i18n import Text
 from storage.db.base import Model, RetainedText, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.db.upsert import upsert
-from storage.polls.polls import POLL
+from storage.polls.polls import POLL_TABLE
 from storage.polls.voter_rolls import select_roll_poll_id
 
 
@@ -53,8 +53,8 @@ class PollCharterRow(Model, table=True):
     """Whether its rules bind the poll. They do not bind a non-binding poll with its own method."""
 
 
-CHARTER = get_table(StoredCharter)
-POLL_CHARTER = get_table(PollCharterRow)
+CHARTER_TABLE = get_table(StoredCharter)
+POLL_CHARTER_TABLE = get_table(PollCharterRow)
 
 
 class PollCharter(NamedTuple):
@@ -154,9 +154,14 @@ def set_poll_charter(session: Session, poll_id: int, charter_id: int, kind: str,
 
 
 _OF_POLL = (
-    sa.select(CHARTER.c.version, CHARTER.c.rules, POLL_CHARTER.c.poll_kind, POLL_CHARTER.c.is_binding_on_poll)
-    .join(CHARTER, CHARTER.c.id == POLL_CHARTER.c.charter_id)
-    .where(POLL_CHARTER.c.poll_id == select_roll_poll_id(sa.bindparam("poll_id")))
+    sa.select(
+        CHARTER_TABLE.c.version,
+        CHARTER_TABLE.c.rules,
+        POLL_CHARTER_TABLE.c.poll_kind,
+        POLL_CHARTER_TABLE.c.is_binding_on_poll,
+    )
+    .join(CHARTER_TABLE, CHARTER_TABLE.c.id == POLL_CHARTER_TABLE.c.charter_id)
+    .where(POLL_CHARTER_TABLE.c.poll_id == select_roll_poll_id(sa.bindparam("poll_id")))
 )
 
 
@@ -167,16 +172,18 @@ def get_poll_charter(session: Session, poll_id: int) -> PollCharter:
 
 def count_polls_under_charter(session: Session, group_id: int, charter_id: int) -> int:
     """Count the polls that were opened under a charter and have not been cancelled."""
-    polls = sa.select(sa.func.count()).join_from(POLL, POLL_CHARTER, POLL_CHARTER.c.poll_id == POLL.c.id)
+    polls = sa.select(sa.func.count()).join_from(
+        POLL_TABLE, POLL_CHARTER_TABLE, POLL_CHARTER_TABLE.c.poll_id == POLL_TABLE.c.id
+    )
     query = polls.where(
-        POLL.c.group_id == group_id,
-        POLL_CHARTER.c.charter_id == charter_id,
-        POLL.c.state != "withdrawn",
+        POLL_TABLE.c.group_id == group_id,
+        POLL_CHARTER_TABLE.c.charter_id == charter_id,
+        POLL_TABLE.c.state != "withdrawn",
     )
     return session.scalars(query).one()
 
 
-def get_for_poll(session: Session, poll_id: int) -> StoredCharter:
+def get_charter_at_poll_creation(session: Session, poll_id: int) -> StoredCharter:
     """Return the charter that was in force when a poll was created."""
     query = select(StoredCharter).join(PollCharterRow).where(PollCharterRow.poll_id == poll_id)
     return session.exec(query).one()

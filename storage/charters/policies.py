@@ -8,22 +8,22 @@ from dateutil.relativedelta import relativedelta
 from sqlmodel import Field, col, select
 
 from bot.i18n import Text
-from storage.audit import personal_text_column
+from storage.audit import make_personal_text_expression
 from storage.db.base import Model, RetainedText, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.engine import outbox
 from storage.groups.tables import (
-    GROUP,
-    IS_ACTIVE,
-    IS_CURRENT,
-    MEMBERSHIP,
+    ACTIVE_MEMBERSHIP_CONDITION,
+    GROUP_TABLE,
+    MEMBERSHIP_NOT_ENDED_CONDITION,
+    MEMBERSHIP_TABLE,
     GroupRow,
     MembershipRow,
-    select_in_own_groups,
+    select_rows_in_person_groups,
 )
 
-YEARLY_STATEMENT_JOB_KIND: Final = "policy yearly statement"
+YEARLY_STATEMENT_REQUEST_JOB_KIND: Final = "policy yearly statement"
 """The job that fires when a member's statement is a year old. Its subject is "group/participant"."""
 
 
@@ -64,7 +64,7 @@ class ProposalAnswer(NamedTuple):
     """Empty if there is no answer, or it was erased."""
 
 
-PROPOSAL_ANSWER = get_table(ProposalAnswerRow)
+PROPOSAL_ANSWER_TABLE = get_table(ProposalAnswerRow)
 
 
 def add_proposal_question(session: Session, group_id: int, poll_id: int, question: str) -> None:
@@ -74,9 +74,11 @@ def add_proposal_question(session: Session, group_id: int, poll_id: int, questio
 
 def find_proposal_answer(session: Session, poll_id: int) -> ProposalAnswer | None:
     """Return the question and answer of a poll, or None if the group had no question when it was posted."""
-    text = personal_text_column(PROPOSAL_ANSWER.c.group_id, PROPOSAL_ANSWER.c.seq, "text")
-    query = sa.select(PROPOSAL_ANSWER.c.question, PROPOSAL_ANSWER.c.seq, text).where(
-        PROPOSAL_ANSWER.c.poll_id == poll_id
+    text = make_personal_text_expression(
+        PROPOSAL_ANSWER_TABLE.c.group_id, PROPOSAL_ANSWER_TABLE.c.seq, "text"
+    )
+    query = sa.select(PROPOSAL_ANSWER_TABLE.c.question, PROPOSAL_ANSWER_TABLE.c.seq, text).where(
+        PROPOSAL_ANSWER_TABLE.c.poll_id == poll_id
     )
     row = session.exec(query).first()
     return ProposalAnswer(*row) if row else None
@@ -104,17 +106,19 @@ class StatementRequest(NamedTuple):
     """An open request to a member, with the group's question."""
 
     group_id: int
-    participant: int
+    participant_number: int
     requested_at: datetime
     question: str
 
 
-STATEMENT_REQUEST = get_table(StatementRequestRow)
-INBOX_QUERY = select_in_own_groups(STATEMENT_REQUEST, STATEMENT_REQUEST.c.participant == MEMBERSHIP.c.number)
+STATEMENT_REQUEST_TABLE = get_table(StatementRequestRow)
+STATEMENT_REQUEST_INBOX_QUERY = select_rows_in_person_groups(
+    STATEMENT_REQUEST_TABLE, STATEMENT_REQUEST_TABLE.c.participant == MEMBERSHIP_TABLE.c.number
+)
 """The inbox query for the person's open requests."""
 
 
-def request_statement(session: Session, group_id: int, participant: int, now: datetime) -> None:
+def request_interest_statement(session: Session, group_id: int, participant: int, now: datetime) -> None:
     """Ask a member for their statement, replacing any open request."""
     request = {"group_id": group_id, "participant": participant, "requested_at": now}
     session.exec(upsert(session, StatementRequestRow), params=request)
@@ -127,19 +131,19 @@ def has_statement_request(session: Session, group_id: int, participant: int) -> 
 
 def list_statement_requests(session: Session, person_id: int) -> list[StatementRequest]:
     """List a person's open requests in the groups in which they are active."""
-    is_addressee = (MEMBERSHIP.c.group_id == STATEMENT_REQUEST.c.group_id) & (
-        MEMBERSHIP.c.number == STATEMENT_REQUEST.c.participant
+    is_addressee = (MEMBERSHIP_TABLE.c.group_id == STATEMENT_REQUEST_TABLE.c.group_id) & (
+        MEMBERSHIP_TABLE.c.number == STATEMENT_REQUEST_TABLE.c.participant
     )
     query = (
         sa.select(
-            STATEMENT_REQUEST.c.group_id,
-            STATEMENT_REQUEST.c.participant,
-            STATEMENT_REQUEST.c.requested_at,
-            GROUP.c.member_question,
+            STATEMENT_REQUEST_TABLE.c.group_id,
+            STATEMENT_REQUEST_TABLE.c.participant,
+            STATEMENT_REQUEST_TABLE.c.requested_at,
+            GROUP_TABLE.c.member_question,
         )
-        .join_from(MEMBERSHIP, STATEMENT_REQUEST, is_addressee)
-        .join(GROUP, GROUP.c.id == STATEMENT_REQUEST.c.group_id)
-        .where(MEMBERSHIP.c.person_id == person_id, IS_ACTIVE)
+        .join_from(MEMBERSHIP_TABLE, STATEMENT_REQUEST_TABLE, is_addressee)
+        .join(GROUP_TABLE, GROUP_TABLE.c.id == STATEMENT_REQUEST_TABLE.c.group_id)
+        .where(MEMBERSHIP_TABLE.c.person_id == person_id, ACTIVE_MEMBERSHIP_CONDITION)
     )
     return [StatementRequest(*row) for row in session.exec(query).all()]
 
@@ -147,7 +151,7 @@ def list_statement_requests(session: Session, person_id: int) -> list[StatementR
 def list_participant_person_ids(session: Session, group_id: int) -> list[tuple[int, int]]:
     """List the participant number and person id of each current member."""
     query = select(MembershipRow.number, MembershipRow.person_id).where(
-        MembershipRow.group_id == group_id, IS_CURRENT
+        MembershipRow.group_id == group_id, MEMBERSHIP_NOT_ENDED_CONDITION
     )
     return [(number, person_id) for number, person_id in session.exec(query).all()]
 
@@ -156,12 +160,14 @@ def close_statement_request(session: Session, group_id: int, participant: int, n
     """Close a member's open request, and ask again in a year."""
     own = col(StatementRequestRow.group_id) == group_id, col(StatementRequestRow.participant) == participant
     session.exec(sa.delete(StatementRequestRow).where(*own))
-    schedule_yearly_request(session, group_id, participant, now)
+    schedule_yearly_statement_request(session, group_id, participant, now)
 
 
-def schedule_yearly_request(session: Session, group_id: int, participant: int, now: datetime) -> None:
+def schedule_yearly_statement_request(
+    session: Session, group_id: int, participant: int, now: datetime
+) -> None:
     """Schedule the next request to a member for a year after a given time."""
-    outbox.cancel_jobs(session, YEARLY_STATEMENT_JOB_KIND, f"{group_id}/{participant}")
+    outbox.cancel_jobs(session, YEARLY_STATEMENT_REQUEST_JOB_KIND, f"{group_id}/{participant}")
     outbox.schedule_job(
-        session, YEARLY_STATEMENT_JOB_KIND, f"{group_id}/{participant}", now + relativedelta(years=1)
+        session, YEARLY_STATEMENT_REQUEST_JOB_KIND, f"{group_id}/{participant}", now + relativedelta(years=1)
     )

@@ -8,7 +8,7 @@ from datetime import datetime
 from pathlib import Path
 
 from storage.db import restore_check
-from storage.db.database import PRIVATE_FILE_MODE, Database, translate_errors
+from storage.db.database import PRIVATE_FILE_MODE, Database, translate_driver_errors
 from storage.db.errors import StorageError, StorageErrorKind
 
 SECRET_BALLOT_TABLES = ("poll_secret", "secret_ballot")
@@ -44,13 +44,13 @@ def create_backup(
     partial_file.touch(PRIVATE_FILE_MODE)
     try:
         with (
-            translate_errors(),
+            translate_driver_errors(),
             closing(sqlite3.connect(path, timeout=5)) as source,
             closing(sqlite3.connect(partial_file, isolation_level=None)) as target,
         ):
             source.backup(target)
             target.execute("PRAGMA journal_mode=DELETE")  # A backup must be a single file.
-            restore_check.mark_backup(target, now)
+            restore_check.mark_as_backup(target, now)
             if not include_secrets:
                 target.execute("PRAGMA secure_delete=ON")
                 for table in SECRET_BALLOT_TABLES:

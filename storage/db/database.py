@@ -30,7 +30,7 @@ _SCHEMA_LOCK_ID = 0x436F6E76
 """The key of the advisory lock for schema changes on PostgreSQL."""
 
 
-def get_head_version() -> str:
+def get_latest_schema_version() -> str:
     """Return the newest schema version, which is the number of the last migration."""
     return _list_versions()[-1]
 
@@ -95,7 +95,7 @@ class Database:
         Raises:
             StorageError: The database cannot be opened.
         """
-        with translate_errors():
+        with translate_driver_errors():
             if not self.is_sqlite:
                 arguments, options = self.dialect.create_connect_args(self.url)
                 connection: Any = self.dialect.connect(*arguments, **options)
@@ -159,7 +159,7 @@ class Database:
         Raises:
             StorageError: The database cannot be read, or belongs to another program.
         """
-        with translate_errors(), self.engine.connect() as connection:
+        with translate_driver_errors(), self.engine.connect() as connection:
             tables = set(sa.inspect(connection).get_table_names())
             if "alembic_version" in tables:
                 version = connection.execute(sa.text("SELECT version_num FROM alembic_version")).scalar()
@@ -173,17 +173,17 @@ class Database:
             )
         return None
 
-    def ensure_schema(self) -> None:
+    def create_or_check_schema(self) -> None:
         """Create the tables in an empty database, or check that an existing schema is current.
 
         Raises:
             StorageError: The database cannot be used, or has another version.
         """
-        version, head = self.read_schema_version(), get_head_version()
+        version, head = self.read_schema_version(), get_latest_schema_version()
         if version is None:
             self._create_schema(head)
         elif version != head:
-            require_supported_version(version)
+            require_supported_schema_version(version)
             raise StorageError(
                 StorageErrorKind.SCHEMA_TOO_OLD,
                 f"This database is of an older version ({version}, expected {head})."
@@ -216,16 +216,16 @@ class Database:
         if self.is_sqlite:
             sa.event.listen(engine, "connect", _configure_for_schema_change)
             sa.event.listen(engine, "begin", lambda connection: connection.exec_driver_sql("BEGIN IMMEDIATE"))
-        with translate_errors(), engine.begin() as connection:
+        with translate_driver_errors(), engine.begin() as connection:
             if not self.is_sqlite:
                 connection.execute(sa.text("SELECT pg_advisory_xact_lock(:lock)"), {"lock": _SCHEMA_LOCK_ID})
             yield connection
 
     def _create_schema(self, version: str) -> None:
-        from storage.db.registry import copy_index_conditions, metadata
+        from storage.db.registry import copy_partial_index_conditions_to_postgresql, metadata
 
         if not self.is_sqlite:
-            copy_index_conditions()
+            copy_partial_index_conditions_to_postgresql()
         with self.begin_schema_change() as connection:
             if sa.inspect(connection).has_table("alembic_version"):
                 return  # Another instance has just created it.
@@ -241,13 +241,13 @@ def _create_engine(url: sa.URL, **options: Any) -> sa.Engine:
     return engine
 
 
-def require_supported_version(version: str) -> None:
+def require_supported_schema_version(version: str) -> None:
     """Check that a database of this schema version is current or can be migrated.
 
     Raises:
         StorageError: The schema is newer than this program, or older than its initial migration.
     """
-    head = get_head_version()
+    head = get_latest_schema_version()
     if version > head:
         raise StorageError(
             StorageErrorKind.SCHEMA_TOO_NEW,
@@ -269,7 +269,7 @@ def _configure_for_schema_change(connection: sqlite3.Connection, _record: object
 
 
 @contextmanager
-def translate_errors() -> Iterator[None]:
+def translate_driver_errors() -> Iterator[None]:
     """Raise `StorageError` in place of the driver errors that an operator can fix."""
     try:
         yield

@@ -16,21 +16,21 @@ from bot.addresses import ChannelRef
 from bot.models import audit_chain
 from bot.models.members import GroupStatus
 from bot.ports import CheckResult
-from storage.audit import AUDIT_ENTRY
+from storage.audit import AUDIT_ENTRY_TABLE
 from storage.db import restore_check
 from storage.db.base import metadata
-from storage.db.database import Database, get_head_version, translate_errors
+from storage.db.database import Database, get_latest_schema_version, translate_driver_errors
 from storage.db.errors import StorageError, StorageErrorKind
-from storage.db.restore_check import find_last_entry_time
+from storage.db.restore_check import find_last_audit_entry_time
 from storage.engine import vault
-from storage.engine.outages import OUTAGE
-from storage.engine.outbox import OUTBOX, OutboxState
-from storage.groups.tables import CHANNEL, GROUP, IS_COORDINATOR, MEMBERSHIP
+from storage.engine.outages import OUTAGE_TABLE
+from storage.engine.outbox import OUTBOX_TABLE, OutboxState
+from storage.groups.tables import CHANNEL_TABLE, GROUP_TABLE, IS_COORDINATOR_CONDITION, MEMBERSHIP_TABLE
 
 MIN_FREE_DISK_BYTES = 100 * 2**20
 MAX_CLOCK_SKEW = timedelta(minutes=2)
 AUDIT_READ_BATCH_SIZE = 1000
-_IS_NOT_CLOSED = GROUP.c.status != GroupStatus.CLOSED.value
+_IS_NOT_CLOSED = GROUP_TABLE.c.status != GroupStatus.CLOSED.value
 
 
 def check_database(database: Database, now: datetime) -> Iterator[CheckResult]:
@@ -49,7 +49,7 @@ def check_database(database: Database, now: datetime) -> Iterator[CheckResult]:
             yield CheckResult("database", f"{path} will be created at the first start")
             return
     try:
-        version, head = database.read_schema_version(), get_head_version()
+        version, head = database.read_schema_version(), get_latest_schema_version()
         if version is None:
             yield CheckResult("database", "empty; its tables will be created at the first start")
             return
@@ -68,8 +68,10 @@ def check_database(database: Database, now: datetime) -> Iterator[CheckResult]:
 
 def list_group_channels(database: Database, platform: str) -> list[ChannelRef]:
     """List the channels of all open groups on a platform. The list is empty if the database cannot be read."""
-    query = sa.select(CHANNEL.c.address).join(GROUP, GROUP.c.id == CHANNEL.c.group_id)
-    query = query.where(CHANNEL.c.address.like(f"{platform}:%"), _IS_NOT_CLOSED).order_by(CHANNEL.c.address)
+    query = sa.select(CHANNEL_TABLE.c.address).join(GROUP_TABLE, GROUP_TABLE.c.id == CHANNEL_TABLE.c.group_id)
+    query = query.where(CHANNEL_TABLE.c.address.like(f"{platform}:%"), _IS_NOT_CLOSED).order_by(
+        CHANNEL_TABLE.c.address
+    )
     return [ChannelRef.parse(address) for (address,) in _fetch_if_readable(database, query)]
 
 
@@ -77,21 +79,21 @@ def list_coordinator_counts(database: Database) -> list[tuple[str, int]]:
     """List each open group's name and number of coordinators. The list is empty if the database cannot be read."""
     coordinator_count = (
         sa.select(sa.func.count())
-        .select_from(MEMBERSHIP)
-        .where(MEMBERSHIP.c.group_id == GROUP.c.id, IS_COORDINATOR)
+        .select_from(MEMBERSHIP_TABLE)
+        .where(MEMBERSHIP_TABLE.c.group_id == GROUP_TABLE.c.id, IS_COORDINATOR_CONDITION)
     )
     query = (
-        sa.select(GROUP.c.name, coordinator_count.scalar_subquery())
+        sa.select(GROUP_TABLE.c.name, coordinator_count.scalar_subquery())
         .where(_IS_NOT_CLOSED)
-        .order_by(GROUP.c.name)
+        .order_by(GROUP_TABLE.c.name)
     )
     return [(name, count) for name, count in _fetch_if_readable(database, query)]
 
 
 def check_secret_key(database: Database, secret: str | None) -> Iterator[CheckResult]:
     """Yield whether CONVENOR_SECRET_KEY decrypts all values in the vault, or nothing if there are none."""
-    encrypted = sa.select(vault.VAULT.c.value).where(
-        ~vault.VAULT.c.namespace.startswith(vault.UNENCRYPTED_NAMESPACE_PREFIX)
+    encrypted = sa.select(vault.VAULT_TABLE.c.value).where(
+        ~vault.VAULT_TABLE.c.namespace.startswith(vault.UNENCRYPTED_NAMESPACE_PREFIX)
     )
     values = [value for (value,) in _fetch_if_readable(database, encrypted)]
     if unreadable := vault.count_undecryptable(values, secret):
@@ -108,9 +110,9 @@ def _fetch_if_readable(database: Database, query: sa.Executable) -> Sequence[Seq
     if database.path is not None and not database.path.exists():
         return []
     try:
-        if database.read_schema_version() != get_head_version():
+        if database.read_schema_version() != get_latest_schema_version():
             return []
-        with translate_errors(), database.engine.connect() as connection:
+        with translate_driver_errors(), database.engine.connect() as connection:
             return connection.execute(query).all()
     except StorageError:
         return []
@@ -146,7 +148,7 @@ def _check_sqlite_file(database: Database) -> Iterator[CheckResult]:
     else:
         database.release_lock()
         yield CheckResult("lock", "no Convenor is running on this database")
-    with closing(database.connect(writes=True)) as connection, translate_errors():
+    with closing(database.connect(writes=True)) as connection, translate_driver_errors():
         mode = connection.execute("PRAGMA journal_mode").fetchone()[0]
         yield CheckResult(
             "journal",
@@ -176,14 +178,14 @@ def _check_contents(database: Database, now: datetime) -> Iterator[CheckResult]:
             "Use the Convenor that made this database, or restore a copy.",
         )
         return
-    last = find_last_entry_time(database)
+    last = find_last_audit_entry_time(database)
     if last is not None and last > now + MAX_CLOCK_SKEW:
         yield CheckResult(
             "clock",
             f"the last entry was written at {last:%Y-%m-%d %H:%M} UTC, which is in the future",
             "Set this machine's clock. If /time was used on this database, start with a new one.",
         )
-    with translate_errors(), database.engine.connect() as connection:
+    with translate_driver_errors(), database.engine.connect() as connection:
         yield from _check_outbox(connection)
         yield from _check_audit_logs(connection)
 
@@ -191,14 +193,14 @@ def _check_contents(database: Database, now: datetime) -> Iterator[CheckResult]:
 def _check_outbox(connection: sa.Connection) -> Iterator[CheckResult]:
     """Report outages, and the numbers of queued messages and dead letters."""
     for address_prefix, since, reason in connection.execute(
-        sa.select(OUTAGE.c.address_prefix, OUTAGE.c.started_at, OUTAGE.c.reason)
+        sa.select(OUTAGE_TABLE.c.address_prefix, OUTAGE_TABLE.c.started_at, OUTAGE_TABLE.c.reason)
     ):
         yield CheckResult(
             address_prefix.rstrip(":/"),
             f"takes no messages since {since:%Y-%m-%d %H:%M} UTC: {reason}",
             "Messages are queued until it responds. See below whether it accepts our token.",
         )
-    states = sa.select(OUTBOX.c.state, sa.func.count()).group_by(OUTBOX.c.state)
+    states = sa.select(OUTBOX_TABLE.c.state, sa.func.count()).group_by(OUTBOX_TABLE.c.state)
     counts: dict[str, int] = {row.state: row[1] for row in connection.execute(states)}
     queued, dead_letters = (
         counts.get(OutboxState.PENDING, 0) + counts.get(OutboxState.SENDING, 0),
@@ -214,7 +216,7 @@ def _list_missing_columns(database: Database) -> list[str]:
     """List the missing tables, and the missing columns as "table.column"."""
     import storage.db.registry  # noqa: F401 - registers the tables of all features
 
-    with translate_errors(), database.engine.connect() as connection:
+    with translate_driver_errors(), database.engine.connect() as connection:
         inspector = sa.inspect(connection)
         existing = {
             name: {column["name"] for column in inspector.get_columns(name)}
@@ -233,15 +235,15 @@ def _check_audit_logs(connection: sa.Connection) -> Iterator[CheckResult]:
     """Verify each group's audit log. All entries are read in one query, because there may be thousands of groups."""
     entries = connection.execution_options(yield_per=AUDIT_READ_BATCH_SIZE).execute(
         sa.select(
-            GROUP.c.id,
-            GROUP.c.name,
-            GROUP.c.audit_seq,
-            GROUP.c.audit_hash,
-            AUDIT_ENTRY.c.body,
-            AUDIT_ENTRY.c.hash,
+            GROUP_TABLE.c.id,
+            GROUP_TABLE.c.name,
+            GROUP_TABLE.c.audit_seq,
+            GROUP_TABLE.c.audit_hash,
+            AUDIT_ENTRY_TABLE.c.body,
+            AUDIT_ENTRY_TABLE.c.hash,
         )
-        .outerjoin(AUDIT_ENTRY, AUDIT_ENTRY.c.group_id == GROUP.c.id)
-        .order_by(GROUP.c.id, AUDIT_ENTRY.c.seq)
+        .outerjoin(AUDIT_ENTRY_TABLE, AUDIT_ENTRY_TABLE.c.group_id == GROUP_TABLE.c.id)
+        .order_by(GROUP_TABLE.c.id, AUDIT_ENTRY_TABLE.c.seq)
     )
     valid_groups = entry_count = 0
     for (_, name, seq, head), rows in groupby(entries, key=lambda row: tuple(row[:4])):

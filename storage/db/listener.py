@@ -24,7 +24,7 @@ _MAX_RETRY_SECONDS = 30.0
 """The longest delay between attempts to reconnect, which equals the interval of the sweep."""
 
 
-class NotificationListener:
+class PostgresNotifyListener:
     """A thread that waits for notifications and calls `callback` in the event loop.
 
     The argument is the process id of the sender's backend, or None if notifications may have been missed.

@@ -13,7 +13,12 @@ import sqlalchemy as sa
 
 from bot.frozen import frozen
 from storage.db.backup import create_backup
-from storage.db.database import MIGRATIONS_DIR, Database, get_head_version, require_supported_version
+from storage.db.database import (
+    MIGRATIONS_DIR,
+    Database,
+    get_latest_schema_version,
+    require_supported_schema_version,
+)
 from storage.db.errors import StorageError, StorageErrorKind
 
 if TYPE_CHECKING:
@@ -41,11 +46,11 @@ def migrate_database(database: Database, now: datetime) -> MigrationResult:
     Raises:
         StorageError: The database is too old or too new, or the migration failed. Nothing has changed.
     """
-    before, head = database.read_schema_version(), get_head_version()
+    before, head = database.read_schema_version(), get_latest_schema_version()
     if before is None:
-        database.ensure_schema()
+        database.create_or_check_schema()
     else:
-        require_supported_version(before)
+        require_supported_schema_version(before)
     if before in (None, head):
         return MigrationResult(before, head)
     backup = create_migration_backup(database, now)

@@ -8,14 +8,14 @@ from pkgutil import walk_packages
 import storage
 from storage.db.base import metadata
 
-__all__ = ["copy_index_conditions", "metadata"]
+__all__ = ["copy_partial_index_conditions_to_postgresql", "metadata"]
 
 for _module in walk_packages(storage.__path__, "storage."):
     if not _module.name.startswith("storage.migrations"):  # Alembic runs those.
         import_module(_module.name)
 
 
-def copy_index_conditions() -> None:
+def copy_partial_index_conditions_to_postgresql() -> None:
     """Copy the conditions of partial indexes from SQLite to PostgreSQL.
 
     If each index declared `postgresql_where`, SQLAlchemy's PostgreSQL dialect would be imported at every start.

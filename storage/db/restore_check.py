@@ -13,10 +13,10 @@ from typing import TYPE_CHECKING
 
 import sqlalchemy as sa
 
-from storage.audit import AUDIT_ENTRY, BACKUP_RESTORED_AUDIT_KIND
-from storage.db.database import PRIVATE_FILE_MODE, translate_errors
+from storage.audit import AUDIT_ENTRY_TABLE, BACKUP_RESTORED_AUDIT_KIND
+from storage.db.database import PRIVATE_FILE_MODE, translate_driver_errors
 from storage.db.errors import StorageError, StorageErrorKind
-from storage.groups.tables import GROUP
+from storage.groups.tables import GROUP_TABLE
 
 if TYPE_CHECKING:
     from storage.db.database import Database
@@ -31,7 +31,7 @@ _MARK_RESOLUTION = timedelta(minutes=1)
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
-def mark_backup(backup: sqlite3.Connection, now: datetime) -> None:
+def mark_as_backup(backup: sqlite3.Connection, now: datetime) -> None:
     """Mark a backup with the time at which it was made. A backup of a backup keeps the first mark."""
     if not backup.execute("PRAGMA user_version").fetchone()[0]:
         backup.execute(f"PRAGMA user_version = {(now - _EPOCH) // _MARK_RESOLUTION}")
@@ -51,27 +51,27 @@ def find_backup_time(database: Database) -> datetime | None:
     if line[:1] != [CHECKPOINT_ENTRY_TAG]:
         return None
     _, group_id, seq, head, created_at = line
-    in_group = AUDIT_ENTRY.c.group_id == int(group_id)
-    entry = sa.select(AUDIT_ENTRY.c.hash).where(in_group, AUDIT_ENTRY.c.seq == int(seq))
+    in_group = AUDIT_ENTRY_TABLE.c.group_id == int(group_id)
+    entry = sa.select(AUDIT_ENTRY_TABLE.c.hash).where(in_group, AUDIT_ENTRY_TABLE.c.seq == int(seq))
     # Another instance may have restored it since.
     restored = (
-        sa.select(AUDIT_ENTRY.c.created_at)
-        .where(in_group, AUDIT_ENTRY.c.kind == BACKUP_RESTORED_AUDIT_KIND)
-        .order_by(AUDIT_ENTRY.c.seq.desc())
+        sa.select(AUDIT_ENTRY_TABLE.c.created_at)
+        .where(in_group, AUDIT_ENTRY_TABLE.c.kind == BACKUP_RESTORED_AUDIT_KIND)
+        .order_by(AUDIT_ENTRY_TABLE.c.seq.desc())
     )
-    with translate_errors(), database.engine.connect() as connection:
+    with translate_driver_errors(), database.engine.connect() as connection:
         restored_at = connection.scalar(restored.limit(1))
         if connection.scalar(entry) == head or (
             restored_at is not None and restored_at > datetime.fromisoformat(created_at)
         ):
             return None
-    return find_last_entry_time(database)  # None if the database was started afresh.
+    return find_last_audit_entry_time(database)  # None if the database was started afresh.
 
 
-def find_last_entry_time(database: Database) -> datetime | None:
+def find_last_audit_entry_time(database: Database) -> datetime | None:
     """Return the time of the newest audit entry of any group, or None if there are no groups."""
-    with translate_errors(), database.engine.connect() as connection:
-        times = connection.execute(sa.select(GROUP.c.last_entry_at)).scalars()
+    with translate_driver_errors(), database.engine.connect() as connection:
+        times = connection.execute(sa.select(GROUP_TABLE.c.last_entry_at)).scalars()
         return max(times, default=None)
 
 
@@ -79,7 +79,7 @@ def require_not_backup(database: Database) -> None:
     """Check that the database is not a backup that has yet to be restored.
 
     Raises:
-        StorageError: It is one.
+        StorageError: It is a backup, or `find_backup_time` finds that data is missing.
     """
     since = find_backup_time(database)
     if since is not None:
@@ -106,7 +106,7 @@ def read_checkpoint(database: Database) -> list[str]:
 def _read_backup_mark(database: Database) -> datetime | None:
     if database.path is None or not database.path.exists():
         return None
-    with translate_errors(), closing(database.connect(writes=False)) as connection:
+    with translate_driver_errors(), closing(database.connect(writes=False)) as connection:
         minutes = connection.execute("PRAGMA user_version").fetchone()[0]
     return _EPOCH + minutes * _MARK_RESOLUTION if minutes else None
 
@@ -126,7 +126,7 @@ def begin_restore(database: Database, since: datetime) -> None:
 def finish_restore(database: Database) -> None:
     """Remove the backup mark and the checkpoint file."""
     if database.path is not None:
-        with translate_errors(), closing(database.connect(writes=True)) as connection:
+        with translate_driver_errors(), closing(database.connect(writes=True)) as connection:
             connection.execute("PRAGMA user_version = 0")
     with suppress(FileNotFoundError):
         database.get_sidecar_path(CHECKPOINT_SUFFIX).unlink()

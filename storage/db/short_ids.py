@@ -18,7 +18,7 @@ class ShortIdCounter(Model, table=True):
     last_number: int
 
 
-SHORT_ID_COUNTER = get_table(ShortIdCounter)
+SHORT_ID_COUNTER_TABLE = get_table(ShortIdCounter)
 
 
 def _get_counter(session: Session, group_id: int, kind: str) -> ShortIdCounter:

@@ -21,7 +21,7 @@ from typing import Any, TypeVar
 import sqlalchemy as sa
 
 from bot.models.interactions import CapabilityRegistry
-from bot.ports import CommitUnknownError, UnavailableError
+from bot.ports import CommitOutcomeUnknownError, UnavailableError
 from storage import audit
 from storage.db import restore_check
 from storage.db.database import PRIVATE_FILE_MODE, Database
@@ -32,7 +32,7 @@ from storage.db.errors import (
     is_retryable,
     to_storage_error,
 )
-from storage.db.listener import NotificationListener
+from storage.db.listener import PostgresNotifyListener
 from storage.polls import secret_keys
 from storage.session import UnitOfWork
 
@@ -100,7 +100,7 @@ class Store:
         """Called in the writer's event loop after each commit that queued a job or a message."""
         self._writes, self._reads, self._long_reads = _Queue(), _Queue(), _Queue()
         self._closed = False
-        self._listener: NotificationListener | None = None
+        self._listener: PostgresNotifyListener | None = None
         self._checkpoint = _Checkpoint(database)
         self._connection = ReconnectingConnection(database, self.capabilities, writes=True)
         self._connection.open()
@@ -152,13 +152,13 @@ class Store:
         is_new, self._connection.is_newly_opened = self._connection.is_newly_opened, False
         return is_new
 
-    def listen(self) -> None:
+    def listen_for_new_work(self) -> None:
         """Start calling `on_new_work`, in the current event loop, for work that other instances queue.
 
         This does nothing on SQLite, which has only one instance.
         """
         if not self.database.is_sqlite and self._listener is None:
-            self._listener = NotificationListener(
+            self._listener = PostgresNotifyListener(
                 self.database, asyncio.get_running_loop(), self._on_notification
             )
 
@@ -265,7 +265,7 @@ class Store:
                 return outcome, wakes_scheduler
         reported = error and _translate_error(error)
         if commit_unknown and isinstance(reported, UnavailableError):
-            reported = CommitUnknownError(str(reported))
+            reported = CommitOutcomeUnknownError(str(reported))
         return _Outcome(work, error=reported), False
 
     def _attempt_batch(
@@ -332,7 +332,7 @@ class _Checkpoint:
         ]
 
     def update(self, tx: UnitOfWork) -> None:
-        if self._is_restoring or (entry := audit.find_batch_head(tx)) is None:
+        if self._is_restoring or (entry := audit.find_uncommitted_chain_head(tx)) is None:
             return
         try:
             if self._file is None:
@@ -377,7 +377,7 @@ class ReconnectingConnection:
         return None if driver is None or driver.closed else driver.info.backend_pid
 
     @property
-    def seconds_until_scrub(self) -> float | None:
+    def seconds_until_secret_scrub(self) -> float | None:
         """The time until the next scrub is due, or None if none is needed."""
         return None if self.scrub_at is None else max(self.scrub_at - time.monotonic(), 0.0)
 
@@ -502,7 +502,7 @@ def _wait_for_work(queue: _Queue, connection: ReconnectingConnection) -> list[_W
     """Block until there is work, and return all of it. An empty list means that the store is closed."""
     while True:
         try:
-            first = queue.get(timeout=connection.seconds_until_scrub)
+            first = queue.get(timeout=connection.seconds_until_secret_scrub)
         except Empty:
             connection.scrub_secrets()
             continue

@@ -9,7 +9,7 @@ import sqlalchemy as sa
 from sqlmodel import Field
 
 from bot.i18n import Text
-from storage.audit import personal_text_column
+from storage.audit import make_personal_text_expression
 from storage.db.base import (
     Model,
     ReadModel,
@@ -21,10 +21,10 @@ from storage.db.base import (
 )
 from storage.db.session import Session
 from storage.db.upsert import upsert
-from storage.decisions.decisions import DECISION
-from storage.groups.tables import MEMBERSHIP
-from storage.members.memberships import participant_name_column, select_latest_membership_id
-from storage.polls.polls import POLL
+from storage.decisions.decisions import DECISION_TABLE
+from storage.groups.tables import MEMBERSHIP_TABLE
+from storage.members.memberships import make_participant_name_expression, select_latest_membership_id
+from storage.polls.polls import POLL_TABLE
 
 
 class AppealStatus(StrEnum):
@@ -102,7 +102,7 @@ class MinorityViewRow(Model, table=True):
     """The entry with its text."""
 
 
-APPEAL_CASE, APPEAL_SUPPORTER, MINORITY_VIEW = (
+APPEAL_CASE_TABLE, APPEAL_SUPPORTER_TABLE, MINORITY_VIEW_TABLE = (
     get_table(AppealCaseRow),
     get_table(AppealSupporterRow),
     get_table(MinorityViewRow),
@@ -112,32 +112,36 @@ APPEAL_CASE, APPEAL_SUPPORTER, MINORITY_VIEW = (
 class AppealSupporter(NamedTuple):
     """A supporter of an appeal."""
 
-    participant: int
+    participant_number: int
     name: str
 
 
 class MinorityView(NamedTuple):
     """A minority view."""
 
-    participant: int
+    participant_number: int
     name: str
     text: str
 
 
 _OF_DECISION = (
     sa.select(
-        APPEAL_CASE,
-        participant_name_column(APPEAL_CASE.c.group_id, APPEAL_CASE.c.appellant_number).label(
-            "appellant_name"
-        ),
-        personal_text_column(APPEAL_CASE.c.group_id, APPEAL_CASE.c.reason_seq, "reason").label("reason"),
-        participant_name_column(APPEAL_CASE.c.group_id, APPEAL_CASE.c.responder_number).label(
-            "responder_name"
-        ),
-        personal_text_column(APPEAL_CASE.c.group_id, APPEAL_CASE.c.response_seq, "answer").label("response"),
+        APPEAL_CASE_TABLE,
+        make_participant_name_expression(
+            APPEAL_CASE_TABLE.c.group_id, APPEAL_CASE_TABLE.c.appellant_number
+        ).label("appellant_name"),
+        make_personal_text_expression(
+            APPEAL_CASE_TABLE.c.group_id, APPEAL_CASE_TABLE.c.reason_seq, "reason"
+        ).label("reason"),
+        make_participant_name_expression(
+            APPEAL_CASE_TABLE.c.group_id, APPEAL_CASE_TABLE.c.responder_number
+        ).label("responder_name"),
+        make_personal_text_expression(
+            APPEAL_CASE_TABLE.c.group_id, APPEAL_CASE_TABLE.c.response_seq, "answer"
+        ).label("response"),
     )
-    .where(APPEAL_CASE.c.decision_id == sa.bindparam("decision_id"))
-    .order_by(APPEAL_CASE.c.id)
+    .where(APPEAL_CASE_TABLE.c.decision_id == sa.bindparam("decision_id"))
+    .order_by(APPEAL_CASE_TABLE.c.id)
 )
 
 
@@ -156,39 +160,49 @@ def filter_current_cases(cases: Sequence[AppealCase]) -> list[AppealCase]:
 def list_supporters(session: Session, case_id: int) -> list[AppealSupporter]:
     """List the supporters of an appeal by name, without the appellant."""
     query = (
-        sa.select(APPEAL_SUPPORTER.c.participant, MEMBERSHIP.c.name)
-        .join_from(APPEAL_SUPPORTER, APPEAL_CASE, APPEAL_CASE.c.id == APPEAL_SUPPORTER.c.case_id)
-        .join(
-            MEMBERSHIP,
-            MEMBERSHIP.c.id
-            == select_latest_membership_id(APPEAL_CASE.c.group_id, APPEAL_SUPPORTER.c.participant),
+        sa.select(APPEAL_SUPPORTER_TABLE.c.participant, MEMBERSHIP_TABLE.c.name)
+        .join_from(
+            APPEAL_SUPPORTER_TABLE,
+            APPEAL_CASE_TABLE,
+            APPEAL_CASE_TABLE.c.id == APPEAL_SUPPORTER_TABLE.c.case_id,
         )
-        .where(APPEAL_SUPPORTER.c.case_id == case_id)
-        .order_by(MEMBERSHIP.c.normalized_name, MEMBERSHIP.c.id)
+        .join(
+            MEMBERSHIP_TABLE,
+            MEMBERSHIP_TABLE.c.id
+            == select_latest_membership_id(
+                APPEAL_CASE_TABLE.c.group_id, APPEAL_SUPPORTER_TABLE.c.participant
+            ),
+        )
+        .where(APPEAL_SUPPORTER_TABLE.c.case_id == case_id)
+        .order_by(MEMBERSHIP_TABLE.c.normalized_name, MEMBERSHIP_TABLE.c.id)
     )
     return [AppealSupporter(*row) for row in session.exec(query).all()]
 
 
-def list_disputed_item_ids(session: Session, parent_id: int) -> list[int]:
+def list_disputed_poll_item_ids(session: Session, parent_id: int) -> list[int]:
     """List the poll ids of the items of a multipart poll that have a challenge or a minority view."""
-    is_disputed = sa.exists().where(APPEAL_CASE.c.decision_id == DECISION.c.id) | sa.exists().where(
-        MINORITY_VIEW.c.decision_id == DECISION.c.id
+    is_disputed = sa.exists().where(
+        APPEAL_CASE_TABLE.c.decision_id == DECISION_TABLE.c.id
+    ) | sa.exists().where(MINORITY_VIEW_TABLE.c.decision_id == DECISION_TABLE.c.id)
+    query = sa.select(POLL_TABLE.c.id).join_from(
+        POLL_TABLE, DECISION_TABLE, DECISION_TABLE.c.poll_id == POLL_TABLE.c.id
     )
-    query = sa.select(POLL.c.id).join_from(POLL, DECISION, DECISION.c.poll_id == POLL.c.id)
-    statement = query.where(POLL.c.parent_id == parent_id, is_disputed)
+    statement = query.where(POLL_TABLE.c.parent_id == parent_id, is_disputed)
     return list(session.scalars(statement))
 
 
 def list_minority_views(session: Session, decision_id: int) -> list[MinorityView]:
     """List the minority views on a decision, oldest first."""
-    name = participant_name_column(MINORITY_VIEW.c.group_id, MINORITY_VIEW.c.participant)
+    name = make_participant_name_expression(MINORITY_VIEW_TABLE.c.group_id, MINORITY_VIEW_TABLE.c.participant)
     columns = (
-        MINORITY_VIEW.c.participant,
+        MINORITY_VIEW_TABLE.c.participant,
         name,
-        personal_text_column(MINORITY_VIEW.c.group_id, MINORITY_VIEW.c.seq, "text"),
+        make_personal_text_expression(MINORITY_VIEW_TABLE.c.group_id, MINORITY_VIEW_TABLE.c.seq, "text"),
     )
     query = (
-        sa.select(*columns).where(MINORITY_VIEW.c.decision_id == decision_id).order_by(MINORITY_VIEW.c.seq)
+        sa.select(*columns)
+        .where(MINORITY_VIEW_TABLE.c.decision_id == decision_id)
+        .order_by(MINORITY_VIEW_TABLE.c.seq)
     )
     return [MinorityView(*row) for row in session.exec(query).all()]
 

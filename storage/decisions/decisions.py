@@ -11,7 +11,7 @@ import sqlalchemy as sa
 from sqlmodel import Field
 
 from bot.i18n import Text
-from storage.audit import personal_text_column
+from storage.audit import make_personal_text_expression
 from storage.db.base import (
     Model,
     ReadModel,
@@ -25,9 +25,15 @@ from storage.db.base import (
     strings_column,
 )
 from storage.db.session import Session
-from storage.groups.tables import IS_ACTIVE, IS_FACILITATOR, MEMBERSHIP, is_in_own_group, select_in_own_groups
-from storage.members.memberships import participant_name_column
-from storage.polls.polls import POLL, TRANSLATED_QUESTION_COLUMN, TRANSLATED_TEXT_COLUMN
+from storage.groups.tables import (
+    ACTIVE_MEMBERSHIP_CONDITION,
+    IS_FACILITATOR_CONDITION,
+    MEMBERSHIP_TABLE,
+    in_person_groups_condition,
+    select_rows_in_person_groups,
+)
+from storage.members.memberships import make_participant_name_expression
+from storage.polls.polls import POLL_TABLE, TRANSLATED_QUESTION_COLUMN, TRANSLATED_TEXT_COLUMN
 from storage.polls.translations import TranslatedText
 
 
@@ -99,7 +105,7 @@ class DecisionRow(DecisionBase, table=True):
     )
 
 
-DECISION = get_table(DecisionRow)
+DECISION_TABLE = get_table(DecisionRow)
 
 
 class Decision(DecisionBase, ReadModel):
@@ -137,24 +143,28 @@ class Decision(DecisionBase, ReadModel):
         return bool(self.declarer_number or self.outcome)
 
 
-SUPERSEDING_DECISION = DECISION.alias("later")
+SUPERSEDING_DECISION_ALIAS = DECISION_TABLE.alias("later")
 DECISION_COLUMNS = (
-    *DECISION.c,
-    participant_name_column(DECISION.c.group_id, DECISION.c.declarer_number).label("declarer_name"),
-    personal_text_column(DECISION.c.group_id, DECISION.c.rationale_seq, "rationale").label("rationale"),
-    sa.func.coalesce(SUPERSEDING_DECISION.c.number, 0).label("replaced_by_number"),
-    POLL.c.key.label("poll_key"),
-    POLL.c.number.label("poll_number"),
+    *DECISION_TABLE.c,
+    make_participant_name_expression(DECISION_TABLE.c.group_id, DECISION_TABLE.c.declarer_number).label(
+        "declarer_name"
+    ),
+    make_personal_text_expression(
+        DECISION_TABLE.c.group_id, DECISION_TABLE.c.rationale_seq, "rationale"
+    ).label("rationale"),
+    sa.func.coalesce(SUPERSEDING_DECISION_ALIAS.c.number, 0).label("replaced_by_number"),
+    POLL_TABLE.c.key.label("poll_key"),
+    POLL_TABLE.c.number.label("poll_number"),
     TRANSLATED_QUESTION_COLUMN,
     TRANSLATED_TEXT_COLUMN,
-    POLL.c.proposer_number.label("proposer_number"),
-    POLL.c.opens_at.label("poll_opened_at"),
+    POLL_TABLE.c.proposer_number.label("proposer_number"),
+    POLL_TABLE.c.opens_at.label("poll_opened_at"),
 )
 """The columns of a `Decision`."""
 DECISION_QUERY = (
     sa.select(*DECISION_COLUMNS)
-    .join(POLL, POLL.c.id == DECISION.c.poll_id)
-    .outerjoin(SUPERSEDING_DECISION, SUPERSEDING_DECISION.c.id == DECISION.c.replaced_by_id)
+    .join(POLL_TABLE, POLL_TABLE.c.id == DECISION_TABLE.c.poll_id)
+    .outerjoin(SUPERSEDING_DECISION_ALIAS, SUPERSEDING_DECISION_ALIAS.c.id == DECISION_TABLE.c.replaced_by_id)
 )
 
 
@@ -169,8 +179,8 @@ def _find_decision(session: Session, query: sa.Select[*tuple[Any, ...]]) -> Deci
 
 def find_by_number(session: Session, group_id: int, number: int, item_number: str = "") -> Decision | None:
     """Return the group's decision with this number and item, or None."""
-    matches = DECISION.c.number == number, DECISION.c.item_number == item_number
-    query = DECISION_QUERY.where(DECISION.c.group_id == group_id, *matches)
+    matches = DECISION_TABLE.c.number == number, DECISION_TABLE.c.item_number == item_number
+    query = DECISION_QUERY.where(DECISION_TABLE.c.group_id == group_id, *matches)
     return _find_decision(session, query)
 
 
@@ -179,61 +189,65 @@ def find_by_poll_number(
 ) -> Decision | None:
     """Return the decision on the group's poll with this number and item, or None."""
     query = DECISION_QUERY.where(
-        DECISION.c.group_id == group_id, POLL.c.number == number, POLL.c.item_number == item_number
+        DECISION_TABLE.c.group_id == group_id,
+        POLL_TABLE.c.number == number,
+        POLL_TABLE.c.item_number == item_number,
     )
     return _find_decision(session, query)
 
 
 def find_by_key(session: Session, key: str) -> Decision | None:
     """Return the decision with this key in any group, or None."""
-    query = DECISION_QUERY.where(DECISION.c.key == key)
+    query = DECISION_QUERY.where(DECISION_TABLE.c.key == key)
     return _find_decision(session, query)
 
 
 def find_for_poll(session: Session, poll_id: int) -> Decision | None:
     """Return the decision on a poll, or None."""
-    query = DECISION_QUERY.where(DECISION.c.poll_id == poll_id)
+    query = DECISION_QUERY.where(DECISION_TABLE.c.poll_id == poll_id)
     return _find_decision(session, query)
 
 
-def list_for_items(session: Session, parent_id: int) -> list[Decision]:
+def list_for_poll_items(session: Session, parent_id: int) -> list[Decision]:
     """List the decisions on the items of a multipart poll, in order."""
-    query = DECISION_QUERY.where(POLL.c.parent_id == parent_id).order_by(DECISION.c.poll_id)
+    query = DECISION_QUERY.where(POLL_TABLE.c.parent_id == parent_id).order_by(DECISION_TABLE.c.poll_id)
     return _list_decisions(session, query)
 
 
 def list_superseded_by(session: Session, later_id: int) -> list[Decision]:
     """List the decisions that a later one superseded. A multipart decision comes before its items."""
-    superseded = DECISION_QUERY.where(DECISION.c.replaced_by_id == later_id)
-    query = superseded.order_by(DECISION.c.changed_seq, DECISION.c.item_number)
+    superseded = DECISION_QUERY.where(DECISION_TABLE.c.replaced_by_id == later_id)
+    query = superseded.order_by(DECISION_TABLE.c.changed_seq, DECISION_TABLE.c.item_number)
     return _list_decisions(session, query)
 
 
-_PARENT = DECISION.alias("parent")
+_PARENT = DECISION_TABLE.alias("parent")
 _IS_PARENT_SUPERSEDED = sa.exists().where(
-    _PARENT.c.group_id == DECISION.c.group_id,
-    _PARENT.c.number == DECISION.c.number,
+    _PARENT.c.group_id == DECISION_TABLE.c.group_id,
+    _PARENT.c.number == DECISION_TABLE.c.number,
     _PARENT.c.item_number == "",
     _PARENT.c.replaced_by_id.is_not(None),
 )
-IS_LISTED_SEPARATELY = (DECISION.c.item_number == "") | (
-    (DECISION.c.state != DecisionStatus.IN_FORCE) & ~_IS_PARENT_SUPERSEDED
+IS_LISTED_SEPARATELY_CONDITION = (DECISION_TABLE.c.item_number == "") | (
+    (DECISION_TABLE.c.state != DecisionStatus.IN_FORCE) & ~_IS_PARENT_SUPERSEDED
 )
 """An item is listed separately only once its status differs from that of the multipart decision."""
 
 
-_OWN = DECISION.alias("own")
+_OWN = DECISION_TABLE.alias("own")
 _OWN_IDS = sa.select(_OWN.c.id).where(_OWN.c.group_id == sa.bindparam("group_id"))
 _UPCOMING_IDS = sa.union(
     _OWN_IDS.where(_OWN.c.challenge_until > sa.bindparam("since")),
     _OWN_IDS.where(_OWN.c.review_at > sa.bindparam("since")),
 )
-_WITH_UPCOMING_DATES = DECISION_QUERY.where(DECISION.c.id.in_(_UPCOMING_IDS), IS_LISTED_SEPARATELY).order_by(
-    DECISION.c.number
-)
+_WITH_UPCOMING_DATES = DECISION_QUERY.where(
+    DECISION_TABLE.c.id.in_(_UPCOMING_IDS), IS_LISTED_SEPARATELY_CONDITION
+).order_by(DECISION_TABLE.c.number)
 
 
-def list_with_upcoming_dates(session: Session, group_id: int, since: datetime) -> list[Decision]:
+def list_with_upcoming_challenge_or_review(
+    session: Session, group_id: int, since: datetime
+) -> list[Decision]:
     """List a group's decisions whose challenge deadline or review date is after `since`."""
     return _list_decisions(session, _WITH_UPCOMING_DATES, group_id=group_id, since=since)
 
@@ -241,24 +255,26 @@ def list_with_upcoming_dates(session: Session, group_id: int, since: datetime) -
 # Queries for the inbox
 
 
-_IS_DISPUTED = DECISION.c.state.in_(
+_IS_DISPUTED = DECISION_TABLE.c.state.in_(
     [DecisionStatus.CHALLENGED, DecisionStatus.ANSWERED, DecisionStatus.APPEALED]
 )
-INBOX_QUERIES = (
-    select_in_own_groups(DECISION, _IS_DISPUTED),
-    select_in_own_groups(DECISION, DECISION.c.review_at.is_not(None)),
-    select_in_own_groups(DECISION, DECISION.c.status_requested_at.is_not(None)),
+DECISION_INBOX_QUERIES = (
+    select_rows_in_person_groups(DECISION_TABLE, _IS_DISPUTED),
+    select_rows_in_person_groups(DECISION_TABLE, DECISION_TABLE.c.review_at.is_not(None)),
+    select_rows_in_person_groups(DECISION_TABLE, DECISION_TABLE.c.status_requested_at.is_not(None)),
 )
 """The inbox queries for decisions that are disputed, have a review date, or need a status update."""
 
 
 def list_disputed(session: Session, person_id: int, limit: int) -> list[Decision]:
     """List the decisions under challenge or appeal in all of a person's groups, oldest first."""
-    is_member = MEMBERSHIP.c.group_id == DECISION.c.group_id, IS_ACTIVE
-    is_own_group = sa.exists().where(*is_member, MEMBERSHIP.c.person_id == person_id)
+    is_member = MEMBERSHIP_TABLE.c.group_id == DECISION_TABLE.c.group_id, ACTIVE_MEMBERSHIP_CONDITION
+    is_own_group = sa.exists().where(*is_member, MEMBERSHIP_TABLE.c.person_id == person_id)
     query = (
-        DECISION_QUERY.where(is_in_own_group(DECISION, person_id), _IS_DISPUTED, is_own_group)
-        .order_by(DECISION.c.id)
+        DECISION_QUERY.where(
+            in_person_groups_condition(DECISION_TABLE, person_id), _IS_DISPUTED, is_own_group
+        )
+        .order_by(DECISION_TABLE.c.id)
         .limit(limit)
     )
     return _list_decisions(session, query)
@@ -267,15 +283,19 @@ def list_disputed(session: Session, person_id: int, limit: int) -> list[Decision
 def list_due_for_review(session: Session, person_id: int, now: datetime, limit: int) -> list[Decision]:
     """List the decisions that are due for review and not superseded, in the groups that a person facilitates."""
     is_own_group = sa.exists().where(
-        MEMBERSHIP.c.group_id == DECISION.c.group_id, MEMBERSHIP.c.person_id == person_id, IS_FACILITATOR
+        MEMBERSHIP_TABLE.c.group_id == DECISION_TABLE.c.group_id,
+        MEMBERSHIP_TABLE.c.person_id == person_id,
+        IS_FACILITATOR_CONDITION,
     )
     due = (
-        is_in_own_group(DECISION, person_id),
-        DECISION.c.review_at <= now,
-        DECISION.c.replaced_by_id.is_(None),
+        in_person_groups_condition(DECISION_TABLE, person_id),
+        DECISION_TABLE.c.review_at <= now,
+        DECISION_TABLE.c.replaced_by_id.is_(None),
     )
     query = (
-        DECISION_QUERY.where(*due, is_own_group).order_by(DECISION.c.review_at, DECISION.c.id).limit(limit)
+        DECISION_QUERY.where(*due, is_own_group)
+        .order_by(DECISION_TABLE.c.review_at, DECISION_TABLE.c.id)
+        .limit(limit)
     )
     return _list_decisions(session, query)
 

@@ -6,18 +6,18 @@ from typing import NamedTuple
 import sqlalchemy as sa
 
 from storage.action_items import (
-    ACTION_ITEM,
     ACTION_ITEM_EVENT_QUERY,
+    ACTION_ITEM_TABLE,
     ACTION_ITEM_VIEW_QUERY,
     ActionItemEvent,
     ActionItemView,
 )
-from storage.audit import AUDIT_ENTRY, personal_text_column
-from storage.db.base import short_id_column
+from storage.audit import AUDIT_ENTRY_TABLE, make_personal_text_expression
+from storage.db.base import make_short_id_expression
 from storage.db.session import Session
-from storage.decisions.decisions import DECISION, DECISION_QUERY, Decision, DecisionRow
-from storage.groups.tables import IS_FACILITATOR, MEMBERSHIP, is_in_own_group
-from storage.polls.polls import POLL, TRANSLATED_QUESTION_COLUMN
+from storage.decisions.decisions import DECISION_QUERY, DECISION_TABLE, Decision, DecisionRow
+from storage.groups.tables import IS_FACILITATOR_CONDITION, MEMBERSHIP_TABLE, in_person_groups_condition
+from storage.polls.polls import POLL_TABLE, TRANSLATED_QUESTION_COLUMN
 
 STATUS_UPDATE_AUDIT_KIND = "decision.progress_reported"
 """The kind of audit entry for a status update. Its subject is the multipart decision, or in old logs an item."""
@@ -35,26 +35,30 @@ class StatusUpdate(NamedTuple):
 
 def list_status_updates(session: Session, group_id: int, number: int) -> list[StatusUpdate]:
     """List the status updates of the group's decision with this number."""
-    note = personal_text_column(AUDIT_ENTRY.c.group_id, AUDIT_ENTRY.c.seq, "note")
-    short_ids = sa.select(short_id_column(DECISION, "D")).where(
-        DECISION.c.group_id == group_id, DECISION.c.number == number
+    note = make_personal_text_expression(AUDIT_ENTRY_TABLE.c.group_id, AUDIT_ENTRY_TABLE.c.seq, "note")
+    short_ids = sa.select(make_short_id_expression(DECISION_TABLE, "D")).where(
+        DECISION_TABLE.c.group_id == group_id, DECISION_TABLE.c.number == number
     )
     conditions = (
-        AUDIT_ENTRY.c.group_id == group_id,
-        AUDIT_ENTRY.c.subject.in_(short_ids),
-        AUDIT_ENTRY.c.kind == STATUS_UPDATE_AUDIT_KIND,
+        AUDIT_ENTRY_TABLE.c.group_id == group_id,
+        AUDIT_ENTRY_TABLE.c.subject.in_(short_ids),
+        AUDIT_ENTRY_TABLE.c.kind == STATUS_UPDATE_AUDIT_KIND,
     )
     query = sa.select(
-        AUDIT_ENTRY.c.seq, AUDIT_ENTRY.c.created_at, AUDIT_ENTRY.c.subject, AUDIT_ENTRY.c.body, note
+        AUDIT_ENTRY_TABLE.c.seq,
+        AUDIT_ENTRY_TABLE.c.created_at,
+        AUDIT_ENTRY_TABLE.c.subject,
+        AUDIT_ENTRY_TABLE.c.body,
+        note,
     ).where(*conditions)
     return [StatusUpdate(*row) for row in session.exec(query).all()]
 
 
 def _follows_up(group_id: int, poll_id: int) -> tuple[sa.ColumnElement[bool], ...]:
-    short_ids = sa.select(short_id_column(POLL, "P")).where(
-        (POLL.c.id == poll_id) | (POLL.c.parent_id == poll_id)
+    short_ids = sa.select(make_short_id_expression(POLL_TABLE, "P")).where(
+        (POLL_TABLE.c.id == poll_id) | (POLL_TABLE.c.parent_id == poll_id)
     )
-    return ACTION_ITEM.c.group_id == group_id, ACTION_ITEM.c.poll_short_id.in_(short_ids)
+    return ACTION_ITEM_TABLE.c.group_id == group_id, ACTION_ITEM_TABLE.c.poll_short_id.in_(short_ids)
 
 
 def list_follow_up_action_items(session: Session, group_id: int, poll_id: int) -> list[ActionItemView]:
@@ -69,12 +73,12 @@ def list_follow_up_events(session: Session, group_id: int, poll_id: int) -> list
     return [ActionItemEvent(*row) for row in session.exec(query).all()]
 
 
-def get_item_titles(session: Session, poll_id: int) -> dict[str, str]:
+def get_poll_item_titles(session: Session, poll_id: int) -> dict[str, str]:
     """Return the title of each item of a multipart poll by its number, in order."""
     query = (
-        sa.select(POLL.c.item_number, TRANSLATED_QUESTION_COLUMN)
-        .where(POLL.c.parent_id == poll_id)
-        .order_by(POLL.c.id)
+        sa.select(POLL_TABLE.c.item_number, TRANSLATED_QUESTION_COLUMN)
+        .where(POLL_TABLE.c.parent_id == poll_id)
+        .order_by(POLL_TABLE.c.id)
     )
     return dict(session.exec(query).all())
 
@@ -82,15 +86,22 @@ def get_item_titles(session: Session, poll_id: int) -> dict[str, str]:
 # Queries for the inbox
 
 
-def list_needing_update(session: Session, person_id: int, limit: int) -> list[Decision]:
-    """List the decisions whose status a person is being asked for as a facilitator, newest first."""
+def list_decisions_needing_status_update(session: Session, person_id: int, limit: int) -> list[Decision]:
+    """List up to `limit` decisions whose status a person is being asked for as a facilitator.
+
+    The most recent request comes first.
+    """
     is_facilitator = sa.exists().where(
-        MEMBERSHIP.c.group_id == DECISION.c.group_id, MEMBERSHIP.c.person_id == person_id, IS_FACILITATOR
+        MEMBERSHIP_TABLE.c.group_id == DECISION_TABLE.c.group_id,
+        MEMBERSHIP_TABLE.c.person_id == person_id,
+        IS_FACILITATOR_CONDITION,
     )
     asked = DECISION_QUERY.where(
-        is_in_own_group(DECISION, person_id), DECISION.c.status_requested_at.is_not(None), is_facilitator
+        in_person_groups_condition(DECISION_TABLE, person_id),
+        DECISION_TABLE.c.status_requested_at.is_not(None),
+        is_facilitator,
     )
-    query = asked.order_by(DECISION.c.status_requested_at.desc(), DECISION.c.id).limit(limit)
+    query = asked.order_by(DECISION_TABLE.c.status_requested_at.desc(), DECISION_TABLE.c.id).limit(limit)
     return [Decision.model_validate(row) for row in session.exec(query).all()]
 
 

@@ -19,7 +19,7 @@ class CardMention(Model, table=True):
     )
 
 
-CARD_MENTION = get_table(CardMention)
+CARD_MENTION_TABLE = get_table(CardMention)
 
 
 def add_mention(session: Session, group_id: int, person_id: int) -> None:

@@ -9,13 +9,13 @@ import sqlalchemy as sa
 
 from storage.db.session import Session
 from storage.engine import outbox
-from storage.meetings.meetings import MEETING, MEETING_CARD_KIND, MeetingStatus
+from storage.meetings.meetings import MEETING_CARD_KIND, MEETING_TABLE, MeetingStatus
 
 PINNED_CARD_KIND: Final = "pinned card"
 """The kind of message; its subject is the id of the group."""
 REPOST_AFTER_MESSAGE_COUNT: Final = 3
 """The card is posted again on Monday if at least this many of the bot's messages follow it."""
-REFRESHING_AUDIT_KINDS: Final = frozenset(
+CARD_REFRESHING_AUDIT_KINDS: Final = frozenset(
     """
     poll.opened poll.edited poll.translated poll.postponed poll.extended poll.deadline_restored
     poll.cancelled poll.item_cancelled poll.corrected poll.reopened poll.closed
@@ -32,7 +32,7 @@ def enqueue_pinned_card(session: Session, group_id: int, address: str, now: date
     outbox.enqueue_card(session, PINNED_CARD_KIND, str(group_id), address, now)
 
 
-def get_pinned_thread(session: Session, address: str) -> str:
+def get_pinned_card_thread_id(session: Session, address: str) -> str:
     """Return the id of the forum post that holds the card, or "" if the channel is not a forum."""
     card = outbox.find_newest_card(session, PINNED_CARD_KIND, address)
     return card.channel.thread if card is not None else ""
@@ -41,18 +41,22 @@ def get_pinned_thread(session: Session, address: str) -> str:
 def refresh_pinned_card(session: Session, group_id: int) -> None:
     """Queue an update of a group's cards, and of the agendas of its planned meetings."""
     outbox.refresh_cards(session, PINNED_CARD_KIND, str(group_id))
-    refresh_agenda(session, group_id)
+    refresh_planned_meeting_agendas(session, group_id)
 
 
-def refresh_agenda(session: Session, group_id: int) -> None:
+def refresh_planned_meeting_agendas(session: Session, group_id: int) -> None:
     """Queue an update of the agendas of a group's planned meetings, once for each batch of commands."""
     session.should_wake_scheduler = True
-    session.defer_call((refresh_agenda, group_id), lambda: _refresh_agenda(session, group_id))
+    session.defer_call(
+        (refresh_planned_meeting_agendas, group_id), lambda: _refresh_agenda(session, group_id)
+    )
 
 
 def _refresh_agenda(session: Session, group_id: int) -> None:
-    is_planned = MEETING.c.group_id == group_id, MEETING.c.state == MeetingStatus.PLANNED
-    query = outbox.make_card_refresh_statement(MEETING_CARD_KIND, sa.select(MEETING.c.key).where(*is_planned))
+    is_planned = MEETING_TABLE.c.group_id == group_id, MEETING_TABLE.c.state == MeetingStatus.PLANNED
+    query = outbox.make_card_refresh_statement(
+        MEETING_CARD_KIND, sa.select(MEETING_TABLE.c.key).where(*is_planned)
+    )
     session.exec(query)
 
 
@@ -66,7 +70,7 @@ def repost_if_buried(session: Session, group_id: int, address: str, now: datetim
         return
     if (
         results
-        + outbox.count_later_cards(
+        + outbox.count_cards_posted_after(
             session, PINNED_CARD_KIND, str(group_id), address, REPOST_AFTER_MESSAGE_COUNT
         )
         >= REPOST_AFTER_MESSAGE_COUNT

@@ -7,7 +7,12 @@ from sqlmodel import Field, col, delete, select
 
 from storage.db.base import Model, RetainedStrings, RetainedText, datetime_column, get_table, strings_column
 from storage.db.session import Session
-from storage.groups.tables import IS_FACILITATOR, MEMBERSHIP, is_in_own_group, select_in_own_groups
+from storage.groups.tables import (
+    IS_FACILITATOR_CONDITION,
+    MEMBERSHIP_TABLE,
+    in_person_groups_condition,
+    select_rows_in_person_groups,
+)
 
 
 class DigestSchedule(Model, table=True):
@@ -54,7 +59,7 @@ class DigestIssue(Model, table=True):
     """The keys of the polls whose results it reports."""
 
 
-DIGEST_SCHEDULE, DIGEST_ISSUE = get_table(DigestSchedule), get_table(DigestIssue)
+DIGEST_SCHEDULE_TABLE, DIGEST_ISSUE_TABLE = get_table(DigestSchedule), get_table(DigestIssue)
 
 
 def add_schedule(
@@ -102,7 +107,7 @@ def get_by_id(session: Session, digest_id: int) -> DigestSchedule:
     return session.get_one(DigestSchedule, digest_id)
 
 
-def add_issue(
+def add_digest_issue(
     session: Session, key: str, digest: DigestSchedule, now: datetime, results: tuple[str, ...]
 ) -> DigestIssue:
     """Add the issue for the time since the previous one, and advance `digest` to its period."""
@@ -115,7 +120,7 @@ def add_issue(
     return issue
 
 
-def find_issue(session: Session, key: str) -> DigestIssue | None:
+def find_digest_issue(session: Session, key: str) -> DigestIssue | None:
     """Return an issue, or None if it has been purged."""
     return session.get(DigestIssue, key)
 
@@ -133,19 +138,21 @@ def purge_issues(session: Session, digest_id: int, before: datetime) -> None:
 
 
 _IS_OUTSTANDING = (
-    DIGEST_SCHEDULE.c.audience == "report",
-    DIGEST_SCHEDULE.c.period_start < DIGEST_SCHEDULE.c.period_end,
+    DIGEST_SCHEDULE_TABLE.c.audience == "report",
+    DIGEST_SCHEDULE_TABLE.c.period_start < DIGEST_SCHEDULE_TABLE.c.period_end,
 )
-INBOX_QUERY = select_in_own_groups(DIGEST_SCHEDULE, *_IS_OUTSTANDING)
+OUTSTANDING_REPORT_INBOX_QUERY = select_rows_in_person_groups(DIGEST_SCHEDULE_TABLE, *_IS_OUTSTANDING)
 """The inbox query for outstanding reports in the person's groups."""
 
 
 def list_outstanding_reports(session: Session, person_id: int) -> list[DigestSchedule]:
     """List the schedules with an outstanding report, in the groups that a person facilitates."""
     facilitates = sa.exists().where(
-        MEMBERSHIP.c.group_id == DigestSchedule.group_id, MEMBERSHIP.c.person_id == person_id, IS_FACILITATOR
+        MEMBERSHIP_TABLE.c.group_id == DigestSchedule.group_id,
+        MEMBERSHIP_TABLE.c.person_id == person_id,
+        IS_FACILITATOR_CONDITION,
     )
     query = select(DigestSchedule).where(
-        is_in_own_group(DIGEST_SCHEDULE, person_id), *_IS_OUTSTANDING, facilitates
+        in_person_groups_condition(DIGEST_SCHEDULE_TABLE, person_id), *_IS_OUTSTANDING, facilitates
     )
     return list(session.exec(query.order_by(col(DigestSchedule.id))))

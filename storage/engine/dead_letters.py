@@ -10,23 +10,25 @@ from bot.errors import DeliveryFailure
 from bot.ports import QueuedMessage
 from storage.db.session import Session
 from storage.engine.outbox import (
-    IS_HELD,
-    IS_UNSENT,
-    OUTBOX,
+    IS_HELD_CONDITION,
+    IS_UNSENT_CONDITION,
+    OUTBOX_TABLE,
     OutboxRow,
     OutboxState,
     delete_message,
     enqueue_card,
     enqueue_message,
 )
-from storage.groups.tables import CHANNEL, IS_COORDINATOR, select_in_own_groups
+from storage.groups.tables import CHANNEL_TABLE, IS_COORDINATOR_CONDITION, select_rows_in_person_groups
 
 CHANNEL_LOST_FAILURES = (DeliveryFailure.NO_CHANNEL, DeliveryFailure.ARCHIVED, DeliveryFailure.POSTS_ONLY)
 """The failures after which a group needs another channel."""
-IS_FAILED = IS_UNSENT & ((OUTBOX.c.state == OutboxState.DEAD_LETTER) | IS_HELD)
-"""Dead letters, and blocked messages that are still retried. `IS_UNSENT` lets an index skip all sent cards."""
-INBOX_QUERY = select_in_own_groups(CHANNEL, IS_COORDINATOR).join(
-    OUTBOX, (OUTBOX.c.address == CHANNEL.c.address) & IS_FAILED
+IS_FAILED_CONDITION = IS_UNSENT_CONDITION & (
+    (OUTBOX_TABLE.c.state == OutboxState.DEAD_LETTER) | IS_HELD_CONDITION
+)
+"""Dead letters, and blocked messages still being retried. `IS_UNSENT_CONDITION` lets an index skip all sent cards."""
+FAILED_MESSAGE_INBOX_QUERY = select_rows_in_person_groups(CHANNEL_TABLE, IS_COORDINATOR_CONDITION).join(
+    OUTBOX_TABLE, (OUTBOX_TABLE.c.address == CHANNEL_TABLE.c.address) & IS_FAILED_CONDITION
 )
 """The inbox query for failed messages in the groups that the person coordinates."""
 
@@ -41,11 +43,11 @@ class ChannelFailure(NamedTuple):
 
 def list_channel_failures(session: Session, group_id: int) -> list[ChannelFailure]:
     """List the delivery failures in a group's channels, by address and reason."""
-    failure = OUTBOX.c.address, OUTBOX.c.failure
+    failure = OUTBOX_TABLE.c.address, OUTBOX_TABLE.c.failure
     query = (
-        sa.select(*failure, sa.func.count().filter(OUTBOX.c.state == OutboxState.DEAD_LETTER))
-        .join_from(OUTBOX, CHANNEL, CHANNEL.c.address == OUTBOX.c.address)
-        .where(IS_FAILED, CHANNEL.c.group_id == group_id)
+        sa.select(*failure, sa.func.count().filter(OUTBOX_TABLE.c.state == OutboxState.DEAD_LETTER))
+        .join_from(OUTBOX_TABLE, CHANNEL_TABLE, CHANNEL_TABLE.c.address == OUTBOX_TABLE.c.address)
+        .where(IS_FAILED_CONDITION, CHANNEL_TABLE.c.group_id == group_id)
         .group_by(*failure)
         .order_by(*failure)
     )
@@ -59,7 +61,9 @@ def retry_dead_letters(session: Session, address: str, now: datetime, only_failu
     A message that was deleted on the platform is queued as a new one, with a new nonce. If `only_failure` is given,
     just the messages that failed for that reason are retried.
     """
-    query = select(OutboxRow).where(IS_FAILED, OutboxRow.address == address).order_by(col(OutboxRow.id))
+    query = (
+        select(OutboxRow).where(IS_FAILED_CONDITION, OutboxRow.address == address).order_by(col(OutboxRow.id))
+    )
     failed = session.exec(query.execution_options(populate_existing=True))
     # Filtered here, because a condition on `failure` makes PostgreSQL prefer an index without the address.
     messages = [message for message in failed if not only_failure or message.failure == only_failure]

@@ -43,11 +43,13 @@ class DraftRow(Model, table=True):
     created_at: datetime = datetime_column(index=True)
 
 
-HANDLED_REQUEST, DRAFT = get_table(HandledRequest), get_table(DraftRow)
+HANDLED_REQUEST_TABLE, DRAFT_TABLE = get_table(HandledRequest), get_table(DraftRow)
 
 # Every command runs these statements, so they are built once.
-_INSERT_REQUEST = sa.insert(HANDLED_REQUEST)
-_SELECT_REPLY = sa.select(HANDLED_REQUEST.c.reply).where(HANDLED_REQUEST.c.id == sa.bindparam("request"))
+_INSERT_REQUEST = sa.insert(HANDLED_REQUEST_TABLE)
+_SELECT_REPLY = sa.select(HANDLED_REQUEST_TABLE.c.reply).where(
+    HANDLED_REQUEST_TABLE.c.id == sa.bindparam("request")
+)
 STORED_REPLY_SUBQUERY = _SELECT_REPLY.scalar_subquery()
 """The stored reply to the request with the id `:request`, as a column of another query."""
 

@@ -9,7 +9,7 @@ from bot.addresses import WEB_ADDRESS_PREFIX, MessageRef
 from bot.errors import DeliveryFailure
 from bot.models.delivery_log import DeliveryReason
 from bot.models.interactions import MessageContent
-from bot.ports import OUTAGE_SUMMARY_KIND, DueTimes, Outage, OutboxMessage, Priority, ScheduledJob
+from bot.ports import OUTAGE_SUMMARY_KIND, NextDueTimes, Outage, OutboxMessage, QueuePriority, ScheduledJob
 from storage.account import delivery_log, email_changes, linking, notifications
 from storage.db.base import EPOCH
 from storage.db.session import Session
@@ -34,23 +34,23 @@ class DatabaseJobQueue:
         self._store = store
         self._purged_at = EPOCH
 
-    async def find_due_times(self, platforms: Collection[str]) -> DueTimes:
+    async def find_due_times(self, platforms: Collection[str]) -> NextDueTimes:
         """Return when the next job and the platforms' next messages are due, and the current outages."""
 
-        def find(session: Session) -> DueTimes:
+        def find(session: Session) -> NextDueTimes:
             messages = {
                 (platform, priority): due_at
                 for platform in platforms
                 for priority, due_at in outbox.get_message_due_times(session, platform).items()
             }
             next_job_at = min(outbox.get_job_due_times(session).values(), default=None)
-            return DueTimes(next_job_at, messages, outages.list_outages(session))
+            return NextDueTimes(next_job_at, messages, outages.list_outages(session))
 
         return await self._store.read(find)
 
     # Jobs
 
-    async def claim_jobs(self, now: datetime, limits: Mapping[Priority, int]) -> Sequence[ScheduledJob]:
+    async def claim_jobs(self, now: datetime, limits: Mapping[QueuePriority, int]) -> Sequence[ScheduledJob]:
         """Lease due jobs of the most urgent priority that has any, oldest first."""
         return await self._store.write(lambda session: outbox.claim_jobs(session, now, limits), lane=_LANE)
 
@@ -63,7 +63,7 @@ class DatabaseJobQueue:
     async def claim_messages(
         self,
         now: datetime,
-        limits: Mapping[Priority, int],
+        limits: Mapping[QueuePriority, int],
         platform: str,
         busy: Collection[str] = (),
         probed: Collection[str] = (),
@@ -80,7 +80,7 @@ class DatabaseJobQueue:
             if not to_probe <= set(probed):
                 return (), current
             for address_prefix in (*to_probe, *outbox.list_long_blocked_channels(session, now, platform)):
-                outages.summarize_due_messages(session, address_prefix, now)
+                outages.replace_due_messages_with_summary(session, address_prefix, now)
             return outbox.claim_messages(session, now, limits, platform, busy), current
 
         return await self._store.write(claim, lane=_LANE)
@@ -135,7 +135,7 @@ class DatabaseJobQueue:
 
         await self._store.write(drop, lane=_LANE)
 
-    async def release_message(self, message: OutboxMessage) -> None:
+    async def requeue_unattempted_message(self, message: OutboxMessage) -> None:
         """Return a message that was not attempted to its place in the queue."""
         await self._store.write(lambda session: outbox.release_lease(session, message.id), lane=_LANE)
 
@@ -150,7 +150,7 @@ class DatabaseJobQueue:
             lane=_LANE,
         )
 
-    async def hold_message(
+    async def hold_message_for_blocked_channel(
         self, message: OutboxMessage, until: datetime, reason: str, *, counted: bool
     ) -> None:
         """Retry a message at `until`, or as soon as the bot may write in its channel again."""
@@ -159,7 +159,7 @@ class DatabaseJobQueue:
             lane=_LANE,
         )
 
-    async def give_up_message(self, message: OutboxMessage, reason: str, now: datetime) -> None:
+    async def mark_dead_letter(self, message: OutboxMessage, reason: str, now: datetime) -> None:
         """Make a message a dead letter, and log its notifications as failed.
 
         A job is scheduled if the recipient refused it. Otherwise a daily message is planned again a day later.
@@ -170,7 +170,7 @@ class DatabaseJobQueue:
             if reason == DeliveryFailure.RECIPIENT_REFUSED:
                 outbox.schedule_job(session, notifications.MESSAGE_REFUSED_JOB_KIND, message.address, now)
             elif message.kind == notifications.DAILY_MESSAGE_KIND and message.message_ref is None:
-                delivery_log.wake_planner(
+                delivery_log.schedule_notification_planning(
                     session, int(message.subject.partition("/")[0]), now + NOTIFICATION_REPLAN_DELAY
                 )
             for subject in _list_carried_subjects(session, message):
@@ -211,7 +211,7 @@ class DatabaseJobQueue:
 
         await self._store.write(recover, lane=_LANE)
 
-    async def recover_leases(self, now: datetime) -> None:
+    async def requeue_expired_leases(self, now: datetime) -> None:
         """Requeue messages whose lease has expired. After a reconnection, also look for missing poll keys."""
         has_reconnected = self._store.has_reconnected()
 
@@ -245,7 +245,8 @@ def _list_carried_subjects(session: Session, message: OutboxMessage) -> list[str
     """List the subjects under which the delivery log knows a message. An outage summary carries several."""
     if message.kind == OUTAGE_SUMMARY_KIND:
         return [
-            subject for _, subject in outages.list_missed_messages(session, message.address, message.subject)
+            subject
+            for _, subject in outages.list_messages_in_summary(session, message.address, message.subject)
         ]
     return [message.subject]
 

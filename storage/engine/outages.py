@@ -15,15 +15,21 @@ from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.engine.outbox import (
     DELETION_MESSAGE_KIND,
-    IS_CARD,
-    IS_UNSENT,
-    OUTBOX,
+    IS_CARD_CONDITION,
+    IS_UNSENT_CONDITION,
+    OUTBOX_TABLE,
     JobRow,
     OutboxRow,
     OutboxState,
     enqueue_card,
 )
-from storage.groups.tables import CHANNEL, IS_COORDINATOR, MEMBERSHIP, has_prefix, select_in_own_groups
+from storage.groups.tables import (
+    CHANNEL_TABLE,
+    IS_COORDINATOR_CONDITION,
+    MEMBERSHIP_TABLE,
+    address_prefix_condition,
+    select_rows_in_person_groups,
+)
 
 MIN_RETRY_DELAY_SECONDS, MAX_RETRY_DELAY_SECONDS = 2, 300
 """The first and the maximum delay before a platform is tried again, in seconds."""
@@ -42,14 +48,16 @@ class OutageRow(Model, table=True):
     reason: RetainedText
 
 
-OUTAGE: Final = get_table(OutageRow)
-_CURRENT = sa.select(OUTAGE).order_by(OUTAGE.c.started_at)  # The dispatcher runs it after each command.
+OUTAGE_TABLE: Final = get_table(OutageRow)
+_CURRENT = sa.select(OUTAGE_TABLE).order_by(
+    OUTAGE_TABLE.c.started_at
+)  # The dispatcher runs it after each command.
 
 
 _POSTPONE_MESSAGES = (
-    sa.update(OUTBOX)
-    .where(has_prefix(OUTBOX.c.address, sa.bindparam("prefix", type_=sa.String)))
-    .where(OUTBOX.c.state == OutboxState.PENDING, OUTBOX.c.not_before < sa.bindparam("until"))
+    sa.update(OUTBOX_TABLE)
+    .where(address_prefix_condition(OUTBOX_TABLE.c.address, sa.bindparam("prefix", type_=sa.String)))
+    .where(OUTBOX_TABLE.c.state == OutboxState.PENDING, OUTBOX_TABLE.c.not_before < sa.bindparam("until"))
     .values(not_before=sa.bindparam("until"))
 )
 
@@ -110,14 +118,14 @@ def end_outage(session: Session, address_prefix: str, tried_at: datetime) -> Non
 # Outage summaries
 
 
-def summarize_due_messages(session: Session, address_prefix: str, now: datetime) -> None:
+def replace_due_messages_with_summary(session: Session, address_prefix: str, now: datetime) -> None:
     """Replace the due messages of each channel by one summary, if there are several.
 
     Cards are left alone, because they show the current state. So are private messages, deletions, and messages that
     may already have arrived.
     """
     due = select(OutboxRow.address, OutboxRow.id).where(
-        has_prefix(OUTBOX.c.address, address_prefix),
+        address_prefix_condition(OUTBOX_TABLE.c.address, address_prefix),
         OutboxRow.state == OutboxState.PENDING,
         ~col(OutboxRow.is_card),
         OutboxRow.kind != DELETION_MESSAGE_KIND,
@@ -152,7 +160,7 @@ def _find_unsent_summary(session: Session, address: str) -> str | None:
     return session.exec(query.limit(1)).first()
 
 
-def list_missed_messages(session: Session, address: str, subject: str) -> list[tuple[str, str]]:
+def list_messages_in_summary(session: Session, address: str, subject: str) -> list[tuple[str, str]]:
     """List the kind and subject of the messages in a summary, without duplicates and oldest first."""
     query = (
         select(OutboxRow.kind, OutboxRow.subject)
@@ -178,7 +186,7 @@ class QueueBacklog:
     next_job_at: datetime | None
 
 
-def get_backlog(session: Session, before: datetime) -> QueueBacklog:
+def get_queue_backlog(session: Session, before: datetime) -> QueueBacklog:
     """Count the queued messages, all dead letters and those from up to `before`, and find the next job's due time."""
     queued = select(func.count()).where(col(OutboxRow.state).in_((OutboxState.PENDING, OutboxState.SENDING)))
     dead_letters = select(func.count()).where(OutboxRow.state == OutboxState.DEAD_LETTER)
@@ -190,10 +198,10 @@ def get_backlog(session: Session, before: datetime) -> QueueBacklog:
 
 def purge_summaries(session: Session, before: datetime) -> None:
     """Purge the summaries that were sent before a given time, and the messages that they replaced."""
-    is_summary = col(OutboxRow.kind) == OUTAGE_SUMMARY_KIND, IS_CARD
+    is_summary = col(OutboxRow.kind) == OUTAGE_SUMMARY_KIND, IS_CARD_CONDITION
     is_old = col(OutboxRow.not_before) < before
     # With `state = 'sent'`, SQLite would choose an index that reads every card.
-    session.exec(delete(OutboxRow).where(*is_summary, ~IS_UNSENT, is_old))
+    session.exec(delete(OutboxRow).where(*is_summary, ~IS_UNSENT_CONDITION, is_old))
     is_orphan = col(OutboxRow.summary_subject).not_in(select(OutboxRow.subject).where(*is_summary))
     session.exec(delete(OutboxRow).where(col(OutboxRow.state) == OutboxState.SUMMARIZED, is_old, is_orphan))
 
@@ -201,18 +209,20 @@ def purge_summaries(session: Session, before: datetime) -> None:
 # Notifying coordinators
 
 
-INBOX_QUERY: Final = select_in_own_groups(CHANNEL, IS_COORDINATOR).join(
-    OUTAGE, has_prefix(CHANNEL.c.address, OUTAGE.c.address_prefix)
+OUTAGE_INBOX_QUERY: Final = select_rows_in_person_groups(CHANNEL_TABLE, IS_COORDINATOR_CONDITION).join(
+    OUTAGE_TABLE, address_prefix_condition(CHANNEL_TABLE.c.address, OUTAGE_TABLE.c.address_prefix)
 )
 """The inbox query for outages in the groups that the person coordinates."""
 
 
 def list_for_coordinator(session: Session, person_id: int) -> list[Outage]:
     """List the outages that affect the groups a person coordinates, oldest first."""
-    own = sa.select(CHANNEL.c.address).join(MEMBERSHIP, MEMBERSHIP.c.group_id == CHANNEL.c.group_id)
+    own = sa.select(CHANNEL_TABLE.c.address).join(
+        MEMBERSHIP_TABLE, MEMBERSHIP_TABLE.c.group_id == CHANNEL_TABLE.c.group_id
+    )
     concerned = own.where(
-        MEMBERSHIP.c.person_id == person_id,
-        IS_COORDINATOR,
-        has_prefix(CHANNEL.c.address, OUTAGE.c.address_prefix),
+        MEMBERSHIP_TABLE.c.person_id == person_id,
+        IS_COORDINATOR_CONDITION,
+        address_prefix_condition(CHANNEL_TABLE.c.address, OUTAGE_TABLE.c.address_prefix),
     )
     return [_make_outage(row) for row in session.exec(_CURRENT.where(concerned.exists())).all()]

@@ -18,15 +18,15 @@ import sqlalchemy as sa
 from sqlmodel import Field, col, delete, func, select, update
 
 from bot.addresses import MessageRef
-from bot.errors import RECOVERABLE_FAILURES
-from bot.ports import OutboxMessage, PendingDelivery, Priority, QueuedMessage, ScheduledJob
+from bot.errors import RECOVERABLE_DELIVERY_FAILURES
+from bot.ports import OutboxMessage, PendingDelivery, QueuedMessage, QueuePriority, ScheduledJob
 from storage.db.base import (
     Model,
     RetainedText,
     datetime_column,
     enum_column,
     get_table,
-    is_one_of,
+    make_in_condition,
     personal_column,
 )
 from storage.db.session import Session
@@ -64,7 +64,7 @@ class JobRow(Model, table=True):
     due_at: datetime = datetime_column(index=True)
     available_at: datetime = datetime_column()
     """When it can be claimed. This is later than `due_at` after an error, and while it is leased."""
-    priority: int = Priority.HIGH.value
+    priority: int = QueuePriority.HIGH.value
 
 
 class OutboxRow(Model, table=True):
@@ -92,7 +92,7 @@ class OutboxRow(Model, table=True):
     state: OutboxState = enum_column(OutboxState, default=OutboxState.PENDING)
     is_stale: bool = True
     """Whether its content has changed since the last attempt began."""
-    priority: int = Priority.HIGH.value
+    priority: int = QueuePriority.HIGH.value
     not_before: datetime = datetime_column()
     leased_until: datetime | None = datetime_column(default=None, nullable=True)
     """While it is being sent: when another instance may take over."""
@@ -106,19 +106,19 @@ class OutboxRow(Model, table=True):
     """The subject of the outage summary that replaces it (storage/engine/outages.py)."""
 
 
-JOB = get_table(JobRow)
-OUTBOX = get_table(OutboxRow)
-_INSERT_OUTBOX = sa.insert(OUTBOX)
+JOB_TABLE = get_table(JobRow)
+OUTBOX_TABLE = get_table(OutboxRow)
+_INSERT_OUTBOX = sa.insert(OUTBOX_TABLE)
 DELETION_MESSAGE_KIND: Final = "removed"
 """The kind of outbox row that deletes a posted message."""
-IS_CARD: Final = sa.text("outbox.is_card")
+IS_CARD_CONDITION: Final = sa.text("outbox.is_card")
 """Written as in the condition of `ix_outbox_card`. For `outbox.is_card = 1` SQLite would read all messages."""
-IS_HELD: Final = is_one_of(OUTBOX.c.failure, map(str, RECOVERABLE_FAILURES))
+IS_HELD_CONDITION: Final = make_in_condition(OUTBOX_TABLE.c.failure, map(str, RECOVERABLE_DELIVERY_FAILURES))
 """Messages to a channel in which the bot may not write at present."""
-IS_UNSENT: Final = is_one_of(
-    OUTBOX.c.state, (OutboxState.PENDING, OutboxState.SENDING, OutboxState.DEAD_LETTER)
+IS_UNSENT_CONDITION: Final = make_in_condition(
+    OUTBOX_TABLE.c.state, (OutboxState.PENDING, OutboxState.SENDING, OutboxState.DEAD_LETTER)
 )
-_IS_SETTLED: Final = (OUTBOX.c.message_ref != "") | (OUTBOX.c.state == OutboxState.DEAD_LETTER)
+_IS_SETTLED: Final = (OUTBOX_TABLE.c.message_ref != "") | (OUTBOX_TABLE.c.state == OutboxState.DEAD_LETTER)
 """Cards that were posted or given up."""
 LONG_BLOCK_ATTEMPT_THRESHOLD = 3
 """After this many attempts, a channel has been blocked for an hour or more."""
@@ -133,17 +133,17 @@ def _select_per_priority(
 ) -> sa.Select[*tuple[Any, ...]]:
     """Select the smallest value of a column for each priority: one index lookup each, where GROUP BY would scan."""
     earliest = sa.select(sa.func.min(column)).where(*conditions)
-    return sa.select(*(earliest.where(priority == level.value).scalar_subquery() for level in Priority))
+    return sa.select(*(earliest.where(priority == level.value).scalar_subquery() for level in QueuePriority))
 
 
-def _by_priority(*times: datetime | None) -> dict[Priority, datetime]:
-    return {priority: time for priority, time in zip(Priority, times, strict=True) if time is not None}
+def _by_priority(*times: datetime | None) -> dict[QueuePriority, datetime]:
+    return {priority: time for priority, time in zip(QueuePriority, times, strict=True) if time is not None}
 
 
 def _claim_most_urgent(
-    due_times: Mapping[Priority, datetime],
+    due_times: Mapping[QueuePriority, datetime],
     now: datetime,
-    limits: Mapping[Priority, int],
+    limits: Mapping[QueuePriority, int],
     claim: Callable[[int, int], list[Claimed]],
 ) -> list[Claimed]:
     """Call `claim` with each due priority and its limit, most urgent first, until it returns something."""
@@ -159,11 +159,11 @@ def _claim_most_urgent(
 
 # Jobs
 
-_JOB_COLUMNS = (JOB.c.id, JOB.c.kind, JOB.c.subject, JOB.c.due_at)
+_JOB_COLUMNS = (JOB_TABLE.c.id, JOB_TABLE.c.kind, JOB_TABLE.c.subject, JOB_TABLE.c.due_at)
 
 
 def schedule_job(
-    session: Session, kind: str, subject: str, due_at: datetime, priority: Priority = Priority.HIGH
+    session: Session, kind: str, subject: str, due_at: datetime, priority: QueuePriority = QueuePriority.HIGH
 ) -> None:
     """Run the command `kind` on the entity `subject` once, at `due_at`. Adding the same job twice has no effect."""
     session.should_wake_scheduler = True
@@ -179,8 +179,8 @@ def schedule_job(
     )
 
 
-_CANCEL_JOBS = sa.delete(JOB).where(
-    JOB.c.kind == sa.bindparam("kind"), JOB.c.subject == sa.bindparam("subject")
+_CANCEL_JOBS = sa.delete(JOB_TABLE).where(
+    JOB_TABLE.c.kind == sa.bindparam("kind"), JOB_TABLE.c.subject == sa.bindparam("subject")
 )
 
 
@@ -189,8 +189,8 @@ def cancel_jobs(session: Session, kind: str, subject: str) -> None:
     session.exec(_CANCEL_JOBS, params={"kind": kind, "subject": subject})
 
 
-_LOCK_JOB = sa.select(*_JOB_COLUMNS).where(JOB.c.id == sa.bindparam("job_id")).with_for_update()
-_DELETE_JOB = sa.delete(JOB).where(JOB.c.id == sa.bindparam("job_id"))
+_LOCK_JOB = sa.select(*_JOB_COLUMNS).where(JOB_TABLE.c.id == sa.bindparam("job_id")).with_for_update()
+_DELETE_JOB = sa.delete(JOB_TABLE).where(JOB_TABLE.c.id == sa.bindparam("job_id"))
 
 
 def lock_job(session: Session, job_id: int) -> ScheduledJob | None:
@@ -209,28 +209,30 @@ def postpone_job(session: Session, job_id: int, until: datetime) -> None:
     session.exec(update(JobRow).where(col(JobRow.id) == job_id).values(available_at=until))
 
 
-_JOB_DUE_TIMES = _select_per_priority(JOB.c.available_at, JOB.c.priority)
+_JOB_DUE_TIMES = _select_per_priority(JOB_TABLE.c.available_at, JOB_TABLE.c.priority)
 _DUE_JOBS = (
-    sa.select(JOB.c.id)
-    .where(JOB.c.priority == sa.bindparam("of_priority"), JOB.c.available_at <= sa.bindparam("now"))
-    .order_by(JOB.c.available_at, JOB.c.id)
+    sa.select(JOB_TABLE.c.id)
+    .where(
+        JOB_TABLE.c.priority == sa.bindparam("of_priority"), JOB_TABLE.c.available_at <= sa.bindparam("now")
+    )
+    .order_by(JOB_TABLE.c.available_at, JOB_TABLE.c.id)
     .limit(sa.bindparam("limit"))
     .with_for_update(skip_locked=True)
 )
 _LEASE_JOBS = (
-    sa.update(JOB)
-    .where(JOB.c.id.in_(_DUE_JOBS.scalar_subquery()))
+    sa.update(JOB_TABLE)
+    .where(JOB_TABLE.c.id.in_(_DUE_JOBS.scalar_subquery()))
     .values(available_at=sa.bindparam("until"))
     .returning(*_JOB_COLUMNS)
 )
 
 
-def get_job_due_times(session: Session) -> dict[Priority, datetime]:
+def get_job_due_times(session: Session) -> dict[QueuePriority, datetime]:
     """Return when the next job of each priority can be claimed."""
     return _by_priority(*session.exec(_JOB_DUE_TIMES).one())
 
 
-def claim_jobs(session: Session, now: datetime, limits: Mapping[Priority, int]) -> list[ScheduledJob]:
+def claim_jobs(session: Session, now: datetime, limits: Mapping[QueuePriority, int]) -> list[ScheduledJob]:
     """Lease due jobs of the most urgent priority that has any, and return them oldest first."""
     jobs = _claim_most_urgent(get_job_due_times(session), now, limits, partial(_lease_jobs, session, now))
     return sorted(jobs, key=lambda job: (job.due_at, job.id))
@@ -243,12 +245,16 @@ def _lease_jobs(session: Session, now: datetime, priority: int, limit: int) -> l
 
 # Queueing messages
 
-_MARK_STALE = sa.update(OUTBOX).values(
+_MARK_STALE = sa.update(OUTBOX_TABLE).values(
     is_stale=True,
-    state=sa.case((OUTBOX.c.state == OutboxState.SENT, OutboxState.PENDING.value), else_=OUTBOX.c.state),
+    state=sa.case(
+        (OUTBOX_TABLE.c.state == OutboxState.SENT, OutboxState.PENDING.value), else_=OUTBOX_TABLE.c.state
+    ),
 )
 _REFRESH_CARDS = _MARK_STALE.where(
-    OUTBOX.c.kind == sa.bindparam("of_kind"), OUTBOX.c.subject == sa.bindparam("about"), IS_CARD
+    OUTBOX_TABLE.c.kind == sa.bindparam("of_kind"),
+    OUTBOX_TABLE.c.subject == sa.bindparam("about"),
+    IS_CARD_CONDITION,
 )
 
 
@@ -259,7 +265,7 @@ def _make_values(
     not_before: datetime,
     *,
     is_card: bool = False,
-    priority: Priority = Priority.HIGH,
+    priority: QueuePriority = QueuePriority.HIGH,
     message_ref: str = "",
 ) -> dict[str, object]:
     """Return the values of a new row. Deferred rows share one INSERT, so all must have the same keys."""
@@ -276,9 +282,9 @@ def _make_values(
 
 
 _IS_MESSAGE_AT = (
-    OUTBOX.c.address == sa.bindparam("address"),
-    OUTBOX.c.kind == sa.bindparam("kind"),
-    OUTBOX.c.subject == sa.bindparam("subject"),
+    OUTBOX_TABLE.c.address == sa.bindparam("address"),
+    OUTBOX_TABLE.c.kind == sa.bindparam("kind"),
+    OUTBOX_TABLE.c.subject == sa.bindparam("subject"),
 )
 
 
@@ -287,7 +293,7 @@ def _is_about(kind: str, subject: str) -> sa.ColumnElement[bool]:
 
 
 def _is_card_at(kind: str, subject: str, address: str) -> sa.ColumnElement[bool]:
-    return sa.and_(_is_about(kind, subject), col(OutboxRow.address) == address, IS_CARD)
+    return sa.and_(_is_about(kind, subject), col(OutboxRow.address) == address, IS_CARD_CONDITION)
 
 
 def _get_card_subject(subject: str) -> str:
@@ -301,7 +307,7 @@ def enqueue_message(
     subject: str,
     address: str,
     not_before: datetime,
-    priority: Priority = Priority.HIGH,
+    priority: QueuePriority = QueuePriority.HIGH,
 ) -> None:
     """Queue a message about `subject` for a channel, given as `str(ChannelRef)`. It is not sent before `not_before`."""
     session.should_wake_scheduler = True
@@ -316,14 +322,14 @@ def enqueue_unless_pending(
 
     Messages are rendered when sent, so the pending one is never stale.
     """
-    if not is_pending(session, kind, subject, address):
+    if not is_message_pending(session, kind, subject, address):
         enqueue_message(session, kind, subject, address, not_before)
 
 
 _FIND_PENDING = select(OutboxRow.id).where(*_IS_MESSAGE_AT, OutboxRow.state == OutboxState.PENDING).limit(1)
 
 
-def is_pending(session: Session, kind: str, subject: str, address: str) -> bool:
+def is_message_pending(session: Session, kind: str, subject: str, address: str) -> bool:
     """Return whether such a message is pending."""
     params = {"kind": kind, "subject": subject, "address": address}
     return session.exec(_FIND_PENDING, params=params).first() is not None
@@ -335,7 +341,7 @@ def enqueue_card(
     subject: str,
     address: str,
     not_before: datetime,
-    priority: Priority = Priority.HIGH,
+    priority: QueuePriority = QueuePriority.HIGH,
 ) -> None:
     """Queue a card, unless the channel already has one of this kind for the subject."""
     session.should_wake_scheduler = True
@@ -382,7 +388,7 @@ def lock_untried_messages(session: Session, kind: str, subject: str) -> int:
 
 
 _POSTED_CARD = select(OutboxRow.message_ref).where(
-    *_IS_MESSAGE_AT, IS_CARD, OutboxRow.state != OutboxState.DEAD_LETTER
+    *_IS_MESSAGE_AT, IS_CARD_CONDITION, OutboxRow.state != OutboxState.DEAD_LETTER
 )
 
 
@@ -411,10 +417,10 @@ def find_newest_card(session: Session, kind: str, address: str) -> MessageRef | 
     return MessageRef.parse(message_ref) if message_ref else None
 
 
-_LATER = OUTBOX.alias("later")
+_LATER = OUTBOX_TABLE.alias("later")
 
 
-def count_later_cards(session: Session, kind: str, subject: str, address: str, limit: int) -> int:
+def count_cards_posted_after(session: Session, kind: str, subject: str, address: str, limit: int) -> int:
     """Count the cards that were posted in a channel after a given one, up to `limit`."""
     own_id = select(OutboxRow.id).where(_is_card_at(kind, subject, address)).scalar_subquery()
     below = sa.select(_LATER.c.id).where(
@@ -425,19 +431,24 @@ def count_later_cards(session: Session, kind: str, subject: str, address: str, l
 
 def count_posted_cards(session: Session, kind: str, subject: str) -> int:
     """Count the channels in which a card is posted."""
-    query = select(func.count()).where(_is_about(kind, subject), IS_CARD, OutboxRow.message_ref != "")
+    query = select(func.count()).where(
+        _is_about(kind, subject), IS_CARD_CONDITION, OutboxRow.message_ref != ""
+    )
     return session.exec(query).one()
 
 
 _UNSENT_EDIT = (
-    sa.select(OUTBOX.c.state, OUTBOX.c.not_before, OUTBOX.c.failure, OUTBOX.c.attempt_count)
-    .where(*_IS_MESSAGE_AT, OUTBOX.c.state != OutboxState.SENT)
-    .order_by(OUTBOX.c.id.desc())
+    sa.select(
+        OUTBOX_TABLE.c.state, OUTBOX_TABLE.c.not_before, OUTBOX_TABLE.c.failure, OUTBOX_TABLE.c.attempt_count
+    )
+    .where(*_IS_MESSAGE_AT, OUTBOX_TABLE.c.state != OutboxState.SENT)
+    .order_by(OUTBOX_TABLE.c.id.desc())
     .limit(1)
 )
 # An earlier message of the same kind may be a dead letter. A card has only one row.
 _UNSENT_POST = _UNSENT_EDIT.where(
-    OUTBOX.c.message_ref == "", OUTBOX.c.is_card | (OUTBOX.c.not_before >= sa.bindparam("at"))
+    OUTBOX_TABLE.c.message_ref == "",
+    OUTBOX_TABLE.c.is_card | (OUTBOX_TABLE.c.not_before >= sa.bindparam("at")),
 )
 
 
@@ -463,7 +474,11 @@ def find_pending_delivery(session: Session, message: QueuedMessage) -> PendingDe
 
 _HOLD_REASON = (
     select(OutboxRow.failure)
-    .where(OutboxRow.address == sa.bindparam("address"), IS_HELD, OutboxRow.state == OutboxState.PENDING)
+    .where(
+        OutboxRow.address == sa.bindparam("address"),
+        IS_HELD_CONDITION,
+        OutboxRow.state == OutboxState.PENDING,
+    )
     .limit(1)
 )
 
@@ -487,7 +502,7 @@ def enqueue_card_edits(session: Session, kind: str, subject: str, now: datetime)
     """Queue an edit of a subject's cards, and report its delivery in the reply to the command."""
     refresh_cards(session, kind, subject)
     subject = _get_card_subject(subject)
-    addresses = session.exec(select(OutboxRow.address).where(_is_about(kind, subject), IS_CARD))
+    addresses = session.exec(select(OutboxRow.address).where(_is_about(kind, subject), IS_CARD_CONDITION))
     session.queued_messages += [
         QueuedMessage(kind, subject, address, now, is_edit=True) for address in addresses
     ]
@@ -495,61 +510,68 @@ def enqueue_card_edits(session: Session, kind: str, subject: str, now: datetime)
 
 def make_card_refresh_statement(kind: str, subjects: sa.Select[Any]) -> sa.Update:
     """Build the statement that queues an edit of the cards of all selected subjects."""
-    return _MARK_STALE.where(OUTBOX.c.kind == kind, OUTBOX.c.subject.in_(subjects), IS_CARD)
+    return _MARK_STALE.where(
+        OUTBOX_TABLE.c.kind == kind, OUTBOX_TABLE.c.subject.in_(subjects), IS_CARD_CONDITION
+    )
 
 
 def refresh_newest_cards(session: Session, address: str, limit: int) -> None:
     """Queue an edit of the newest cards in a channel."""
     session.should_wake_scheduler = True
-    cards = select(OutboxRow.id).where(IS_CARD, OutboxRow.address == address)
-    session.exec(_MARK_STALE.where(OUTBOX.c.id.in_(cards.order_by(col(OutboxRow.id).desc()).limit(limit))))
+    cards = select(OutboxRow.id).where(IS_CARD_CONDITION, OutboxRow.address == address)
+    session.exec(
+        _MARK_STALE.where(OUTBOX_TABLE.c.id.in_(cards.order_by(col(OutboxRow.id).desc()).limit(limit)))
+    )
 
 
 # Dispatching messages
 
-_IS_QUEUED = OUTBOX.c.state == OutboxState.PENDING, OUTBOX.c.platform == sa.bindparam("of_platform")
-_MESSAGE_DUE_TIMES = _select_per_priority(OUTBOX.c.not_before, OUTBOX.c.priority, *_IS_QUEUED)
+_IS_QUEUED = (
+    OUTBOX_TABLE.c.state == OutboxState.PENDING,
+    OUTBOX_TABLE.c.platform == sa.bindparam("of_platform"),
+)
+_MESSAGE_DUE_TIMES = _select_per_priority(OUTBOX_TABLE.c.not_before, OUTBOX_TABLE.c.priority, *_IS_QUEUED)
 _DUE_MESSAGES = (
-    sa.select(OUTBOX.c.id)
+    sa.select(OUTBOX_TABLE.c.id)
     .where(
         *_IS_QUEUED,
-        OUTBOX.c.priority == sa.bindparam("of_priority"),
-        OUTBOX.c.not_before <= sa.bindparam("now"),
-        OUTBOX.c.address.not_in(sa.bindparam("busy", expanding=True)),
+        OUTBOX_TABLE.c.priority == sa.bindparam("of_priority"),
+        OUTBOX_TABLE.c.not_before <= sa.bindparam("now"),
+        OUTBOX_TABLE.c.address.not_in(sa.bindparam("busy", expanding=True)),
     )
-    .order_by(OUTBOX.c.not_before, OUTBOX.c.id)
+    .order_by(OUTBOX_TABLE.c.not_before, OUTBOX_TABLE.c.id)
     .limit(sa.bindparam("limit"))
     .with_for_update(skip_locked=True)
 )
 _LEASE_MESSAGES = (
-    sa.update(OUTBOX)
-    .where(OUTBOX.c.id.in_(_DUE_MESSAGES.scalar_subquery()))
+    sa.update(OUTBOX_TABLE)
+    .where(OUTBOX_TABLE.c.id.in_(_DUE_MESSAGES.scalar_subquery()))
     .values(
         state=OutboxState.SENDING,
         is_stale=False,
         leased_until=sa.bindparam("until"),
-        attempt_count=OUTBOX.c.attempt_count + 1,
+        attempt_count=OUTBOX_TABLE.c.attempt_count + 1,
     )
-    .returning(OUTBOX)
+    .returning(OUTBOX_TABLE)
 )
 _LONG_BLOCKED_CHANNELS = (
-    sa.select(OUTBOX.c.address)
+    sa.select(OUTBOX_TABLE.c.address)
     .where(
         *_IS_QUEUED,
         _HAS_FAILURE,
-        IS_HELD,
-        OUTBOX.c.attempt_count > LONG_BLOCK_ATTEMPT_THRESHOLD,
-        OUTBOX.c.not_before <= sa.bindparam("now"),
+        IS_HELD_CONDITION,
+        OUTBOX_TABLE.c.attempt_count > LONG_BLOCK_ATTEMPT_THRESHOLD,
+        OUTBOX_TABLE.c.not_before <= sa.bindparam("now"),
     )
     .distinct()
 )
-_IS_MESSAGE = OUTBOX.c.id == sa.bindparam("message_id")
-_DELETE_MESSAGE = sa.delete(OUTBOX).where(_IS_MESSAGE)
+_IS_MESSAGE = OUTBOX_TABLE.c.id == sa.bindparam("message_id")
+_DELETE_MESSAGE = sa.delete(OUTBOX_TABLE).where(_IS_MESSAGE)
 _MARK_CARD_SENT = (
-    sa.update(OUTBOX)
+    sa.update(OUTBOX_TABLE)
     .where(_IS_MESSAGE)
     .values(
-        state=sa.case((OUTBOX.c.is_stale, OutboxState.PENDING.value), else_=OutboxState.SENT.value),
+        state=sa.case((OUTBOX_TABLE.c.is_stale, OutboxState.PENDING.value), else_=OutboxState.SENT.value),
         message_ref=sa.bindparam("posted_as"),
         not_before=sa.bindparam("until"),
         attempt_count=0,
@@ -558,19 +580,27 @@ _MARK_CARD_SENT = (
     )
 )
 _RELEASE_HELD = (
-    sa.update(OUTBOX)
-    .where(OUTBOX.c.address == sa.bindparam("to_address"), IS_HELD, OUTBOX.c.state == OutboxState.PENDING)
+    sa.update(OUTBOX_TABLE)
+    .where(
+        OUTBOX_TABLE.c.address == sa.bindparam("to_address"),
+        IS_HELD_CONDITION,
+        OUTBOX_TABLE.c.state == OutboxState.PENDING,
+    )
     .values(not_before=sa.bindparam("now"), failure="")
 )
 
 
-def get_message_due_times(session: Session, platform: str) -> dict[Priority, datetime]:
+def get_message_due_times(session: Session, platform: str) -> dict[QueuePriority, datetime]:
     """Return when a platform's next message of each priority is due."""
     return _by_priority(*session.exec(_MESSAGE_DUE_TIMES, params={"of_platform": platform}).one())
 
 
 def claim_messages(
-    session: Session, now: datetime, limits: Mapping[Priority, int], platform: str, busy: Collection[str] = ()
+    session: Session,
+    now: datetime,
+    limits: Mapping[QueuePriority, int],
+    platform: str,
+    busy: Collection[str] = (),
 ) -> list[OutboxMessage]:
     """Lease the longest-due messages of the most urgent priority that has any, except those to `busy` addresses."""
     lease = partial(_lease_messages, session, now, platform, tuple(busy))
@@ -599,7 +629,7 @@ def _make_message(row: sa.Row[*tuple[Any, ...]]) -> OutboxMessage:
         row.attempt_count,
         MessageRef.parse(row.message_ref) if row.message_ref else None,
         row.uncertain_attempt_at,
-        Priority(row.priority),
+        QueuePriority(row.priority),
     )
 
 
@@ -669,8 +699,10 @@ def delete_message(session: Session, message_id: int) -> None:
     session.exec(_DELETE_MESSAGE, params={"message_id": message_id})
 
 
-_DELETE_SETTLED_CARDS = sa.delete(OUTBOX).where(
-    OUTBOX.c.address == sa.bindparam("address"), OUTBOX.c.kind == sa.bindparam("kind"), _IS_SETTLED
+_DELETE_SETTLED_CARDS = sa.delete(OUTBOX_TABLE).where(
+    OUTBOX_TABLE.c.address == sa.bindparam("address"),
+    OUTBOX_TABLE.c.kind == sa.bindparam("kind"),
+    _IS_SETTLED,
 )
 
 

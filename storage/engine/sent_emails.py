@@ -21,11 +21,11 @@ from storage.db.base import (
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore, upsert
 from storage.engine import outbox
-from storage.engine.outbox import IS_CARD, OutboxRow
+from storage.engine.outbox import IS_CARD_CONDITION, OutboxRow
 
 RESPONSE_MESSAGE_KIND: Final = "answer to an e-mail"
 """The kind of message that responds to an email. Its subject is the key of an `EmailResponse`."""
-RESPONSE_RETENTION: Final = timedelta(days=30)
+EMAIL_RESPONSE_RETENTION: Final = timedelta(days=30)
 
 
 class SentEmailRow(Model, table=True):
@@ -80,8 +80,8 @@ class InvitationQuota(Model, table=True):
     sent_count: int
 
 
-INVITATION_QUOTA = get_table(InvitationQuota)
-SENT_EMAIL, EMAIL_RESPONSE, SERVER_EMAIL_QUOTA = (
+INVITATION_QUOTA_TABLE = get_table(InvitationQuota)
+SENT_EMAIL_TABLE, EMAIL_RESPONSE_TABLE, SERVER_EMAIL_QUOTA_TABLE = (
     get_table(SentEmailRow),
     get_table(EmailResponse),
     get_table(ServerEmailQuota),
@@ -122,7 +122,7 @@ def find_sent_email(session: Session, message_id: str) -> SentEmail | None:
 
 def record_bounce(session: Session, email: SentEmail, now: datetime) -> None:
     """Mark an email's notifications as bounced, and schedule the job that handles a refused message."""
-    address = str(ChannelRef.private(email.account))
+    address = str(ChannelRef.for_private_conversation(email.account))
     delivery_log.mark_bounced(session, address, email.sent_at, now)
     outbox.schedule_job(session, notifications.MESSAGE_REFUSED_JOB_KIND, address, now)
 
@@ -138,7 +138,7 @@ def delete_sent_email(session: Session, message_id: str) -> None:
 def enqueue_response(session: Session, response: EmailResponse) -> None:
     """Store a response and queue it. It is queued as a card, because an outage summary never replaces cards."""
     session.add(response)
-    address = str(ChannelRef.private(AccountRef.parse(response.account)))
+    address = str(ChannelRef.for_private_conversation(AccountRef.parse(response.account)))
     outbox.enqueue_card(session, RESPONSE_MESSAGE_KIND, response.key, address, response.created_at)
 
 
@@ -158,9 +158,9 @@ def count_responses_since(session: Session, account: str, since: datetime) -> in
 def purge_expired(session: Session, now: datetime) -> None:
     """Purge the sent emails that can no longer be replied to, and old responses with their outbox rows."""
     session.exec(delete(SentEmailRow).where(col(SentEmailRow.expires_at) < now))
-    has_expired = col(EmailResponse.created_at) < now - RESPONSE_RETENTION
+    has_expired = col(EmailResponse.created_at) < now - EMAIL_RESPONSE_RETENTION
     keys = select(EmailResponse.key).where(has_expired)
-    cards = col(OutboxRow.kind) == RESPONSE_MESSAGE_KIND, col(OutboxRow.subject).in_(keys), IS_CARD
+    cards = col(OutboxRow.kind) == RESPONSE_MESSAGE_KIND, col(OutboxRow.subject).in_(keys), IS_CARD_CONDITION
     session.exec(delete(OutboxRow).where(*cards))
     session.exec(delete(EmailResponse).where(has_expired))
 
@@ -171,7 +171,10 @@ def purge_expired(session: Session, now: datetime) -> None:
 def spend_email_quota(
     session: Session, quota: EmailQuota, now: datetime, requested: int, person_id: int | None = None
 ) -> int:
-    """Count emails against the server's quota and the person's, and return how many may be sent today (UTC)."""
+    """Take up to `requested` emails from today's (UTC) quotas, and return how many were granted.
+
+    The server's quota always applies, and the person's too unless `person_id` is None.
+    """
     today = now.astimezone(UTC).date().isoformat()
     if person_id is None:
         return _spend_server_quota(session, quota, today, requested)

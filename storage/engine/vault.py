@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING
 
 from sqlmodel import Field, col, delete, select
 
-from bot.addresses import canonical_mailbox
+from bot.addresses import to_canonical_mailbox
 from bot.ports import EMAIL_ADDRESS_NAMESPACE, EXPIRING_NAMESPACE_PREFIX, Store, UnavailableError
 from storage.db.base import Model, RetainedText, get_table
 from storage.db.session import Session
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
 UNENCRYPTED_NAMESPACE_PREFIX = "plain."
 """Namespaces with this prefix are not encrypted."""
-INDEXED_NAMESPACES = frozenset((EMAIL_ADDRESS_NAMESPACE,))
+VALUE_INDEXED_NAMESPACES = frozenset((EMAIL_ADDRESS_NAMESPACE,))
 """Namespaces whose keys can be looked up by their value, an email address. Each value has an index row, whose namespace
 contains a keyed hash of the mailbox. Both rows have the same key, so they are deleted together."""
 _INDEX_NAMESPACE = f"{UNENCRYPTED_NAMESPACE_PREFIX}mailbox"
@@ -46,7 +46,7 @@ class VaultEntry(Model, table=True):
     value: RetainedText
 
 
-VAULT = get_table(VaultEntry)
+VAULT_TABLE = get_table(VaultEntry)
 
 
 def _list_items(session: Session, namespace: str) -> list[tuple[str, str]]:
@@ -117,9 +117,9 @@ class DatabaseVault:
 
     async def get(self, namespace: str, key: str) -> str | None:
         """Return a decrypted value, or None if there is none."""
-        return await self._store.read(lambda session: self.read(session, namespace, key))
+        return await self._store.read(lambda session: self.get_in_transaction(session, namespace, key))
 
-    def read(self, session: Session, namespace: str, key: str) -> str | None:
+    def get_in_transaction(self, session: Session, namespace: str, key: str) -> str | None:
         """Return a value within the caller's transaction."""
         query = select(VaultEntry.value).where(VaultEntry.namespace == namespace, VaultEntry.key == key)
         value = session.exec(query).first()
@@ -130,31 +130,39 @@ class DatabaseVault:
         values = await self._store.read(lambda session: _list_items(session, namespace))
         return {key: self._decrypt(namespace, key, value) for key, value in values}
 
-    async def list_keys(self, namespace: str, value: str) -> Sequence[str]:
+    async def list_keys_by_email(self, namespace: str, value: str) -> Sequence[str]:
         """List the keys whose value is an address of the same mailbox, building the index first if it is missing."""
         if await self.get(_INDEX_NAMESPACE, namespace) is None:
             await self._build_index(namespace)
         index_namespace = self._make_index_namespace(namespace, value)
         return await self._store.read(lambda session: _list_keys(session, index_namespace))
 
-    def read_keys(self, session: Session, namespace: str, value: str) -> Sequence[str]:
+    def list_keys_by_email_in_transaction(
+        self, session: Session, namespace: str, value: str
+    ) -> Sequence[str]:
         """List the keys that have a given value, within the caller's transaction."""
         return _list_keys(session, self._make_index_namespace(namespace, value))
 
     async def put(self, namespace: str, key: str, value: str) -> None:
         """Store a value in a transaction of its own."""
-        await self._store.write(lambda session: self.write(session, namespace, key, value), lane=_LANE)
+        await self._store.write(
+            lambda session: self.put_in_transaction(session, namespace, key, value), lane=_LANE
+        )
 
-    def write(self, session: Session, namespace: str, key: str, value: str) -> None:
+    def put_in_transaction(self, session: Session, namespace: str, key: str, value: str) -> None:
         """Store a value within the caller's transaction."""
-        before = self.read(session, namespace, key) if namespace in INDEXED_NAMESPACES else None
+        before = (
+            self.get_in_transaction(session, namespace, key)
+            if namespace in VALUE_INDEXED_NAMESPACES
+            else None
+        )
         session.exec(
             upsert(session, VaultEntry),
             params={"namespace": namespace, "key": key, "value": self._encrypt(namespace, key, value)},
         )
         if before is not None:
             _delete_value(session, self._make_index_namespace(namespace, before), key)
-        if namespace in INDEXED_NAMESPACES:
+        if namespace in VALUE_INDEXED_NAMESPACES:
             session.exec(
                 upsert(session, VaultEntry),
                 params={"namespace": self._make_index_namespace(namespace, value), "key": key, "value": ""},
@@ -162,7 +170,7 @@ class DatabaseVault:
 
     async def delete(self, namespace: str, key: str) -> None:
         """Delete a value, if it exists. Indexed values are deleted only with `delete_in_all_namespaces`."""
-        assert namespace not in INDEXED_NAMESPACES, "indexed values are deleted only with their account"
+        assert namespace not in VALUE_INDEXED_NAMESPACES, "indexed values are deleted only with their account"
         await self._store.write(lambda session: _delete_value(session, namespace, key), lane=_LANE)
 
     async def _build_index(self, namespace: str) -> None:
@@ -188,9 +196,9 @@ class DatabaseVault:
 
     def _make_index_namespace(self, namespace: str, value: str) -> str:
         """Return the namespace of a value's index row."""
-        assert namespace in INDEXED_NAMESPACES, namespace
+        assert namespace in VALUE_INDEXED_NAMESPACES, namespace
         secret = (self._secret or "").encode()
-        digest = hmac.digest(secret, canonical_mailbox(value).encode(), "sha256").hex()
+        digest = hmac.digest(secret, to_canonical_mailbox(value).encode(), "sha256").hex()
         return f"{_INDEX_NAMESPACE} {namespace} {digest}"
 
     # Encryption

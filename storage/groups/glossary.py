@@ -9,7 +9,7 @@ from bot.i18n import Text
 from storage.db.base import Model, ReadModel, RetainedText, datetime_column, get_table, personal_column
 from storage.db.normalize import normalize_name
 from storage.db.session import Session
-from storage.members.memberships import participant_name_column
+from storage.members.memberships import make_participant_name_expression
 
 
 class GlossaryEntryBase(Model):
@@ -37,10 +37,12 @@ class GlossaryEntry(GlossaryEntryBase, ReadModel):
     author_name: str
 
 
-GLOSSARY_ENTRY = get_table(GlossaryEntryRow)
+GLOSSARY_ENTRY_TABLE = get_table(GlossaryEntryRow)
 _ENTRIES = sa.select(
-    GLOSSARY_ENTRY,
-    participant_name_column(GLOSSARY_ENTRY.c.group_id, GLOSSARY_ENTRY.c.author_number).label("author_name"),
+    GLOSSARY_ENTRY_TABLE,
+    make_participant_name_expression(
+        GLOSSARY_ENTRY_TABLE.c.group_id, GLOSSARY_ENTRY_TABLE.c.author_number
+    ).label("author_name"),
 )
 
 
@@ -74,7 +76,7 @@ def delete_entry(session: Session, key: str) -> None:
 def find_by_key(session: Session, group_id: int, key: str) -> GlossaryEntry | None:
     """Return the group's entry with this key."""
     row = session.exec(
-        _ENTRIES.where(GLOSSARY_ENTRY.c.group_id == group_id, GLOSSARY_ENTRY.c.key == key)
+        _ENTRIES.where(GLOSSARY_ENTRY_TABLE.c.group_id == group_id, GLOSSARY_ENTRY_TABLE.c.key == key)
     ).first()
     return GlossaryEntry.model_validate(row) if row else None
 
@@ -83,7 +85,8 @@ def find_by_term(session: Session, group_id: int, text: str) -> GlossaryEntry | 
     """Return the group's entry for a term, ignoring case and surrounding punctuation."""
     row = session.exec(
         _ENTRIES.where(
-            GLOSSARY_ENTRY.c.group_id == group_id, GLOSSARY_ENTRY.c.normalized_term == normalize_term(text)
+            GLOSSARY_ENTRY_TABLE.c.group_id == group_id,
+            GLOSSARY_ENTRY_TABLE.c.normalized_term == normalize_term(text),
         )
     ).first()
     return GlossaryEntry.model_validate(row) if row else None
@@ -92,8 +95,8 @@ def find_by_term(session: Session, group_id: int, text: str) -> GlossaryEntry | 
 def list_entries(session: Session, group_id: int, since: datetime) -> list[GlossaryEntry]:
     """List the entries written at or after a given time, alphabetically."""
     query = _ENTRIES.where(
-        GLOSSARY_ENTRY.c.group_id == group_id, GLOSSARY_ENTRY.c.updated_at >= since
-    ).order_by(GLOSSARY_ENTRY.c.normalized_term)
+        GLOSSARY_ENTRY_TABLE.c.group_id == group_id, GLOSSARY_ENTRY_TABLE.c.updated_at >= since
+    ).order_by(GLOSSARY_ENTRY_TABLE.c.normalized_term)
     return [GlossaryEntry.model_validate(row) for row in session.exec(query).all()]
 
 

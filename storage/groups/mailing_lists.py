@@ -24,7 +24,7 @@ class MailingListRequest(Model, table=True):
     requested_at: datetime = datetime_column()
 
 
-MAILING_LIST_REQUEST = get_table(MailingListRequest)
+MAILING_LIST_REQUEST_TABLE = get_table(MailingListRequest)
 
 
 def save_request(

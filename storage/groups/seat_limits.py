@@ -10,9 +10,14 @@ from sqlmodel import col, select
 from bot.errors import CommandError
 from bot.i18n import LazyText, Plural, StakeholderName, Text, join_and
 from storage.db.session import Session
-from storage.groups.tables import MEMBERSHIP, MembershipRow, StakeholderRow, is_current_membership
+from storage.groups.tables import (
+    MEMBERSHIP_TABLE,
+    MembershipRow,
+    StakeholderRow,
+    current_membership_condition,
+)
 from storage.members.memberships import Member
-from storage.members.voter_history import has_vote
+from storage.members.voter_history import has_vote_condition
 
 
 class SeatLimit(NamedTuple):
@@ -20,16 +25,16 @@ class SeatLimit(NamedTuple):
 
     stakeholder_id: int
     stakeholder_name: str
-    value: str
+    count_or_percentage: str
 
     @property
     def is_percentage(self) -> bool:
         """Whether the limit is a percentage."""
-        return self.value.endswith("%")
+        return self.count_or_percentage.endswith("%")
 
     def count_seats(self, member_count: int) -> int:
         """Return the number of seats in a group of this size. A share allows at least one, so somebody can be first."""
-        number = int(self.value.removesuffix("%"))
+        number = int(self.count_or_percentage.removesuffix("%"))
         return max(1, member_count * number // 100) if self.is_percentage else number
 
 
@@ -56,22 +61,23 @@ def _get_occupied(session: Session, group_id: int, now: datetime) -> dict[int, i
     """Return the stakeholder group id of each voting member whose term has not ended, by membership id."""
     in_term = col(MembershipRow.term_ends_at).is_(None) | (col(MembershipRow.term_ends_at) > now)
     query = select(MembershipRow.id, MembershipRow.stakeholder_id).where(
-        MembershipRow.group_id == group_id, is_current_membership(MEMBERSHIP)
+        MembershipRow.group_id == group_id, current_membership_condition(MEMBERSHIP_TABLE)
     )
     return {
-        row.id: row.stakeholder_id for row in session.exec(query.where(has_vote(MEMBERSHIP), in_term)).all()
+        row.id: row.stakeholder_id
+        for row in session.exec(query.where(has_vote_condition(MEMBERSHIP_TABLE), in_term)).all()
     }
 
 
 def require_free_seats(
     session: Session, group_id: int, now: datetime, newcomers: Iterable[tuple[Member | None, int | None]]
 ) -> None:
-    """Check that no stakeholder group would exceed its limit at a given time.
+    """Check that adding or moving voters takes no stakeholder group over its seat limit at `now`.
 
     `newcomers` has the current membership, if any, and the new stakeholder group id of each person who is to vote.
 
     Raises:
-        CommandError: One would.
+        CommandError: A stakeholder group would grow and have more voters than seats.
     """
     if not (limited := list_seat_limits(session, group_id)):
         return

@@ -15,7 +15,7 @@ from bot.frozen import frozen
 from bot.models.members import Group, GroupStatus
 from storage.db.base import Model, ReadModel, RetainedText, datetime_column, enum_column, get_table
 from storage.db.session import Session
-from storage.groups.tables import GROUP, IS_COORDINATOR, MEMBERSHIP
+from storage.groups.tables import GROUP_TABLE, IS_COORDINATOR_CONDITION, MEMBERSHIP_TABLE
 from storage.members.people import GROUP_COLUMNS
 
 
@@ -75,7 +75,7 @@ class ParentLink(ParentLinkBase, ReadModel):
 
 
 @frozen
-class AddressableGroup:
+class LiaisonTargetGroup:
     """A group that another one may address."""
 
     group: Group
@@ -89,32 +89,32 @@ class AddressableGroup:
     """
 
 
-PARENT_LINK = get_table(ParentLinkRow)
-_SUBGROUP, _PARENT = GROUP.alias("subgroup"), GROUP.alias("parent")
+PARENT_LINK_TABLE = get_table(ParentLinkRow)
+_SUBGROUP, _PARENT = GROUP_TABLE.alias("subgroup"), GROUP_TABLE.alias("parent")
 _LINKS = (
     sa.select(
-        PARENT_LINK,
+        PARENT_LINK_TABLE,
         _SUBGROUP.c.name.label("subgroup_name"),
         _PARENT.c.name.label("parent_name"),
         _PARENT.c.timezone,
     )
-    .join(_SUBGROUP, _SUBGROUP.c.id == PARENT_LINK.c.group_id)
-    .join(_PARENT, _PARENT.c.id == PARENT_LINK.c.parent_id)
+    .join(_SUBGROUP, _SUBGROUP.c.id == PARENT_LINK_TABLE.c.group_id)
+    .join(_PARENT, _PARENT.c.id == PARENT_LINK_TABLE.c.parent_id)
     .where(_SUBGROUP.c.status != GroupStatus.CLOSED, _PARENT.c.status != GroupStatus.CLOSED)
 )
 """A link ends when either group is closed."""
-_IS_ACTIVE = PARENT_LINK.c.state != ParentLinkStatus.ENDED
-_COORDINATED = sa.select(MEMBERSHIP.c.id).where(
-    MEMBERSHIP.c.person_id == sa.bindparam("person", type_=sa.Integer), IS_COORDINATOR
+_IS_ACTIVE = PARENT_LINK_TABLE.c.state != ParentLinkStatus.ENDED
+_COORDINATED = sa.select(MEMBERSHIP_TABLE.c.id).where(
+    MEMBERSHIP_TABLE.c.person_id == sa.bindparam("person", type_=sa.Integer), IS_COORDINATOR_CONDITION
 )
-INBOX_QUERIES = tuple(
-    _COORDINATED.join(PARENT_LINK, end == MEMBERSHIP.c.group_id)
-    for end in (PARENT_LINK.c.group_id, PARENT_LINK.c.parent_id)
+PARENT_LINK_INBOX_QUERIES = tuple(
+    _COORDINATED.join(PARENT_LINK_TABLE, end == MEMBERSHIP_TABLE.c.group_id)
+    for end in (PARENT_LINK_TABLE.c.group_id, PARENT_LINK_TABLE.c.parent_id)
 )
 """The inbox queries for links of the groups that the person coordinates."""
 
 
-def propose_link(
+def propose_parent_link(
     session: Session, subgroup_id: int, parent_id: int, ends_at: datetime | None, now: datetime
 ) -> ParentLinkRow:
     """Store a subgroup's proposal, replacing any earlier link between the two groups."""
@@ -143,14 +143,16 @@ def _list_links(session: Session, query: sa.Select[*tuple[Any, ...]]) -> list[Pa
 
 def find_link(session: Session, subgroup_id: int, parent_id: int) -> ParentLink | None:
     """Return the link from a subgroup to a parent group, in any state."""
-    query = _LINKS.where(PARENT_LINK.c.group_id == subgroup_id, PARENT_LINK.c.parent_id == parent_id)
+    query = _LINKS.where(
+        PARENT_LINK_TABLE.c.group_id == subgroup_id, PARENT_LINK_TABLE.c.parent_id == parent_id
+    )
     return next(iter(_list_links(session, query)), None)
 
 
-_TO_PARENT = _LINKS.where(PARENT_LINK.c.group_id == sa.bindparam("group_id"), _IS_ACTIVE)
+_TO_PARENT = _LINKS.where(PARENT_LINK_TABLE.c.group_id == sa.bindparam("group_id"), _IS_ACTIVE)
 
 
-def find_link_or_proposal(session: Session, group_id: int) -> ParentLink | None:
+def find_agreed_or_proposed_parent_link(session: Session, group_id: int) -> ParentLink | None:
     """Return a group's agreed or proposed link to its parent."""
     row = session.exec(_TO_PARENT, params={"group_id": group_id}).first()
     return ParentLink.model_validate(row) if row else None
@@ -158,18 +160,20 @@ def find_link_or_proposal(session: Session, group_id: int) -> ParentLink | None:
 
 def list_subgroup_links(session: Session, group_id: int) -> list[ParentLink]:
     """List a group's agreed and proposed links to subgroups, by name."""
-    query = _LINKS.where(PARENT_LINK.c.parent_id == group_id, _IS_ACTIVE)
+    query = _LINKS.where(PARENT_LINK_TABLE.c.parent_id == group_id, _IS_ACTIVE)
     return _list_links(session, query.order_by(_SUBGROUP.c.normalized_name, _SUBGROUP.c.id))
 
 
-def list_links(session: Session, group_id: int, ended_after: datetime) -> list[ParentLink]:
+def list_parent_and_subgroup_links(
+    session: Session, group_id: int, ended_after: datetime
+) -> list[ParentLink]:
     """List a group's links in both directions, including those that ended after a given time."""
-    is_own = (PARENT_LINK.c.group_id == group_id) | (PARENT_LINK.c.parent_id == group_id)
-    query = _LINKS.where(is_own, _IS_ACTIVE | (PARENT_LINK.c.changed_at > ended_after))
-    return _list_links(session, query.order_by(PARENT_LINK.c.changed_at))
+    is_own = (PARENT_LINK_TABLE.c.group_id == group_id) | (PARENT_LINK_TABLE.c.parent_id == group_id)
+    query = _LINKS.where(is_own, _IS_ACTIVE | (PARENT_LINK_TABLE.c.changed_at > ended_after))
+    return _list_links(session, query.order_by(PARENT_LINK_TABLE.c.changed_at))
 
 
-def count_recent_proposals(session: Session, parent_id: int, since: datetime) -> int:
+def count_recent_link_proposals(session: Session, parent_id: int, since: datetime) -> int:
     """Count the links to a parent group that changed after a given time and are not agreed."""
     query = select(func.count()).where(
         ParentLinkRow.parent_id == parent_id,
@@ -179,20 +183,26 @@ def count_recent_proposals(session: Session, parent_id: int, since: datetime) ->
     return session.exec(query).one()
 
 
-def find_parent_link(session: Session, group_id: int) -> ParentLink | None:
+def find_agreed_parent_link(session: Session, group_id: int) -> ParentLink | None:
     """Return a group's link to its parent, if both have agreed to it."""
-    link = find_link_or_proposal(session, group_id)
+    link = find_agreed_or_proposed_parent_link(session, group_id)
     return link if link is not None and link.state is ParentLinkStatus.AGREED else None
 
 
 def list_related_groups(session: Session, group_id: int) -> list[Group]:
-    """List a group's related groups that are not closed, by name."""
-    link = find_parent_link(session, group_id)
+    """List a group's agreed parent, subgroups and sibling groups that are not closed, by name."""
+    link = find_agreed_parent_link(session, group_id)
     parents = [group_id, link.parent_id] if link else [group_id]
     subgroups = select(ParentLinkRow.group_id).where(
         col(ParentLinkRow.parent_id).in_(parents), ParentLinkRow.state == ParentLinkStatus.AGREED
     )
     ids = [*parents, *session.exec(subgroups)]
-    is_related = GROUP.c.id.in_(ids), GROUP.c.id != group_id, GROUP.c.status != GroupStatus.CLOSED
-    query = sa.select(*GROUP_COLUMNS).where(*is_related).order_by(GROUP.c.normalized_name, GROUP.c.id)
+    is_related = (
+        GROUP_TABLE.c.id.in_(ids),
+        GROUP_TABLE.c.id != group_id,
+        GROUP_TABLE.c.status != GroupStatus.CLOSED,
+    )
+    query = (
+        sa.select(*GROUP_COLUMNS).where(*is_related).order_by(GROUP_TABLE.c.normalized_name, GROUP_TABLE.c.id)
+    )
     return [Group(*row) for row in session.exec(query).all()]

@@ -14,12 +14,18 @@ from bot.addresses import WEB_ADDRESS_PREFIX
 from bot.models.members import Group
 from storage.db.base import make_synchronized_update
 from storage.db.session import Session
-from storage.digests.schedules import DIGEST_SCHEDULE
+from storage.digests.schedules import DIGEST_SCHEDULE_TABLE
 from storage.groups import groups
-from storage.groups.tables import CHANNEL, IS_ACTIVE, IS_COORDINATOR, MEMBERSHIP, select_in_own_groups
-from storage.integrations.webhooks import WEBHOOK
+from storage.groups.tables import (
+    ACTIVE_MEMBERSHIP_CONDITION,
+    CHANNEL_TABLE,
+    IS_COORDINATOR_CONDITION,
+    MEMBERSHIP_TABLE,
+    select_rows_in_person_groups,
+)
+from storage.integrations.webhooks import WEBHOOK_TABLE
 
-NO_OWNER: Final = 0
+NO_OWNER_NUMBER: Final = 0
 """The owner after a restore. The backup cannot tell whether a recipient was removed later."""
 
 
@@ -42,7 +48,9 @@ class ExternalRecipient(NamedTuple):
 
     def is_paused(self, group: Group, now: datetime) -> bool:
         """Return whether nothing may be sent. The data of a public group needs no owner to vouch for it."""
-        return self.owner_number == NO_OWNER or not (self.is_owner_active_member or group.was_public(now))
+        return self.owner_number == NO_OWNER_NUMBER or not (
+            self.is_owner_active_member or group.was_public_at(now)
+        )
 
 
 class _Source(NamedTuple):
@@ -55,19 +63,24 @@ class _Source(NamedTuple):
 
 
 # With `like()`, SQLite would compile the combined inbox queries again for each execution.
-_IS_MAILING_LIST = CHANNEL.c.address.startswith(f"{WEB_ADDRESS_PREFIX}/") & CHANNEL.c.address.contains("@")
+_IS_MAILING_LIST = CHANNEL_TABLE.c.address.startswith(
+    f"{WEB_ADDRESS_PREFIX}/"
+) & CHANNEL_TABLE.c.address.contains("@")
 _SOURCES: Final = {
-    RecipientKind.WEBHOOK: _Source(WEBHOOK, WEBHOOK.c.key, WEBHOOK.c.host, sa.true()),
-    RecipientKind.MAILING_LIST: _Source(CHANNEL, CHANNEL.c.address, CHANNEL.c.name, _IS_MAILING_LIST),
+    RecipientKind.WEBHOOK: _Source(WEBHOOK_TABLE, WEBHOOK_TABLE.c.key, WEBHOOK_TABLE.c.host, sa.true()),
+    RecipientKind.MAILING_LIST: _Source(
+        CHANNEL_TABLE, CHANNEL_TABLE.c.address, CHANNEL_TABLE.c.name, _IS_MAILING_LIST
+    ),
     RecipientKind.REPORT: _Source(
-        DIGEST_SCHEDULE,
-        DIGEST_SCHEDULE.c.key,
-        DIGEST_SCHEDULE.c.report_recipient,
-        DIGEST_SCHEDULE.c.report_recipient != "",
+        DIGEST_SCHEDULE_TABLE,
+        DIGEST_SCHEDULE_TABLE.c.key,
+        DIGEST_SCHEDULE_TABLE.c.report_recipient,
+        DIGEST_SCHEDULE_TABLE.c.report_recipient != "",
     ),
 }
-INBOX_QUERIES = tuple(
-    select_in_own_groups(source.table, IS_COORDINATOR, source.condition) for source in _SOURCES.values()
+EXTERNAL_RECIPIENT_INBOX_QUERIES = tuple(
+    select_rows_in_person_groups(source.table, IS_COORDINATOR_CONDITION, source.condition)
+    for source in _SOURCES.values()
 )
 """The inbox queries for recipients of the groups that the person coordinates."""
 
@@ -78,7 +91,9 @@ def list_recipients(session: Session, group_id: int) -> list[ExternalRecipient]:
     def select(kind: RecipientKind, source: _Source) -> sa.Select[*tuple[Any, ...]]:
         owner = source.table.c.owner_number
         is_present = sa.exists().where(
-            MEMBERSHIP.c.group_id == group_id, MEMBERSHIP.c.number == owner, IS_ACTIVE
+            MEMBERSHIP_TABLE.c.group_id == group_id,
+            MEMBERSHIP_TABLE.c.number == owner,
+            ACTIVE_MEMBERSHIP_CONDITION,
         )
         columns = (
             sa.literal(kind.value).label("kind"),
@@ -103,7 +118,7 @@ def is_paused(session: Session, group: Group, key: str, now: datetime) -> bool:
     return any(recipient.key == key for recipient in list_paused(session, group, now))
 
 
-def is_list_paused(session: Session, address: str, now: datetime) -> bool:
+def is_mailing_list_paused(session: Session, address: str, now: datetime) -> bool:
     """Return whether the mailing list with this outbox address is paused."""
     group = groups.find_by_channel(session, address)
     return group is not None and is_paused(session, group, address, now)
@@ -120,4 +135,4 @@ def set_owner(session: Session, kind: RecipientKind, key: str, owner_number: int
 def pause_for_all_groups(session: Session) -> None:
     """Pause every recipient on this server."""
     for source in _SOURCES.values():
-        session.exec(make_synchronized_update(source.table).values(owner_number=NO_OWNER))
+        session.exec(make_synchronized_update(source.table).values(owner_number=NO_OWNER_NUMBER))

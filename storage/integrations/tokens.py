@@ -16,7 +16,7 @@ from bot.models.auth import AuthLevel
 from bot.ports import TokenGrant
 from storage.db.base import Model, datetime_column, enum_column, get_table, personal_column
 from storage.db.session import Session
-from storage.groups.tables import ACCOUNT, PERSON
+from storage.groups.tables import ACCOUNT_TABLE, PERSON_TABLE
 
 
 class TokenScope(StrEnum):
@@ -42,7 +42,7 @@ class ApiToken(Model, table=True):
     """Accurate to a minute. None: it was never used."""
 
 
-API_TOKEN = get_table(ApiToken)
+API_TOKEN_TABLE = get_table(ApiToken)
 
 
 def _hash(secret: str) -> str:
@@ -73,12 +73,12 @@ def add_token(
     session.add(token)
 
 
-def find_token(session: Session, secret: str, now: datetime) -> TokenGrant | None:
+def find_token_grant(session: Session, secret: str, now: datetime) -> TokenGrant | None:
     """Return what a token allows, or None if it is unknown, expired or revoked."""
     query = (
-        sa.select(ApiToken, PERSON.c.name)
-        .join(ACCOUNT, ACCOUNT.c.ref == ApiToken.account)
-        .join(PERSON, PERSON.c.id == ACCOUNT.c.person_id)
+        sa.select(ApiToken, PERSON_TABLE.c.name)
+        .join(ACCOUNT_TABLE, ACCOUNT_TABLE.c.ref == ApiToken.account)
+        .join(PERSON_TABLE, PERSON_TABLE.c.id == ACCOUNT_TABLE.c.person_id)
         .where(col(ApiToken.hash) == _hash(secret), col(ApiToken.expires_at) > now)
     )
     if (row := session.exec(query).first()) is None:
@@ -88,7 +88,7 @@ def find_token(session: Session, secret: str, now: datetime) -> TokenGrant | Non
     return TokenGrant(token.key, AccountRef.parse(token.account), person_name, auth, token.last_used_at)
 
 
-def set_token_used(session: Session, key: str, now: datetime) -> None:
+def set_token_last_used_at(session: Session, key: str, now: datetime) -> None:
     """Record when a token was last used, unless it has been revoked meanwhile."""
     session.exec(update(ApiToken).where(col(ApiToken.key) == key).values(last_used_at=now))
 
@@ -97,8 +97,8 @@ def list_tokens(session: Session, person_id: int) -> list[ApiToken]:
     """List the tokens of all of a person's accounts, oldest first. Expired ones are included."""
     query = (
         select(ApiToken)
-        .join(ACCOUNT, ACCOUNT.c.ref == ApiToken.account)
-        .where(ACCOUNT.c.person_id == person_id)
+        .join(ACCOUNT_TABLE, ACCOUNT_TABLE.c.ref == ApiToken.account)
+        .where(ACCOUNT_TABLE.c.person_id == person_id)
     )
     return list(session.exec(query.order_by(col(ApiToken.created_at), ApiToken.name)))
 

@@ -10,12 +10,12 @@ from bot.addresses import ChannelRef
 from storage.db.base import Model, RetainedText, datetime_column, get_table
 from storage.db.session import Session
 from storage.engine import outbox
-from storage.engine.outbox import IS_UNSENT, OutboxRow, OutboxState
-from storage.groups.tables import IS_COORDINATOR, select_in_own_groups
+from storage.engine.outbox import IS_UNSENT_CONDITION, OutboxRow, OutboxState
+from storage.groups.tables import IS_COORDINATOR_CONDITION, select_rows_in_person_groups
 
-COMPARE_DECISION_JOB_KIND: Final = "webhook decision events"
+DECISION_CHANGE_CHECK_JOB_KIND: Final = "webhook decision events"
 """The kind of job that checks a decision for changes. Its subject is the group's id and the short id: "7/D-4"."""
-ATTEMPTS_UNTIL_FAILING: Final = 6
+FAILING_WEBHOOK_ATTEMPT_THRESHOLD: Final = 6
 """A webhook counts as failing after this many attempts at one message, which take about 20 minutes."""
 
 
@@ -51,8 +51,8 @@ class SentDecision(Model, table=True):
     """Whether the decision had been implemented."""
 
 
-WEBHOOK, SENT_DECISION = get_table(Webhook), get_table(SentDecision)
-INBOX_QUERY = select_in_own_groups(WEBHOOK, IS_COORDINATOR)
+WEBHOOK_TABLE, SENT_DECISION_TABLE = get_table(Webhook), get_table(SentDecision)
+WEBHOOK_INBOX_QUERY = select_rows_in_person_groups(WEBHOOK_TABLE, IS_COORDINATOR_CONDITION)
 """The inbox query for webhooks of the groups that the person coordinates."""
 
 
@@ -75,14 +75,14 @@ def find_by_key(session: Session, key: str) -> Webhook | None:
     return session.get(Webhook, key)
 
 
-def schedule_decision_comparison(session: Session, group_id: int, short_id: str, now: datetime) -> None:
+def schedule_decision_change_check(session: Session, group_id: int, short_id: str, now: datetime) -> None:
     """Schedule a job that checks a decision for changes, if the group has webhooks.
 
     `short_id` is that of the decision or of one of its items.
     """
     if list_webhooks(session, group_id):
         outbox.schedule_job(
-            session, COMPARE_DECISION_JOB_KIND, f"{group_id}/{short_id.partition('.')[0]}", now
+            session, DECISION_CHANGE_CHECK_JOB_KIND, f"{group_id}/{short_id.partition('.')[0]}", now
         )
 
 
@@ -112,9 +112,11 @@ class WebhookBacklog(NamedTuple):
 def get_backlog(session: Session, address: str) -> WebhookBacklog:
     """Summarise the messages that have not reached a webhook."""
     query = select(func.count(), func.max(OutboxRow.attempt_count), func.max(OutboxRow.failure))
-    undelivered, attempts, failure = session.exec(query.where(OutboxRow.address == address, IS_UNSENT)).one()
+    undelivered, attempts, failure = session.exec(
+        query.where(OutboxRow.address == address, IS_UNSENT_CONDITION)
+    ).one()
     return WebhookBacklog(
-        undelivered, bool(failure) or (attempts or 0) >= ATTEMPTS_UNTIL_FAILING, failure or ""
+        undelivered, bool(failure) or (attempts or 0) >= FAILING_WEBHOOK_ATTEMPT_THRESHOLD, failure or ""
     )
 
 

@@ -7,11 +7,11 @@ import sqlalchemy as sa
 from sqlmodel import Field
 
 from bot.i18n import Text
-from storage.audit import AUDIT_ENTRY, personal_text_column
+from storage.audit import AUDIT_ENTRY_TABLE, make_personal_text_expression
 from storage.db.base import Model, ReadModel, RetainedText, datetime_column, get_table, personal_column
 from storage.db.session import Session
-from storage.meetings.meetings import MEETING, Meeting, MeetingStatus
-from storage.members.memberships import participant_name_column
+from storage.meetings.meetings import MEETING_TABLE, Meeting, MeetingStatus
+from storage.members.memberships import make_participant_name_expression
 
 
 class AgendaItemBase(Model):
@@ -59,42 +59,45 @@ class AgendaItem(AgendaItemBase, ReadModel):
         return not self.title and not self.text_seq
 
 
-AGENDA_ITEM = get_table(AgendaItemRow)
+AGENDA_ITEM_TABLE = get_table(AgendaItemRow)
 _TEXT = sa.case(
-    (AGENDA_ITEM.c.title != "", AGENDA_ITEM.c.title),
-    else_=personal_text_column(AGENDA_ITEM.c.group_id, AGENDA_ITEM.c.text_seq, "text"),
+    (AGENDA_ITEM_TABLE.c.title != "", AGENDA_ITEM_TABLE.c.title),
+    else_=make_personal_text_expression(AGENDA_ITEM_TABLE.c.group_id, AGENDA_ITEM_TABLE.c.text_seq, "text"),
 )
-_ADDED_AT = sa.select(AUDIT_ENTRY.c.created_at).where(
-    AUDIT_ENTRY.c.group_id == AGENDA_ITEM.c.group_id, AUDIT_ENTRY.c.seq == AGENDA_ITEM.c.text_seq
+_ADDED_AT = sa.select(AUDIT_ENTRY_TABLE.c.created_at).where(
+    AUDIT_ENTRY_TABLE.c.group_id == AGENDA_ITEM_TABLE.c.group_id,
+    AUDIT_ENTRY_TABLE.c.seq == AGENDA_ITEM_TABLE.c.text_seq,
 )
 _AGENDA_ITEMS = sa.select(
-    AGENDA_ITEM,
-    participant_name_column(AGENDA_ITEM.c.group_id, AGENDA_ITEM.c.author_number).label("author_name"),
+    AGENDA_ITEM_TABLE,
+    make_participant_name_expression(AGENDA_ITEM_TABLE.c.group_id, AGENDA_ITEM_TABLE.c.author_number).label(
+        "author_name"
+    ),
     _TEXT.label("text"),
-    _ADDED_AT.correlate(AGENDA_ITEM).scalar_subquery().label("added_at"),
-).select_from(AGENDA_ITEM)
+    _ADDED_AT.correlate(AGENDA_ITEM_TABLE).scalar_subquery().label("added_at"),
+).select_from(AGENDA_ITEM_TABLE)
 # Ordering by the bare column would make the database read the whole audit log instead of the index on subjects.
-_ENTRY_ORDER = AUDIT_ENTRY.c.seq + 0
+_ENTRY_ORDER = AUDIT_ENTRY_TABLE.c.seq + 0
 
 
 def list_for_meeting(session: Session, meeting_id: int) -> list[AgendaItem]:
     """List a meeting's agenda items in order."""
-    query = _AGENDA_ITEMS.where(AGENDA_ITEM.c.meeting_id == meeting_id).order_by(
-        AGENDA_ITEM.c.position, AGENDA_ITEM.c.id
+    query = _AGENDA_ITEMS.where(AGENDA_ITEM_TABLE.c.meeting_id == meeting_id).order_by(
+        AGENDA_ITEM_TABLE.c.position, AGENDA_ITEM_TABLE.c.id
     )
     return [AgendaItem.model_validate(row) for row in session.exec(query).all()]
 
 
 def list_carried_over(session: Session, group_id: int) -> list[AgendaItem]:
     """List up to 50 items that members added to ended or cancelled meetings and that were never taken up."""
-    has_ended = MEETING.c.state.in_([MeetingStatus.ENDED, MeetingStatus.CANCELLED])
+    has_ended = MEETING_TABLE.c.state.in_([MeetingStatus.ENDED, MeetingStatus.CANCELLED])
     is_untaken = (
-        AGENDA_ITEM.c.group_id == group_id,
-        AGENDA_ITEM.c.author_number != 0,
-        AGENDA_ITEM.c.taken_up_at.is_(None),
+        AGENDA_ITEM_TABLE.c.group_id == group_id,
+        AGENDA_ITEM_TABLE.c.author_number != 0,
+        AGENDA_ITEM_TABLE.c.taken_up_at.is_(None),
     )
-    query = _AGENDA_ITEMS.join(MEETING, MEETING.c.id == AGENDA_ITEM.c.meeting_id)
-    statement = query.where(*is_untaken, has_ended).order_by(AGENDA_ITEM.c.id).limit(50)
+    query = _AGENDA_ITEMS.join(MEETING_TABLE, MEETING_TABLE.c.id == AGENDA_ITEM_TABLE.c.meeting_id)
+    statement = query.where(*is_untaken, has_ended).order_by(AGENDA_ITEM_TABLE.c.id).limit(50)
     return [AgendaItem.model_validate(row) for row in session.exec(statement).all()]
 
 
@@ -112,27 +115,35 @@ class MinuteNote(NamedTuple):
 def list_minute_notes(session: Session, group_id: int, short_id: str, kind: str) -> list[MinuteNote]:
     """List the notes of one kind on the meeting with the short id `short_id`, oldest first."""
     texts = (
-        participant_name_column(AUDIT_ENTRY.c.group_id, AUDIT_ENTRY.c.actor_number),
-        personal_text_column(AUDIT_ENTRY.c.group_id, AUDIT_ENTRY.c.seq, "text"),
+        make_participant_name_expression(AUDIT_ENTRY_TABLE.c.group_id, AUDIT_ENTRY_TABLE.c.actor_number),
+        make_personal_text_expression(AUDIT_ENTRY_TABLE.c.group_id, AUDIT_ENTRY_TABLE.c.seq, "text"),
     )
     query = sa.select(
-        AUDIT_ENTRY.c.seq, AUDIT_ENTRY.c.created_at, AUDIT_ENTRY.c.actor_number, *texts, AUDIT_ENTRY.c.body
+        AUDIT_ENTRY_TABLE.c.seq,
+        AUDIT_ENTRY_TABLE.c.created_at,
+        AUDIT_ENTRY_TABLE.c.actor_number,
+        *texts,
+        AUDIT_ENTRY_TABLE.c.body,
     )
     query = query.where(
-        AUDIT_ENTRY.c.group_id == group_id, AUDIT_ENTRY.c.subject == short_id, AUDIT_ENTRY.c.kind == kind
+        AUDIT_ENTRY_TABLE.c.group_id == group_id,
+        AUDIT_ENTRY_TABLE.c.subject == short_id,
+        AUDIT_ENTRY_TABLE.c.kind == kind,
     )
     return [MinuteNote(*row) for row in session.exec(query.order_by(_ENTRY_ORDER)).all()]
 
 
-def get_change_reason(session: Session, meeting: Meeting) -> str:
+def get_meeting_change_reason(session: Session, meeting: Meeting) -> str:
     """Return the reason for the last edit or cancellation, or "" if none was given or it was erased."""
     kinds = "meeting.edited", "meeting.cancelled", "meeting.schedule_restored"
     query = (
-        sa.select(personal_text_column(AUDIT_ENTRY.c.group_id, AUDIT_ENTRY.c.seq, "reason"))
+        sa.select(
+            make_personal_text_expression(AUDIT_ENTRY_TABLE.c.group_id, AUDIT_ENTRY_TABLE.c.seq, "reason")
+        )
         .where(
-            AUDIT_ENTRY.c.group_id == meeting.group_id,
-            AUDIT_ENTRY.c.subject == meeting.short_id,
-            AUDIT_ENTRY.c.kind.in_(kinds),
+            AUDIT_ENTRY_TABLE.c.group_id == meeting.group_id,
+            AUDIT_ENTRY_TABLE.c.subject == meeting.short_id,
+            AUDIT_ENTRY_TABLE.c.kind.in_(kinds),
         )
         .order_by(_ENTRY_ORDER.desc())
     )

@@ -23,19 +23,19 @@ from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.engine import outbox
 from storage.groups.tables import (
-    HAS_ACCOUNT,
-    IS_ACTIVE,
-    IS_CURRENT,
-    MEMBERSHIP,
-    STAKEHOLDER,
-    is_in_own_group,
-    select_in_own_groups,
+    ACTIVE_MEMBERSHIP_CONDITION,
+    HAS_ACCOUNT_CONDITION,
+    MEMBERSHIP_NOT_ENDED_CONDITION,
+    MEMBERSHIP_TABLE,
+    STAKEHOLDER_TABLE,
+    in_person_groups_condition,
+    select_rows_in_person_groups,
 )
 from storage.members.memberships import select_latest_membership_id
 
 MEETING_CARD_KIND: Final = "meeting card"
 """The kind of message that shows a meeting: its agenda, then the speaker queue, then the minutes."""
-MEETING_EVENT_KIND: Final = "meeting event"
+SERVER_EVENT_MESSAGE_KIND: Final = "meeting event"
 """The kind of message that lists a meeting among the events of a server."""
 
 
@@ -151,7 +151,7 @@ class AttendanceRow(Model, table=True):
 class Attendance(ReadModel):
     """A reply and attendance, with names."""
 
-    participant: int
+    participant_number: int
     name: str
     stakeholder: str
     rsvp: str
@@ -161,12 +161,12 @@ class Attendance(ReadModel):
     is_guest: bool
 
 
-MEETING, ATTENDANCE = get_table(Meeting), get_table(AttendanceRow)
-_HAS_NOT_BEGUN = MEETING.c.state.in_([MeetingStatus.PLANNED, MeetingStatus.CANCELLED])
-_IS_RUNNING = MEETING.c.state == MeetingStatus.RUNNING
-UPCOMING_INBOX_QUERY = select_in_own_groups(MEETING, _HAS_NOT_BEGUN)
+MEETING_TABLE, ATTENDANCE_TABLE = get_table(Meeting), get_table(AttendanceRow)
+_HAS_NOT_BEGUN = MEETING_TABLE.c.state.in_([MeetingStatus.PLANNED, MeetingStatus.CANCELLED])
+_IS_RUNNING = MEETING_TABLE.c.state == MeetingStatus.RUNNING
+UPCOMING_MEETING_INBOX_QUERY = select_rows_in_person_groups(MEETING_TABLE, _HAS_NOT_BEGUN)
 """The inbox query for meetings that have not begun in the person's groups."""
-RUNNING_INBOX_QUERY = select_in_own_groups(MEETING, _IS_RUNNING)
+RUNNING_MEETING_INBOX_QUERY = select_rows_in_person_groups(MEETING_TABLE, _IS_RUNNING)
 """The inbox query for running meetings in the person's groups."""
 
 
@@ -201,16 +201,18 @@ def list_upcoming_for_person(
 
     A later meeting is included if it was moved or cancelled and the person has to be told.
     """
-    own = (ATTENDANCE.c.meeting_id == MEETING.c.id) & (ATTENDANCE.c.participant == MEMBERSHIP.c.number)
-    is_near = (MEETING.c.starts_at <= until) & (MEETING.c.state == MeetingStatus.PLANNED)
-    has_changed = ATTENDANCE.c.rsvp == ""
+    own = (ATTENDANCE_TABLE.c.meeting_id == MEETING_TABLE.c.id) & (
+        ATTENDANCE_TABLE.c.participant == MEMBERSHIP_TABLE.c.number
+    )
+    is_near = (MEETING_TABLE.c.starts_at <= until) & (MEETING_TABLE.c.state == MeetingStatus.PLANNED)
+    has_changed = ATTENDANCE_TABLE.c.rsvp == ""
     query = (
-        sa.select(Meeting, ATTENDANCE.c.rsvp)
-        .join_from(MEMBERSHIP, Meeting, MEETING.c.group_id == MEMBERSHIP.c.group_id)
-        .outerjoin(ATTENDANCE, own)
-        .where(MEMBERSHIP.c.person_id == person_id, IS_ACTIVE)
-        .where(_HAS_NOT_BEGUN, MEETING.c.starts_at > after, is_near | has_changed)
-        .order_by(MEETING.c.starts_at, MEETING.c.id)
+        sa.select(Meeting, ATTENDANCE_TABLE.c.rsvp)
+        .join_from(MEMBERSHIP_TABLE, Meeting, MEETING_TABLE.c.group_id == MEMBERSHIP_TABLE.c.group_id)
+        .outerjoin(ATTENDANCE_TABLE, own)
+        .where(MEMBERSHIP_TABLE.c.person_id == person_id, ACTIVE_MEMBERSHIP_CONDITION)
+        .where(_HAS_NOT_BEGUN, MEETING_TABLE.c.starts_at > after, is_near | has_changed)
+        .order_by(MEETING_TABLE.c.starts_at, MEETING_TABLE.c.id)
     )
     return [MeetingWithRsvp(*row) for row in session.exec(query).all()]
 
@@ -223,7 +225,7 @@ def list_running(session: Session, group_id: int) -> list[Meeting]:
 
 def list_running_for_person(session: Session, person_id: int) -> list[Meeting]:
     """List the running meetings in all of a person's groups."""
-    query = select(Meeting).where(is_in_own_group(MEETING, person_id), _IS_RUNNING)
+    query = select(Meeting).where(in_person_groups_condition(MEETING_TABLE, person_id), _IS_RUNNING)
     return list(session.exec(query.order_by(col(Meeting.starts_at))))
 
 
@@ -268,7 +270,7 @@ def mark_changed(session: Session, meeting: Meeting, now: datetime) -> None:
     meeting.changed_at = now
     meeting.calendar_sequence += 1
     refresh_card(session, meeting)
-    outbox.refresh_cards(session, MEETING_EVENT_KIND, meeting.key)
+    outbox.refresh_cards(session, SERVER_EVENT_MESSAGE_KIND, meeting.key)
 
 
 def refresh_card(session: Session, meeting: Meeting) -> None:
@@ -290,22 +292,30 @@ def delete_attendance(session: Session, meeting_id: int) -> None:
     session.exec(sa.delete(AttendanceRow).where(col(AttendanceRow.meeting_id) == meeting_id))
 
 
-def add_missing_rsvps(session: Session, group_id: int, meeting_id: int) -> None:
+def add_blank_rsvps(session: Session, group_id: int, meeting_id: int) -> None:
     """Add an empty reply for each member who has not replied, so that they are told of a change."""
     replied = select(AttendanceRow.participant).where(AttendanceRow.meeting_id == meeting_id)
-    missing = sa.select(sa.literal(meeting_id), MEMBERSHIP.c.number, sa.literal("")).where(
-        MEMBERSHIP.c.group_id == group_id, IS_CURRENT, MEMBERSHIP.c.number.not_in(replied)
+    missing = sa.select(sa.literal(meeting_id), MEMBERSHIP_TABLE.c.number, sa.literal("")).where(
+        MEMBERSHIP_TABLE.c.group_id == group_id,
+        MEMBERSHIP_NOT_ENDED_CONDITION,
+        MEMBERSHIP_TABLE.c.number.not_in(replied),
     )
-    session.exec(sa.insert(ATTENDANCE).from_select(["meeting_id", "participant", "rsvp"], missing))
+    session.exec(sa.insert(ATTENDANCE_TABLE).from_select(["meeting_id", "participant", "rsvp"], missing))
 
 
-def list_person_ids_to_notify(session: Session, group_id: int, meeting_id: int) -> list[int]:
+def list_person_ids_with_blank_rsvp(session: Session, group_id: int, meeting_id: int) -> list[int]:
     """List the person ids of the members who have not replied since the meeting changed."""
     is_member = (
-        (MEMBERSHIP.c.group_id == group_id) & (MEMBERSHIP.c.number == ATTENDANCE.c.participant) & IS_CURRENT
+        (MEMBERSHIP_TABLE.c.group_id == group_id)
+        & (MEMBERSHIP_TABLE.c.number == ATTENDANCE_TABLE.c.participant)
+        & MEMBERSHIP_NOT_ENDED_CONDITION
     )
-    query = sa.select(MEMBERSHIP.c.person_id).join_from(ATTENDANCE, MEMBERSHIP, is_member)
-    return list(session.scalars(query.where(ATTENDANCE.c.meeting_id == meeting_id, ATTENDANCE.c.rsvp == "")))
+    query = sa.select(MEMBERSHIP_TABLE.c.person_id).join_from(ATTENDANCE_TABLE, MEMBERSHIP_TABLE, is_member)
+    return list(
+        session.scalars(
+            query.where(ATTENDANCE_TABLE.c.meeting_id == meeting_id, ATTENDANCE_TABLE.c.rsvp == "")
+        )
+    )
 
 
 def list_rsvps(session: Session, meeting_id: int) -> list[tuple[int, str]]:
@@ -316,30 +326,36 @@ def list_rsvps(session: Session, meeting_id: int) -> list[tuple[int, str]]:
     return [(participant, reply) for participant, reply in session.exec(query).all()]
 
 
-_MARKED_BY = MEMBERSHIP.alias("marker")
+_MARKED_BY = MEMBERSHIP_TABLE.alias("marker")
 _ATTENDANCE_LIST = (
     sa.select(
-        ATTENDANCE.c.participant,
-        MEMBERSHIP.c.name,
-        sa.func.coalesce(STAKEHOLDER.c.name, "").label("stakeholder"),
-        ATTENDANCE.c.rsvp,
-        ATTENDANCE.c.arrived_at,
-        ATTENDANCE.c.marked_by_number,
+        ATTENDANCE_TABLE.c.participant.label("participant_number"),
+        MEMBERSHIP_TABLE.c.name,
+        sa.func.coalesce(STAKEHOLDER_TABLE.c.name, "").label("stakeholder"),
+        ATTENDANCE_TABLE.c.rsvp,
+        ATTENDANCE_TABLE.c.arrived_at,
+        ATTENDANCE_TABLE.c.marked_by_number,
         sa.func.coalesce(_MARKED_BY.c.name, "").label("marked_by_name"),
-        (MEMBERSHIP.c.join_method == JoinMethod.GUEST.value).label("is_guest"),
+        (MEMBERSHIP_TABLE.c.join_method == JoinMethod.GUEST.value).label("is_guest"),
     )
-    .join_from(ATTENDANCE, MEETING, MEETING.c.id == ATTENDANCE.c.meeting_id)
+    .join_from(ATTENDANCE_TABLE, MEETING_TABLE, MEETING_TABLE.c.id == ATTENDANCE_TABLE.c.meeting_id)
     .join(
-        MEMBERSHIP,
-        MEMBERSHIP.c.id == select_latest_membership_id(MEETING.c.group_id, ATTENDANCE.c.participant),
+        MEMBERSHIP_TABLE,
+        MEMBERSHIP_TABLE.c.id
+        == select_latest_membership_id(MEETING_TABLE.c.group_id, ATTENDANCE_TABLE.c.participant),
     )
     .outerjoin(
         _MARKED_BY,
-        _MARKED_BY.c.id == select_latest_membership_id(MEETING.c.group_id, ATTENDANCE.c.marked_by_number),
+        _MARKED_BY.c.id
+        == select_latest_membership_id(MEETING_TABLE.c.group_id, ATTENDANCE_TABLE.c.marked_by_number),
     )
-    .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
-    .where(ATTENDANCE.c.meeting_id == sa.bindparam("meeting_id"))
-    .order_by(sa.func.coalesce(STAKEHOLDER.c.position, -1), MEMBERSHIP.c.normalized_name, MEMBERSHIP.c.id)
+    .outerjoin(STAKEHOLDER_TABLE, STAKEHOLDER_TABLE.c.id == MEMBERSHIP_TABLE.c.stakeholder_id)
+    .where(ATTENDANCE_TABLE.c.meeting_id == sa.bindparam("meeting_id"))
+    .order_by(
+        sa.func.coalesce(STAKEHOLDER_TABLE.c.position, -1),
+        MEMBERSHIP_TABLE.c.normalized_name,
+        MEMBERSHIP_TABLE.c.id,
+    )
 )
 
 
@@ -374,12 +390,20 @@ def set_attendance(
 def find_returning_guest_number(session: Session, group_id: int, name: str) -> int | None:
     """Return the number of a guest without an account who attended before, by normalized name, or None."""
     has_attended = sa.exists().where(
-        ATTENDANCE.c.participant == MEMBERSHIP.c.number,
-        ATTENDANCE.c.meeting_id == MEETING.c.id,
-        MEETING.c.group_id == MEMBERSHIP.c.group_id,
+        ATTENDANCE_TABLE.c.participant == MEMBERSHIP_TABLE.c.number,
+        ATTENDANCE_TABLE.c.meeting_id == MEETING_TABLE.c.id,
+        MEETING_TABLE.c.group_id == MEMBERSHIP_TABLE.c.group_id,
     )
-    named = MEMBERSHIP.c.group_id == group_id, MEMBERSHIP.c.normalized_name == name, ~IS_CURRENT, ~HAS_ACCOUNT
+    named = (
+        MEMBERSHIP_TABLE.c.group_id == group_id,
+        MEMBERSHIP_TABLE.c.normalized_name == name,
+        ~MEMBERSHIP_NOT_ENDED_CONDITION,
+        ~HAS_ACCOUNT_CONDITION,
+    )
     query = (
-        sa.select(MEMBERSHIP.c.number).where(*named, has_attended).order_by(MEMBERSHIP.c.id.desc()).limit(1)
+        sa.select(MEMBERSHIP_TABLE.c.number)
+        .where(*named, has_attended)
+        .order_by(MEMBERSHIP_TABLE.c.id.desc())
+        .limit(1)
     )
     return session.scalars(query).first()

@@ -9,8 +9,8 @@ from bot.i18n import Text
 from bot.models.members import JoinMethod
 from storage.db.base import Model, ReadModel, get_table, personal_column
 from storage.db.session import Session
-from storage.groups.tables import MEMBERSHIP, STAKEHOLDER
-from storage.meetings.meetings import MEETING
+from storage.groups.tables import MEMBERSHIP_TABLE, STAKEHOLDER_TABLE
+from storage.meetings.meetings import MEETING_TABLE
 from storage.members.memberships import select_latest_membership_id
 
 
@@ -46,23 +46,24 @@ class Speech(SpeechBase, ReadModel):
     is_guest: bool = False
 
 
-SPEECH = get_table(SpeechRow)
+SPEECH_TABLE = get_table(SpeechRow)
 
 
 def list_speeches(session: Session, meeting_id: int) -> list[Speech]:
     """List everyone who has spoken or is in the queue, in the order of their requests."""
-    stakeholder = sa.func.coalesce(STAKEHOLDER.c.name, "").label("stakeholder")
-    is_guest = (MEMBERSHIP.c.join_method == JoinMethod.GUEST.value).label("is_guest")
+    stakeholder = sa.func.coalesce(STAKEHOLDER_TABLE.c.name, "").label("stakeholder")
+    is_guest = (MEMBERSHIP_TABLE.c.join_method == JoinMethod.GUEST.value).label("is_guest")
     query = (
-        sa.select(SPEECH, MEMBERSHIP.c.name, stakeholder, is_guest)
-        .join_from(SPEECH, MEETING, MEETING.c.id == SPEECH.c.meeting_id)
+        sa.select(SPEECH_TABLE, MEMBERSHIP_TABLE.c.name, stakeholder, is_guest)
+        .join_from(SPEECH_TABLE, MEETING_TABLE, MEETING_TABLE.c.id == SPEECH_TABLE.c.meeting_id)
         .join(
-            MEMBERSHIP,
-            MEMBERSHIP.c.id == select_latest_membership_id(MEETING.c.group_id, SPEECH.c.participant),
+            MEMBERSHIP_TABLE,
+            MEMBERSHIP_TABLE.c.id
+            == select_latest_membership_id(MEETING_TABLE.c.group_id, SPEECH_TABLE.c.participant),
         )
-        .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
-        .where(SPEECH.c.meeting_id == meeting_id)
-        .order_by(SPEECH.c.id)
+        .outerjoin(STAKEHOLDER_TABLE, STAKEHOLDER_TABLE.c.id == MEMBERSHIP_TABLE.c.stakeholder_id)
+        .where(SPEECH_TABLE.c.meeting_id == meeting_id)
+        .order_by(SPEECH_TABLE.c.id)
     )
     return [Speech.model_validate(row) for row in session.exec(query).all()]
 
@@ -73,21 +74,22 @@ def count_speeches(session: Session, group_id: int, since: datetime, until: date
     Points of order, and requests that are still in the queue, do not count.
     """
     began = (
-        MEETING.c.group_id == group_id,
-        MEETING.c.began_at > since,
-        SPEECH.c.speaking_order > 0,
-        ~SPEECH.c.is_point_of_order,
+        MEETING_TABLE.c.group_id == group_id,
+        MEETING_TABLE.c.began_at > since,
+        SPEECH_TABLE.c.speaking_order > 0,
+        ~SPEECH_TABLE.c.is_point_of_order,
     )
     query = (
-        sa.select(STAKEHOLDER.c.name, sa.func.count().label("speeches"))
-        .join_from(MEETING, SPEECH, SPEECH.c.meeting_id == MEETING.c.id)
+        sa.select(STAKEHOLDER_TABLE.c.name, sa.func.count().label("speeches"))
+        .join_from(MEETING_TABLE, SPEECH_TABLE, SPEECH_TABLE.c.meeting_id == MEETING_TABLE.c.id)
         .join(
-            MEMBERSHIP,
-            MEMBERSHIP.c.id == select_latest_membership_id(MEETING.c.group_id, SPEECH.c.participant),
+            MEMBERSHIP_TABLE,
+            MEMBERSHIP_TABLE.c.id
+            == select_latest_membership_id(MEETING_TABLE.c.group_id, SPEECH_TABLE.c.participant),
         )
-        .join(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
-        .where(*began, MEETING.c.began_at <= until)
-        .group_by(STAKEHOLDER.c.name)
+        .join(STAKEHOLDER_TABLE, STAKEHOLDER_TABLE.c.id == MEMBERSHIP_TABLE.c.stakeholder_id)
+        .where(*began, MEETING_TABLE.c.began_at <= until)
+        .group_by(STAKEHOLDER_TABLE.c.name)
     )
     return {row.name: row.speeches for row in session.exec(query).all()}
 

@@ -13,7 +13,7 @@ from bot.frozen import frozen
 from bot.i18n import Text
 from storage.db.base import Model, datetime_column, get_table, personal_column
 from storage.db.session import Session
-from storage.groups.tables import MEMBERSHIP
+from storage.groups.tables import MEMBERSHIP_TABLE
 
 
 class AlternateRow(Model, table=True):
@@ -47,7 +47,7 @@ class AlternateRow(Model, table=True):
     ended_at: datetime | None = datetime_column(default=None, nullable=True)
 
 
-ALTERNATE = get_table(AlternateRow)
+ALTERNATE_TABLE = get_table(AlternateRow)
 
 
 @frozen
@@ -56,7 +56,7 @@ class Alternate:
 
     id: int
     group_id: int
-    participant: int
+    member_participant_number: int
     """The member who asked."""
     member_name: str
     alternate_membership_id: int
@@ -66,22 +66,22 @@ class Alternate:
     has_ended_membership: bool
 
 
-_HOLDER, _OTHER = MEMBERSHIP.alias("holder"), MEMBERSHIP.alias("other")
+_HOLDER, _OTHER = MEMBERSHIP_TABLE.alias("holder"), MEMBERSHIP_TABLE.alias("other")
 _BOTH_CURRENT = _HOLDER.c.ended_at.is_(None) & _OTHER.c.ended_at.is_(None)
 _ALTERNATES = (
     sa.select(
-        ALTERNATE.c.id,
+        ALTERNATE_TABLE.c.id,
         _HOLDER.c.group_id,
         _HOLDER.c.number,
         _HOLDER.c.name,
         _OTHER.c.id,
         _OTHER.c.name,
-        ALTERNATE.c.accepted_at,
+        ALTERNATE_TABLE.c.accepted_at,
         ~_BOTH_CURRENT,
     )
-    .join_from(ALTERNATE, _HOLDER, _HOLDER.c.id == ALTERNATE.c.membership_id)
-    .join(_OTHER, _OTHER.c.id == ALTERNATE.c.alternate_membership_id)
-    .where(ALTERNATE.c.ended_at.is_(None))
+    .join_from(ALTERNATE_TABLE, _HOLDER, _HOLDER.c.id == ALTERNATE_TABLE.c.membership_id)
+    .join(_OTHER, _OTHER.c.id == ALTERNATE_TABLE.c.alternate_membership_id)
+    .where(ALTERNATE_TABLE.c.ended_at.is_(None))
 )
 
 
@@ -92,18 +92,18 @@ def _find_alternate(session: Session, query: sa.Select[*tuple[Any, ...]]) -> Alt
 
 def find_for_member(session: Session, membership_id: int) -> Alternate | None:
     """Return a member's requested or accepted alternate, even if either membership has ended."""
-    return _find_alternate(session, _ALTERNATES.where(ALTERNATE.c.membership_id == membership_id))
+    return _find_alternate(session, _ALTERNATES.where(ALTERNATE_TABLE.c.membership_id == membership_id))
 
 
 def find_accepted_by_alternate(session: Session, membership_id: int) -> Alternate | None:
     """Return the accepted request that makes this member somebody's alternate."""
-    query = _ALTERNATES.where(ALTERNATE.c.alternate_membership_id == membership_id, _BOTH_CURRENT)
-    return _find_alternate(session, query.where(ALTERNATE.c.accepted_at.is_not(None)))
+    query = _ALTERNATES.where(ALTERNATE_TABLE.c.alternate_membership_id == membership_id, _BOTH_CURRENT)
+    return _find_alternate(session, query.where(ALTERNATE_TABLE.c.accepted_at.is_not(None)))
 
 
 _UNANSWERED = _ALTERNATES.where(
-    _OTHER.c.person_id == sa.bindparam("person_id"), _BOTH_CURRENT, ALTERNATE.c.accepted_at.is_(None)
-).order_by(ALTERNATE.c.id)
+    _OTHER.c.person_id == sa.bindparam("person_id"), _BOTH_CURRENT, ALTERNATE_TABLE.c.accepted_at.is_(None)
+).order_by(ALTERNATE_TABLE.c.id)
 
 
 def list_unanswered_requests(session: Session, person_id: int) -> list[Alternate]:
@@ -111,13 +111,13 @@ def list_unanswered_requests(session: Session, person_id: int) -> list[Alternate
     return [Alternate(*row) for row in session.exec(_UNANSWERED, params={"person_id": person_id}).all()]
 
 
-INBOX_QUERY = (
-    sa.select(MEMBERSHIP.c.id)
-    .join(ALTERNATE, ALTERNATE.c.alternate_membership_id == MEMBERSHIP.c.id)
+ALTERNATE_REQUEST_INBOX_QUERY = (
+    sa.select(MEMBERSHIP_TABLE.c.id)
+    .join(ALTERNATE_TABLE, ALTERNATE_TABLE.c.alternate_membership_id == MEMBERSHIP_TABLE.c.id)
     .where(
-        MEMBERSHIP.c.person_id == sa.bindparam("person"),
-        ALTERNATE.c.accepted_at.is_(None),
-        ALTERNATE.c.ended_at.is_(None),
+        MEMBERSHIP_TABLE.c.person_id == sa.bindparam("person"),
+        ALTERNATE_TABLE.c.accepted_at.is_(None),
+        ALTERNATE_TABLE.c.ended_at.is_(None),
     )
 )
 """The inbox query for requests that the person has not answered."""

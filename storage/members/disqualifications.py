@@ -9,7 +9,7 @@ from bot.i18n import Text
 from bot.models.members import Role
 from storage.db.base import Model, datetime_column, enum_column, get_table, personal_column
 from storage.db.session import Session
-from storage.groups.tables import MEMBERSHIP, PERSON
+from storage.groups.tables import MEMBERSHIP_TABLE, PERSON_TABLE
 
 
 class Disqualification(Model, table=True):
@@ -31,8 +31,8 @@ class Disqualification(Model, table=True):
     ends_at: datetime = datetime_column()
 
 
-DISQUALIFICATION = get_table(Disqualification)
-_OWN = MEMBERSHIP.alias("own_membership")
+DISQUALIFICATION_TABLE = get_table(Disqualification)
+_OWN = MEMBERSHIP_TABLE.alias("own_membership")
 
 
 def _select_membership_ids(group_id: object, person_id: object) -> sa.Select[int]:
@@ -40,12 +40,12 @@ def _select_membership_ids(group_id: object, person_id: object) -> sa.Select[int
     return own.correlate_except(_OWN)
 
 
-def is_disqualified(now: datetime) -> sa.Exists:
+def is_disqualified_condition(now: datetime) -> sa.Exists:
     """Return the condition that the holder of a `MEMBERSHIP` row is disqualified from any office."""
-    own = DISQUALIFICATION.c.membership_id.in_(
-        _select_membership_ids(MEMBERSHIP.c.group_id, MEMBERSHIP.c.person_id)
+    own = DISQUALIFICATION_TABLE.c.membership_id.in_(
+        _select_membership_ids(MEMBERSHIP_TABLE.c.group_id, MEMBERSHIP_TABLE.c.person_id)
     )
-    return sa.exists().where(own, DISQUALIFICATION.c.ends_at > now)
+    return sa.exists().where(own, DISQUALIFICATION_TABLE.c.ends_at > now)
 
 
 def add_disqualification(session: Session, membership_id: int, role: Role, ends_at: datetime) -> None:
@@ -67,11 +67,15 @@ def find_end_time(
     return _find_latest(session, own, role, now)
 
 
-def find_end_time_for_erased(session: Session, group_id: int, role: Role, now: datetime) -> datetime | None:
+def find_end_time_for_erased_members(
+    session: Session, group_id: int, role: Role, now: datetime
+) -> datetime | None:
     """Return until when any erased member of a group is disqualified from a role, or None if none is."""
-    members = sa.select(MEMBERSHIP.c.id).join(PERSON, PERSON.c.id == MEMBERSHIP.c.person_id)
+    members = sa.select(MEMBERSHIP_TABLE.c.id).join(
+        PERSON_TABLE, PERSON_TABLE.c.id == MEMBERSHIP_TABLE.c.person_id
+    )
     erased = col(Disqualification.membership_id).in_(
-        members.where(MEMBERSHIP.c.group_id == group_id, PERSON.c.name == "")
+        members.where(MEMBERSHIP_TABLE.c.group_id == group_id, PERSON_TABLE.c.name == "")
     )
     return _find_latest(session, erased, role, now)
 

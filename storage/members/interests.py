@@ -13,12 +13,18 @@ from sqlmodel import Field, col, select
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.members import Role
-from storage.audit import AUDIT_ENTRY, personal_text_column
-from storage.db.base import Model, get_table, personal_column, short_id_column
+from storage.audit import AUDIT_ENTRY_TABLE, make_personal_text_expression
+from storage.db.base import Model, get_table, make_short_id_expression, personal_column
 from storage.db.session import Session
-from storage.groups.tables import GROUP, IS_ACTIVE, IS_CURRENT, MEMBERSHIP, select_in_own_groups
-from storage.members.memberships import participant_name_column
-from storage.polls.polls import POLL, TRANSLATED_QUESTION_COLUMN
+from storage.groups.tables import (
+    ACTIVE_MEMBERSHIP_CONDITION,
+    GROUP_TABLE,
+    MEMBERSHIP_NOT_ENDED_CONDITION,
+    MEMBERSHIP_TABLE,
+    select_rows_in_person_groups,
+)
+from storage.members.memberships import make_participant_name_expression
+from storage.polls.polls import POLL_TABLE, TRANSLATED_QUESTION_COLUMN
 
 
 class InterestStatement(Model, table=True):
@@ -44,8 +50,8 @@ class PollReassignmentRow(Model, table=True):
     to_participant: int = personal_column(survives_erasure=True)
 
 
-INTEREST_STATEMENT = get_table(InterestStatement)
-REASSIGNMENT = get_table(PollReassignmentRow)
+INTEREST_STATEMENT_TABLE = get_table(InterestStatement)
+POLL_REASSIGNMENT_TABLE = get_table(PollReassignmentRow)
 
 
 @frozen
@@ -62,9 +68,9 @@ class ConflictedPoll:
 class PollReassignment(NamedTuple):
     """The numbers and names of the participants who gave and took over a poll."""
 
-    from_participant: int
+    from_participant_number: int
     from_name: str
-    to_participant: int
+    to_participant_number: int
     to_name: str
 
 
@@ -86,29 +92,36 @@ def find_latest_statement(
     if session.is_writable:
         session.write_deferred()  # The audit entry may belong to this batch.
     # `IS NULL` could make SQLite read the general statements of all groups through the index on polls.
-    is_about = sa.func.coalesce(INTEREST_STATEMENT.c.poll_id, 0) == (poll_id or 0)
+    is_about = sa.func.coalesce(INTEREST_STATEMENT_TABLE.c.poll_id, 0) == (poll_id or 0)
     query = (
-        sa.select(personal_text_column(INTEREST_STATEMENT.c.group_id, INTEREST_STATEMENT.c.seq, "statement"))
+        sa.select(
+            make_personal_text_expression(
+                INTEREST_STATEMENT_TABLE.c.group_id, INTEREST_STATEMENT_TABLE.c.seq, "statement"
+            )
+        )
         .where(
-            INTEREST_STATEMENT.c.group_id == group_id,
-            INTEREST_STATEMENT.c.participant == participant,
+            INTEREST_STATEMENT_TABLE.c.group_id == group_id,
+            INTEREST_STATEMENT_TABLE.c.participant == participant,
             is_about,
         )
-        .order_by(INTEREST_STATEMENT.c.seq.desc())
+        .order_by(INTEREST_STATEMENT_TABLE.c.seq.desc())
     )
     return session.scalars(query.limit(1)).first()
 
 
 def count_statements_since(session: Session, group_id: int, participant: int, since: datetime) -> int:
     """Count the statements that a participant made after a given time."""
-    entry = (AUDIT_ENTRY.c.group_id == INTEREST_STATEMENT.c.group_id) & (
-        AUDIT_ENTRY.c.seq == INTEREST_STATEMENT.c.seq
+    entry = (AUDIT_ENTRY_TABLE.c.group_id == INTEREST_STATEMENT_TABLE.c.group_id) & (
+        AUDIT_ENTRY_TABLE.c.seq == INTEREST_STATEMENT_TABLE.c.seq
     )
-    theirs = INTEREST_STATEMENT.c.group_id == group_id, INTEREST_STATEMENT.c.participant == participant
+    theirs = (
+        INTEREST_STATEMENT_TABLE.c.group_id == group_id,
+        INTEREST_STATEMENT_TABLE.c.participant == participant,
+    )
     query = (
         sa.select(sa.func.count())
-        .join_from(INTEREST_STATEMENT, AUDIT_ENTRY, entry)
-        .where(*theirs, AUDIT_ENTRY.c.created_at > since)
+        .join_from(INTEREST_STATEMENT_TABLE, AUDIT_ENTRY_TABLE, entry)
+        .where(*theirs, AUDIT_ENTRY_TABLE.c.created_at > since)
     )
     return session.scalars(query).one()
 
@@ -116,11 +129,11 @@ def count_statements_since(session: Session, group_id: int, participant: int, si
 def has_general_statements(session: Session, group_id: int) -> bool:
     """Return whether any current member has made a general statement."""
     is_author = (
-        (MEMBERSHIP.c.group_id == INTEREST_STATEMENT.c.group_id)
-        & (MEMBERSHIP.c.number == INTEREST_STATEMENT.c.participant)
-        & IS_CURRENT
+        (MEMBERSHIP_TABLE.c.group_id == INTEREST_STATEMENT_TABLE.c.group_id)
+        & (MEMBERSHIP_TABLE.c.number == INTEREST_STATEMENT_TABLE.c.participant)
+        & MEMBERSHIP_NOT_ENDED_CONDITION
     )
-    query = select(InterestStatement.seq).join(MEMBERSHIP, is_author)
+    query = select(InterestStatement.seq).join(MEMBERSHIP_TABLE, is_author)
     query = query.where(InterestStatement.group_id == group_id, col(InterestStatement.poll_id).is_(None))
     return session.exec(query.limit(1)).first() is not None
 
@@ -132,50 +145,62 @@ _DECLARED = (
 )
 
 
-def list_conflicted_participants(session: Session, poll_id: int) -> list[int]:
+def list_conflicted_participant_numbers(session: Session, poll_id: int) -> list[int]:
     """List the participants who have declared an interest in a poll."""
     return list(session.exec(_DECLARED, params={"poll_id": poll_id}))
 
 
 _IS_CONFLICTED = sa.exists().where(
-    INTEREST_STATEMENT.c.poll_id == POLL.c.id, INTEREST_STATEMENT.c.participant == MEMBERSHIP.c.number
+    INTEREST_STATEMENT_TABLE.c.poll_id == POLL_TABLE.c.id,
+    INTEREST_STATEMENT_TABLE.c.participant == MEMBERSHIP_TABLE.c.number,
 )
 
 
-def list_conflicted_items(session: Session, parent_id: int, participant: int) -> list[str]:
+def list_conflicted_poll_item_numbers(session: Session, parent_id: int, participant: int) -> list[str]:
     """List the item numbers of a multipart poll in which a participant has an interest. "" is the poll itself."""
-    within = (POLL.c.id == parent_id) | (POLL.c.parent_id == parent_id)
+    within = (POLL_TABLE.c.id == parent_id) | (POLL_TABLE.c.parent_id == parent_id)
     theirs = sa.exists().where(
-        INTEREST_STATEMENT.c.poll_id == POLL.c.id, INTEREST_STATEMENT.c.participant == participant
+        INTEREST_STATEMENT_TABLE.c.poll_id == POLL_TABLE.c.id,
+        INTEREST_STATEMENT_TABLE.c.participant == participant,
     )
-    query = sa.select(POLL.c.item_number).where(within, theirs)
+    query = sa.select(POLL_TABLE.c.item_number).where(within, theirs)
     return list(session.scalars(query))
 
 
-INBOX_QUERY = select_in_own_groups(POLL, POLL.c.ended_at.is_(None), _IS_CONFLICTED)
+CONFLICTED_POLL_INBOX_QUERY = select_rows_in_person_groups(
+    POLL_TABLE, POLL_TABLE.c.ended_at.is_(None), _IS_CONFLICTED
+)
 """The inbox query for unfinished polls in which the person has declared an interest."""
 
 
 # Reassigned polls
 
 
-_MANAGES = (POLL.c.proposer_number == MEMBERSHIP.c.number) | MEMBERSHIP.c.role.in_(
+_MANAGES = (POLL_TABLE.c.proposer_number == MEMBERSHIP_TABLE.c.number) | MEMBERSHIP_TABLE.c.role.in_(
     (Role.FACILITATOR, Role.COORDINATOR)
 )
 _HAS_REASSIGNED = sa.exists().where(
-    REASSIGNMENT.c.poll_id == POLL.c.id, REASSIGNMENT.c.from_participant == MEMBERSHIP.c.number
+    POLL_REASSIGNMENT_TABLE.c.poll_id == POLL_TABLE.c.id,
+    POLL_REASSIGNMENT_TABLE.c.from_participant == MEMBERSHIP_TABLE.c.number,
 )
 _TO_REASSIGN = (
     sa.select(
-        POLL.c.group_id, GROUP.c.name, POLL.c.key, short_id_column(POLL, "P"), TRANSLATED_QUESTION_COLUMN
+        POLL_TABLE.c.group_id,
+        GROUP_TABLE.c.name,
+        POLL_TABLE.c.key,
+        make_short_id_expression(POLL_TABLE, "P"),
+        TRANSLATED_QUESTION_COLUMN,
     )
-    .join_from(MEMBERSHIP, POLL, POLL.c.group_id == MEMBERSHIP.c.group_id)
-    .join(GROUP, GROUP.c.id == POLL.c.group_id)
+    .join_from(MEMBERSHIP_TABLE, POLL_TABLE, POLL_TABLE.c.group_id == MEMBERSHIP_TABLE.c.group_id)
+    .join(GROUP_TABLE, GROUP_TABLE.c.id == POLL_TABLE.c.group_id)
     .where(
-        MEMBERSHIP.c.person_id == sa.bindparam("person_id"), IS_ACTIVE, _MANAGES, POLL.c.ended_at.is_(None)
+        MEMBERSHIP_TABLE.c.person_id == sa.bindparam("person_id"),
+        ACTIVE_MEMBERSHIP_CONDITION,
+        _MANAGES,
+        POLL_TABLE.c.ended_at.is_(None),
     )
     .where(_IS_CONFLICTED, ~_HAS_REASSIGNED)
-    .order_by(POLL.c.closes_at, POLL.c.id)
+    .order_by(POLL_TABLE.c.closes_at, POLL_TABLE.c.id)
 )
 
 
@@ -197,14 +222,14 @@ def add_reassignment(
 
 _REASSIGNMENTS = (
     sa.select(
-        REASSIGNMENT.c.from_participant,
-        participant_name_column(POLL.c.group_id, REASSIGNMENT.c.from_participant),
-        REASSIGNMENT.c.to_participant,
-        participant_name_column(POLL.c.group_id, REASSIGNMENT.c.to_participant),
+        POLL_REASSIGNMENT_TABLE.c.from_participant,
+        make_participant_name_expression(POLL_TABLE.c.group_id, POLL_REASSIGNMENT_TABLE.c.from_participant),
+        POLL_REASSIGNMENT_TABLE.c.to_participant,
+        make_participant_name_expression(POLL_TABLE.c.group_id, POLL_REASSIGNMENT_TABLE.c.to_participant),
     )
-    .join_from(REASSIGNMENT, POLL)
-    .where(REASSIGNMENT.c.poll_id == sa.bindparam("poll_id"))
-    .order_by(REASSIGNMENT.c.seq)
+    .join_from(POLL_REASSIGNMENT_TABLE, POLL_TABLE)
+    .where(POLL_REASSIGNMENT_TABLE.c.poll_id == sa.bindparam("poll_id"))
+    .order_by(POLL_REASSIGNMENT_TABLE.c.seq)
 )
 
 
@@ -215,13 +240,14 @@ def list_reassignments(session: Session, poll_id: int) -> list[PollReassignment]
 
 # Built once, because the inbox runs it.
 _REASSIGNED_TO = (
-    sa.select(POLL.c.key)
-    .join_from(REASSIGNMENT, POLL)
+    sa.select(POLL_TABLE.c.key)
+    .join_from(POLL_REASSIGNMENT_TABLE, POLL_TABLE)
     .join(
-        MEMBERSHIP,
-        (MEMBERSHIP.c.group_id == POLL.c.group_id) & (MEMBERSHIP.c.number == REASSIGNMENT.c.to_participant),
+        MEMBERSHIP_TABLE,
+        (MEMBERSHIP_TABLE.c.group_id == POLL_TABLE.c.group_id)
+        & (MEMBERSHIP_TABLE.c.number == POLL_REASSIGNMENT_TABLE.c.to_participant),
     )
-    .where(MEMBERSHIP.c.person_id == sa.bindparam("person_id"), POLL.c.ended_at.is_(None))
+    .where(MEMBERSHIP_TABLE.c.person_id == sa.bindparam("person_id"), POLL_TABLE.c.ended_at.is_(None))
     .distinct()
 )
 

@@ -7,11 +7,16 @@ import sqlalchemy as sa
 
 from bot.models.members import InvitationStatus, JoinMethod
 from storage.db.session import Session
-from storage.groups.tables import HAS_ACCOUNT, HAS_JOINED, MEMBERSHIP, is_current_membership
+from storage.groups.tables import (
+    HAS_ACCOUNT_CONDITION,
+    HAS_JOINED_CONDITION,
+    MEMBERSHIP_TABLE,
+    current_membership_condition,
+)
 
-_IS_UNSENT = MEMBERSHIP.c.invitation_status == InvitationStatus.WAITING
-_HAS_ADDRESS = (MEMBERSHIP.c.invitation_status != InvitationStatus.NONE) | HAS_ACCOUNT
-WAS_INVITED = (MEMBERSHIP.c.join_method == JoinMethod.INVITED) & ~_IS_UNSENT & _HAS_ADDRESS
+_IS_UNSENT = MEMBERSHIP_TABLE.c.invitation_status == InvitationStatus.WAITING
+_HAS_ADDRESS = (MEMBERSHIP_TABLE.c.invitation_status != InvitationStatus.NONE) | HAS_ACCOUNT_CONDITION
+WAS_INVITED_CONDITION = (MEMBERSHIP_TABLE.c.join_method == JoinMethod.INVITED) & ~_IS_UNSENT & _HAS_ADDRESS
 """Memberships of people whose invitation was sent, or who joined before it was."""
 
 
@@ -27,10 +32,14 @@ def count_invitations(session: Session, group_id: int, recent_since: datetime) -
     """Count a group's sent invitations. Those added after `recent_since` count as recent."""
     counts = (
         sa.func.count(sa.case((condition, 1)))
-        for condition in (HAS_JOINED, MEMBERSHIP.c.joined_at > recent_since)
+        for condition in (HAS_JOINED_CONDITION, MEMBERSHIP_TABLE.c.joined_at > recent_since)
     )
-    query = sa.select(sa.func.count(), *counts).select_from(MEMBERSHIP)
-    statement = query.where(MEMBERSHIP.c.group_id == group_id, is_current_membership(MEMBERSHIP), WAS_INVITED)
+    query = sa.select(sa.func.count(), *counts).select_from(MEMBERSHIP_TABLE)
+    statement = query.where(
+        MEMBERSHIP_TABLE.c.group_id == group_id,
+        current_membership_condition(MEMBERSHIP_TABLE),
+        WAS_INVITED_CONDITION,
+    )
     return InvitationCounts(*session.exec(statement).one())
 
 
@@ -41,15 +50,15 @@ class PendingInvitation(NamedTuple):
     inviter_person_id: int | None
 
 
-_INVITER = MEMBERSHIP.alias("inviter")
+_INVITER = MEMBERSHIP_TABLE.alias("inviter")
 
 
 def list_unsent_invitations(session: Session, group_id: int) -> list[PendingInvitation]:
     """List the invitations that are not sent yet, in the order of the pasted list."""
-    is_inviter = _INVITER.c.group_id == group_id, _INVITER.c.number == MEMBERSHIP.c.added_by_number
+    is_inviter = _INVITER.c.group_id == group_id, _INVITER.c.number == MEMBERSHIP_TABLE.c.added_by_number
     inviter_id = sa.select(_INVITER.c.person_id).where(*is_inviter).limit(1).scalar_subquery()
-    pending = sa.select(MEMBERSHIP.c.id, inviter_id).where(
-        MEMBERSHIP.c.group_id == group_id, is_current_membership(MEMBERSHIP), _IS_UNSENT
+    pending = sa.select(MEMBERSHIP_TABLE.c.id, inviter_id).where(
+        MEMBERSHIP_TABLE.c.group_id == group_id, current_membership_condition(MEMBERSHIP_TABLE), _IS_UNSENT
     )
-    query = pending.order_by(MEMBERSHIP.c.id)
+    query = pending.order_by(MEMBERSHIP_TABLE.c.id)
     return [PendingInvitation(*row) for row in session.exec(query).all()]

@@ -31,23 +31,23 @@ from storage.db.base import Model, datetime_column, get_table, personal_column
 from storage.db.normalize import list_bracketed_parts, make_confusable_skeleton, normalize_name
 from storage.db.session import Session
 from storage.groups.tables import (
-    ACCOUNT,
+    ACCOUNT_TABLE,
+    ACTIVE_MEMBERSHIP_CONDITION,
     CURRENT_MEMBERSHIP_INDEX_HINT,
-    GROUP,
-    HAS_ACCOUNT,
-    HAS_JOINED,
-    IS_ACTIVE,
-    IS_COORDINATOR,
-    IS_CURRENT,
-    IS_FACILITATOR,
-    MEMBERSHIP,
-    PERSON,
-    STAKEHOLDER,
+    GROUP_TABLE,
+    HAS_ACCOUNT_CONDITION,
+    HAS_JOINED_CONDITION,
+    IS_COORDINATOR_CONDITION,
+    IS_FACILITATOR_CONDITION,
+    MEMBERSHIP_NOT_ENDED_CONDITION,
+    MEMBERSHIP_TABLE,
+    PERSON_TABLE,
+    STAKEHOLDER_TABLE,
     MembershipRow,
     PersonRow,
-    is_current_membership,
-    is_new_member,
-    select_in_own_groups,
+    current_membership_condition,
+    is_new_member_condition,
+    select_rows_in_person_groups,
 )
 from storage.members import people, voter_history
 from storage.members.people import MEMBERSHIP_COLUMNS
@@ -65,7 +65,7 @@ class Absence(Model, table=True):
     ends_at: datetime = datetime_column()
 
 
-ABSENCE = get_table(Absence)
+ABSENCE_TABLE = get_table(Absence)
 
 
 @frozen
@@ -120,17 +120,17 @@ class Member(Membership):
     @property
     def button_payload(self) -> tuple[tuple[str, str], ...]:
         """The button payload that identifies this membership."""
-        return (("group", str(self.group_id)), ("who", f"#{self.number}"))
+        return (("group", str(self.group_id)), ("who", f"#{self.participant_number}"))
 
 
-_REQUESTED = STAKEHOLDER.alias("requested")
+_REQUESTED = STAKEHOLDER_TABLE.alias("requested")
 _MEMBERS = (
     sa.select(
         *MEMBERSHIP_COLUMNS,
-        *MEMBERSHIP.c[
+        *MEMBERSHIP_TABLE.c[
             "group_id", "person_id", "name", "stakeholder_id", "region", "affiliation", "is_pending_approval"
         ],
-        *MEMBERSHIP.c[
+        *MEMBERSHIP_TABLE.c[
             "stakeholder_changed_at",
             "joined_at",
             "ended_at",
@@ -139,16 +139,22 @@ _MEMBERS = (
             "requested_stakeholder_id",
         ],
         sa.func.coalesce(_REQUESTED.c.name, ""),
-        *MEMBERSHIP.c["reviewed_at", "join_method", "namesake_number"],
-        ~HAS_JOINED,
-        *MEMBERSHIP.c["invitation_status", "deactivated_at", "has_lost_platform_role", "started_by_email"],
-        *MEMBERSHIP.c["term_ends_at", "term_count", "mandate_poll_id", "mapped_role"],
+        *MEMBERSHIP_TABLE.c["reviewed_at", "join_method", "namesake_number"],
+        ~HAS_JOINED_CONDITION,
+        *MEMBERSHIP_TABLE.c[
+            "invitation_status", "deactivated_at", "has_lost_platform_role", "started_by_email"
+        ],
+        *MEMBERSHIP_TABLE.c["term_ends_at", "term_count", "mandate_poll_id", "mapped_role"],
     )
-    .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
-    .outerjoin(_REQUESTED, _REQUESTED.c.id == MEMBERSHIP.c.requested_stakeholder_id)
+    .outerjoin(STAKEHOLDER_TABLE, STAKEHOLDER_TABLE.c.id == MEMBERSHIP_TABLE.c.stakeholder_id)
+    .outerjoin(_REQUESTED, _REQUESTED.c.id == MEMBERSHIP_TABLE.c.requested_stakeholder_id)
 )
 """Selects the fields of `Member`, in order."""
-_LIST_ORDER = sa.func.coalesce(STAKEHOLDER.c.position, -1), MEMBERSHIP.c.normalized_name, MEMBERSHIP.c.id
+_LIST_ORDER = (
+    sa.func.coalesce(STAKEHOLDER_TABLE.c.position, -1),
+    MEMBERSHIP_TABLE.c.normalized_name,
+    MEMBERSHIP_TABLE.c.id,
+)
 
 
 def _list_members(session: Session, query: sa.Select[*tuple[Any, ...]], **params: object) -> list[Member]:
@@ -165,7 +171,7 @@ def _needs_decision(membership: sa.FromClause) -> sa.ColumnElement[bool]:
 
 # Expressions for other queries
 
-_NEWEST = MEMBERSHIP.alias()
+_NEWEST = MEMBERSHIP_TABLE.alias()
 
 
 def select_latest_membership_id(
@@ -183,13 +189,13 @@ def select_latest_membership_id(
     )
 
 
-def participant_name_column(
+def make_participant_name_expression(
     group: sa.ColumnElement[Any], participant: sa.ColumnElement[Any]
 ) -> sa.ColumnElement[str]:
     """Return an expression for a participant's name, which is empty if there is none."""
     name = (
-        sa.select(MEMBERSHIP.c.name)
-        .where(MEMBERSHIP.c.id == select_latest_membership_id(group, participant))
+        sa.select(MEMBERSHIP_TABLE.c.name)
+        .where(MEMBERSHIP_TABLE.c.id == select_latest_membership_id(group, participant))
         .correlate(group.table)
     )
     return sa.func.coalesce(name.scalar_subquery(), "")
@@ -197,24 +203,28 @@ def participant_name_column(
 
 # Single memberships. Many commands look one up, so these statements are built once.
 
-_IN_GROUP = _MEMBERS.where(MEMBERSHIP.c.group_id == sa.bindparam("group_id"))
-_BY_ID = _MEMBERS.where(MEMBERSHIP.c.id == sa.bindparam("membership_id"))
-_CURRENT_BY_NUMBER = _IN_GROUP.where(MEMBERSHIP.c.number == sa.bindparam("number"), IS_CURRENT)
+_IN_GROUP = _MEMBERS.where(MEMBERSHIP_TABLE.c.group_id == sa.bindparam("group_id"))
+_BY_ID = _MEMBERS.where(MEMBERSHIP_TABLE.c.id == sa.bindparam("membership_id"))
+_CURRENT_BY_NUMBER = _IN_GROUP.where(
+    MEMBERSHIP_TABLE.c.number == sa.bindparam("number"), MEMBERSHIP_NOT_ENDED_CONDITION
+)
 _NEWEST_BY_NUMBER = (
-    _IN_GROUP.where(MEMBERSHIP.c.number == sa.bindparam("number")).order_by(MEMBERSHIP.c.id.desc()).limit(1)
+    _IN_GROUP.where(MEMBERSHIP_TABLE.c.number == sa.bindparam("number"))
+    .order_by(MEMBERSHIP_TABLE.c.id.desc())
+    .limit(1)
 )
 _IS_SUPERSEDED = sa.exists().where(
-    _NEWEST.c.group_id == MEMBERSHIP.c.group_id,
-    _NEWEST.c.number == MEMBERSHIP.c.number,
-    _NEWEST.c.id > MEMBERSHIP.c.id,
+    _NEWEST.c.group_id == MEMBERSHIP_TABLE.c.group_id,
+    _NEWEST.c.number == MEMBERSHIP_TABLE.c.number,
+    _NEWEST.c.id > MEMBERSHIP_TABLE.c.id,
 )
 _LATEST_BY_PERSON = (
-    _IN_GROUP.where(MEMBERSHIP.c.person_id == sa.bindparam("person_id"), ~_IS_SUPERSEDED)
+    _IN_GROUP.where(MEMBERSHIP_TABLE.c.person_id == sa.bindparam("person_id"), ~_IS_SUPERSEDED)
     .order_by(
-        IS_CURRENT.desc(),
-        MEMBERSHIP.c.is_removed.desc(),
-        MEMBERSHIP.c.ended_at.desc(),
-        MEMBERSHIP.c.id.desc(),
+        MEMBERSHIP_NOT_ENDED_CONDITION.desc(),
+        MEMBERSHIP_TABLE.c.is_removed.desc(),
+        MEMBERSHIP_TABLE.c.ended_at.desc(),
+        MEMBERSHIP_TABLE.c.id.desc(),
     )
     .limit(1)
 )
@@ -240,7 +250,7 @@ def find_latest_by_number(session: Session, group_id: int, number: int) -> Membe
     return _find_member(session, _NEWEST_BY_NUMBER, {"group_id": group_id, "number": number})
 
 
-def find_latest(session: Session, group_id: int, person_id: int) -> Member | None:
+def find_latest_for_person(session: Session, group_id: int, person_id: int) -> Member | None:
     """Return a person's current membership, or else their last one.
 
     A person who joined with two accounts before linking them is two participants. Of their newest memberships, the
@@ -252,7 +262,7 @@ def find_latest(session: Session, group_id: int, person_id: int) -> Member | Non
 # The members of a group
 
 
-_CURRENT = _IN_GROUP.where(IS_CURRENT).order_by(*_LIST_ORDER)
+_CURRENT = _IN_GROUP.where(MEMBERSHIP_NOT_ENDED_CONDITION).order_by(*_LIST_ORDER)
 
 
 def list_current(session: Session, group_id: int) -> list[Member]:
@@ -263,7 +273,9 @@ def list_current(session: Session, group_id: int) -> list[Member]:
 def list_with_role(session: Session, group_id: int, role: str) -> list[Member]:
     """List the current members who have a role in their own right."""
     query = _MEMBERS.where(
-        MEMBERSHIP.c.group_id == group_id, is_current_membership(MEMBERSHIP), MEMBERSHIP.c.role == role
+        MEMBERSHIP_TABLE.c.group_id == group_id,
+        current_membership_condition(MEMBERSHIP_TABLE),
+        MEMBERSHIP_TABLE.c.role == role,
     )
     return _list_members(session, query.order_by(*_LIST_ORDER))
 
@@ -271,33 +283,38 @@ def list_with_role(session: Session, group_id: int, role: str) -> list[Member]:
 def list_with_platform_role(session: Session, group_id: int, platform_role_id: str) -> list[Member]:
     """List the current members who have a platform role or user group on any account."""
     # The column holds a JSON list. LIKE would ignore case on SQLite.
-    roles = sa.type_coerce(ACCOUNT.c.platform_role_ids, sa.Text)
-    has_role = HAS_ACCOUNT.where(
+    roles = sa.type_coerce(ACCOUNT_TABLE.c.platform_role_ids, sa.Text)
+    has_role = HAS_ACCOUNT_CONDITION.where(
         sa.func.replace(roles, json.dumps(platform_role_id, ensure_ascii=False), "") != roles
     )
-    query = _MEMBERS.where(MEMBERSHIP.c.group_id == group_id, is_current_membership(MEMBERSHIP), has_role)
+    query = _MEMBERS.where(
+        MEMBERSHIP_TABLE.c.group_id == group_id, current_membership_condition(MEMBERSHIP_TABLE), has_role
+    )
     return _list_members(session, query.order_by(*_LIST_ORDER))
 
 
 def list_in_stakeholder_group(session: Session, group_id: int, stakeholder_id: int) -> list[Member]:
     """List the active members of a stakeholder group."""
-    query = _MEMBERS.where(MEMBERSHIP.c.group_id == group_id, MEMBERSHIP.c.stakeholder_id == stakeholder_id)
+    query = _MEMBERS.where(
+        MEMBERSHIP_TABLE.c.group_id == group_id, MEMBERSHIP_TABLE.c.stakeholder_id == stakeholder_id
+    )
     return _list_members(
-        session, query.where(CURRENT_MEMBERSHIP_INDEX_HINT, IS_ACTIVE).order_by(*_LIST_ORDER)
+        session,
+        query.where(CURRENT_MEMBERSHIP_INDEX_HINT, ACTIVE_MEMBERSHIP_CONDITION).order_by(*_LIST_ORDER),
     )
 
 
 def list_normalized_names(session: Session, group_id: int) -> list[tuple[int, str]]:
     """List the person id and normalised name of each current member. This is much faster than `list_current`."""
     query = select(MembershipRow.person_id, MembershipRow.normalized_name).where(
-        MembershipRow.group_id == group_id, is_current_membership(MEMBERSHIP)
+        MembershipRow.group_id == group_id, current_membership_condition(MEMBERSHIP_TABLE)
     )
     return [(person_id, name) for person_id, name in session.exec(query).all()]
 
 
-_FACILITATORS = _IN_GROUP.where(CURRENT_MEMBERSHIP_INDEX_HINT, IS_FACILITATOR, HAS_JOINED).order_by(
-    *_LIST_ORDER
-)
+_FACILITATORS = _IN_GROUP.where(
+    CURRENT_MEMBERSHIP_INDEX_HINT, IS_FACILITATOR_CONDITION, HAS_JOINED_CONDITION
+).order_by(*_LIST_ORDER)
 
 
 def list_facilitators(session: Session, group_id: int) -> list[Member]:
@@ -306,9 +323,9 @@ def list_facilitators(session: Session, group_id: int) -> list[Member]:
 
 
 # Ordered by the bare id, SQLite would choose an index that includes former members.
-_COORDINATORS = _IN_GROUP.where(CURRENT_MEMBERSHIP_INDEX_HINT, IS_COORDINATOR, HAS_JOINED).order_by(
-    MEMBERSHIP.c.id + 0
-)
+_COORDINATORS = _IN_GROUP.where(
+    CURRENT_MEMBERSHIP_INDEX_HINT, IS_COORDINATOR_CONDITION, HAS_JOINED_CONDITION
+).order_by(MEMBERSHIP_TABLE.c.id + 0)
 
 
 def list_coordinators(session: Session, group_id: int) -> list[Member]:
@@ -331,28 +348,30 @@ def list_officer_names(session: Session, group_id: int, min_role: Role) -> list[
 
 
 _WITH_TERM = _IN_GROUP.where(
-    is_current_membership(MEMBERSHIP), MEMBERSHIP.c.term_ends_at.is_not(None)
-).order_by(MEMBERSHIP.c.term_ends_at, MEMBERSHIP.c.normalized_name)
+    current_membership_condition(MEMBERSHIP_TABLE), MEMBERSHIP_TABLE.c.term_ends_at.is_not(None)
+).order_by(MEMBERSHIP_TABLE.c.term_ends_at, MEMBERSHIP_TABLE.c.normalized_name)
 
 
-def list_with_term(session: Session, group_id: int) -> list[Member]:
+def list_with_term_end(session: Session, group_id: int) -> list[Member]:
     """List the current members whose term has an end, the earliest first."""
     return _list_members(session, _WITH_TERM, group_id=group_id)
 
 
-def count_members(session: Session, group_id: int) -> int:
+def count_active_members(session: Session, group_id: int) -> int:
     """Count a group's active members, including observers and expected ones."""
-    return session.exec(select(func.count()).where(MembershipRow.group_id == group_id, IS_ACTIVE)).one()
+    return session.exec(
+        select(func.count()).where(MembershipRow.group_id == group_id, ACTIVE_MEMBERSHIP_CONDITION)
+    ).one()
 
 
-def list_invited(session: Session, group_id: int) -> list[Member]:
+def list_unaccepted_invitees(session: Session, group_id: int) -> list[Member]:
     """List the people who have not accepted their email invitation, including those who declined."""
     query = _MEMBERS.where(
-        MEMBERSHIP.c.group_id == group_id,
-        MEMBERSHIP.c.invitation_status != InvitationStatus.NONE,
-        ~MEMBERSHIP.c.is_removed,
+        MEMBERSHIP_TABLE.c.group_id == group_id,
+        MEMBERSHIP_TABLE.c.invitation_status != InvitationStatus.NONE,
+        ~MEMBERSHIP_TABLE.c.is_removed,
     )
-    return _list_members(session, query.order_by(MEMBERSHIP.c.id))
+    return _list_members(session, query.order_by(MEMBERSHIP_TABLE.c.id))
 
 
 def has_accepted_invitation(session: Session, group_id: int) -> bool:
@@ -360,14 +379,19 @@ def has_accepted_invitation(session: Session, group_id: int) -> bool:
     query = select(MembershipRow.id).where(
         MembershipRow.group_id == group_id, MembershipRow.join_method == JoinMethod.INVITED
     )
-    return session.exec(query.where(IS_CURRENT, HAS_JOINED).limit(1)).first() is not None
+    return (
+        session.exec(query.where(MEMBERSHIP_NOT_ENDED_CONDITION, HAS_JOINED_CONDITION).limit(1)).first()
+        is not None
+    )
 
 
 _IS_CONFUSABLE = (
-    MEMBERSHIP.c.group_id == sa.bindparam("group_id"),
-    MEMBERSHIP.c.name_skeleton == sa.bindparam("name_skeleton"),
+    MEMBERSHIP_TABLE.c.group_id == sa.bindparam("group_id"),
+    MEMBERSHIP_TABLE.c.name_skeleton == sa.bindparam("name_skeleton"),
 )
-_EXPECTED_NAMESAKES = select(MembershipRow.number).where(*_IS_CONFUSABLE, IS_CURRENT, ~HAS_JOINED)
+_EXPECTED_NAMESAKES = select(MembershipRow.number).where(
+    *_IS_CONFUSABLE, MEMBERSHIP_NOT_ENDED_CONDITION, ~HAS_JOINED_CONDITION
+)
 
 
 def get_namesake_number(session: Session, group_id: int, name: str) -> int:
@@ -380,16 +404,21 @@ def get_namesake_number(session: Session, group_id: int, name: str) -> int:
 
 def list_by_name(session: Session, group_id: int, normalized_name: str) -> list[Member]:
     """List a group's current and former memberships with a normalized name, the latest first."""
-    query = _MEMBERS.where(MEMBERSHIP.c.group_id == group_id, MEMBERSHIP.c.normalized_name == normalized_name)
-    return _list_members(session, query.order_by(MEMBERSHIP.c.id.desc()))
+    query = _MEMBERS.where(
+        MEMBERSHIP_TABLE.c.group_id == group_id, MEMBERSHIP_TABLE.c.normalized_name == normalized_name
+    )
+    return _list_members(session, query.order_by(MEMBERSHIP_TABLE.c.id.desc()))
 
 
 def list_awaiting_review(session: Session, group_id: int) -> list[Member]:
     """List the members who need approval, have a namesake, or have requested another role or stakeholder group."""
     query = _MEMBERS.where(
-        MEMBERSHIP.c.group_id == group_id, _needs_decision(MEMBERSHIP), IS_CURRENT, HAS_JOINED
+        MEMBERSHIP_TABLE.c.group_id == group_id,
+        _needs_decision(MEMBERSHIP_TABLE),
+        MEMBERSHIP_NOT_ENDED_CONDITION,
+        HAS_JOINED_CONDITION,
     )
-    return _list_members(session, query.order_by(MEMBERSHIP.c.id))
+    return _list_members(session, query.order_by(MEMBERSHIP_TABLE.c.id))
 
 
 def was_removed(session: Session, group_id: int, number: int) -> bool:
@@ -400,50 +429,59 @@ def was_removed(session: Session, group_id: int, number: int) -> bool:
     return session.exec(query.limit(1)).first() is not None
 
 
-def list_dependent_on_role(session: Session, group_id: int, platform_role_id: str) -> list[Member]:
+def list_dependent_on_platform_role(session: Session, group_id: int, platform_role_id: str) -> list[Member]:
     """List the current memberships that depend on a platform role or user group."""
     query = _MEMBERS.where(
-        MEMBERSHIP.c.group_id == group_id, IS_CURRENT, MEMBERSHIP.c.platform_role_id == platform_role_id
+        MEMBERSHIP_TABLE.c.group_id == group_id,
+        MEMBERSHIP_NOT_ENDED_CONDITION,
+        MEMBERSHIP_TABLE.c.platform_role_id == platform_role_id,
     )
-    return _list_members(session, query.order_by(MEMBERSHIP.c.id))
+    return _list_members(session, query.order_by(MEMBERSHIP_TABLE.c.id))
 
 
 def list_removed_since(session: Session, group_id: int, since: datetime) -> list[Member]:
     """List the memberships that coordinators ended after a given time."""
     query = _MEMBERS.where(
-        MEMBERSHIP.c.group_id == group_id, MEMBERSHIP.c.is_removed, MEMBERSHIP.c.ended_at > since
+        MEMBERSHIP_TABLE.c.group_id == group_id,
+        MEMBERSHIP_TABLE.c.is_removed,
+        MEMBERSHIP_TABLE.c.ended_at > since,
     )
-    return _list_members(session, query.order_by(MEMBERSHIP.c.id))
+    return _list_members(session, query.order_by(MEMBERSHIP_TABLE.c.id))
 
 
 def count_joined_since(session: Session, group_id: int, since: datetime) -> int:
     """Count the participants who joined without approval after a given time, even if they have left."""
-    query = select(func.count(sa.distinct(MEMBERSHIP.c.number))).where(MEMBERSHIP.c.group_id == group_id)
-    return session.exec(query.where(is_new_member(since), ~MEMBERSHIP.c.is_pending_approval)).one()
+    query = select(func.count(sa.distinct(MEMBERSHIP_TABLE.c.number))).where(
+        MEMBERSHIP_TABLE.c.group_id == group_id
+    )
+    return session.exec(
+        query.where(is_new_member_condition(since), ~MEMBERSHIP_TABLE.c.is_pending_approval)
+    ).one()
 
 
 _IS_CHANGED_BY_OTHERS = (
-    IS_CURRENT & ((MEMBERSHIP.c.added_by_number != 0) | MEMBERSHIP.c.reviewed_at.is_not(None))
-) | MEMBERSHIP.c.is_removed
-CHANGED_INBOX_QUERY = sa.select(MEMBERSHIP.c.id).where(
-    MEMBERSHIP.c.person_id == sa.bindparam("person"), _IS_CHANGED_BY_OTHERS
+    MEMBERSHIP_NOT_ENDED_CONDITION
+    & ((MEMBERSHIP_TABLE.c.added_by_number != 0) | MEMBERSHIP_TABLE.c.reviewed_at.is_not(None))
+) | MEMBERSHIP_TABLE.c.is_removed
+CHANGED_MEMBERSHIP_INBOX_QUERY = sa.select(MEMBERSHIP_TABLE.c.id).where(
+    MEMBERSHIP_TABLE.c.person_id == sa.bindparam("person"), _IS_CHANGED_BY_OTHERS
 )
 """The inbox query for the person's memberships that others have changed."""
-_OTHER = MEMBERSHIP.alias("other")
-REVIEW_INBOX_QUERY = select_in_own_groups(
-    _OTHER, IS_COORDINATOR, _needs_decision(_OTHER), is_current_membership(_OTHER)
+_OTHER = MEMBERSHIP_TABLE.alias("other")
+MEMBERSHIP_REVIEW_INBOX_QUERY = select_rows_in_person_groups(
+    _OTHER, IS_COORDINATOR_CONDITION, _needs_decision(_OTHER), current_membership_condition(_OTHER)
 )
 """The inbox query for memberships that need a decision from the person as a coordinator."""
 
 
 _IS_RECENT = (
-    (MEMBERSHIP.c.ended_at > sa.bindparam("since"))
-    | (MEMBERSHIP.c.reviewed_at > sa.bindparam("since"))
-    | (IS_CURRENT & (MEMBERSHIP.c.added_by_number != 0))
+    (MEMBERSHIP_TABLE.c.ended_at > sa.bindparam("since"))
+    | (MEMBERSHIP_TABLE.c.reviewed_at > sa.bindparam("since"))
+    | (MEMBERSHIP_NOT_ENDED_CONDITION & (MEMBERSHIP_TABLE.c.added_by_number != 0))
 )
 _CHANGED_BY_OTHERS = _MEMBERS.where(
-    MEMBERSHIP.c.person_id == sa.bindparam("person_id"), _IS_CHANGED_BY_OTHERS, _IS_RECENT
-).order_by(MEMBERSHIP.c.id)
+    MEMBERSHIP_TABLE.c.person_id == sa.bindparam("person_id"), _IS_CHANGED_BY_OTHERS, _IS_RECENT
+).order_by(MEMBERSHIP_TABLE.c.id)
 
 
 def list_changed_by_others(session: Session, person_id: int, since: datetime) -> list[Member]:
@@ -468,8 +506,8 @@ _OTHER_NAMESAKE = (
     select(MembershipRow.id)
     .where(
         *_IS_CONFUSABLE,
-        MEMBERSHIP.c.person_id != sa.bindparam("person_id"),
-        ~MEMBERSHIP.c.is_pending_approval,
+        MEMBERSHIP_TABLE.c.person_id != sa.bindparam("person_id"),
+        ~MEMBERSHIP_TABLE.c.is_pending_approval,
     )
     .limit(1)
 )
@@ -556,15 +594,15 @@ def add_guest(session: Session, group_id: int, person_id: int, name: str, now: d
 def get_membership_row(session: Session, membership_id: int) -> MembershipRow:
     """Return a membership's row, freshly read, to assign its attributes. A `Member` keeps the old values.
 
-    Use `get_row_for_voter_edit` to change the stakeholder group, affiliation or approval, and
+    Use `save_voter_history_and_get_row` to change the stakeholder group, affiliation or approval, and
     `storage.members.offices` for an office.
     """
     return session.get_one(MembershipRow, membership_id, populate_existing=True)
 
 
-def get_row_for_voter_edit(session: Session, membership_id: int, now: datetime) -> MembershipRow:
+def save_voter_history_and_get_row(session: Session, membership_id: int, now: datetime) -> MembershipRow:
     """Save a membership's current voting state in the voter history, and return its row for the change."""
-    voter_history.save_voter_state(session, membership_id, now)
+    voter_history.save_voter_history_entry(session, membership_id, now)
     return get_membership_row(session, membership_id)
 
 
@@ -575,11 +613,11 @@ def _update_group(group_id: int) -> sa.Update:
 def flag_namesakes(session: Session, group_id: int, name: str, number: int, now: datetime) -> None:
     """Flag the pending and new members whose name is confusable with that of a newly listed participant."""
     is_alike = (
-        MEMBERSHIP.c.name_skeleton == make_confusable_skeleton(name),
-        MEMBERSHIP.c.number != number,
-        IS_CURRENT,
+        MEMBERSHIP_TABLE.c.name_skeleton == make_confusable_skeleton(name),
+        MEMBERSHIP_TABLE.c.number != number,
+        MEMBERSHIP_NOT_ENDED_CONDITION,
     )
-    is_unverified = MEMBERSHIP.c.is_pending_approval | is_new_member(now - NEW_MEMBER_PERIOD)
+    is_unverified = MEMBERSHIP_TABLE.c.is_pending_approval | is_new_member_condition(now - NEW_MEMBER_PERIOD)
     session.exec(_update_group(group_id).where(*is_alike, is_unverified).values(namesake_number=number))
 
 
@@ -594,7 +632,7 @@ def rename_person(session: Session, account: AccountRef, person_id: int, old_nam
     """Rename a person, and their memberships that use the old name `old_name`. A linked account renames nothing."""
     if linking.find_linked_account(session, account) is not None:
         return
-    people.update_name_if_unchanged(session, person_id, old_name, name)
+    people.update_name_if_still_old(session, person_id, old_name, name)
     for row in session.exec(select(MembershipRow).where(MembershipRow.person_id == person_id)).all():
         if row.name in (old_name, f"{old_name} {row.number}"):
             set_name(session, row.id, row.group_id, person_id, row.number, name)
@@ -618,13 +656,15 @@ def approve_member(session: Session, member: Member, join_method: JoinMethod, no
 
     Their display name is made again, because others may have joined meanwhile.
     """
-    name = member.name.removesuffix(f" {member.number}")
-    display_name = make_display_name(session, member.group_id, member.person_id, member.number, name)
-    row = get_row_for_voter_edit(session, member.id, now)
+    name = member.name.removesuffix(f" {member.participant_number}")
+    display_name = make_display_name(
+        session, member.group_id, member.person_id, member.participant_number, name
+    )
+    row = save_voter_history_and_get_row(session, member.id, now)
     row.is_pending_approval, row.namesake_number = False, 0
     row.join_method, row.joined_at, row.reviewed_at = join_method, now, now
     row.name, row.normalized_name = display_name, normalize_name(display_name)
-    clear_removals(session, member.group_id, member.number)
+    clear_removal_flags(session, member.group_id, member.participant_number)
 
 
 def end_membership(session: Session, membership_id: int, now: datetime, *, removed: bool = False) -> None:
@@ -639,7 +679,7 @@ def restore_membership(session: Session, membership_id: int) -> None:
     row.ended_at, row.is_removed = None, False
 
 
-def clear_removals(session: Session, group_id: int, number: int) -> None:
+def clear_removal_flags(session: Session, group_id: int, number: int) -> None:
     """Clear a readmitted participant's removals, which also restores their vote in open polls."""
     removals = _update_group(group_id).where(
         col(MembershipRow.number) == number, col(MembershipRow.is_removed)
@@ -647,21 +687,21 @@ def clear_removals(session: Session, group_id: int, number: int) -> None:
     session.exec(removals.values(is_removed=False))
 
 
-def reassign_participant(session: Session, member: Member, person_id: int, now: datetime) -> None:
+def transfer_memberships_to_person(session: Session, member: Member, person_id: int, now: datetime) -> None:
     """Give all memberships of a participant to another person.
 
     Ended ones move too, because they would let the previous person return. That person is deleted if they
     are left with neither a membership nor an account.
     """
-    memberships = _update_group(member.group_id).where(col(MembershipRow.number) == member.number)
+    memberships = _update_group(member.group_id).where(col(MembershipRow.number) == member.participant_number)
     session.exec(memberships.values(person_id=person_id, held_since=now))
     _delete_placeholder(session, member.person_id)
 
 
 def _delete_placeholder(session: Session, person_id: int) -> None:
     """Delete a person if they have neither a membership nor an account."""
-    has_membership = sa.exists().where(MEMBERSHIP.c.person_id == PERSON.c.id)
-    has_account = sa.exists().where(ACCOUNT.c.person_id == PERSON.c.id)
+    has_membership = sa.exists().where(MEMBERSHIP_TABLE.c.person_id == PERSON_TABLE.c.id)
+    has_account = sa.exists().where(ACCOUNT_TABLE.c.person_id == PERSON_TABLE.c.id)
     session.exec(sa.delete(PersonRow).where(col(PersonRow.id) == person_id, ~has_membership, ~has_account))
 
 
@@ -671,7 +711,7 @@ def mark_joined(session: Session, member: Member, now: datetime) -> None:
     row.reviewed_at, row.invitation_status = now, InvitationStatus.NONE
     session.exec(
         _update_group(member.group_id)
-        .where(col(MembershipRow.namesake_number) == member.number)
+        .where(col(MembershipRow.namesake_number) == member.participant_number)
         .values(namesake_number=0)
     )
 
@@ -689,32 +729,40 @@ def list_absences(session: Session, membership_id: int, now: datetime) -> list[t
 
 def _is_away(now: datetime | sa.BindParameter[datetime]) -> sa.ColumnElement[bool]:
     return (
-        (ABSENCE.c.membership_id == MEMBERSHIP.c.id)
-        & (ABSENCE.c.starts_at <= now)
-        & (ABSENCE.c.ends_at > now)
+        (ABSENCE_TABLE.c.membership_id == MEMBERSHIP_TABLE.c.id)
+        & (ABSENCE_TABLE.c.starts_at <= now)
+        & (ABSENCE_TABLE.c.ends_at > now)
     )
 
 
-def get_current_absences(session: Session, group_id: int, now: datetime) -> dict[int, datetime]:
+def get_current_absence_ends(session: Session, group_id: int, now: datetime) -> dict[int, datetime]:
     """Return the end of each absence in a group that is in progress at a given time, by membership id."""
-    query = sa.select(ABSENCE.c.membership_id, ABSENCE.c.ends_at).join(MEMBERSHIP, _is_away(now))
+    query = sa.select(ABSENCE_TABLE.c.membership_id, ABSENCE_TABLE.c.ends_at).join(
+        MEMBERSHIP_TABLE, _is_away(now)
+    )
     rows = session.exec(
-        query.where(MEMBERSHIP.c.group_id == group_id, CURRENT_MEMBERSHIP_INDEX_HINT, IS_CURRENT)
+        query.where(
+            MEMBERSHIP_TABLE.c.group_id == group_id,
+            CURRENT_MEMBERSHIP_INDEX_HINT,
+            MEMBERSHIP_NOT_ENDED_CONDITION,
+        )
     ).all()
     return dict(rows)
 
 
 _ABSENCES = (
-    sa.select(MEMBERSHIP.c.group_id, ABSENCE.c.ends_at)
-    .outerjoin_from(MEMBERSHIP, ABSENCE, _is_away(sa.bindparam("now")))
-    .join(GROUP, GROUP.c.id == MEMBERSHIP.c.group_id)
+    sa.select(MEMBERSHIP_TABLE.c.group_id, ABSENCE_TABLE.c.ends_at)
+    .outerjoin_from(MEMBERSHIP_TABLE, ABSENCE_TABLE, _is_away(sa.bindparam("now")))
+    .join(GROUP_TABLE, GROUP_TABLE.c.id == MEMBERSHIP_TABLE.c.group_id)
     .where(
-        MEMBERSHIP.c.person_id == sa.bindparam("person_id"), IS_CURRENT, GROUP.c.status != GroupStatus.CLOSED
+        MEMBERSHIP_TABLE.c.person_id == sa.bindparam("person_id"),
+        MEMBERSHIP_NOT_ENDED_CONDITION,
+        GROUP_TABLE.c.status != GroupStatus.CLOSED,
     )
 )
 
 
-def list_absences_by_group(
+def list_absence_ends_by_group(
     session: Session, person_id: int, now: datetime
 ) -> list[tuple[int, datetime | None]]:
     """List the id of each of a person's open groups, with the end of their absence from it or None."""

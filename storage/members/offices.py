@@ -11,7 +11,7 @@ from enum import Enum, auto
 from typing import Final, Protocol
 
 from bot.blocks import Button, make_button
-from bot.errors import CommandError, permission_denied
+from bot.errors import CommandError, permission_denied_error
 from bot.i18n import Code, LazyText, Text
 from bot.models.members import TERM_RENEWAL_PERIOD, Group, GroupStatus, Person, Role, get_effective_role
 from bot.rendering.role_labels import format_role, format_term_end
@@ -34,7 +34,7 @@ APPOINTED_AUDIT_KIND, EXTENDED_AUDIT_KIND, CHANGED_AUDIT_KIND = (
 )
 REMOVED_AUDIT_KIND, RESIGNED_AUDIT_KIND = "office.removed", "office.resigned"
 """Kinds of audit entries."""
-ANNOUNCEMENT_MESSAGE_KIND: Final = "office changes"
+OFFICE_CHANGE_MESSAGE_KIND: Final = "office changes"
 """The channel message about changes of office. Its subject is the group, their number, and the first audit entries."""
 MAX_CHANGES_PER_ANNOUNCEMENT: Final = 10
 DISQUALIFICATION_PERIOD: Final = timedelta(days=365)
@@ -81,7 +81,7 @@ def holds_office(member: Member) -> bool:
     return is_office(Office.from_member(member)) or member.mandate_poll_id is not None
 
 
-def has_mandate(member: Member, now: datetime) -> bool:
+def has_electoral_mandate(member: Member, now: datetime) -> bool:
     """Return whether a vote gave a member their office and its term still runs.
 
     A coordinator's mandate continues until the members choose a successor.
@@ -107,7 +107,9 @@ def is_removable_only_by_vote(ctx: OfficeContext, member: Member) -> bool:
     if member.ended_at or member.person_id == ctx.person.id:
         return False
     is_established = ctx.group.status is not GroupStatus.FORMING and not member.is_yet_to_join
-    return has_mandate(member, ctx.now) or (is_established and get_office_role(member) is Role.COORDINATOR)
+    return has_electoral_mandate(member, ctx.now) or (
+        is_established and get_office_role(member) is Role.COORDINATOR
+    )
 
 
 def is_disqualified(ctx: OfficeContext, person_id: int, role: Role) -> bool:
@@ -121,10 +123,10 @@ def _find_end_after_erasure(ctx: OfficeContext, person_id: int, role: Role) -> d
 
     Nothing says who an erased member was, so their disqualification applies to every such account.
     """
-    end = disqualifications.find_end_time_for_erased(ctx.tx, ctx.group.id, role, ctx.now)
+    end = disqualifications.find_end_time_for_erased_members(ctx.tx, ctx.group.id, role, ctx.now)
     return (
         end
-        if end and erased_accounts.filter_erased(ctx.tx, linking.list_accounts(ctx.tx, person_id))
+        if end and erased_accounts.filter_erased_accounts(ctx.tx, linking.list_accounts(ctx.tx, person_id))
         else None
     )
 
@@ -153,10 +155,16 @@ def require_can_change_office(
     new_office: Office,
     authority: ChangeAuthority = ChangeAuthority.CALLER,
 ) -> None:
-    """Check that a member's role, vote or term can change without a vote.
+    """Check that a member's role, vote or term can change to `new_office` without a vote.
+
+    `authority` says what entitles the change. Members can always step down to a role from which they are
+    not disqualified. An administrator can act only while the group has no coordinator.
 
     Raises:
-        CommandError: Only a vote can make the change, or a pending vote has frozen the office.
+        CommandError: The member has an electoral mandate, is protected against demotion, or is
+            disqualified from the role; callers would extend their own term; a pending vote or
+            call for nominations has frozen the office; `require_can_appoint` refuses a
+            promotion or extension; or an administrator acts although there is a coordinator.
     """
     is_own = member.person_id == ctx.person.id
     if authority is ChangeAuthority.ADMINISTRATOR:
@@ -171,7 +179,9 @@ def require_can_change_office(
     _require_no_mandate(ctx, member)
     if is_own and is_term_extension(member, new_office):
         text = Text("Nobody can extend their own term. Ask another coordinator, or hold an election.")
-        raise permission_denied(text, make_button(Text("New election"), "election open", member.group_id))
+        raise permission_denied_error(
+            text, make_button(Text("New election"), "election open", member.group_id)
+        )
     if _is_reduction(member, new_office):
         _require_not_protected(ctx, member)
     if not is_own or holds_office(member) or is_office(new_office):
@@ -208,19 +218,22 @@ def require_can_appoint(ctx: OfficeContext, role: Role, member: Member | None = 
             "Members are deciding who coordinates in {poll}. Nobody can be appointed until that is over.",
             poll=Code(vote.poll.short_id),
         )
-        raise permission_denied(
+        raise permission_denied_error(
             text, make_propose_coordinator_button(ctx.group, member), _make_details_button(vote)
         )
     if has_elected_coordinator(ctx.tx, ctx.group.id):
         text = Text("Members elect the coordinators of this group. Only a vote can add one or renew a term.")
-        raise permission_denied(text, make_propose_coordinator_button(ctx.group, member))
+        raise permission_denied_error(text, make_propose_coordinator_button(ctx.group, member))
 
 
 def require_can_remove(ctx: OfficeContext, member: Member) -> None:
-    """Check that the caller can end somebody else's membership, or let another account act for it.
+    """Check that the caller can end a membership, or let another account act for it.
+
+    The caller's own membership always passes.
 
     Raises:
-        CommandError: The member was elected, is a coordinator, or takes part in a pending vote about an office.
+        CommandError: The member was elected, is a protected coordinator, or is refused by
+            `require_not_in_office_vote`.
     """
     if member.person_id == ctx.person.id:
         return
@@ -233,12 +246,13 @@ def require_not_in_office_vote(ctx: OfficeContext, member: Member) -> None:
     """Check that a member is no candidate, subject, proposer or voter in a pending vote about an office.
 
     Raises:
-        CommandError: They are, or they have been offered a vacant seat.
+        CommandError: They are, they have been offered a vacant seat, or an open call for
+            nominations protects them.
     """
     _require_not_frozen(ctx, member)
     for vote in office_votes.list_pending(ctx.tx, member.group_id):
-        if member.number == vote.poll.proposer_number or voter_rolls.find_by_number(
-            ctx.tx, vote.poll.id, member.number
+        if member.participant_number == vote.poll.proposer_number or voter_rolls.find_by_number(
+            ctx.tx, vote.poll.id, member.participant_number
         ):
             raise _make_frozen_error(member, vote)
     _require_no_nominations(ctx, member)
@@ -258,7 +272,8 @@ def _require_no_nominations(ctx: OfficeContext, member: Member) -> None:
         return
     for vote in office_votes.list_pending(ctx.tx, member.group_id):
         is_voter = (
-            vote.poll.purpose == elections.NOMINATION_PURPOSE and member.joined_at <= vote.poll.opens_at
+            vote.poll.purpose == elections.NOMINATION_BINDING_POLL_KIND
+            and member.joined_at <= vote.poll.opens_at
         )
         if is_voter and delegations.list_undelegated_accounts(ctx.tx, member.person_id):
             raise _make_frozen_error(member, vote)
@@ -271,9 +286,9 @@ def require_not_subject_of_vote(ctx: OfficeContext, member: Member) -> None:
         CommandError: One is.
     """
     for vote in office_votes.list_pending(ctx.tx, member.group_id):
-        if member.number in vote.party_numbers:
+        if member.participant_number in vote.affected_participant_numbers:
             raise _make_frozen_error(member, vote)
-    if elections.has_vacancy_offer(ctx.tx, member.group_id, member.number, ctx.now):
+    if elections.has_vacancy_offer(ctx.tx, member.group_id, member.participant_number, ctx.now):
         text = Text(
             "{name} has been offered a vacant seat. Wait for their answer, which takes 14 days at most.",
             name=member.name,
@@ -281,7 +296,7 @@ def require_not_subject_of_vote(ctx: OfficeContext, member: Member) -> None:
         raise CommandError(text)
 
 
-def require_no_pending_vote(ctx: OfficeContext) -> None:
+def require_no_pending_office_vote(ctx: OfficeContext) -> None:
     """Check that the members are not deciding about an office.
 
     Raises:
@@ -302,7 +317,7 @@ def _require_not_frozen(ctx: OfficeContext, member: Member) -> None:
 
 
 def _require_no_mandate(ctx: OfficeContext, member: Member) -> None:
-    if not has_mandate(member, ctx.now):
+    if not has_electoral_mandate(member, ctx.now):
         return
     is_own = member.person_id == ctx.person.id
     text: LazyText
@@ -317,13 +332,13 @@ def _require_no_mandate(ctx: OfficeContext, member: Member) -> None:
         day = format_term_end(member.term_ends_at)
         text = Text("{name} was elected until {day}. Only a vote can change that.", name=member.name, day=day)
     new_election = make_button(Text("New election"), "election open", member.group_id)
-    raise permission_denied(text, new_election if is_own else make_recall_button(member))
+    raise permission_denied_error(text, new_election if is_own else make_recall_button(member))
 
 
 def _require_not_protected(ctx: OfficeContext, member: Member) -> None:
     if is_removable_only_by_vote(ctx, member):
         text = Text("{name} is a coordinator. Only the members can change that, by a vote.", name=member.name)
-        raise permission_denied(text, make_recall_button(member))
+        raise permission_denied_error(text, make_recall_button(member))
 
 
 def _require_qualified(ctx: OfficeContext, person_id: int, role: Role) -> None:
@@ -331,7 +346,7 @@ def _require_qualified(ctx: OfficeContext, person_id: int, role: Role) -> None:
     end = own_end or _find_end_after_erasure(ctx, person_id, role)
     if end is None:
         return
-    member = memberships.find_latest(ctx.tx, ctx.group.id, person_id)
+    member = memberships.find_latest_for_person(ctx.tx, ctx.group.id, person_id)
     assert member is not None, "only a current or former member is checked"
     if own_end:
         text = Text(
@@ -350,7 +365,7 @@ def _require_qualified(ctx: OfficeContext, person_id: int, role: Role) -> None:
             role=format_role(role),
         )
     new_election = make_button(Text("New election"), "election open", member.group_id)
-    raise permission_denied(
+    raise permission_denied_error(
         text, make_propose_coordinator_button(ctx.group, member) if role is Role.COORDINATOR else new_election
     )
 
@@ -363,7 +378,7 @@ def _require_no_coordinator(ctx: OfficeContext) -> None:
         text = Text(
             "An administrator can appoint a coordinator only if none is left. Any member can ask for a vote."
         )
-        raise permission_denied(text, make_propose_coordinator_button(ctx.group))
+        raise permission_denied_error(text, make_propose_coordinator_button(ctx.group))
 
 
 def _find_vote_on_coordinators(ctx: OfficeContext) -> OfficeVote | None:
@@ -391,7 +406,9 @@ def make_recall_button(member: Member) -> Button:
 
 def make_propose_coordinator_button(group: Group, member: Member | None = None) -> Button:
     """Return the button that opens the form for proposing an additional coordinator."""
-    nominee = {"by": f"#{member.number}"} if member is not None and member.ended_at is None else {}
+    nominee = (
+        {"by": f"#{member.participant_number}"} if member is not None and member.ended_at is None else {}
+    )
     return make_button(Text("Ask members"), "member replace", group.id, **nominee, window="yes")
 
 
@@ -421,7 +438,7 @@ def change_office(
         disqualifications.lift_disqualification(
             ctx.tx, member.group_id, member.person_id, new_office.role.value
         )
-        elections.clear_held_seats(ctx.tx, member.group_id, member.number)
+        elections.clear_held_seats(ctx.tx, member.group_id, member.participant_number)
         _save_office(ctx, member, new_office, authority.id)
         return
     require_can_change_office(ctx, member, new_office, authority)
@@ -466,7 +483,7 @@ def end_term(ctx: OfficeContext, member: Member, role: Role) -> bool:
     """
     if member.role is not role or not holds_office(member):
         return False
-    elections.clear_held_seats(ctx.tx, member.group_id, member.number)
+    elections.clear_held_seats(ctx.tx, member.group_id, member.participant_number)
     _save_office(ctx, member, Office.after_term(member), None)
     return member.ended_at is None
 
@@ -482,7 +499,7 @@ def _disqualify_resigned(ctx: OfficeContext, member: Member) -> None:
 
     This stops them from trading their term for a longer appointment.
     """
-    if has_mandate(member, ctx.now) and member.term_ends_at and member.role.rank > Role.MEMBER.rank:
+    if has_electoral_mandate(member, ctx.now) and member.term_ends_at and member.role.rank > Role.MEMBER.rank:
         disqualifications.add_disqualification(ctx.tx, member.id, member.role, member.term_ends_at)
 
 
@@ -512,11 +529,11 @@ def restore_membership(ctx: OfficeContext, member: Member, audit_seq: int) -> No
         if (
             vote.role is member.role
             and vote.poll.opens_at >= member.ended_at
-            and member.number not in vote.party_numbers
+            and member.participant_number not in vote.affected_participant_numbers
         ):
             text = Text("A vote on this office has opened since. You can join again as a member.")
             raise CommandError(text, buttons=(_make_details_button(vote),))
-    if has_mandate(member, ctx.now):
+    if has_electoral_mandate(member, ctx.now):
         disqualifications.lift_disqualification(ctx.tx, member.group_id, member.person_id, member.role.value)
     memberships.restore_membership(ctx.tx, member.id)
     if holds_office(member):
@@ -536,19 +553,25 @@ def restore_term(ctx: OfficeContext, member: Member, before: Office, term_count:
 def require_can_reassign_membership(ctx: OfficeContext, member: Member, person_id: int | None = None) -> None:
     """Check that a coordinator can choose who uses a membership, which counts as a removal and an appointment.
 
+    `person_id` is the new holder, if they are known. Their earlier membership is checked for a disqualification.
+
     Raises:
-        CommandError: It is protected or on the roll of a pending vote, or its role cannot be given now.
+        CommandError: `require_can_remove` refuses the removal, or `require_can_appoint` the role.
     """
     require_can_remove(ctx, member)
     require_can_appoint(
-        ctx, member.role, memberships.find_latest(ctx.tx, member.group_id, person_id) if person_id else None
+        ctx,
+        member.role,
+        memberships.find_latest_for_person(ctx.tx, member.group_id, person_id) if person_id else None,
     )
 
 
 def merge_offices(ctx: OfficeContext, ended: Member, kept: Member) -> None:
     """Give the remaining one of a person's two memberships the higher office, with its term and mandate."""
-    if ended.role.rank > kept.role.rank or (ended.role is kept.role and has_mandate(ended, ctx.now)):
-        elections.clear_held_seats(ctx.tx, ended.group_id, ended.number)
+    if ended.role.rank > kept.role.rank or (
+        ended.role is kept.role and has_electoral_mandate(ended, ctx.now)
+    ):
+        elections.clear_held_seats(ctx.tx, ended.group_id, ended.participant_number)
         _save_office(ctx, kept, Office(ended.role, ended.term_ends_at, kept.can_vote), ended.mandate_poll_id)
         memberships.get_membership_row(ctx.tx, kept.id).term_count = ended.term_count
 
@@ -562,11 +585,11 @@ def _save_office(ctx: OfficeContext, member: Member, new: Office, mandate_poll_i
             and new.ends_at > member.term_ends_at + TERM_RENEWAL_PERIOD
         )
         count = count if is_renewed else member.term_count
-    row = memberships.get_row_for_voter_edit(ctx.tx, member.id, ctx.now)
+    row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
     row.role, row.can_vote, row.mandate_poll_id = new.role, new.can_vote, mandate_poll_id
     row.term_ends_at, row.term_count = new.ends_at, count
     if member.term_ends_at or new.ends_at:
-        terms_of_office.schedule_term_end(ctx.tx, member.group_id, new.ends_at, ctx.now)
+        terms_of_office.schedule_term_end_notice(ctx.tx, member.group_id, new.ends_at, ctx.now)
 
 
 # Offices by a platform role
@@ -628,11 +651,11 @@ def _write_mapped_role(ctx: OfficeContext, member: Member, role: Role | None) ->
 def _log_change(
     ctx: OfficeContext, kind: str, member: Member, new: Office, actor: int | None = audit.CALLER_AS_ACTOR
 ) -> None:
-    facts = {"participant": member.number, **new.audit_facts}
+    facts = {"participant": member.participant_number, **new.audit_facts}
     if new.can_vote is not member.can_vote:
         facts["votes"] = "yes" if new.can_vote else "no"
     audit_seq = audit.log_event(
-        ctx, kind, audit.AuditSubject(member.group_id, f"#{member.number}"), facts, actor=actor
+        ctx, kind, audit.AuditSubject(member.group_id, f"#{member.participant_number}"), facts, actor=actor
     )
     if kind != "member.role_changed":
         announce_change(ctx, audit_seq)
@@ -651,6 +674,6 @@ def announce_change(ctx: OfficeContext, audit_seq: int) -> None:
         entries = session.batch_state.pop(key)
         subject = "/".join(map(str, (group_id, len(entries), *entries[:MAX_CHANGES_PER_ANNOUNCEMENT])))
         for address in groups.list_channel_addresses(session, group_id):
-            outbox.enqueue_message(session, ANNOUNCEMENT_MESSAGE_KIND, subject, address, now)
+            outbox.enqueue_message(session, OFFICE_CHANGE_MESSAGE_KIND, subject, address, now)
 
     session.defer_call(key, post)

@@ -25,18 +25,18 @@ from storage.db.normalize import normalize_name
 from storage.db.session import Session
 from storage.engine import idempotency
 from storage.groups.tables import (
-    ACCOUNT,
-    CHANNEL,
-    GROUP,
-    HAS_ACCOUNT,
-    IS_ACTIVE,
-    IS_CURRENT,
-    IS_DEACTIVATED,
-    IS_EMAIL_ONLY,
-    IS_REACHABLE,
-    MEMBERSHIP,
-    PERSON,
-    STAKEHOLDER,
+    ACCOUNT_TABLE,
+    ACTIVE_MEMBERSHIP_CONDITION,
+    CHANNEL_TABLE,
+    DEACTIVATED_MEMBERSHIP_CONDITION,
+    GROUP_TABLE,
+    HAS_ACCOUNT_CONDITION,
+    IS_EMAIL_ONLY_CONDITION,
+    MEMBERSHIP_NOT_ENDED_CONDITION,
+    MEMBERSHIP_TABLE,
+    PERSON_TABLE,
+    REACHABLE_ACCOUNT_CONDITION,
+    STAKEHOLDER_TABLE,
     Account,
     GroupChannel,
     MembershipRow,
@@ -44,39 +44,39 @@ from storage.groups.tables import (
 )
 
 GROUP_COLUMNS = (
-    GROUP.c.id,
-    GROUP.c.key,
-    GROUP.c.name,
-    GROUP.c.timezone,
-    GROUP.c.language,
-    GROUP.c.status,
-    GROUP.c.join_policy,
-    GROUP.c.last_entry_at,
-    GROUP.c.public_from,
-    GROUP.c.slug,
-    GROUP.c.role_sync_mode,
-    GROUP.c.terms,
+    GROUP_TABLE.c.id,
+    GROUP_TABLE.c.key,
+    GROUP_TABLE.c.name,
+    GROUP_TABLE.c.timezone,
+    GROUP_TABLE.c.language,
+    GROUP_TABLE.c.status,
+    GROUP_TABLE.c.join_policy,
+    GROUP_TABLE.c.last_entry_at,
+    GROUP_TABLE.c.public_from,
+    GROUP_TABLE.c.slug,
+    GROUP_TABLE.c.role_sync_mode,
+    GROUP_TABLE.c.terms,
 )
 """The fields of `bot.models.members.Group`, in order."""
 MEMBERSHIP_COLUMNS = (
-    MEMBERSHIP.c.id,
-    MEMBERSHIP.c.number,
-    sa.func.coalesce(STAKEHOLDER.c.name, ""),
-    MEMBERSHIP.c.role,
-    MEMBERSHIP.c.temporary_role,
-    MEMBERSHIP.c.temporary_role_until,
-    MEMBERSHIP.c.can_vote,
-    MEMBERSHIP.c.added_by_number,
-    MEMBERSHIP.c.platform_role_id,
+    MEMBERSHIP_TABLE.c.id,
+    MEMBERSHIP_TABLE.c.number,
+    sa.func.coalesce(STAKEHOLDER_TABLE.c.name, ""),
+    MEMBERSHIP_TABLE.c.role,
+    MEMBERSHIP_TABLE.c.temporary_role,
+    MEMBERSHIP_TABLE.c.temporary_role_until,
+    MEMBERSHIP_TABLE.c.can_vote,
+    MEMBERSHIP_TABLE.c.added_by_number,
+    MEMBERSHIP_TABLE.c.platform_role_id,
 )
 """The fields of `bot.models.members.Membership`, in order."""
 _PERSON_FIELDS = (
-    PERSON.c.id,
-    PERSON.c.name,
-    PERSON.c.language,
-    PERSON.c.timezone,
-    PERSON.c.platform_locale,
-    PERSON.c.platform_timezone,
+    PERSON_TABLE.c.id,
+    PERSON_TABLE.c.name,
+    PERSON_TABLE.c.language,
+    PERSON_TABLE.c.timezone,
+    PERSON_TABLE.c.platform_locale,
+    PERSON_TABLE.c.platform_timezone,
 )
 
 
@@ -84,26 +84,28 @@ def _select_from_first_group(column: sa.ColumnElement[str]) -> sa.ScalarSelect[s
     """Select a column of a person's oldest current group or, if they have none, of the one that they left last."""
     return (
         sa.select(column)
-        .join(MEMBERSHIP, MEMBERSHIP.c.group_id == GROUP.c.id)
-        .where(MEMBERSHIP.c.person_id == PERSON.c.id)
-        .order_by(IS_CURRENT.desc(), MEMBERSHIP.c.ended_at.desc(), MEMBERSHIP.c.id)
+        .join(MEMBERSHIP_TABLE, MEMBERSHIP_TABLE.c.group_id == GROUP_TABLE.c.id)
+        .where(MEMBERSHIP_TABLE.c.person_id == PERSON_TABLE.c.id)
+        .order_by(
+            MEMBERSHIP_NOT_ENDED_CONDITION.desc(), MEMBERSHIP_TABLE.c.ended_at.desc(), MEMBERSHIP_TABLE.c.id
+        )
         .limit(1)
-        .correlate(PERSON)
+        .correlate(PERSON_TABLE)
         .scalar_subquery()
     )
 
 
 PERSON_COLUMNS = (
     *_PERSON_FIELDS,
-    _select_from_first_group(GROUP.c.language),
-    _select_from_first_group(GROUP.c.timezone),
+    _select_from_first_group(GROUP_TABLE.c.language),
+    _select_from_first_group(GROUP_TABLE.c.timezone),
 )
 
 
 def make_person(*values: Any) -> Person:
     """Build a person from the values of `PERSON_COLUMNS`."""
     language, timezone = values[-2:]
-    return replace(Person(*values[:-2]), default_locale=UserLocale(language or "en", timezone or "UTC"))
+    return replace(Person(*values[:-2]), first_group_locale=UserLocale(language or "en", timezone or "UTC"))
 
 
 # The context of a request. Commands and the outbox run these statements all the time, so they are built once.
@@ -111,7 +113,11 @@ def make_person(*values: Any) -> Person:
 _ACCOUNT_REF = sa.bindparam("account", type_=sa.String)
 _CHANNEL = sa.bindparam("channel", type_=sa.String)
 _GROUP_ID = sa.bindparam("group", type_=sa.Integer)
-_STATUS_COLUMNS = MEMBERSHIP.c.is_pending_approval, IS_DEACTIVATED, MEMBERSHIP.c.has_lost_platform_role
+_STATUS_COLUMNS = (
+    MEMBERSHIP_TABLE.c.is_pending_approval,
+    DEACTIVATED_MEMBERSHIP_CONDITION,
+    MEMBERSHIP_TABLE.c.has_lost_platform_role,
+)
 _STATUS_START = len(_PERSON_FIELDS)
 _GROUP_START = _STATUS_START + len(_STATUS_COLUMNS)
 _MEMBERSHIP_START = _GROUP_START + len(GROUP_COLUMNS)
@@ -121,17 +127,19 @@ def _select_context(is_the_group: sa.ColumnElement[bool]) -> sa.Select[*tuple[An
     """Select exactly one row, in which the columns of a missing person, group or membership are NULL."""
     one_row = sa.select(sa.literal(1).label("one")).subquery("one_row")
     joined = (
-        one_row.outerjoin(ACCOUNT, ACCOUNT.c.ref == _ACCOUNT_REF)
-        .outerjoin(PERSON, PERSON.c.id == ACCOUNT.c.person_id)
-        .outerjoin(GROUP, is_the_group)
+        one_row.outerjoin(ACCOUNT_TABLE, ACCOUNT_TABLE.c.ref == _ACCOUNT_REF)
+        .outerjoin(PERSON_TABLE, PERSON_TABLE.c.id == ACCOUNT_TABLE.c.person_id)
+        .outerjoin(GROUP_TABLE, is_the_group)
         .outerjoin(
-            MEMBERSHIP,
-            (MEMBERSHIP.c.group_id == GROUP.c.id) & (MEMBERSHIP.c.person_id == PERSON.c.id) & IS_CURRENT,
+            MEMBERSHIP_TABLE,
+            (MEMBERSHIP_TABLE.c.group_id == GROUP_TABLE.c.id)
+            & (MEMBERSHIP_TABLE.c.person_id == PERSON_TABLE.c.id)
+            & MEMBERSHIP_NOT_ENDED_CONDITION,
         )
-        .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
+        .outerjoin(STAKEHOLDER_TABLE, STAKEHOLDER_TABLE.c.id == MEMBERSHIP_TABLE.c.stakeholder_id)
     )
     # A command that writes needs these too, and here they cost no statement of their own.
-    for_writers = GROUP.c.audit_seq, GROUP.c.audit_hash, idempotency.STORED_REPLY_SUBQUERY
+    for_writers = GROUP_TABLE.c.audit_seq, GROUP_TABLE.c.audit_hash, idempotency.STORED_REPLY_SUBQUERY
     columns = *_PERSON_FIELDS, *_STATUS_COLUMNS, *GROUP_COLUMNS, *MEMBERSHIP_COLUMNS, *for_writers
     return sa.select(*columns).select_from(joined)
 
@@ -139,33 +147,33 @@ def _select_context(is_the_group: sa.ColumnElement[bool]) -> sa.Select[*tuple[An
 def _is_visible() -> sa.ColumnElement[bool]:
     """Return the condition that a group is public, uses the channel, or has the account as a member."""
     membership, account, group_channel = (
-        MEMBERSHIP.alias("own_membership"),
-        ACCOUNT.alias("own_account"),
-        CHANNEL.alias("group_channel"),
+        MEMBERSHIP_TABLE.alias("own_membership"),
+        ACCOUNT_TABLE.alias("own_account"),
+        CHANNEL_TABLE.alias("group_channel"),
     )
     uses_channel = sa.exists().where(
-        group_channel.c.address == _CHANNEL, group_channel.c.group_id == GROUP.c.id
+        group_channel.c.address == _CHANNEL, group_channel.c.group_id == GROUP_TABLE.c.id
     )
     is_member = sa.exists().where(
         account.c.ref == _ACCOUNT_REF,
         membership.c.person_id == account.c.person_id,
-        membership.c.group_id == GROUP.c.id,
+        membership.c.group_id == GROUP_TABLE.c.id,
         membership.c.ended_at.is_(None),
     )
-    return GROUP.c.public_from.is_not(None) | uses_channel | is_member
+    return GROUP_TABLE.c.public_from.is_not(None) | uses_channel | is_member
 
 
-_GROUP_OF_CHANNEL = sa.select(CHANNEL.c.group_id).where(CHANNEL.c.address == _CHANNEL)
-_CONTEXT_IN_CHANNEL = _select_context(GROUP.c.id == _GROUP_OF_CHANNEL.scalar_subquery())
-_CONTEXT_IN_GROUP = _select_context(GROUP.c.id == _GROUP_ID)
-_CONTEXT_BY_BUTTON = _select_context((GROUP.c.id == _GROUP_ID) & _is_visible())
-_LOCK_GROUP = sa.select(GROUP.c.id).where(GROUP.c.id == _GROUP_ID).with_for_update()
-_GROUP_BY_ID = sa.select(*GROUP_COLUMNS).where(GROUP.c.id == _GROUP_ID)
-_PERSON_BY_ID = sa.select(*PERSON_COLUMNS).where(PERSON.c.id == sa.bindparam("person_id"))
-_PERSON_OF_ACCOUNT = sa.select(ACCOUNT.c.person_id).where(ACCOUNT.c.ref == _ACCOUNT_REF)
+_GROUP_OF_CHANNEL = sa.select(CHANNEL_TABLE.c.group_id).where(CHANNEL_TABLE.c.address == _CHANNEL)
+_CONTEXT_IN_CHANNEL = _select_context(GROUP_TABLE.c.id == _GROUP_OF_CHANNEL.scalar_subquery())
+_CONTEXT_IN_GROUP = _select_context(GROUP_TABLE.c.id == _GROUP_ID)
+_CONTEXT_BY_BUTTON = _select_context((GROUP_TABLE.c.id == _GROUP_ID) & _is_visible())
+_LOCK_GROUP = sa.select(GROUP_TABLE.c.id).where(GROUP_TABLE.c.id == _GROUP_ID).with_for_update()
+_GROUP_BY_ID = sa.select(*GROUP_COLUMNS).where(GROUP_TABLE.c.id == _GROUP_ID)
+_PERSON_BY_ID = sa.select(*PERSON_COLUMNS).where(PERSON_TABLE.c.id == sa.bindparam("person_id"))
+_PERSON_OF_ACCOUNT = sa.select(ACCOUNT_TABLE.c.person_id).where(ACCOUNT_TABLE.c.ref == _ACCOUNT_REF)
 
 
-def load_context(
+def load_caller_info(
     session: Session,
     account: AccountRef | None,
     channel: ChannelRef,
@@ -257,16 +265,16 @@ _ROLL = sa.table("roll_entry", sa.column("poll_id"), sa.column("membership_id"))
 def _is_on_office_roll(session: Session, group_id: int, person_id: int | None) -> bool:
     """Return whether a person is on the roll of an open vote about an office, though others ended their membership."""
     own = (
-        MEMBERSHIP.c.person_id == person_id,
-        MEMBERSHIP.c.group_id == group_id,
-        MEMBERSHIP.c.is_removed | MEMBERSHIP.c.has_lost_platform_role,
+        MEMBERSHIP_TABLE.c.person_id == person_id,
+        MEMBERSHIP_TABLE.c.group_id == group_id,
+        MEMBERSHIP_TABLE.c.is_removed | MEMBERSHIP_TABLE.c.has_lost_platform_role,
     )
     is_open = (
-        _POLL.c.group_id == MEMBERSHIP.c.group_id,
+        _POLL.c.group_id == MEMBERSHIP_TABLE.c.group_id,
         _POLL.c.state == "open",
         _POLL.c.participant_numbers != "",
     )
-    on_roll = _ROLL.c.poll_id == _POLL.c.id, _ROLL.c.membership_id == MEMBERSHIP.c.id
+    on_roll = _ROLL.c.poll_id == _POLL.c.id, _ROLL.c.membership_id == MEMBERSHIP_TABLE.c.id
     return session.scalar(sa.select(_POLL.c.id).where(*own, *is_open, *on_roll).limit(1)) is not None
 
 
@@ -295,11 +303,13 @@ def _find_own_group(session: Session, account: str, name: str | None) -> int | N
 
 
 _GROUPS_OF_ACCOUNT = (
-    sa.select(GROUP.c.id, GROUP.c.name, GROUP.c.normalized_name, GROUP.c.status)
-    .join(MEMBERSHIP, (MEMBERSHIP.c.group_id == GROUP.c.id) & IS_CURRENT)
-    .join(ACCOUNT, ACCOUNT.c.person_id == MEMBERSHIP.c.person_id)
-    .where(ACCOUNT.c.ref == _ACCOUNT_REF)
-    .order_by(GROUP.c.normalized_name)
+    sa.select(GROUP_TABLE.c.id, GROUP_TABLE.c.name, GROUP_TABLE.c.normalized_name, GROUP_TABLE.c.status)
+    .join(
+        MEMBERSHIP_TABLE, (MEMBERSHIP_TABLE.c.group_id == GROUP_TABLE.c.id) & MEMBERSHIP_NOT_ENDED_CONDITION
+    )
+    .join(ACCOUNT_TABLE, ACCOUNT_TABLE.c.person_id == MEMBERSHIP_TABLE.c.person_id)
+    .where(ACCOUNT_TABLE.c.ref == _ACCOUNT_REF)
+    .order_by(GROUP_TABLE.c.normalized_name)
 )
 
 
@@ -310,7 +320,7 @@ def list_account_groups(session: Session, account: str) -> list[GroupNameEntry]:
     ]
 
 
-def list_own_group_names(session: Session, account: AccountRef, text: str = "") -> list[str]:
+def list_matching_joined_group_names(session: Session, account: AccountRef, text: str = "") -> list[str]:
     """List the names that contain `text`, of the open groups of which an account's person is a member."""
     own = list_account_groups(session, str(account))
     return [
@@ -376,7 +386,7 @@ def find_person_id(session: Session, account: AccountRef) -> int | None:
 
 def find_person_id_by_address(session: Session, address: str) -> int | None:
     """Return the id of the person in the private conversation with this address, or None if they are unknown."""
-    return find_person_id(session, ChannelRef.parse(address).account)
+    return find_person_id(session, ChannelRef.parse(address).recipient_account)
 
 
 def get_or_create_person(session: Session, account: AccountRef, name: str, now: datetime) -> int:
@@ -415,7 +425,7 @@ def get_person_row(session: Session, person_id: int) -> PersonRow:
     return session.get_one(PersonRow, person_id)
 
 
-def update_name_if_unchanged(session: Session, person_id: int, old_name: str, name: str) -> None:
+def update_name_if_still_old(session: Session, person_id: int, old_name: str, name: str) -> None:
     """Change a person's name, if it is still `old_name`."""
     unchanged = col(PersonRow.id) == person_id, col(PersonRow.name) == old_name
     session.exec(sa.update(PersonRow).where(*unchanged).values(name=name))
@@ -447,11 +457,11 @@ def list_matching_people(
         return _list_mentioned(session, group_id, text, mention, members_only=members_only)
     number = text.removeprefix("#")
     if text.startswith("#") and number.isascii() and number.isdecimal() and len(number) < 10:
-        return _list_members(session, group_id, MEMBERSHIP.c.number == int(number))
+        return _list_members(session, group_id, MEMBERSHIP_TABLE.c.number == int(number))
     name = normalize_name(text.removeprefix("@"))
-    matches = _list_members(session, group_id, MEMBERSHIP.c.normalized_name == name)
+    matches = _list_members(session, group_id, MEMBERSHIP_TABLE.c.normalized_name == name)
     if not matches and name.isalpha():
-        return _list_members(session, group_id, MEMBERSHIP.c.normalized_name.like(f"{name} %"))
+        return _list_members(session, group_id, MEMBERSHIP_TABLE.c.normalized_name.like(f"{name} %"))
     return matches
 
 
@@ -459,18 +469,22 @@ def _list_mentioned(
     session: Session, group_id: int | None, text: str, mention: AccountRef, *, members_only: bool
 ) -> list[PersonMatch]:
     is_member = (
-        (MEMBERSHIP.c.person_id == ACCOUNT.c.person_id) & (MEMBERSHIP.c.group_id == group_id) & IS_CURRENT
+        (MEMBERSHIP_TABLE.c.person_id == ACCOUNT_TABLE.c.person_id)
+        & (MEMBERSHIP_TABLE.c.group_id == group_id)
+        & MEMBERSHIP_NOT_ENDED_CONDITION
     )
     query = (
-        sa.select(PERSON.c.name, ACCOUNT.c.person_id, MEMBERSHIP.c.id)
-        .join_from(ACCOUNT, PERSON)
-        .outerjoin(MEMBERSHIP, is_member)
-        .where(ACCOUNT.c.ref == str(mention))
+        sa.select(PERSON_TABLE.c.name, ACCOUNT_TABLE.c.person_id, MEMBERSHIP_TABLE.c.id)
+        .join_from(ACCOUNT_TABLE, PERSON_TABLE)
+        .outerjoin(MEMBERSHIP_TABLE, is_member)
+        .where(ACCOUNT_TABLE.c.ref == str(mention))
     )
     name, person_id, membership_id = session.exec(query).first() or (mention.user, None, None)
     if members_only and membership_id is None:  # They may take part by email.
-        has_name = MEMBERSHIP.c.normalized_name == normalize_name(text.removeprefix("@").replace("-", " "))
-        has_account = HAS_ACCOUNT.where(ACCOUNT.c.ref.like(f"{mention.platform}:%"))
+        has_name = MEMBERSHIP_TABLE.c.normalized_name == normalize_name(
+            text.removeprefix("@").replace("-", " ")
+        )
+        has_account = HAS_ACCOUNT_CONDITION.where(ACCOUNT_TABLE.c.ref.like(f"{mention.platform}:%"))
         if matches := _list_members(session, group_id, has_name & ~has_account):
             return [replace(match, account=mention) for match in matches]
     return [PersonMatch(name, mention, person_id, membership_id)]
@@ -479,17 +493,19 @@ def _list_mentioned(
 def _list_members(
     session: Session, group_id: int | None, condition: sa.ColumnElement[bool]
 ) -> list[PersonMatch]:
-    stakeholder = sa.select(STAKEHOLDER.c.name).where(STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
+    stakeholder = sa.select(STAKEHOLDER_TABLE.c.name).where(
+        STAKEHOLDER_TABLE.c.id == MEMBERSHIP_TABLE.c.stakeholder_id
+    )
     query = (
         sa.select(
-            MEMBERSHIP.c.name,
-            MEMBERSHIP.c.person_id,
-            MEMBERSHIP.c.id,
-            MEMBERSHIP.c.number,
+            MEMBERSHIP_TABLE.c.name,
+            MEMBERSHIP_TABLE.c.person_id,
+            MEMBERSHIP_TABLE.c.id,
+            MEMBERSHIP_TABLE.c.number,
             stakeholder.scalar_subquery(),
         )
-        .where(IS_CURRENT, MEMBERSHIP.c.group_id == group_id, condition)
-        .order_by(MEMBERSHIP.c.id)
+        .where(MEMBERSHIP_NOT_ENDED_CONDITION, MEMBERSHIP_TABLE.c.group_id == group_id, condition)
+        .order_by(MEMBERSHIP_TABLE.c.id)
     )
     return [
         PersonMatch(name, None, person_id, membership_id, number, stakeholder_name or "")
@@ -501,7 +517,9 @@ def suggest_member_names(session: Session, group_id: int, text: str, limit: int)
     """List the names of members that contain `text`, ignoring case and accents."""
     fragment = normalize_name(text.removeprefix("@")).replace("%", "").replace("_", "")
     query = select(MembershipRow.name).where(
-        MembershipRow.group_id == group_id, col(MembershipRow.normalized_name).contains(fragment), IS_CURRENT
+        MembershipRow.group_id == group_id,
+        col(MembershipRow.normalized_name).contains(fragment),
+        MEMBERSHIP_NOT_ENDED_CONDITION,
     )
     return list(session.exec(query.order_by(MembershipRow.normalized_name).limit(limit)))
 
@@ -512,14 +530,14 @@ def suggest_member_names(session: Session, group_id: int, text: str, limit: int)
 def list_email_only_person_ids(session: Session, group_id: int) -> list[int]:
     """List the person ids of a group's members who have no chat account."""
     query = select(MembershipRow.person_id).where(
-        MembershipRow.group_id == group_id, IS_ACTIVE, IS_EMAIL_ONLY
+        MembershipRow.group_id == group_id, ACTIVE_MEMBERSHIP_CONDITION, IS_EMAIL_ONLY_CONDITION
     )
     return list(session.exec(query))
 
 
 def is_email_only(session: Session, person_id: int) -> bool:
     """Return whether a person is a current or former member who has no chat account."""
-    query = select(MembershipRow.id).where(MembershipRow.person_id == person_id, IS_EMAIL_ONLY)
+    query = select(MembershipRow.id).where(MembershipRow.person_id == person_id, IS_EMAIL_ONLY_CONDITION)
     return session.exec(query.limit(1)).first() is not None
 
 
@@ -528,9 +546,9 @@ def find_private_outbox_address(session: Session, person_id: int) -> str | None:
 
     Returns None if they have no account that can receive messages.
     """
-    query = select(Account.ref).where(Account.person_id == person_id, IS_REACHABLE)
+    query = select(Account.ref).where(Account.person_id == person_id, REACHABLE_ACCOUNT_CONDITION)
     ref = session.exec(query.order_by(col(Account.is_preferred).desc(), col(Account.id))).first()
-    return None if ref is None else str(ChannelRef.private(AccountRef.parse(ref)))
+    return None if ref is None else str(ChannelRef.for_private_conversation(AccountRef.parse(ref)))
 
 
 def find_recipient_locale(session: Session, address: str, group: Group) -> UserLocale | None:
@@ -543,9 +561,13 @@ def find_recipient_locale(session: Session, address: str, group: Group) -> UserL
         return group.locale
     query = (
         sa.select(*_PERSON_FIELDS)
-        .join(ACCOUNT, ACCOUNT.c.person_id == PERSON.c.id)
-        .join(MEMBERSHIP, MEMBERSHIP.c.person_id == PERSON.c.id)
-        .where(ACCOUNT.c.ref == str(channel.account), MEMBERSHIP.c.group_id == group.id, IS_ACTIVE)
+        .join(ACCOUNT_TABLE, ACCOUNT_TABLE.c.person_id == PERSON_TABLE.c.id)
+        .join(MEMBERSHIP_TABLE, MEMBERSHIP_TABLE.c.person_id == PERSON_TABLE.c.id)
+        .where(
+            ACCOUNT_TABLE.c.ref == str(channel.recipient_account),
+            MEMBERSHIP_TABLE.c.group_id == group.id,
+            ACTIVE_MEMBERSHIP_CONDITION,
+        )
     )
     row = session.exec(query).first()
     return resolve_locale(Person(*row), group) if row else None

@@ -16,12 +16,12 @@ from bot.models.members import Role
 from storage.db.base import Model, RetainedText, datetime_column, enum_column, get_table
 from storage.db.session import Session
 from storage.groups.tables import (
-    ACCOUNT,
-    IS_ACTIVE,
-    IS_COORDINATOR,
-    MEMBERSHIP,
-    STAKEHOLDER,
-    select_in_own_groups,
+    ACCOUNT_TABLE,
+    ACTIVE_MEMBERSHIP_CONDITION,
+    IS_COORDINATOR_CONDITION,
+    MEMBERSHIP_TABLE,
+    STAKEHOLDER_TABLE,
+    select_rows_in_person_groups,
 )
 
 
@@ -46,7 +46,7 @@ class RoleMappingRow(Model, table=True):
     """Whether it was deleted on its platform. Its holders remain members."""
 
 
-ROLE_MAPPING = get_table(RoleMappingRow)
+ROLE_MAPPING_TABLE = get_table(RoleMappingRow)
 
 
 @frozen
@@ -80,11 +80,13 @@ class DeletedPlatformRole(NamedTuple):
 
 
 _MAPPINGS = sa.select(
-    *ROLE_MAPPING.c["id", "group_id", "workspace", "platform_role_id", "name", "stakeholder_id"],
-    sa.func.coalesce(STAKEHOLDER.c.name, ""),
-    *ROLE_MAPPING.c["role", "holder_count", "counted_at", "is_deleted"],
-).outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == ROLE_MAPPING.c.stakeholder_id)
-INBOX_QUERY = select_in_own_groups(ROLE_MAPPING, IS_COORDINATOR, ROLE_MAPPING.c.is_deleted)
+    *ROLE_MAPPING_TABLE.c["id", "group_id", "workspace", "platform_role_id", "name", "stakeholder_id"],
+    sa.func.coalesce(STAKEHOLDER_TABLE.c.name, ""),
+    *ROLE_MAPPING_TABLE.c["role", "holder_count", "counted_at", "is_deleted"],
+).outerjoin(STAKEHOLDER_TABLE, STAKEHOLDER_TABLE.c.id == ROLE_MAPPING_TABLE.c.stakeholder_id)
+DELETED_PLATFORM_ROLE_INBOX_QUERY = select_rows_in_person_groups(
+    ROLE_MAPPING_TABLE, IS_COORDINATOR_CONDITION, ROLE_MAPPING_TABLE.c.is_deleted
+)
 """The inbox query for deleted platform roles in the groups that the person coordinates."""
 
 
@@ -94,16 +96,18 @@ def _list_mappings(session: Session, query: sa.Select[*tuple[Any, ...]]) -> list
 
 def list_for_group(session: Session, group_id: int) -> list[RoleMapping]:
     """List a group's mappings in the order of its stakeholder groups. If a person has two, the first applies."""
-    query = _MAPPINGS.where(ROLE_MAPPING.c.group_id == group_id)
-    return _list_mappings(session, query.order_by(STAKEHOLDER.c.position.nulls_last(), ROLE_MAPPING.c.id))
+    query = _MAPPINGS.where(ROLE_MAPPING_TABLE.c.group_id == group_id)
+    return _list_mappings(
+        session, query.order_by(STAKEHOLDER_TABLE.c.position.nulls_last(), ROLE_MAPPING_TABLE.c.id)
+    )
 
 
-def list_for_workspace(session: Session, workspace: str) -> list[RoleMapping]:
+def list_for_all_groups_in_workspace(session: Session, workspace: str) -> list[RoleMapping]:
     """List the mappings of all groups in a workspace."""
     return _list_mappings(
         session,
-        _MAPPINGS.where(ROLE_MAPPING.c.workspace == workspace).order_by(
-            ROLE_MAPPING.c.group_id, ROLE_MAPPING.c.id
+        _MAPPINGS.where(ROLE_MAPPING_TABLE.c.workspace == workspace).order_by(
+            ROLE_MAPPING_TABLE.c.group_id, ROLE_MAPPING_TABLE.c.id
         ),
     )
 
@@ -111,7 +115,7 @@ def list_for_workspace(session: Session, workspace: str) -> list[RoleMapping]:
 def find_by_platform_role(session: Session, group_id: int, platform_role_id: str) -> RoleMapping | None:
     """Return a group's mapping of the platform role with this id."""
     query = _MAPPINGS.where(
-        ROLE_MAPPING.c.group_id == group_id, ROLE_MAPPING.c.platform_role_id == platform_role_id
+        ROLE_MAPPING_TABLE.c.group_id == group_id, ROLE_MAPPING_TABLE.c.platform_role_id == platform_role_id
     )
     return next(iter(_list_mappings(session, query)), None)
 
@@ -129,7 +133,7 @@ def get_workspace_address(channel: ChannelRef) -> str:
     return str(ChannelRef(channel.platform, channel.workspace, ""))
 
 
-def list_for_channel(session: Session, group_id: int, channel: ChannelRef) -> list[RoleMapping]:
+def list_for_group_in_workspace(session: Session, group_id: int, channel: ChannelRef) -> list[RoleMapping]:
     """List a group's mappings in the workspace of a channel."""
     return [
         mapping
@@ -141,18 +145,18 @@ def list_for_channel(session: Session, group_id: int, channel: ChannelRef) -> li
 def list_deleted_roles(session: Session, group_id: int) -> list[DeletedPlatformRole]:
     """List a group's mappings whose platform role was deleted."""
     holders = (
-        MEMBERSHIP.c.group_id == ROLE_MAPPING.c.group_id,
-        MEMBERSHIP.c.platform_role_id == ROLE_MAPPING.c.platform_role_id,
-        IS_ACTIVE,
+        MEMBERSHIP_TABLE.c.group_id == ROLE_MAPPING_TABLE.c.group_id,
+        MEMBERSHIP_TABLE.c.platform_role_id == ROLE_MAPPING_TABLE.c.platform_role_id,
+        ACTIVE_MEMBERSHIP_CONDITION,
     )
-    members = sa.select(sa.func.count()).where(*holders).correlate(ROLE_MAPPING).scalar_subquery()
-    query = sa.select(ROLE_MAPPING.c.platform_role_id, ROLE_MAPPING.c.name, members).where(
-        ROLE_MAPPING.c.group_id == group_id, ROLE_MAPPING.c.is_deleted
+    members = sa.select(sa.func.count()).where(*holders).correlate(ROLE_MAPPING_TABLE).scalar_subquery()
+    query = sa.select(ROLE_MAPPING_TABLE.c.platform_role_id, ROLE_MAPPING_TABLE.c.name, members).where(
+        ROLE_MAPPING_TABLE.c.group_id == group_id, ROLE_MAPPING_TABLE.c.is_deleted
     )
-    return [DeletedPlatformRole(*row) for row in session.exec(query.order_by(ROLE_MAPPING.c.id)).all()]
+    return [DeletedPlatformRole(*row) for row in session.exec(query.order_by(ROLE_MAPPING_TABLE.c.id)).all()]
 
 
-def count_unidentified_voters(session: Session, group_id: int) -> Counter[str]:
+def count_role_holders_without_membership(session: Session, group_id: int) -> Counter[str]:
     """Count, by stakeholder group, the people who can vote by a platform role but have never used the bot.
 
     Anyone with two such roles counts twice, because the platform does not say who they are.
@@ -165,13 +169,13 @@ def count_unidentified_voters(session: Session, group_id: int) -> Counter[str]:
     ]
     if not counted:
         return missing
-    is_known = ACCOUNT.c.person_id.in_(
-        sa.select(MEMBERSHIP.c.person_id).where(MEMBERSHIP.c.group_id == group_id)
+    is_known = ACCOUNT_TABLE.c.person_id.in_(
+        sa.select(MEMBERSHIP_TABLE.c.person_id).where(MEMBERSHIP_TABLE.c.group_id == group_id)
     )
     query = (
-        sa.select(ACCOUNT.c.platform_role_ids, sa.func.count())
+        sa.select(ACCOUNT_TABLE.c.platform_role_ids, sa.func.count())
         .where(is_known)
-        .group_by(ACCOUNT.c.platform_role_ids)
+        .group_by(ACCOUNT_TABLE.c.platform_role_ids)
     )
     known = session.exec(query).all()
     for mapping in counted:

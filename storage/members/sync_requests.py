@@ -10,31 +10,31 @@ import sqlalchemy as sa
 from sqlmodel import col, select
 
 from bot.addresses import AccountRef, ChannelRef
-from bot.models.member_sync import SyncRequest
+from bot.models.member_sync import MemberSyncRequest
 from bot.models.members import GroupStatus
 from storage.db.session import Session
 from storage.groups.tables import (
-    ACCOUNT,
-    CHANNEL,
-    HAS_PLATFORM_ROLES,
-    IS_CURRENT,
-    IS_DEACTIVATED,
-    MEMBERSHIP,
+    ACCOUNT_TABLE,
+    CHANNEL_TABLE,
+    DEACTIVATED_MEMBERSHIP_CONDITION,
+    HAS_PLATFORM_ROLES_CONDITION,
+    MEMBERSHIP_NOT_ENDED_CONDITION,
+    MEMBERSHIP_TABLE,
     GroupChannel,
-    has_prefix,
+    address_prefix_condition,
 )
 from storage.members import people, role_mappings
 
 SYNC_INTERVAL: Final = timedelta(days=1)
 LARGE_GROUP_SIZE: Final = 100
-MIN_LARGE_SYNC_INTERVAL: Final = timedelta(hours=1)
+MIN_LARGE_GROUP_SYNC_INTERVAL: Final = timedelta(hours=1)
 """The least time between syncs of a group with over `LARGE_GROUP_SIZE` accounts. Its roles are still counted."""
 
 # The scheduler's loop runs this statement, so it is built once.
 _NEXT_DUE = (
     select(GroupChannel)
     .where(col(GroupChannel.next_sync_at) <= sa.bindparam("now"))
-    .where(has_prefix(CHANNEL.c.address, sa.bindparam("prefix", type_=sa.String)))
+    .where(address_prefix_condition(CHANNEL_TABLE.c.address, sa.bindparam("prefix", type_=sa.String)))
     .order_by(col(GroupChannel.next_sync_at))
     .limit(1)
 )
@@ -49,7 +49,10 @@ def request_group_sync(session: Session, group_id: int, due_at: datetime) -> Non
 
 def request_channel_sync(session: Session, address_prefix: str, due_at: datetime) -> None:
     """Make all channels whose address begins with `address_prefix` due for a sync no later than `due_at`."""
-    due_later = col(GroupChannel.next_sync_at) > due_at, has_prefix(CHANNEL.c.address, address_prefix)
+    due_later = (
+        col(GroupChannel.next_sync_at) > due_at,
+        address_prefix_condition(CHANNEL_TABLE.c.address, address_prefix),
+    )
     session.exec(sa.update(GroupChannel).where(*due_later).values(next_sync_at=due_at))
 
 
@@ -58,8 +61,12 @@ def is_sync_due(session: Session, platform: str, now: datetime) -> bool:
     return session.exec(_NEXT_DUE, params={"now": now, "prefix": f"{platform}:"}).first() is not None
 
 
-def claim_sync_requests(session: Session, platform: str, now: datetime) -> list[SyncRequest]:
-    """Return the sync requests for the channel that is due next, and schedule its following sync."""
+def claim_sync_requests(session: Session, platform: str, now: datetime) -> list[MemberSyncRequest]:
+    """Return the sync requests for a platform's channel that is due next, and schedule its next sync.
+
+    The list is empty if no channel is due. A closed group's accounts are not synchronised, and a large
+    group that was synchronised recently only has the holders of its platform roles counted.
+    """
     prefix = f"{platform}:"
     # The lock keeps the row from being deleted before the assignments below are flushed.
     row = session.exec(_LOCK_NEXT_DUE, params={"now": now, "prefix": prefix}).first()
@@ -67,48 +74,52 @@ def claim_sync_requests(session: Session, platform: str, now: datetime) -> list[
         return []
     # Members who left the channel may be back, and former members may return through a role.
     query = (
-        sa.select(ACCOUNT.c.ref)
-        .join(MEMBERSHIP, MEMBERSHIP.c.person_id == ACCOUNT.c.person_id)
+        sa.select(ACCOUNT_TABLE.c.ref)
+        .join(MEMBERSHIP_TABLE, MEMBERSHIP_TABLE.c.person_id == ACCOUNT_TABLE.c.person_id)
         .where(
-            MEMBERSHIP.c.group_id == row.group_id,
-            IS_CURRENT | HAS_PLATFORM_ROLES,
-            has_prefix(ACCOUNT.c.ref, prefix),
+            MEMBERSHIP_TABLE.c.group_id == row.group_id,
+            MEMBERSHIP_NOT_ENDED_CONDITION | HAS_PLATFORM_ROLES_CONDITION,
+            address_prefix_condition(ACCOUNT_TABLE.c.ref, prefix),
         )
-        .order_by(MEMBERSHIP.c.id)
+        .order_by(MEMBERSHIP_TABLE.c.id)
     )
     accounts = tuple(dict.fromkeys(map(AccountRef.parse, session.scalars(query).all())))
     channel = ChannelRef.parse(row.address)
     roles = tuple(
         mapping.platform_role_id
-        for mapping in role_mappings.list_for_channel(session, row.group_id, channel)
+        for mapping in role_mappings.list_for_group_in_workspace(session, row.group_id, channel)
         if not mapping.is_deleted
     )
     is_large = len(accounts) > LARGE_GROUP_SIZE
-    role_counts = [SyncRequest(channel, roles, ())] if is_large and roles else []
-    if is_large and row.synced_at is not None and now < row.synced_at + MIN_LARGE_SYNC_INTERVAL:
-        row.next_sync_at = row.synced_at + MIN_LARGE_SYNC_INTERVAL
+    role_counts = [MemberSyncRequest(channel, roles, ())] if is_large and roles else []
+    if is_large and row.synced_at is not None and now < row.synced_at + MIN_LARGE_GROUP_SYNC_INTERVAL:
+        row.next_sync_at = row.synced_at + MIN_LARGE_GROUP_SYNC_INTERVAL
         return role_counts
     row.next_sync_at, row.synced_at = now + SYNC_INTERVAL, now
     is_closed = people.get_group(session, row.group_id).status is GroupStatus.CLOSED
-    return [] if is_closed else [*role_counts, SyncRequest(channel, roles, accounts)]
+    return [] if is_closed else [*role_counts, MemberSyncRequest(channel, roles, accounts)]
 
 
-def list_sync_requests(
+def list_account_sync_requests(
     session: Session, account: AccountRef, *, deactivated: bool, by_role: bool
-) -> list[SyncRequest]:
+) -> list[MemberSyncRequest]:
     """Return the sync requests for one account.
 
     With `deactivated`, they cover the channels that its person has left. With `by_role`, they cover the other channels
     in which the person's membership or office depends on a platform role.
     """
-    depends_on_role = (MEMBERSHIP.c.platform_role_id != "") | (
-        MEMBERSHIP.c.temporary_role.is_not(None) & HAS_PLATFORM_ROLES
+    depends_on_role = (MEMBERSHIP_TABLE.c.platform_role_id != "") | (
+        MEMBERSHIP_TABLE.c.temporary_role.is_not(None) & HAS_PLATFORM_ROLES_CONDITION
     )
     query = (
-        sa.select(CHANNEL.c.address, IS_DEACTIVATED)
-        .join_from(CHANNEL, MEMBERSHIP, MEMBERSHIP.c.group_id == CHANNEL.c.group_id)
-        .join(ACCOUNT, ACCOUNT.c.person_id == MEMBERSHIP.c.person_id)
-        .where(ACCOUNT.c.ref == str(account), IS_CURRENT, IS_DEACTIVATED | depends_on_role)
+        sa.select(CHANNEL_TABLE.c.address, DEACTIVATED_MEMBERSHIP_CONDITION)
+        .join_from(CHANNEL_TABLE, MEMBERSHIP_TABLE, MEMBERSHIP_TABLE.c.group_id == CHANNEL_TABLE.c.group_id)
+        .join(ACCOUNT_TABLE, ACCOUNT_TABLE.c.person_id == MEMBERSHIP_TABLE.c.person_id)
+        .where(
+            ACCOUNT_TABLE.c.ref == str(account),
+            MEMBERSHIP_NOT_ENDED_CONDITION,
+            DEACTIVATED_MEMBERSHIP_CONDITION | depends_on_role,
+        )
     )
     channels: dict[str, ChannelRef] = {}
     for address, has_left in session.exec(query).all():
@@ -116,4 +127,4 @@ def list_sync_requests(
         if channel.platform == account.platform and (deactivated if has_left else by_role):
             # An account without a workspace belongs to a whole server, so one request for each server is enough.
             channels[str(channel) if account.workspace else channel.workspace] = channel
-    return [SyncRequest(channel, (), (account,)) for channel in channels.values()]
+    return [MemberSyncRequest(channel, (), (account,)) for channel in channels.values()]

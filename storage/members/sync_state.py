@@ -13,19 +13,19 @@ from storage.db.session import Session
 from storage.engine import dead_letters
 from storage.groups import groups
 from storage.groups.tables import (
-    GROUP,
-    IS_ACTIVE,
-    IS_COORDINATOR,
-    IS_CURRENT,
-    IS_DEACTIVATED,
-    IS_FACILITATOR,
-    MEMBERSHIP,
+    ACTIVE_MEMBERSHIP_CONDITION,
+    DEACTIVATED_MEMBERSHIP_CONDITION,
+    GROUP_TABLE,
+    IS_COORDINATOR_CONDITION,
+    IS_FACILITATOR_CONDITION,
+    MEMBERSHIP_NOT_ENDED_CONDITION,
+    MEMBERSHIP_TABLE,
     Account,
     MembershipRow,
-    is_current_membership,
-    select_in_own_groups,
+    current_membership_condition,
+    select_rows_in_person_groups,
 )
-from storage.members.disqualifications import is_disqualified
+from storage.members.disqualifications import is_disqualified_condition
 
 
 class AccountPresence(NamedTuple):
@@ -38,7 +38,7 @@ class AccountPresence(NamedTuple):
         """Return whether the account has left a channel or its workspace."""
         return any(_is_in(channel, container) for container in self.left_channels)
 
-    def can_access(self, channel: ChannelRef) -> bool:
+    def can_access_workspace(self, channel: ChannelRef) -> bool:
         """Return whether the account has access to a channel's workspace. Discord accounts belong to no server."""
         return self.account.platform == channel.platform and self.account.workspace in ("", channel.workspace)
 
@@ -120,7 +120,7 @@ def has_left_group(session: Session, person_id: int, group_id: int, ignored_addr
         for channel in channels:
             if presence.has_left(channel):
                 left = True
-            elif presence.can_access(channel) and str(channel) not in blocked:
+            elif presence.can_access_workspace(channel) and str(channel) not in blocked:
                 return False
     return left
 
@@ -131,7 +131,7 @@ def has_left_group(session: Session, person_id: int, group_id: int, ignored_addr
 class DeactivatedMember(NamedTuple):
     """A member who has left the group's channels or lost their platform role."""
 
-    participant: int
+    participant_number: int
     name: str
     has_lost_platform_role: bool
 
@@ -142,8 +142,8 @@ def list_deactivated(session: Session, group_id: int) -> list[DeactivatedMember]
         select(MembershipRow.number, MembershipRow.name, MembershipRow.has_lost_platform_role)
         .where(
             MembershipRow.group_id == group_id,
-            IS_CURRENT,
-            IS_DEACTIVATED,
+            MEMBERSHIP_NOT_ENDED_CONDITION,
+            DEACTIVATED_MEMBERSHIP_CONDITION,
             ~col(MembershipRow.is_pending_approval),
         )
         .order_by(col(MembershipRow.deactivated_at), col(MembershipRow.id))
@@ -151,28 +151,40 @@ def list_deactivated(session: Session, group_id: int) -> list[DeactivatedMember]
     return [DeactivatedMember(*row) for row in session.exec(query).all()]
 
 
-_OTHER = MEMBERSHIP.alias("other")
-DEACTIVATED_INBOX_QUERY = select_in_own_groups(
-    _OTHER, IS_COORDINATOR, _OTHER.c.deactivated_at.is_not(None), is_current_membership(_OTHER)
+_OTHER = MEMBERSHIP_TABLE.alias("other")
+DEACTIVATED_MEMBERS_INBOX_QUERY = select_rows_in_person_groups(
+    _OTHER,
+    IS_COORDINATOR_CONDITION,
+    _OTHER.c.deactivated_at.is_not(None),
+    current_membership_condition(_OTHER),
 )
 """The inbox query for deactivated members of the groups that the person coordinates."""
 
 
 # Acting coordinators
 
-_IS_ACTING = MEMBERSHIP.c.temporary_role == Role.COORDINATOR
-ACTING_INBOX_QUERY = sa.select(MEMBERSHIP.c.id).where(
-    MEMBERSHIP.c.person_id == sa.bindparam("person", type_=sa.Integer), IS_CURRENT, _IS_ACTING
+_IS_ACTING = MEMBERSHIP_TABLE.c.temporary_role == Role.COORDINATOR
+ACTING_COORDINATOR_INBOX_QUERY = sa.select(MEMBERSHIP_TABLE.c.id).where(
+    MEMBERSHIP_TABLE.c.person_id == sa.bindparam("person", type_=sa.Integer),
+    MEMBERSHIP_NOT_ENDED_CONDITION,
+    _IS_ACTING,
 )
 """The inbox query for groups in which the person is an acting coordinator."""
 
 
 def update_acting_coordinators(session: Session, group_id: int, now: datetime) -> None:
-    """Make the facilitators acting coordinators while no coordinator is active, unless they were voted out."""
+    """Make a group's facilitators acting coordinators if no coordinator is active, or else end that.
+
+    Disqualified facilitators do not become acting coordinators.
+    """
     in_group = col(MembershipRow.group_id) == group_id
-    coordinators = select(MembershipRow.id).where(in_group, IS_ACTIVE, MembershipRow.role == Role.COORDINATOR)
+    coordinators = select(MembershipRow.id).where(
+        in_group, ACTIVE_MEMBERSHIP_CONDITION, MembershipRow.role == Role.COORDINATOR
+    )
     if session.exec(coordinators.limit(1)).first() is None:
-        eligible = sa.update(MembershipRow).where(in_group, IS_FACILITATOR, ~is_disqualified(now))
+        eligible = sa.update(MembershipRow).where(
+            in_group, IS_FACILITATOR_CONDITION, ~is_disqualified_condition(now)
+        )
         session.exec(eligible.values(temporary_role=Role.COORDINATOR))
         return
     for row in session.exec(select(MembershipRow).where(in_group, _IS_ACTING)).all():
@@ -182,6 +194,10 @@ def update_acting_coordinators(session: Session, group_id: int, now: datetime) -
 
 def list_acting_coordinator_groups(session: Session, person_id: int) -> list[tuple[int, str]]:
     """List the id and name of each group in which a person is an acting coordinator."""
-    query = sa.select(GROUP.c.id, GROUP.c.name).join(MEMBERSHIP, MEMBERSHIP.c.group_id == GROUP.c.id)
-    query = query.where(MEMBERSHIP.c.person_id == person_id, IS_CURRENT, _IS_ACTING).order_by(GROUP.c.id)
+    query = sa.select(GROUP_TABLE.c.id, GROUP_TABLE.c.name).join(
+        MEMBERSHIP_TABLE, MEMBERSHIP_TABLE.c.group_id == GROUP_TABLE.c.id
+    )
+    query = query.where(
+        MEMBERSHIP_TABLE.c.person_id == person_id, MEMBERSHIP_NOT_ENDED_CONDITION, _IS_ACTING
+    ).order_by(GROUP_TABLE.c.id)
     return [(group_id, name) for group_id, name in session.exec(query).all()]

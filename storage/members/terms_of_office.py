@@ -9,7 +9,7 @@ from __future__ import annotations
 from datetime import UTC, datetime, time, timedelta
 from typing import Final
 
-from bot.errors import invalid_argument
+from bot.errors import invalid_argument_error
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.audit_chain import AuditValue
@@ -18,16 +18,24 @@ from bot.models.notifications import NotificationSchedule
 from storage.db.session import Session
 from storage.digests import pinned_card
 from storage.engine import outbox
-from storage.groups.tables import IS_COORDINATOR, MEMBERSHIP, is_current_membership, select_in_own_groups
+from storage.groups.tables import (
+    IS_COORDINATOR_CONDITION,
+    MEMBERSHIP_TABLE,
+    current_membership_condition,
+    select_rows_in_person_groups,
+)
 from storage.members import memberships
 from storage.members.memberships import Member
 
 TERM_END_JOB_KIND: Final = "election expired terms"
 """The kind of job that reports a group's expired terms."""
 
-_HOLDER = MEMBERSHIP.alias("holder")
-INBOX_QUERY = select_in_own_groups(
-    _HOLDER, IS_COORDINATOR, is_current_membership(_HOLDER), _HOLDER.c.term_ends_at.is_not(None)
+_HOLDER = MEMBERSHIP_TABLE.alias("holder")
+TERM_OF_OFFICE_INBOX_QUERY = select_rows_in_person_groups(
+    _HOLDER,
+    IS_COORDINATOR_CONDITION,
+    current_membership_condition(_HOLDER),
+    _HOLDER.c.term_ends_at.is_not(None),
 )
 """The inbox query for terms in the groups that the person coordinates."""
 
@@ -58,13 +66,13 @@ class Office:
         return {"role": self.role.value, **({"until": f"{self.ends_at:%Y-%m-%d}"} if self.ends_at else {})}
 
 
-def to_term_end(when: datetime, timezone: str) -> datetime:
+def normalize_term_end(when: datetime, timezone: str) -> datetime:
     """Return the day of a time in a zone, in the form that terms use: 23:59 UTC, the same for all readers."""
     return datetime.combine(NotificationSchedule(timezone).get_local_date(when), time(23, 59), UTC)
 
 
 def validate_term_end(until: datetime | None, role: Role, timezone: str, now: datetime) -> datetime | None:
-    """Return the end of a term from a command's parameter `until`.
+    """Return the end of a term from a command's parameter `until`, or None if it was not given.
 
     Raises:
         CommandError: The day has passed, or the role is observer.
@@ -72,10 +80,10 @@ def validate_term_end(until: datetime | None, role: Role, timezone: str, now: da
     if until is None:
         return None
     if role is Role.OBSERVER:
-        raise invalid_argument("until", Text("An observer has no term. Leave the date out."))
+        raise invalid_argument_error("until", Text("An observer has no term. Leave the date out."))
     if until <= now:
-        raise invalid_argument("until", Text("This day has passed. Choose a later one."))
-    return to_term_end(until, timezone)
+        raise invalid_argument_error("until", Text("This day has passed. Choose a later one."))
+    return normalize_term_end(until, timezone)
 
 
 def get_next_term_number(member: Member, role: Role) -> int:
@@ -83,7 +91,9 @@ def get_next_term_number(member: Member, role: Role) -> int:
     return 1 + (member.term_count if member.role is role else 0)
 
 
-def schedule_term_end(session: Session, group_id: int, ends_at: datetime | None, now: datetime) -> None:
+def schedule_term_end_notice(
+    session: Session, group_id: int, ends_at: datetime | None, now: datetime
+) -> None:
     """Refresh the pinned card after a term has changed, and schedule the notice of its end."""
     pinned_card.refresh_pinned_card(session, group_id)
     if ends_at is not None and ends_at > now:
@@ -94,11 +104,11 @@ def list_expired(session: Session, group_id: int, now: datetime) -> list[Member]
     """List the members whose term has ended and who have no successor yet."""
     return [
         member
-        for member in memberships.list_with_term(session, group_id)
+        for member in memberships.list_with_term_end(session, group_id)
         if member.term_ends_at and member.term_ends_at < now
     ]
 
 
-def list_releasable(session: Session, group_id: int, now: datetime) -> list[Member]:
+def list_expired_except_coordinators(session: Session, group_id: int, now: datetime) -> list[Member]:
     """List the members whose term has ended, except coordinators, who stay until the members have voted."""
     return [member for member in list_expired(session, group_id, now) if member.role is not Role.COORDINATOR]

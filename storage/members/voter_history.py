@@ -10,9 +10,9 @@ from bot.i18n import Text
 from bot.models.members import Role
 from storage.db.base import Model, UtcDateTime, datetime_column, get_table, personal_column
 from storage.db.session import Session
-from storage.groups.tables import MEMBERSHIP
+from storage.groups.tables import MEMBERSHIP_TABLE
 
-RECORD_DATE_LEAD_TIME: Final = timedelta(days=14)
+OFFICE_VOTE_ELIGIBILITY_LEAD_TIME: Final = timedelta(days=14)
 """How long before voting begins the roll of a vote about an office is taken (its record date)."""
 
 
@@ -31,24 +31,24 @@ class VoterHistory(Model, table=True):
     affiliation: str = personal_column()
 
 
-VOTER_HISTORY = get_table(VoterHistory)
+VOTER_HISTORY_TABLE = get_table(VoterHistory)
 
 
-def has_vote(membership: sa.FromClause) -> sa.ColumnElement[bool]:
+def has_vote_condition(membership: sa.FromClause) -> sa.ColumnElement[bool]:
     """Return the condition that a membership carries a vote."""
     return membership.c.can_vote & ~membership.c.is_pending_approval & (membership.c.role != Role.OBSERVER)
 
 
-def save_voter_state(session: Session, membership_id: int, now: datetime) -> None:
+def save_voter_history_entry(session: Session, membership_id: int, now: datetime) -> None:
     """Save the voting state of a membership that is about to change, and delete its expired history."""
-    is_expired = col(VoterHistory.changed_at) < now - RECORD_DATE_LEAD_TIME
+    is_expired = col(VoterHistory.changed_at) < now - OFFICE_VOTE_ELIGIBILITY_LEAD_TIME
     session.exec(sa.delete(VoterHistory).where(col(VoterHistory.membership_id) == membership_id, is_expired))
     state = {
-        "membership_id": MEMBERSHIP.c.id,
+        "membership_id": MEMBERSHIP_TABLE.c.id,
         "changed_at": sa.literal(now, UtcDateTime),
-        "had_vote": has_vote(MEMBERSHIP),
-        "stakeholder_id": MEMBERSHIP.c.stakeholder_id,
-        "affiliation": MEMBERSHIP.c.affiliation,
+        "had_vote": has_vote_condition(MEMBERSHIP_TABLE),
+        "stakeholder_id": MEMBERSHIP_TABLE.c.stakeholder_id,
+        "affiliation": MEMBERSHIP_TABLE.c.affiliation,
     }
-    query = sa.select(*state.values()).where(MEMBERSHIP.c.id == membership_id)
-    session.exec(sa.insert(VOTER_HISTORY).from_select(list(state), query, include_defaults=False))
+    query = sa.select(*state.values()).where(MEMBERSHIP_TABLE.c.id == membership_id)
+    session.exec(sa.insert(VOTER_HISTORY_TABLE).from_select(list(state), query, include_defaults=False))

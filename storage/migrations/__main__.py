@@ -28,13 +28,13 @@ from alembic.operations.ops import (
 from sqlalchemy.dialects.sqlite.base import SQLiteDialect
 
 from storage.db.base import EPOCH
-from storage.db.database import Database, get_head_version
+from storage.db.database import Database, get_latest_schema_version
 from storage.db.migrate import make_alembic_config, upgrade_schema
 
 
 def main(message: str) -> None:
     """Write a migration with the next number and this message."""
-    number = f"{int(get_head_version()) + 1:04}"
+    number = f"{int(get_latest_schema_version()) + 1:04}"
     with tempfile.TemporaryDirectory() as folder:
         database = Database(f"sqlite:///{Path(folder) / 'migrated.db'}")
         upgrade_schema(database)

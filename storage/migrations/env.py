@@ -9,7 +9,7 @@ from alembic.autogenerate.api import AutogenContext
 from sqlmodel import AutoString, UTCDateTime
 
 from storage.db.base import StringTuple, UtcDateTime
-from storage.db.registry import copy_index_conditions, metadata
+from storage.db.registry import copy_partial_index_conditions_to_postgresql, metadata
 
 
 def render_type(kind: str, item: Any, _context: AutogenContext) -> str | Literal[False]:
@@ -36,7 +36,7 @@ def compare_server_default(
     return False if (inspected, declared) == ("('')", "") else None
 
 
-copy_index_conditions()
+copy_partial_index_conditions_to_postgresql()
 context.configure(
     connection=context.config.attributes["connection"],
     target_metadata=metadata,

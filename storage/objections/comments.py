@@ -8,21 +8,26 @@ from typing import Any, NamedTuple
 import sqlalchemy as sa
 from sqlmodel import col, select
 
-from storage.audit import personal_text_column
+from storage.audit import make_personal_text_expression
 from storage.db.session import Session
-from storage.groups.tables import IS_ACTIVE, IS_FACILITATOR, MEMBERSHIP
-from storage.members.memberships import participant_name_column
+from storage.groups.tables import ACTIVE_MEMBERSHIP_CONDITION, IS_FACILITATOR_CONDITION, MEMBERSHIP_TABLE
+from storage.members.memberships import make_participant_name_expression
 from storage.objections.objections import (
     COMMENT_KIND,
-    OBJECTION,
     OBJECTION_QUERY,
+    OBJECTION_TABLE,
     Objection,
     ObjectionRow,
     ObjectionStatus,
-    is_about_poll,
+    is_about_poll_condition,
     select_public_comment_poll_ids,
 )
-from storage.polls.polls import IS_TOP_LEVEL, POLL, PUBLIC_COMMENT_METHOD, TRANSLATED_QUESTION_COLUMN
+from storage.polls.polls import (
+    IS_TOP_LEVEL_CONDITION,
+    POLL_TABLE,
+    PUBLIC_COMMENT_METHOD,
+    TRANSLATED_QUESTION_COLUMN,
+)
 
 OPINION_GOOD, OPINION_NEEDS_CHANGES, OPINION_NOT_GOOD = "good", "changes", "not-good"
 """The opinions of the text that a comment can give."""
@@ -44,14 +49,14 @@ class CommentCounts(NamedTuple):
 
 
 _REMOVED_STATUSES = ObjectionStatus.WITHDRAWN, ObjectionStatus.HIDDEN
-_IS_COMMENT = OBJECTION.c.kind == COMMENT_KIND
-_ARE_COMMENTS = _IS_COMMENT, OBJECTION.c.state.not_in(_REMOVED_STATUSES)
-_COMMENTED_POLL = POLL.alias("commented_poll")
+_IS_COMMENT = OBJECTION_TABLE.c.kind == COMMENT_KIND
+_ARE_COMMENTS = _IS_COMMENT, OBJECTION_TABLE.c.state.not_in(_REMOVED_STATUSES)
+_COMMENTED_POLL = POLL_TABLE.alias("commented_poll")
 _IS_CANCELLED = sa.exists().where(
-    _COMMENTED_POLL.c.id == OBJECTION.c.poll_id, _COMMENTED_POLL.c.state == "withdrawn"
+    _COMMENTED_POLL.c.id == OBJECTION_TABLE.c.poll_id, _COMMENTED_POLL.c.state == "withdrawn"
 )
-AWAITS_RESPONSE = (
-    (OBJECTION.c.state == ObjectionStatus.OPEN) & (OBJECTION.c.response_seq == 0) & ~_IS_CANCELLED
+AWAITS_RESPONSE_CONDITION = (
+    (OBJECTION_TABLE.c.state == ObjectionStatus.OPEN) & (OBJECTION_TABLE.c.response_seq == 0) & ~_IS_CANCELLED
 )
 """The condition that a comment awaits a response. Comments on a cancelled item cannot be answered."""
 
@@ -61,15 +66,15 @@ def _count_where(condition: sa.ColumnElement[bool]) -> sa.ColumnElement[int]:
 
 
 _OPINION_COUNTS = (
-    _count_where(OBJECTION.c.opinion == opinion)
+    _count_where(OBJECTION_TABLE.c.opinion == opinion)
     for opinion in (OPINION_GOOD, OPINION_NEEDS_CHANGES, OPINION_NOT_GOOD)
 )
-_COUNTS = sa.select(sa.func.count(), _count_where(AWAITS_RESPONSE), *_OPINION_COUNTS).where(
+_COUNTS = sa.select(sa.func.count(), _count_where(AWAITS_RESPONSE_CONDITION), *_OPINION_COUNTS).where(
     *_ARE_COMMENTS, ~_IS_CANCELLED
 )
 
 
-_COUNTS_FOR_POLL = _COUNTS.where(is_about_poll(sa.bindparam("poll_id")))
+_COUNTS_FOR_POLL = _COUNTS.where(is_about_poll_condition(sa.bindparam("poll_id")))
 
 
 def count_comments(session: Session, poll_id: int) -> CommentCounts:
@@ -78,16 +83,20 @@ def count_comments(session: Session, poll_id: int) -> CommentCounts:
 
 
 _GROUP_ID = sa.bindparam("group_id", type_=sa.Integer)
-_COMMENT = OBJECTION.alias("comment")
+_COMMENT = OBJECTION_TABLE.alias("comment")
 _HAS_UNANSWERED = sa.exists().where(
-    _COMMENT.c.poll_id == POLL.c.id, _COMMENT.c.state == ObjectionStatus.OPEN, _COMMENT.c.response_seq == 0
+    _COMMENT.c.poll_id == POLL_TABLE.c.id,
+    _COMMENT.c.state == ObjectionStatus.OPEN,
+    _COMMENT.c.response_seq == 0,
 )
-_RUNNING = sa.select(POLL.c.id).where(
-    POLL.c.group_id == _GROUP_ID,
-    POLL.c.method == PUBLIC_COMMENT_METHOD,
-    (POLL.c.state == "open") | ((POLL.c.state == "closed") & _HAS_UNANSWERED),
+_RUNNING = sa.select(POLL_TABLE.c.id).where(
+    POLL_TABLE.c.group_id == _GROUP_ID,
+    POLL_TABLE.c.method == PUBLIC_COMMENT_METHOD,
+    (POLL_TABLE.c.state == "open") | ((POLL_TABLE.c.state == "closed") & _HAS_UNANSWERED),
 )
-_COUNTS_FOR_GROUP = _COUNTS.where(OBJECTION.c.group_id == _GROUP_ID, OBJECTION.c.poll_id.in_(_RUNNING))
+_COUNTS_FOR_GROUP = _COUNTS.where(
+    OBJECTION_TABLE.c.group_id == _GROUP_ID, OBJECTION_TABLE.c.poll_id.in_(_RUNNING)
+)
 
 
 def count_group_comments(session: Session, group_id: int) -> CommentCounts:
@@ -97,29 +106,36 @@ def count_group_comments(session: Session, group_id: int) -> CommentCounts:
 
 def list_newest(session: Session, poll_id: int, limit: int, offset: int = 0) -> list[Objection]:
     """List a page of the comments on a poll and its items, newest first, except withdrawn and hidden ones."""
-    query = OBJECTION_QUERY.where(is_about_poll(poll_id), *_ARE_COMMENTS)
-    statement = query.order_by(OBJECTION.c.number.desc()).limit(limit).offset(offset)
+    query = OBJECTION_QUERY.where(is_about_poll_condition(poll_id), *_ARE_COMMENTS)
+    statement = query.order_by(OBJECTION_TABLE.c.number.desc()).limit(limit).offset(offset)
     return [Objection.model_validate(row) for row in session.exec(statement).all()]
 
 
-def list_by_item(session: Session, poll_id: int, limit: int, offset: int) -> list[Objection]:
+def list_ordered_by_poll_item(session: Session, poll_id: int, limit: int, offset: int) -> list[Objection]:
     """List the comments that `count_comments` counts, item by item, oldest first."""
-    query = OBJECTION_QUERY.where(is_about_poll(poll_id), *_ARE_COMMENTS, ~_IS_CANCELLED)
-    statement = query.order_by(OBJECTION.c.poll_id, OBJECTION.c.number).limit(limit).offset(offset)
+    query = OBJECTION_QUERY.where(is_about_poll_condition(poll_id), *_ARE_COMMENTS, ~_IS_CANCELLED)
+    statement = (
+        query.order_by(OBJECTION_TABLE.c.poll_id, OBJECTION_TABLE.c.number).limit(limit).offset(offset)
+    )
     return [Objection.model_validate(row) for row in session.exec(statement).all()]
 
 
 def count_accepted(session: Session, poll_id: int) -> int:
     """Count the comments whose published response changes the text."""
-    changes = OBJECTION.c.resolution == "changes", OBJECTION.c.state != ObjectionStatus.RESPONSE_WITHHELD
-    query = sa.select(sa.func.count()).where(is_about_poll(poll_id), *_ARE_COMMENTS, ~_IS_CANCELLED, *changes)
+    changes = (
+        OBJECTION_TABLE.c.resolution == "changes",
+        OBJECTION_TABLE.c.state != ObjectionStatus.RESPONSE_WITHHELD,
+    )
+    query = sa.select(sa.func.count()).where(
+        is_about_poll_condition(poll_id), *_ARE_COMMENTS, ~_IS_CANCELLED, *changes
+    )
     return session.scalars(query).one()
 
 
 def list_unanswered(session: Session, poll_id: int, limit: int) -> list[Objection]:
     """List the unanswered comments, confirmed ones first and then oldest first."""
-    query = OBJECTION_QUERY.where(is_about_poll(poll_id), _IS_COMMENT, AWAITS_RESPONSE)
-    statement = query.order_by(OBJECTION.c.is_unconfirmed, OBJECTION.c.number).limit(limit)
+    query = OBJECTION_QUERY.where(is_about_poll_condition(poll_id), _IS_COMMENT, AWAITS_RESPONSE_CONDITION)
+    statement = query.order_by(OBJECTION_TABLE.c.is_unconfirmed, OBJECTION_TABLE.c.number).limit(limit)
     return [Objection.model_validate(row) for row in session.exec(statement).all()]
 
 
@@ -128,16 +144,18 @@ def count_unanswered(session: Session, poll_id: int, unconfirmed: bool = False) 
 
     Anyone can forge an unconfirmed comment, so only confirmed ones hold up the next stage.
     """
-    kind = OBJECTION.c.is_unconfirmed == unconfirmed
-    query = sa.select(sa.func.count()).where(is_about_poll(poll_id), _IS_COMMENT, AWAITS_RESPONSE, kind)
+    kind = OBJECTION_TABLE.c.is_unconfirmed == unconfirmed
+    query = sa.select(sa.func.count()).where(
+        is_about_poll_condition(poll_id), _IS_COMMENT, AWAITS_RESPONSE_CONDITION, kind
+    )
     return session.scalars(query).one()
 
 
 def list_accepted(session: Session, poll_id: int, limit: int) -> list[Objection]:
     """List the comments on exactly this poll or item whose response changes the text."""
-    changes = OBJECTION.c.resolution == "changes"
-    query = OBJECTION_QUERY.where(OBJECTION.c.poll_id == poll_id, *_ARE_COMMENTS, changes)
-    statement = query.order_by(OBJECTION.c.number).limit(limit)
+    changes = OBJECTION_TABLE.c.resolution == "changes"
+    query = OBJECTION_QUERY.where(OBJECTION_TABLE.c.poll_id == poll_id, *_ARE_COMMENTS, changes)
+    statement = query.order_by(OBJECTION_TABLE.c.number).limit(limit)
     return [Objection.model_validate(row) for row in session.exec(statement).all()]
 
 
@@ -157,31 +175,31 @@ class PollWithUnansweredComments(NamedTuple):
 
 
 _POLL_COLUMNS = (
-    POLL.c.id,
-    POLL.c.key,
-    POLL.c.number,
-    POLL.c.group_id,
+    POLL_TABLE.c.id,
+    POLL_TABLE.c.key,
+    POLL_TABLE.c.number,
+    POLL_TABLE.c.group_id,
     TRANSLATED_QUESTION_COLUMN,
-    POLL.c.closes_at,
+    POLL_TABLE.c.closes_at,
 )
-_ITEM = POLL.alias("item")
+_ITEM = POLL_TABLE.alias("item")
 _UNANSWERED_POLLS = (
     sa.select(*_POLL_COLUMNS, sa.func.count())
-    .join(_ITEM, (_ITEM.c.id == POLL.c.id) | (_ITEM.c.parent_id == POLL.c.id))
-    .join(OBJECTION, OBJECTION.c.poll_id == _ITEM.c.id)
+    .join(_ITEM, (_ITEM.c.id == POLL_TABLE.c.id) | (_ITEM.c.parent_id == POLL_TABLE.c.id))
+    .join(OBJECTION_TABLE, OBJECTION_TABLE.c.poll_id == _ITEM.c.id)
     .where(
-        POLL.c.method == PUBLIC_COMMENT_METHOD,
-        POLL.c.state != "withdrawn",
-        IS_TOP_LEVEL,
+        POLL_TABLE.c.method == PUBLIC_COMMENT_METHOD,
+        POLL_TABLE.c.state != "withdrawn",
+        IS_TOP_LEVEL_CONDITION,
         _IS_COMMENT,
-        AWAITS_RESPONSE,
+        AWAITS_RESPONSE_CONDITION,
     )
     .group_by(*_POLL_COLUMNS)
-    .order_by(POLL.c.closes_at, POLL.c.id)
+    .order_by(POLL_TABLE.c.closes_at, POLL_TABLE.c.id)
 )
 
 
-_SELECTED = POLL.alias("selected")
+_SELECTED = POLL_TABLE.alias("selected")
 
 
 def _is_poll_or_parent(poll_ids: sa.Select[Any]) -> sa.ColumnElement[bool]:
@@ -189,14 +207,14 @@ def _is_poll_or_parent(poll_ids: sa.Select[Any]) -> sa.ColumnElement[bool]:
     parent_ids = sa.select(sa.func.coalesce(_SELECTED.c.parent_id, _SELECTED.c.id)).where(
         _SELECTED.c.id.in_(poll_ids)
     )
-    return POLL.c.id.in_(parent_ids)
+    return POLL_TABLE.c.id.in_(parent_ids)
 
 
 _IS_RESPONDER = sa.exists().where(
-    MEMBERSHIP.c.group_id == POLL.c.group_id,
-    MEMBERSHIP.c.person_id == sa.bindparam("person_id"),
-    IS_ACTIVE,
-    (MEMBERSHIP.c.number == POLL.c.proposer_number) | IS_FACILITATOR,
+    MEMBERSHIP_TABLE.c.group_id == POLL_TABLE.c.group_id,
+    MEMBERSHIP_TABLE.c.person_id == sa.bindparam("person_id"),
+    ACTIVE_MEMBERSHIP_CONDITION,
+    (MEMBERSHIP_TABLE.c.number == POLL_TABLE.c.proposer_number) | IS_FACILITATOR_CONDITION,
 )
 _TO_ANSWER = _UNANSWERED_POLLS.where(
     _is_poll_or_parent(select_public_comment_poll_ids(sa.bindparam("person_id"), ObjectionStatus.OPEN)),
@@ -218,7 +236,7 @@ _WITH_OPEN_COMMENTS = sa.select(_COMMENT.c.poll_id).where(
 _OF_GROUP = _UNANSWERED_POLLS.where(_is_poll_or_parent(_WITH_OPEN_COMMENTS))
 
 
-def list_unanswered_polls(session: Session, group_id: int) -> list[PollWithUnansweredComments]:
+def list_polls_with_unanswered_comments(session: Session, group_id: int) -> list[PollWithUnansweredComments]:
     """List a group's public comment polls that have unanswered comments."""
     return [
         PollWithUnansweredComments(*row)
@@ -228,20 +246,20 @@ def list_unanswered_polls(session: Session, group_id: int) -> list[PollWithUnans
 
 def list_answered_author_ids(session: Session, poll_id: int, response_seq: int) -> list[int]:
     """List the person ids of the authors whose comments received the response in the audit entry `response_seq`."""
-    return _list_authors(session, poll_id, OBJECTION.c.response_seq == response_seq)
+    return _list_authors(session, poll_id, OBJECTION_TABLE.c.response_seq == response_seq)
 
 
-def list_withheld_author_ids(session: Session, poll_id: int) -> list[int]:
+def list_author_ids_with_withheld_response(session: Session, poll_id: int) -> list[int]:
     """List the person ids of the authors whose responses are being withheld."""
-    return _list_authors(session, poll_id, OBJECTION.c.state == ObjectionStatus.RESPONSE_WITHHELD)
+    return _list_authors(session, poll_id, OBJECTION_TABLE.c.state == ObjectionStatus.RESPONSE_WITHHELD)
 
 
 def _list_authors(session: Session, poll_id: int, condition: sa.ColumnElement[bool]) -> list[int]:
-    is_author = (MEMBERSHIP.c.group_id == OBJECTION.c.group_id) & (
-        MEMBERSHIP.c.number == OBJECTION.c.author_number
+    is_author = (MEMBERSHIP_TABLE.c.group_id == OBJECTION_TABLE.c.group_id) & (
+        MEMBERSHIP_TABLE.c.number == OBJECTION_TABLE.c.author_number
     )
-    query = sa.select(MEMBERSHIP.c.person_id).distinct().join(OBJECTION, is_author)
-    return list(session.scalars(query.where(_IS_COMMENT, is_about_poll(poll_id), condition)))
+    query = sa.select(MEMBERSHIP_TABLE.c.person_id).distinct().join(OBJECTION_TABLE, is_author)
+    return list(session.scalars(query.where(_IS_COMMENT, is_about_poll_condition(poll_id), condition)))
 
 
 # Changes
@@ -249,15 +267,16 @@ def _list_authors(session: Session, poll_id: int, condition: sa.ColumnElement[bo
 
 def _match_identical(poll_id: int, objection_id: int, text: str) -> sa.ColumnElement[bool]:
     """Build the condition for a comment and all unanswered comments with the same text."""
-    matches = OBJECTION.c.id == objection_id
+    matches = OBJECTION_TABLE.c.id == objection_id
     if text:  # Erased texts are all empty, but they were not identical.
         matches |= (
-            personal_text_column(OBJECTION.c.group_id, OBJECTION.c.text_seq, "text") == text
-        ) & AWAITS_RESPONSE
-    return (OBJECTION.c.poll_id == poll_id) & _IS_COMMENT & matches
+            make_personal_text_expression(OBJECTION_TABLE.c.group_id, OBJECTION_TABLE.c.text_seq, "text")
+            == text
+        ) & AWAITS_RESPONSE_CONDITION
+    return (OBJECTION_TABLE.c.poll_id == poll_id) & _IS_COMMENT & matches
 
 
-def respond_to_identical(
+def respond_to_identical_comments(
     session: Session,
     poll_id: int,
     objection_id: int,
@@ -276,21 +295,21 @@ def respond_to_identical(
     return len(session.exec(query.returning(col(ObjectionRow.id))).all())
 
 
-def publish_responses(session: Session, poll_id: int) -> None:
+def publish_withheld_responses(session: Session, poll_id: int) -> None:
     """Publish the responses that were being withheld."""
-    held = is_about_poll(poll_id), col(ObjectionRow.state) == ObjectionStatus.RESPONSE_WITHHELD
+    held = is_about_poll_condition(poll_id), col(ObjectionRow.state) == ObjectionStatus.RESPONSE_WITHHELD
     session.exec(sa.update(ObjectionRow).where(*held).values(state=ObjectionStatus.ANSWERED))
 
 
-def list_identical_statuses(
+def list_identical_comment_statuses(
     session: Session, poll_id: int, objection_id: int, text: str
 ) -> list[tuple[int, ObjectionStatus]]:
-    """List the id and status of each comment that `hide_identical` would hide."""
+    """List the id and status of each comment that `hide_identical_comments` would hide."""
     query = select(ObjectionRow.id, ObjectionRow.state).where(_match_identical(poll_id, objection_id, text))
     return [(comment_id, state) for comment_id, state in session.exec(query).all()]
 
 
-def hide_identical(
+def hide_identical_comments(
     session: Session, poll_id: int, objection_id: int, text: str, ruled_by: int, ruling_seq: int
 ) -> int:
     """Hide a comment and all unanswered ones with the same text, and return their number."""
@@ -310,15 +329,19 @@ class HiddenComments(NamedTuple):
     reason: str
 
 
-def list_hidden(session: Session, poll_id: int) -> list[HiddenComments]:
+def list_hiding_rulings(session: Session, poll_id: int) -> list[HiddenComments]:
     """List the rulings that hid comments on a poll, oldest first."""
-    ruling = OBJECTION.c.group_id, OBJECTION.c.ruled_by_number, OBJECTION.c.ruling_seq
-    reason = personal_text_column(OBJECTION.c.group_id, OBJECTION.c.ruling_seq, "ruling")
+    ruling = OBJECTION_TABLE.c.group_id, OBJECTION_TABLE.c.ruled_by_number, OBJECTION_TABLE.c.ruling_seq
+    reason = make_personal_text_expression(OBJECTION_TABLE.c.group_id, OBJECTION_TABLE.c.ruling_seq, "ruling")
     query = sa.select(
-        sa.func.count(), participant_name_column(OBJECTION.c.group_id, OBJECTION.c.ruled_by_number), reason
+        sa.func.count(),
+        make_participant_name_expression(OBJECTION_TABLE.c.group_id, OBJECTION_TABLE.c.ruled_by_number),
+        reason,
     )
-    is_hidden = _IS_COMMENT, OBJECTION.c.state == ObjectionStatus.HIDDEN
+    is_hidden = _IS_COMMENT, OBJECTION_TABLE.c.state == ObjectionStatus.HIDDEN
     statement = (
-        query.where(is_about_poll(poll_id), *is_hidden).group_by(*ruling).order_by(OBJECTION.c.ruling_seq)
+        query.where(is_about_poll_condition(poll_id), *is_hidden)
+        .group_by(*ruling)
+        .order_by(OBJECTION_TABLE.c.ruling_seq)
     )
     return [HiddenComments(*row) for row in session.exec(statement).all()]

@@ -14,7 +14,7 @@ from sqlmodel import Field, col
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.members import JoinMethod
-from storage.audit import personal_text_column
+from storage.audit import make_personal_text_expression
 from storage.db.base import (
     Model,
     ReadModel,
@@ -27,10 +27,16 @@ from storage.db.base import (
 )
 from storage.db.session import Session
 from storage.db.upsert import upsert
-from storage.groups.tables import IS_ACTIVE, IS_FACILITATOR, MEMBERSHIP, is_in_own_group, select_in_own_groups
-from storage.members.memberships import participant_name_column, select_latest_membership_id
-from storage.polls.pending_outcomes import PENDING_OUTCOME
-from storage.polls.polls import POLL, PUBLIC_COMMENT_METHOD, TRANSLATED_QUESTION_COLUMN
+from storage.groups.tables import (
+    ACTIVE_MEMBERSHIP_CONDITION,
+    IS_FACILITATOR_CONDITION,
+    MEMBERSHIP_TABLE,
+    in_person_groups_condition,
+    select_rows_in_person_groups,
+)
+from storage.members.memberships import make_participant_name_expression, select_latest_membership_id
+from storage.polls.pending_outcomes import PENDING_OUTCOME_TABLE
+from storage.polls.polls import POLL_TABLE, PUBLIC_COMMENT_METHOD, TRANSLATED_QUESTION_COLUMN
 from storage.polls.translations import TranslatedText
 
 OBJECTION_KIND, COMMENT_KIND = "objection", "comment"
@@ -179,14 +185,14 @@ class ObjectionSupporterRow(Model, table=True):
     is_withdrawn: bool = False
 
 
-OBJECTION, OBJECTION_SUPPORTER = get_table(ObjectionRow), get_table(ObjectionSupporterRow)
+OBJECTION_TABLE, OBJECTION_SUPPORTER_TABLE = get_table(ObjectionRow), get_table(ObjectionSupporterRow)
 
 
 class ObjectionSupporter(NamedTuple):
     """A present or former supporter of an objection."""
 
     objection_id: int
-    participant: int
+    participant_number: int
     name: str
     is_withdrawn: bool
 
@@ -221,7 +227,7 @@ class PollObjections:
         return tuple(objection.short_id for objection in self._with_status(*_UNRESOLVED))
 
     @property
-    def latest_open(self) -> Objection | None:
+    def latest_open_objection(self) -> Objection | None:
         """The newest open objection, or None."""
         return max(self._with_status(*_UNRESOLVED), key=lambda objection: objection.number, default=None)
 
@@ -230,7 +236,7 @@ class PollObjections:
         """The participants who raised or support an open objection. They never count as in favour."""
         live = {objection.id: objection.author_number for objection in self._with_status(*_UNRESOLVED)}
         return frozenset(live.values()).union(
-            supporter.participant for supporter in self.supporters if supporter.objection_id in live
+            supporter.participant_number for supporter in self.supporters if supporter.objection_id in live
         )
 
     @property
@@ -277,43 +283,51 @@ class PollObjections:
 
 
 def _text_column(seq: sa.ColumnElement[Any], field: str) -> sa.ColumnElement[str]:
-    return personal_text_column(OBJECTION.c.group_id, seq, field)
+    return make_personal_text_expression(OBJECTION_TABLE.c.group_id, seq, field)
 
 
-_AUTHOR = MEMBERSHIP.alias("author")
+_AUTHOR = MEMBERSHIP_TABLE.alias("author")
 _BY_GUEST = sa.exists().where(
-    _AUTHOR.c.id == select_latest_membership_id(OBJECTION.c.group_id, OBJECTION.c.author_number),
+    _AUTHOR.c.id == select_latest_membership_id(OBJECTION_TABLE.c.group_id, OBJECTION_TABLE.c.author_number),
     _AUTHOR.c.join_method == JoinMethod.GUEST.value,
 )
 OBJECTION_QUERY = sa.select(
-    OBJECTION,
-    participant_name_column(OBJECTION.c.group_id, OBJECTION.c.author_number).label("author_name"),
+    OBJECTION_TABLE,
+    make_participant_name_expression(OBJECTION_TABLE.c.group_id, OBJECTION_TABLE.c.author_number).label(
+        "author_name"
+    ),
     _BY_GUEST.label("is_guest"),
-    _text_column(OBJECTION.c.text_seq, "text").label("text"),
-    _text_column(OBJECTION.c.text_seq, "resolve").label("remedy"),
-    _text_column(OBJECTION.c.text_seq, "organisation").label("organization"),
-    participant_name_column(OBJECTION.c.group_id, OBJECTION.c.responder_number).label("responder_name"),
-    _text_column(OBJECTION.c.response_seq, "answer").label("response"),
-    participant_name_column(OBJECTION.c.group_id, OBJECTION.c.ruled_by_number).label("ruled_by_name"),
-    _text_column(OBJECTION.c.ruling_seq, "ruling").label("ruling"),
-    POLL.c.key.label("poll_key"),
-    POLL.c.number.label("poll_number"),
-    POLL.c.item_number.label("poll_item_number"),
-    POLL.c.state.label("poll_state"),
-    POLL.c.method.label("poll_method"),
-    POLL.c.is_check_in,
+    _text_column(OBJECTION_TABLE.c.text_seq, "text").label("text"),
+    _text_column(OBJECTION_TABLE.c.text_seq, "resolve").label("remedy"),
+    _text_column(OBJECTION_TABLE.c.text_seq, "organisation").label("organization"),
+    make_participant_name_expression(OBJECTION_TABLE.c.group_id, OBJECTION_TABLE.c.responder_number).label(
+        "responder_name"
+    ),
+    _text_column(OBJECTION_TABLE.c.response_seq, "answer").label("response"),
+    make_participant_name_expression(OBJECTION_TABLE.c.group_id, OBJECTION_TABLE.c.ruled_by_number).label(
+        "ruled_by_name"
+    ),
+    _text_column(OBJECTION_TABLE.c.ruling_seq, "ruling").label("ruling"),
+    POLL_TABLE.c.key.label("poll_key"),
+    POLL_TABLE.c.number.label("poll_number"),
+    POLL_TABLE.c.item_number.label("poll_item_number"),
+    POLL_TABLE.c.state.label("poll_state"),
+    POLL_TABLE.c.method.label("poll_method"),
+    POLL_TABLE.c.is_check_in,
     TRANSLATED_QUESTION_COLUMN,
-    POLL.c.proposer_number.label("proposer_number"),
-    POLL.c.opens_at.label("poll_opened_at"),
-    POLL.c.closes_at,
-).join(POLL, POLL.c.id == OBJECTION.c.poll_id)
-_NEWEST_FIRST = OBJECTION.c.number.desc()
-_IS_OBJECTION = OBJECTION.c.kind == OBJECTION_KIND
+    POLL_TABLE.c.proposer_number.label("proposer_number"),
+    POLL_TABLE.c.opens_at.label("poll_opened_at"),
+    POLL_TABLE.c.closes_at,
+).join(POLL_TABLE, POLL_TABLE.c.id == OBJECTION_TABLE.c.poll_id)
+_NEWEST_FIRST = OBJECTION_TABLE.c.number.desc()
+_IS_OBJECTION = OBJECTION_TABLE.c.kind == OBJECTION_KIND
 # Every vote runs this condition, and SQLAlchemy renders IN anew for each execution.
-IS_UNRESOLVED = _IS_OBJECTION & sa.or_(*(OBJECTION.c.state == objection for objection in _UNRESOLVED))
-IS_CURRENT_SUPPORT = (
-    OBJECTION_SUPPORTER.c.objection_id == OBJECTION.c.id
-) & ~OBJECTION_SUPPORTER.c.is_withdrawn
+IS_UNRESOLVED_CONDITION = _IS_OBJECTION & sa.or_(
+    *(OBJECTION_TABLE.c.state == objection for objection in _UNRESOLVED)
+)
+IS_CURRENT_SUPPORT_CONDITION = (
+    OBJECTION_SUPPORTER_TABLE.c.objection_id == OBJECTION_TABLE.c.id
+) & ~OBJECTION_SUPPORTER_TABLE.c.is_withdrawn
 
 
 def _list_objections(
@@ -329,45 +343,49 @@ def _find_objection(session: Session, query: sa.Select[*tuple[Any, ...]]) -> Obj
 
 def find_by_number(session: Session, group_id: int, number: int) -> Objection | None:
     """Return the group's objection or comment with this number, or None."""
-    query = OBJECTION_QUERY.where(OBJECTION.c.group_id == group_id, OBJECTION.c.number == number)
+    query = OBJECTION_QUERY.where(OBJECTION_TABLE.c.group_id == group_id, OBJECTION_TABLE.c.number == number)
     return _find_objection(session, query)
 
 
 def find_by_key(session: Session, group_id: int, key: str) -> Objection | None:
     """Return the group's objection or comment with this key, or None."""
-    query = OBJECTION_QUERY.where(OBJECTION.c.group_id == group_id, OBJECTION.c.key == key)
+    query = OBJECTION_QUERY.where(OBJECTION_TABLE.c.group_id == group_id, OBJECTION_TABLE.c.key == key)
     return _find_objection(session, query)
 
 
 def find_by_author(session: Session, poll_id: int, participant: int, kind: str) -> Objection | None:
     """Return a participant's objection or confirmed comment on a poll, or None."""
-    own = OBJECTION.c.author_number == participant, OBJECTION.c.kind == kind, ~OBJECTION.c.is_unconfirmed
-    query = OBJECTION_QUERY.where(OBJECTION.c.poll_id == poll_id, *own)
+    own = (
+        OBJECTION_TABLE.c.author_number == participant,
+        OBJECTION_TABLE.c.kind == kind,
+        ~OBJECTION_TABLE.c.is_unconfirmed,
+    )
+    query = OBJECTION_QUERY.where(OBJECTION_TABLE.c.poll_id == poll_id, *own)
     return _find_objection(session, query)
 
 
 def find_latest_unconfirmed(session: Session, poll_id: int, participant: int) -> Objection | None:
     """Return the latest unconfirmed comment on a poll that came from a participant's address, or None."""
     theirs = (
-        OBJECTION.c.poll_id == poll_id,
-        OBJECTION.c.author_number == participant,
-        OBJECTION.c.is_unconfirmed,
+        OBJECTION_TABLE.c.poll_id == poll_id,
+        OBJECTION_TABLE.c.author_number == participant,
+        OBJECTION_TABLE.c.is_unconfirmed,
     )
     query = OBJECTION_QUERY.where(*theirs, ~_IS_OBJECTION).order_by(_NEWEST_FIRST).limit(1)
     return _find_objection(session, query)
 
 
-_POLL_OR_ITEM = POLL.alias("poll_or_item")
+_POLL_OR_ITEM = POLL_TABLE.alias("poll_or_item")
 
 
-def is_about_poll(poll_id: int | sa.BindParameter[int]) -> sa.ColumnElement[bool]:
+def is_about_poll_condition(poll_id: int | sa.BindParameter[int]) -> sa.ColumnElement[bool]:
     """Build the condition that an objection concerns a poll or one of its items."""
     matches = (_POLL_OR_ITEM.c.id == poll_id) | (_POLL_OR_ITEM.c.parent_id == poll_id)
-    return OBJECTION.c.poll_id.in_(sa.select(_POLL_OR_ITEM.c.id).where(matches))
+    return OBJECTION_TABLE.c.poll_id.in_(sa.select(_POLL_OR_ITEM.c.id).where(matches))
 
 
-_OF_POLL = OBJECTION_QUERY.where(is_about_poll(sa.bindparam("poll_id")), _IS_OBJECTION).order_by(
-    OBJECTION.c.number
+_OF_POLL = OBJECTION_QUERY.where(is_about_poll_condition(sa.bindparam("poll_id")), _IS_OBJECTION).order_by(
+    OBJECTION_TABLE.c.number
 )
 
 
@@ -378,25 +396,29 @@ def list_for_poll(session: Session, poll_id: int) -> list[Objection]:
 
 def list_newest(session: Session, group_id: int, limit: int) -> list[Objection]:
     """List a group's objections and comments, newest first."""
-    query = OBJECTION_QUERY.where(OBJECTION.c.group_id == group_id).order_by(_NEWEST_FIRST).limit(limit)
+    query = OBJECTION_QUERY.where(OBJECTION_TABLE.c.group_id == group_id).order_by(_NEWEST_FIRST).limit(limit)
     return _list_objections(session, query)
 
 
 _SUPPORTERS = (
     sa.select(
-        OBJECTION_SUPPORTER.c.objection_id,
-        OBJECTION_SUPPORTER.c.participant,
-        MEMBERSHIP.c.name,
-        OBJECTION_SUPPORTER.c.is_withdrawn,
+        OBJECTION_SUPPORTER_TABLE.c.objection_id,
+        OBJECTION_SUPPORTER_TABLE.c.participant,
+        MEMBERSHIP_TABLE.c.name,
+        OBJECTION_SUPPORTER_TABLE.c.is_withdrawn,
     )
-    .join_from(OBJECTION_SUPPORTER, OBJECTION, OBJECTION.c.id == OBJECTION_SUPPORTER.c.objection_id)
+    .join_from(
+        OBJECTION_SUPPORTER_TABLE,
+        OBJECTION_TABLE,
+        OBJECTION_TABLE.c.id == OBJECTION_SUPPORTER_TABLE.c.objection_id,
+    )
     .join(
-        MEMBERSHIP,
-        MEMBERSHIP.c.id
-        == select_latest_membership_id(OBJECTION.c.group_id, OBJECTION_SUPPORTER.c.participant),
+        MEMBERSHIP_TABLE,
+        MEMBERSHIP_TABLE.c.id
+        == select_latest_membership_id(OBJECTION_TABLE.c.group_id, OBJECTION_SUPPORTER_TABLE.c.participant),
     )
-    .where(is_about_poll(sa.bindparam("poll_id")))
-    .order_by(MEMBERSHIP.c.normalized_name, MEMBERSHIP.c.id)
+    .where(is_about_poll_condition(sa.bindparam("poll_id")))
+    .order_by(MEMBERSHIP_TABLE.c.normalized_name, MEMBERSHIP_TABLE.c.id)
 )
 
 
@@ -421,10 +443,14 @@ def summarize_objections(session: Session, poll_id: int) -> PollObjections:
 
 def list_unresolved_for_participant(session: Session, group_id: int, participant: int) -> list[Objection]:
     """List the unsettled objections and comments that a participant raised or supports in open polls."""
-    supported = sa.exists().where(IS_CURRENT_SUPPORT, OBJECTION_SUPPORTER.c.participant == participant)
-    is_unresolved = OBJECTION.c.state.in_(_UNRESOLVED), POLL.c.state == "open"
-    query = OBJECTION_QUERY.where(OBJECTION.c.group_id == group_id, *is_unresolved)
-    statement = query.where((OBJECTION.c.author_number == participant) | supported).order_by(OBJECTION.c.id)
+    supported = sa.exists().where(
+        IS_CURRENT_SUPPORT_CONDITION, OBJECTION_SUPPORTER_TABLE.c.participant == participant
+    )
+    is_unresolved = OBJECTION_TABLE.c.state.in_(_UNRESOLVED), POLL_TABLE.c.state == "open"
+    query = OBJECTION_QUERY.where(OBJECTION_TABLE.c.group_id == group_id, *is_unresolved)
+    statement = query.where((OBJECTION_TABLE.c.author_number == participant) | supported).order_by(
+        OBJECTION_TABLE.c.id
+    )
     return _list_objections(session, statement)
 
 
@@ -432,11 +458,11 @@ def list_unresolved_for_participant(session: Session, group_id: int, participant
 
 _PERSON_ID = sa.bindparam("person_id", type_=sa.Integer)
 _LIMIT = sa.bindparam("limit", type_=sa.Integer)
-_BY_DEADLINE = POLL.c.closes_at, OBJECTION.c.id
+_BY_DEADLINE = POLL_TABLE.c.closes_at, OBJECTION_TABLE.c.id
 _TO_DECIDE = (
-    (POLL.c.state == "open")
-    | sa.exists().where(PENDING_OUTCOME.c.poll_id == POLL.c.id)
-    | ((POLL.c.method == PUBLIC_COMMENT_METHOD) & (POLL.c.state == "closed"))
+    (POLL_TABLE.c.state == "open")
+    | sa.exists().where(PENDING_OUTCOME_TABLE.c.poll_id == POLL_TABLE.c.id)
+    | ((POLL_TABLE.c.method == PUBLIC_COMMENT_METHOD) & (POLL_TABLE.c.state == "closed"))
 )
 """An objection is pending only until its poll has a result. Public comments need a response even after the close."""
 
@@ -445,21 +471,21 @@ def select_public_comment_poll_ids(
     person_id: sa.BindParameter[int], *states: ObjectionStatus
 ) -> sa.Select[Any]:
     """Build a query for the ids of the public comment polls in a person's groups with comments in these states."""
-    comment = OBJECTION.alias()
+    comment = OBJECTION_TABLE.alias()
     conditions = (
         comment.c.is_public_comment == sa.true(),
         comment.c.state.in_(states),
     )
-    return sa.select(comment.c.poll_id).where(is_in_own_group(comment, person_id), *conditions)
+    return sa.select(comment.c.poll_id).where(in_person_groups_condition(comment, person_id), *conditions)
 
 
-_OPEN_POLL, _PENDING = POLL.alias(), PENDING_OUTCOME.alias()
-IS_ON_UNDECIDED_POLL = OBJECTION.c.poll_id.in_(
+_OPEN_POLL, _PENDING = POLL_TABLE.alias(), PENDING_OUTCOME_TABLE.alias()
+IS_ON_UNDECIDED_POLL_CONDITION = OBJECTION_TABLE.c.poll_id.in_(
     sa.union_all(
         sa.select(_OPEN_POLL.c.id).where(
-            is_in_own_group(_OPEN_POLL, _PERSON_ID), _OPEN_POLL.c.state == "open"
+            in_person_groups_condition(_OPEN_POLL, _PERSON_ID), _OPEN_POLL.c.state == "open"
         ),
-        sa.select(_PENDING.c.poll_id).where(is_in_own_group(_PENDING, _PERSON_ID)),
+        sa.select(_PENDING.c.poll_id).where(in_person_groups_condition(_PENDING, _PERSON_ID)),
         select_public_comment_poll_ids(_PERSON_ID, *_UNRESOLVED, ObjectionStatus.OVERRULED),
     )
 )
@@ -470,9 +496,13 @@ ever had.
 """
 
 
-INBOX_QUERIES = (
-    select_in_own_groups(POLL, POLL.c.state == "open").join(OBJECTION, OBJECTION.c.poll_id == POLL.c.id),
-    select_in_own_groups(PENDING_OUTCOME).join(OBJECTION, OBJECTION.c.poll_id == PENDING_OUTCOME.c.poll_id),
+OBJECTION_INBOX_QUERIES = (
+    select_rows_in_person_groups(POLL_TABLE, POLL_TABLE.c.state == "open").join(
+        OBJECTION_TABLE, OBJECTION_TABLE.c.poll_id == POLL_TABLE.c.id
+    ),
+    select_rows_in_person_groups(PENDING_OUTCOME_TABLE).join(
+        OBJECTION_TABLE, OBJECTION_TABLE.c.poll_id == PENDING_OUTCOME_TABLE.c.poll_id
+    ),
     select_public_comment_poll_ids(
         sa.bindparam("person", type_=sa.Integer), *_UNRESOLVED, ObjectionStatus.OVERRULED
     ),
@@ -480,30 +510,31 @@ INBOX_QUERIES = (
 """The inbox queries for objections and comments on undecided polls in the person's groups."""
 
 
-_PROPOSER = MEMBERSHIP.alias()
+_PROPOSER = MEMBERSHIP_TABLE.alias()
 _PROPOSER_RESPONDS = (
     sa.exists()
     .where(
-        _PROPOSER.c.group_id == OBJECTION.c.group_id,
-        _PROPOSER.c.number == POLL.c.proposer_number,
+        _PROPOSER.c.group_id == OBJECTION_TABLE.c.group_id,
+        _PROPOSER.c.number == POLL_TABLE.c.proposer_number,
         _PROPOSER.c.ended_at.is_(None),
-        _PROPOSER.c.number != OBJECTION.c.author_number,
+        _PROPOSER.c.number != OBJECTION_TABLE.c.author_number,
     )
-    .correlate(OBJECTION, POLL)
+    .correlate(OBJECTION_TABLE, POLL_TABLE)
 )
 _IS_RESPONDER = sa.exists().where(
-    MEMBERSHIP.c.group_id == OBJECTION.c.group_id,
-    MEMBERSHIP.c.person_id == _PERSON_ID,
-    IS_ACTIVE,
-    OBJECTION.c.author_number != MEMBERSHIP.c.number,
-    (POLL.c.proposer_number == MEMBERSHIP.c.number) | (IS_FACILITATOR & ~_PROPOSER_RESPONDS),
+    MEMBERSHIP_TABLE.c.group_id == OBJECTION_TABLE.c.group_id,
+    MEMBERSHIP_TABLE.c.person_id == _PERSON_ID,
+    ACTIVE_MEMBERSHIP_CONDITION,
+    OBJECTION_TABLE.c.author_number != MEMBERSHIP_TABLE.c.number,
+    (POLL_TABLE.c.proposer_number == MEMBERSHIP_TABLE.c.number)
+    | (IS_FACILITATOR_CONDITION & ~_PROPOSER_RESPONDS),
 )
 _TO_ANSWER = (
     OBJECTION_QUERY.where(
-        IS_ON_UNDECIDED_POLL,
-        OBJECTION.c.state == ObjectionStatus.OPEN,
-        _IS_OBJECTION | (OBJECTION.c.response_seq == 0),
-        POLL.c.method != PUBLIC_COMMENT_METHOD,  # Public comments are reported together, for each poll.
+        IS_ON_UNDECIDED_POLL_CONDITION,
+        OBJECTION_TABLE.c.state == ObjectionStatus.OPEN,
+        _IS_OBJECTION | (OBJECTION_TABLE.c.response_seq == 0),
+        POLL_TABLE.c.method != PUBLIC_COMMENT_METHOD,  # Public comments are reported together, for each poll.
         _TO_DECIDE,
         _IS_RESPONDER,
     )
@@ -523,13 +554,20 @@ def list_to_answer(session: Session, person_id: int, limit: int) -> list[Objecti
 
 def _is_person(participant: sa.Column[Any]) -> sa.ColumnElement[bool]:
     """Build the condition that a participant column of an undecided objection refers to `_PERSON_ID`."""
-    is_member = MEMBERSHIP.c.group_id == OBJECTION.c.group_id, MEMBERSHIP.c.number == participant
-    return IS_ON_UNDECIDED_POLL & sa.exists().where(*is_member, MEMBERSHIP.c.person_id == _PERSON_ID)
+    is_member = (
+        MEMBERSHIP_TABLE.c.group_id == OBJECTION_TABLE.c.group_id,
+        MEMBERSHIP_TABLE.c.number == participant,
+    )
+    return IS_ON_UNDECIDED_POLL_CONDITION & sa.exists().where(
+        *is_member, MEMBERSHIP_TABLE.c.person_id == _PERSON_ID
+    )
 
 
 _BY_AUTHOR = (
     OBJECTION_QUERY.where(
-        OBJECTION.c.state == sa.bindparam("state"), _TO_DECIDE, _is_person(OBJECTION.c.author_number)
+        OBJECTION_TABLE.c.state == sa.bindparam("state"),
+        _TO_DECIDE,
+        _is_person(OBJECTION_TABLE.c.author_number),
     )
     .order_by(*_BY_DEADLINE)
     .limit(_LIMIT)
@@ -542,8 +580,8 @@ def list_by_author(session: Session, person_id: int, state: str, limit: int) -> 
 
 
 _ANONYMOUS = (
-    OBJECTION_QUERY.where(IS_ON_UNDECIDED_POLL, OBJECTION.c.is_anonymous)
-    .where(OBJECTION.c.state.in_([ObjectionStatus.ANSWERED, ObjectionStatus.OVERRULED]), _TO_DECIDE)
+    OBJECTION_QUERY.where(IS_ON_UNDECIDED_POLL_CONDITION, OBJECTION_TABLE.c.is_anonymous)
+    .where(OBJECTION_TABLE.c.state.in_([ObjectionStatus.ANSWERED, ObjectionStatus.OVERRULED]), _TO_DECIDE)
     .order_by(*_BY_DEADLINE)
     .limit(_LIMIT)
 )
@@ -556,10 +594,11 @@ def list_anonymous_answered(session: Session, person_id: int, limit: int) -> lis
 
 _RESOLVED_BY = (
     OBJECTION_QUERY.where(
-        OBJECTION.c.resolution == sa.bindparam("resolution"), OBJECTION.c.state == ObjectionStatus.RESOLVED
+        OBJECTION_TABLE.c.resolution == sa.bindparam("resolution"),
+        OBJECTION_TABLE.c.state == ObjectionStatus.RESOLVED,
     )
-    .where(POLL.c.state == "open", _is_person(OBJECTION.c.responder_number))
-    .order_by(OBJECTION.c.id)
+    .where(POLL_TABLE.c.state == "open", _is_person(OBJECTION_TABLE.c.responder_number))
+    .order_by(OBJECTION_TABLE.c.id)
     .limit(_LIMIT)
 )
 
@@ -570,16 +609,17 @@ def list_resolved_by(session: Session, person_id: int, resolution: str, limit: i
 
 
 _IS_SUPPORTER = sa.exists().where(
-    IS_CURRENT_SUPPORT,
-    MEMBERSHIP.c.group_id == OBJECTION.c.group_id,
-    MEMBERSHIP.c.number == OBJECTION_SUPPORTER.c.participant,
-    MEMBERSHIP.c.person_id == _PERSON_ID,
+    IS_CURRENT_SUPPORT_CONDITION,
+    MEMBERSHIP_TABLE.c.group_id == OBJECTION_TABLE.c.group_id,
+    MEMBERSHIP_TABLE.c.number == OBJECTION_SUPPORTER_TABLE.c.participant,
+    MEMBERSHIP_TABLE.c.person_id == _PERSON_ID,
 )
 _SETTLED_SUPPORTED = (
     OBJECTION_QUERY.where(
-        IS_ON_UNDECIDED_POLL, OBJECTION.c.state.in_((ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN))
+        IS_ON_UNDECIDED_POLL_CONDITION,
+        OBJECTION_TABLE.c.state.in_((ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN)),
     )
-    .where(_IS_SUPPORTER, POLL.c.state == "open")
+    .where(_IS_SUPPORTER, POLL_TABLE.c.state == "open")
     .order_by(*_BY_DEADLINE)
     .limit(_LIMIT)
 )
@@ -591,9 +631,9 @@ def list_settled_for_supporter(session: Session, person_id: int, limit: int) -> 
 
 
 _UNANSWERED = (
-    OBJECTION_QUERY.where(OBJECTION.c.group_id == sa.bindparam("group_id"), _IS_OBJECTION)
-    .where(OBJECTION.c.state == ObjectionStatus.OPEN, OBJECTION.c.response_seq == 0, _TO_DECIDE)
-    .order_by(POLL.c.closes_at, OBJECTION.c.number)
+    OBJECTION_QUERY.where(OBJECTION_TABLE.c.group_id == sa.bindparam("group_id"), _IS_OBJECTION)
+    .where(OBJECTION_TABLE.c.state == ObjectionStatus.OPEN, OBJECTION_TABLE.c.response_seq == 0, _TO_DECIDE)
+    .order_by(POLL_TABLE.c.closes_at, OBJECTION_TABLE.c.number)
 )
 
 
@@ -604,14 +644,18 @@ def list_unanswered(session: Session, group_id: int) -> list[Objection]:
 
 def count_comments_since(session: Session, group_id: int, participant: int, since: datetime) -> int:
     """Count a participant's confirmed comments since a given time."""
-    theirs = OBJECTION.c.group_id == group_id, OBJECTION.c.author_number == participant, ~_IS_OBJECTION
+    theirs = (
+        OBJECTION_TABLE.c.group_id == group_id,
+        OBJECTION_TABLE.c.author_number == participant,
+        ~_IS_OBJECTION,
+    )
     query = sa.select(sa.func.count()).where(
-        *theirs, ~OBJECTION.c.is_unconfirmed, OBJECTION.c.raised_at >= since
+        *theirs, ~OBJECTION_TABLE.c.is_unconfirmed, OBJECTION_TABLE.c.raised_at >= since
     )
     return session.scalars(query).one()
 
 
-class ObjectionCount(NamedTuple):
+class StakeholderObjectionCount(NamedTuple):
     """The number of objections and comments from a stakeholder group."""
 
     stakeholder: str
@@ -620,15 +664,19 @@ class ObjectionCount(NamedTuple):
 
 def count_by_stakeholder(
     session: Session, group_id: int, since: datetime, until: datetime
-) -> list[ObjectionCount]:
+) -> list[StakeholderObjectionCount]:
     """Count objections and comments by stakeholder group, raised after `since` and up to `until`."""
-    raised = (OBJECTION.c.group_id == group_id, OBJECTION.c.raised_at > since, OBJECTION.c.stakeholder != "")
-    query = (
-        sa.select(OBJECTION.c.stakeholder, sa.func.count())
-        .where(*raised, OBJECTION.c.raised_at <= until)
-        .group_by(OBJECTION.c.stakeholder)
+    raised = (
+        OBJECTION_TABLE.c.group_id == group_id,
+        OBJECTION_TABLE.c.raised_at > since,
+        OBJECTION_TABLE.c.stakeholder != "",
     )
-    return [ObjectionCount(*row) for row in session.exec(query).all()]
+    query = (
+        sa.select(OBJECTION_TABLE.c.stakeholder, sa.func.count())
+        .where(*raised, OBJECTION_TABLE.c.raised_at <= until)
+        .group_by(OBJECTION_TABLE.c.stakeholder)
+    )
+    return [StakeholderObjectionCount(*row) for row in session.exec(query).all()]
 
 
 # Changes. An `Objection` that was read earlier keeps its values.
@@ -639,7 +687,7 @@ def set_status(session: Session, objection_id: int, state: ObjectionStatus) -> N
     session.get_one(ObjectionRow, objection_id).state = state
 
 
-def treat_as_objection(session: Session, objection_id: int) -> None:
+def convert_comment_to_objection(session: Session, objection_id: int) -> None:
     """Turn a comment into an objection, which can block its poll."""
     session.get_one(ObjectionRow, objection_id).kind = OBJECTION_KIND
 
@@ -679,7 +727,7 @@ def restore_status(session: Session, objection_id: int, state: ObjectionStatus) 
 
 def transfer_from_alternate(session: Session, poll_id: int, alternate: int, member: int) -> None:
     """Transfer an alternate's objections to a poll to the member whom they represented."""
-    theirs = is_about_poll(poll_id), col(ObjectionRow.author_number) == alternate, _IS_OBJECTION
+    theirs = is_about_poll_condition(poll_id), col(ObjectionRow.author_number) == alternate, _IS_OBJECTION
     session.exec(sa.update(ObjectionRow).where(*theirs).values(author_number=member))
 
 

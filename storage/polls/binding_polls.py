@@ -6,19 +6,21 @@ import sqlalchemy as sa
 from sqlmodel import col, select
 
 from storage.db.session import Session
-from storage.groups.tables import is_in_own_group, select_in_own_groups
+from storage.groups.tables import in_person_groups_condition, select_rows_in_person_groups
 from storage.polls import ties
-from storage.polls.polls import POLL, PollBase, PollRow
+from storage.polls.polls import POLL_TABLE, PollBase, PollRow
 from storage.polls.states import PollStatus
 
-LIAISON_REQUEST_PURPOSE, AMENDMENT_PURPOSE = "request", "wording"
+LIAISON_REQUEST_BINDING_POLL_KIND, AMENDMENT_BINDING_POLL_KIND = "request", "wording"
 """The purposes that several open polls can have at once. Their subjects begin with the key of a request or an item."""
 
-INBOX_QUERY = select_in_own_groups(POLL, POLL.c.failed_at.is_not(None))
+FAILED_BINDING_POLL_INBOX_QUERY = select_rows_in_person_groups(
+    POLL_TABLE, POLL_TABLE.c.failed_at.is_not(None)
+)
 """The inbox query for binding polls that could not be carried out."""
 
 
-def list_open_by_purpose(session: Session, group_id: int, purpose: str) -> list[PollRow]:
+def list_open_by_binding_kind(session: Session, group_id: int, purpose: str) -> list[PollRow]:
     """List a group's open polls with this purpose."""
     query = select(PollRow).where(PollRow.group_id == group_id, PollRow.state == PollStatus.OPEN)
     return list(session.exec(query.where(PollRow.purpose == purpose)))
@@ -26,9 +28,9 @@ def list_open_by_purpose(session: Session, group_id: int, purpose: str) -> list[
 
 def find_conflicting_poll(session: Session, group_id: int, purpose: str, subject: str) -> PollRow | None:
     """Return the open poll that rules out another one with this purpose and subject."""
-    for poll in list_open_by_purpose(session, group_id, purpose):
+    for poll in list_open_by_binding_kind(session, group_id, purpose):
         if (
-            purpose not in (LIAISON_REQUEST_PURPOSE, AMENDMENT_PURPOSE)
+            purpose not in (LIAISON_REQUEST_BINDING_POLL_KIND, AMENDMENT_BINDING_POLL_KIND)
             or poll.subject.split()[0] == subject.split(maxsplit=1)[0]
         ):
             return poll
@@ -44,12 +46,15 @@ def find_latest_by_subject(session: Session, purpose: str, subject: str) -> Poll
 # Built once, for the inbox.
 _FAILED_SINCE = (
     select(PollRow)
-    .where(is_in_own_group(POLL, sa.bindparam("person_id")), col(PollRow.failed_at) > sa.bindparam("since"))
+    .where(
+        in_person_groups_condition(POLL_TABLE, sa.bindparam("person_id")),
+        col(PollRow.failed_at) > sa.bindparam("since"),
+    )
     .order_by(col(PollRow.failed_at))
 )
 
 
-def list_failed_since(session: Session, person_id: int, since: datetime) -> list[PollRow]:
+def list_failed_to_execute_since(session: Session, person_id: int, since: datetime) -> list[PollRow]:
     """List the binding polls in a person's groups that could not be carried out after `since`, oldest first."""
     return list(session.exec(_FAILED_SINCE, params={"person_id": person_id, "since": since}))
 

@@ -6,22 +6,22 @@ from typing import Any, NamedTuple
 
 import sqlalchemy as sa
 
-from storage.action_items import ACTION_ITEM
-from storage.audit import AUDIT_ENTRY
-from storage.db.base import EPOCH, UtcDateTime, short_id_column
+from storage.action_items import ACTION_ITEM_TABLE
+from storage.audit import AUDIT_ENTRY_TABLE
+from storage.db.base import EPOCH, UtcDateTime, make_short_id_expression
 from storage.db.session import Session
 from storage.decisions.decisions import (
-    DECISION,
     DECISION_COLUMNS,
-    IS_LISTED_SEPARATELY,
-    SUPERSEDING_DECISION,
+    DECISION_TABLE,
+    IS_LISTED_SEPARATELY_CONDITION,
+    SUPERSEDING_DECISION_ALIAS,
     Decision,
     DecisionStatus,
 )
 from storage.decisions.implementation import STATUS_UPDATE_AUDIT_KIND
 from storage.polls import translations
-from storage.polls.pending_outcomes import PENDING_OUTCOME
-from storage.polls.polls import IS_TOP_LEVEL, POLL, POLL_CHANGE, PollBase
+from storage.polls.pending_outcomes import PENDING_OUTCOME_TABLE
+from storage.polls.polls import IS_TOP_LEVEL_CONDITION, POLL_CHANGE_TABLE, POLL_TABLE, PollBase
 from storage.polls.states import PollChangeKind, PollStatus
 
 
@@ -34,12 +34,12 @@ class EndedPoll(NamedTuple):
     decision: Decision | None
 
 
-_POLL_FIELDS = tuple(POLL.c.keys())
+_POLL_FIELDS = tuple(POLL_TABLE.c.keys())
 _DECISION_FIELDS = tuple(column.name for column in DECISION_COLUMNS)
-_ENDED_POLLS = sa.select(POLL, PENDING_OUTCOME.c.due_at, *DECISION_COLUMNS).select_from(
-    POLL.outerjoin(DECISION, DECISION.c.poll_id == POLL.c.id)
-    .outerjoin(SUPERSEDING_DECISION, SUPERSEDING_DECISION.c.id == DECISION.c.replaced_by_id)
-    .outerjoin(PENDING_OUTCOME, PENDING_OUTCOME.c.poll_id == POLL.c.id)
+_ENDED_POLLS = sa.select(POLL_TABLE, PENDING_OUTCOME_TABLE.c.due_at, *DECISION_COLUMNS).select_from(
+    POLL_TABLE.outerjoin(DECISION_TABLE, DECISION_TABLE.c.poll_id == POLL_TABLE.c.id)
+    .outerjoin(SUPERSEDING_DECISION_ALIAS, SUPERSEDING_DECISION_ALIAS.c.id == DECISION_TABLE.c.replaced_by_id)
+    .outerjoin(PENDING_OUTCOME_TABLE, PENDING_OUTCOME_TABLE.c.poll_id == POLL_TABLE.c.id)
 )
 
 
@@ -59,7 +59,7 @@ def _fetch(session: Session, query: sa.Select[*tuple[Any, ...]], **params: objec
     return [_make_ended_poll(row) for row in session.exec(query, params=params).all()]
 
 
-_OF_POLL = _ENDED_POLLS.where(POLL.c.id == sa.bindparam("poll_id"))
+_OF_POLL = _ENDED_POLLS.where(POLL_TABLE.c.id == sa.bindparam("poll_id"))
 
 
 def get_ended_poll(session: Session, poll_id: int) -> EndedPoll:
@@ -67,24 +67,24 @@ def get_ended_poll(session: Session, poll_id: int) -> EndedPoll:
     return _make_ended_poll(session.exec(_OF_POLL, params={"poll_id": poll_id}).one())
 
 
-def list_ended_items(session: Session, parent_id: int) -> list[EndedPoll]:
+def list_poll_items_with_decisions(session: Session, parent_id: int) -> list[EndedPoll]:
     """List the items of a multipart poll with their decisions, in order."""
-    return _fetch(session, _ENDED_POLLS.where(POLL.c.parent_id == parent_id).order_by(POLL.c.id))
+    return _fetch(session, _ENDED_POLLS.where(POLL_TABLE.c.parent_id == parent_id).order_by(POLL_TABLE.c.id))
 
 
-def list_decided(
+def list_decided_polls(
     session: Session, group_id: int, state: str, limit: int, since: datetime = EPOCH
 ) -> list[EndedPoll]:
     """List the decisions on polls that opened at or after `since`, newest first. An empty `state` matches all."""
     query = _ENDED_POLLS.where(
-        DECISION.c.group_id == group_id, IS_LISTED_SEPARATELY, POLL.c.opens_at >= since
+        DECISION_TABLE.c.group_id == group_id, IS_LISTED_SEPARATELY_CONDITION, POLL_TABLE.c.opens_at >= since
     )
     if state:
-        query = query.where(DECISION.c.state == state)
-    return _fetch(session, query.order_by(DECISION.c.number.desc()).limit(limit))
+        query = query.where(DECISION_TABLE.c.state == state)
+    return _fetch(session, query.order_by(DECISION_TABLE.c.number.desc()).limit(limit))
 
 
-def list_undecided(
+def list_undecided_polls(
     session: Session, group_id: int, since: datetime, after: datetime, limit: int
 ) -> list[EndedPoll]:
     """List the polls that opened from `since` on and ended without a decision from `after` on, newest first.
@@ -92,27 +92,27 @@ def list_undecided(
     Check-ins, and polls that never opened or were undone, are left out.
     """
     was_undone = sa.exists().where(
-        POLL_CHANGE.c.poll_id == POLL.c.id, POLL_CHANGE.c.kind == PollChangeKind.UNDONE
+        POLL_CHANGE_TABLE.c.poll_id == POLL_TABLE.c.id, POLL_CHANGE_TABLE.c.kind == PollChangeKind.UNDONE
     )
     query = _ENDED_POLLS.where(
-        POLL.c.group_id == group_id,
-        POLL.c.opens_at >= since,
-        POLL.c.ended_at >= after,
-        POLL.c.ended_at >= POLL.c.opens_at,
-        DECISION.c.id.is_(None),
-        IS_TOP_LEVEL,
+        POLL_TABLE.c.group_id == group_id,
+        POLL_TABLE.c.opens_at >= since,
+        POLL_TABLE.c.ended_at >= after,
+        POLL_TABLE.c.ended_at >= POLL_TABLE.c.opens_at,
+        DECISION_TABLE.c.id.is_(None),
+        IS_TOP_LEVEL_CONDITION,
         ~was_undone,
-        ~POLL.c.is_check_in,
+        ~POLL_TABLE.c.is_check_in,
     )
-    return _fetch(session, query.order_by(POLL.c.ended_at.desc(), POLL.c.id.desc()).limit(limit))
+    return _fetch(session, query.order_by(POLL_TABLE.c.ended_at.desc(), POLL_TABLE.c.id.desc()).limit(limit))
 
 
-_RELATED = DECISION.alias("related")
+_RELATED = DECISION_TABLE.alias("related")
 
 
 def _select_recent_outcomes() -> sa.Select[*tuple[Any, ...]]:
     group_id, since = sa.bindparam("group_id", type_=sa.Integer), sa.bindparam("since", type_=UtcDateTime)
-    changed, ended = DECISION.alias("changed"), POLL.alias("ended")
+    changed, ended = DECISION_TABLE.alias("changed"), POLL_TABLE.alias("ended")
     is_void = changed.c.state.in_([DecisionStatus.SET_ASIDE, DecisionStatus.SUPERSEDED])
     numbers = sa.select(changed.c.number).where(
         changed.c.group_id == group_id, changed.c.changed_at > since, (changed.c.decided_at > since) | is_void
@@ -123,9 +123,12 @@ def _select_recent_outcomes() -> sa.Select[*tuple[Any, ...]]:
         sa.select(_RELATED.c.poll_id).where(_RELATED.c.group_id == group_id, _RELATED.c.number.in_(numbers)),
     )
     query = _ENDED_POLLS.where(
-        POLL.c.id.in_(ids), IS_TOP_LEVEL, PENDING_OUTCOME.c.poll_id.is_(None), ~POLL.c.is_check_in
+        POLL_TABLE.c.id.in_(ids),
+        IS_TOP_LEVEL_CONDITION,
+        PENDING_OUTCOME_TABLE.c.poll_id.is_(None),
+        ~POLL_TABLE.c.is_check_in,
     )
-    return query.order_by(POLL.c.ended_at, POLL.c.number)
+    return query.order_by(POLL_TABLE.c.ended_at, POLL_TABLE.c.number)
 
 
 _RECENT_OUTCOMES = _select_recent_outcomes()
@@ -147,25 +150,26 @@ def list_decided_between(
     Items, and polls that opened before `opened_since`, are left out.
     """
     has_update = sa.exists().where(
-        _RELATED.c.group_id == DECISION.c.group_id,
-        _RELATED.c.number == DECISION.c.number,
-        AUDIT_ENTRY.c.group_id == _RELATED.c.group_id,
-        AUDIT_ENTRY.c.subject == short_id_column(_RELATED, "D"),
-        AUDIT_ENTRY.c.kind == STATUS_UPDATE_AUDIT_KIND,
+        _RELATED.c.group_id == DECISION_TABLE.c.group_id,
+        _RELATED.c.number == DECISION_TABLE.c.number,
+        AUDIT_ENTRY_TABLE.c.group_id == _RELATED.c.group_id,
+        AUDIT_ENTRY_TABLE.c.subject == make_short_id_expression(_RELATED, "D"),
+        AUDIT_ENTRY_TABLE.c.kind == STATUS_UPDATE_AUDIT_KIND,
     )
-    short_id = short_id_column(POLL, "P")
+    short_id = make_short_id_expression(POLL_TABLE, "P")
     has_action = sa.exists().where(
-        ACTION_ITEM.c.group_id == POLL.c.group_id,
-        (ACTION_ITEM.c.poll_short_id == short_id) | ACTION_ITEM.c.poll_short_id.like(short_id + ".%"),
+        ACTION_ITEM_TABLE.c.group_id == POLL_TABLE.c.group_id,
+        (ACTION_ITEM_TABLE.c.poll_short_id == short_id)
+        | ACTION_ITEM_TABLE.c.poll_short_id.like(short_id + ".%"),
     )
     query = _ENDED_POLLS.where(
-        DECISION.c.group_id == group_id,
-        IS_TOP_LEVEL,
-        POLL.c.opens_at >= opened_since,
-        DECISION.c.decided_at <= until,
-        (DECISION.c.decided_at > since) | has_update | has_action,
+        DECISION_TABLE.c.group_id == group_id,
+        IS_TOP_LEVEL_CONDITION,
+        POLL_TABLE.c.opens_at >= opened_since,
+        DECISION_TABLE.c.decided_at <= until,
+        (DECISION_TABLE.c.decided_at > since) | has_update | has_action,
     )
-    return _fetch(session, query.order_by(DECISION.c.number))
+    return _fetch(session, query.order_by(DECISION_TABLE.c.number))
 
 
 def list_closed_between(
@@ -175,12 +179,16 @@ def list_closed_between(
 
     Items, check-ins, and polls that opened before `opened_since`, are left out.
     """
-    closed = POLL.c.state == PollStatus.CLOSED, POLL.c.ended_at > since, POLL.c.ended_at <= until
-    query = _ENDED_POLLS.where(
-        POLL.c.group_id == group_id,
-        IS_TOP_LEVEL,
-        ~POLL.c.is_check_in,
-        *closed,
-        POLL.c.opens_at >= opened_since,
+    closed = (
+        POLL_TABLE.c.state == PollStatus.CLOSED,
+        POLL_TABLE.c.ended_at > since,
+        POLL_TABLE.c.ended_at <= until,
     )
-    return _fetch(session, query.order_by(POLL.c.ended_at, POLL.c.number))
+    query = _ENDED_POLLS.where(
+        POLL_TABLE.c.group_id == group_id,
+        IS_TOP_LEVEL_CONDITION,
+        ~POLL_TABLE.c.is_check_in,
+        *closed,
+        POLL_TABLE.c.opens_at >= opened_since,
+    )
+    return _fetch(session, query.order_by(POLL_TABLE.c.ended_at, POLL_TABLE.c.number))

@@ -12,23 +12,36 @@ from sqlmodel import col, select
 from bot.frozen import frozen
 from bot.models.members import InvitationStatus, Role
 from storage import elections
-from storage.account.delegations import HAS_UNDELEGATED_ACCOUNT
+from storage.account.delegations import HAS_UNDELEGATED_ACCOUNT_CONDITION
 from storage.db.session import Session
 from storage.elections import CandidateStatus
-from storage.groups.tables import GROUP, IS_ACTIVE, MEMBERSHIP, STAKEHOLDER
+from storage.groups.tables import (
+    ACTIVE_MEMBERSHIP_CONDITION,
+    GROUP_TABLE,
+    MEMBERSHIP_TABLE,
+    STAKEHOLDER_TABLE,
+)
 from storage.members import role_mappings
-from storage.members.alternates import ALTERNATE
-from storage.members.voter_history import RECORD_DATE_LEAD_TIME, VOTER_HISTORY, has_vote
+from storage.members.alternates import ALTERNATE_TABLE
+from storage.members.voter_history import (
+    OFFICE_VOTE_ELIGIBILITY_LEAD_TIME,
+    VOTER_HISTORY_TABLE,
+    has_vote_condition,
+)
 from storage.polls import voter_rolls
 from storage.polls.polls import PollBase, PollRow
-from storage.polls.purpose import PollPurpose
+from storage.polls.purpose import BindingPollColumns
 from storage.polls.states import ExclusionReason, PollStatus
-from storage.polls.ties import IS_UNBROKEN, POLL_TIE
+from storage.polls.ties import IS_UNBROKEN_CONDITION, POLL_TIE_TABLE
 from storage.polls.voter_rolls import RollEntryRow
 
-RECALL_PURPOSE: Final = "recall"
+RECALL_BINDING_POLL_KIND: Final = "recall"
 """The purpose of a poll that replaces an office holder or adds a coordinator."""
-_PURPOSES: Final = (elections.NOMINATION_PURPOSE, elections.ELECTION_PURPOSE, RECALL_PURPOSE)
+_PURPOSES: Final = (
+    elections.NOMINATION_BINDING_POLL_KIND,
+    elections.ELECTION_BINDING_POLL_KIND,
+    RECALL_BINDING_POLL_KIND,
+)
 
 
 @frozen
@@ -61,19 +74,19 @@ class OfficeVote:
 
     poll: PollBase
     role: Role
-    party_numbers: frozenset[int]
+    affected_participant_numbers: frozenset[int]
     """The candidates, and the participants whose term is at stake."""
 
 
-def is_about_office(poll: PollPurpose) -> bool:
+def is_about_office(poll: BindingPollColumns) -> bool:
     """Return whether a poll is a call for nominations, an election or a recall."""
     return poll.purpose in _PURPOSES
 
 
 def get_office_vote(session: Session, poll: PollBase) -> OfficeVote:
     """Return the office and the people that a poll is about."""
-    if poll.purpose == RECALL_PURPOSE:
-        return OfficeVote(poll, Recall.parse(poll.subject).role, frozenset(poll.participants))
+    if poll.purpose == RECALL_BINDING_POLL_KIND:
+        return OfficeVote(poll, Recall.parse(poll.subject).role, frozenset(poll.parsed_participant_numbers))
     election = elections.get_by_key(session, poll.subject)
     candidates = elections.list_candidates(session, election.id)
     parties = (
@@ -87,7 +100,9 @@ def get_office_vote(session: Session, poll: PollBase) -> OfficeVote:
 def list_pending(session: Session, group_id: int) -> list[OfficeVote]:
     """List a group's votes about an office that are open or await a tiebreak, oldest first."""
     open_ids = select(PollRow.id).where(PollRow.group_id == group_id, PollRow.state == PollStatus.OPEN)
-    tied_ids = sa.select(POLL_TIE.c.poll_id).where(POLL_TIE.c.group_id == group_id, IS_UNBROKEN)
+    tied_ids = sa.select(POLL_TIE_TABLE.c.poll_id).where(
+        POLL_TIE_TABLE.c.group_id == group_id, IS_UNBROKEN_CONDITION
+    )
     query = select(PollRow).where(
         col(PollRow.id).in_(sa.union_all(open_ids, tied_ids)), col(PollRow.purpose).in_(_PURPOSES)
     )
@@ -102,7 +117,7 @@ class OfficeVoter(NamedTuple):
 
     membership_id: int
     person_id: int
-    number: int
+    participant_number: int
     role: str
     region: str
     stakeholder: str
@@ -127,15 +142,18 @@ class OfficeRoll:
 
     def has_participant(self, participant: int) -> bool:
         """Return whether a participant is on the roll."""
-        return any(voter.number == participant for voter in self.voters)
+        return any(voter.participant_number == participant for voter in self.voters)
 
 
 def _list_voters(
     session: Session, group_id: int, record_date: datetime, opens_at: datetime, closes_at: datetime
 ) -> tuple[OfficeVoter, ...]:
     """List the people who had a vote on the record date, each with their newest membership."""
-    past, own = MEMBERSHIP.alias("past_membership"), MEMBERSHIP.alias("own_membership")
-    changed_since = VOTER_HISTORY.c.membership_id == past.c.id, VOTER_HISTORY.c.changed_at > record_date
+    past, own = MEMBERSHIP_TABLE.alias("past_membership"), MEMBERSHIP_TABLE.alias("own_membership")
+    changed_since = (
+        VOTER_HISTORY_TABLE.c.membership_id == past.c.id,
+        VOTER_HISTORY_TABLE.c.changed_at > record_date,
+    )
     newest = sa.select(
         sa.func.coalesce(sa.func.max(sa.case((own.c.ended_at.is_(None), own.c.id))), sa.func.max(own.c.id))
     ).where(own.c.person_id == past.c.person_id, own.c.group_id == past.c.group_id)
@@ -147,40 +165,47 @@ def _list_voters(
         before_change: sa.ColumnElement[Any], unchanged: sa.ColumnElement[Any]
     ) -> sa.ColumnElement[Any]:
         states = sa.select(before_change).where(*changed_since).correlate(past)
-        first = states.order_by(VOTER_HISTORY.c.changed_at, VOTER_HISTORY.c.id).limit(1)
+        first = states.order_by(VOTER_HISTORY_TABLE.c.changed_at, VOTER_HISTORY_TABLE.c.id).limit(1)
         return sa.case((states.exists(), first.scalar_subquery()), else_=unchanged)
 
     has_alternate = sa.exists().where(
-        ALTERNATE.c.membership_id == MEMBERSHIP.c.id,
-        ALTERNATE.c.ended_at.is_(None),
-        ALTERNATE.c.accepted_at <= opens_at,
+        ALTERNATE_TABLE.c.membership_id == MEMBERSHIP_TABLE.c.id,
+        ALTERNATE_TABLE.c.ended_at.is_(None),
+        ALTERNATE_TABLE.c.accepted_at <= opens_at,
     )
-    stakeholder_id = on_record_date(VOTER_HISTORY.c.stakeholder_id, past.c.stakeholder_id)
+    stakeholder_id = on_record_date(VOTER_HISTORY_TABLE.c.stakeholder_id, past.c.stakeholder_id)
     query = (
         sa.select(
-            MEMBERSHIP.c.id,
-            MEMBERSHIP.c.person_id,
-            MEMBERSHIP.c.number,
-            MEMBERSHIP.c.role,
-            MEMBERSHIP.c.region,
-            sa.func.coalesce(STAKEHOLDER.c.name, ""),
-            on_record_date(VOTER_HISTORY.c.affiliation, past.c.affiliation),
-            ~(has_alternate & voter_rolls.is_away(MEMBERSHIP.c.id, opens_at, closes_at)),
-            MEMBERSHIP.c.deactivated_at.is_not(None) & ~MEMBERSHIP.c.has_lost_platform_role,
-            IS_ACTIVE & has_vote(MEMBERSHIP),
-            sa.case((MEMBERSHIP.c.invitation_status != InvitationStatus.NONE.value, MEMBERSHIP.c.held_since)),
+            MEMBERSHIP_TABLE.c.id,
+            MEMBERSHIP_TABLE.c.person_id,
+            MEMBERSHIP_TABLE.c.number,
+            MEMBERSHIP_TABLE.c.role,
+            MEMBERSHIP_TABLE.c.region,
+            sa.func.coalesce(STAKEHOLDER_TABLE.c.name, ""),
+            on_record_date(VOTER_HISTORY_TABLE.c.affiliation, past.c.affiliation),
+            ~(has_alternate & voter_rolls.is_away_condition(MEMBERSHIP_TABLE.c.id, opens_at, closes_at)),
+            MEMBERSHIP_TABLE.c.deactivated_at.is_not(None) & ~MEMBERSHIP_TABLE.c.has_lost_platform_role,
+            ACTIVE_MEMBERSHIP_CONDITION & has_vote_condition(MEMBERSHIP_TABLE),
+            sa.case(
+                (
+                    MEMBERSHIP_TABLE.c.invitation_status != InvitationStatus.NONE.value,
+                    MEMBERSHIP_TABLE.c.held_since,
+                )
+            ),
         )
         .select_from(past)
-        .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == stakeholder_id)
-        .join(MEMBERSHIP, MEMBERSHIP.c.id == newest_id)
+        .outerjoin(STAKEHOLDER_TABLE, STAKEHOLDER_TABLE.c.id == stakeholder_id)
+        .join(MEMBERSHIP_TABLE, MEMBERSHIP_TABLE.c.id == newest_id)
         .where(
             past.c.group_id == group_id,
             past.c.held_since <= record_date,
             past.c.ended_at.is_(None) | (past.c.ended_at > record_date),
             past.c.deactivated_at.is_(None) | (past.c.deactivated_at > record_date),
-            on_record_date(VOTER_HISTORY.c.had_vote, has_vote(past)),
-            MEMBERSHIP.c.ended_at.is_(None) | MEMBERSHIP.c.is_removed | MEMBERSHIP.c.has_lost_platform_role,
-            HAS_UNDELEGATED_ACCOUNT,  # A coordinator decides who uses any other membership.
+            on_record_date(VOTER_HISTORY_TABLE.c.had_vote, has_vote_condition(past)),
+            MEMBERSHIP_TABLE.c.ended_at.is_(None)
+            | MEMBERSHIP_TABLE.c.is_removed
+            | MEMBERSHIP_TABLE.c.has_lost_platform_role,
+            HAS_UNDELEGATED_ACCOUNT_CONDITION,  # A coordinator decides who uses any other membership.
         )
         .order_by(past.c.id)
     )
@@ -189,31 +214,35 @@ def _list_voters(
     return tuple({voter.membership_id: voter for voter in voters}.values())
 
 
-def make_office_roll(session: Session, group_id: int, opens_at: datetime, closes_at: datetime) -> OfficeRoll:
+def make_office_vote_roll(
+    session: Session, group_id: int, opens_at: datetime, closes_at: datetime
+) -> OfficeRoll:
     """Return the roll for a vote about an office that opens now.
 
     It has the voters of the record date, less those who have since left of their own accord. A group that did not
     exist then, or had a single voter, uses its current roll: nobody decides alone.
     """
-    record_date = opens_at - RECORD_DATE_LEAD_TIME
-    founded_at = session.scalars(sa.select(GROUP.c.created_at).where(GROUP.c.id == group_id)).one()
+    record_date = opens_at - OFFICE_VOTE_ELIGIBILITY_LEAD_TIME
+    founded_at = session.scalars(
+        sa.select(GROUP_TABLE.c.created_at).where(GROUP_TABLE.c.id == group_id)
+    ).one()
     if founded_at <= record_date:
         voters = _list_voters(session, group_id, record_date, opens_at, closes_at)
         if len(voters) > 1:
             return OfficeRoll(voters, Counter())
     return OfficeRoll(
         _list_voters(session, group_id, opens_at, opens_at, closes_at),
-        role_mappings.count_unidentified_voters(session, group_id),
+        role_mappings.count_role_holders_without_membership(session, group_id),
     )
 
 
-def freeze_office_roll(session: Session, poll_id: int, roll: OfficeRoll) -> None:
+def freeze_office_vote_roll(session: Session, poll_id: int, roll: OfficeRoll) -> None:
     """Store the roll of a vote about an office."""
     entries = [
         {
             "poll_id": poll_id,
             "membership_id": voter.membership_id,
-            "number": voter.number,
+            "number": voter.participant_number,
             "stakeholder": voter.stakeholder,
             "role": voter.role,
             "region": voter.region,

@@ -11,8 +11,8 @@ import sqlalchemy as sa
 from sqlmodel import select
 
 from storage import audit
-from storage.account.change_notices import CHANGE_NOTICE
-from storage.audit import AUDIT_ENTRY
+from storage.account.change_notices import CHANGE_NOTICE_TABLE
+from storage.audit import AUDIT_ENTRY_TABLE
 from storage.db.session import Session
 from storage.engine import outbox
 from storage.polls.polls import PollBase, PollRow
@@ -20,22 +20,22 @@ from storage.polls.polls import PollBase, PollRow
 _PLACEHOLDER: Final = re.compile(r"participant ([0-9]+)")
 
 
-def format_placeholder(participant: int) -> str:
+def format_name_placeholder(participant: int) -> str:
     """Return the placeholder for a participant's name in the audit log and in a poll's `audit_question`."""
     return f"participant {participant}"
 
 
-def fill_in_names(session: Session, group_id: int, text: str) -> str:
+def replace_name_placeholders(session: Session, group_id: int, text: str) -> str:
     """Replace the placeholders in a text with the participants' current names."""
     return _PLACEHOLDER.sub(
         lambda match: audit.find_participant_name(session, group_id, int(match[1])) or match[0], text
     )
 
 
-def get_audit_options(poll: PollBase) -> tuple[str, ...]:
+def get_options_for_audit_log(poll: PollBase) -> tuple[str, ...]:
     """Return a poll's options as the audit log has them."""
     return tuple(
-        map(format_placeholder, poll.participants)
+        map(format_name_placeholder, poll.parsed_participant_numbers)
         if poll.participant_numbers and poll.options
         else poll.options
     )
@@ -49,22 +49,22 @@ def erase_name(session: Session, group_id: int, participant: int, pseudonym: str
     for poll in session.exec(
         select(PollRow).where(PollRow.group_id == group_id, PollRow.participant_numbers != "")
     ).all():
-        if participant not in poll.participants:
+        if participant not in poll.parsed_participant_numbers:
             continue
         old_question = poll.question
-        poll.question = fill_in_names(session, group_id, poll.audit_question) or old_question
-        options = zip(poll.participants, poll.options, strict=False)
+        poll.question = replace_name_placeholders(session, group_id, poll.audit_question) or old_question
+        options = zip(poll.parsed_participant_numbers, poll.options, strict=False)
         poll.options = tuple(pseudonym if number == participant else name for number, name in options)
-        notices = sa.update(CHANGE_NOTICE).where(
-            CHANGE_NOTICE.c.group_id == group_id, CHANGE_NOTICE.c.title == old_question
+        notices = sa.update(CHANGE_NOTICE_TABLE).where(
+            CHANGE_NOTICE_TABLE.c.group_id == group_id, CHANGE_NOTICE_TABLE.c.title == old_question
         )
         session.exec(notices.values(title=poll.question))
         outbox.refresh_cards(session, "poll card", poll.key)
 
 
-def find_first_close_time(session: Session, group_id: int) -> datetime | None:
+def find_first_poll_close_time(session: Session, group_id: int) -> datetime | None:
     """Return when a group first closed a poll, or None if it never has."""
-    query = sa.select(AUDIT_ENTRY.c.created_at).where(
-        AUDIT_ENTRY.c.group_id == group_id, AUDIT_ENTRY.c.kind == "poll.closed"
+    query = sa.select(AUDIT_ENTRY_TABLE.c.created_at).where(
+        AUDIT_ENTRY_TABLE.c.group_id == group_id, AUDIT_ENTRY_TABLE.c.kind == "poll.closed"
     )
-    return session.scalars(query.order_by(AUDIT_ENTRY.c.seq).limit(1)).first()
+    return session.scalars(query.order_by(AUDIT_ENTRY_TABLE.c.seq).limit(1)).first()

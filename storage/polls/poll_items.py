@@ -13,16 +13,31 @@ from sqlmodel import col, func, select
 from sqlmodel.sql.expression import SelectOfScalar
 
 from storage.db.session import Session
-from storage.objections.objections import IS_CURRENT_SUPPORT, IS_UNRESOLVED, OBJECTION, OBJECTION_SUPPORTER
-from storage.polls.ballots import BALLOT, Ballot, is_hidden_from_holder, select_counted
-from storage.polls.polls import POLL, POLL_CHANGE, PollBase, PollRow, make_poll_row
+from storage.objections.objections import (
+    IS_CURRENT_SUPPORT_CONDITION,
+    IS_UNRESOLVED_CONDITION,
+    OBJECTION_SUPPORTER_TABLE,
+    OBJECTION_TABLE,
+)
+from storage.polls.ballots import (
+    BALLOT_TABLE,
+    Ballot,
+    is_hidden_from_holder_condition,
+    select_counted_ballots,
+)
+from storage.polls.polls import POLL_CHANGE_TABLE, POLL_TABLE, PollBase, PollRow, make_poll_row
 from storage.polls.states import ExclusionReason, PollChangeKind, PollStatus
-from storage.polls.text_versions import contains_digest
-from storage.polls.voter_rolls import ROLL_ENTRY, RollEntryRow, is_participant, is_recused_from_item
+from storage.polls.text_versions import contains_digest_condition
+from storage.polls.voter_rolls import (
+    ROLL_ENTRY_TABLE,
+    RollEntryRow,
+    is_recused_from_item_condition,
+    participant_entry_condition,
+)
 
-_PARENT = POLL.alias("parent")
-_ITEM_BALLOT = BALLOT.alias("item_ballot")
-_IS_COUNTED = contains_digest(POLL.c.text_versions, _ITEM_BALLOT.c.text_digest)
+_PARENT = POLL_TABLE.alias("parent")
+_ITEM_BALLOT = BALLOT_TABLE.alias("item_ballot")
+_IS_COUNTED = contains_digest_condition(POLL_TABLE.c.text_versions, _ITEM_BALLOT.c.text_digest)
 
 
 def _select_ids(parent_id: int) -> SelectOfScalar[int]:
@@ -45,7 +60,7 @@ def list_edited_items(session: Session, parent_id: int) -> list[PollRow]:
     return list(session.exec(query))
 
 
-def list_uncounted_items(session: Session, parent_id: int, limit: int) -> list[PollRow]:
+def list_items_without_result(session: Session, parent_id: int, limit: int) -> list[PollRow]:
     """List the next items that have not ended and have no result."""
     query = select(PollRow).where(_is_active(parent_id), PollRow.result == "")
     return list(session.exec(query.order_by(col(PollRow.id)).limit(limit)))
@@ -79,7 +94,7 @@ def add_items(session: Session, parent: PollBase, items: Iterable[NewPollItem]) 
         session.add(row)
 
 
-def sync_with_parent(session: Session, parent_id: int) -> None:
+def copy_parent_state_to_items(session: Session, parent_id: int) -> None:
     """Copy a poll's state, schedule, rules and roll sizes to its items that have not ended."""
     inherited = {
         name: sa.select(_PARENT.c[name]).where(_PARENT.c.id == parent_id).scalar_subquery()
@@ -102,8 +117,8 @@ def end_items(session: Session, parent_id: int, state: PollStatus, now: datetime
 
 def reopen_items(session: Session, parent_id: int, state: PollStatus) -> None:
     """Reopen the items that were cancelled together with their poll, but not those cancelled individually."""
-    kinds = sa.select(POLL_CHANGE.c.kind).where(POLL_CHANGE.c.poll_id == POLL.c.id)
-    last_change = kinds.order_by(POLL_CHANGE.c.seq.desc()).limit(1).scalar_subquery()
+    kinds = sa.select(POLL_CHANGE_TABLE.c.kind).where(POLL_CHANGE_TABLE.c.poll_id == POLL_TABLE.c.id)
+    last_change = kinds.order_by(POLL_CHANGE_TABLE.c.seq.desc()).limit(1).scalar_subquery()
     reopened = col(PollRow.parent_id) == parent_id, last_change.is_distinct_from(PollChangeKind.WITHDRAWN)
     session.exec(sa.update(PollRow).where(*reopened).values(state=state, ended_at=None))
 
@@ -127,26 +142,27 @@ class ItemRecusalCount(NamedTuple):
     available_count: int
 
 
-_RECUSAL = ROLL_ENTRY.alias("recusal")
+_RECUSAL = ROLL_ENTRY_TABLE.alias("recusal")
 
 
 def count_item_recusals(session: Session, parent_id: int) -> list[ItemRecusalCount]:
     """Count the recusals from each item that has not ended, by stakeholder group."""
-    available = func.count(sa.case((ROLL_ENTRY.c.is_available, 1)))
+    available = func.count(sa.case((ROLL_ENTRY_TABLE.c.is_available, 1)))
     query = (
-        sa.select(_RECUSAL.c.poll_id, ROLL_ENTRY.c.stakeholder, func.count(), available)
+        sa.select(_RECUSAL.c.poll_id, ROLL_ENTRY_TABLE.c.stakeholder, func.count(), available)
         .join_from(
             _RECUSAL,
-            ROLL_ENTRY,
-            (ROLL_ENTRY.c.poll_id == parent_id) & (ROLL_ENTRY.c.membership_id == _RECUSAL.c.membership_id),
+            ROLL_ENTRY_TABLE,
+            (ROLL_ENTRY_TABLE.c.poll_id == parent_id)
+            & (ROLL_ENTRY_TABLE.c.membership_id == _RECUSAL.c.membership_id),
         )
         .where(_RECUSAL.c.poll_id.in_(select(PollRow.id).where(_is_active(parent_id))))
         .where(
-            ROLL_ENTRY.c.exclusion.not_in(
+            ROLL_ENTRY_TABLE.c.exclusion.not_in(
                 [ExclusionReason.RECUSED, ExclusionReason.AWAY, ExclusionReason.LEFT_UNCOUNTED]
             )
         )
-        .group_by(_RECUSAL.c.poll_id, ROLL_ENTRY.c.stakeholder)
+        .group_by(_RECUSAL.c.poll_id, ROLL_ENTRY_TABLE.c.stakeholder)
     )
     return [ItemRecusalCount(*row) for row in session.exec(query).all()]
 
@@ -160,7 +176,7 @@ def move_item_recusals(
         col(RollEntryRow.membership_id) == old_membership_id,
     )
     query = sa.update(RollEntryRow).where(
-        *own, ~is_recused_from_item(ROLL_ENTRY.c.poll_id, new_membership_id)
+        *own, ~is_recused_from_item_condition(ROLL_ENTRY_TABLE.c.poll_id, new_membership_id)
     )
     session.exec(query.values(membership_id=new_membership_id, number=number))
 
@@ -172,11 +188,11 @@ def _is_ballot_of(parent_id: int, membership_id: int) -> sa.ColumnElement[bool]:
 
 def delete_recused_ballots(session: Session, parent_id: int, membership_id: int) -> None:
     """Delete a membership's ballots on the items from which it is recused."""
-    is_recused = is_recused_from_item(BALLOT.c.poll_id, membership_id)
+    is_recused = is_recused_from_item_condition(BALLOT_TABLE.c.poll_id, membership_id)
     session.exec(sa.delete(Ballot).where(_is_ballot_of(parent_id, membership_id), is_recused))
 
 
-def remove_voter(session: Session, parent_id: int, membership_id: int) -> None:
+def delete_voter_ballots_and_recusals(session: Session, parent_id: int, membership_id: int) -> None:
     """Delete a membership's recusals and ballots on all items, because it has left the roll."""
     own = (
         col(RollEntryRow.poll_id).in_(_select_ids(parent_id)),
@@ -209,7 +225,7 @@ class ItemVote(NamedTuple):
         return self.choice is None and not self.has_objection and (self.has_ballot or not silence_assents)
 
 
-class RegionalCount(NamedTuple):
+class RegionalVoteCount(NamedTuple):
     """The number of voters from a region who made the same choice on an item."""
 
     item_number: str
@@ -222,90 +238,106 @@ def _select_votable(
     parent_id: int, membership_id: int | sa.ColumnElement[int], *columns: sa.ColumnElement[Any]
 ) -> sa.Select[*tuple[Any, ...]]:
     """Select from the items on which a membership can vote, joined with its ballots."""
-    own = (_ITEM_BALLOT.c.poll_id == POLL.c.id) & (_ITEM_BALLOT.c.membership_id == membership_id)
-    query = sa.select(*columns).select_from(POLL.outerjoin(_ITEM_BALLOT, own))
+    own = (_ITEM_BALLOT.c.poll_id == POLL_TABLE.c.id) & (_ITEM_BALLOT.c.membership_id == membership_id)
+    query = sa.select(*columns).select_from(POLL_TABLE.outerjoin(_ITEM_BALLOT, own))
     return query.where(
-        POLL.c.parent_id == parent_id,
-        POLL.c.ended_at.is_(None),
-        ~is_recused_from_item(POLL.c.id, membership_id),
+        POLL_TABLE.c.parent_id == parent_id,
+        POLL_TABLE.c.ended_at.is_(None),
+        ~is_recused_from_item_condition(POLL_TABLE.c.id, membership_id),
     )
 
 
 def list_item_votes(session: Session, parent_id: int, membership_id: int, number: int) -> list[ItemVote]:
     """List a membership's vote on each item on which it can vote, in order. `number` is its participant number."""
-    salt = sa.select(BALLOT.c.choice_salt).where(
-        BALLOT.c.poll_id == parent_id, BALLOT.c.membership_id == membership_id
+    salt = sa.select(BALLOT_TABLE.c.choice_salt).where(
+        BALLOT_TABLE.c.poll_id == parent_id, BALLOT_TABLE.c.membership_id == membership_id
     )
     supports = (
         sa.exists()
-        .where(IS_CURRENT_SUPPORT, OBJECTION_SUPPORTER.c.participant == number)
-        .correlate_except(OBJECTION_SUPPORTER)
+        .where(IS_CURRENT_SUPPORT_CONDITION, OBJECTION_SUPPORTER_TABLE.c.participant == number)
+        .correlate_except(OBJECTION_SUPPORTER_TABLE)
     )
     objects = sa.exists().where(
-        OBJECTION.c.poll_id == POLL.c.id, IS_UNRESOLVED, (OBJECTION.c.author_number == number) | supports
+        OBJECTION_TABLE.c.poll_id == POLL_TABLE.c.id,
+        IS_UNRESOLVED_CONDITION,
+        (OBJECTION_TABLE.c.author_number == number) | supports,
     )
     columns = (
-        POLL.c.id,
-        POLL.c.item_number,
-        POLL.c.text_versions,
+        POLL_TABLE.c.id,
+        POLL_TABLE.c.item_number,
+        POLL_TABLE.c.text_versions,
         sa.case(
-            (_IS_COUNTED, sa.case((is_hidden_from_holder(_ITEM_BALLOT), ""), else_=_ITEM_BALLOT.c.choice))
+            (
+                _IS_COUNTED,
+                sa.case((is_hidden_from_holder_condition(_ITEM_BALLOT), ""), else_=_ITEM_BALLOT.c.choice),
+            )
         ),
         _ITEM_BALLOT.c.choice.is_not(None),
         func.coalesce(salt.scalar_subquery() == _ITEM_BALLOT.c.choice_salt, sa.false()),
-        objects.correlate_except(OBJECTION),
+        objects.correlate_except(OBJECTION_TABLE),
     )
-    query = _select_votable(parent_id, membership_id, *columns).order_by(POLL.c.id)
+    query = _select_votable(parent_id, membership_id, *columns).order_by(POLL_TABLE.c.id)
     return [ItemVote(*row) for row in session.exec(query).all()]
 
 
-def find_differing_item_id(session: Session, parent_id: int, number: int) -> int | None:
+def find_item_id_with_differing_vote(session: Session, parent_id: int, number: int) -> int | None:
     """Return the id of any item on which a participant's vote is missing or differs from that on the parent poll."""
-    on_parent = (BALLOT.c.poll_id == parent_id) & (BALLOT.c.membership_id == ROLL_ENTRY.c.membership_id)
+    on_parent = (BALLOT_TABLE.c.poll_id == parent_id) & (
+        BALLOT_TABLE.c.membership_id == ROLL_ENTRY_TABLE.c.membership_id
+    )
     is_same = sa.exists().where(
-        _ITEM_BALLOT.c.poll_id == POLL.c.id,
-        _ITEM_BALLOT.c.membership_id == BALLOT.c.membership_id,
-        _ITEM_BALLOT.c.choice == BALLOT.c.choice,
+        _ITEM_BALLOT.c.poll_id == POLL_TABLE.c.id,
+        _ITEM_BALLOT.c.membership_id == BALLOT_TABLE.c.membership_id,
+        _ITEM_BALLOT.c.choice == BALLOT_TABLE.c.choice,
         _IS_COUNTED,
-        ~is_hidden_from_holder(_ITEM_BALLOT),
+        ~is_hidden_from_holder_condition(_ITEM_BALLOT),
     )
     query = (
-        sa.select(POLL.c.id)
-        .select_from(ROLL_ENTRY.join(BALLOT, on_parent).join(POLL, POLL.c.parent_id == parent_id))
-        .where(ROLL_ENTRY.c.poll_id == parent_id, is_participant(parent_id, number))
-        .where(POLL.c.state != PollStatus.WITHDRAWN, ~is_same.correlate_except(_ITEM_BALLOT))
+        sa.select(POLL_TABLE.c.id)
+        .select_from(
+            ROLL_ENTRY_TABLE.join(BALLOT_TABLE, on_parent).join(
+                POLL_TABLE, POLL_TABLE.c.parent_id == parent_id
+            )
+        )
+        .where(ROLL_ENTRY_TABLE.c.poll_id == parent_id, participant_entry_condition(parent_id, number))
+        .where(POLL_TABLE.c.state != PollStatus.WITHDRAWN, ~is_same.correlate_except(_ITEM_BALLOT))
     )
     return session.scalars(query.limit(1)).first()
 
 
 def count_item_turnout(session: Session, parent_id: int) -> dict[str, int]:
     """Count by stakeholder group the voters whose ballot counts on any item."""
-    own = _ITEM_BALLOT.c.poll_id == POLL.c.id, _ITEM_BALLOT.c.membership_id == BALLOT.c.membership_id
+    own = (
+        _ITEM_BALLOT.c.poll_id == POLL_TABLE.c.id,
+        _ITEM_BALLOT.c.membership_id == BALLOT_TABLE.c.membership_id,
+    )
     state = sa.select(_PARENT.c.state).where(_PARENT.c.id == parent_id).scalar_subquery()
-    on_any = sa.exists().where(POLL.c.parent_id == parent_id, POLL.c.state == state, *own, _IS_COUNTED)
+    on_any = sa.exists().where(
+        POLL_TABLE.c.parent_id == parent_id, POLL_TABLE.c.state == state, *own, _IS_COUNTED
+    )
     query = (
-        select_counted(parent_id, ROLL_ENTRY.c.stakeholder, func.count())
+        select_counted_ballots(parent_id, ROLL_ENTRY_TABLE.c.stakeholder, func.count())
         .where(on_any)
-        .group_by(ROLL_ENTRY.c.stakeholder)
+        .group_by(ROLL_ENTRY_TABLE.c.stakeholder)
     )
     return dict(session.exec(query).all())
 
 
-def count_votes_by_region(session: Session, parent_id: int) -> list[RegionalCount]:
+def count_votes_by_region(session: Session, parent_id: int) -> list[RegionalVoteCount]:
     """Count the ballots by item, region and choice."""
-    columns = POLL.c.item_number, ROLL_ENTRY.c.region, _ITEM_BALLOT.c.choice
+    columns = POLL_TABLE.c.item_number, ROLL_ENTRY_TABLE.c.region, _ITEM_BALLOT.c.choice
     query = (
         sa.select(*columns, func.count())
-        .join_from(POLL, _ITEM_BALLOT, _ITEM_BALLOT.c.poll_id == POLL.c.id)
+        .join_from(POLL_TABLE, _ITEM_BALLOT, _ITEM_BALLOT.c.poll_id == POLL_TABLE.c.id)
         .join(
-            ROLL_ENTRY,
-            (ROLL_ENTRY.c.poll_id == parent_id)
-            & (ROLL_ENTRY.c.membership_id == _ITEM_BALLOT.c.membership_id),
+            ROLL_ENTRY_TABLE,
+            (ROLL_ENTRY_TABLE.c.poll_id == parent_id)
+            & (ROLL_ENTRY_TABLE.c.membership_id == _ITEM_BALLOT.c.membership_id),
         )
-        .where(POLL.c.parent_id == parent_id, _IS_COUNTED)
+        .where(POLL_TABLE.c.parent_id == parent_id, _IS_COUNTED)
         .group_by(*columns)
     )
-    return [RegionalCount(*row) for row in session.exec(query).all()]
+    return [RegionalVoteCount(*row) for row in session.exec(query).all()]
 
 
 def delete_voter_ballots(session: Session, parent_id: int, membership_id: int, kept_choice: str) -> None:
@@ -318,20 +350,20 @@ def delete_voter_ballots(session: Session, parent_id: int, membership_id: int, k
 def delete_item_ballots(session: Session, parent_id: int) -> None:
     """Delete all ballots on all items."""
     # Through the table: `delete(BallotRow)` would fetch the key of every deleted ballot.
-    session.exec(sa.delete(BALLOT).where(BALLOT.c.poll_id.in_(_select_ids(parent_id))))
+    session.exec(sa.delete(BALLOT_TABLE).where(BALLOT_TABLE.c.poll_id.in_(_select_ids(parent_id))))
 
 
-def move_votes(
+def move_item_ballots(
     session: Session, parent_id: int, old_membership_id: int, new_membership_id: int, entered_by: int
 ) -> None:
     """Move a membership's ballots to another membership, on the items where that membership can vote and has not."""
     has_voted = sa.exists().where(
-        _ITEM_BALLOT.c.poll_id == BALLOT.c.poll_id, _ITEM_BALLOT.c.membership_id == new_membership_id
+        _ITEM_BALLOT.c.poll_id == BALLOT_TABLE.c.poll_id, _ITEM_BALLOT.c.membership_id == new_membership_id
     )
     query = sa.update(Ballot).where(
         _is_ballot_of(parent_id, old_membership_id),
         ~has_voted,
-        ~is_recused_from_item(BALLOT.c.poll_id, new_membership_id),
+        ~is_recused_from_item_condition(BALLOT_TABLE.c.poll_id, new_membership_id),
     )
     session.exec(query.values(membership_id=new_membership_id, entered_by_number=entered_by))
 
@@ -354,14 +386,20 @@ def _select_pending(parent_id: int, *, silence_assents: bool) -> sa.Select[*tupl
     """
     has_ballot = _ITEM_BALLOT.c.text_digest.is_not(None)
     needs_vote = has_ballot & ~_IS_COUNTED if silence_assents else ~has_ballot | ~_IS_COUNTED
-    return _select_votable(parent_id, BALLOT.c.membership_id, POLL.c.id).where(needs_vote).correlate(BALLOT)
+    return (
+        _select_votable(parent_id, BALLOT_TABLE.c.membership_id, POLL_TABLE.c.id)
+        .where(needs_vote)
+        .correlate(BALLOT_TABLE)
+    )
 
 
 def mark_voters_unfinished(session: Session, parent_id: int, item_id: int) -> None:
     """Mark the voters as unfinished who have no ballot on the current text of an item."""
-    needs_vote = _select_pending(parent_id, silence_assents=False).where(POLL.c.id == item_id).exists()
+    needs_vote = _select_pending(parent_id, silence_assents=False).where(POLL_TABLE.c.id == item_id).exists()
     session.exec(
-        sa.update(BALLOT).where(BALLOT.c.poll_id == parent_id, needs_vote).values(is_unfinished=True)
+        sa.update(BALLOT_TABLE)
+        .where(BALLOT_TABLE.c.poll_id == parent_id, needs_vote)
+        .values(is_unfinished=True)
     )
 
 
@@ -369,10 +407,10 @@ def mark_voters_finished(
     session: Session, parent_id: int, silence_assents: bool, first_id: int, last_id: int
 ) -> None:
     """Mark the voters in an inclusive range of membership ids as finished if no item needs their vote."""
-    query = sa.update(BALLOT).where(
-        BALLOT.c.poll_id == parent_id,
-        BALLOT.c.membership_id.between(first_id, last_id),
-        BALLOT.c.is_unfinished,
+    query = sa.update(BALLOT_TABLE).where(
+        BALLOT_TABLE.c.poll_id == parent_id,
+        BALLOT_TABLE.c.membership_id.between(first_id, last_id),
+        BALLOT_TABLE.c.is_unfinished,
         ~_select_pending(parent_id, silence_assents=silence_assents).exists(),
     )
     session.exec(query.values(is_unfinished=False))

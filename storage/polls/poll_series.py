@@ -24,7 +24,7 @@ class PollRecurrence(Model, table=True):
     series_starts_at: datetime = datetime_column()
 
 
-POLL_RECURRENCE = get_table(PollRecurrence)
+POLL_RECURRENCE_TABLE = get_table(PollRecurrence)
 
 
 def find_recurrence(session: Session, poll_id: int) -> PollRecurrence | None:
@@ -32,7 +32,7 @@ def find_recurrence(session: Session, poll_id: int) -> PollRecurrence | None:
     return session.get(PollRecurrence, poll_id)
 
 
-_OWN = POLL_RECURRENCE.alias("own")
+_OWN = POLL_RECURRENCE_TABLE.alias("own")
 
 
 def _select_others(poll_id: int) -> SelectOfScalar[PollRow]:

@@ -8,7 +8,7 @@ from sqlmodel import Field
 from storage.db.base import Model, RetainedText, datetime_column
 
 
-class PollPurpose(Model):
+class BindingPollColumns(Model):
     """What is carried out automatically when a poll passes."""
 
     purpose: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
@@ -26,6 +26,6 @@ class PollPurpose(Model):
     failed_at: datetime | None = datetime_column(default=None, nullable=True)
 
     @property
-    def participants(self) -> tuple[int, ...]:
+    def parsed_participant_numbers(self) -> tuple[int, ...]:
         """The numbers of the participants whom the poll is about."""
         return tuple(map(int, self.participant_numbers.split()))

@@ -6,14 +6,14 @@ from typing import NamedTuple
 import sqlalchemy as sa
 from sqlmodel import col, select
 
-from storage.audit import AUDIT_ENTRY
-from storage.db.base import ReadModel, short_id_column
+from storage.audit import AUDIT_ENTRY_TABLE
+from storage.db.base import ReadModel, make_short_id_expression
 from storage.db.session import Session
-from storage.polls.ballots import BALLOT, SECRET_VOTER, SECRET_VOTER_ROLL_JOIN
-from storage.polls.polls import IS_TOP_LEVEL, POLL, PollBase, PollRow
+from storage.polls.ballots import BALLOT_TABLE, SECRET_VOTER_ROLL_JOIN, SECRET_VOTER_TABLE
+from storage.polls.polls import IS_TOP_LEVEL_CONDITION, POLL_TABLE, PollBase, PollRow
 from storage.polls.states import PollStatus
-from storage.polls.text_versions import contains_digest
-from storage.polls.voter_rolls import ROLL_ENTRY
+from storage.polls.text_versions import contains_digest_condition
+from storage.polls.voter_rolls import ROLL_ENTRY_TABLE
 
 
 class CombinedTurnout(NamedTuple):
@@ -37,8 +37,8 @@ class PollWithDeadline(PollBase, ReadModel):
     changed_at: datetime
 
 
-_IS_OPEN = POLL.c.state == PollStatus.OPEN
-_IS_PROPOSAL = IS_TOP_LEVEL & ~POLL.c.is_check_in
+_IS_OPEN = POLL_TABLE.c.state == PollStatus.OPEN
+_IS_PROPOSAL = IS_TOP_LEVEL_CONDITION & ~POLL_TABLE.c.is_check_in
 
 
 def list_ended_polls(session: Session, group_id: int, since: datetime) -> list[PollRow]:
@@ -48,58 +48,61 @@ def list_ended_polls(session: Session, group_id: int, since: datetime) -> list[P
 
 
 def get_combined_turnout(session: Session, group_id: int, since: datetime) -> CombinedTurnout:
-    """Return the combined turnout of the polls that opened or ended after `since`."""
-    recent = (_IS_OPEN & (POLL.c.opens_at > since)) | (POLL.c.ended_at > since)
+    """Return the combined turnout of the polls that ended after `since`, or opened since and are open."""
+    recent = (_IS_OPEN & (POLL_TABLE.c.opens_at > since)) | (POLL_TABLE.c.ended_at > since)
     voted = sa.exists().where(
-        BALLOT.c.poll_id == ROLL_ENTRY.c.poll_id, BALLOT.c.membership_id == ROLL_ENTRY.c.membership_id
+        BALLOT_TABLE.c.poll_id == ROLL_ENTRY_TABLE.c.poll_id,
+        BALLOT_TABLE.c.membership_id == ROLL_ENTRY_TABLE.c.membership_id,
     )
-    voter = sa.case((voted | sa.exists().where(SECRET_VOTER_ROLL_JOIN), ROLL_ENTRY.c.membership_id))
+    voter = sa.case((voted | sa.exists().where(SECRET_VOTER_ROLL_JOIN), ROLL_ENTRY_TABLE.c.membership_id))
     query = (
-        sa.select(sa.func.count(voter.distinct()), sa.func.count(ROLL_ENTRY.c.membership_id.distinct()))
-        .join_from(ROLL_ENTRY, POLL, POLL.c.id == ROLL_ENTRY.c.poll_id)
-        .where(POLL.c.group_id == group_id, recent)
+        sa.select(sa.func.count(voter.distinct()), sa.func.count(ROLL_ENTRY_TABLE.c.membership_id.distinct()))
+        .join_from(ROLL_ENTRY_TABLE, POLL_TABLE, POLL_TABLE.c.id == ROLL_ENTRY_TABLE.c.poll_id)
+        .where(POLL_TABLE.c.group_id == group_id, recent)
     )
     return CombinedTurnout(*session.exec(query).one())
 
 
-def count_open_votes(session: Session, group_id: int) -> list[StakeholderVoteCount]:
+def count_open_poll_votes_by_stakeholder(session: Session, group_id: int) -> list[StakeholderVoteCount]:
     """Count each stakeholder group's valid votes in open polls, including secret ones but not check-ins."""
 
     def select_votes(votes: sa.Table) -> sa.Select[str]:
         return (
-            sa.select(ROLL_ENTRY.c.stakeholder)
-            .join_from(POLL, votes, votes.c.poll_id == POLL.c.id)
+            sa.select(ROLL_ENTRY_TABLE.c.stakeholder)
+            .join_from(POLL_TABLE, votes, votes.c.poll_id == POLL_TABLE.c.id)
             .join(
-                ROLL_ENTRY,
-                (ROLL_ENTRY.c.poll_id == votes.c.poll_id)
-                & (ROLL_ENTRY.c.membership_id == votes.c.membership_id),
+                ROLL_ENTRY_TABLE,
+                (ROLL_ENTRY_TABLE.c.poll_id == votes.c.poll_id)
+                & (ROLL_ENTRY_TABLE.c.membership_id == votes.c.membership_id),
             )
-            .where(POLL.c.group_id == group_id, _IS_OPEN, _IS_PROPOSAL)
+            .where(POLL_TABLE.c.group_id == group_id, _IS_OPEN, _IS_PROPOSAL)
         )
 
-    by_name = select_votes(BALLOT).where(contains_digest(POLL.c.text_versions, BALLOT.c.text_digest))
-    votes = sa.union_all(by_name, select_votes(SECRET_VOTER)).subquery()
+    by_name = select_votes(BALLOT_TABLE).where(
+        contains_digest_condition(POLL_TABLE.c.text_versions, BALLOT_TABLE.c.text_digest)
+    )
+    votes = sa.union_all(by_name, select_votes(SECRET_VOTER_TABLE)).subquery()
     query = sa.select(votes.c.stakeholder, sa.func.count()).group_by(votes.c.stakeholder)
     return [StakeholderVoteCount(*row) for row in session.exec(query).all()]
 
 
-def list_with_deadline(session: Session, group_id: int, since: datetime) -> list[PollWithDeadline]:
+def list_polls_closing_after(session: Session, group_id: int, since: datetime) -> list[PollWithDeadline]:
     """List the polls whose deadline is after `since`, including cancelled ones, earliest first."""
     about_poll = (
-        (AUDIT_ENTRY.c.group_id == POLL.c.group_id)
-        & (AUDIT_ENTRY.c.subject == short_id_column(POLL, "P"))
-        & AUDIT_ENTRY.c.kind.like("poll.%")
-        & (AUDIT_ENTRY.c.kind != "poll.reminder_sent")
+        (AUDIT_ENTRY_TABLE.c.group_id == POLL_TABLE.c.group_id)
+        & (AUDIT_ENTRY_TABLE.c.subject == make_short_id_expression(POLL_TABLE, "P"))
+        & AUDIT_ENTRY_TABLE.c.kind.like("poll.%")
+        & (AUDIT_ENTRY_TABLE.c.kind != "poll.reminder_sent")
     )
     query = (
         sa.select(
-            POLL,
+            POLL_TABLE,
             sa.func.count().label("audit_entry_count"),
-            sa.func.max(AUDIT_ENTRY.c.created_at).label("changed_at"),
+            sa.func.max(AUDIT_ENTRY_TABLE.c.created_at).label("changed_at"),
         )
-        .join(AUDIT_ENTRY, about_poll)
-        .where(POLL.c.group_id == group_id, POLL.c.closes_at > since, IS_TOP_LEVEL)
-        .group_by(POLL.c.id)
-        .order_by(POLL.c.closes_at, POLL.c.number)
+        .join(AUDIT_ENTRY_TABLE, about_poll)
+        .where(POLL_TABLE.c.group_id == group_id, POLL_TABLE.c.closes_at > since, IS_TOP_LEVEL_CONDITION)
+        .group_by(POLL_TABLE.c.id)
+        .order_by(POLL_TABLE.c.closes_at, POLL_TABLE.c.number)
     )
     return [PollWithDeadline.model_validate(row) for row in session.exec(query).all()]

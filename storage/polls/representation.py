@@ -13,16 +13,20 @@ from sqlmodel import select
 
 from storage.members import memberships, role_mappings, sync_state
 from storage.members.role_mappings import RoleMapping
-from storage.polls.ballots import BALLOT, SECRET_VOTER
-from storage.polls.polls import POLL
-from storage.polls.voter_rolls import ROLL_ENTRY, RollEntryRow, is_participant
+from storage.polls.ballots import BALLOT_TABLE, SECRET_VOTER_TABLE
+from storage.polls.polls import POLL_TABLE
+from storage.polls.voter_rolls import ROLL_ENTRY_TABLE, RollEntryRow, participant_entry_condition
 
 if TYPE_CHECKING:
     from storage.db.session import Session
 
 
-def list_other_mappings(session: Session, group_id: int, membership_id: int) -> list[RoleMapping]:
-    """List the other role mappings that a member can still choose to represent."""
+def list_selectable_role_mappings(session: Session, group_id: int, membership_id: int) -> list[RoleMapping]:
+    """List the mappings of a member's other platform roles whose stakeholder group they could represent.
+
+    The list is empty unless their membership depends on a platform role, and once they have a vote in a
+    poll that is no longer open.
+    """
     member = memberships.find_member(session, membership_id)
     if member is None or not member.platform_role_id:
         return []
@@ -30,10 +34,12 @@ def list_other_mappings(session: Session, group_id: int, membership_id: int) -> 
     if not others:
         return []
     voted = (
-        sa.exists().where(votes.c.poll_id == POLL.c.id, votes.c.membership_id == membership_id)
-        for votes in (BALLOT, SECRET_VOTER)
+        sa.exists().where(votes.c.poll_id == POLL_TABLE.c.id, votes.c.membership_id == membership_id)
+        for votes in (BALLOT_TABLE, SECRET_VOTER_TABLE)
     )
-    counted = sa.select(POLL.c.id).where(POLL.c.group_id == group_id, POLL.c.state != "open", sa.or_(*voted))
+    counted = sa.select(POLL_TABLE.c.id).where(
+        POLL_TABLE.c.group_id == group_id, POLL_TABLE.c.state != "open", sa.or_(*voted)
+    )
     if session.scalar(counted.limit(1)) is not None:
         return []
     return [
@@ -44,17 +50,21 @@ def list_other_mappings(session: Session, group_id: int, membership_id: int) -> 
 
 
 def _match_entry(poll_id: int, number: int) -> sa.ColumnElement[bool]:
-    return (ROLL_ENTRY.c.poll_id == poll_id) & is_participant(poll_id, number)
+    return (ROLL_ENTRY_TABLE.c.poll_id == poll_id) & participant_entry_condition(poll_id, number)
 
 
-def get_roll_roles(session: Session, poll_id: int, number: int) -> tuple[str, ...]:
+def get_roll_entry_platform_roles(session: Session, poll_id: int, number: int) -> tuple[str, ...]:
     """Return the platform roles that a voter had when the poll opened, as far as they are known."""
     return session.scalar(select(RollEntryRow.platform_role_ids).where(_match_entry(poll_id, number))) or ()
 
 
-def limit_roll_roles(session: Session, poll_id: int, number: int, possible: Collection[str]) -> None:
+def limit_late_voter_platform_roles(
+    session: Session, poll_id: int, number: int, possible: Collection[str]
+) -> None:
     """Limit the roles of a voter who joined the roll late to those that they could have had at the opening."""
-    roles = tuple(role for role in get_roll_roles(session, poll_id, number) if role in possible)
+    roles = tuple(
+        role for role in get_roll_entry_platform_roles(session, poll_id, number) if role in possible
+    )
     session.exec(sa.update(RollEntryRow).where(_match_entry(poll_id, number)).values(platform_role_ids=roles))
 
 

@@ -23,10 +23,10 @@ from bot.models.auth import AuthLevel
 from storage.db.base import Model, RetainedText, get_table
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore, upsert
-from storage.polls.ballots import SECRET_VOTER, SECRET_VOTER_ROLL_JOIN, SecretVoter
+from storage.polls.ballots import SECRET_VOTER_ROLL_JOIN, SECRET_VOTER_TABLE, SecretVoter
 from storage.polls.polls import PollRow
 from storage.polls.states import PollStatus, VoteVisibility
-from storage.polls.voter_rolls import ROLL_ENTRY
+from storage.polls.voter_rolls import ROLL_ENTRY_TABLE
 
 
 class PollSecret(Model, table=True):
@@ -49,8 +49,8 @@ class SecretBallot(Model, table=True):
     encrypted_choice: RetainedText
 
 
-POLL_SECRET = get_table(PollSecret)
-SECRET_BALLOT = get_table(SecretBallot)
+POLL_SECRET_TABLE = get_table(PollSecret)
+SECRET_BALLOT_TABLE = get_table(SecretBallot)
 PADDED_CHOICE_LENGTH = 160
 """The length in characters to which each choice is padded, so that its size reveals nothing. No choice is longer."""
 NONCE_BYTES = 12
@@ -59,13 +59,13 @@ BALLOT_READ_BATCH_SIZE = 500
 """The number of ballots that are read at once. It bounds memory, and is below every limit on bound parameters."""
 
 
-@sa.event.listens_for(POLL_SECRET, "after_create")
+@sa.event.listens_for(POLL_SECRET_TABLE, "after_create")
 def _set_unlogged(_table: sa.Table, connection: sa.Connection, **_options: object) -> None:
     if connection.dialect.name == "postgresql":
-        connection.execute(sa.text(f"ALTER TABLE {POLL_SECRET.name} SET UNLOGGED"))
+        connection.execute(sa.text(f"ALTER TABLE {POLL_SECRET_TABLE.name} SET UNLOGGED"))
 
 
-def compute_tag(secret: str, membership_id: int) -> str:
+def compute_ballot_tag(secret: str, membership_id: int) -> str:
     """Compute the tag of a membership's ballot. Without the secret, it cannot be traced to the membership."""
     return hmac.digest(secret.encode(), f"tag|{membership_id}".encode(), "sha256").hex()
 
@@ -131,7 +131,7 @@ def cast_secret_ballot(
 ) -> None:
     """Store the membership's ballot. `nonce_seed` is a new key. The caller checks that there is no final ballot yet."""
     secret = _get_secret(session, poll_id)
-    own_tag = compute_tag(secret, membership_id)
+    own_tag = compute_ballot_tag(secret, membership_id)
     session.exec(
         insert_or_ignore(session, SecretVoter, on=("poll_id", "membership_id")),
         params={"poll_id": poll_id, "membership_id": membership_id, "is_final": is_final},
@@ -148,7 +148,7 @@ def cast_secret_ballot(
 
 def delete_secret_ballot(session: Session, poll_id: int, membership_id: int) -> None:
     """Delete a membership's ballot, and the fact that it voted."""
-    own_tag = compute_tag(_get_secret(session, poll_id), membership_id)
+    own_tag = compute_ballot_tag(_get_secret(session, poll_id), membership_id)
     voter = col(SecretVoter.poll_id) == poll_id, col(SecretVoter.membership_id) == membership_id
     ballot = col(SecretBallot.poll_id) == poll_id, col(SecretBallot.tag) == own_tag
     session.exec(sa.delete(SecretVoter).where(*voter))
@@ -161,10 +161,10 @@ def move_secret_ballot(
     """Move a ballot to another membership. If that membership has a final ballot, the moved one is discarded."""
     choice, was_final = (
         _decrypt(session, poll_id, old_membership_id),
-        is_final(session, poll_id, old_membership_id),
+        has_final_ballot(session, poll_id, old_membership_id),
     )
     delete_secret_ballot(session, poll_id, old_membership_id)
-    if not is_final(session, poll_id, new_membership_id):
+    if not has_final_ballot(session, poll_id, new_membership_id):
         delete_secret_ballot(session, poll_id, new_membership_id)
         cast_secret_ballot(session, poll_id, new_membership_id, choice, nonce_seed, is_final=was_final)
 
@@ -176,7 +176,7 @@ def mark_ballots_final(session: Session, group_id: int, membership_id: int) -> N
     session.exec(sa.update(SecretVoter).where(*own).values(is_final=True))
 
 
-def is_final(session: Session, poll_id: int, membership_id: int) -> bool:
+def has_final_ballot(session: Session, poll_id: int, membership_id: int) -> bool:
     """Return whether the membership has a ballot that nobody can read or change."""
     query = select(SecretVoter.is_final).where(
         SecretVoter.poll_id == poll_id, SecretVoter.membership_id == membership_id
@@ -189,7 +189,7 @@ def read_own_choice(session: Session, poll_id: int, membership_id: int, auth: Au
 
     It is empty without a ballot, after the close, for a final ballot, and below `AuthLevel.SESSION_WITH_CHANGE_NOTICE`.
     """
-    if auth < AuthLevel.SESSION_WITH_CHANGE_NOTICE or is_final(session, poll_id, membership_id):
+    if auth < AuthLevel.SESSION_WITH_CHANGE_NOTICE or has_final_ballot(session, poll_id, membership_id):
         return ""
     return _decrypt(session, poll_id, membership_id)
 
@@ -198,7 +198,7 @@ def _decrypt(session: Session, poll_id: int, membership_id: int) -> str:
     secret = find_secret(session, poll_id)
     if secret is None:
         return ""
-    own_tag = compute_tag(secret, membership_id)
+    own_tag = compute_ballot_tag(secret, membership_id)
     own = SecretBallot.poll_id == poll_id, SecretBallot.tag == own_tag
     ciphertext = session.exec(select(SecretBallot.encrypted_choice).where(*own)).first()
     return BallotCipher(secret).decrypt(ciphertext, own_tag) if ciphertext else ""
@@ -212,16 +212,16 @@ def iter_choices(session: Session, poll_id: int) -> Iterator[tuple[str, str]]:
     """
     secret = _get_secret(session, poll_id)
     cipher = BallotCipher(secret)
-    voters = sa.select(SECRET_VOTER.c.membership_id, ROLL_ENTRY.c.stakeholder).join_from(
-        SECRET_VOTER, ROLL_ENTRY, SECRET_VOTER_ROLL_JOIN
+    voters = sa.select(SECRET_VOTER_TABLE.c.membership_id, ROLL_ENTRY_TABLE.c.stakeholder).join_from(
+        SECRET_VOTER_TABLE, ROLL_ENTRY_TABLE, SECRET_VOTER_ROLL_JOIN
     )
     ballots = select(SecretBallot.tag, SecretBallot.encrypted_choice).where(SecretBallot.poll_id == poll_id)
     with session.exec(
-        voters.where(SECRET_VOTER.c.poll_id == poll_id).order_by(SECRET_VOTER.c.membership_id)
+        voters.where(SECRET_VOTER_TABLE.c.poll_id == poll_id).order_by(SECRET_VOTER_TABLE.c.membership_id)
     ) as rows:
         for chunk in rows.partitions(BALLOT_READ_BATCH_SIZE):
             stakeholders = {
-                compute_tag(secret, membership_id): stakeholder for membership_id, stakeholder in chunk
+                compute_ballot_tag(secret, membership_id): stakeholder for membership_id, stakeholder in chunk
             }
             # Sorted, so that a server that logs parameters does not see the tags in the order of the memberships.
             query = ballots.where(col(SecretBallot.tag).in_(sorted(stakeholders)))
@@ -238,14 +238,14 @@ def clear_ballots(session: Session, poll_id: int) -> None:
     session.exec(sa.delete(SecretVoter).where(col(SecretVoter.poll_id) == poll_id))
 
 
-def renew_secret(session: Session, poll_id: int, secret: str) -> None:
+def restart_with_new_secret(session: Session, poll_id: int, secret: str) -> None:
     """Restart a poll under a new secret, after its ballots or its old secret were lost."""
     clear_ballots(session, poll_id)
     session.exec(sa.delete(PollSecret).where(col(PollSecret.poll_id) == poll_id))
     add_secret(session, poll_id, secret)
 
 
-def destroy_secret(session: Session, poll_id: int) -> None:
+def destroy_secret_and_ballots(session: Session, poll_id: int) -> None:
     """Delete a poll's secret and ballots, also from the database files. The turnout is kept."""
     session.has_changed_poll_secrets = True
     session.exec(sa.delete(SecretBallot).where(col(SecretBallot.poll_id) == poll_id))

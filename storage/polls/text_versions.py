@@ -27,7 +27,7 @@ from storage.db.base import Model, RetainedStrings, RetainedText, enum_column, s
 from storage.polls.states import PollStatus
 from storage.polls.translations import Translations, parse_translations
 
-ALL_LANGUAGES: Final = ""
+ALL_LANGUAGES_CODE: Final = ""
 """The language code for the texts that all voters read."""
 _MAX_BUTTON_VERSIONS: Final = 20
 """The number of later edits after which a button expires, even if none of them changed its meaning."""
@@ -51,7 +51,7 @@ class TextVersions:
     button_digests: Mapping[str, Sequence[str]]
     """The digests on buttons, newest first, each with the languages whose translation has changed since."""
 
-    def is_counted(self, digest: str) -> bool:
+    def is_digest_counted(self, digest: str) -> bool:
         """Return whether a ballot with this digest counts."""
         return digest in self.current_digests.values() or digest in self.older_digests
 
@@ -60,7 +60,7 @@ class TextVersions:
         for language in languages:
             if language in self.current_digests:
                 return self.current_digests[language]
-        return self.current_digests[ALL_LANGUAGES]
+        return self.current_digests[ALL_LANGUAGES_CODE]
 
     def is_button_current(self, shown: str, languages: Iterable[str]) -> bool:
         """Return whether a button with this digest still means the same to a reader of these languages."""
@@ -69,9 +69,9 @@ class TextVersions:
     def after_edit(self, current: Mapping[str, str], shown: str, changed: str | None) -> TextVersions:
         """Return the digests after an edit.
 
-        `changed` is the language whose readers must vote again, `ALL_LANGUAGES` for all voters, or None for none.
+        `changed` is the language whose readers must vote again, `ALL_LANGUAGES_CODE` for all voters, or None for none.
         """
-        if changed == ALL_LANGUAGES:
+        if changed == ALL_LANGUAGES_CODE:
             return TextVersions(current, {}, {shown: ()})
         counted = {
             **self.older_digests,
@@ -168,8 +168,8 @@ def _compile_position(element: _Position, compiler: SQLCompiler, **options: Any)
     return f"{name}({compiler.process(element.clauses, **options)})"
 
 
-def contains_digest(
+def contains_digest_condition(
     stored: str | sa.ColumnElement[str], digest: sa.ColumnElement[str]
 ) -> sa.ColumnElement[bool]:
-    """Build the SQL equivalent of `TextVersions.is_counted`."""
+    """Build the SQL equivalent of `TextVersions.is_digest_counted`."""
     return _Position(stored, digest) > 0

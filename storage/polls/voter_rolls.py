@@ -27,17 +27,17 @@ from storage.db.base import (
 )
 from storage.db.session import Session
 from storage.groups.tables import (
-    ACCOUNT,
+    ACCOUNT_TABLE,
+    ACTIVE_MEMBERSHIP_CONDITION,
     CURRENT_MEMBERSHIP_INDEX_HINT,
-    IS_ACTIVE,
-    IS_CURRENT,
-    IS_DEACTIVATED,
-    MEMBERSHIP,
-    STAKEHOLDER,
-    is_new_member,
+    DEACTIVATED_MEMBERSHIP_CONDITION,
+    MEMBERSHIP_NOT_ENDED_CONDITION,
+    MEMBERSHIP_TABLE,
+    STAKEHOLDER_TABLE,
+    is_new_member_condition,
 )
 from storage.members import role_mappings
-from storage.members.memberships import ABSENCE
+from storage.members.memberships import ABSENCE_TABLE
 from storage.polls.states import ExclusionReason
 
 
@@ -69,14 +69,14 @@ class RollEntryRow(Model, table=True):
     """For a member by platform role, the roles that they can represent in this poll."""
 
 
-ROLL_ENTRY = get_table(RollEntryRow)
-TAKES_PART = ROLL_ENTRY.c.exclusion == ExclusionReason.NONE
+ROLL_ENTRY_TABLE = get_table(RollEntryRow)
+NOT_EXCLUDED_CONDITION = ROLL_ENTRY_TABLE.c.exclusion == ExclusionReason.NONE
 """The entries that take part, including alternates."""
 # `polls.py` imports this module, so its table is only named here.
 _POLL = sa.table("poll", *(sa.column(name, sa.Integer) for name in ("id", "parent_id", "group_id"))).alias(
     "roll_poll"
 )
-_ITEM_ENTRY, _NUMBERED = ROLL_ENTRY.alias("item_entry"), MEMBERSHIP.alias("numbered")
+_ITEM_ENTRY, _NUMBERED = ROLL_ENTRY_TABLE.alias("item_entry"), MEMBERSHIP_TABLE.alias("numbered")
 
 
 def select_roll_poll_id(poll_id: int | sa.ColumnElement[int]) -> sa.ScalarSelect[int]:
@@ -85,26 +85,26 @@ def select_roll_poll_id(poll_id: int | sa.ColumnElement[int]) -> sa.ScalarSelect
     return sa.select(owner_id).where(_POLL.c.id == poll_id).scalar_subquery()
 
 
-def is_roll_of(poll_id: int | sa.ColumnElement[int]) -> sa.ColumnElement[bool]:
+def poll_roll_condition(poll_id: int | sa.ColumnElement[int]) -> sa.ColumnElement[bool]:
     """Build the condition for a poll's roll. An item's own entries override those of its multipart poll."""
     has_own = sa.exists().where(
-        _ITEM_ENTRY.c.poll_id == poll_id, _ITEM_ENTRY.c.membership_id == ROLL_ENTRY.c.membership_id
+        _ITEM_ENTRY.c.poll_id == poll_id, _ITEM_ENTRY.c.membership_id == ROLL_ENTRY_TABLE.c.membership_id
     )
-    return ROLL_ENTRY.c.poll_id.in_([poll_id, select_roll_poll_id(poll_id)]) & (
-        (ROLL_ENTRY.c.poll_id == poll_id) | ~has_own
+    return ROLL_ENTRY_TABLE.c.poll_id.in_([poll_id, select_roll_poll_id(poll_id)]) & (
+        (ROLL_ENTRY_TABLE.c.poll_id == poll_id) | ~has_own
     )
 
 
-def is_participant(poll_id: int, number: int) -> sa.ColumnElement[bool]:
+def participant_entry_condition(poll_id: int, number: int) -> sa.ColumnElement[bool]:
     """Build the condition for a participant's entries. It uses memberships, as the roll has no index on numbers."""
     group_id = sa.select(_POLL.c.group_id).where(_POLL.c.id == poll_id).scalar_subquery()
     membership_ids = sa.select(_NUMBERED.c.id).where(
         _NUMBERED.c.group_id == group_id, _NUMBERED.c.number == number
     )
-    return ROLL_ENTRY.c.membership_id.in_(membership_ids)
+    return ROLL_ENTRY_TABLE.c.membership_id.in_(membership_ids)
 
 
-def is_recused_from_item(
+def is_recused_from_item_condition(
     item_id: sa.ColumnElement[int], membership_id: int | sa.ColumnElement[int]
 ) -> sa.Exists:
     """Build the condition that a membership is recused from this item alone."""
@@ -124,11 +124,11 @@ class RollEntry(NamedTuple):
     """A snapshot of a participant's roll entry."""
 
     stakeholder: str
-    number: int
+    participant_number: int
     is_available: bool
 
 
-class RollSection(NamedTuple):
+class RollStakeholderSection(NamedTuple):
     """The participants on a roll who have the same stakeholder group and availability."""
 
     stakeholder: str
@@ -136,41 +136,48 @@ class RollSection(NamedTuple):
     participant_numbers: list[int]
 
 
-_STAKEHOLDER_NAME = func.coalesce(STAKEHOLDER.c.name, "")
-_MEMBERS = MEMBERSHIP.outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
-_HAS_VOTE = MEMBERSHIP.c.can_vote & (MEMBERSHIP.c.role != Role.OBSERVER.value)
+_STAKEHOLDER_NAME = func.coalesce(STAKEHOLDER_TABLE.c.name, "")
+_MEMBERS = MEMBERSHIP_TABLE.outerjoin(
+    STAKEHOLDER_TABLE, STAKEHOLDER_TABLE.c.id == MEMBERSHIP_TABLE.c.stakeholder_id
+)
+_HAS_VOTE = MEMBERSHIP_TABLE.c.can_vote & (MEMBERSHIP_TABLE.c.role != Role.OBSERVER.value)
 
 DateTimeValue = datetime | sa.ColumnElement[datetime]
 
 
-def is_away(
+def is_away_condition(
     membership_id: sa.ColumnElement[int], opens_at: DateTimeValue, closes_at: DateTimeValue
 ) -> sa.ColumnElement[bool]:
     """Build the condition that a membership is away for a whole period."""
     return sa.exists().where(
-        ABSENCE.c.membership_id == membership_id,
-        ABSENCE.c.starts_at <= opens_at,
-        ABSENCE.c.ends_at >= closes_at,
+        ABSENCE_TABLE.c.membership_id == membership_id,
+        ABSENCE_TABLE.c.starts_at <= opens_at,
+        ABSENCE_TABLE.c.ends_at >= closes_at,
     )
 
 
 def _can_vote(group_id: int) -> sa.ColumnElement[bool]:
-    return (MEMBERSHIP.c.group_id == group_id) & IS_ACTIVE & _HAS_VOTE
+    return (MEMBERSHIP_TABLE.c.group_id == group_id) & ACTIVE_MEMBERSHIP_CONDITION & _HAS_VOTE
 
 
 # Eligible voters
 
 
-def list_current_sizes(
+def list_current_roll_sizes(
     session: Session, group_id: int, opens_at: datetime, closes_at: datetime
 ) -> list[RollSize]:
-    """Return the sizes of the roll of a poll that opens now."""
-    available = func.sum(sa.case((is_away(MEMBERSHIP.c.id, opens_at, closes_at), 0), else_=1))
+    """List the number of current voters in each stakeholder group, as a new roll would have them.
+
+    Those who are away for the whole time from `opens_at` to `closes_at` do not count as available.
+    """
+    available = func.sum(sa.case((is_away_condition(MEMBERSHIP_TABLE.c.id, opens_at, closes_at), 0), else_=1))
     name = (
-        sa.select(STAKEHOLDER.c.name).where(STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id).scalar_subquery()
+        sa.select(STAKEHOLDER_TABLE.c.name)
+        .where(STAKEHOLDER_TABLE.c.id == MEMBERSHIP_TABLE.c.stakeholder_id)
+        .scalar_subquery()
     )
-    sizes = sa.select(func.coalesce(name, ""), func.count(), available).select_from(MEMBERSHIP)
-    query = sizes.where(_can_vote(group_id)).group_by(MEMBERSHIP.c.stakeholder_id)
+    sizes = sa.select(func.coalesce(name, ""), func.count(), available).select_from(MEMBERSHIP_TABLE)
+    query = sizes.where(_can_vote(group_id)).group_by(MEMBERSHIP_TABLE.c.stakeholder_id)
     return [RollSize(*row) for row in session.exec(query).all()]
 
 
@@ -179,7 +186,7 @@ def count_eligible_voters(session: Session, group_id: int) -> Counter[str]:
     sizes = sa.select(_STAKEHOLDER_NAME, func.count()).select_from(_MEMBERS)
     query = sizes.where(_can_vote(group_id), CURRENT_MEMBERSHIP_INDEX_HINT).group_by(_STAKEHOLDER_NAME)
     members: dict[str, int] = dict(session.exec(query).all())
-    return Counter(members) + role_mappings.count_unidentified_voters(session, group_id)
+    return Counter(members) + role_mappings.count_role_holders_without_membership(session, group_id)
 
 
 def count_quorum_base(
@@ -190,25 +197,25 @@ def count_quorum_base(
     Members who admitted themselves since `new_since` are left out. Members who were removed or made observers since
     then still count, so that nobody can decide alone by sending the others away.
     """
-    was_removed = MEMBERSHIP.c.is_removed & (MEMBERSHIP.c.ended_at > new_since)
+    was_removed = MEMBERSHIP_TABLE.c.is_removed & (MEMBERSHIP_TABLE.c.ended_at > new_since)
     was_demoted = (
-        IS_CURRENT
-        & (MEMBERSHIP.c.reviewed_at > new_since)
-        & (MEMBERSHIP.c.joined_at < MEMBERSHIP.c.reviewed_at)
+        MEMBERSHIP_NOT_ENDED_CONDITION
+        & (MEMBERSHIP_TABLE.c.reviewed_at > new_since)
+        & (MEMBERSHIP_TABLE.c.joined_at < MEMBERSHIP_TABLE.c.reviewed_at)
     )
     lost_vote = (
-        ~MEMBERSHIP.c.is_pending_approval
-        & ~IS_DEACTIVATED
+        ~MEMBERSHIP_TABLE.c.is_pending_approval
+        & ~DEACTIVATED_MEMBERSHIP_CONDITION
         & sa.case((_HAS_VOTE, was_removed), else_=was_demoted)
     )
     query = select(func.count()).where(
-        MEMBERSHIP.c.group_id == group_id,
-        MEMBERSHIP.c.number
+        MEMBERSHIP_TABLE.c.group_id == group_id,
+        MEMBERSHIP_TABLE.c.number
         > 0,  # Always true. It selects the index that reads memberships in their stored order.
-        ~is_new_member(new_since),
-        (_can_vote(group_id) & ~is_away(MEMBERSHIP.c.id, opens_at, closes_at)) | lost_vote,
+        ~is_new_member_condition(new_since),
+        (_can_vote(group_id) & ~is_away_condition(MEMBERSHIP_TABLE.c.id, opens_at, closes_at)) | lost_vote,
     )
-    return session.exec(query.select_from(MEMBERSHIP)).one()
+    return session.exec(query.select_from(MEMBERSHIP_TABLE)).one()
 
 
 # Writing a roll
@@ -218,22 +225,24 @@ def _insert_voters(
     poll_id: int, group_id: int, opens_at: datetime, closes_at: datetime, *conditions: sa.ColumnElement[bool]
 ) -> sa.Insert:
     """Build the statement that copies the memberships that can vote now onto a roll."""
-    roles = sa.type_coerce(ACCOUNT.c.platform_role_ids, sa.Text)
-    of_accounts = sa.select(roles).where(ACCOUNT.c.person_id == MEMBERSHIP.c.person_id)
+    roles = sa.type_coerce(ACCOUNT_TABLE.c.platform_role_ids, sa.Text)
+    of_accounts = sa.select(roles).where(ACCOUNT_TABLE.c.person_id == MEMBERSHIP_TABLE.c.person_id)
     most_roles = of_accounts.order_by(func.length(roles).desc()).limit(1).scalar_subquery()
     columns = {
         "poll_id": sa.literal(poll_id),
-        "membership_id": MEMBERSHIP.c.id,
-        "number": MEMBERSHIP.c.number,
+        "membership_id": MEMBERSHIP_TABLE.c.id,
+        "number": MEMBERSHIP_TABLE.c.number,
         "stakeholder": _STAKEHOLDER_NAME,
-        "role": MEMBERSHIP.c.role,
-        "region": MEMBERSHIP.c.region,
-        "affiliation": MEMBERSHIP.c.affiliation,
-        "is_available": ~is_away(MEMBERSHIP.c.id, opens_at, closes_at),
-        "platform_role_ids": func.coalesce(sa.case((MEMBERSHIP.c.platform_role_id != "", most_roles)), "[]"),
+        "role": MEMBERSHIP_TABLE.c.role,
+        "region": MEMBERSHIP_TABLE.c.region,
+        "affiliation": MEMBERSHIP_TABLE.c.affiliation,
+        "is_available": ~is_away_condition(MEMBERSHIP_TABLE.c.id, opens_at, closes_at),
+        "platform_role_ids": func.coalesce(
+            sa.case((MEMBERSHIP_TABLE.c.platform_role_id != "", most_roles)), "[]"
+        ),
     }
     query = sa.select(*columns.values()).select_from(_MEMBERS).where(_can_vote(group_id), *conditions)
-    return sa.insert(ROLL_ENTRY).from_select(list(columns), query, include_defaults=False)
+    return sa.insert(ROLL_ENTRY_TABLE).from_select(list(columns), query, include_defaults=False)
 
 
 def freeze_roll(
@@ -248,8 +257,12 @@ def add_to_roll(
 ) -> RollEntry | None:
     """Add a participant to a frozen roll. Return None if they are already on it or cannot vote."""
     # Compare numbers: a member who left and rejoined has a new membership.
-    is_listed = sa.exists().where(ROLL_ENTRY.c.poll_id == poll_id, is_participant(poll_id, number))
-    query = _insert_voters(poll_id, group_id, opens_at, closes_at, MEMBERSHIP.c.number == number, ~is_listed)
+    is_listed = sa.exists().where(
+        ROLL_ENTRY_TABLE.c.poll_id == poll_id, participant_entry_condition(poll_id, number)
+    )
+    query = _insert_voters(
+        poll_id, group_id, opens_at, closes_at, MEMBERSHIP_TABLE.c.number == number, ~is_listed
+    )
     return find_by_number(session, poll_id, number) if session.exec(query).rowcount else None
 
 
@@ -270,7 +283,7 @@ _ENTRIES = select(RollEntryRow.stakeholder, RollEntryRow.number, RollEntryRow.is
 def find_by_number(session: Session, poll_id: int, number: int) -> RollEntry | None:
     """Return a participant's entry, whether or not they still take part."""
     row = session.exec(
-        _ENTRIES.where(RollEntryRow.poll_id == poll_id, is_participant(poll_id, number))
+        _ENTRIES.where(RollEntryRow.poll_id == poll_id, participant_entry_condition(poll_id, number))
     ).first()
     return RollEntry(*row) if row else None
 
@@ -294,46 +307,64 @@ def get_stakeholder(session: Session, poll_id: int, membership_id: int) -> str:
 def find_voting_membership_id(session: Session, poll_id: int, number: int) -> int | None:
     """Return the membership with which a participant takes part, or None if they do not."""
     query = select(RollEntryRow.membership_id).where(
-        RollEntryRow.poll_id == poll_id, is_participant(poll_id, number), TAKES_PART
+        RollEntryRow.poll_id == poll_id, participant_entry_condition(poll_id, number), NOT_EXCLUDED_CONDITION
     )
     return session.exec(query).first()
 
 
-def list_roll_sections(session: Session, poll_id: int) -> list[RollSection]:
+def list_roll_sections(session: Session, poll_id: int) -> list[RollStakeholderSection]:
     """List those who take part, grouped by stakeholder group and availability."""
-    section = ROLL_ENTRY.c.stakeholder, ROLL_ENTRY.c.is_available
+    section = ROLL_ENTRY_TABLE.c.stakeholder, ROLL_ENTRY_TABLE.c.is_available
     # Fetching thousands of rows would take three times as long.
-    joined = func.aggregate_strings(sa.cast(ROLL_ENTRY.c.number, sa.Text), ",")
-    query = sa.select(*section, joined).where(ROLL_ENTRY.c.poll_id == poll_id, TAKES_PART).group_by(*section)
+    joined = func.aggregate_strings(sa.cast(ROLL_ENTRY_TABLE.c.number, sa.Text), ",")
+    query = (
+        sa.select(*section, joined)
+        .where(ROLL_ENTRY_TABLE.c.poll_id == poll_id, NOT_EXCLUDED_CONDITION)
+        .group_by(*section)
+    )
     return [
-        RollSection(stakeholder, available, [int(number) for number in numbers.split(",")])
+        RollStakeholderSection(stakeholder, available, [int(number) for number in numbers.split(",")])
         for stakeholder, available, numbers in session.exec(query).all()
     ]
 
 
-def find_shared_region(session: Session, poll_id: int, number: int, min_voters: int) -> str | None:
+def find_region_if_enough_voters(session: Session, poll_id: int, number: int, min_voters: int) -> str | None:
     """Return a participant's region, if they take part and at least `min_voters` people from there do."""
     query = (
-        sa.select(MEMBERSHIP.c.region)
-        .join(ROLL_ENTRY, ROLL_ENTRY.c.membership_id == MEMBERSHIP.c.id)
-        .where(ROLL_ENTRY.c.poll_id == select_roll_poll_id(poll_id), TAKES_PART, IS_CURRENT)
-        .group_by(MEMBERSHIP.c.region)
-        .having(func.count() >= min_voters, func.count(sa.case((MEMBERSHIP.c.number == number, 1))) > 0)
+        sa.select(MEMBERSHIP_TABLE.c.region)
+        .join(ROLL_ENTRY_TABLE, ROLL_ENTRY_TABLE.c.membership_id == MEMBERSHIP_TABLE.c.id)
+        .where(
+            ROLL_ENTRY_TABLE.c.poll_id == select_roll_poll_id(poll_id),
+            NOT_EXCLUDED_CONDITION,
+            MEMBERSHIP_NOT_ENDED_CONDITION,
+        )
+        .group_by(MEMBERSHIP_TABLE.c.region)
+        .having(func.count() >= min_voters, func.count(sa.case((MEMBERSHIP_TABLE.c.number == number, 1))) > 0)
     )
     return session.scalars(query).first()
 
 
-def list_established_voters(session: Session, poll_id: int, new_since: datetime) -> list[int]:
+def list_voters_except_new_members(session: Session, poll_id: int, new_since: datetime) -> list[int]:
     """List the participants who take part, except those who admitted themselves since `new_since`."""
-    query = sa.select(ROLL_ENTRY.c.number).join(MEMBERSHIP, MEMBERSHIP.c.id == ROLL_ENTRY.c.membership_id)
+    query = sa.select(ROLL_ENTRY_TABLE.c.number).join(
+        MEMBERSHIP_TABLE, MEMBERSHIP_TABLE.c.id == ROLL_ENTRY_TABLE.c.membership_id
+    )
     return list(
-        session.scalars(query.where(ROLL_ENTRY.c.poll_id == poll_id, TAKES_PART, ~is_new_member(new_since)))
+        session.scalars(
+            query.where(
+                ROLL_ENTRY_TABLE.c.poll_id == poll_id,
+                NOT_EXCLUDED_CONDITION,
+                ~is_new_member_condition(new_since),
+            )
+        )
     )
 
 
-def count_removed(session: Session, poll_id: int) -> int:
+def count_removed_voters(session: Session, poll_id: int) -> int:
     """Count the people on a roll who have since been removed from the group."""
     query = select(func.count()).select_from(
-        ROLL_ENTRY.join(MEMBERSHIP, MEMBERSHIP.c.id == ROLL_ENTRY.c.membership_id)
+        ROLL_ENTRY_TABLE.join(MEMBERSHIP_TABLE, MEMBERSHIP_TABLE.c.id == ROLL_ENTRY_TABLE.c.membership_id)
     )
-    return session.exec(query.where(ROLL_ENTRY.c.poll_id == poll_id, MEMBERSHIP.c.is_removed)).one()
+    return session.exec(
+        query.where(ROLL_ENTRY_TABLE.c.poll_id == poll_id, MEMBERSHIP_TABLE.c.is_removed)
+    ).one()

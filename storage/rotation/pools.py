@@ -8,20 +8,20 @@ from sqlmodel import Field, col
 
 from bot.i18n import Text
 from bot.models.members import NEW_MEMBER_PERIOD, Role
-from storage.account.notifications import IS_UNREACHABLE
+from storage.account.notifications import IS_UNREACHABLE_CONDITION
 from storage.db.base import Model, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.groups.tables import (
-    ACCOUNT,
-    IS_ACTIVE,
-    IS_CURRENT,
-    MEMBERSHIP,
-    STAKEHOLDER,
+    ACCOUNT_TABLE,
+    ACTIVE_MEMBERSHIP_CONDITION,
+    MEMBERSHIP_NOT_ENDED_CONDITION,
+    MEMBERSHIP_TABLE,
+    STAKEHOLDER_TABLE,
     MembershipRow,
-    is_new_member,
+    is_new_member_condition,
 )
-from storage.members.memberships import ABSENCE
+from storage.members.memberships import ABSENCE_TABLE
 from storage.rotation.rotations import Rotation, parse_numbers
 
 
@@ -41,7 +41,7 @@ class RotationOptOut(Model, table=True):
 class TurnHolder(NamedTuple):
     """The holder of a turn, with the id of their stakeholder group (0 for none) and their region."""
 
-    number: int
+    participant_number: int
     stakeholder_id: int
     region: str = ""
 
@@ -49,7 +49,7 @@ class TurnHolder(NamedTuple):
 class PoolMember(NamedTuple):
     """A member who is eligible for a rotation, since they joined the group or opted back in."""
 
-    number: int
+    participant_number: int
     name: str
     stakeholder_id: int
     region: str
@@ -61,16 +61,16 @@ class PoolMember(NamedTuple):
     """The start and end of each absence."""
 
     @property
-    def as_holder(self) -> TurnHolder:
+    def as_turn_holder(self) -> TurnHolder:
         """The member as the holder of a turn."""
-        return TurnHolder(self.number, self.stakeholder_id, self.region)
+        return TurnHolder(self.participant_number, self.stakeholder_id, self.region)
 
     def find_absence_end(self, now: datetime) -> datetime | None:
         """Return the end of the absence that covers a given time, or None."""
         return next((until for since, until in self.absences if since <= now < until), None)
 
 
-ROTATION_OPT_OUT = get_table(RotationOptOut)
+ROTATION_OPT_OUT_TABLE = get_table(RotationOptOut)
 
 
 def get_pool_members(
@@ -89,50 +89,64 @@ def get_pool_members(
         only_number: A participant number. If it is given, nobody else is read.
     """
     named = parse_numbers(rotation.participant_numbers)
-    conditions = [MEMBERSHIP.c.group_id == rotation.group_id]
+    conditions = [MEMBERSHIP_TABLE.c.group_id == rotation.group_id]
     if only_number is not None:
-        conditions.append(MEMBERSHIP.c.number == only_number)
-    has_opt_out = (ROTATION_OPT_OUT.c.rotation_id == rotation.id) & (
-        ROTATION_OPT_OUT.c.participant == MEMBERSHIP.c.number
+        conditions.append(MEMBERSHIP_TABLE.c.number == only_number)
+    has_opt_out = (ROTATION_OPT_OUT_TABLE.c.rotation_id == rotation.id) & (
+        ROTATION_OPT_OUT_TABLE.c.participant == MEMBERSHIP_TABLE.c.number
     )
     query = (
         sa.select(
-            MEMBERSHIP.c.number,
-            MEMBERSHIP.c.name,
-            sa.func.coalesce(MEMBERSHIP.c.stakeholder_id, 0),
-            MEMBERSHIP.c.region,
+            MEMBERSHIP_TABLE.c.number,
+            MEMBERSHIP_TABLE.c.name,
+            sa.func.coalesce(MEMBERSHIP_TABLE.c.stakeholder_id, 0),
+            MEMBERSHIP_TABLE.c.region,
             sa.case(
-                (ROTATION_OPT_OUT.c.changed_at > MEMBERSHIP.c.joined_at, ROTATION_OPT_OUT.c.changed_at),
-                else_=MEMBERSHIP.c.joined_at,
+                (
+                    ROTATION_OPT_OUT_TABLE.c.changed_at > MEMBERSHIP_TABLE.c.joined_at,
+                    ROTATION_OPT_OUT_TABLE.c.changed_at,
+                ),
+                else_=MEMBERSHIP_TABLE.c.joined_at,
             ),
-            sa.func.coalesce(ROTATION_OPT_OUT.c.is_opted_out, sa.false()),
-            sa.case((IS_UNREACHABLE, sa.false()), else_=sa.true()),  # Only CASE skips needless subqueries.
+            sa.func.coalesce(ROTATION_OPT_OUT_TABLE.c.is_opted_out, sa.false()),
+            sa.case(
+                (IS_UNREACHABLE_CONDITION, sa.false()), else_=sa.true()
+            ),  # Only CASE skips needless subqueries.
         )
-        .outerjoin_from(MEMBERSHIP, ROTATION_OPT_OUT, has_opt_out)
-        .where(*conditions, IS_ACTIVE, MEMBERSHIP.c.can_vote, MEMBERSHIP.c.role != Role.OBSERVER.value)
-        .where(sa.exists().where(ACCOUNT.c.person_id == MEMBERSHIP.c.person_id))
-        .order_by(MEMBERSHIP.c.number)
+        .outerjoin_from(MEMBERSHIP_TABLE, ROTATION_OPT_OUT_TABLE, has_opt_out)
+        .where(
+            *conditions,
+            ACTIVE_MEMBERSHIP_CONDITION,
+            MEMBERSHIP_TABLE.c.can_vote,
+            MEMBERSHIP_TABLE.c.role != Role.OBSERVER.value,
+        )
+        .where(sa.exists().where(ACCOUNT_TABLE.c.person_id == MEMBERSHIP_TABLE.c.person_id))
+        .order_by(MEMBERSHIP_TABLE.c.number)
     )
-    is_established = ~is_new_member(
+    is_established = ~is_new_member_condition(
         now - NEW_MEMBER_PERIOD
     )  # A turn can come with the permissions of a facilitator.
     if named:
-        query = query.where(is_established | (MEMBERSHIP.c.number.in_(named) & ~is_new_member(now)))
+        query = query.where(
+            is_established | (MEMBERSHIP_TABLE.c.number.in_(named) & ~is_new_member_condition(now))
+        )
     else:
-        stakeholder = STAKEHOLDER.alias()
+        stakeholder = STAKEHOLDER_TABLE.alias()
         has_stakeholders = sa.exists().where(
             stakeholder.c.group_id == rotation.group_id, ~stakeholder.c.is_closed
         )
-        query = query.where(is_established, MEMBERSHIP.c.stakeholder_id.is_not(None) | ~has_stakeholders)
+        query = query.where(
+            is_established, MEMBERSHIP_TABLE.c.stakeholder_id.is_not(None) | ~has_stakeholders
+        )
     members = {row.number: PoolMember(*row) for row in session.exec(query).all()}
     if named:
         members = {number: member._replace(stakeholder_id=0, region="") for number, member in members.items()}
 
     absences = (
-        sa.select(MEMBERSHIP.c.number, ABSENCE.c.starts_at, ABSENCE.c.ends_at)
-        .join_from(ABSENCE, MEMBERSHIP, MEMBERSHIP.c.id == ABSENCE.c.membership_id)
-        .where(*conditions, IS_CURRENT, ABSENCE.c.ends_at > now)
-        .order_by(ABSENCE.c.starts_at)
+        sa.select(MEMBERSHIP_TABLE.c.number, ABSENCE_TABLE.c.starts_at, ABSENCE_TABLE.c.ends_at)
+        .join_from(ABSENCE_TABLE, MEMBERSHIP_TABLE, MEMBERSHIP_TABLE.c.id == ABSENCE_TABLE.c.membership_id)
+        .where(*conditions, MEMBERSHIP_NOT_ENDED_CONDITION, ABSENCE_TABLE.c.ends_at > now)
+        .order_by(ABSENCE_TABLE.c.starts_at)
     )
     for number, since, until in session.exec(absences).all():
         if number in members:
@@ -172,7 +186,11 @@ def set_temporary_role(
     session: Session, group_id: int, participant: int, role: Role, until: datetime
 ) -> None:
     """Give a current member a temporary role until a given time."""
-    is_member = col(MembershipRow.group_id) == group_id, col(MembershipRow.number) == participant, IS_CURRENT
+    is_member = (
+        col(MembershipRow.group_id) == group_id,
+        col(MembershipRow.number) == participant,
+        MEMBERSHIP_NOT_ENDED_CONDITION,
+    )
     session.exec(
         sa.update(MembershipRow).where(*is_member).values(temporary_role=role, temporary_role_until=until)
     )

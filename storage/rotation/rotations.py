@@ -10,9 +10,9 @@ from sqlmodel import Field, col, select
 
 from storage.db.base import Model, RetainedText, datetime_column, get_table
 from storage.db.session import Session
-from storage.engine.dead_letters import IS_FAILED
-from storage.engine.outbox import OUTBOX
-from storage.groups.tables import IS_COORDINATOR, select_in_own_groups
+from storage.engine.dead_letters import IS_FAILED_CONDITION
+from storage.engine.outbox import OUTBOX_TABLE
+from storage.groups.tables import IS_COORDINATOR_CONDITION, select_rows_in_person_groups
 
 
 class Rotation(Model, table=True):
@@ -61,8 +61,13 @@ class Rotation(Model, table=True):
         """The id that people type."""
         return f"R-{self.number}"
 
+    @property
+    def affiliated_participant_numbers(self) -> list[tuple[int, ...]]:
+        """The parsed lines of `draw_affiliations`: one tuple for each organisation."""
+        return [parse_numbers(line) for line in self.draw_affiliations.splitlines()]
 
-ROTATION = get_table(Rotation)
+
+ROTATION_TABLE = get_table(Rotation)
 
 
 @lru_cache(maxsize=64)  # It is called for each of thousands of members.
@@ -114,15 +119,24 @@ class FailedRoleSync(NamedTuple):
     platform_role_name: str
 
 
-_IS_REFUSED = (OUTBOX.c.address == ROTATION.c.platform_role_address) & IS_FAILED & ~ROTATION.c.has_ended
-INBOX_QUERY = select_in_own_groups(ROTATION, IS_COORDINATOR).join(OUTBOX, _IS_REFUSED)
+_IS_REFUSED = (
+    (OUTBOX_TABLE.c.address == ROTATION_TABLE.c.platform_role_address)
+    & IS_FAILED_CONDITION
+    & ~ROTATION_TABLE.c.has_ended
+)
+FAILED_ROLE_SYNC_INBOX_QUERY = select_rows_in_person_groups(ROTATION_TABLE, IS_COORDINATOR_CONDITION).join(
+    OUTBOX_TABLE, _IS_REFUSED
+)
 """The inbox query for platform roles that could not be assigned, in the groups that the person coordinates."""
 
 
 def list_failed_role_syncs(session: Session, group_id: int) -> list[FailedRoleSync]:
     """List the platform roles of a group's running rotations that could not be assigned."""
     query = sa.select(
-        ROTATION.c.group_id, ROTATION.c.key, ROTATION.c.platform_role_address, ROTATION.c.platform_role_name
-    ).join(OUTBOX, _IS_REFUSED)
-    statement = query.where(ROTATION.c.group_id == group_id).order_by(ROTATION.c.id)
+        ROTATION_TABLE.c.group_id,
+        ROTATION_TABLE.c.key,
+        ROTATION_TABLE.c.platform_role_address,
+        ROTATION_TABLE.c.platform_role_name,
+    ).join(OUTBOX_TABLE, _IS_REFUSED)
+    statement = query.where(ROTATION_TABLE.c.group_id == group_id).order_by(ROTATION_TABLE.c.id)
     return [FailedRoleSync(*row) for row in session.exec(statement).all()]

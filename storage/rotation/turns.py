@@ -22,16 +22,16 @@ from storage.db.base import (
 )
 from storage.db.session import Session
 from storage.groups.tables import (
-    GROUP,
-    MEMBERSHIP,
-    STAKEHOLDER,
-    is_active_membership,
-    is_in_own_group,
-    select_in_own_groups,
+    GROUP_TABLE,
+    MEMBERSHIP_TABLE,
+    STAKEHOLDER_TABLE,
+    active_membership_condition,
+    in_person_groups_condition,
+    select_rows_in_person_groups,
 )
-from storage.members.memberships import participant_name_column, select_latest_membership_id
+from storage.members.memberships import make_participant_name_expression, select_latest_membership_id
 from storage.rotation.pools import TurnHolder
-from storage.rotation.rotations import ROTATION
+from storage.rotation.rotations import ROTATION_TABLE
 
 
 class TurnStatus(StrEnum):
@@ -190,36 +190,42 @@ class Turn(TurnBase, ReadModel):
         return assignment if assignment and assignment.holds_turn else None
 
 
-TURN, TURN_ASSIGNMENT = get_table(TurnRow), get_table(TurnAssignment)
+TURN_TABLE, TURN_ASSIGNMENT_TABLE = get_table(TurnRow), get_table(TurnAssignment)
 _TURNS = (
     sa.select(
-        TURN,
-        ROTATION.c.role,
-        ROTATION.c.key.label("rotation_key"),
-        GROUP.c.name.label("group_name"),
-        GROUP.c.timezone,
-        participant_name_column(TURN.c.group_id, TURN.c.backup_number).label("backup_name"),
+        TURN_TABLE,
+        ROTATION_TABLE.c.role,
+        ROTATION_TABLE.c.key.label("rotation_key"),
+        GROUP_TABLE.c.name.label("group_name"),
+        GROUP_TABLE.c.timezone,
+        make_participant_name_expression(TURN_TABLE.c.group_id, TURN_TABLE.c.backup_number).label(
+            "backup_name"
+        ),
     )
     # The group id in both joins lets PostgreSQL use an index on each table, whether it is given a group or a rotation.
     .join_from(
-        TURN, ROTATION, (ROTATION.c.id == TURN.c.rotation_id) & (ROTATION.c.group_id == TURN.c.group_id)
+        TURN_TABLE,
+        ROTATION_TABLE,
+        (ROTATION_TABLE.c.id == TURN_TABLE.c.rotation_id)
+        & (ROTATION_TABLE.c.group_id == TURN_TABLE.c.group_id),
     )
-    .join(GROUP, GROUP.c.id == ROTATION.c.group_id)
-    .order_by(TURN.c.starts_at, TURN.c.id)
+    .join(GROUP_TABLE, GROUP_TABLE.c.id == ROTATION_TABLE.c.group_id)
+    .order_by(TURN_TABLE.c.starts_at, TURN_TABLE.c.id)
 )
 _HOLDERS = (
     sa.select(
-        TURN_ASSIGNMENT,
-        sa.func.coalesce(MEMBERSHIP.c.name, "").label("name"),
-        sa.func.coalesce(STAKEHOLDER.c.name, "").label("stakeholder"),
+        TURN_ASSIGNMENT_TABLE,
+        sa.func.coalesce(MEMBERSHIP_TABLE.c.name, "").label("name"),
+        sa.func.coalesce(STAKEHOLDER_TABLE.c.name, "").label("stakeholder"),
     )
-    .join_from(TURN_ASSIGNMENT, TURN, TURN.c.id == TURN_ASSIGNMENT.c.turn_id)
+    .join_from(TURN_ASSIGNMENT_TABLE, TURN_TABLE, TURN_TABLE.c.id == TURN_ASSIGNMENT_TABLE.c.turn_id)
     .outerjoin(
-        MEMBERSHIP,
-        MEMBERSHIP.c.id == select_latest_membership_id(TURN.c.group_id, TURN_ASSIGNMENT.c.participant),
+        MEMBERSHIP_TABLE,
+        MEMBERSHIP_TABLE.c.id
+        == select_latest_membership_id(TURN_TABLE.c.group_id, TURN_ASSIGNMENT_TABLE.c.participant),
     )
-    .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == TURN_ASSIGNMENT.c.stakeholder_id)
-    .order_by(TURN_ASSIGNMENT.c.id)
+    .outerjoin(STAKEHOLDER_TABLE, STAKEHOLDER_TABLE.c.id == TURN_ASSIGNMENT_TABLE.c.stakeholder_id)
+    .order_by(TURN_ASSIGNMENT_TABLE.c.id)
 )
 
 
@@ -242,11 +248,11 @@ def _list_turns(session: Session, queries: _Queries, **params: object) -> list[T
 
 def list_for_rotation(session: Session, rotation_id: int) -> list[Turn]:
     """List all turns of a rotation, earliest first."""
-    return _list_turns(session, _select_turns(TURN.c.rotation_id == rotation_id))
+    return _list_turns(session, _select_turns(TURN_TABLE.c.rotation_id == rotation_id))
 
 
 _ENDING_AFTER = _select_turns(
-    TURN.c.group_id == sa.bindparam("group_id"), TURN.c.ends_at > sa.bindparam("at")
+    TURN_TABLE.c.group_id == sa.bindparam("group_id"), TURN_TABLE.c.ends_at > sa.bindparam("at")
 )
 
 
@@ -255,7 +261,9 @@ def list_ending_after(session: Session, group_id: int, now: datetime) -> list[Tu
     return _list_turns(session, _ENDING_AFTER, group_id=group_id, at=now)
 
 
-_IN_STATE = _select_turns(TURN.c.group_id == sa.bindparam("group_id"), TURN.c.state == sa.bindparam("state"))
+_IN_STATE = _select_turns(
+    TURN_TABLE.c.group_id == sa.bindparam("group_id"), TURN_TABLE.c.state == sa.bindparam("state")
+)
 
 
 def list_in_state(session: Session, group_id: int, state: str) -> list[Turn]:
@@ -263,16 +271,17 @@ def list_in_state(session: Session, group_id: int, state: str) -> list[Turn]:
     return _list_turns(session, _IN_STATE, group_id=group_id, state=state)
 
 
-_OWN_MEMBERSHIP = MEMBERSHIP.alias()
+_OWN_MEMBERSHIP = MEMBERSHIP_TABLE.alias()
 _ACTIVE_FOR_PERSON = _select_turns(
-    is_in_own_group(TURN, sa.bindparam("person_id")),
-    TURN.c.ends_at > sa.bindparam("at"),
+    in_person_groups_condition(TURN_TABLE, sa.bindparam("person_id")),
+    TURN_TABLE.c.ends_at > sa.bindparam("at"),
     sa.exists().where(
-        _OWN_MEMBERSHIP.c.group_id == TURN.c.group_id,
+        _OWN_MEMBERSHIP.c.group_id == TURN_TABLE.c.group_id,
         _OWN_MEMBERSHIP.c.person_id == sa.bindparam("person_id"),
-        is_active_membership(_OWN_MEMBERSHIP),
+        active_membership_condition(_OWN_MEMBERSHIP),
     ),
-    TURN.c.state.in_([TurnStatus.ASSIGNED, TurnStatus.RUNNING]) | (TURN.c.swap_partner_number != 0),
+    TURN_TABLE.c.state.in_([TurnStatus.ASSIGNED, TurnStatus.RUNNING])
+    | (TURN_TABLE.c.swap_partner_number != 0),
 )
 
 
@@ -283,24 +292,24 @@ def list_active_for_person(session: Session, person_id: int, now: datetime) -> l
 
 def get_by_id(session: Session, turn_id: int) -> Turn:
     """Return the turn with this id, which must exist."""
-    (turn,) = _list_turns(session, _select_turns(TURN.c.id == turn_id))
+    (turn,) = _list_turns(session, _select_turns(TURN_TABLE.c.id == turn_id))
     return turn
 
 
 def find_by_key(session: Session, key: str) -> Turn | None:
     """Return the turn with this key in any group, or None."""
-    return next(iter(_list_turns(session, _select_turns(TURN.c.key == key))), None)
+    return next(iter(_list_turns(session, _select_turns(TURN_TABLE.c.key == key))), None)
 
 
 def find_by_number(session: Session, group_id: int, number: int) -> Turn | None:
     """Return the group's turn with this number, or None."""
-    queries = _select_turns(TURN.c.group_id == group_id, TURN.c.number == number)
+    queries = _select_turns(TURN_TABLE.c.group_id == group_id, TURN_TABLE.c.number == number)
     return next(iter(_list_turns(session, queries)), None)
 
 
 def make_inbox_query(*states: TurnStatus) -> sa.Select[Any]:
     """Build the inbox query for turns with one of these statuses in the person's groups."""
-    return select_in_own_groups(TURN, TURN.c.state.in_(states))
+    return select_rows_in_person_groups(TURN_TABLE, TURN_TABLE.c.state.in_(states))
 
 
 # Changes
@@ -321,7 +330,7 @@ def assign_turn(
     session.add(
         TurnAssignment(
             turn_id=turn.id,
-            participant=participant.number,
+            participant=participant.participant_number,
             stakeholder_id=participant.stakeholder_id,
             region=participant.region,
             state=state,
@@ -342,7 +351,7 @@ def set_assignment_status(
 def release_assignee(session: Session, holder: TurnAssignee, state: AssigneeStatus, now: datetime) -> None:
     """Take a turn from its holder, and cancel the swap requests that involve it."""
     set_assignment_status(session, holder.id, state, now)
-    cancel_swaps(session, holder.turn_id)
+    cancel_swap_requests(session, holder.turn_id)
     get_row_for_edit(session, holder.turn_id, now)
 
 
@@ -351,7 +360,7 @@ def delete_assignments(session: Session, turn_id: int) -> None:
     session.exec(sa.delete(TurnAssignment).where(col(TurnAssignment.turn_id) == turn_id))
 
 
-def cancel_swaps(session: Session, turn_id: int) -> None:
+def cancel_swap_requests(session: Session, turn_id: int) -> None:
     """Cancel the swap requests that offer this turn or ask for it in return."""
     involved = (col(TurnRow.id) == turn_id) | (col(TurnRow.swap_turn_id) == turn_id)
     session.exec(

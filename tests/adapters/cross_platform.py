@@ -20,7 +20,7 @@ from bot.addresses import ChannelRef
 from bot.app.bootstrap import App
 from bot.jobs.member_sync import MemberSync
 from bot.models.interactions import PlatformInfo
-from bot.models.member_sync import SyncRequest
+from bot.models.member_sync import MemberSyncRequest
 from bot.ports import UnavailableError
 from bot.system import OffsetClock, VirtualClock
 from tests.adapters.discord import payloads
@@ -82,7 +82,7 @@ class PlatformDriver(ABC):
         assert isinstance(self.app.clock, VirtualClock | OffsetClock)
         await advance_clock(self.app.clock, self.app.scheduler, timedelta(**duration))
         await self.member_sync.process_due_requests()
-        await self.app.scheduler.run_pending()
+        await self.app.scheduler.run_until_idle()
 
     async def restart_sync(self) -> None:
         await self.member_sync.start()
@@ -91,7 +91,7 @@ class PlatformDriver(ABC):
 
 @dataclass
 class ConsolePlatformDriver(PlatformDriver):
-    """The console driver, which also acts as its own `MemberSource`."""
+    """The console driver, which also acts as its own `PlatformMemberDirectory`."""
 
     world: World
     bot_removed: bool = False
@@ -131,13 +131,13 @@ class ConsolePlatformDriver(PlatformDriver):
     async def vote_yes(self, name: str, number: int) -> str:
         return (await self.world.get_actor(name).click("Yes", on=f"P-{number}")).text
 
-    async def count_role_members(self, request: SyncRequest) -> Mapping[str, int | None]:
+    async def count_role_members(self, request: MemberSyncRequest) -> Mapping[str, int | None]:
         if self.bot_removed:
             raise UnavailableError("removed")
         return {role: len(self.world.simulation.users.accounts_by_role[role]) for role in request.role_ids}
 
     async def fetch_member_statuses(
-        self, request: SyncRequest
+        self, request: MemberSyncRequest
     ) -> AsyncIterator[tuple[ChannelRef, PlatformInfo]]:
         await self.count_role_members(request)
         for user in request.accounts:

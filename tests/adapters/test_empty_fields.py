@@ -10,11 +10,11 @@ from typing import Any
 import pytest
 
 from bot.app.bootstrap import App
-from bot.framework.buttons import EDIT_PATH
+from bot.framework.buttons import EDIT_DRAFT_PATH
 from bot.framework.params import EntityParam
 from bot.framework.payloads import encode_payload
 from bot.frozen import frozen
-from bot.models.interactions import Form, RequestSource, Response, list_field_params
+from bot.models.interactions import Form, RequestSource, Response, list_param_names_of_field
 from bot.parse.parser import PreparedCommand
 from storage.groups import groups
 from storage.session import UnitOfWork
@@ -170,7 +170,7 @@ async def test_balanced_rules_ask_for_stakeholder_groups_when_no_role_is_selecte
     )
     assert [field.name for field in platform.list_fields()] == ["stakeholders", "stakeholders others"]
     await platform.submit({"stakeholders": "government | civil society", "stakeholders others": ""})
-    stakeholders = await platform.app.store.read(lambda tx: groups.list_open_stakeholders(tx, 1))
+    stakeholders = await platform.app.store.read(lambda tx: groups.list_open_stakeholder_groups(tx, 1))
     assert [stakeholder.name for stakeholder in stakeholders] == ["government", "civil society"]
 
 
@@ -226,13 +226,17 @@ async def test_every_form_omits_empty_optional_fields(
             command = next(
                 prepared for prepared in reversed(executed) if prepared.request.source is RequestSource.FORM
             )
-            filled = {param for name, value in values.items() if value for param in list_field_params(name)}
+            filled = {
+                param for name, value in values.items() if value for param in list_param_names_of_field(name)
+            }
             # An unticked checkbox submits "no".
-            empty = {list_field_params(name)[0] for name in values if not name.startswith("+")} - filled
-            assert {name: command.arguments[name] for name in empty if command.arguments.get(name)} == {}, (
-                command.signature.path
-            )
-            assert not empty & command.values.keys(), command.signature.path
+            empty = {
+                list_param_names_of_field(name)[0] for name in values if not name.startswith("+")
+            } - filled
+            assert {
+                name: command.raw_arguments[name] for name in empty if command.raw_arguments.get(name)
+            } == {}, command.signature.path
+            assert not empty & command.converted_values.keys(), command.signature.path
         return bool(submitted)
 
     for line in SETUP_COMMANDS:
@@ -247,7 +251,7 @@ async def test_every_form_omits_empty_optional_fields(
     examples = {
         path: engine.parser.parse(
             replace(base_request, line=line if isinstance(line, str) else line.source)
-        ).arguments
+        ).raw_arguments
         for path, spec in user_commands.items()
         for line in [spec.command.example]
     }
@@ -271,7 +275,7 @@ async def test_every_form_omits_empty_optional_fields(
                 replace(base_request, line="", source=RequestSource.SHORTCUT, path=path, arguments=values)
             )
             if isinstance(form, Form):
-                await platform.click(encode_payload(EDIT_PATH, (("draft", form.draft_key),)))
+                await platform.click(encode_payload(EDIT_DRAFT_PATH, (("draft", form.draft_key),)))
                 assert await submit_forms(form.path), path
                 break
         else:

@@ -21,7 +21,7 @@ from bot.blocks import (
     disambiguate_labels,
 )
 from bot.framework.buttons import remove_closed_group_buttons
-from bot.framework.commands import Command, Scope
+from bot.framework.commands import Command, GroupScope
 from bot.framework.payloads import (
     MAX_PAYLOAD_LENGTH,
     PayloadTooLongError,
@@ -31,7 +31,7 @@ from bot.framework.payloads import (
 )
 from bot.i18n import Code, LazyText, Text, verbatim_text
 from bot.models.interactions import UserLocale
-from bot.rendering.plain_text import list_buttons, render_plain_text
+from bot.rendering.plain_text import list_numbered_buttons, render_plain_text
 from tests.adapters.discord.limit_checks import serialize_components
 
 ENGLISH = UserLocale("en", "UTC")
@@ -71,7 +71,7 @@ def test_plain_text_numbers_options_like_buttons() -> None:
     vote = make_select("Tea", "Coffee")
     text = render_plain_text((Paragraph(Text("Which?")), vote), ENGLISH, first_number=4)
     assert text == "Which?\nVote:\n[4] Tea  [5] Coffee"
-    _, coffee = list_buttons((vote,))
+    _, coffee = list_numbered_buttons((vote,))
     assert (coffee.path, dict(coffee.values)) == ("poll vote", {**dict(TARGET), "choice": "#2"})
     assert render_plain_text((vote,), ENGLISH, buttons=False) == ""
     assert render_plain_text((make_select(),), ENGLISH) == ""
@@ -79,14 +79,14 @@ def test_plain_text_numbers_options_like_buttons() -> None:
 
 def test_multi_select_falls_back_to_a_button_in_plain_text() -> None:
     assert render_plain_text((make_select("Tea", "Coffee", max_values=2),), ENGLISH) == "[1] Vote"
-    (button,) = list_buttons((make_select("Tea", "Coffee", max_values=2),))
+    (button,) = list_numbered_buttons((make_select("Tea", "Coffee", max_values=2),))
     assert "choice" not in dict(button.values)
 
 
 def test_payload_takes_the_selected_value() -> None:
     payload = encode_payload("poll vote", TARGET, "choice")
     assert decode_selection(payload, "#2") == ("poll vote", {**dict(TARGET), "choice": "#2"})
-    with pytest.raises(ValueError, match="token"):
+    with pytest.raises(ValueError, match="invalid button payload"):
         decode_payload(payload)
     with pytest.raises(PayloadTooLongError):
         encode_payload("poll vote", TARGET, "c" * MAX_PAYLOAD_LENGTH)
@@ -109,7 +109,7 @@ def test_payload_takes_the_selected_value() -> None:
     ],
 )
 def test_malformed_selection_payload_is_rejected(payload: str) -> None:
-    with pytest.raises(ValueError, match="token"):
+    with pytest.raises(ValueError, match="invalid button payload"):
         decode_selection(payload, "#1")
 
 
@@ -181,7 +181,7 @@ def test_discord_renders_duplicate_select_only_once() -> None:
 
 def test_closed_group_keeps_only_read_only_selects() -> None:
     class VoteCommand(Command):
-        path, description, scope = "poll vote", Text("Vote"), Scope.GROUP
+        path, description, scope = "poll vote", Text("Vote"), GroupScope.GROUP
 
     class ShowCommand(Command):
         path, description, read_only = "poll show", Text("Look"), True
@@ -198,7 +198,9 @@ def test_closed_group_keeps_only_read_only_selects() -> None:
         blocks[2],
     )
     assert (
-        remove_closed_group_buttons((ButtonRow((blocks[1].form_button,)),), commands.get, lambda group: True)
+        remove_closed_group_buttons(
+            (ButtonRow((blocks[1].open_form_button,)),), commands.get, lambda group: True
+        )
         == ()
     )
     more = Expandable(Button(Text("Details"), "poll show"), blocks)

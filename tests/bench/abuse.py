@@ -130,7 +130,7 @@ async def _run_command(
     )
     reply = await app.engine.handle(request)
     assert isinstance(reply, Reply), (line, reply)
-    assert reply.accepted, (line, reply)
+    assert reply.is_successful, (line, reply)
 
 
 # Server and voters

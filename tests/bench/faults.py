@@ -117,7 +117,9 @@ async def _send_requests(app: sample_feature.TeaRoom, keys: list[str]) -> list[s
     """Send one request per key concurrently, and return the keys that were accepted."""
     replies = await asyncio.gather(*(app.engine.handle(make_request("/tea cup", key)) for key in keys))
     return [
-        key for key, reply in zip(keys, replies, strict=True) if isinstance(reply, Reply) and reply.accepted
+        key
+        for key, reply in zip(keys, replies, strict=True)
+        if isinstance(reply, Reply) and reply.is_successful
     ]
 
 
@@ -163,10 +165,10 @@ async def simulate_clock_jumps(url: str, times: int) -> FaultCounts:
         jump = _random_between(180, 60 * 86400) * (1 if _random_between(-1, 1) > 0 else -1)
         for moved in (jump, 0.0, 0.0, -jump, 0.0, 0.0, 0.0, 0.0):
             wall_time, monotonic_time = wall_time + moved + 3600, monotonic_time + 3600
-            await app.scheduler.run_pending()
+            await app.scheduler.run_until_idle()
             early |= {cup for cup in await _list_fired_jobs(app) if due_times[cup] > monotonic_time}
     wall_time, monotonic_time = wall_time + 2 * 86400, monotonic_time + 2 * 86400
-    await app.scheduler.run_pending()
+    await app.scheduler.run_until_idle()
     fired = Counter(await _list_fired_jobs(app))
     await app.close()
     posted = Counter(gateway.posted)

@@ -14,7 +14,7 @@ from adapters.console.simulation import MAIN_CHANNEL, make_console_account, make
 from bot.app.bootstrap import App, build_app
 from bot.jobs.runner import run_scheduled_job
 from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource, Response
-from bot.ports import Priority
+from bot.ports import QueuePriority
 from bot.system import VirtualClock
 from storage.db.base import get_table
 from storage.groups.tables import Account, MembershipRow, PersonRow, StakeholderRow
@@ -98,13 +98,13 @@ class BenchGroup:
         )
         reply = await self.app.engine.handle(request)
         assert isinstance(reply, Reply), reply
-        assert reply.accepted, reply
+        assert reply.is_successful, reply
         return reply
 
     async def close_polls(self, after: timedelta = timedelta(days=7)) -> None:
         """Advance the clock and close the polls that are due, leaving other jobs pending."""
         self.clock.advance(after)
-        async for _ in self.run_jobs("poll close due"):
+        async for _ in self.run_jobs("poll deadline"):
             pass
 
     async def run_jobs(self, *kinds: str) -> AsyncIterator[None]:
@@ -114,8 +114,8 @@ class BenchGroup:
         """
         while due := [
             job
-            for priority in Priority
-            for job in await self.app.jobs.claim_jobs(self.clock.now(), {priority: 100_000})
+            for priority in QueuePriority
+            for job in await self.app.job_queue.claim_jobs(self.clock.now(), {priority: 100_000})
             if job.kind in kinds
         ]:
             for job in due:

@@ -37,7 +37,7 @@ async def _measure_slowest_vote() -> Timings:
     with temporary_folder() as directory:
         group = BenchGroup(directory, MEMBERS)
         await group.populate()
-        await group.app.scheduler.run_pending()
+        await group.app.scheduler.run_until_idle()
 
         async def vote() -> None:
             number = 0
@@ -55,7 +55,7 @@ async def _measure_slowest_vote() -> Timings:
             minutes=1
         ):
             group.clock.advance_to(max(due, group.clock.now()))
-            await group.app.scheduler.run_pending()
+            await group.app.scheduler.run_until_idle()
         opened = True
         await voting
         await group.app.close()
@@ -84,7 +84,7 @@ async def _measure_daily_message() -> float:
             assert due is not None
             group.clock.advance_to(due)
             start = get_cpu_seconds()
-            await group.app.scheduler.run_pending()
+            await group.app.scheduler.run_until_idle()
             elapsed = get_cpu_seconds() - start
         await group.app.close()
     return elapsed / READERS

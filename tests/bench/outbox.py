@@ -15,7 +15,7 @@ from bot.addresses import ChannelRef, MessageRef
 from bot.app.bootstrap import build_app
 from bot.jobs.outbox_dispatcher import BATCH_SIZE
 from bot.models.interactions import MessageContent
-from bot.ports import Priority
+from bot.ports import QueuePriority
 from commands.polls.models import POLL_CARD_KIND, RESULT_MESSAGE_KIND
 from storage.engine import outbox
 from storage.polls import polls
@@ -69,8 +69,8 @@ def _queue_daily_messages(tx: UnitOfWork, count: int) -> None:
     poll = polls.find_by_id(tx, 1)
     assert poll is not None
     for number in range(count):
-        address = str(ChannelRef.private(make_console_account(format_voter_name(number))))
-        outbox.enqueue_card(tx, POLL_CARD_KIND, poll.key, address, START, Priority.LOW)
+        address = str(ChannelRef.for_private_conversation(make_console_account(format_voter_name(number))))
+        outbox.enqueue_card(tx, POLL_CARD_KIND, poll.key, address, START, QueuePriority.LOW)
 
 
 async def _make_group(directory: Path, gateway: RecordingGateway, waiting: int) -> BenchGroup:
@@ -78,7 +78,7 @@ async def _make_group(directory: Path, gateway: RecordingGateway, waiting: int) 
     await group.app.close()
     group.app = build_app(f"sqlite:///{group.path}", {CONSOLE_PLATFORM: gateway}, clock=group.clock)
     await group.populate()
-    await group.app.scheduler.run_pending()
+    await group.app.scheduler.run_until_idle()
     await group.app.store.write(partial(_queue_daily_messages, count=waiting), long=True)
     return group
 
@@ -87,7 +87,7 @@ async def _measure_card_wait(directory: Path) -> float:
     """Return the seconds from the command to the posted card, with the jobs running under APScheduler."""
     gateway = ThrottledGateway()
     group = await _make_group(directory, gateway, MANY)
-    await group.app.serve()
+    await group.app.start_background_work()
     await asyncio.wait_for(gateway.is_sending_privately.wait(), TIMEOUT_SECONDS)
     started = time.perf_counter()
     await group.run_command(CREATOR, '/poll open "Is it urgent?" closes:"in 7 days"')
@@ -101,15 +101,15 @@ async def count_steps(directory: Path, waiting: int) -> dict[str, int]:
     """Return the SQLite steps of the queue's operations while the given number of messages is waiting."""
     with count_sqlite_steps() as count:
         group = await _make_group(directory, RecordingGateway(), waiting)
-        app, limits = group.app, dict.fromkeys(Priority, BATCH_SIZE)
+        app, limits = group.app, dict.fromkeys(QueuePriority, BATCH_SIZE)
         operations: dict[str, Callable[[], Awaitable[object]]] = {
-            "claim": partial(app.jobs.claim_messages, START, limits, CONSOLE_PLATFORM),
+            "claim": partial(app.job_queue.claim_messages, START, limits, CONSOLE_PLATFORM),
             "next_due": app.scheduler.find_next_due_time,
             "share_message": partial(
                 app.store.write,
                 partial(outbox.lock_untried_messages, kind=RESULT_MESSAGE_KIND, subject="none"),
             ),
-            "recover": app.scheduler.recover_leases,
+            "recover": app.scheduler.requeue_expired_leases,
         }
         steps = {}
         for name, operation in operations.items():

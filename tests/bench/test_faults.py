@@ -59,7 +59,7 @@ async def test_full_disk_error_is_explained_and_recoverable(tmp_path: Path) -> N
     await app.engine.handle(make_request("/tea house Ceylon", "house"))
     with faults.limit_file_size(tmp_path):
         number, last_reply = 0, Reply(())
-        while last_reply.accepted:
+        while last_reply.is_successful:
             reply = await app.engine.handle(make_request("/tea cup", f"full {number}"))
             assert isinstance(reply, Reply)
             number, last_reply = number + 1, reply
@@ -68,7 +68,7 @@ async def test_full_disk_error_is_explained_and_recoverable(tmp_path: Path) -> N
     assert "What was saved before is safe." in text
     reply = await app.engine.handle(make_request("/tea cup", "room"))
     assert isinstance(reply, Reply)
-    assert reply.accepted
+    assert reply.is_successful
     await app.close()
 
 

@@ -38,13 +38,13 @@ def test_platform_time_confirms_a_clock_jump() -> None:
     machine = FakeSystemTime()
     machine.shift_wall_clock(-MONTH)
     assert machine.clock.skew == -MONTH
-    machine.clock.observe_time(NOON - MONTH)
+    machine.clock.record_platform_time(NOON - MONTH)
     assert not machine.clock.skew
     assert machine.clock.now() == NOON - MONTH
 
 
 def test_platform_time_corrects_a_clock_that_was_wrong_at_startup() -> None:
     machine = FakeSystemTime()
-    machine.clock.observe_time(NOON + MONTH)
+    machine.clock.record_platform_time(NOON + MONTH)
     assert machine.clock.now() == NOON + MONTH
     assert machine.clock.skew == -MONTH

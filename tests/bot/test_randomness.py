@@ -30,7 +30,7 @@ class CastLot(Command):
 
 def cast_lot(ctx: CommandContext[UnitOfWork], command: CastLot) -> Reply:
     audit.append_entry(
-        ctx.tx, ctx.group.id, "lot.cast", ctx.now, actor=1, facts={"seed": ctx.generate_seed()}
+        ctx.tx, ctx.group.id, "lot.cast", ctx.now, actor=1, facts={"seed": ctx.generate_draw_seed()}
     )
     return Reply(())
 
@@ -42,7 +42,7 @@ LOT_FEATURE = Feature[UnitOfWork](
 
 async def test_seed_of_a_draw_is_in_the_audit_log(tmp_path: Path) -> None:
     database = Database(f"sqlite:///{tmp_path / 'convenor.db'}")
-    database.ensure_schema()
+    database.create_or_check_schema()
     store = Store(database)
     seeds = iter(["first seed", "second seed"])
     engine = Engine(
@@ -59,7 +59,7 @@ async def test_seed_of_a_draw_is_in_the_audit_log(tmp_path: Path) -> None:
         )
         reply = await engine.handle(request)
         assert isinstance(reply, Reply)
-        assert reply.accepted
+        assert reply.is_successful
 
     entries = await store.read(lambda tx: [json.loads(entry.body) for entry in audit.iter_entries(tx, 1)])
     store.close()

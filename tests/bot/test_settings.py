@@ -8,13 +8,13 @@ from pathlib import Path
 
 import pytest
 
-from bot.settings import FIELDS_BY_VARIABLE, InvalidSettingsError, Settings, read_settings
+from bot.settings import FIELD_NAMES_BY_ENV_VARIABLE, InvalidSettingsError, Settings, read_settings
 
 
 @pytest.fixture(autouse=True)
 def clean_environment(monkeypatch: pytest.MonkeyPatch) -> None:
     for name in list(os.environ):
-        if name.upper() in FIELDS_BY_VARIABLE or name.startswith("CONVENOR_"):
+        if name.upper() in FIELD_NAMES_BY_ENV_VARIABLE or name.startswith("CONVENOR_"):
             monkeypatch.delenv(name)
 
 
@@ -25,14 +25,14 @@ def test_defaults_apply_when_nothing_is_set(tmp_path: Path) -> None:
     settings = read_settings(tmp_path)
     assert settings.database_url.get_secret_value() == "sqlite:///convenor.db"
     assert (settings.web_host, settings.web_port, settings.web_url) == ("127.0.0.1", 8321, None)
-    assert settings.platforms == {}
+    assert settings.configured_platforms == {}
 
 
 ENV_EXAMPLE = (Path(__file__).parents[2] / ".env.example").read_text("utf-8")
 
 
 def test_the_example_file_lists_every_setting_once() -> None:
-    assert sorted(re.findall(r"^#?(\w+)=", ENV_EXAMPLE, re.MULTILINE)) == sorted(FIELDS_BY_VARIABLE)
+    assert sorted(re.findall(r"^#?(\w+)=", ENV_EXAMPLE, re.MULTILINE)) == sorted(FIELD_NAMES_BY_ENV_VARIABLE)
 
 
 def test_a_copy_of_the_example_file_changes_nothing(tmp_path: Path) -> None:
@@ -50,7 +50,7 @@ def test_the_example_values_are_valid_and_show_the_defaults(tmp_path: Path) -> N
 
 
 def test_environment_variable_names_are_stable() -> None:
-    assert set(FIELDS_BY_VARIABLE) == {
+    assert set(FIELD_NAMES_BY_ENV_VARIABLE) == {
         "CONVENOR_DATABASE_URL",
         "CONVENOR_WEB_HOST",
         "CONVENOR_WEB_PORT",
@@ -110,7 +110,7 @@ def test_toml_may_be_written_in_sections(content: str, tmp_path: Path) -> None:
     settings = read_settings(tmp_path)
     assert settings.discord_token is not None
     assert settings.discord_token.get_secret_value() == "hush"
-    assert settings.platforms == {"Discord": "DISCORD_TOKEN"}
+    assert settings.configured_platforms == {"Discord": "DISCORD_TOKEN"}
 
 
 def test_empty_value_counts_as_unset(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -120,7 +120,7 @@ def test_empty_value_counts_as_unset(tmp_path: Path, monkeypatch: pytest.MonkeyP
 
 
 def test_secrets_are_hidden_in_repr_and_dumps(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    secret = [name for name in FIELDS_BY_VARIABLE if "TOKEN" in name or "SECRET" in name]
+    secret = [name for name in FIELD_NAMES_BY_ENV_VARIABLE if "TOKEN" in name or "SECRET" in name]
     for name in secret:
         monkeypatch.setenv(name, "hush-hush" * 4)
     monkeypatch.setenv("CONVENOR_DATABASE_URL", "postgresql://ana:hush-hush@db/convenor")
@@ -144,7 +144,7 @@ def test_secrets_are_hidden_in_repr_and_dumps(tmp_path: Path, monkeypatch: pytes
         ("CONVENOR_MAIL_FROM", "Convenor", "an e-mail address"),
         ("CONVENOR_START", "friends", "members, everybody or nobody"),
         ("CONVENOR_TRUSTED_PROXY", "proxy.local", "the IP address"),
-        ("SLACK_APP_TOKEN", "xapp 1", "blanks"),
+        ("SLACK_APP_TOKEN", "xapp 1", "spaces"),
         ("DISCORD_PUBLIC_KEY", "abc", "64 letters"),
         ("CONVENOR_DATABSE_URL", "sqlite:///x.db", "Did you mean CONVENOR_DATABASE_URL?"),
         ("SLACK_BOT_TOKEN", "xapp-1", "another token: copy the Bot User OAuth Token"),

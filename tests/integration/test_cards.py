@@ -6,7 +6,7 @@ import re
 from datetime import timedelta
 
 from adapters.common.html.renderer import HtmlRenderer, render_hidden_inputs
-from bot.blocks import Breakdown, Paragraph, Tone, find_tone
+from bot.blocks import Breakdown, Paragraph, Tone, find_status_tone
 from bot.models.interactions import MessageContent
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.plain_text import render_plain_text
@@ -29,11 +29,11 @@ def list_channel_messages(world: World) -> list[MessageContent]:
 async def test_card_with_an_objection_is_amber_and_shows_the_response(world: World) -> None:
     ana, ben, *_ = await create_group_of_four(world)
     await ana.send('/poll "Adopt it" method:consent closes:"8 december 12:00"')
-    assert find_tone(world.get_message("P-1").blocks) is Tone.OPEN
+    assert find_status_tone(world.get_message("P-1").blocks) is Tone.OPEN
     await ben.send('/object P-1 "Prices are missing."')
     await ana.send('/objection answer O-1 "We add them." changes')
     await ana.send("/vote P-1 agree")
-    assert find_tone(world.get_message("P-1").blocks) is Tone.WARNING
+    assert find_status_tone(world.get_message("P-1").blocks) is Tone.WARNING
     assert_matches_view(
         "poll-answered",
         world.get_message("P-1"),
@@ -106,7 +106,7 @@ async def test_mixed_results_share_one_post_without_a_color(world: World) -> Non
         "✓ **Passed:** Tea?",
         "**Lima leads:** Where?",
     ]
-    assert find_tone(list_channel_messages(world)[-1].blocks) is None
+    assert find_status_tone(list_channel_messages(world)[-1].blocks) is None
     assert render_notation(world.get_message("P-2"))[1] == "**Lima leads.** 4 votes. This is advice."
 
 

@@ -737,12 +737,14 @@ async def test_two_instances_send_each_notification_once(postgres_url: str) -> N
 
         def wake_again(tx: UnitOfWork) -> None:
             for second in range(1, 4):
-                delivery_log.wake_member_planners(tx, 1, december(7, 9) + timedelta(seconds=second))
+                delivery_log.schedule_member_notification_planning(
+                    tx, 1, december(7, 9) + timedelta(seconds=second)
+                )
 
         await tea.world.app.store.write(wake_again)
         other = tea.build_app(postgres_url, {"console": tea.chat}, tea.world.simulation.clock)
         tea.world.simulation.clock.advance_to(december(7, 9, 1))
-        await asyncio.gather(other.scheduler.run_pending(), tea.world.app.scheduler.run_pending())
+        await asyncio.gather(other.scheduler.run_until_idle(), tea.world.app.scheduler.run_until_idle())
         await other.close()
         await advance_to(tea, 8)
         for name in names:
@@ -807,7 +809,10 @@ async def test_delivery_log_is_exported_and_erased_with_the_person(tea: ChatAndE
     ] == [True]
     await tea.send("ben", "/member leave sure:yes")
     await tea.send("ben", "/privacy erase sure:yes")
-    assert await tea.world.read_db(lambda tx: delivery_log.list_latest(tx, entry.person_id or 0, 10)) == []
+    assert (
+        await tea.world.read_db(lambda tx: delivery_log.list_latest_for_person(tx, entry.person_id or 0, 10))
+        == []
+    )
 
 
 async def test_each_delivery_step_is_logged_without_names_or_texts(

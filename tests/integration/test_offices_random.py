@@ -108,7 +108,7 @@ def read_group_state(tx: UnitOfWork, now: datetime) -> GroupState:
         short_id: frozenset(n for *_, numbers in voter_rolls.list_roll_sections(tx, poll.id) for n in numbers)
         for short_id, poll in pending.items()
     }
-    (newest,), (entry,) = polls.list_polls(tx, 1, None, None, 1), audit.list_latest(tx, 1, limit=1)
+    (newest,), (entry,) = polls.list_polls(tx, 1, None, None, 1), audit.list_latest_entries(tx, 1, limit=1)
     current = {membership.person_id: membership for membership in memberships.list_current(tx, 1)}
     return GroupState(now, current, pending, rolls, newest.number, entry.seq)
 
@@ -232,7 +232,7 @@ class AttackHistory:
         request = self.world.get_actor(HOLDER).make_request(
             example_line if isinstance(example_line, str) else example_line.source
         )
-        example = self.world.app.engine.parser.parse(request).arguments
+        example = self.world.app.engine.parser.parse(request).raw_arguments
         values = []
         for param in signature.params:
             is_given = (
@@ -382,7 +382,7 @@ class AttackHistory:
                 assert not (current and offices.is_term_extension(previous, Office.from_member(current))), (
                     self.explain("Own term extended.")
                 )
-            elif offices.has_mandate(previous, self.state.now):
+            elif offices.has_electoral_mandate(previous, self.state.now):
                 assert current is not None, self.explain(f"{previous.name} was elected and is removed.")
                 is_same = (Office.from_member(current), current.mandate_poll_id) == (
                     Office.from_member(previous),
@@ -481,7 +481,7 @@ async def run_election(history: AttackHistory, candidates: tuple[str, ...] = (SU
     subject = history.state.pending[nominations].subject
     await history.await_result()
     votes = [poll for poll in history.state.pending.values() if poll.subject == subject]
-    assert [poll.purpose for poll in votes] == [elections.ELECTION_PURPOSE], history.explain(
+    assert [poll.purpose for poll in votes] == [elections.ELECTION_BINDING_POLL_KIND], history.explain(
         "The vote did not open."
     )
     history.target = votes[0].short_id

@@ -34,7 +34,7 @@ async def send_first_accepted(actor: Actor, *lines: str) -> str:
     """Send lines until one is accepted and return it, or return "" if all are rejected."""
     for line in lines:
         response = await actor.world.dispatch(actor.make_request(line))
-        if isinstance(response, Reply) and response.accepted:
+        if isinstance(response, Reply) and response.is_successful:
             return line
     return ""
 

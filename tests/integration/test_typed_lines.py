@@ -11,7 +11,7 @@ from bot.errors import ErrorCode
 from bot.models.interactions import Form, Reply
 from bot.parse.values import MAX_COMMAND_LENGTH
 from bot.rendering.formatter import PlainMarkup, format_text
-from bot.rendering.plain_text import list_buttons
+from bot.rendering.plain_text import list_numbered_buttons
 from tests.support.database_dump import dump_cells, list_columns_containing
 from tests.support.harness import TIMEOUT_SECONDS, Actor, World, format_response
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, create_group_with, list_audit_facts
@@ -318,7 +318,7 @@ async def test_an_inexact_line_is_still_reviewed_after_its_entity_was_picked(wor
     assert (await ana.send("/action done not yet")).text.startswith("Which action do you mean?")
     assert isinstance(world.last_response, Reply)
     label = format_text(
-        list_buttons(world.last_response.blocks)[0].label, world.last_response.locale, PlainMarkup()
+        list_numbered_buttons(world.last_response.blocks)[0].label, world.last_response.locale, PlainMarkup()
     )
     assert (await ana.click(label)).text.startswith("Is this what you mean?")
     assert not await list_audit_facts(world, "action.completed")

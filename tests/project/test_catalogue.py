@@ -20,7 +20,7 @@ from commands import FEATURES
 from commands.locales import missing
 from commands.locales.update import (
     ExtractionError,
-    build_template,
+    build_message_template,
     extract_messages,
     get_message_id,
     list_translated_forms,
@@ -41,7 +41,7 @@ _read_once = cache(read_catalog)
 
 @pytest.fixture(scope="module")
 def template() -> Catalog:
-    return build_template()
+    return build_message_template()
 
 
 @pytest.fixture(params=TRANSLATED_LANGUAGES)
@@ -171,7 +171,7 @@ PLURAL_FORMS = {
 
 def test_plural_rules_select_the_expected_forms(language: str) -> None:
     catalogue = parse_catalog((LOCALES_DIR / language / PO_FILE).read_text("utf-8"))
-    forms = tuple(map(catalogue.plural_index, (0, 1, 2, 3, 11, 100)))
+    forms = tuple(map(catalogue.select_plural_form, (0, 1, 2, 3, 11, 100)))
     assert forms == PLURAL_FORMS.get(language, forms)
 
 

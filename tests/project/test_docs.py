@@ -28,7 +28,7 @@ from urllib.parse import unquote
 import pytest
 from pydantic import SecretStr
 
-from adapters.console.layout import format_step
+from adapters.console.layout import format_transcript_step
 from adapters.console.play import run_script_line
 from adapters.console.script import CommandLine, parse_script
 from adapters.console.simulation import Simulation, StepResult
@@ -38,7 +38,7 @@ from bot.errors import ErrorCode
 from bot.framework.signature import get_signature
 from bot.frozen import frozen
 from bot.parse.command_finder import map_names_to_implied_arguments
-from bot.settings import FIELDS_BY_VARIABLE, Settings
+from bot.settings import FIELD_NAMES_BY_ENV_VARIABLE, Settings
 from bot.system import VirtualClock
 from commands import FEATURES
 from docs.commands import (
@@ -194,7 +194,7 @@ async def play_block(stage: Simulation, block: CodeBlock, document: Path) -> str
         for line in lines:
             step = await run_script_line(stage, line)
             channel = line.channel_name if isinstance(line, CommandLine) else MAIN_CHANNEL
-            printed.append(format_step(step, channel, is_first=False))
+            printed.append(format_transcript_step(step, channel, is_first=False))
     return "".join(printed)
 
 
@@ -315,7 +315,7 @@ def is_valid_command_line(args: list[str]) -> bool:
 
 def test_every_setting_is_documented_with_its_default() -> None:
     operator = (ROOT / "docs/guides/operator.md").read_text(encoding="utf-8")
-    for variable, name in FIELDS_BY_VARIABLE.items():
+    for variable, name in FIELD_NAMES_BY_ENV_VARIABLE.items():
         found = re.findall(rf"^\| `{variable}` \| (.*?) \|", operator, re.MULTILINE)
         default = Settings.model_fields[name].default
         value = default.get_secret_value() if isinstance(default, SecretStr) else default
@@ -332,7 +332,7 @@ def test_json_keys_and_error_codes_are_documented() -> None:
 def test_documented_environment_variables_exist(document: Path) -> None:
     for line in iter_code(document):
         for variable in re.findall(r"\b(?:CONVENOR|SLACK|DISCORD)_[A-Z_]+\b", line):
-            assert variable in FIELDS_BY_VARIABLE or variable in TEST_VARIABLES, (
+            assert variable in FIELD_NAMES_BY_ENV_VARIABLE or variable in TEST_VARIABLES, (
                 f"{get_relative_path(document)} names {variable}"
             )
 

@@ -100,7 +100,7 @@ async def test_example_package_adds_a_platform_and_a_feature(tmp_path: Path, dat
 def test_error_names_the_unusable_package(
     value: str, message: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    install_entry_points(tmp_path, {plugins.FEATURE_ENTRY_POINTS: {"odd": value}})
+    install_entry_points(tmp_path, {plugins.FEATURE_ENTRY_POINT_GROUP: {"odd": value}})
     monkeypatch.setattr(sys, "path", [*sys.path, str(tmp_path)])
     with pytest.raises(
         PlatformSettingsError, match=f"The package convenor-pager cannot be used: .*{message}"
@@ -111,7 +111,9 @@ def test_error_names_the_unusable_package(
 def test_duplicate_feature_name_is_rejected_before_loading(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    install_entry_points(tmp_path, {plugins.FEATURE_ENTRY_POINTS: {"glossary": "its_tables_clash:feature"}})
+    install_entry_points(
+        tmp_path, {plugins.FEATURE_ENTRY_POINT_GROUP: {"glossary": "its_tables_clash:feature"}}
+    )
     monkeypatch.setattr(sys, "path", [*sys.path, str(tmp_path)])
     with pytest.raises(
         PlatformSettingsError, match="a feature 'glossary' already, so this one needs another name"
@@ -135,7 +137,7 @@ def test_third_party_platform_declares_capabilities(tmp_path: Path, monkeypatch:
     install_entry_points(
         tmp_path,
         {
-            plugins.PLATFORM_ENTRY_POINTS: {
+            plugins.PLATFORM_ENTRY_POINT_GROUP: {
                 "pager": f"{__name__}:OptInPager",
                 "plain": f"{__name__}:PlainPager",
             }
@@ -149,7 +151,9 @@ def test_third_party_platform_declares_capabilities(tmp_path: Path, monkeypatch:
 
 
 def test_malformed_capabilities_are_rejected(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    install_entry_points(tmp_path, {plugins.PLATFORM_ENTRY_POINTS: {"pager": f"{__name__}:MisdeclaredPager"}})
+    install_entry_points(
+        tmp_path, {plugins.PLATFORM_ENTRY_POINT_GROUP: {"pager": f"{__name__}:MisdeclaredPager"}}
+    )
     monkeypatch.setattr(sys, "path", [*sys.path, str(tmp_path)])
     with pytest.raises(PlatformSettingsError, match="capabilities is not a PlatformCapabilities"):
         plugins.load_capabilities.__wrapped__()

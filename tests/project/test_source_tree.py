@@ -22,7 +22,7 @@ import pytest
 from bot.addresses import AccountRef
 from bot.blocks import LINK_BUTTON_PATH
 from bot.engine.dispatcher import DRAFT_BUTTON_PATHS, Engine
-from bot.framework.commands import Command, Permission, Scope
+from bot.framework.commands import Command, GroupScope, Permission
 from bot.framework.params import ChoiceParam, EntityParam
 from bot.framework.registry import Registry
 from bot.framework.signature import OPEN_FORM_FLAG
@@ -515,14 +515,14 @@ def test_form_texts_fit_every_platform(command: type[Command]) -> None:
 @each_command
 def test_a_command_without_a_group_is_for_anyone(command: type[Command]) -> None:
     """Permissions belong to a membership, so without a group the engine has nothing to check."""
-    if command.scope in (Scope.OPTIONAL, Scope.NONE):
+    if command.scope in (GroupScope.OPTIONAL, GroupScope.NONE):
         assert command.permission is Permission.ANYONE or not command.permission.is_requestable_by_users
 
 
 @each_command
 def test_a_platform_command_has_no_group_and_writes(command: type[Command]) -> None:
     if not command.permission.is_requestable_by_users:
-        assert command.scope is Scope.NONE
+        assert command.scope is GroupScope.NONE
         assert not command.read_only
 
 

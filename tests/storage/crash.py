@@ -53,7 +53,7 @@ class FileGateway:
 
     path: Path
 
-    def get_address_prefix(self, channel: ChannelRef) -> str:
+    def get_outage_address_prefix(self, channel: ChannelRef) -> str:
         return f"{channel.platform}:"
 
     async def probe(self, address_prefix: str) -> None:
@@ -112,8 +112,8 @@ async def run_instance(url: str, folder: Path, generation: int) -> None:
     scheduler.START_DELAY_SECONDS = 0.0  # Otherwise most instances would die before their scheduler starts.
     clock = SystemClock()
     room = sample_feature.make_tea_room(url, {"console": FileGateway(folder / "posted")}, clock)
-    await room.start()
-    room.store.on_new_work = room.scheduler.wake
+    await room.recover_unfinished_work()
+    room.store.on_new_work = room.scheduler.reschedule_for_new_work
     await room.scheduler.start()
 
     def schedule_whistle(tx: UnitOfWork, cup: str) -> None:
@@ -125,7 +125,7 @@ async def run_instance(url: str, folder: Path, generation: int) -> None:
             reply = await room.engine.handle(make_cup_request(key))
             assert isinstance(reply, Reply), reply
             text = render_plain_reply(reply, reply.locale, buttons=False)
-            if not reply.accepted:
+            if not reply.is_successful:
                 append_line(folder / "trouble", key, text)
                 return
             append_line(folder / "accepted", "cup", key, text)
@@ -183,7 +183,7 @@ async def run_crash_test(url: str, folder: Path, delays: Sequence[float], instan
     # Warm up once, so that the forks need not import modules or compile statements.
     import_module("apscheduler.schedulers.asyncio")
     room = sample_feature.make_tea_room(url, {"console": gateway}, SystemClock())
-    await room.start()
+    await room.recover_unfinished_work()
     for line in ("/tea house Ceylon", "/tea cup"):
         await room.engine.handle(make_request(line, line))
     joins = (
@@ -194,7 +194,7 @@ async def run_crash_test(url: str, folder: Path, delays: Sequence[float], instan
     await room.store.write(
         lambda tx: outbox.schedule_job(tx, "tea whistle", f"cup{GROUP_ID}x1", room.clock.now())
     )
-    await room.scheduler.run_pending()
+    await room.scheduler.run_until_idle()
     await room.close()
 
     await kill_repeatedly(url, folder, instances, delays)
@@ -202,10 +202,10 @@ async def run_crash_test(url: str, folder: Path, delays: Sequence[float], instan
     clock = VirtualClock(SystemClock().now() + 2 * outbox.LEASE_DURATION)
     room = sample_feature.make_tea_room(url, {"console": gateway}, clock)
     try:
-        await room.start()
-        await room.scheduler.run_pending()
+        await room.recover_unfinished_work()
+        await room.scheduler.run_until_idle()
         clock.advance(timedelta(hours=1))
-        await room.scheduler.run_pending()
+        await room.scheduler.run_until_idle()
         return await _count_results(room, folder)
     finally:
         await room.close()

@@ -91,7 +91,9 @@ async def _add_the_rest(world: World) -> None:
     )
     await world.app.store.write(lambda tx: delegations.add_delegation(tx, reader, 1))
     await world.app.store.write(lambda tx: email_changes.add_email_change(tx, "ch4nge", reader, world.now))
-    await world.app.store.write(lambda tx: revocations.revoke_account(tx, reader, world.now))
+    await world.app.store.write(
+        lambda tx: revocations.revoke_account_links_and_sessions(tx, reader, world.now)
+    )
 
 
 def write(file: Path) -> None:

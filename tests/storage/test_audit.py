@@ -18,8 +18,8 @@ from bot.models import audit_chain
 from bot.ports import Clock, Gateway
 from commands.general.audit.handlers import verification
 from storage import audit
-from storage.audit import AUDIT_ENTRY, PERSONAL_VALUE
-from storage.engine.idempotency import HANDLED_REQUEST
+from storage.audit import AUDIT_ENTRY_TABLE, PERSONAL_VALUE_TABLE
+from storage.engine.idempotency import HANDLED_REQUEST_TABLE
 from storage.session import UnitOfWork
 from tests.support import sample_feature
 from tests.support.harness import START, World, format_response
@@ -123,7 +123,7 @@ class ScriptedClock:
     def now(self) -> datetime:
         return self.moments.pop(0) if len(self.moments) > 1 else self.moments[0]
 
-    def observe_time(self, reported_at: datetime) -> None:
+    def record_platform_time(self, reported_at: datetime) -> None:
         """Ignore the platform's time."""
 
 
@@ -169,7 +169,7 @@ async def test_timestamps_never_decrease_within_a_commit(pooled_database_url: st
         )
         await asyncio.gather(*cups)
         found = await room.store.read(lambda tx: list(audit.iter_entries(tx, 1)))
-        times = await room.store.read(lambda tx: list(tx.exec(sa.select(HANDLED_REQUEST.c.created_at))))
+        times = await room.store.read(lambda tx: list(tx.exec(sa.select(HANDLED_REQUEST_TABLE.c.created_at))))
     finally:
         await room.close()
     first = found[1].created_at
@@ -191,7 +191,7 @@ async def test_job_is_not_dated_before_earlier_entries(pooled_database_url: str)
             callers.make_command_request("ana", "/tea cup", sample_feature.make_channel())
         )
         clock.moments = [START + timedelta(hours=2)]
-        await room.scheduler.run_pending()
+        await room.scheduler.run_until_idle()
         found = await room.store.read(lambda tx: list(audit.iter_entries(tx, 1)))
     finally:
         await room.close()
@@ -204,12 +204,12 @@ async def test_job_is_not_dated_before_earlier_entries(pooled_database_url: str)
 # Tampering by someone with access to the database
 
 _seq = sa.bindparam("which", type_=sa.Integer)
-_BY_SEQ = AUDIT_ENTRY.c.seq == _seq
+_BY_SEQ = AUDIT_ENTRY_TABLE.c.seq == _seq
 
 
 def _make_update(**values: Any) -> Callable[[UnitOfWork], None]:
     """Return a function that updates entry 4."""
-    statement = sa.update(AUDIT_ENTRY).where(_BY_SEQ).values(**values)
+    statement = sa.update(AUDIT_ENTRY_TABLE).where(_BY_SEQ).values(**values)
     return lambda tx: _execute_on_one_row(tx, statement, which=4)
 
 
@@ -222,13 +222,13 @@ def _rewrite_with_valid_hash(tx: UnitOfWork) -> None:
     before, found = (entry for entry in audit.iter_entries(tx, 1) if entry.seq in (3, 4))
     body = audit_chain.to_canonical_json({**json.loads(found.body), "facts": {"note": "another"}})
     valid_hash = audit_chain.compute_chain_hash(before.hash, audit_chain.hash_entry(body))
-    statement = sa.update(AUDIT_ENTRY).where(_BY_SEQ).values(body=body, hash=valid_hash)
+    statement = sa.update(AUDIT_ENTRY_TABLE).where(_BY_SEQ).values(body=body, hash=valid_hash)
     _execute_on_one_row(tx, statement, which=4)
 
 
 def _swap_entries(tx: UnitOfWork) -> None:
     """Swap entries 4 and 5."""
-    move = sa.update(AUDIT_ENTRY).where(_BY_SEQ).values(seq=sa.bindparam("to", type_=sa.Integer))
+    move = sa.update(AUDIT_ENTRY_TABLE).where(_BY_SEQ).values(seq=sa.bindparam("to", type_=sa.Integer))
     for which, to in ((4, 99), (5, 4), (99, 5)):
         _execute_on_one_row(tx, move, which=which, to=to)
 
@@ -252,14 +252,16 @@ def _append_duplicate(tx: UnitOfWork) -> None:
 
 
 def _make_delete(which: int) -> Callable[[UnitOfWork], None]:
-    statement = sa.delete(AUDIT_ENTRY).where(_BY_SEQ)
+    statement = sa.delete(AUDIT_ENTRY_TABLE).where(_BY_SEQ)
     return lambda tx: _execute_on_one_row(tx, statement, which=which)
 
 
 def _change_personal_value(tx: UnitOfWork) -> None:
     """Change the reason stored for entry 3."""
     _execute_on_one_row(
-        tx, sa.update(PERSONAL_VALUE).where(PERSONAL_VALUE.c.seq == _seq).values(value="no reason"), which=3
+        tx,
+        sa.update(PERSONAL_VALUE_TABLE).where(PERSONAL_VALUE_TABLE.c.seq == _seq).values(value="no reason"),
+        which=3,
     )
 
 
@@ -286,7 +288,9 @@ async def test_tampering_is_detected(audited_world: World) -> None:
     for note in "abc":
         await ana.send(f"/tea cup note:{note}")
     original = await audited_world.read_db(
-        lambda tx: {table: list(tx.exec(sa.select(table))) for table in (AUDIT_ENTRY, PERSONAL_VALUE)}
+        lambda tx: {
+            table: list(tx.exec(sa.select(table))) for table in (AUDIT_ENTRY_TABLE, PERSONAL_VALUE_TABLE)
+        }
     )
     inserts = {table: sa.insert(table).inline() for table in original}
 
@@ -307,7 +311,7 @@ async def test_verification_of_a_long_log_is_incremental(
     audited_world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Only new entries are read, until the whole log is verified again an hour later."""
-    monkeypatch.setattr(verification, "MAX_ENTRIES_ALWAYS_VERIFIED", 3)
+    monkeypatch.setattr(verification, "MAX_ENTRIES_FOR_UNCACHED_VERIFICATION", 3)
     read = Counter[int]()
     entries = audit.iter_entries
 
@@ -336,6 +340,6 @@ async def test_erasing_personal_values_keeps_the_chain_valid(audited_world: Worl
     await ana.send("/tea cup reason:mine")
     await ana.send("/tea cup")
     good = await verify_log(audited_world)
-    await audited_world.app.store.write(lambda tx: tx.exec(sa.delete(PERSONAL_VALUE)).rowcount)
+    await audited_world.app.store.write(lambda tx: tx.exec(sa.delete(PERSONAL_VALUE_TABLE)).rowcount)
     assert await verify_log(audited_world) == good
     assert await audited_world.read_db(lambda tx: list(audit.iter_personal_values(tx, 1))) == []

@@ -27,7 +27,7 @@ async def test_private_messages_wait_for_a_required_opt_in(
 
     database = Database(database_url)
     database.acquire_lock()
-    database.ensure_schema()
+    database.create_or_check_schema()
     store = Store(
         database, CapabilityRegistry({"pager": PlatformCapabilities(requires_opt_in=requires_opt_in)})
     )

@@ -9,15 +9,15 @@ from pathlib import Path
 import pytest
 import sqlalchemy as sa
 
-from storage.db.database import Database, get_head_version
+from storage.db.database import Database, get_latest_schema_version
 from storage.db.errors import StorageError, StorageErrorKind
 from storage.db.store import Store
-from storage.groups.tables import PERSON, PersonRow
+from storage.groups.tables import PERSON_TABLE, PersonRow
 from storage.session import UnitOfWork
 from tests.support.harness import START
 
-_DELETE_PERSON = sa.delete(PERSON).where(PERSON.c.id == sa.bindparam("which", type_=sa.Integer))
-_SELECT_CREATED_AT = sa.select(PERSON.c.created_at).order_by(PERSON.c.id)
+_DELETE_PERSON = sa.delete(PERSON_TABLE).where(PERSON_TABLE.c.id == sa.bindparam("which", type_=sa.Integer))
+_SELECT_CREATED_AT = sa.select(PERSON_TABLE.c.created_at).order_by(PERSON_TABLE.c.id)
 
 
 def add_person(tx: UnitOfWork, created_at: datetime = START) -> int:
@@ -67,9 +67,9 @@ def test_only_one_instance_can_use_a_sqlite_file(tmp_path: Path) -> None:
 def test_concurrent_startups_create_one_schema(empty_database_url: str) -> None:
     databases = [Database(empty_database_url) for _ in range(4)]
     with ThreadPoolExecutor(4) as executor:
-        for future in [executor.submit(database.ensure_schema) for database in databases]:
+        for future in [executor.submit(database.create_or_check_schema) for database in databases]:
             future.result(20)
-    assert databases[0].read_schema_version() == get_head_version()
+    assert databases[0].read_schema_version() == get_latest_schema_version()
 
 
 def test_every_sqlite_connection_has_the_required_pragmas(tmp_path: Path) -> None:

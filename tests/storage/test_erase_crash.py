@@ -63,7 +63,7 @@ async def run_erasure(path: Path, writes: int | None) -> None:
     app = build_app(f"sqlite:///{path}", {}, clock=VirtualClock(START))
     reply = await app.engine.handle(ERASE_REQUEST)
     assert isinstance(reply, Reply)
-    assert reply.accepted
+    assert reply.is_successful
     if writes is not None:
         os._exit(EXIT_ANSWERED)
     await app.close()

@@ -59,7 +59,8 @@ async def test_closed_secret_poll_cannot_be_linked_to_voters_from_the_files(worl
         secret = secret_ballots.find_secret(tx, poll.id)
         assert secret is not None
         return secret.encode(), [
-            secret_ballots.compute_tag(secret, membership_id).encode() for membership_id in range(1, 13)
+            secret_ballots.compute_ballot_tag(secret, membership_id).encode()
+            for membership_id in range(1, 13)
         ]
 
     key, tags = await world.read_db(read_secrets)
@@ -84,7 +85,7 @@ async def test_a_backup_has_neither_the_key_nor_the_votes_of_a_secret_poll(tmp_p
     assert key is not None
     create_backup(Database(world.url), tmp_path / "backup.db", world.now)
     await world.simulation.close()
-    for secret in (key, secret_ballots.compute_tag(key, 1)):
+    for secret in (key, secret_ballots.compute_ballot_tag(key, 1)):
         assert secret.encode() in read_database_files(world.url)
         assert secret.encode() not in (tmp_path / "backup.db").read_bytes()
 
@@ -97,7 +98,7 @@ async def test_only_the_owner_can_read_the_files(tmp_path: Path) -> None:
     database = Database(f"sqlite:///{tmp_path}/convenor.db")
     (tmp_path / "convenor.db").touch(0o644)
     database.acquire_lock()
-    database.ensure_schema()
+    database.create_or_check_schema()
     store = Store(database)
     try:
         await commit_group(store)
@@ -121,7 +122,7 @@ def test_file_lock_also_applies_through_a_symlink(tmp_path: Path) -> None:
 
 async def test_backup_during_writes_is_complete_and_private(tmp_path: Path) -> None:
     database = Database(f"sqlite:///{tmp_path}/convenor.db")
-    database.ensure_schema()
+    database.create_or_check_schema()
     store = Store(database)
     try:
         group = await commit_group(store)
@@ -140,7 +141,7 @@ async def test_backup_during_writes_is_complete_and_private(tmp_path: Path) -> N
 async def test_external_lock_fails_all_queued_writes_together(tmp_path: Path) -> None:
     database = Database(f"sqlite:///{tmp_path}/convenor.db")
     database.busy_timeout_seconds = 0.5
-    database.ensure_schema()
+    database.create_or_check_schema()
     store = Store(database)
     try:
         group = await commit_group(store)
@@ -162,7 +163,7 @@ async def test_external_lock_fails_all_queued_writes_together(tmp_path: Path) ->
 
 async def test_disk_error_is_reported_after_sqlite_rolls_back(tmp_path: Path) -> None:
     database = Database(f"sqlite:///{tmp_path}/convenor.db")
-    database.ensure_schema()
+    database.create_or_check_schema()
     store = Store(database)
 
     def fail(tx: UnitOfWork) -> None:
@@ -179,9 +180,9 @@ async def test_disk_error_is_reported_after_sqlite_rolls_back(tmp_path: Path) ->
 
 def test_secret_cleanup_is_pending_at_startup_and_not_after_it_has_run(tmp_path: Path) -> None:
     database = Database(f"sqlite:///{tmp_path}/convenor.db")
-    database.ensure_schema()
+    database.create_or_check_schema()
     connection = ReconnectingConnection(database, CapabilityRegistry(), writes=True)
-    assert connection.seconds_until_scrub == 0.0, "we may have been killed before"
+    assert connection.seconds_until_secret_scrub == 0.0, "we may have been killed before"
     connection.scrub_secrets()
     connection.close()
-    assert connection.seconds_until_scrub is None
+    assert connection.seconds_until_secret_scrub is None

@@ -21,7 +21,7 @@ from tests.support.growth import count_sqlite_steps
 pytestmark = pytest.mark.threads
 
 PEOPLE, ITEMS = 5_000, 100
-JOB_KINDS = "poll check voters", "poll close due", "meeting remind", "invitation send", "turn start"
+JOB_KINDS = "poll check voters", "poll deadline", "meeting remind", "invitation send", "turn start"
 SELECT_BALLOTS = (
     "SELECT poll_id, membership_id, text_digest, choice, choice_salt FROM ballot ORDER BY poll_id"
 )
@@ -77,7 +77,7 @@ async def test_every_operation_on_a_large_multipart_poll_is_short(tmp_path: Path
         await measure(360, CREATOR, '/meeting move M-1 "3 hours later"')
         before = count()
         await hall.app.store.read(
-            lambda tx: [determination.collect_evidence(tx, item) for item in polls.list_items(tx, 2)[5:]]
+            lambda tx: [determination.collect_evidence(tx, item) for item in polls.list_poll_items(tx, 2)[5:]]
         )
         assert count() - before < 100_000, "to declare the outcomes of all parts, no vote is read"
         await hall.app.store.write(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from storage.account.merging import PER_PERSON_TABLES
 from storage.db.registry import metadata
-from storage.groups.tables import ACCOUNT, MEMBERSHIP
+from storage.groups.tables import ACCOUNT_TABLE, MEMBERSHIP_TABLE
 
 
 def test_merging_handles_every_table_that_references_a_person() -> None:
@@ -13,6 +13,6 @@ def test_merging_handles_every_table_that_references_a_person() -> None:
         for table in metadata.tables.values()
         if any(key.column.table.name == "person" for key in table.foreign_keys)
     }
-    assert named == {table.name for table in (ACCOUNT, MEMBERSHIP, *PER_PERSON_TABLES)}, (
+    assert named == {table.name for table in (ACCOUNT_TABLE, MEMBERSHIP_TABLE, *PER_PERSON_TABLES)}, (
         "say in storage/account/merging.py what becomes of its rows when two persons become one"
     )

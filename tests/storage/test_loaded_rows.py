@@ -9,7 +9,7 @@ from storage.account import merging, retention
 from storage.account.erasure import erase_person
 from storage.account.retention import RetentionCountdown
 from storage.digests import schedules
-from storage.groups.tables import MEMBERSHIP, PersonRow
+from storage.groups.tables import MEMBERSHIP_TABLE, PersonRow
 from storage.integrations import recipients
 from storage.integrations.recipients import RecipientKind
 from storage.members import memberships, people
@@ -59,7 +59,7 @@ async def test_merging_updates_loaded_rows(world: World) -> None:
             people.get_person_row(tx, BEN),
             start_countdown(tx),
         )
-        merging.absorb_person(tx, first, BEN)
+        merging.merge_and_delete_person(tx, first, BEN)
         assert membership.person_id == first
         assert person not in tx
         assert countdown not in tx
@@ -83,7 +83,11 @@ async def test_a_new_countdown_replaces_the_loaded_one(world: World) -> None:
 async def test_a_membership_is_read_again_without_losing_assignments(world: World) -> None:
     def check(tx: UnitOfWork) -> None:
         row = memberships.get_membership_row(tx, BEN)
-        tx.exec(sa.update(MEMBERSHIP).where(MEMBERSHIP.c.id == BEN).values(temporary_role=Role.FACILITATOR))
+        tx.exec(
+            sa.update(MEMBERSHIP_TABLE)
+            .where(MEMBERSHIP_TABLE.c.id == BEN)
+            .values(temporary_role=Role.FACILITATOR)
+        )
         row.region = "Africa"
         assert memberships.get_membership_row(tx, BEN) is row
         assert (row.region, row.temporary_role) == ("Africa", Role.FACILITATOR)
@@ -98,7 +102,7 @@ async def test_changing_the_owner_of_a_recipient_updates_its_loaded_row(world: W
         recipients.set_owner(tx, RecipientKind.REPORT, report.key, BEN)
         assert report.owner_number == BEN
         recipients.pause_for_all_groups(tx)
-        assert report.owner_number == recipients.NO_OWNER
+        assert report.owner_number == recipients.NO_OWNER_NUMBER
 
     await set_up_group(world)
     await world.app.store.write(check)

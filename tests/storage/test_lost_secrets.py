@@ -47,7 +47,7 @@ async def test_members_are_asked_to_vote_again_if_the_key_file_is_lost_too(postg
     await set_up_secret_poll(world)
     Database(postgres_url).get_sidecar_path(KEY_FILE_SUFFIX).unlink()
     simulate_crash(postgres_url)
-    await world.app.jobs.recover_leases(world.now)
+    await world.app.job_queue.requeue_expired_leases(world.now)
     assert "Votes were lost on Tue 1 Dec. Please vote again." in (await world.advance(minutes=1)).get_post()
     await world.simulation.close()
 
@@ -59,6 +59,6 @@ async def test_another_machine_deletes_its_copy_of_the_key_when_it_recovers_leas
     on_other_machine = file.read_text()
     await world.advance(days=3)
     file.write_text(on_other_machine)
-    await world.app.jobs.recover_leases(world.now)
+    await world.app.job_queue.requeue_expired_leases(world.now)
     assert file.read_text().strip() == "{}"
     await world.simulation.close()

@@ -56,7 +56,7 @@ async def test_undo_restores_every_column(world: World, line: str, parts: str) -
         poll = get_poll(session)
         return [
             each.model_dump(exclude={"reader_independent", "voter"})
-            for each in (poll, *polls.list_items(session, poll.id))
+            for each in (poll, *polls.list_poll_items(session, poll.id))
         ]
 
     before = await world.read_db(dump)

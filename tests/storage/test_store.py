@@ -17,7 +17,7 @@ from bot.ports import UnavailableError
 from storage.db.store import MAX_COMMANDS_PER_TRANSACTION, READER_THREAD_COUNT, Store
 from storage.engine import idempotency
 from storage.groups.glossary import GlossaryEntry
-from storage.groups.tables import PERSON, Account, GroupRow
+from storage.groups.tables import PERSON_TABLE, Account, GroupRow
 from storage.session import UnitOfWork
 from tests.support import sample_feature
 from tests.support.harness import START, TIMEOUT_SECONDS
@@ -319,7 +319,7 @@ async def test_caller_on_a_closed_event_loop_does_not_break_the_writer(store: St
 
 
 # Readers
-_NAMES = sa.select(PERSON.c.name)
+_NAMES = sa.select(PERSON_TABLE.c.name)
 
 
 async def test_readers_cannot_write(store: Store) -> None:

@@ -7,7 +7,7 @@ import sqlalchemy as sa
 
 from bot.ports import EMAIL_ADDRESS_NAMESPACE, UnavailableError
 from storage.db.store import Store
-from storage.engine.vault import VAULT, DatabaseVault, delete_in_all_namespaces
+from storage.engine.vault import VAULT_TABLE, DatabaseVault, delete_in_all_namespaces
 from storage.session import UnitOfWork
 
 SECRET = "a long and random text"
@@ -15,12 +15,12 @@ SECRET = "a long and random text"
 
 async def list_rows(store: Store) -> list[tuple[str, ...]]:
     return await store.read(
-        lambda tx: list(tx.exec(sa.select(VAULT.c.namespace, VAULT.c.key, VAULT.c.value)))
+        lambda tx: list(tx.exec(sa.select(VAULT_TABLE.c.namespace, VAULT_TABLE.c.key, VAULT_TABLE.c.value)))
     )
 
 
 def delete_space(tx: UnitOfWork, space: str) -> None:
-    tx.exec(sa.delete(VAULT).where(VAULT.c.namespace.startswith(space)))
+    tx.exec(sa.delete(VAULT_TABLE).where(VAULT_TABLE.c.namespace.startswith(space)))
 
 
 async def test_values_can_be_stored_read_and_deleted(store: Store) -> None:
@@ -43,11 +43,14 @@ async def test_email_address_is_found_through_its_index(store: Store) -> None:
     await vault.put(EMAIL_ADDRESS_NAMESPACE, "web:/a", "Amina@example.org")
     await store.write(lambda tx: delete_space(tx, "plain.mailbox mail"))
     await vault.put(EMAIL_ADDRESS_NAMESPACE, "web:/b", "amina@example.org")
-    assert await vault.list_keys(EMAIL_ADDRESS_NAMESPACE, "AMINA+forum@example.org") == ["web:/a", "web:/b"]
+    assert await vault.list_keys_by_email(EMAIL_ADDRESS_NAMESPACE, "AMINA+forum@example.org") == [
+        "web:/a",
+        "web:/b",
+    ]
     await vault.put(EMAIL_ADDRESS_NAMESPACE, "web:/b", "ben@example.org")
-    assert await vault.list_keys(EMAIL_ADDRESS_NAMESPACE, "amina@example.org") == ["web:/a"]
+    assert await vault.list_keys_by_email(EMAIL_ADDRESS_NAMESPACE, "amina@example.org") == ["web:/a"]
     await store.write(lambda tx: delete_in_all_namespaces(tx, "web:/a"))
-    assert await vault.list_keys(EMAIL_ADDRESS_NAMESPACE, "amina@example.org") == []
+    assert await vault.list_keys_by_email(EMAIL_ADDRESS_NAMESPACE, "amina@example.org") == []
     assert not [row for row in await list_rows(store) if "amina" in str(row).lower()]
 
 
@@ -68,7 +71,7 @@ async def test_wrong_key_cannot_decrypt(store: Store) -> None:
 async def test_value_moved_to_another_key_is_rejected(store: Store) -> None:
     vault = DatabaseVault(store, SECRET)
     await vault.put("slack", "T1", "xoxb-1")
-    moved = sa.update(VAULT).values(key="T2")
+    moved = sa.update(VAULT_TABLE).values(key="T2")
     await store.write(lambda tx: tx.exec(moved).rowcount)
     with pytest.raises(UnavailableError, match="was moved to another row"):
         await vault.get("slack", "T2")

@@ -38,11 +38,11 @@ from bot.blocks import (
     to_chat_blocks,
 )
 from bot.frozen import frozen
-from bot.i18n import LazyText, ShortDate, verbatim_text
-from bot.i18n.catalog import get_native_name, list_languages
+from bot.i18n import LazyText, ShortDateArg, verbatim_text
+from bot.i18n.catalog import get_native_language_name, list_languages
 from bot.models.interactions import FieldType, Form, FormField, MessageContent, Reply, UserLocale
 from bot.rendering.formatter import PlainMarkup, format_full_datetime, format_short_date, format_text
-from bot.rendering.plain_text import format_quote, render_rows
+from bot.rendering.plain_text import format_quote, render_table_rows_as_lines
 from tests.adapters.discord.limit_checks import serialize_components
 from tests.support.harness import START
 
@@ -84,7 +84,7 @@ def load_expected_views() -> dict[str, ExpectedView]:
 def format_language_menu() -> str:
     """Format the options of a menu of all supported languages. The reference views list only two."""
     return "=" + "; ".join(
-        format_text(verbatim_text(get_native_name(code)), UserLocale(), PlainMarkup())
+        format_text(verbatim_text(get_native_language_name(code)), UserLocale(), PlainMarkup())
         for code in list_languages()
     )
 
@@ -166,7 +166,7 @@ class _NotationMarkup(PlainMarkup):
     def render_datetime(self, instant: datetime, locale: UserLocale) -> str:
         return format_full_datetime(instant, locale)
 
-    def render_short_date(self, date: ShortDate, locale: UserLocale) -> str:
+    def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         return format_short_date(date, locale)
 
 
@@ -202,9 +202,9 @@ def _render_block(block: ChatBlock, locale: UserLocale) -> str:
         case Footnote():
             return f"-# {' '.join(filter(None, (render_text(block.text), block.short_id)))}"
         case StatusLine():
-            return render_text(block.line_with_symbol)
+            return render_text(block.full_text_with_symbol)
         case FieldList() | Breakdown() | Table():
-            return "\n".join(render_rows(block, render_text))
+            return "\n".join(render_table_rows_as_lines(block, render_text))
         case Quote(is_copyable=True):
             return render_text(block.text)
         case Quote():

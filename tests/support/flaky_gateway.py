@@ -12,7 +12,7 @@ from adapters.console.gateway import RecordingGateway
 from bot.addresses import ChannelRef, MessageRef
 from bot.errors import DeliveryOutcome, GatewayError
 from bot.models.interactions import MessageContent
-from bot.ports import PartialDeliveryError, SearchUnsupportedError
+from bot.ports import MessageSearchUnsupportedError, PartialDeliveryError
 from bot.rendering.plain_text import render_plain_text
 
 
@@ -91,7 +91,7 @@ class FlakyGateway(RecordingGateway):
         """Search for a delivered message, as configured by `searchable` and `incomplete`."""
         self.search_times.append(attempted_at)
         if not self.searchable:
-            raise SearchUnsupportedError
+            raise MessageSearchUnsupportedError
         message = await RecordingGateway.find(self, channel, nonce, attempted_at)
         if message is not None and self.incomplete:
             raise PartialDeliveryError(message)

@@ -159,13 +159,13 @@ def _preload() -> None:
         import_module(module)
     from adapters.console import demo
     from bot.app.bootstrap import make_playground_builder
-    from bot.app.check import check_catalogs
+    from bot.app.check import check_translation_catalogs
     from bot.system import VirtualClock
 
     with tempfile.TemporaryDirectory() as folder:
         build, clock = make_playground_builder(Path(folder)), VirtualClock(demo.DEMO_START_TIME)
         asyncio.run(demo.run_demo(build, clock, lambda text: None, pauses=False, bold=False))
-    check_catalogs()
+    check_translation_catalogs()
 
 
 def _serve(listener: socket.socket) -> list[str]:

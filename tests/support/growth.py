@@ -21,9 +21,13 @@ from bot.addresses import ChannelRef
 from bot.app.bootstrap import build_app
 from bot.models.interactions import Reply, Request, RequestSource, SystemActor
 from bot.ports import Clock, Gateway
-from storage.digests.pinned_card import PINNED_CARD_KIND, REPOST_AFTER_MESSAGE_COUNT, refresh_agenda
+from storage.digests.pinned_card import (
+    PINNED_CARD_KIND,
+    REPOST_AFTER_MESSAGE_COUNT,
+    refresh_planned_meeting_agendas,
+)
 from storage.engine import outbox
-from storage.engine.outbox import OUTBOX
+from storage.engine.outbox import OUTBOX_TABLE
 from tests.support import large_installation, long_history
 from tests.support.harness import START, Actor, AppUnderTest, World
 from tests.support.scenarios.steps import send_lines
@@ -58,7 +62,7 @@ async def measure_by_size(folder: Path) -> tuple[StepCounts, StepCounts]:
     for path, groups in ((few, FEW_GROUPS), (many, MANY_GROUPS)):
         _copy_database(one, path)
         large_installation.duplicate_rows(f"sqlite:///{path}", groups)
-    large_installation.duplicate_rows(f"sqlite:///{many}", 1, [OUTBOX])
+    large_installation.duplicate_rows(f"sqlite:///{many}", 1, [OUTBOX_TABLE])
     return await _measure_operations(few), await _measure_operations(many)
 
 
@@ -105,7 +109,7 @@ async def _measure_pages(path: Path, now: datetime) -> StepCounts:
                 start_count = count()
                 response = await world.app.engine.handle(request)
                 assert isinstance(response, Reply)
-                assert response.accepted, command
+                assert response.is_successful, command
                 steps[f"{command} for {name}"] = count() - start_count
         await world.simulation.close()
     return steps
@@ -164,7 +168,7 @@ async def _measure_daily_commands(path: Path, now: datetime) -> StepCounts:
         await world.app.store.write(lambda tx: outbox.refresh_cards(tx, PINNED_CARD_KIND, "1"))
         await world.advance(seconds=10)
         await world.read_db(
-            lambda tx: outbox.count_later_cards(
+            lambda tx: outbox.count_cards_posted_after(
                 tx,
                 PINNED_CARD_KIND,
                 "1",
@@ -174,7 +178,7 @@ async def _measure_daily_commands(path: Path, now: datetime) -> StepCounts:
         )
         steps["pinned card"] = count() - start_count
         start_count = count()
-        await world.app.store.write(lambda tx: refresh_agenda(tx, 1))
+        await world.app.store.write(lambda tx: refresh_planned_meeting_agendas(tx, 1))
         await world.advance(seconds=10)
         steps["card of a meeting"] = count() - start_count
         await world.simulation.close()

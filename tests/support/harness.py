@@ -18,12 +18,12 @@ from typing import Protocol, TypeVar
 
 from adapters.console.gateway import RecordedMessage
 from adapters.console.simulation import DM_CHANNEL, MAIN_CHANNEL, Simulation, StepResult, make_console_channel
-from bot.engine.adapter_support import suggest_values
+from bot.engine.adapter_support import suggest_autocomplete_values
 from bot.engine.dispatcher import Engine
 from bot.errors import ErrorCode
 from bot.framework.signature import CommandSignature
 from bot.jobs.scheduler import Scheduler
-from bot.models.interactions import Form, MessageContent, Reply, Request, Response, UserGroup
+from bot.models.interactions import Form, MessageContent, PlatformUserGroup, Reply, Request, Response
 from bot.ports import Clock, Gateway
 from bot.rendering.plain_text import render_plain_form, render_plain_reply
 from bot.system import VirtualClock
@@ -44,9 +44,9 @@ class AppUnderTest(Protocol):
     store: Store
     engine: Engine[UnitOfWork]
     scheduler: Scheduler[UnitOfWork]
-    jobs: DatabaseJobQueue
+    job_queue: DatabaseJobQueue
 
-    async def start(self) -> None:
+    async def recover_unfinished_work(self) -> None:
         """Start the application and resume unfinished work."""
 
     async def close(self) -> None:
@@ -128,7 +128,7 @@ class Actor:
         """Send a command line in a channel, and deliver the messages that it causes."""
         return InteractionResult(await self.world.simulation.send_command(self.name, line, channel))
 
-    async def send_with_user_groups(self, line: str, *user_groups: UserGroup) -> InteractionResult:
+    async def send_with_user_groups(self, line: str, *user_groups: PlatformUserGroup) -> InteractionResult:
         """Send a command line that mentions user groups, whose members the platform reports as given."""
         request = self.make_request(line)
         groups = {group.name: group for group in user_groups}
@@ -150,25 +150,33 @@ class Actor:
     async def leave_workspace(self) -> InteractionResult:
         """Simulate this user leaving the workspace or server."""
         return InteractionResult(
-            await self.world.simulation.set_presence(self.name, f"{self.name} leaves", is_present=False)
+            await self.world.simulation.set_workspace_presence(
+                self.name, f"{self.name} leaves", is_present=False
+            )
         )
 
     async def add_platform_role(self, role: str) -> InteractionResult:
         """Give this user a platform role, such as "@delegates"."""
         return InteractionResult(
-            await self.world.simulation.set_role(self.name, f"{self.name} gets {role}", role, has_role=True)
+            await self.world.simulation.grant_or_revoke_role(
+                self.name, f"{self.name} gets {role}", role, has_role=True
+            )
         )
 
     async def remove_platform_role(self, role: str) -> InteractionResult:
         """Remove a platform role from this user."""
         return InteractionResult(
-            await self.world.simulation.set_role(self.name, f"{self.name} loses {role}", role, has_role=False)
+            await self.world.simulation.grant_or_revoke_role(
+                self.name, f"{self.name} loses {role}", role, has_role=False
+            )
         )
 
     async def rejoin_workspace(self) -> InteractionResult:
         """Simulate this user returning to the workspace or server."""
         return InteractionResult(
-            await self.world.simulation.set_presence(self.name, f"{self.name} returns", is_present=True)
+            await self.world.simulation.set_workspace_presence(
+                self.name, f"{self.name} returns", is_present=True
+            )
         )
 
     async def open_form(self, line: str, channel: str = MAIN_CHANNEL) -> Form:
@@ -194,7 +202,7 @@ class Actor:
         request = self.world.simulation.users.make_completion_request(
             self.name, path, values, make_console_channel(self.name, channel)
         )
-        choices = await suggest_values(self.world.app.engine, request, param, text)
+        choices = await suggest_autocomplete_values(self.world.app.engine, request, param, text)
         return [choice.value for choice in choices.items]
 
     def make_request(self, line: str, channel: str = MAIN_CHANNEL, *, id: str = "") -> Request:

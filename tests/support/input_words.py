@@ -18,7 +18,9 @@ from bot.parse.command_finder import map_names_to_implied_arguments
 from commands import FEATURES
 
 ROOT = Path(__file__).parents[2]
-LOOKUPS = re.compile(r"\b(?:keyword_set|KeywordSet|to_english_keywords|list_spellings|compile_localized)\(")
+LOOKUPS = re.compile(
+    r"\b(?:make_keyword_set|KeywordSet|to_english_keywords|list_keyword_spellings|compile_localized_pattern)\("
+)
 
 
 def list_command_names() -> set[str]:

@@ -10,12 +10,16 @@ from sqlmodel import AutoString
 
 from storage.db.database import Database
 from storage.db.registry import metadata
-from storage.engine.outbox import JOB, OUTBOX
-from storage.polls.polls import POLL
+from storage.engine.outbox import JOB_TABLE, OUTBOX_TABLE
+from storage.polls.polls import POLL_TABLE
 
-_REFERENCE_COLUMNS: Final = {OUTBOX.c.subject, OUTBOX.c.address, POLL.c.result_message_subject}
+_REFERENCE_COLUMNS: Final = {
+    OUTBOX_TABLE.c.subject,
+    OUTBOX_TABLE.c.address,
+    POLL_TABLE.c.result_message_subject,
+}
 """Columns that hold the key or address of something that is also copied."""
-_DUE_COLUMNS: Final = {JOB.c.due_at, JOB.c.available_at}
+_DUE_COLUMNS: Final = {JOB_TABLE.c.due_at, JOB_TABLE.c.available_at}
 _FAR_FUTURE: Final = "9999-12-31 00:00:00.000000+00:00"
 
 

@@ -11,11 +11,11 @@ from typing import Any, Final
 
 import sqlalchemy as sa
 
-from storage.audit import AUDIT_ENTRY
+from storage.audit import AUDIT_ENTRY_TABLE
 from storage.db.base import UtcDateTime
 from storage.db.registry import metadata
-from storage.engine.outbox import JOB, OUTBOX
-from storage.rotation.turns import TURN, TURN_ASSIGNMENT
+from storage.engine.outbox import JOB_TABLE, OUTBOX_TABLE
+from storage.rotation.turns import TURN_ASSIGNMENT_TABLE, TURN_TABLE
 
 PrimaryKeys = dict[sa.Table, set[tuple[Any, ...]]]
 """The primary keys of rows, by table."""
@@ -36,7 +36,7 @@ def read_primary_keys(path: Path) -> PrimaryKeys:
 
 def copy_into_past_weeks(path: Path, before: PrimaryKeys, after: PrimaryKeys, weeks: int) -> None:
     """Copy the rows that were added between `before` and `after`, in their current state, into past weeks."""
-    added = {table: after[table] - before[table] for table in after if table is not JOB}
+    added = {table: after[table] - before[table] for table in after if table is not JOB_TABLE}
     with closing(sqlite3.connect(path)) as database, database:
         database.row_factory = sqlite3.Row
         for table, keys in added.items():
@@ -44,7 +44,7 @@ def copy_into_past_weeks(path: Path, before: PrimaryKeys, after: PrimaryKeys, we
             for row in database.execute(f'SELECT * FROM "{table.name}"').fetchall():
                 if tuple(row[column.name] for column in table.primary_key) not in keys:
                     continue
-                if table is TURN_ASSIGNMENT and (row["turn_id"],) not in added[TURN]:
+                if table is TURN_ASSIGNMENT_TABLE and (row["turn_id"],) not in added[TURN_TABLE]:
                     continue  # Otherwise one turn would have hundreds of holders.
                 changed = _list_changing_columns(table, row, added)
                 columns = [
@@ -58,7 +58,7 @@ def copy_into_past_weeks(path: Path, before: PrimaryKeys, after: PrimaryKeys, we
 
 def _list_changing_columns(table: sa.Table, row: sqlite3.Row, added: PrimaryKeys) -> set[sa.Column[Any]]:
     """Return the columns that differ between copies: times, ids of copied rows, and unique values."""
-    changed = {OUTBOX.c.subject, AUDIT_ENTRY.c.subject}
+    changed = {OUTBOX_TABLE.c.subject, AUDIT_ENTRY_TABLE.c.subject}
     for column in table.c:
         targets = [key.column.table for key in column.foreign_keys] or [table] * (column.name == "id")
         if isinstance(column.type, UtcDateTime) or any(

@@ -10,7 +10,7 @@ from typing import Any
 import sqlalchemy as sa
 
 from bot.addresses import ChannelRef
-from bot.ports import Priority
+from bot.ports import QueuePriority
 from bot.system import VirtualClock
 from storage.db.short_ids import allocate_number
 from storage.engine import outbox
@@ -20,9 +20,9 @@ from tests.support.flaky_gateway import FlakyGateway
 from tests.support.harness import TIMEOUT_SECONDS
 
 SELECT_DEAD_LETTERS: Any = (
-    sa.select(outbox.OUTBOX.c.subject, outbox.OUTBOX.c.failure)
-    .where(outbox.OUTBOX.c.state == outbox.OutboxState.DEAD_LETTER)
-    .order_by(outbox.OUTBOX.c.id)
+    sa.select(outbox.OUTBOX_TABLE.c.subject, outbox.OUTBOX_TABLE.c.failure)
+    .where(outbox.OUTBOX_TABLE.c.state == outbox.OutboxState.DEAD_LETTER)
+    .order_by(outbox.OUTBOX_TABLE.c.id)
 )
 
 
@@ -45,7 +45,7 @@ class OutboxHarness:
             lambda tx: outbox.enqueue_message(tx, kind, subject, address, self.clock.now())
         )
 
-    async def enqueue_dms(self, count: int, priority: Priority) -> None:
+    async def enqueue_dms(self, count: int, priority: QueuePriority) -> None:
         """Queue a direct message for each of `count` users."""
 
         def queue(tx: UnitOfWork) -> None:
@@ -73,7 +73,7 @@ class OutboxHarness:
         end = self.clock.now() + timedelta(seconds=seconds)
         while (due := await self.app.scheduler.find_next_due_time()) is not None and due <= end:
             self.clock.advance_to(due)
-            await asyncio.wait_for(self.app.scheduler.run_pending(), TIMEOUT_SECONDS)
+            await asyncio.wait_for(self.app.scheduler.run_until_idle(), TIMEOUT_SECONDS)
         self.clock.advance_to(end)
 
     async def list_dead_letters(self) -> list[tuple[str, str]]:
@@ -86,7 +86,7 @@ class OutboxHarness:
         """Stop the application and start it again on the same database."""
         await self.app.close()
         self.build_app()
-        await self.app.start()
+        await self.app.recover_unfinished_work()
 
     def build_app(self) -> None:
         """Build a new application on the harness's database, without starting it."""

@@ -87,10 +87,10 @@ def rules_strategy(*methods: VotingMethod) -> st.SearchStrategy[PollRules]:
         PollRules,
         st.sampled_from(methods or BASIC_METHODS),
         threshold=optional_threshold,
-        quorum=shares,
-        group_threshold=optional_threshold,
-        group_quorum=shares,
-        groups=st.just(0) | st.integers(0, 4),
+        quorum_share=shares,
+        stakeholder_threshold=optional_threshold,
+        stakeholder_quorum_share=shares,
+        min_stakeholder_groups=st.just(0) | st.integers(0, 4),
     )
 
 

@@ -424,5 +424,5 @@ def _make_template(postgres: PostgresServer) -> None:
     with _open_connection(postgres.url) as admin:
         admin.execute(f'CREATE DATABASE "{postgres.template}" TEMPLATE template0')
     database = Database(_with_database(postgres.url, postgres.template))
-    database.ensure_schema()
+    database.create_or_check_schema()
     database.engine.dispose()

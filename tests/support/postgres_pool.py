@@ -16,7 +16,7 @@ import psycopg
 import pytest
 from psycopg.pq import TransactionStatus
 
-from storage.db.database import Database, get_head_version
+from storage.db.database import Database, get_latest_schema_version
 from tests.support.sqlite_pool import get_cached_engine
 
 _CONNECT, _VERSION = Database.connect, Database.read_schema_version
@@ -76,7 +76,7 @@ class PostgresPool:
             )
 
         def version(database: Database) -> str | None:
-            return get_head_version() if database.url == pooled_url else _VERSION(database)
+            return get_latest_schema_version() if database.url == pooled_url else _VERSION(database)
 
         with pytest.MonkeyPatch.context() as patch:
             patch.setattr(psycopg, "connect", _PooledConnection.connect)

@@ -18,16 +18,16 @@ from bot.addresses import ChannelRef
 from bot.app.plugins import load_capabilities
 from bot.blocks import Block, Button, ButtonRow, Paragraph
 from bot.engine.dispatcher import Engine
-from bot.errors import CommandError, not_found
-from bot.framework.buttons import make_inverse_command_buttons
+from bot.errors import CommandError, not_found_error
+from bot.framework.buttons import make_undo_buttons_for_inverse_command
 from bot.framework.commands import (
     Command,
     Confirm,
     ConfirmWhen,
     FormSpec,
+    GroupScope,
     Permission,
-    Scope,
-    Slash,
+    SlashCommand,
 )
 from bot.framework.context import CommandContext, MessageContext
 from bot.framework.feature import (
@@ -57,13 +57,21 @@ from bot.frozen import frozen
 from bot.i18n import Code, Text, verbatim_text
 from bot.jobs.outbox_dispatcher import OutboxDispatcher
 from bot.jobs.scheduler import Scheduler
-from bot.models.interactions import FieldType, Form, MessageContent, Reply, Suggestion, UserGroup, UserLocale
+from bot.models.interactions import (
+    FieldType,
+    Form,
+    MessageContent,
+    PlatformUserGroup,
+    Reply,
+    Suggestion,
+    UserLocale,
+)
 from bot.models.members import Role
 from bot.ports import Clock, Gateway
 from bot.system import generate_key
 from storage import audit
 from storage.db.database import Database
-from storage.db.short_ids import SHORT_ID_COUNTER, allocate_number
+from storage.db.short_ids import SHORT_ID_COUNTER_TABLE, allocate_number
 from storage.db.store import Store
 from storage.engine import outbox
 from storage.engine.job_queue import DatabaseJobQueue
@@ -112,7 +120,7 @@ class CreateHouse(Command):
     path = "tea house"
     description = Text("Found a tea house in this channel")
     permission = Permission.ANYONE
-    scope = Scope.NONE
+    scope = GroupScope.NONE
     name: Annotated[str, TextParam(description=Text("its name"), bare=True)]
 
 
@@ -199,7 +207,7 @@ def log_command(ctx: TeaContext, command: Command) -> Reply:
             ctx.group.id,
             type(command).path.replace(" ", "."),
             ctx.now,
-            actor=membership.number if membership else None,
+            actor=membership.participant_number if membership else None,
         )
     return _make_reply(Text("Done: {path}", path=Code(type(command).path)))
 
@@ -211,7 +219,7 @@ class TakeCup(Command):
     path = "tea cup"
     aliases = ("tea fetch", "fetch one")
     description = Text("Take a cup: the next number")
-    entry_points = (Slash("mug"),)
+    entry_points = (SlashCommand("mug"),)
     note: Annotated[str, TextParam(description=Text("something to remember"))] = ""
     reason: Annotated[str, LongTextParam(description=Text("why, personally"))] = ""
 
@@ -226,7 +234,7 @@ def take_cup(ctx: TeaContext, command: TakeCup) -> Reply:
         ctx.group.id,
         "tea.cup",
         ctx.now,
-        actor=ctx.membership.number,
+        actor=ctx.membership.participant_number,
         subject=f"C-{number}",
         facts={"note": command.note},
         personal=personal,
@@ -239,9 +247,9 @@ def take_cup(ctx: TeaContext, command: TakeCup) -> Reply:
     return _make_reply(Text("Here is {cup}.", cup=Code(f"C-{number}")), button)
 
 
-_COUNT_CUPS = sa.select(SHORT_ID_COUNTER.c.last_number).where(
-    SHORT_ID_COUNTER.c.group_id == sa.bindparam("group", type_=sa.Integer),
-    SHORT_ID_COUNTER.c.kind == CUP_ID_PREFIX,
+_COUNT_CUPS = sa.select(SHORT_ID_COUNTER_TABLE.c.last_number).where(
+    SHORT_ID_COUNTER_TABLE.c.group_id == sa.bindparam("group", type_=sa.Integer),
+    SHORT_ID_COUNTER_TABLE.c.kind == CUP_ID_PREFIX,
 )
 
 
@@ -267,7 +275,7 @@ def get_cup(ctx: TeaContext, text: str, is_key: bool) -> Cup:
         digits = text.casefold().removeprefix("c-")
         cup = Cup(ctx.group.id, int(digits)) if digits.isdecimal() and len(digits) < 9 else None
     if cup is None or not 0 < cup.number <= count_cups(ctx.tx, cup.group_id):
-        raise not_found(Text("There is no cup {typed} here.", typed=text))
+        raise not_found_error(Text("There is no cup {typed} here.", typed=text))
     return cup
 
 
@@ -296,7 +304,7 @@ def drink_cup(ctx: TeaContext, command: DrinkCup) -> Reply:
         ctx.group.id,
         "tea.drunk",
         ctx.now,
-        actor=ctx.membership.number,
+        actor=ctx.membership.participant_number,
         subject=f"C-{command.cup.number}",
     )
     return _make_reply(Text("Drunk: {cup}", cup=Code(f"C-{command.cup.number}")))
@@ -314,7 +322,9 @@ class RecommendCup(Command):
 
 def recommend_cup(ctx: TeaContext, command: RecommendCup) -> Reply:
     """Log a recommendation, and repeat its text."""
-    audit.append_entry(ctx.tx, ctx.group.id, "tea.recommended", ctx.now, actor=ctx.membership.number)
+    audit.append_entry(
+        ctx.tx, ctx.group.id, "tea.recommended", ctx.now, actor=ctx.membership.participant_number
+    )
     return _make_reply(Text("C-{number}: {words}", number=command.cup.number, words=command.words))
 
 
@@ -360,7 +370,7 @@ def change_cup(ctx: TeaContext, command: BreakCup | WarmCup | CoolCup) -> Reply:
         ctx.group.id,
         path.replace(" ", "."),
         ctx.now,
-        actor=ctx.membership.number,
+        actor=ctx.membership.participant_number,
         subject=f"C-{cup.number}",
     )
     text = Text("C-{number}: {path}", number=cup.number, path=Code(path))
@@ -368,7 +378,9 @@ def change_cup(ctx: TeaContext, command: BreakCup | WarmCup | CoolCup) -> Reply:
         return _make_reply(text)
     values = (("group", str(cup.group_id)), ("cup", cup.key))
     return _make_reply(
-        text, *make_inverse_command_buttons("tea cool", *values), Button(Text("Break"), "tea break", values)
+        text,
+        *make_undo_buttons_for_inverse_command("tea cool", *values),
+        Button(Text("Break"), "tea break", values),
     )
 
 
@@ -414,7 +426,7 @@ def brew_tea(ctx: TeaContext, command: BrewTea) -> Reply:
         ctx.group.id,
         "tea.brewed",
         ctx.now,
-        actor=ctx.membership.number,
+        actor=ctx.membership.participant_number,
         facts={"title": command.title_, "sort": command.sort, "sides": list(command.sides)},
     )
     return _make_reply(
@@ -459,7 +471,7 @@ class InviteGuests(Command):
         str, TextParam(description=Text("what you celebrate"), label=Text("What do you celebrate?"))
     ]
     guests: Annotated[
-        PersonRef | UserGroup | tuple[PersonRef, ...] | None,
+        PersonRef | PlatformUserGroup | tuple[PersonRef, ...] | None,
         PersonParam(
             description=Text("who comes"), label=Text("Who comes?"), hint=Text("Empty: all."), multiple=True
         ),
@@ -577,7 +589,9 @@ def spill_tea(ctx: TeaContext, command: SpillTea) -> Reply:
     """Raise a `CommandError` or an unexpected exception, before or after writing."""
     if command.how.startswith("late"):
         allocate_number(ctx.tx, ctx.group.id, CUP_ID_PREFIX)
-        audit.append_entry(ctx.tx, ctx.group.id, "tea.spilt", ctx.now, actor=ctx.membership.number)
+        audit.append_entry(
+            ctx.tx, ctx.group.id, "tea.spilt", ctx.now, actor=ctx.membership.participant_number
+        )
     if command.how.endswith("refuse"):
         raise CommandError(Text("Mind the carpet."))
     raise ZeroDivisionError("the handle came off")
@@ -623,7 +637,7 @@ class SendMessage(Command):
     path = "tea shout"
     description = Text("Call something out, to a channel or a person")
     permission = Permission.ANYONE
-    scope = Scope.NONE
+    scope = GroupScope.NONE
     kind: Annotated[str, TextParam(description=Text("tea call, tea rumour or tea secret"))]
     subject: Annotated[str, TextParam(description=Text("of what"))]
     address: Annotated[str, TextParam(description=Text("where"))]
@@ -685,8 +699,8 @@ feature = Feature[UnitOfWork](
         Job("tea rattle", "cup", announce_whistle, misfire_grace_time=RATTLE_GRACE_TIME),
         Job("tea burst", "cup", fail_job),
     ),
-    entities=(EntityLookup("cup", get_cup, suggest_cups, lambda cup: f"C-{cup.number}", "C"),),
-    messages=(
+    entity_lookups=(EntityLookup("cup", get_cup, suggest_cups, lambda cup: f"C-{cup.number}", "C"),),
+    message_types=(
         OutboxMessageType("tea shelf", render_shelf),
         OutboxMessageType("tea call", render_call),
         OutboxMessageType("tea toast", render_toast),
@@ -708,14 +722,14 @@ class TeaRoom:
     store: Store
     engine: Engine[UnitOfWork]
     scheduler: Scheduler[UnitOfWork]
-    jobs: DatabaseJobQueue
+    job_queue: DatabaseJobQueue
     dispatcher: OutboxDispatcher[UnitOfWork]
     clock: Clock
     registry: Registry[UnitOfWork] = field(default_factory=lambda: REGISTRY)
 
-    async def start(self) -> None:
+    async def recover_unfinished_work(self) -> None:
         """Requeue whatever a previous run left unfinished."""
-        await self.jobs.recover_at_startup(self.clock.now())
+        await self.job_queue.recover_at_startup(self.clock.now())
 
     async def close(self) -> None:
         """Stop the scheduler and release the database."""
@@ -735,7 +749,7 @@ def make_tea_room(
     """Open and prepare the database at `url`, and assemble the application around it."""
     database = Database(url)
     database.acquire_lock()
-    database.ensure_schema()
+    database.create_or_check_schema()
     store = Store(database, load_capabilities())
     jobs = DatabaseJobQueue(store)
     engine = Engine(registry, store, clock, generate_key)
@@ -751,8 +765,8 @@ def make_channel(name: str = "main") -> ChannelRef:
 
 def list_job_due_times(tx: UnitOfWork, kind: str, subject: str) -> list[Any]:
     """List the due times of the scheduled jobs with a kind and subject, earliest first."""
-    matching = sa.select(outbox.JOB.c.due_at).where(
-        outbox.JOB.c.kind == kind, outbox.JOB.c.subject == subject
+    matching = sa.select(outbox.JOB_TABLE.c.due_at).where(
+        outbox.JOB_TABLE.c.kind == kind, outbox.JOB_TABLE.c.subject == subject
     )
-    query = matching.order_by(outbox.JOB.c.due_at)
+    query = matching.order_by(outbox.JOB_TABLE.c.due_at)
     return list(tx.scalars(query))

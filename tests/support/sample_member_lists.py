@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from adapters.console.simulation import make_console_account
-from bot.models.interactions import UserGroup
+from bot.models.interactions import PlatformUserGroup
 
 OPENSLIDES = """\ufeff"title","first_name","last_name","email","member_number","structure_level","groups","number",\
 "vote_weight","gender","pronoun","username","default_password","is_active","is_physical_person","is_present",\
@@ -20,9 +20,12 @@ leaves early"
 """
 
 
-def make_civil_user_group(*names: str, left_out: Sequence[str] = (), unsure: int = 0) -> UserGroup:
+def make_civil_user_group(*names: str, left_out: Sequence[str] = (), unsure: int = 0) -> PlatformUserGroup:
     """Build the platform user group `@civil` with the given members."""
     accounts = {make_console_account(name): name for name in names}
-    return UserGroup(
-        name="@civil", accounts=accounts, excluded_names=tuple(left_out), unidentified_member_count=unsure
+    return PlatformUserGroup(
+        name="@civil",
+        accounts=accounts,
+        bot_and_deactivated_names=tuple(left_out),
+        unidentified_member_count=unsure,
     )

@@ -20,8 +20,8 @@ from adapters.email.platform import EmailPlatform
 from adapters.web.http.server import HttpServer
 from adapters.web.platform import WebPlatform
 from adapters.webhooks.gateway import WebhookGateway
-from bot.app.bootstrap import build_app, make_web_and_email
-from bot.engine.platform import Services
+from bot.app.bootstrap import build_app, make_web_and_email_platforms
+from bot.engine.platform import PlatformServices
 from bot.ports import Clock, Gateway
 from bot.settings import Settings
 from storage.engine.vault import DatabaseVault
@@ -203,8 +203,8 @@ class Site:
 
     async def run_pending(self) -> None:
         """Wait for the web platform's background work, and run the jobs that are due."""
-        await self.platform.flush_emails()
-        await self.world.app.scheduler.run_pending()
+        await self.platform.flush_deferred_emails()
+        await self.world.app.scheduler.run_until_idle()
 
     async def close(self) -> None:
         """Close the sessions of all clients."""
@@ -249,7 +249,7 @@ async def open_site(url: str, smtputf8: bool = True, /, **settings: str) -> Asyn
 
     def make_site_app(url: str, gateways: Mapping[str, Gateway], clock: Clock) -> AppUnderTest:
         parsed_settings = Settings.model_validate(variables)
-        web, email = make_web_and_email(parsed_settings, clock)
+        web, email = make_web_and_email_platforms(parsed_settings, clock)
         platforms.append((web, email))
         gateways = {
             **gateways,
@@ -263,7 +263,7 @@ async def open_site(url: str, smtputf8: bool = True, /, **settings: str) -> Asyn
     server = HttpServer("127.0.0.1", port, variables.get("CONVENOR_TRUSTED_PROXY"))
     assert await server.start()
     vault = DatabaseVault(world.app.store, SECRET)
-    services = Services(
+    services = PlatformServices(
         engine=world.app.engine, vault=vault, clock=world.simulation.clock, add_route=server.add_route
     )
     web, email = platforms[-1]

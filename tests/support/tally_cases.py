@@ -244,4 +244,4 @@ class ReferenceMeekCount:
 
 def get_round_votes(rounds: Sequence[Any], index: int) -> dict[int, Fraction]:
     """Return the votes of each option in the round with the given index."""
-    return dict(rounds[index].votes)
+    return dict(rounds[index].votes_by_option)

@@ -81,7 +81,7 @@ def parse_row(row: CorpusRow) -> str | tuple[datetime, ...]:
 def _list_occurrences(row: CorpusRow, now: datetime, timezone: str) -> str | tuple[datetime, ...]:
     recurrence = parse_recurrence(row["phrase"])
     instant = anchor = find_first_occurrence(recurrence, timezone, now)
-    if recurrence.rrule.needs_anchor_day or anchor is None:
+    if recurrence.parsed_rule.takes_day_from_first_occurrence or anchor is None:
         return "ask: "
     occurrences: list[datetime] = []
     while instant is not None and len(occurrences) < row["expected"].count(";") + 1:

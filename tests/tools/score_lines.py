@@ -226,7 +226,7 @@ async def _main(arguments: Sequence[str]) -> None:
     with TemporaryDirectory() as folder:
         empty = Path(folder) / "empty.db"
         database = Database(f"sqlite:///{empty}")
-        database.ensure_schema()
+        database.create_or_check_schema()
         database.engine.dispose()
         with closing(SqlitePool(empty)) as kept:
             for state, lines in table.group_by_state().items():

@@ -33,12 +33,12 @@ from bot.i18n import Text, catalog
 from bot.models.interactions import Form, MessageContent, Response, UserLocale
 from bot.rendering.formatter import PlainMarkup, extract_placeholders
 from bot.rendering.plain_text import (
-    render_notification,
     render_plain_form,
     render_plain_reply,
     render_plain_text,
+    render_push_notification_text,
 )
-from commands.locales.update import build_template, get_message_id, read_catalog
+from commands.locales.update import build_message_template, get_message_id, read_catalog
 from tests.support.harness import World
 
 PSEUDO_LANGUAGE = "ka"
@@ -119,7 +119,7 @@ class PseudoLocale:
     """A catalogue directory that adds the pseudo-locale, and a record of the messages shown in it."""
 
     def __init__(self, folder: Path) -> None:
-        messages = [message for message in build_template() if message.id]
+        messages = [message for message in build_message_template() if message.id]
         self.message_keys = [get_message_key(message) for message in messages]
         """All messages, indexed by their number."""
         self.seen: dict[MessageKey, str] = {}
@@ -216,7 +216,7 @@ def render_output(
         localized = replace(content, locale=override_language(content.locale))
         parts += (
             render_plain_text(localized.blocks, localized.locale, markup=markup),
-            render_notification(localized, markup),
+            render_push_notification_text(localized, markup),
         )
     return "\n".join(parts)
 
@@ -295,7 +295,7 @@ def main(language: str) -> None:
         for text, line in asyncio.run(_collect_in_new_world(MONTH, PAGES)).items()
         if text not in week
     }
-    messages = {get_message_key(message): message for message in build_template()}
+    messages = {get_message_key(message): message for message in build_message_template()}
     missing = Catalog(locale=language, fuzzy=False)
     for step, seen in (("week", week), ("month", month)):
         remaining = list_missing_keys(language, seen)

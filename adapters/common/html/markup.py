@@ -13,7 +13,7 @@ from html import escape
 from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
 from bot.framework.email_updates import GROUP_ID_LINK_PREFIX
 from bot.frozen import frozen
-from bot.i18n import DueDate, RelativeTime, ShortDate, ShortDay, Text
+from bot.i18n import DueDate, RelativeTime, ShortDateArg, ShortDay, Text
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import (
     PlainMarkup,
@@ -21,8 +21,8 @@ from bot.rendering.formatter import (
     format_relative_date,
     format_short_date,
     format_text,
+    localize_date_argument,
     localize_datetime,
-    localize_day,
 )
 
 _PLAIN = PlainMarkup()
@@ -42,14 +42,14 @@ class HtmlMarkup:
     Line breaks are kept. The caller converts them to `<br>` once the text is complete.
     """
 
-    group_path: str = ""
+    group_url_path: str = ""
     """The group's URL path, such as `/harmattan`. Short ids link to their pages below it."""
     current_short_id: str = ""
     """The short id of the entity on the current page, which is not linked to itself."""
     command_renderer: Callable[[str], str] = render_code_element
     """Renders text that a chat user would be told to type."""
 
-    def render_literal(self, text: str, locale: UserLocale) -> str:
+    def render_trusted_text(self, text: str, locale: UserLocale) -> str:
         """Escape translated text."""
         return escape(text, quote=False) if "<" in text or "&" in text else text
 
@@ -78,8 +78,8 @@ class HtmlMarkup:
             return self.command_renderer(text)
         isolated = f"<bdi>{text}</bdi>"
         return (
-            f'<a href="{self.group_path}/{text}">{isolated}</a>'
-            if self.group_path and text != self.current_short_id
+            f'<a href="{self.group_url_path}/{text}">{isolated}</a>'
+            if self.group_url_path and text != self.current_short_id
             else isolated
         )
 
@@ -101,8 +101,8 @@ class HtmlMarkup:
         ):
             return rendered
         group = (
-            self.group_path[1:]
-            if self.group_path and target.channel.channel[:1] == GROUP_ID_LINK_PREFIX
+            self.group_url_path[1:]
+            if self.group_url_path and target.channel.channel[:1] == GROUP_ID_LINK_PREFIX
             else target.channel.channel
         )
         path = "/".join(filter(None, ("", group, target.message)))
@@ -126,11 +126,11 @@ class HtmlMarkup:
             instant, _PLAIN.render_long_date(instant, locale), localize_datetime(instant, locale)[0]
         )
 
-    def render_short_date(self, date: ShortDate, locale: UserLocale) -> str:
+    def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         """Render a short date as a `<time>` element, such as "in 7 days: Tue 15 Dec, 18:00 in Accra"."""
         text = format_date_with_city(date, locale)
         if isinstance(date, DueDate | ShortDay):
-            return _render_time(date.instant, text, localize_day(date, locale))
+            return _render_time(date.instant, text, localize_date_argument(date, locale))
         if isinstance(date, RelativeTime) and (distance := format_relative_date(date, locale)):
             text = format_text(Text("{distance}: {moment}", distance=distance, moment=text), locale, _PLAIN)
         return _render_time(date.instant, text)
@@ -139,7 +139,7 @@ class HtmlMarkup:
 class EmailMarkup(PlainMarkup):
     """Inline markup for the plain text part of an email."""
 
-    def render_short_date(self, date: ShortDate, locale: UserLocale) -> str:
+    def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         """Format a date with its city, because the recipient's time zone is unknown."""
         return format_date_with_city(date, locale)
 
@@ -151,7 +151,7 @@ class EmailMarkup(PlainMarkup):
 class EmailSubjectMarkup(PlainMarkup):
     """Inline markup for the subject of an email."""
 
-    def render_short_date(self, date: ShortDate, locale: UserLocale) -> str:
+    def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         """Format a date without its time of day."""
         return format_short_date(date if isinstance(date, DueDate) else ShortDay(date.instant), locale)
 

@@ -44,11 +44,11 @@ from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import split_lines
 
-LONG_TITLE_LENGTH = 90
+SMALL_TYPE_TITLE_MIN_LENGTH = 90
 """Length in characters from which a page title is set in smaller type."""
 _MAX_NARROW_COLUMNS = 3
 """Table columns that fit the width of a phone."""
-INLINE_FORM_ID = "opens"
+INLINE_BUTTONS_FORM_ID = "opens"
 """The id of the form that the buttons inside running text submit."""
 _PLAIN = PlainMarkup()
 
@@ -89,7 +89,7 @@ class HtmlRenderer:
     """A renderer of blocks as HTML, for one locale and one page."""
 
     locale: UserLocale
-    group_path: str = ""
+    group_url_path: str = ""
     """The group's URL path, such as `/harmattan`."""
     current_short_id: str = ""
     """The short id of the entity that the page shows."""
@@ -107,11 +107,11 @@ class HtmlRenderer:
     def render_text(self, text: LazyText) -> str:
         """Translate a text and render it as inline HTML."""
         return format_text(
-            text, self.locale, HtmlMarkup(self.group_path, self.current_short_id, self._render_command)
+            text, self.locale, HtmlMarkup(self.group_url_path, self.current_short_id, self._render_command)
         ).replace("\n", "<br>")
 
     def _render_command(self, line: str) -> str:
-        """Render a command in running text as a link, or as a button of the page's inline form."""
+        """Render a command in running text as a link, a button of the page's inline form, a label or code."""
         resolved = self.resolve_command(line)
         if resolved is None:
             return render_code_element(line)
@@ -123,7 +123,7 @@ class HtmlRenderer:
         if not self.hidden_inputs:
             return label
         target = escape(f"{resolved.path}?{urlencode(resolved.values)}")
-        return f'<button class="link" form="{INLINE_FORM_ID}" name="open" value="{target}">{label}</button>'
+        return f'<button class="link" form="{INLINE_BUTTONS_FORM_ID}" name="open" value="{target}">{label}</button>'
 
     def render_attribute_value(self, text: LazyText) -> str:
         """Translate a text and escape it, without tags, for use as an attribute value."""
@@ -161,7 +161,7 @@ class HtmlRenderer:
         rest = list(blocks)
         top = [f'<p class="id"><bdi>{self.current_short_id}</bdi></p>'] if self.current_short_id else []
         if rest and isinstance(first := rest[0], Heading | Paragraph | StatusLine):
-            top.append(self._render_title(first.line if isinstance(first, StatusLine) else first.text))
+            top.append(self._render_title(first.full_text if isinstance(first, StatusLine) else first.text))
             rest = rest[1:]
         if rest and isinstance(rest[0], StatusLine):
             status = self._render_block(rest.pop(0), 2)
@@ -200,7 +200,11 @@ class HtmlRenderer:
 
     def _render_title(self, text: LazyText) -> str:
         title = self.render_text(text)
-        return f'<h1 class="long">{title}</h1>' if len(title) >= LONG_TITLE_LENGTH else f"<h1>{title}</h1>"
+        return (
+            f'<h1 class="long">{title}</h1>'
+            if len(title) >= SMALL_TYPE_TITLE_MIN_LENGTH
+            else f"<h1>{title}</h1>"
+        )
 
     def _render_block(self, block: Block, level: int) -> str:
         render = self.render_text
@@ -257,9 +261,9 @@ class HtmlRenderer:
     def _render_list_item(self, item: ListItem) -> str:
         """Render a list item. A pending item shows its buttons instead of a date."""
         title = self.render_text(item.title)
-        group_path = f"/{item.group_slug}" if item.group_slug else self.group_path
+        group_path = f"/{item.group_slug}" if item.group_slug else self.group_url_path
         url = escape(f"{group_path}/{item.short_id}") if group_path and item.short_id else ""
-        if link := url or (item.show_button and escape(self.get_button_url(item.show_button))):
+        if link := url or (item.title_link_button and escape(self.get_button_url(item.title_link_button))):
             title = f'<a href="{link}">{strip_links(title)}</a>'
         parts = [f'<p class="title">{title}</p>']
         if item.short_id and not item.buttons:
@@ -323,7 +327,7 @@ class HtmlRenderer:
         head = "".join(f'<th scope="col">{self.render_text(cell)}</th>' for cell in block.header)
         tags = (
             [f'<td data-head="{self.render_attribute_value(cell)}">' for cell in block.header[1:]]
-            if block.is_stackable
+            if block.stacks_on_narrow_screens
             else repeat("<td>")
         )
         rows = ""
@@ -332,7 +336,7 @@ class HtmlRenderer:
                 f"{tag}{self.render_text(cell)}</td>" for tag, cell in zip(tags, others, strict=False)
             )
             rows += f'<tr><th scope="row">{self.render_text(first)}</th>{cells}</tr>'
-        opening = '<table class="fold">' if block.is_stackable else "<table>"
+        opening = '<table class="fold">' if block.stacks_on_narrow_screens else "<table>"
         table = f"{opening}<thead><tr>{head}</tr></thead><tbody>{rows}</tbody></table>"
         label = ", ".join(map(self.render_attribute_value, block.header))
         style = "wide many" if len(block.header) > _MAX_NARROW_COLUMNS else "wide"
@@ -432,7 +436,7 @@ class HtmlRenderer:
 
         label = Text("Show summary") if select.selected_value else Text("Send")
         buttons = " ".join(
-            (submit(replace(select.form_button, label=label), ' class="go"'), *map(submit, actions))
+            (submit(replace(select.open_form_button, label=label), ' class="go"'), *map(submit, actions))
         )
         return self._render_form(
             f"<fieldset><legend>{self.render_text(select.label)}</legend>{options}</fieldset>"
@@ -478,19 +482,19 @@ def _pop_sidebar_blocks(blocks: list[Block]) -> list[Block]:
     return sidebar
 
 
-def get_title(blocks: Iterable[Block]) -> LazyText:
+def get_title_from_blocks(blocks: Iterable[Block]) -> LazyText:
     """Return the first heading, paragraph, status line or quoted line, or "Inbox" if there is none."""
     for block in blocks:
         if isinstance(block, Heading | Paragraph):
             return block.text
         if isinstance(block, StatusLine):
-            return block.line
+            return block.full_text
         if isinstance(block, Quote):
             return split_lines(block.text)[0]
     return Text("Inbox")
 
 
-def find_form_button(blocks: Iterable[Block]) -> Button | None:
+def find_embedded_form_button(blocks: Iterable[Block]) -> Button | None:
     """Return the button whose form is embedded in the page, or None."""
     for heading, *others in _split_sections(blocks):
         if _find_area(heading) is PageArea.FORM and others and isinstance(others[0], ButtonRow):

@@ -15,6 +15,6 @@ class GroupCreationPolicy(StrEnum):
     NOBODY = "nobody"
 
 
-def make_first_group_url(links: LinkSigner) -> str:
+def make_create_first_group_url(links: LinkSigner) -> str:
     """Return a link with which the operator can create a group while there is none."""
     return links.make_personal_url(LinkClaims("", CREATE_GROUP_PATH, can_create_group=True))

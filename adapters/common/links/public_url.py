@@ -78,7 +78,7 @@ class PublicUrlMonitor:
 
     def __init__(self, settings: Settings, links: LinkSigner) -> None:
         self._settings, self._links = settings, links
-        self._installation_id = links.make_digest("public address")
+        self._installation_id = links.make_keyed_digest("public address")
         self._visited = asyncio.Event()
         self.has_public_url = settings.web_url is not None and not is_local_url(settings.web_url)
         """Whether a URL is configured and is not a local one."""
@@ -106,7 +106,7 @@ class PublicUrlMonitor:
             200, f"{self._installation_id} {verified}".encode(), headers={"Cache-Control": "no-store"}
         )
 
-    def wrap_handler(self, handler: HttpHandler) -> HttpHandler:
+    def wrap_to_detect_public_requests(self, handler: HttpHandler) -> HttpHandler:
         """Wrap a request handler so that a request from the internet verifies the public URL."""
 
         async def wrapper(http_request: HttpRequest) -> HttpResponse:
@@ -136,6 +136,9 @@ class PublicUrlMonitor:
         """Probe the public URL until it is verified, and store the result in the vault.
 
         A later outage does not delay invitations, because their links work again once it ends.
+
+        Nothing is probed if the URL is missing or local, or was verified before. A request from the
+        internet also ends the probing.
         """
         if self._links.unreachable_reason is None or not self.has_public_url:
             return

@@ -16,20 +16,22 @@ from typing import Generic
 from adapters.common.links.signing import TOKEN_LIFETIMES, LinkClaims, TokenPurpose
 from bot.blocks import Block, Button, ListItem
 from bot.engine.dispatcher import DRAFT_BUTTON_PATHS
-from bot.engine.platform import Services
+from bot.engine.platform import PlatformServices
 from bot.errors import CommandError
 from bot.framework import drafts
-from bot.framework.buttons import CANCEL_PATH, COMMAND_MENU_PATH
+from bot.framework.buttons import CANCEL_CONFIRMATION_PATH, COMMAND_MENU_PATH
 from bot.framework.commands import Permission
 from bot.framework.params import EntityParam
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.signature import GROUP_PARAM, CommandSignature
 from bot.models.interactions import Request
-from bot.parse.parser import unpack_menu_choice
+from bot.parse.parser import convert_menu_choice_to_click
 from bot.ports import EXPIRING_NAMESPACE_PREFIX, T
 
 
-def make_inbox_scope(buttons: Iterable[Button], signatures: Mapping[str, CommandSignature]) -> str:
+def make_inbox_link_scope_hashes(
+    buttons: Iterable[Button], signatures: Mapping[str, CommandSignature]
+) -> str:
     """Return the `LinkClaims.scope_hashes` for an inbox link in an email with these buttons."""
     hashes = (
         _hash_entities(signatures[button.path], dict(button.values))
@@ -68,7 +70,7 @@ def _hash(arguments: Mapping[str, str], target: str) -> str:
 class LinkScopeGuard(Generic[T]):
     """A tracker of used links, which restricts each to its scope."""
 
-    def __init__(self, services: Services[T]) -> None:
+    def __init__(self, services: PlatformServices[T]) -> None:
         self._engine, self._vault, self._clock = services.engine, services.vault, services.clock
 
     def make_page_claims(self, link: LinkClaims, link_id: str, issued_at: datetime) -> LinkClaims:
@@ -81,7 +83,9 @@ class LinkScopeGuard(Generic[T]):
         if signature is not None:
             scope = " ".join(
                 sorted(
-                    (_hash_entities if link.unconfirmed_email else _hash_targets)(signature, link.arguments)
+                    (_hash_entities if link.unconfirmed_email else _hash_targets)(
+                        signature, link.command_arguments
+                    )
                 )
             )
         expires_at = (
@@ -91,19 +95,26 @@ class LinkScopeGuard(Generic[T]):
             + TOKEN_LIFETIMES[TokenPurpose.PAGE]
         )
         return replace(
-            link, is_from_link=True, link_ids=link_id, scope_hashes=scope, expires_on=f"{expires_at:%Y%m%d}"
+            link,
+            is_page_opened_by_link=True,
+            opened_link_hashes=link_id,
+            scope_hashes=scope,
+            expires_on=f"{expires_at:%Y%m%d}",
         )
 
-    async def is_restricted(self, page: LinkClaims, session: LinkClaims | None) -> bool:
+    async def is_page_restricted_to_scope(self, page: LinkClaims, session: LinkClaims | None) -> bool:
         """Return whether a page is restricted to its link's scope.
 
         The page that first used the link is not restricted, so its form can be submitted twice. Nor is a
         page in a browser that is signed in as the same user.
+
+        A page that no link opened is never restricted. A link that was issued as restricted is so even on
+        first use.
         """
-        if not page.is_from_link or (session is not None and session.user_key == page.user_key):
+        if not page.is_page_opened_by_link or (session is not None and session.user_key == page.user_key):
             return False
         return page.is_restricted_to_scope or any(
-            key != page.key for key in (await self._vault.get_all(_make_namespace(page))).values()
+            key != page.token_id for key in (await self._vault.get_all(_make_namespace(page))).values()
         )
 
     async def is_link_used(self, page: LinkClaims) -> bool:
@@ -115,24 +126,29 @@ class LinkScopeGuard(Generic[T]):
 
         The record is kept until the link expires or the account is erased.
         """
-        if page.is_from_link and not await self.is_link_used(page):
-            await self._vault.put(_make_namespace(page), str(page.account), page.key)
+        if page.is_page_opened_by_link and not await self.is_link_used(page):
+            await self._vault.put(_make_namespace(page), str(page.account), page.token_id)
 
     async def is_request_in_scope(self, page: LinkClaims, request: Request) -> bool:
-        """Return whether a request stays within the scope of the page's link."""
-        if request.path == CANCEL_PATH:
+        """Return whether a request stays within the scope of the page's link.
+
+        Cancelling always does. Unknown commands, and those for facilitators or coordinators, never do.
+        """
+        if request.path == CANCEL_CONFIRMATION_PATH:
             return True
-        resolved = await self.resolve_request(request)
+        resolved = await self.resolve_menu_choice_or_draft(request)
         return resolved is not None and self._is_in_scope(page, resolved.path, resolved.arguments)
 
-    async def resolve_request(self, request: Request) -> Request | None:
+    async def resolve_menu_choice_or_draft(self, request: Request) -> Request | None:
         """Resolve a menu choice or a draft to the command and arguments that the engine will run.
+
+        Any other request is returned unchanged.
 
         Returns:
             The resolved request, or None if the choice is invalid or the draft is not found.
         """
         try:
-            request = unpack_menu_choice(request) if request.path == COMMAND_MENU_PATH else request
+            request = convert_menu_choice_to_click(request) if request.path == COMMAND_MENU_PATH else request
         except CommandError:
             return None
         if request.path not in DRAFT_BUTTON_PATHS and not request.draft_key:
@@ -144,16 +160,20 @@ class LinkScopeGuard(Generic[T]):
         if draft is None:
             return None
         is_button = request.path in DRAFT_BUTTON_PATHS
-        return drafts.reopen_draft(request, draft, key) if is_button else drafts.merge_draft(request, draft)
+        return (
+            drafts.make_request_from_draft(request, draft, key)
+            if is_button
+            else drafts.merge_draft_into_request(request, draft)
+        )
 
-    def filter_inbox(self, page: LinkClaims, blocks: Iterable[Block]) -> tuple[Block, ...]:
+    def filter_inbox_to_scope(self, page: LinkClaims, blocks: Iterable[Block]) -> tuple[Block, ...]:
         """Return the inbox items that have buttons within the page's scope, with only those buttons."""
 
         def restrict(item: ListItem) -> ListItem:
             buttons = (
                 button for button in item.buttons if self._is_in_scope(page, button.path, dict(button.values))
             )
-            return replace(item, buttons=tuple(buttons), group_slug="", show_button=None)
+            return replace(item, buttons=tuple(buttons), group_slug="", title_link_button=None)
 
         items = (restrict(block) for block in blocks if isinstance(block, ListItem))
         return tuple(item for item in items if item.buttons)
@@ -169,4 +189,4 @@ class LinkScopeGuard(Generic[T]):
 
 
 def _make_namespace(page: LinkClaims) -> str:
-    return f"{EXPIRING_NAMESPACE_PREFIX}{page.expires_on} used link {page.link_ids}"
+    return f"{EXPIRING_NAMESPACE_PREFIX}{page.expires_on} used link {page.opened_link_hashes}"

@@ -52,7 +52,7 @@ class FormSubmission:
     received_timestamp: int = 0
     """The Unix time just before the credentials were checked."""
 
-    def get_value(self, name: str) -> str:
+    def get_field_value(self, name: str) -> str:
         """Return the first value of a field without surrounding whitespace, or "" if it is absent."""
         return next((value.strip() for field, value in self.fields if field == name), "")
 
@@ -113,7 +113,7 @@ def _split_fields(http_request: HttpRequest) -> list[tuple[bytes, bytes]]:
     return [piece.partition(b"=")[::2] for piece in pieces]
 
 
-def make_link_id(token: str) -> str:
+def hash_link_token(token: str) -> str:
     """Return a hash that identifies a link's token but grants no access."""
     return sha256(token.encode()).hexdigest()[:16]
 
@@ -139,13 +139,15 @@ class SessionCookies:
         signed = await expand_short_link(self._vault, token) if purpose is TokenPurpose.LINK else token
         claims, signed_at = self._links.verify(purpose, signed)
         # A page that a link opened is revoked together with that link.
-        by_link = purpose is TokenPurpose.LINK or (purpose is TokenPurpose.PAGE and claims.is_from_link)
+        by_link = purpose is TokenPurpose.LINK or (
+            purpose is TokenPurpose.PAGE and claims.is_page_opened_by_link
+        )
         if purpose is TokenPurpose.LINK:
-            ids = {make_link_id(token)}
+            ids = {hash_link_token(token)}
         elif by_link:
-            ids = set(claims.link_ids.split())
+            ids = set(claims.opened_link_hashes.split())
         else:
-            ids = {claims.key}
+            ids = {claims.token_id}
         issued_at = (
             datetime.fromtimestamp(claims.session_start_timestamp, UTC)
             if purpose is TokenPurpose.SESSION
@@ -153,7 +155,7 @@ class SessionCookies:
         )
         # An unknown visitor's link signs in to any account that already has its address.
         known_accounts = (
-            await self._vault.list_keys(EMAIL_ADDRESS_NAMESPACE, claims.unconfirmed_email)
+            await self._vault.list_keys_by_email(EMAIL_ADDRESS_NAMESPACE, claims.unconfirmed_email)
             if claims.visitor_name and claims.unconfirmed_email
             else ()
         )
@@ -163,10 +165,13 @@ class SessionCookies:
             if purpose is TokenPurpose.PAGE and not by_link:  # The page's session is verified separately.
                 return False
             revoked_ids = (
-                self._vault.read(tx, _REVOKED_NAMESPACE, f"{_REVOKED_KEY_PREFIX} {account.user}") or ""
+                self._vault.get_in_transaction(
+                    tx, _REVOKED_NAMESPACE, f"{_REVOKED_KEY_PREFIX} {account.user}"
+                )
+                or ""
                 for account in accounts
             )
-            revoked_times = (tx.find_revoked_at(account, is_link=by_link) for account in accounts)
+            revoked_times = (tx.find_access_revoked_at(account, is_link=by_link) for account in accounts)
             return bool(ids & set(" ".join(revoked_ids).split())) or any(
                 issued_at <= revoked_at for revoked_at in revoked_times if revoked_at
             )
@@ -182,16 +187,18 @@ class SessionCookies:
         except (BadSignatureError, LinkExpiredError):
             return None
 
-    def make_author_cookie_headers(self, claims: LinkClaims) -> dict[str, str]:
+    def make_contributor_cookie_headers(self, claims: LinkClaims) -> dict[str, str]:
         """Return headers that mark the browser in which an unknown visitor wrote a contribution.
 
         The cookie does not sign anyone in.
         """
         return self._make_cookie_headers(
-            self._links.make_digest(f"wrote {claims.user_key}"), _AUTHOR_COOKIE_SECONDS, _AUTHOR_COOKIE_SUFFIX
+            self._links.make_keyed_digest(f"wrote {claims.user_key}"),
+            _AUTHOR_COOKIE_SECONDS,
+            _AUTHOR_COOKIE_SUFFIX,
         )
 
-    def is_author_browser(self, claims: LinkClaims, headers: Mapping[str, str]) -> bool:
+    def has_contributor_cookie(self, claims: LinkClaims, headers: Mapping[str, str]) -> bool:
         """Return whether this browser wrote the contribution that a link carries.
 
         Email scanners lack the cookie. The IP address would prove nothing, because a whole conference can
@@ -199,12 +206,13 @@ class SessionCookies:
         """
         cookie = _get_cookie(headers, self._cookie_name + _AUTHOR_COOKIE_SUFFIX)
         return compare_digest(
-            cookie.encode(errors="replace"), self._links.make_digest(f"wrote {claims.user_key}").encode()
+            cookie.encode(errors="replace"),
+            self._links.make_keyed_digest(f"wrote {claims.user_key}").encode(),
         )
 
     def make_submission_digest(self, http_request: HttpRequest) -> str:
         """Derive an unguessable digest from a request, which is the same if the form is submitted twice."""
-        return self._links.make_digest(
+        return self._links.make_keyed_digest(
             f"form {sha256(http_request.path.encode() + http_request.body).hexdigest()}"
         )
 
@@ -215,10 +223,14 @@ class SessionCookies:
         """
         session = replace(
             claims,
-            key=claims.key or generate_key(),
+            token_id=claims.token_id or generate_key(),
             session_start_timestamp=claims.session_start_timestamp or self._get_timestamp(),
         )
-        max_age = int(TOKEN_LIFETIMES[TokenPurpose.SESSION].total_seconds()) if claims.is_persistent else None
+        max_age = (
+            int(TOKEN_LIFETIMES[TokenPurpose.SESSION].total_seconds())
+            if claims.is_persistent_session
+            else None
+        )
         return self._make_cookie_headers(self._links.sign(TokenPurpose.SESSION, session), max_age)
 
     def _get_timestamp(self) -> int:
@@ -241,7 +253,7 @@ class SessionCookies:
         """
         key = f"{_REVOKED_KEY_PREFIX} {session.user_key}"
         revoked = (await self._vault.get(_REVOKED_NAMESPACE, key) or "").split()
-        revoked += [session.key, *session.link_ids.split()]
+        revoked += [session.token_id, *session.opened_link_hashes.split()]
         await self._vault.put(_REVOKED_NAMESPACE, key, " ".join(revoked[-_MAX_REVOKED:]))
 
     async def verify_submission(self, http_request: HttpRequest) -> FormSubmission:
@@ -262,6 +274,10 @@ class SessionCookies:
         page, _ = await self.verify_token(TokenPurpose.PAGE, token)
         fields = parse_form_fields(http_request)
         session = await self.find_session(http_request.headers)
-        if page.user_key and not page.is_from_link and (session is None or session.user_key != page.user_key):
+        if (
+            page.user_key
+            and not page.is_page_opened_by_link
+            and (session is None or session.user_key != page.user_key)
+        ):
             raise BadSignatureError
         return FormSubmission(page, session, fields, received_at)

@@ -19,7 +19,7 @@ from bot.addresses import WEB_PLATFORM, AccountRef
 from bot.frozen import frozen
 from bot.i18n import LazyText
 from bot.models.auth import EMAIL_CHANGE_REVERT_PERIOD, AuthLevel
-from bot.models.webhooks import Networks
+from bot.models.webhooks import IpNetworks
 from bot.ports import EMAIL_ADDRESS_NAMESPACE, EXPIRING_NAMESPACE_PREFIX, Clock, UnavailableError, Vault
 from bot.system import generate_key
 
@@ -38,7 +38,7 @@ class TokenPurpose(StrEnum):
     FLASH = "said"
     """Identifies a stored reply. Its `command_path` holds the id of the request."""
     REVERT_EMAIL = "revert"
-    """Reverses the email address change that `key` identifies."""
+    """Reverses the email address change that `token_id` identifies."""
 
 
 TOKEN_LIFETIMES: Final = {
@@ -62,22 +62,22 @@ class LinkClaims:
     """The key of the user's web account. Empty for a visitor who has none yet."""
     command_path: str = ""
     """The command that a link opens. Empty for the inbox."""
-    arguments: Mapping[str, str] = field(default_factory=dict)
+    command_arguments: Mapping[str, str] = field(default_factory=dict)
     group_slug: str = ""
     """The slug of the group that a link or page belongs to. If it is set, entities are named by short id."""
     unconfirmed_email: str = ""
     """The email address that the link was sent to, if it is not yet confirmed as the user's."""
     visitor_name: str = ""
     """The name that an unknown visitor entered."""
-    is_from_link: bool = False
+    is_page_opened_by_link: bool = False
     """For a page: whether a link opened it, in which case it needs no session."""
-    key: str = ""
+    token_id: str = ""
     """The unique id of a page, session or link."""
     extra_lifetime_days: int = 0
     """For a link: the days by which its usual lifetime is extended."""
-    link_ids: str = ""
+    opened_link_hashes: str = ""
     """For a page: the id of the link that opened it. For a session: those of all its links, space-separated."""
-    is_persistent: bool = False
+    is_persistent_session: bool = False
     """For a session: whether it survives closing the browser."""
     can_create_group: bool = False
     scope_hashes: str = ""
@@ -90,7 +90,7 @@ class LinkClaims:
     """For a link: its email was sent only for signing in. For a session: such a link or a code started it."""
     session_start_timestamp: int = 0
     """For a session: the Unix time at which it was authenticated. Signing it again does not escape a revocation."""
-    needs_action_notice: bool = False
+    needs_email_after_first_change: bool = False
     """For a session: the member has not yet been emailed about a change that was made in it."""
 
     @property
@@ -100,7 +100,9 @@ class LinkClaims:
             return AuthLevel.LINK
         if self.is_verified_sign_in:
             return AuthLevel.VERIFIED
-        return AuthLevel.SESSION if self.needs_action_notice else AuthLevel.SESSION_WITH_CHANGE_NOTICE
+        return (
+            AuthLevel.SESSION if self.needs_email_after_first_change else AuthLevel.SESSION_WITH_CHANGE_NOTICE
+        )
 
     @property
     def account(self) -> AccountRef:
@@ -121,7 +123,7 @@ class LinkExpiredError(Exception):
 
 
 class LinkSigner:
-    """The implementation of `WebLinks`, which signs and verifies tokens with the installation's secret.
+    """The implementation of `WebServices`, which signs and verifies tokens with the installation's secret.
 
     Args:
         secret: The installation's secret key.
@@ -142,7 +144,7 @@ class LinkSigner:
         sends_email: bool = False,
         can_store_secrets: bool = False,
         anyone_can_create: bool = False,
-        webhook_networks: Networks = (),
+        webhook_networks: IpNetworks = (),
     ) -> None:
         class OurTime(TimestampSigner):
             def get_timestamp(self) -> int:
@@ -196,7 +198,7 @@ class LinkSigner:
             raise LinkExpiredError(claims)
         return claims, signed_at.astimezone(UTC)
 
-    def make_digest(self, nonce: str) -> str:
+    def make_keyed_digest(self, nonce: str) -> str:
         """Derive 128 unguessable bits from a nonce, as hex digits.
 
         The same nonce gives the same digest, so an email keeps its Message-ID when it is retried.
@@ -210,10 +212,10 @@ class LinkSigner:
             replace(
                 claims,
                 command_path="",
-                arguments={},
-                key=generate_key(),
+                command_arguments={},
+                token_id=generate_key(),
                 extra_lifetime_days=0,
-                is_persistent=False,
+                is_persistent_session=False,
             ),
         )
 
@@ -222,7 +224,7 @@ class LinkSigner:
 
         Each URL is unique, even within one second, because an earlier link may already be used.
         """
-        return f"{self.url}/in/{self.sign(TokenPurpose.LINK, replace(claims, key=generate_key()[:6]))}"
+        return f"{self.url}/in/{self.sign(TokenPurpose.LINK, replace(claims, token_id=generate_key()[:6]))}"
 
     def make_sign_in_url(self, account: AccountRef | None = None) -> str:
         """Return a personal link to the account's inbox, or the sign-in page's URL if there is no account."""
@@ -231,49 +233,56 @@ class LinkSigner:
     def read_email_address(self, tx: Any, account: AccountRef) -> str:
         """Return the account's email address, or "" if it is unknown or cannot be decrypted."""
         with suppress(UnavailableError):  # The address was encrypted with another key.
-            return (self.vault and self.vault.read(tx, EMAIL_ADDRESS_NAMESPACE, str(account))) or ""
+            return (
+                self.vault and self.vault.get_in_transaction(tx, EMAIL_ADDRESS_NAMESPACE, str(account))
+            ) or ""
         return ""
 
-    def count_related_join_requests(self, account: AccountRef) -> int:
+    def count_join_requests_from_same_network(self, account: AccountRef) -> int:
         """Count the accounts that asked to join from this account's network in the last 24 hours."""
         return self.join_request_tracker.count_accounts_on_same_network(str(account))
 
     def save_secret(self, tx: Any, key: str, value: str) -> None:
         """Store a command's secret in the vault."""
         assert self.vault is not None, "the vault is set at start-up"
-        self.vault.write(tx, _SECRETS_NAMESPACE, key, value)
+        self.vault.put_in_transaction(tx, _SECRETS_NAMESPACE, key, value)
 
     def read_secret(self, tx: Any, key: str) -> str:
         """Return a command's secret, or "" if it is missing or cannot be decrypted."""
         with suppress(UnavailableError):
-            return (self.vault and self.vault.read(tx, _SECRETS_NAMESPACE, key)) or ""
+            return (self.vault and self.vault.get_in_transaction(tx, _SECRETS_NAMESPACE, key)) or ""
         return ""
 
     def list_accounts_by_email(self, tx: Any, address: str) -> Sequence[AccountRef]:
         """List the accounts that the vault finds under an email address."""
         assert self.vault is not None, "the vault is set at start-up"
-        return [AccountRef.parse(ref) for ref in self.vault.read_keys(tx, EMAIL_ADDRESS_NAMESPACE, address)]
+        return [
+            AccountRef.parse(ref)
+            for ref in self.vault.list_keys_by_email_in_transaction(tx, EMAIL_ADDRESS_NAMESPACE, address)
+        ]
 
     def save_email_address(self, tx: Any, account: AccountRef, address: str) -> None:
         """Store the account's email address in the vault."""
         assert self.vault is not None, "the vault is set at start-up"
-        self.vault.write(tx, EMAIL_ADDRESS_NAMESPACE, str(account), address)
+        self.vault.put_in_transaction(tx, EMAIL_ADDRESS_NAMESPACE, str(account), address)
 
-    def save_previous_address(
+    def save_previous_email_address(
         self, tx: Any, account: AccountRef, key: str, address: str, until: datetime
     ) -> None:
         """Store a replaced email address until a given day, so that the change can be reversed."""
         assert self.vault is not None, "the vault is set at start-up"
-        self.vault.write(tx, _make_previous_namespace(key, until), str(account), address)
+        self.vault.put_in_transaction(tx, _make_previous_namespace(key, until), str(account), address)
 
-    def find_previous_address(self, tx: Any, account: AccountRef, key: str, until: datetime) -> str | None:
+    def find_previous_email_address(
+        self, tx: Any, account: AccountRef, key: str, until: datetime
+    ) -> str | None:
         """Return the email address that a change replaced, or None."""
         assert self.vault is not None, "the vault is set at start-up"
-        return self.vault.read(tx, _make_previous_namespace(key, until), str(account))
+        return self.vault.get_in_transaction(tx, _make_previous_namespace(key, until), str(account))
 
-    def make_revert_url(self, account: AccountRef, key: str) -> str:
+    def make_revert_email_change_url(self, account: AccountRef, key: str) -> str:
         """Return the URL that reverses a change of email address."""
-        token = self.sign(TokenPurpose.REVERT_EMAIL, LinkClaims(account.user, key=key))
+        token = self.sign(TokenPurpose.REVERT_EMAIL, LinkClaims(account.user, token_id=key))
         return f"{self.url}{REVERT_EMAIL_URL_PREFIX}{token}"
 
 

@@ -28,9 +28,9 @@ if TYPE_CHECKING:
 log = logging.getLogger(__name__)
 
 IMAP_TIMEOUT_SECONDS: Final = 30.0
-IDLE_TIMEOUT_SECONDS: Final = 300
+IMAP_IDLE_TIMEOUT_SECONDS: Final = 300
 """How long to wait in IDLE before checking the mailbox anyway."""
-POLL_INTERVAL_SECONDS: Final = 60.0
+MAILBOX_POLLING_INTERVAL_SECONDS: Final = 60.0
 """The interval between checks if the server does not support IDLE."""
 RECONNECT_DELAY_SECONDS: Final = 60.0
 MAX_EMAIL_AGE: Final = timedelta(days=60)
@@ -68,7 +68,7 @@ class MailboxWatcher:
     async def run(self, handler: EmailHandler) -> None:
         """Pass each new email to the handler until cancelled, reconnecting after errors."""
         loop = asyncio.get_running_loop()
-        expected_errors: tuple[type[Exception], ...] = (*list_imap_errors(), UnavailableError)
+        expected_errors: tuple[type[Exception], ...] = (*list_imap_exception_types(), UnavailableError)
 
         def handle_in_loop(raw: bytes, has_body: bool) -> MailboxAction:
             return asyncio.run_coroutine_threadsafe(handler(raw, has_body), loop).result()
@@ -123,10 +123,10 @@ class MailboxWatcher:
                 if supports_idle:
                     _idle(mailbox)
                 else:
-                    self._stopping.wait(POLL_INTERVAL_SECONDS)
+                    self._stopping.wait(MAILBOX_POLLING_INTERVAL_SECONDS)
 
 
-def list_imap_errors() -> tuple[type[Exception], ...]:
+def list_imap_exception_types() -> tuple[type[Exception], ...]:
     """List the exception types that an IMAP connection can raise."""
     from imap_tools import ImapToolsError
 
@@ -146,7 +146,7 @@ def open_mailbox(url: str) -> Iterator[BaseMailBox]:
         (mailbox.login if f"{user}{password}".isascii() else mailbox.login_utf8)(user, password)
         yield mailbox
     finally:
-        with suppress(*list_imap_errors()):
+        with suppress(*list_imap_exception_types()):
             mailbox.logout()
         with suppress(OSError):
             mailbox.client.shutdown()
@@ -175,7 +175,7 @@ def _idle(mailbox: BaseMailBox) -> None:
 
     mailbox.idle.start()  # type: ignore[no-untyped-call]
     if not _has_buffered_input(mailbox.client):
-        get_socket_poller(mailbox.client.sock, IDLE_TIMEOUT_SECONDS)
+        get_socket_poller(mailbox.client.sock, IMAP_IDLE_TIMEOUT_SECONDS)
     mailbox.idle.stop()  # type: ignore[no-untyped-call]
 
 

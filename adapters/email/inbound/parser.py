@@ -82,7 +82,7 @@ class InboundEmail:
 
     message_id: str
     """The Message-ID. If it is missing, one is derived from the bytes, so that duplicates share it."""
-    referenced_message_keys: tuple[str, ...]
+    referenced_message_id_local_parts: tuple[str, ...]
     """The Message-ID local parts of the Convenor emails that it refers to, nearest first."""
     parent_message_id: str
     """The Message-ID of the direct parent. A "yes" further down a thread may be meant for someone else."""
@@ -102,7 +102,7 @@ class InboundEmail:
     """The addresses in `List-Post`, `To` and `Cc`, which may include a mailing list."""
     possible_authors: tuple[tuple[str, str], ...]
     """Names and addresses of the possible authors, most likely first. Lists may put their own address in `From`."""
-    is_forged: bool
+    has_failed_sender_check: bool
     """Whether DMARC failed, or `From` does not have exactly one address. False does not prove authenticity."""
     is_hard_bounce: bool
     """Whether it reports a permanent delivery failure."""
@@ -111,8 +111,11 @@ class InboundEmail:
     has_attachments: bool
 
 
-def list_own_message_keys(text: str, own_address: str) -> tuple[str, ...]:
-    """List the distinct local parts of the Message-IDs in a text that have `own_address`'s domain."""
+def list_own_message_id_local_parts(text: str, own_address: str) -> tuple[str, ...]:
+    """List the distinct local parts of the Message-IDs in a text that have `own_address`'s domain.
+
+    At most `_MAX_HEADER_VALUES` are returned.
+    """
     domain = own_address.rpartition("@")[2].casefold()
     keys = (key for key, host in _MESSAGE_ID.findall(text) if host.casefold() == domain)
     return tuple(dict.fromkeys(keys))[:_MAX_HEADER_VALUES]
@@ -155,8 +158,8 @@ def parse_email(raw: bytes, own_address: str) -> InboundEmail:
     )
     return InboundEmail(
         message_id=id_match[0] if id_match else f"<{sha256(raw).hexdigest()[:24]}@unknown.invalid>",
-        referenced_message_keys=list_own_message_keys(references, own_address)
-        or list_own_message_keys(report_text, own_address),
+        referenced_message_id_local_parts=list_own_message_id_local_parts(references, own_address)
+        or list_own_message_id_local_parts(report_text, own_address),
         parent_message_id=parent[0] if (parent := _MESSAGE_ID.search(references)) else "",
         sender_address=_normalize_address(sender),
         sender_name=_clean_name(name),
@@ -170,7 +173,7 @@ def parse_email(raw: bytes, own_address: str) -> InboundEmail:
             islice(_iter_addresses(message, "List-Post", "To", "Cc"), _MAX_HEADER_VALUES)
         ),
         possible_authors=tuple((_clean_name(name), address) for name, address in authors if address),
-        is_forged=len(senders) != 1
+        has_failed_sender_check=len(senders) != 1
         or any(map(_is_dmarc_failure, _list_headers(message, "Authentication-Results"))),
         is_hard_bounce=bool(
             re.search(r"(?im)^action:\s*failed", report_text) and re.search(r"(?im)^status:\s*5", report_text)

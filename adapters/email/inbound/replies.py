@@ -13,12 +13,16 @@ from hashlib import sha256
 from typing import Generic
 
 from adapters.email.inbound.imap import MailboxAction
-from adapters.email.inbound.parser import InboundEmail, list_own_message_keys
+from adapters.email.inbound.parser import InboundEmail, list_own_message_id_local_parts
 from adapters.email.inbound.sandbox import SandboxedEmailParser, UnreadableEmailError
 from bot.addresses import WEB_PLATFORM, ChannelRef
-from bot.engine.platform import Services
+from bot.engine.platform import PlatformServices
 from bot.errors import ErrorCode
-from bot.framework.buttons import EMAIL_COMMENT_PATH, EMAIL_EXPOSED_PATH, EMAIL_REPLY_PATH
+from bot.framework.buttons import (
+    MAILING_LIST_REPLY_COMMAND_PATH,
+    PROCESS_EMAIL_REPLY_COMMAND_PATH,
+    REPORT_LEAKED_EMAIL_COMMAND_PATH,
+)
 from bot.models.interactions import Reply, Request, RequestSource, SystemActor
 from bot.ports import EMAIL_ADDRESS_NAMESPACE, SentEmail, T, UnavailableError
 
@@ -28,12 +32,14 @@ log = logging.getLogger(__name__)
 class EmailReplyHandler(Generic[T]):
     """A handler that turns inbound emails into votes, comments and bounce records."""
 
-    def __init__(self, services: Services[T], parser: SandboxedEmailParser) -> None:
+    def __init__(self, services: PlatformServices[T], parser: SandboxedEmailParser) -> None:
         self._engine, self._vault, self._clock = services.engine, services.vault, services.clock
         self._parser, self._own_address = parser, parser.own_address
 
     async def handle_email(self, raw: bytes, has_body: bool) -> MailboxAction:
         """Process an email, or only its headers, and return what to do with it in the mailbox.
+
+        An email that cannot be parsed or processed is logged, and is to be flagged.
 
         Raises:
             OSError: The parser process is not working.
@@ -81,15 +87,17 @@ class EmailReplyHandler(Generic[T]):
         """Return the sent emails that it refers to, whether it went to a group's list, and whether it is ours."""
         lists = (ChannelRef(WEB_PLATFORM, "", address) for address in email.recipient_addresses)
         return (
-            [*filter(None, map(tx.find_sent_email, email.referenced_message_keys))],
+            [*filter(None, map(tx.find_sent_email, email.referenced_message_id_local_parts))],
             any(tx.load_caller_info(None, channel, None).group is not None for channel in lists),
-            any(map(tx.find_sent_email, list_own_message_keys(email.message_id, self._own_address))),
+            any(
+                map(tx.find_sent_email, list_own_message_id_local_parts(email.message_id, self._own_address))
+            ),
         )
 
     async def _submit_reply(self, sent_email: SentEmail, email: InboundEmail) -> None:
         known_address = await self._vault.get(EMAIL_ADDRESS_NAMESPACE, str(sent_email.account)) or ""
         is_from_recipient = (
-            known_address.casefold() == email.sender_address.casefold() and not email.is_forged
+            known_address.casefold() == email.sender_address.casefold() and not email.has_failed_sender_check
         )
         arguments = {
             "text": email.unquoted_text,
@@ -97,15 +105,18 @@ class EmailReplyHandler(Generic[T]):
             "message": email.message_id,
             "files": "yes" if email.has_attachments else "no",
             "indirect": "no"
-            if sent_email.message_id in list_own_message_keys(email.parent_message_id, self._own_address)
+            if sent_email.message_id
+            in list_own_message_id_local_parts(email.parent_message_id, self._own_address)
             else "yes",
         }
-        await self._execute(EMAIL_REPLY_PATH, sent_email, email.message_id, arguments)
+        await self._execute(PROCESS_EMAIL_REPLY_COMMAND_PATH, sent_email, email.message_id, arguments)
 
     async def _submit_comment(self, sent_email: SentEmail, email: InboundEmail) -> None:
         """Submit a reply on a mailing list as a comment by its claimed author.
 
         The author is found even if the list has put its own address in `From`.
+
+        Nothing is submitted without text or an author's name, or if the email comes from Convenor's own address.
         """
         own_addresses = sent_email.account.user, self._own_address.casefold()
         name, address = next(
@@ -115,7 +126,7 @@ class EmailReplyHandler(Generic[T]):
         name = re.sub(r"(?i)\s(?:via|through)\s.*$", "", name) or address.partition("@")[0][:80]
         if email.unquoted_text and name and email.sender_address != self._own_address:
             await self._execute(
-                EMAIL_COMMENT_PATH,
+                MAILING_LIST_REPLY_COMMAND_PATH,
                 sent_email,
                 email.message_id,
                 {"text": email.unquoted_text, "name": name, "sender": address},
@@ -124,7 +135,7 @@ class EmailReplyHandler(Generic[T]):
     async def _report_exposed(self, sent_emails: Sequence[SentEmail]) -> None:
         """Report personal emails whose Message-IDs and links have reached a mailing list's archive."""
         for sent_email in sent_emails:
-            await self._execute(EMAIL_EXPOSED_PATH, sent_email, "", {})
+            await self._execute(REPORT_LEAKED_EMAIL_COMMAND_PATH, sent_email, "", {})
 
     async def _execute(
         self, path: str, sent_email: SentEmail, message_id: str, arguments: dict[str, str]
@@ -138,7 +149,9 @@ class EmailReplyHandler(Generic[T]):
         digest = sha256(f"{sent_email.message_id} {message_id}".encode()).hexdigest()[:32]
         user = sent_email.account.user
         channel = (
-            ChannelRef(WEB_PLATFORM, "", user) if "@" in user else ChannelRef.private(sent_email.account)
+            ChannelRef(WEB_PLATFORM, "", user)
+            if "@" in user
+            else ChannelRef.for_private_conversation(sent_email.account)
         )
         arguments = {
             "letter": sent_email.message_id,

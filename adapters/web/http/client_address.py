@@ -17,7 +17,7 @@ log = logging.getLogger(__name__)
 
 FORWARDED_FOR_HEADER: Final = "X-Forwarded-For"
 _PROXY_HEADERS: Final = (FORWARDED_FOR_HEADER, "Forwarded", "X-Real-IP")
-TRUSTED_PROXY_SETTING: Final = "CONVENOR_TRUSTED_PROXY"
+TRUSTED_PROXY_ENV_VAR_NAME: Final = "CONVENOR_TRUSTED_PROXY"
 UNTRUSTED_PROXY_JSON_KEY: Final = "proxy"
 """The key under which `/healthz` reports an unconfigured proxy to `convenor check`."""
 
@@ -28,7 +28,7 @@ class ClientAddress:
 
     ip: str
     """The client's IP address. Empty if a proxy hides it."""
-    queue_key: str
+    request_queue_key: str
     """The key by which clients share a request queue, so that they delay only each other.
 
     It is the address for IPv4, because Slack shares its network with others, and the /48 network for IPv6.
@@ -68,7 +68,7 @@ class ClientAddressResolver:
             return _make_client_address(peer)
         return ClientAddress("", _get_queue_key(forwarded or peer))
 
-    def is_local_request(self, request: web.BaseRequest) -> bool:
+    def is_direct_private_network_request(self, request: web.BaseRequest) -> bool:
         """Return whether a request comes from a private address without passing through a proxy."""
         peer = _parse_address(request.remote or "")
         return peer is not None and not peer.is_global and not _is_forwarded(request.headers)
@@ -79,7 +79,7 @@ class ClientAddressResolver:
             log.warning(
                 "A proxy at %s stands before this server. Set %s=%s.",
                 proxy,
-                TRUSTED_PROXY_SETTING,
+                TRUSTED_PROXY_ENV_VAR_NAME,
                 proxy,
                 extra={"action": "unnamed_proxy"},
             )

@@ -64,7 +64,7 @@ class ConnectionLimiter:
         ).abort()
 
 
-def configure_connection_limit() -> int:
+def raise_file_limit_for_connections() -> int:
     """Raise the open file limit if necessary, and return how many connections it allows.
 
     Many systems have a soft limit of 1,024 files, which a process can raise.
@@ -108,7 +108,7 @@ class LimitedConnection(asyncio.BufferedProtocol):
 
     # The request life cycle
 
-    def register_request(self, queue_key: str, task: asyncio.Task[Any] | None) -> None:
+    def register_queued_request(self, queue_key: str, task: asyncio.Task[Any] | None) -> None:
         """Record the client's queue key once the headers have arrived.
 
         `task` is cancelled if the client disconnects while its request is queued.
@@ -128,7 +128,7 @@ class LimitedConnection(asyncio.BufferedProtocol):
         self._in_body = False
         self._resume_reading()
 
-    def record_request_started(self) -> None:
+    def record_request_left_queue(self) -> None:
         """Record that the request has left the queue, so that a disconnect no longer cancels it."""
         self._is_started = True
 

@@ -20,8 +20,8 @@ from adapters.web.http.connection_limits import (
     REQUEST_TIMEOUT_SECONDS,
     ConnectionLimiter,
     LimitedConnection,
-    configure_connection_limit,
     find_limited_connection,
+    raise_file_limit_for_connections,
 )
 from bot.engine.platform import HttpHandler, HttpRequest, HttpResponse, PlatformSettingsError
 from bot.engine.user_queue import PerUserQueue
@@ -71,7 +71,7 @@ class HttpServer:
     """Whether routes are still being added. Until then, an unknown path gets 503 instead of 404."""
     readiness_checks: dict[str, ReadinessCheck] = field(default_factory=dict)
     """The checks that `/readyz` runs, by name."""
-    timeout_seconds: float = REQUEST_TIMEOUT_SECONDS
+    request_timeout_seconds: float = REQUEST_TIMEOUT_SECONDS
     """The time in which a request must arrive."""
     max_connections: int = 0
     """The connection limit, or 0 to derive it from the system's open file limit."""
@@ -122,7 +122,9 @@ class HttpServer:
         try:
             self._listener = await asyncio.get_running_loop().create_server(
                 ConnectionLimiter(
-                    server, self.timeout_seconds, self.max_connections or configure_connection_limit()
+                    server,
+                    self.request_timeout_seconds,
+                    self.max_connections or raise_file_limit_for_connections(),
                 ),
                 self.host,
                 self.port,
@@ -136,7 +138,7 @@ class HttpServer:
             self._is_port_available = False
         return self._is_port_available
 
-    def finish_starting(self) -> None:
+    def mark_startup_complete(self) -> None:
         """Mark the routes as complete."""
         self.is_starting = False
 
@@ -153,13 +155,13 @@ class HttpServer:
         limited = find_limited_connection(request.transport)
         if limited is None:
             raise ConnectionResetError  # The client has disconnected.
-        limited.register_request(client.queue_key, asyncio.current_task())
+        limited.register_queued_request(client.request_queue_key, asyncio.current_task())
         body, rejection = b"", _check_body_headers(request)
         if rejection is None:
-            body = await self._read_body(request, limited, client.queue_key)
+            body = await self._read_body(request, limited, client.request_queue_key)
             limited.finish_reading()
-        async with self._request_queue.acquire(client.queue_key) as slot:
-            limited.record_request_started()
+        async with self._request_queue.acquire(client.request_queue_key) as slot:
+            limited.record_request_left_queue()
             response = rejection or await self._dispatch(request, body, client.ip, slot.release)
         if self.is_https:
             response.headers.update(HSTS_HEADERS)
@@ -183,7 +185,7 @@ class HttpServer:
         path = request.path
         if path in ("/healthz", "/readyz"):
             return await self._handle_health_check(
-                path, request.method, is_local=self._resolver.is_local_request(request)
+                path, request.method, is_local=self._resolver.is_direct_private_network_request(request)
             )
         method = "GET" if request.method == "HEAD" else request.method
         handler = self._routes.get((method, path))
@@ -245,7 +247,7 @@ class HttpServer:
         )
 
 
-def restrict_to_operators(handler: HttpHandler, token: str) -> HttpHandler:
+def restrict_to_loopback_or_token(handler: HttpHandler, token: str) -> HttpHandler:
     """Wrap a handler so that it responds with 403 unless the client is on loopback or sends the token."""
 
     async def wrapper(http_request: HttpRequest) -> HttpResponse:

@@ -31,22 +31,22 @@ from adapters.web.views.forms import add_form_errors, parse_submission
 from adapters.web.views.layout import HTML_CONTENT_TYPE, STATIC_DIR, PageLayout
 from adapters.web.views.link_buttons import ButtonUrlResolver
 from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
-from bot.blocks import Block, ButtonRow, Footnote, Tone, find_tone
+from bot.blocks import Block, ButtonRow, Footnote, Tone, find_status_tone
 from bot.engine.platform import HttpHandler, HttpRequest, HttpResponse
 from bot.errors import CommandError
-from bot.framework.buttons import EDIT_PATH, VOTE_PATH
+from bot.framework.buttons import EDIT_DRAFT_PATH, VOTE_PATH
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text, join_and, verbatim_text
 from bot.models.interactions import Form, PlatformInfo, Reply, Request, RequestSource, Response, UserLocale
 from bot.ports import Clock, Gateway
 from bot.rendering.formatter import PlainMarkup
-from bot.rendering.plain_text import list_buttons, render_notification
+from bot.rendering.plain_text import list_numbered_buttons, render_push_notification_text
 from bot.system import VirtualClock
 
 _FOLDER = Path(__file__).parent
-SCENARIO_PATHS = {"en": _FOLDER / "scenario.txt", "fr": _FOLDER / "scenario.fr.txt"}
+SCENARIO_FILES_BY_LANGUAGE = {"en": _FOLDER / "scenario.txt", "fr": _FOLDER / "scenario.fr.txt"}
 """The scenario file for each language."""
-SCENARIO_DURATION = timedelta(days=7, hours=1)
+SIMULATED_HISTORY_DURATION = timedelta(days=7, hours=1)
 """The simulated time that passes before the visitor arrives."""
 PLAYGROUND_HEADERS = {
     "Content-Security-Policy": server.SECURITY_HEADERS["Content-Security-Policy"]
@@ -82,7 +82,7 @@ class PlaygroundScenario:
     script_lines: list[ScriptLine]
     """The script that runs before the visitor arrives."""
     tour_steps: tuple[TourStep, ...]
-    outsider_name: str
+    non_member_persona_name: str
     """The name of the persona who is not a member."""
     public_poll_short_id: str
     """The short id of the poll whose public page the outsider sees."""
@@ -121,10 +121,10 @@ class Playground:
 
     async def open(self, language: str = "en") -> None:
         """Run the scenario on a fresh database, in English if the language has no translation."""
-        self._language = language if language in SCENARIO_PATHS else "en"
-        self._scenario = parse_scenario(SCENARIO_PATHS[self._language].read_text("utf-8"))
+        self._language = language if language in SCENARIO_FILES_BY_LANGUAGE else "en"
+        self._scenario = parse_scenario(SCENARIO_FILES_BY_LANGUAGE[self._language].read_text("utf-8"))
         lines = self._scenario.script_lines
-        clock = VirtualClock(self.visit_started_at - SCENARIO_DURATION)
+        clock = VirtualClock(self.visit_started_at - SIMULATED_HISTORY_DURATION)
         self._advanced_from = self.visit_started_at
         self._done_steps = set()
         self._posted_at = {}
@@ -132,7 +132,7 @@ class Playground:
         self._last_response = None
         self._status_texts = ()
         members = dict.fromkeys(line.user_name for line in lines if isinstance(line, CommandLine))
-        self._personas = (*members, self._scenario.outsider_name)
+        self._personas = (*members, self._scenario.non_member_persona_name)
 
         def build(gateways: Mapping[str, Gateway], clock: Clock) -> SimulatedApp:
             self._app = self.app_factory(gateways, clock)
@@ -190,14 +190,14 @@ class Playground:
             except ValueError:
                 return HttpResponse(400, b"No page of the playground sends this.")
             response = await self._app.engine.handle(request)
-            is_accepted = isinstance(response, Reply) and response.accepted
+            is_accepted = isinstance(response, Reply) and response.is_successful
             if is_accepted:
                 self._complete_tour_steps(self._get_command_path(request), persona)
             self._record_vote(persona, request, dict(fields).get("press", "") if is_accepted else "")
             self._last_response = persona, await self._reopen_form(response, request)
-            if request.card or request.line:
-                self._clicked_card = request.card
-            await self._app.scheduler.run_pending()
+            if request.clicked_message or request.line:
+                self._clicked_card = request.clicked_message
+            await self._app.scheduler.run_until_idle()
             self._update_status_texts(persona)
             self._notify_browsers()
         return _redirect_to_playground(persona, "#answer")
@@ -205,7 +205,7 @@ class Playground:
     def _parse_request(self, persona: str, submitted: Sequence[tuple[str, str]]) -> Request:
         """Build the engine request for submitted fields, or raise ValueError if they are malformed."""
         fields, users = dict(submitted), self._simulation.users
-        if persona == self._scenario.outsider_name:
+        if persona == self._scenario.non_member_persona_name:
             blank = self._make_outsider_request(
                 RequestSource.LINE if "line" in fields else RequestSource.CLICK
             )
@@ -225,7 +225,7 @@ class Playground:
             actor=make_console_account(persona),
             channel=channel,
             source=RequestSource.CLICK,
-            card=card,
+            clicked_message=card,
         )
         request = parse_submission(submitted, blank)
         return replace(
@@ -235,7 +235,7 @@ class Playground:
 
     def _make_outsider_request(self, source: RequestSource) -> Request:
         """Build a request from the outsider, as if their email address were already confirmed."""
-        name = self._scenario.outsider_name
+        name = self._scenario.non_member_persona_name
         info = PlatformInfo(name=name, email=f"{name.lower()}@example.org", locale=self._language)
         actor = AccountRef(WEB_PLATFORM, "", name.lower())
         return Request(
@@ -243,32 +243,34 @@ class Playground:
         )
 
     def _record_vote(self, persona: str, request: Request, payload: str) -> None:
-        """Keep a vote button highlighted only while nothing can have changed the vote.
+        """Record or forget which vote button a persona's view highlights.
 
-        `payload` is that of the clicked button, or empty if the click was rejected.
+        An accepted vote on a card is recorded. Any other change from that card forgets it, and a change
+        from elsewhere forgets all of the persona's votes, unless it continues a draft. Read-only commands
+        change nothing. `payload` is that of the clicked button, or empty if the click was rejected.
         """
         signature = self._app.engine.signatures.get(self._get_command_path(request))
         if signature is not None and signature.command.read_only:
             return
-        if request.card is None:
+        if request.clicked_message is None:
             if not request.draft_key:  # For a draft, the click that opened its form was already recorded.
                 self._votes = {key: voted for key, voted in self._votes.items() if key[0] != persona}
         elif request.path == VOTE_PATH and payload:
-            self._votes[persona, request.card] = payload
+            self._votes[persona, request.clicked_message] = payload
         else:
-            self._votes.pop((persona, request.card), None)
+            self._votes.pop((persona, request.clicked_message), None)
 
     async def _reopen_form(self, response: Response, request: Request) -> Response:
         """Turn a reply with field errors into the form, with its values and errors."""
         if isinstance(response, Reply) and response.field_errors:
-            for button in list_buttons(response.blocks):
-                if button.path == EDIT_PATH:
+            for button in list_numbered_buttons(response.blocks):
+                if button.path == EDIT_DRAFT_PATH:
                     edit_request = Request(
                         self._simulation.users.make_request_id(),
                         request.actor,
                         request.channel,
                         RequestSource.CLICK,
-                        path=EDIT_PATH,
+                        path=EDIT_DRAFT_PATH,
                         arguments=dict(button.values),
                         platform_info=request.platform_info,
                     )
@@ -328,7 +330,7 @@ class Playground:
             if message.channel.is_private and (user := message.channel.channel[1:]) in other_personas
         )
         summaries = [
-            render_notification(posted.content, PlainMarkup())
+            render_push_notification_text(posted.content, PlainMarkup())
             for posted in messages
             if self._is_new_post(posted)
         ]
@@ -362,7 +364,7 @@ class Playground:
             return ""
 
     def _complete_tour_steps(self, path: str, persona: str = "") -> None:
-        outsider = self._scenario.outsider_name
+        outsider = self._scenario.non_member_persona_name
         self._done_steps |= {
             step
             for step in self._scenario.tour_steps
@@ -388,7 +390,7 @@ class Playground:
         closed_ids = {
             short_id
             for short_id, card in self._get_cards().items()
-            if find_tone(card) in (Tone.SUCCESS, Tone.FAILURE, Tone.NEUTRAL)
+            if find_status_tone(card) in (Tone.SUCCESS, Tone.FAILURE, Tone.NEUTRAL)
         }
         steps: list[tuple[LazyText, bool]] = []
         for step in self._scenario.tour_steps:
@@ -415,7 +417,10 @@ class Playground:
             personas = [await self._load_persona(name) for name in self._personas]
             earlier, recent = await self._render_messages(persona, now)
             signatures = self._app.engine.signatures.values()
-            locale, is_outsider = UserLocale(self._language, now=now), persona == self._scenario.outsider_name
+            locale, is_outsider = (
+                UserLocale(self._language, now=now),
+                persona == self._scenario.non_member_persona_name,
+            )
             page = views.render_playground(
                 persona,
                 locale,
@@ -434,14 +439,14 @@ class Playground:
 
         The latest response is placed below the card that was clicked.
         """
-        is_navigation = ButtonUrlResolver(self._app.engine).is_navigation
-        private_channel = ChannelRef.private(make_console_account(persona))
+        is_navigation = ButtonUrlResolver(self._app.engine).is_navigation_button
+        private_channel = ChannelRef.for_private_conversation(make_console_account(persona))
         responses = (
             [views.render_private_response(self._last_response[1], persona, is_navigation)]
             if self._last_response and self._last_response[0] == persona
             else []
         )
-        if persona == self._scenario.outsider_name:
+        if persona == self._scenario.non_member_persona_name:
             request = replace(
                 self._make_outsider_request(RequestSource.PAGE),
                 path="poll show",
@@ -455,11 +460,11 @@ class Playground:
             # The page's own form requires email, so the card's button replaces it.
             buttons = tuple(
                 button
-                for button in list_buttons(self._get_cards()[self._scenario.public_poll_short_id])
+                for button in list_numbered_buttons(self._get_cards()[self._scenario.public_poll_short_id])
                 if button.path in paths
             )
             page = replace(page, blocks=(*page.blocks, ButtonRow(buttons)))
-            return [], [views.render_outsider_page(page, persona, is_navigation), *responses]
+            return [], [views.render_public_page_for_non_member(page, persona, is_navigation), *responses]
         earlier: list[Markup] = []
         recent: list[Markup] = []
         for message in self._simulation.recorder.messages.values():

@@ -187,13 +187,13 @@ def render_playground(
 
 def _render_tour_end(format_plain: Callable[[LazyText], str]) -> Markup:
     guide_links = (
-        _GUIDE.format(root=guides.HELP_PATH, file=file, title=format_plain(title))
+        _GUIDE.format(root=guides.HELP_URL_PATH, file=file, title=format_plain(title))
         for file, title in _GUIDES.items()
     )
     return _TOUR_END.format(
         said=format_plain(Text("That was all.")),
         own=format_plain(Text("For your own group, a colleague sets up a server.")),
-        recipe=guides.SERVER_GUIDE_PATH,
+        recipe=guides.SERVER_SETUP_GUIDE_URL_PATH,
         mine=format_plain(Text("Set up a server")),
         guides=_EMPTY.join(guide_links),
     )
@@ -268,7 +268,9 @@ def render_private_response(
     return _MESSAGE.format(id="answer", kind="private", note=Html(renderer.render_text(_ONLY_YOU)), body=body)
 
 
-def render_outsider_page(reply: Reply, persona_name: str, is_navigation: Callable[[Button], bool]) -> Markup:
+def render_public_page_for_non_member(
+    reply: Reply, persona_name: str, is_navigation: Callable[[Button], bool]
+) -> Markup:
     """Render a group's public page as the outsider sees it."""
     renderer = HtmlRenderer(
         locale=reply.locale,

@@ -20,13 +20,18 @@ from adapters.web.http.client_address import get_client_network
 from adapters.web.routes.create_group import GroupCreationPages
 from adapters.web.views.feeds import JSON_CONTENT_TYPE
 from bot.addresses import ChannelRef
-from bot.engine.platform import HttpRequest, HttpResponse, Services
+from bot.engine.platform import HttpRequest, HttpResponse, PlatformServices
 from bot.errors import ErrorCode
 from bot.i18n import LazyText
 from bot.models.interactions import Form, PlatformInfo, Request, RequestSource, Response
 from bot.ports import T, TokenGrant, UnavailableError
 from bot.rendering.formatter import PlainMarkup, format_text
-from bot.rendering.plain_text import list_buttons, render_plain_form, render_plain_reply, render_plain_text
+from bot.rendering.plain_text import (
+    list_numbered_buttons,
+    render_plain_form,
+    render_plain_reply,
+    render_plain_text,
+)
 from bot.system import generate_key
 
 API_PATH: Final = "/api/commands"
@@ -67,7 +72,7 @@ class ApiRequestBody(BaseModel):
 class CommandApi(Generic[T]):
     """The handler of the command API, which registers its route when it is created."""
 
-    def __init__(self, services: Services[T], group_creation: GroupCreationPages[T]) -> None:
+    def __init__(self, services: PlatformServices[T], group_creation: GroupCreationPages[T]) -> None:
         self._engine, self._clock, self._group_creation = services.engine, services.clock, group_creation
         self._rate_limiter = SlidingWindowRateLimiter(
             services.clock, MAX_REQUESTS_PER_MINUTE, timedelta(minutes=1)
@@ -118,7 +123,7 @@ class CommandApi(Generic[T]):
             UnavailableError: The database is unavailable.
         """
         store, now = self._engine.store, self._clock.now()
-        grant = await store.read(lambda tx: tx.find_token(secret, now))
+        grant = await store.read(lambda tx: tx.find_token_grant(secret, now))
         if grant and (grant.last_used_at is None or now - grant.last_used_at >= timedelta(minutes=1)):
             await store.write(lambda tx: tx.set_token_used(grant.key, now))
         return grant
@@ -132,13 +137,13 @@ class CommandApi(Generic[T]):
         )
         path = body.path.removeprefix("/") or body.press
         # For a chat account, only the platform knows who may create a group in a channel.
-        can_create_group = account.is_email and await self._group_creation.can_create_group(
+        can_create_group = account.is_email_account and await self._group_creation.can_create_group(
             LinkClaims(account.user), ""
         )
         request = Request(
             f"api {digest}",
             account,
-            ChannelRef.private(account),
+            ChannelRef.for_private_conversation(account),
             source,
             line=body.line,
             path=self._aliases.get(path, path),
@@ -160,7 +165,7 @@ class CommandApi(Generic[T]):
                     render_plain_text(content.blocks, content.locale),
                     is_edit,
                 )
-                for channel, content, is_edit in response.messages
+                for channel, content, is_edit in response.queued_messages
             ]
         step = StepResult(
             self._clock.now(), name, body.line or request.path, code is None, code, text, tuple(posts)
@@ -187,7 +192,7 @@ def _serialize_actions(response: Response) -> dict[str, Any]:
                 "label": format_plain(button.label),
                 "send": {"press": button.path, "values": dict(button.values)},
             }
-            for button in list_buttons(response.blocks)
+            for button in list_numbered_buttons(response.blocks)
         ]
         file = response.attachment and {"name": response.attachment.name, "text": response.attachment.text}
         return {"buttons": buttons, "window": None, "file": file}

@@ -18,20 +18,20 @@ from adapters.common.links.group_creation import GroupCreationPolicy
 from adapters.common.links.sessions import FieldTooLongError, SessionCookies, parse_form_fields
 from adapters.common.links.signing import BadSignatureError, LinkClaims, LinkExpiredError, LinkSigner
 from adapters.web.http.server import make_redirect
-from adapters.web.routes.guides import SERVER_GUIDE_PATH
+from adapters.web.routes.guides import SERVER_SETUP_GUIDE_URL_PATH
 from adapters.web.routes.sign_in import LinkEmailTexts, SignInPages, negotiate_locale, parse_accept_language
 from adapters.web.views.forms import (
     add_form_errors,
     parse_submission,
-    render_entered_text,
     render_html_field,
     render_html_form,
+    render_submitted_text_for_copying,
 )
 from adapters.web.views.layout import PageLayout
 from bot.addresses import WEB_PLATFORM, ChannelRef, MessageRef, parse_email_address
 from bot.blocks import Block, ButtonRow, Heading, Paragraph, Table
 from bot.engine.dry_run import handle_dry_run
-from bot.engine.platform import HttpRequest, HttpResponse, Services
+from bot.engine.platform import HttpRequest, HttpResponse, PlatformServices
 from bot.errors import FieldError
 from bot.framework.buttons import CREATE_GROUP_PATH
 from bot.i18n import LazyText, Link, Plural, Text
@@ -66,7 +66,7 @@ class GroupCreationPages(Generic[T]):
 
     def __init__(
         self,
-        services: Services[T],
+        services: PlatformServices[T],
         links: LinkSigner,
         sessions: SessionCookies,
         sign_in: SignInPages[T],
@@ -79,7 +79,10 @@ class GroupCreationPages(Generic[T]):
         services.add_route("POST", "/start", self.handle_submission)
 
     async def show_form(self, http_request: HttpRequest) -> HttpResponse:
-        """Show the form, prefilled from the query string, if the visitor may create a group."""
+        """Show the form, prefilled from the query string, if the visitor may create a group.
+
+        Anyone else gets a 403 page that gives the reason.
+        """
         claims = await self._sessions.find_session(http_request.headers) or LinkClaims("")
         if not await self.can_create_group(claims, http_request.client_address):
             return self._render_forbidden(http_request)
@@ -88,7 +91,10 @@ class GroupCreationPages(Generic[T]):
         )
 
     async def show_first_group_form(self, http_request: HttpRequest) -> HttpResponse:
-        """Show the form for the operator's link, or redirect to `/start` once a group exists."""
+        """Show the form for the operator's link, or redirect to `/start` once a group exists.
+
+        It responds with 403 while the public URL is not known to work.
+        """
         if await self._engine.store.read(lambda tx: tx.has_groups()):
             return make_redirect("/start")
         if self._links.unreachable_reason is not None:
@@ -102,6 +108,9 @@ class GroupCreationPages(Generic[T]):
 
         That is the preview, the form again (to edit it or correct errors), or a notice that a confirmation
         link was emailed to an unknown visitor.
+
+        An expired form is shown again with its values. A forged one redirects to `/start`, and an oversized
+        or unauthorised one gets an error page.
         """
         try:
             submission = await self._sessions.verify_submission(http_request)
@@ -122,7 +131,7 @@ class GroupCreationPages(Generic[T]):
         claims = submission.page_claims
         if not claims.can_create_group:
             return self._render_forbidden(http_request)
-        if submission.get_value("do") == "change":
+        if submission.get_field_value("do") == "change":
             return await self._render_form(claims, http_request, values)
         identity = {name: values.pop(name, "").strip() for name in (CREATOR_NAME_FIELD, CREATOR_EMAIL_FIELD)}
         if not claims.user_key:
@@ -134,7 +143,7 @@ class GroupCreationPages(Generic[T]):
             )
         errors = () if submission.page_claims.user_key else _validate_identity(identity)
         response = await handle_dry_run(self._engine, self._make_request(claims, http_request, values))
-        if errors or not isinstance(response, Reply) or not response.accepted:
+        if errors or not isinstance(response, Reply) or not response.is_successful:
             errors += response.field_errors
             if isinstance(response, Form):
                 empty = (field.name for field in response.fields if field.required and not field.value)
@@ -144,9 +153,12 @@ class GroupCreationPages(Generic[T]):
                     HtmlRenderer(locale=response.locale).render_page(response.blocks), response.locale, 409
                 )
             return await self._render_form(submission.page_claims, http_request, values | identity, errors)
-        if submission.get_value("do") == "mail" and not submission.page_claims.user_key:
+        if submission.get_field_value("do") == "mail" and not submission.page_claims.user_key:
             link_claims = replace(
-                claims, command_path=CREATE_GROUP_PATH, arguments={**values, "send": "yes"}, key=""
+                claims,
+                command_path=CREATE_GROUP_PATH,
+                command_arguments={**values, "send": "yes"},
+                token_id="",
             )
 
             async def show_error(message: LazyText) -> HttpResponse:
@@ -193,7 +205,7 @@ class GroupCreationPages(Generic[T]):
             return await self._render_form(
                 replace(claims, can_create_group=True), http_request, values, (expiry_error,)
             )
-        entered_text = render_entered_text(
+        entered_text = render_submitted_text_for_copying(
             fields, HtmlRenderer(locale=negotiate_locale(http_request.headers))
         )
         return self._sign_in.render_page(
@@ -203,11 +215,11 @@ class GroupCreationPages(Generic[T]):
     async def can_create_group(self, claims: LinkClaims, client_address: str) -> bool:
         """Return whether a visitor may create a group.
 
-        This requires email and a verified public URL. Under the members policy, a visitor on loopback may
-        also create the first group.
+        This requires email, a verified public URL and a policy that allows it. Under the members policy,
+        the visitor must belong to a group, or be on loopback while there is no group yet.
         """
         if (
-            not self._sign_in.can_send_links
+            not self._sign_in.can_email_sign_in_links
             or self._policy is GroupCreationPolicy.NOBODY
             or self._links.unreachable_reason is not None
         ):
@@ -217,7 +229,7 @@ class GroupCreationPages(Generic[T]):
         is_operator = bool(client_address) and ip_address(client_address).is_loopback
 
         def is_eligible(tx: T) -> bool:
-            return bool(claims.user_key and tx.list_own_group_names(claims.account)) or (
+            return bool(claims.user_key and tx.list_group_names_of_account(claims.account)) or (
                 is_operator and not tx.has_groups()
             )
 
@@ -225,7 +237,7 @@ class GroupCreationPages(Generic[T]):
 
     def _render_forbidden(self, http_request: HttpRequest) -> HttpResponse:
         problem = self._links.unreachable_reason
-        if not self._sign_in.can_send_links:
+        if not self._sign_in.can_email_sign_in_links:
             problem = Text("This server cannot send e-mail yet.")
         if problem is not None and self._policy is not GroupCreationPolicy.NOBODY:
             return self._render_not_ready(problem, http_request)
@@ -240,7 +252,8 @@ class GroupCreationPages(Generic[T]):
         """Explain that the server is not set up yet, before the visitor has entered anything."""
         locale = negotiate_locale(http_request.headers)
         guide_link = Link(
-            Text("Set up a server"), MessageRef(ChannelRef(WEB_PLATFORM, "", ""), SERVER_GUIDE_PATH[1:])
+            Text("Set up a server"),
+            MessageRef(ChannelRef(WEB_PLATFORM, "", ""), SERVER_SETUP_GUIDE_URL_PATH[1:]),
         )
         operator = self._layout.operator_name or Text("the person who runs it")
         remedy = Text(
@@ -258,7 +271,7 @@ class GroupCreationPages(Generic[T]):
             locale=parse_accept_language(http_request.headers),
             can_create_group=True,
         )
-        channel = ChannelRef.private(claims.account)
+        channel = ChannelRef.for_private_conversation(claims.account)
         return Request(
             generate_key(),
             claims.account,
@@ -338,7 +351,7 @@ class GroupCreationPages(Generic[T]):
         return self._make_response(main, reply.locale)
 
     def _make_response(self, main: Html | Markup, locale: UserLocale, status: int = 200) -> HttpResponse:
-        return self._layout.make_private_response(main, locale, _TITLE, status=status)
+        return self._layout.make_uncached_page_response(main, locale, _TITLE, status=status)
 
 
 _NO_CHANNEL: Final = ChannelRef("", "", "")

@@ -20,8 +20,8 @@ from bot.engine.platform import HttpHandler, HttpRequest, HttpResponse
 from bot.i18n import Text
 from bot.models.interactions import UserLocale
 
-HELP_PATH: Final = "/help"
-SERVER_GUIDE_PATH: Final = f"{HELP_PATH}/guides/server"
+HELP_URL_PATH: Final = "/help"
+SERVER_SETUP_GUIDE_URL_PATH: Final = f"{HELP_URL_PATH}/guides/server"
 """The guide to setting up a server."""
 _PACKAGE_DIR: Final = Path(__file__).parents[1]
 DOCS_DIR: Final = (
@@ -42,8 +42,8 @@ _ASSET_HEADERS: Final = {
     **_CACHE_HEADERS,
     "Content-Security-Policy": "default-src 'none'; style-src 'unsafe-inline'; sandbox",
 }
-_HEAD: Final = Html(f'<link rel="stylesheet" href="{HELP_PATH}/guides.css">\n')
-_NAVIGATION: Final = Navigation(menu_links=((f"{HELP_PATH}/", Text("Guides")),))
+_HEAD: Final = Html(f'<link rel="stylesheet" href="{HELP_URL_PATH}/guides.css">\n')
+_NAVIGATION: Final = Navigation(menu_links=((f"{HELP_URL_PATH}/", Text("Guides")),))
 
 
 @cache
@@ -57,7 +57,7 @@ def _index_files() -> Mapping[str, Path]:
 
 
 def _get_url_path(name: str) -> str:
-    return f"{HELP_PATH}/{name.removesuffix('.md').removesuffix('README')}"
+    return f"{HELP_URL_PATH}/{name.removesuffix('.md').removesuffix('README')}"
 
 
 def render_guide_links(language: str) -> Html:
@@ -68,7 +68,9 @@ def render_guide_links(language: str) -> Html:
         ("guides/costs", Text("What it costs")),
         ("guides/handover", Text("If the person who runs it leaves")),
     )
-    return Html("<br>".join(render_link(f"{HELP_PATH}/{path}", label, language) for path, label in entries))
+    return Html(
+        "<br>".join(render_link(f"{HELP_URL_PATH}/{path}", label, language) for path, label in entries)
+    )
 
 
 class GuidePages:
@@ -80,20 +82,20 @@ class GuidePages:
 
     def register_routes(self, add_route: Callable[[str, str, HttpHandler], None]) -> None:
         """Register the routes for `/help` and everything below it."""
-        for path in (HELP_PATH, f"{HELP_PATH}/*"):
+        for path in (HELP_URL_PATH, f"{HELP_URL_PATH}/*"):
             add_route("GET", path, self._handle_request)
 
     async def _handle_request(self, http_request: HttpRequest) -> HttpResponse:
         """Serve a guide or one of its assets. Unknown paths redirect to the index."""
         path, file = http_request.path, _index_files().get(http_request.path)
-        if path == f"{HELP_PATH}/guides.css":
+        if path == f"{HELP_URL_PATH}/guides.css":
             return HttpResponse(200, GUIDES_CSS, "text/css; charset=utf-8", _CACHE_HEADERS)
         if file is None:
             without_suffix = path.removesuffix(".md")
             return make_redirect(
                 without_suffix
                 if without_suffix in _index_files()
-                else f"{HELP_PATH}/"
+                else f"{HELP_URL_PATH}/"
                 if _index_files()
                 else "/"
             )
@@ -134,5 +136,9 @@ def _rewrite_link(match: re.Match[str], path: str) -> str:
     if not name or "://" in name:
         return match[0]
     target = posixpath.normpath(posixpath.join(posixpath.dirname(path), name))
-    target = _get_url_path(target.removeprefix(f"{HELP_PATH}/")) if target.startswith(f"{HELP_PATH}/") else ""
+    target = (
+        _get_url_path(target.removeprefix(f"{HELP_URL_PATH}/"))
+        if target.startswith(f"{HELP_URL_PATH}/")
+        else ""
+    )
     return f'<a href="{target}{separator}{fragment}">{label}</a>' if target in _index_files() else label

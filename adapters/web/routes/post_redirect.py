@@ -11,7 +11,7 @@ from adapters.web.http.server import make_redirect
 from bot.engine.platform import HttpResponse
 from bot.frozen import frozen
 
-MAX_FLASH_PAGES: Final = 5000
+MAX_STORED_RESULT_PAGES: Final = 5000
 """The number of pages to keep. Each takes about 2 kB when compressed."""
 _PATH_PREFIX: Final = "/said/"
 
@@ -23,7 +23,7 @@ class _StoredPage:
     canonical_path: str
 
 
-class FlashStore:
+class SubmissionResultStore:
     """An in-memory store of the pages that result from form submissions."""
 
     def __init__(self) -> None:
@@ -50,12 +50,16 @@ class FlashStore:
         )
         self._pages[key] = _StoredPage(session_key, page, canonical_path)
         self._unread.add(key)
-        if len(self._pages) > MAX_FLASH_PAGES:
+        if len(self._pages) > MAX_STORED_RESULT_PAGES:
             self._unread.discard(self._pages.popitem(last=False)[0])
         return make_redirect(_PATH_PREFIX + key, headers=response.headers)
 
     def find_response(self, path: str, session_key: str) -> HttpResponse | None:
-        """Return the stored page or a redirect, or None if it was evicted or belongs to another session."""
+        """Return the stored page, or a redirect to its canonical path, or None.
+
+        The first fetch needs no session. After that, only the page's own session gets it. Unknown and
+        evicted pages give None.
+        """
         key = path.removeprefix(_PATH_PREFIX)
         page = self._pages.get(key)
         if page is None or not (key in self._unread or page.session_key == session_key):

@@ -17,14 +17,20 @@ from urllib.parse import urlencode
 
 from markupsafe import Markup
 
-from adapters.common.html.renderer import EMPTY_HTML, Html, HtmlRenderer, get_title, render_hidden_inputs
+from adapters.common.html.renderer import (
+    EMPTY_HTML,
+    Html,
+    HtmlRenderer,
+    get_title_from_blocks,
+    render_hidden_inputs,
+)
 from adapters.common.links.group_creation import GroupCreationPolicy
 from adapters.common.links.scope import LinkScopeGuard
 from adapters.common.links.sessions import (
     FieldTooLongError,
     FormSubmission,
     SessionCookies,
-    make_link_id,
+    hash_link_token,
     parse_form_fields,
 )
 from adapters.common.links.signing import (
@@ -41,34 +47,34 @@ from adapters.email.page_links import EntityPage, find_entity_page
 from adapters.web.http.client_address import get_client_network
 from adapters.web.http.server import make_redirect
 from adapters.web.routes.create_group import GroupCreationPages
-from adapters.web.routes.post_redirect import FlashStore
+from adapters.web.routes.post_redirect import SubmissionResultStore
 from adapters.web.routes.public import CALENDAR_TOKEN_PARAM, PageViewer
-from adapters.web.routes.responses import SIGN_IN_TARGET_FIELD, ResponseRenderer
+from adapters.web.routes.responses import SIGN_IN_REDIRECT_FIELD_NAME, ResponseRenderer
 from adapters.web.routes.revert_email import RevertEmailPage
 from adapters.web.routes.sign_in import SignInPages, negotiate_locale, parse_accept_language
-from adapters.web.views.command_labels import is_join_command, is_open_to_visitors
+from adapters.web.views.command_labels import is_command_open_to_visitors, is_join_command
 from adapters.web.views.forms import (
     add_form_errors,
-    convert_arguments_to_fields,
+    convert_arguments_to_form_fields,
     parse_submission,
     prefill_form,
-    render_entered_text,
+    render_submitted_text_for_copying,
 )
-from adapters.web.views.group_header import NEW_MENU_PAGE_NAME
+from adapters.web.views.group_header import NEW_ITEM_MENU_URL_SEGMENT
 from adapters.web.views.layout import PageLayout
 from adapters.web.views.link_buttons import ButtonUrlResolver
-from bot.addresses import WEB_PLATFORM, ChannelRef, canonical_mailbox
+from bot.addresses import WEB_PLATFORM, ChannelRef, to_canonical_mailbox
 from bot.blocks import Button, ButtonRow, Heading, Paragraph, StatusLine
-from bot.engine.platform import HttpRequest, HttpResponse, Services
+from bot.engine.platform import HttpRequest, HttpResponse, PlatformServices
 from bot.engine.user_queue import PerUserQueue
 from bot.errors import ErrorCode, FieldError
 from bot.framework.buttons import (
     CHANGE_EMAIL_PATH,
-    CONTINUE_PATH,
+    CONTINUE_DRAFT_PATH,
     CREATE_GROUP_PATH,
-    EDIT_PATH,
+    EDIT_DRAFT_PATH,
     INBOX_PATH,
-    INVITATION_PATH,
+    SHOW_INVITATION_COMMAND_PATH,
 )
 from bot.framework.signature import GROUP_PARAM, OPEN_FORM_FLAG, CommandSignature
 from bot.i18n import Bold, LazyText, Text, join_and, verbatim_text
@@ -86,7 +92,7 @@ from bot.models.interactions import (
 from bot.models.members import Role
 from bot.models.notifications import OPT_OUT_COMMAND, render_unsubscribe_prompt
 from bot.ports import EMAIL_ADDRESS_NAMESPACE, T
-from bot.rendering.plain_text import list_buttons
+from bot.rendering.plain_text import list_numbered_buttons
 from bot.rendering.reply_json import deserialize_reply
 from bot.system import generate_key
 
@@ -101,7 +107,7 @@ _IDENTITY_FIELDS: Final = (
     FormField("own_mail", Text("Your e-mail address"), required=True, max_length=254),
 )
 """The fields in which an unknown visitor identifies themselves."""
-MAX_DAILY_NEWCOMERS_PER_NETWORK: Final = 300
+MAX_DAILY_NEW_VISITORS_PER_NETWORK: Final = 300
 """Unknown visitors per network and command, such as commenting. This admits a conference, but not a bot."""
 _MAX_SESSION_LINKS: Final = 100
 """The number of opened links that a session tracks, and revokes on signing out."""
@@ -118,7 +124,7 @@ class PrivatePages(Generic[T]):
 
     def __init__(
         self,
-        services: Services[T],
+        services: PlatformServices[T],
         links: LinkSigner,
         email: EmailGateway[T],
         layout: PageLayout,
@@ -130,10 +136,10 @@ class PrivatePages(Generic[T]):
         self._newcomer_queue = PerUserQueue()
         """A queue per mailbox, so that two links that are followed at once create only one account."""
         self._newcomer_limiter = SlidingWindowRateLimiter(
-            services.clock, MAX_DAILY_NEWCOMERS_PER_NETWORK, timedelta(days=1)
+            services.clock, MAX_DAILY_NEW_VISITORS_PER_NETWORK, timedelta(days=1)
         )
         self._last_submissions: OrderedDict[str, tuple[str, int]] = OrderedDict()
-        self._flash_store = FlashStore()
+        self._flash_store = SubmissionResultStore()
         self._scope = LinkScopeGuard(services)
         self._link_buttons = ButtonUrlResolver(services.engine)
         self._responses = ResponseRenderer(services.engine, links, layout)
@@ -142,7 +148,7 @@ class PrivatePages(Generic[T]):
         )
         services.add_route("GET", "/in", self._sign_in.show_form)
         services.add_route("POST", "/in", self._sign_in.handle_submission)
-        services.add_route("GET", "/in/*", self.open_link)
+        services.add_route("GET", "/in/*", self.open_personal_link)
         services.add_route("POST", "/in/*", self.handle_unsubscribe)
         revert = RevertEmailPage(services.engine, links, layout)
         services.add_route("GET", f"{REVERT_EMAIL_URL_PREFIX}*", revert.show_confirmation)
@@ -151,11 +157,11 @@ class PrivatePages(Generic[T]):
         services.add_route("POST", "/do", self.handle_submission)
         services.add_route("GET", "/do", self.show_inbox)  # A browser may restore its last page by GET.
         services.add_route("GET", "/said/*", self.show_submission_result)
-        services.add_route("GET", "/ask/*", self.show_command)
+        services.add_route("GET", "/ask/*", self.show_command_reply_or_form)
 
-    async def flush_emails(self) -> None:
+    async def flush_deferred_emails(self) -> None:
         """Send all emails that were deferred until after a response, and wait for them."""
-        await self._sign_in.flush_emails()
+        await self._sign_in.flush_deferred_emails()
 
     # GET handlers
 
@@ -190,11 +196,13 @@ class PrivatePages(Generic[T]):
         sidebar = await self._sign_in.render_account_sidebar(claims, response.locale)
         return await self._responses.render_page(claims, response, request, sidebar=sidebar)
 
-    async def open_link(self, http_request: HttpRequest) -> HttpResponse:
+    async def open_personal_link(self, http_request: HttpRequest) -> HttpResponse:
         """Verify a personal link, and show the page or form that it leads to.
 
         Nothing is submitted, except that a contribution is posted at once if the link is opened in the
         browser that wrote it.
+
+        An expired, incomplete or used-up link shows the sign-in page with an explanation.
         """
         try:
             claims, issued_at = await self._sessions.verify_token(
@@ -214,7 +222,7 @@ class PrivatePages(Generic[T]):
         if claims.command_path == CREATE_GROUP_PATH and not claims.user_key:
             return await self.group_creation_pages.show_first_group_form(http_request)
         link_id, path = (
-            make_link_id(http_request.path.removeprefix("/in/")),
+            hash_link_token(http_request.path.removeprefix("/in/")),
             claims.command_path or INBOX_PATH,
         )
         claims = self._scope.make_page_claims(claims, link_id, issued_at)
@@ -223,16 +231,16 @@ class PrivatePages(Generic[T]):
             claims,
             http_request,
             path,
-            claims.arguments,
+            claims.command_arguments,
             RequestSource.CLICK if not claims.group_slug else RequestSource.FORM,
         )
         if (
             claims.visitor_name
-            and self._sessions.is_author_browser(claims, http_request.headers)
+            and self._sessions.has_contributor_cookie(claims, http_request.headers)
             and not await self._scope.is_link_used(claims)
         ):
             return await self._post_contribution(claims, session, http_request)
-        if (claims.command_path, claims.arguments) == OPT_OUT_COMMAND:
+        if (claims.command_path, claims.command_arguments) == OPT_OUT_COMMAND:
             ctx = await self._responses.load_context(self._make_request(claims, http_request))
             response: Response = Reply(render_unsubscribe_prompt(), locale=ctx.locale)
         elif self._is_read_only(path):
@@ -240,36 +248,38 @@ class PrivatePages(Generic[T]):
                 session.auth_level if session and session.user_key == claims.user_key else claims.auth_level
             )
             page_request = self._make_request(
-                claims, http_request, path, claims.arguments, RequestSource.PAGE
+                claims, http_request, path, claims.command_arguments, RequestSource.PAGE
             )
             response = await self._engine.handle(_with_auth(page_request, auth))
-        elif OPEN_FORM_FLAG in claims.arguments:  # A draft holds values that the form cannot carry.
+        elif OPEN_FORM_FLAG in claims.command_arguments:  # A draft holds values that the form cannot carry.
             response = await self._engine.open_form(
-                self._make_request(claims, http_request, path, claims.arguments)
+                self._make_request(claims, http_request, path, claims.command_arguments)
             )
-            claims = replace(claims, arguments={})
-        elif GROUP_PARAM in claims.arguments or path == CHANGE_EMAIL_PATH:
+            claims = replace(claims, command_arguments={})
+        elif GROUP_PARAM in claims.command_arguments or path == CHANGE_EMAIL_PATH:
             response = await self._make_confirmation(claims, http_request)
         else:
             response = await self._engine.open_form(
-                self._make_request(claims, http_request, path, claims.arguments, RequestSource.FORM),
+                self._make_request(claims, http_request, path, claims.command_arguments, RequestSource.FORM),
                 save_draft=False,
             )
             # The visitor filled in the form before requesting the link.
             if claims.visitor_name and isinstance(response, Form):
                 response = prefill_form(
                     response,
-                    claims.arguments,
+                    claims.command_arguments,
                     only_missing=is_join_command(self._engine.signatures[claims.command_path]),
                 )
-        if is_restricted := await self._scope.is_restricted(claims, session):
+        if is_restricted := await self._scope.is_page_restricted_to_scope(claims, session):
             if path == INBOX_PATH and isinstance(response, Reply):
-                items = self._scope.filter_inbox(claims, response.blocks)
+                items = self._scope.filter_inbox_to_scope(claims, response.blocks)
                 response = replace(response, blocks=(Heading(Text("Inbox")), *items) if items else ())
             if not claims.scope_hashes or (isinstance(response, Reply) and not response.blocks):
                 return self._sign_in.render_link_used_page(http_request)
         is_new_in_session = (
-            session is not None and session.user_key == claims.user_key and link_id not in session.link_ids
+            session is not None
+            and session.user_key == claims.user_key
+            and link_id not in session.opened_link_hashes
         )
         headers = (
             self._sessions.make_sign_in_headers(_add_link_ids(session, link_id))
@@ -281,7 +291,7 @@ class PrivatePages(Generic[T]):
             claims,
             response,
             request,
-            arguments=claims.arguments,
+            arguments=claims.command_arguments,
             headers=headers,
             invitation=invitation,
             is_restricted=is_restricted,
@@ -296,14 +306,14 @@ class PrivatePages(Generic[T]):
             claims,
             http_request,
             claims.command_path,
-            claims.arguments,
+            claims.command_arguments,
             RequestSource.FORM,
-            id=f"web link {claims.link_ids}",
+            id=f"web link {claims.opened_link_hashes}",
         )
-        async with self._newcomer_queue.acquire(canonical_mailbox(claims.unconfirmed_email)):
+        async with self._newcomer_queue.acquire(to_canonical_mailbox(claims.unconfirmed_email)):
             return await self._execute_as_newcomer(
                 request,
-                FormSubmission(claims, session, convert_arguments_to_fields(claims.arguments)),
+                FormSubmission(claims, session, convert_arguments_to_form_fields(claims.command_arguments)),
                 claims,
                 http_request,
             )
@@ -311,7 +321,7 @@ class PrivatePages(Generic[T]):
     async def show_submission_result(self, http_request: HttpRequest) -> HttpResponse:
         """Show the result of a form submission, or redirect to the inbox if it is not available."""
         session = await self._sessions.find_session(http_request.headers)
-        page = self._flash_store.find_response(http_request.path, session.key if session else "")
+        page = self._flash_store.find_response(http_request.path, session.token_id if session else "")
         if page is None and session is not None:  # The server may have restarted since the submission.
             page = await self._load_stored_reply(session, http_request)
         return page or make_redirect("/inbox")
@@ -323,15 +333,19 @@ class PrivatePages(Generic[T]):
         except (BadSignatureError, LinkExpiredError):
             return None
         stored = await self._engine.store.read(lambda tx: tx.find_stored_reply(claims.command_path))
-        if stored is None or claims.key != session.key:
+        if stored is None or claims.token_id != session.token_id:
             return None
         reply = deserialize_reply(stored) if stored else Reply.from_text(Text("This was done already."))
         request = self._make_request(session, http_request)
         ctx = await self._responses.load_context(request)
         return await self._responses.render_page(session, replace(reply, locale=ctx.locale), request)
 
-    async def show_command(self, http_request: HttpRequest) -> HttpResponse:
-        """Show the reply or form of the command at `/ask/…` to a signed-in user."""
+    async def show_command_reply_or_form(self, http_request: HttpRequest) -> HttpResponse:
+        """Show the reply or form of the command at `/ask/…` to a signed-in user.
+
+        Only read-only commands are run. Anyone without a session, and an unknown command, is redirected to
+        the inbox. A reply that has a page of its own redirects there.
+        """
         path = http_request.path.removeprefix("/ask/").replace(".", " ")
         signature = self._engine.signatures.get(path)
         claims = await self._sessions.find_session(http_request.headers)
@@ -342,7 +356,7 @@ class PrivatePages(Generic[T]):
             current_path = f"{http_request.path}?{urlencode(http_request.query)}"
             page = (
                 await self._responses.render_new_menu_page(claims, request, current_path)
-                if path == NEW_MENU_PAGE_NAME
+                if path == NEW_ITEM_MENU_URL_SEGMENT
                 else None
             )
             return page or make_redirect("/inbox")
@@ -385,7 +399,7 @@ class PrivatePages(Generic[T]):
             f"/ask/{page.command_path.replace(' ', '.')}?{urlencode(page.arguments)}"
         )
 
-    async def show_group_form(
+    async def show_new_menu_or_command_form(
         self, http_request: HttpRequest, group_slug: str, subpath: str
     ) -> HttpResponse | None:
         """Show a group's "New" page, or a command's form prefilled from the query string.
@@ -399,7 +413,7 @@ class PrivatePages(Generic[T]):
         signature = self._engine.signatures.get(path)
         claims = await self._sessions.find_session(http_request.headers)
         claims = replace(claims or LinkClaims(""), group_slug=group_slug)
-        if subpath == NEW_MENU_PAGE_NAME:
+        if subpath == NEW_ITEM_MENU_URL_SEGMENT:
             return await self._responses.render_new_menu_page(
                 claims, self._make_request(claims, http_request), http_request.path
             )
@@ -410,11 +424,11 @@ class PrivatePages(Generic[T]):
         public_from = ctx.group_or_none.public_from if ctx.group_or_none else None
         if ctx.membership_or_none is None and (public_from is None or public_from > ctx.now):
             return None
-        if not claims.user_key and not is_open_to_visitors(signature):
+        if not claims.user_key and not is_command_open_to_visitors(signature):
             return self._sign_in.render_page(
                 http_request, Text("This page is for members of {group}", group=ctx.group.name), status=403
             )
-        if not claims.user_key and not self._sign_in.can_send_links:
+        if not claims.user_key and not self._sign_in.can_email_sign_in_links:
             names = await self._engine.store.read(
                 lambda tx: tx.list_officer_names(ctx.group.id, Role.COORDINATOR)
             )
@@ -449,11 +463,15 @@ class PrivatePages(Generic[T]):
     # POST handlers
 
     async def handle_submission(self, http_request: HttpRequest) -> HttpResponse:
-        """Authenticate and execute a button click or form submission from any page."""
+        """Authenticate and execute a button click or form submission from any page.
+
+        An unknown visitor is first emailed a confirmation link. A navigation button signs the user in and
+        redirects. Expired, forged and oversized submissions get an error page, and nothing is executed.
+        """
         try:
             submission = await self._sessions.verify_submission(http_request)
             claims = submission.page_claims
-            if submission.get_value(SIGN_IN_TARGET_FIELD):
+            if submission.get_field_value(SIGN_IN_REDIRECT_FIELD_NAME):
                 return await self._sign_in_and_redirect(submission, http_request)
             request = parse_submission(
                 submission.fields,
@@ -471,7 +489,7 @@ class PrivatePages(Generic[T]):
             return await self._send_confirmation_link(request, claims, http_request)
         if not claims.visitor_name:
             return await self._execute(request, submission, claims, http_request)
-        async with self._newcomer_queue.acquire(canonical_mailbox(claims.unconfirmed_email)):
+        async with self._newcomer_queue.acquire(to_canonical_mailbox(claims.unconfirmed_email)):
             return await self._execute_as_newcomer(request, submission, claims, http_request)
 
     async def _sign_in_and_redirect(
@@ -482,10 +500,10 @@ class PrivatePages(Generic[T]):
         Raises:
             BadSignatureError: The target is not a local path, or the user is unknown.
         """
-        claims, target = submission.page_claims, submission.get_value(SIGN_IN_TARGET_FIELD)
+        claims, target = submission.page_claims, submission.get_field_value(SIGN_IN_REDIRECT_FIELD_NAME)
         if not claims.user_key or claims.visitor_name or not _LOCAL_PATH.fullmatch(target):
             raise BadSignatureError
-        if await self._scope.is_restricted(claims, submission.session_claims):
+        if await self._scope.is_page_restricted_to_scope(claims, submission.session_claims):
             return self._sign_in.render_link_used_page(http_request)
         session = await self._get_session(submission, claims, is_restricted=False)
         await self._scope.record_link_use(claims)
@@ -532,7 +550,7 @@ class PrivatePages(Generic[T]):
         someone else, so only the exact known address opens an existing account. For a variant, a new link
         is sent to the known address.
         """
-        accounts = await self._sign_in.get_mailbox_accounts(claims.unconfirmed_email)
+        accounts = await self._sign_in.get_accounts_sharing_mailbox(claims.unconfirmed_email)
         client_network = get_client_network(http_request.client_address)
         signature = self._engine.signatures.get(request.path)
         if client_network and signature is not None and not is_join_command(signature):
@@ -567,17 +585,17 @@ class PrivatePages(Generic[T]):
         self, request: Request, submission: FormSubmission, claims: LinkClaims, http_request: HttpRequest
     ) -> HttpResponse:
         """Execute a submission within its link's scope, update the session, and redirect to the result."""
-        is_restricted = await self._scope.is_restricted(claims, submission.session_claims)
+        is_restricted = await self._scope.is_page_restricted_to_scope(claims, submission.session_claims)
         if is_restricted and not await self._scope.is_request_in_scope(claims, request):
             return self._sign_in.render_link_used_page(http_request)
         session = await self._get_session(submission, claims, is_restricted=is_restricted)
         request = _with_auth(request, AuthLevel.LINK if is_restricted else session.auth_level)
         if not claims.visitor_name:
             await self._scope.record_link_use(claims)
-        resolved = await self._scope.resolve_request(request) or request
+        resolved = await self._scope.resolve_menu_choice_or_draft(request) or request
         response = await self._call_engine(request, claims)
         has_changed = (
-            isinstance(response, Reply) and response.accepted and not self._is_read_only(request.path)
+            isinstance(response, Reply) and response.is_successful and not self._is_read_only(request.path)
         )
         if (
             claims.visitor_name and not has_changed
@@ -599,19 +617,19 @@ class PrivatePages(Generic[T]):
                 self._links.join_request_tracker.record_request(
                     str(claims.account), get_client_network(http_request.client_address)
                 )
-            if session.needs_action_notice and not response.is_user_erased:
-                summary = response.summary_line or get_title(
-                    response.blocks_to_store_instead or response.blocks
+            if session.needs_email_after_first_change and not response.is_user_erased:
+                summary = response.summary_line or get_title_from_blocks(
+                    response.blocks_for_repeated_request or response.blocks
                 )
                 if request.path != CHANGE_EMAIL_PATH:  # That command notifies the previous address.
                     self._sign_in.run_in_background(
-                        self._sign_in.send_action_notice(claims, summary, response.locale, request)
+                        self._sign_in.notify_link_owner_of_action(claims, summary, response.locale, request)
                     )
-                session = replace(session, needs_action_notice=False)
+                session = replace(session, needs_email_after_first_change=False)
             footer = (
                 EMPTY_HTML
                 if is_restricted
-                else await self._responses.render_inbox_reminder(claims, request, response)
+                else await self._responses.render_pending_inbox_count(claims, request, response)
             )
         headers = (
             {}
@@ -628,13 +646,15 @@ class PrivatePages(Generic[T]):
             headers=headers,
             is_restricted=is_restricted,
         )
-        flash_key = self._links.sign(TokenPurpose.FLASH, LinkClaims("", request.id, key=session.key))
+        flash_key = self._links.sign(
+            TokenPurpose.FLASH, LinkClaims("", request.id, token_id=session.token_id)
+        )
         canonical_path = (
             ""
             if is_restricted or has_changed
             else self._link_buttons.get_canonical_url(resolved.path, resolved.arguments, response)
         )
-        return self._flash_store.store_and_redirect(flash_key, session.key, page, canonical_path)
+        return self._flash_store.store_and_redirect(flash_key, session.token_id, page, canonical_path)
 
     async def _get_session(
         self, submission: FormSubmission, claims: LinkClaims, *, is_restricted: bool
@@ -644,16 +664,18 @@ class PrivatePages(Generic[T]):
         if session is None or session.user_key != claims.user_key:
             session = LinkClaims(
                 claims.user_key,
-                needs_action_notice=is_restricted or not claims.visitor_name,
+                needs_email_after_first_change=is_restricted or not claims.visitor_name,
                 session_start_timestamp=submission.received_timestamp,
             )
         if (
-            claims.is_from_link
+            claims.is_page_opened_by_link
             and claims.is_verified_sign_in
-            and not await self._scope.is_restricted(claims, None)
+            and not await self._scope.is_page_restricted_to_scope(claims, None)
         ):
             session = replace(session, is_verified_sign_in=True)
-        return replace(_add_link_ids(session, claims.link_ids), key=session.key or generate_key())
+        return replace(
+            _add_link_ids(session, claims.opened_link_hashes), token_id=session.token_id or generate_key()
+        )
 
     async def handle_unsubscribe(self, http_request: HttpRequest) -> HttpResponse:
         """Execute a restricted link's command without showing a page, for one-click unsubscribe (RFC 8058)."""
@@ -664,10 +686,15 @@ class PrivatePages(Generic[T]):
         except (BadSignatureError, LinkExpiredError):
             return HttpResponse(404)
         if claims.is_restricted_to_scope:
-            source = RequestSource.CLICK if GROUP_PARAM in claims.arguments else RequestSource.FORM
+            source = RequestSource.CLICK if GROUP_PARAM in claims.command_arguments else RequestSource.FORM
             await self._engine.handle(
                 self._make_request(
-                    claims, http_request, claims.command_path, claims.arguments, source, id=generate_key()
+                    claims,
+                    http_request,
+                    claims.command_path,
+                    claims.command_arguments,
+                    source,
+                    id=generate_key(),
                 )
             )
         return HttpResponse(200)
@@ -684,42 +711,46 @@ class PrivatePages(Generic[T]):
             else ()
         )
         button = Button(
-            command.title or command.description, claims.command_path, tuple(claims.arguments.items())
+            command.title or command.description, claims.command_path, tuple(claims.command_arguments.items())
         )
         return Reply((Heading(command.description), *address, ButtonRow((button,))), locale=ctx.locale)
 
     async def _find_invitation(self, claims: LinkClaims, http_request: HttpRequest) -> Reply | None:
         """Return the invitation to the link's group, if the user has not been active there yet."""
-        if GROUP_PARAM not in claims.arguments:
+        if GROUP_PARAM not in claims.command_arguments:
             return None
-        arguments = {GROUP_PARAM: claims.arguments[GROUP_PARAM]}
+        arguments = {GROUP_PARAM: claims.command_arguments[GROUP_PARAM]}
         response = await self._engine.handle(
-            self._make_request(claims, http_request, INVITATION_PATH, arguments, RequestSource.PAGE)
+            self._make_request(
+                claims, http_request, SHOW_INVITATION_COMMAND_PATH, arguments, RequestSource.PAGE
+            )
         )
-        return response if isinstance(response, Reply) and response.accepted and response.blocks else None
+        return (
+            response if isinstance(response, Reply) and response.is_successful and response.blocks else None
+        )
 
     async def _describe_expired_link(self, claims: LinkClaims) -> LazyText | None:
         """Return the title and status of an expired link's entity, if they are public."""
-        channel = ChannelRef.private(claims.account)
+        channel = ChannelRef.for_private_conversation(claims.account)
         request = Request(
             "",
             SystemActor.PUBLIC,
             channel,
             RequestSource.PAGE,
             path=claims.command_path,
-            arguments=claims.arguments,
+            arguments=claims.command_arguments,
         )
         response = (
             await self._engine.handle(request)
             if claims.command_path and self._is_read_only(claims.command_path)
             else None
         )
-        if not isinstance(response, Reply) or not response.accepted:
+        if not isinstance(response, Reply) or not response.is_successful:
             return None
-        statuses = [block.line for block in response.blocks if isinstance(block, StatusLine)]
+        statuses = [block.full_text for block in response.blocks if isinstance(block, StatusLine)]
         return Text(
             "{what} {state}",
-            what=Bold(get_title(response.blocks)),
+            what=Bold(get_title_from_blocks(response.blocks)),
             state=statuses[0] if statuses else Text(""),
         )
 
@@ -735,7 +766,7 @@ class PrivatePages(Generic[T]):
         channel = (
             ChannelRef(WEB_PLATFORM, "", claims.group_slug)
             if claims.group_slug
-            else ChannelRef.private(claims.account)
+            else ChannelRef.for_private_conversation(claims.account)
         )
         info = PlatformInfo(
             name=claims.visitor_name,
@@ -754,16 +785,16 @@ class PrivatePages(Generic[T]):
         Submitting Yes, No and Yes again from one page gives three different ids.
         """
         digest = sha256(repr(submission.fields).encode()).hexdigest()[:16]
-        last_digest, number = self._last_submissions.get(submission.page_claims.key, ("", 0))
+        last_digest, number = self._last_submissions.get(submission.page_claims.token_id, ("", 0))
         number += digest != last_digest
-        self._last_submissions[submission.page_claims.key] = digest, number
+        self._last_submissions[submission.page_claims.token_id] = digest, number
         if len(self._last_submissions) > _MAX_TRACKED_PAGES:
             self._last_submissions.popitem(last=False)
-        return f"web {submission.page_claims.key} {number} {digest}"
+        return f"web {submission.page_claims.token_id} {number} {digest}"
 
     def _is_read_only(self, path: str) -> bool:
         signature = self._engine.signatures.get(path)
-        return path != CONTINUE_PATH if signature is None else signature.command.read_only
+        return path != CONTINUE_DRAFT_PATH if signature is None else signature.command.read_only
 
     def _has_entity_page(self, path: str) -> bool:
         signature = self._engine.signatures.get(path)
@@ -778,7 +809,12 @@ class PrivatePages(Generic[T]):
         arguments = dict(request.arguments)
         name, address = (arguments.pop(field.name, "").strip() for field in _IDENTITY_FIELDS)
         signature = self._engine.signatures.get(request.path)
-        if signature is None or not is_open_to_visitors(signature) or not name or not claims.group_slug:
+        if (
+            signature is None
+            or not is_command_open_to_visitors(signature)
+            or not name
+            or not claims.group_slug
+        ):
             return self._sign_in.render_page(http_request, Text("Get your link"), status=403)
 
         async def show_error(message: LazyText, field: str = "own_mail") -> HttpResponse:
@@ -798,7 +834,7 @@ class PrivatePages(Generic[T]):
         page = await self._sign_in.send_link_email(address, link_claims, http_request, show_error=show_error)
         if is_join_command(signature) or page.status != 200:
             return page
-        return replace(page, headers=self._sessions.make_author_cookie_headers(link_claims))
+        return replace(page, headers=self._sessions.make_contributor_cookie_headers(link_claims))
 
     async def _render_form_error(
         self, request: Request, claims: LinkClaims, error: FieldError
@@ -816,7 +852,7 @@ class PrivatePages(Generic[T]):
         main = HtmlRenderer(locale=locale).render_page(
             (Heading(title), Paragraph(Text("Go back, and shorten it.")))
         )
-        return self._layout.make_private_response(main, locale, title, status=413)
+        return self._layout.make_uncached_page_response(main, locale, title, status=413)
 
     async def _call_engine(self, request: Request, claims: LinkClaims) -> Response:
         """Pass a request to the engine. An invalid or incomplete form is returned with its errors."""
@@ -830,7 +866,9 @@ class PrivatePages(Generic[T]):
             )
             if request.source is RequestSource.CLICK and self._has_entity_page(request.path):
                 request = replace(
-                    request, source=RequestSource.PAGE, channel=ChannelRef.private(claims.account)
+                    request,
+                    source=RequestSource.PAGE,
+                    channel=ChannelRef.for_private_conversation(claims.account),
                 )
         opens_form = request.source is RequestSource.SHORTCUT and not is_read_only
         response = await (self._engine.open_form(request) if opens_form else self._engine.handle(request))
@@ -846,14 +884,16 @@ class PrivatePages(Generic[T]):
 
     async def _reopen_form(self, reply: Reply, request: Request) -> Response:
         """Turn a reply with field errors into the form, with its values and errors."""
-        edit = next((button for button in list_buttons(reply.blocks) if button.path == EDIT_PATH), None)
+        edit = next(
+            (button for button in list_numbered_buttons(reply.blocks) if button.path == EDIT_DRAFT_PATH), None
+        )
         if edit is None:
             return reply
         edit_request = replace(
             request,
             id=generate_key(),
             source=RequestSource.CLICK,
-            path=EDIT_PATH,
+            path=EDIT_DRAFT_PATH,
             arguments=dict(edit.values),
             draft_key="",
         )
@@ -870,7 +910,7 @@ def _with_auth(request: Request, auth: AuthLevel) -> Request:
 def _render_submitted_text(http_request: HttpRequest) -> Html:
     """Render the text of a rejected submission, so that the user can copy it."""
     try:
-        return render_entered_text(
+        return render_submitted_text_for_copying(
             parse_form_fields(http_request), HtmlRenderer(locale=negotiate_locale(http_request.headers))
         )
     except BadSignatureError:
@@ -879,15 +919,17 @@ def _render_submitted_text(http_request: HttpRequest) -> Html:
 
 def _render_link_text(link: LinkClaims, http_request: HttpRequest) -> Html:
     """Render the text that an unknown visitor's link carries, so that they can copy it."""
-    fields = convert_arguments_to_fields(link.arguments) if link.visitor_name else ()
-    return render_entered_text(fields, HtmlRenderer(locale=negotiate_locale(http_request.headers)))
+    fields = convert_arguments_to_form_fields(link.command_arguments) if link.visitor_name else ()
+    return render_submitted_text_for_copying(
+        fields, HtmlRenderer(locale=negotiate_locale(http_request.headers))
+    )
 
 
 def _render_rejected_text(response: Response, submission: FormSubmission) -> Html:
     """Render the submitted text if the command failed and its form is not shown again."""
     if isinstance(response, Form) or response.error_code in (None, ErrorCode.INCOMPLETE):
         return EMPTY_HTML
-    return render_entered_text(submission.fields, HtmlRenderer(locale=response.locale))
+    return render_submitted_text_for_copying(submission.fields, HtmlRenderer(locale=response.locale))
 
 
 def _add_identity_fields(form: Form, signature: CommandSignature) -> Form:
@@ -901,8 +943,8 @@ def _add_identity_fields(form: Form, signature: CommandSignature) -> Form:
 
 def _add_link_ids(session: LinkClaims, link_ids: str) -> LinkClaims:
     """Add opened links to a session, keeping only as many as fit in a cookie."""
-    all_ids = dict.fromkeys((*session.link_ids.split(), *link_ids.split()))
-    return replace(session, link_ids=" ".join([*all_ids][-_MAX_SESSION_LINKS:]))
+    all_ids = dict.fromkeys((*session.opened_link_hashes.split(), *link_ids.split()))
+    return replace(session, opened_link_hashes=" ".join([*all_ids][-_MAX_SESSION_LINKS:]))
 
 
 def _flag_if_missing(field: FormField) -> FormField:

@@ -12,7 +12,13 @@ from typing import Final, Generic
 
 from markupsafe import Markup
 
-from adapters.common.html.renderer import EMPTY_HTML, Html, HtmlRenderer, find_form_button, get_title
+from adapters.common.html.renderer import (
+    EMPTY_HTML,
+    Html,
+    HtmlRenderer,
+    find_embedded_form_button,
+    get_title_from_blocks,
+)
 from adapters.web.http.server import make_redirect
 from adapters.web.routes import guides
 from adapters.web.routes.sign_in import negotiate_locale, parse_accept_language
@@ -35,7 +41,7 @@ from bot.engine.dispatcher import Engine
 from bot.engine.platform import HttpRequest, HttpResponse
 from bot.errors import ErrorCode
 from bot.framework.buttons import format_sign_in_label, make_page_link
-from bot.framework.commands import ANY_PERIOD_PAGE_PATH, Scope
+from bot.framework.commands import ANY_PERIOD_PAGE_PATH, GroupScope
 from bot.framework.permissions import can_read_pages, find_readable_calendar
 from bot.framework.signature import GROUP_PARAM, OPEN_FORM_FLAG, SKIP_CONFIRMATION_PARAM, CommandSignature
 from bot.frozen import frozen
@@ -91,9 +97,9 @@ class PageViewer:
     account: AccountRef
     hidden_inputs: Html
     """Inputs to include in every form of the page."""
-    banner: Html | Markup = EMPTY_HTML
+    banner_html: Html | Markup = EMPTY_HTML
     """HTML that precedes the page's header."""
-    calendar_token: str = ""
+    calendar_subscription_token: str = ""
     """The token for the user's calendar subscription."""
     navigation: Navigation | None = None
     """The navigation as this user sees it."""
@@ -147,10 +153,10 @@ class PublicPages(Generic[T]):
             for page in signature.command.list_page_paths()
         ]
         self._page_commands = {
-            page: signature for page, signature in routes if signature.command.scope is Scope.GROUP
+            page: signature for page, signature in routes if signature.command.scope is GroupScope.GROUP
         }
         self._home_command = next(
-            signature for _, signature in routes if signature.command.scope is not Scope.GROUP
+            signature for _, signature in routes if signature.command.scope is not GroupScope.GROUP
         )
         self._join_path = next(
             (
@@ -249,7 +255,7 @@ class PublicPages(Generic[T]):
         reply = await self._engine.handle(replace(request, path=signature.path, arguments=arguments))
         if isinstance(reply, Reply) and reply.error_code in _SERVER_ERROR_STATUS:
             return self._render_site_page(http_request, reply.blocks, _SERVER_ERROR_STATUS[reply.error_code])
-        if not isinstance(reply, Reply) or not reply.accepted or not reply.group_slug:
+        if not isinstance(reply, Reply) or not reply.is_successful or not reply.group_slug:
             return await self._render_group_not_found(http_request, viewer)
         if reply.group_slug != address:
             return make_redirect(http_request.path.replace(address, reply.group_slug, 1), 301)
@@ -266,7 +272,7 @@ class PublicPages(Generic[T]):
             return await asyncio.to_thread(
                 feeds.render_feed, extension, blocks, reply.locale, reply.group_name, group_url, page
             )
-        form, button = EMPTY_HTML, find_form_button(reply.blocks)
+        form, button = EMPTY_HTML, find_embedded_form_button(reply.blocks)
         if self._render_form and button:
             entity_param = signature.params[0].name
             values = ((name, page_name if name == entity_param else value) for name, value in button.values)
@@ -299,7 +305,7 @@ class PublicPages(Generic[T]):
 
         renderer = HtmlRenderer(
             locale=locale,
-            group_path=group_path,
+            group_url_path=group_path,
             current_short_id=current_id,
             hidden_inputs=viewer.hidden_inputs if viewer else EMPTY_HTML,
             get_button_url=get_button_url,
@@ -329,7 +335,7 @@ class PublicPages(Generic[T]):
             replace(navigation, current_path=f"{group_path}/{page_name}"),
             title,
             head=Html(feed + citation.render_meta_tags(reply, title, f"{self._url}{group_path}/{cited_id}")),
-            banner=viewer.banner if viewer else EMPTY_HTML,
+            banner=viewer.banner_html if viewer else EMPTY_HTML,
         )
         return HttpResponse(200, body, HTML_CONTENT_TYPE)
 
@@ -345,7 +351,9 @@ class PublicPages(Generic[T]):
             else render_link_section(Text("Take part"), language, *join_links)
         )
         calendar = (
-            f"?{CALENDAR_TOKEN_PARAM}={viewer.calendar_token}" if viewer and viewer.calendar_token else ""
+            f"?{CALENDAR_TOKEN_PARAM}={viewer.calendar_subscription_token}"
+            if viewer and viewer.calendar_subscription_token
+            else ""
         )
         feed_links = (
             (f"{group_path}.atom", Text("News of decisions (Atom)")),
@@ -368,7 +376,7 @@ class PublicPages(Generic[T]):
     async def _render_home(self, http_request: HttpRequest) -> HttpResponse:
         """Render the home page, with an introduction and the list of public groups."""
         response, locale = await self._run_home_command(http_request), negotiate_locale(http_request.headers)
-        entries = response.blocks if isinstance(response, Reply) and response.accepted else ()
+        entries = response.blocks if isinstance(response, Reply) and response.is_successful else ()
         renderer = HtmlRenderer(
             locale=locale, get_button_url=lambda button: self._link_buttons.get_list_page_url(button, "/")
         )
@@ -428,7 +436,7 @@ class PublicPages(Generic[T]):
             links.append(make_page_link(format_sign_in_label(can_send_email=self._sends_email), "in"))
         if viewer is None:
             navigation = make_public_navigation(
-                self._engine.signatures, navigation.header_title, group.slug, group.terms
+                self._engine.signatures, navigation.header_title, group.slug, group.participation_policy
             )
         main = HtmlRenderer(locale=ctx.locale).render_page(
             (Heading(_NOT_FOUND_TITLE), *map(Paragraph, links))
@@ -485,7 +493,7 @@ class PublicPages(Generic[T]):
                     replace(request, path=signature.path, arguments={"page": str(page)})
                 )
                 page_items = _list_items(reply)
-                if isinstance(reply, Reply) and reply.accepted:
+                if isinstance(reply, Reply) and reply.is_successful:
                     last_reply = reply
                 if not page_items:
                     break
@@ -526,7 +534,9 @@ def _normalize_path(path: str) -> str:
 
 def _format_title(blocks: tuple[Block, ...], current_id: str, locale: UserLocale) -> str:
     """Format a title with its distinctive part first: "D-14 Adopted: Hold every session in four languages"."""
-    heading = next((block.text for block in blocks if isinstance(block, Heading)), get_title(blocks))
+    heading = next(
+        (block.text for block in blocks if isinstance(block, Heading)), get_title_from_blocks(blocks)
+    )
     title = " ".join(format_text(heading, locale, _PLAIN).split())
     status = next((block.label for block in blocks[:3] if isinstance(block, StatusLine)), None)
     if not current_id or status is None:

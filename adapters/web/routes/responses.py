@@ -11,10 +11,10 @@ from markupsafe import Markup
 
 from adapters.common.html.renderer import (
     EMPTY_HTML,
-    INLINE_FORM_ID,
+    INLINE_BUTTONS_FORM_ID,
     Html,
     HtmlRenderer,
-    get_title,
+    get_title_from_blocks,
     render_hidden_inputs,
     strip_links,
 )
@@ -22,7 +22,7 @@ from adapters.common.links.signing import LinkClaims, LinkSigner, TokenPurpose
 from adapters.web.routes.public import PageViewer
 from adapters.web.views.command_labels import CommandLabelResolver
 from adapters.web.views.forms import render_html_form
-from adapters.web.views.group_header import make_user_navigation, render_new_menu
+from adapters.web.views.group_header import make_user_navigation, render_new_item_menu
 from adapters.web.views.layout import Navigation, PageLayout
 from adapters.web.views.link_buttons import ButtonUrlResolver
 from bot.addresses import ChannelRef
@@ -33,7 +33,7 @@ from bot.errors import ErrorCode
 from bot.framework.context import CommandContext
 from bot.framework.params import EntityParam
 from bot.framework.payloads import ENTITY_KEY_PREFIX, encode_payload
-from bot.framework.permissions import list_new_menu_items
+from bot.framework.permissions import list_allowed_create_menu_items
 from bot.framework.signature import GROUP_PARAM
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Plural, Text
@@ -46,12 +46,12 @@ from bot.models.interactions import (
     RequestSource,
     Response,
     UserLocale,
-    list_field_params,
+    list_param_names_of_field,
 )
 from bot.parse.values import uses_entity_keys
 from bot.ports import T
 
-SIGN_IN_TARGET_FIELD: Final = "go"
+SIGN_IN_REDIRECT_FIELD_NAME: Final = "go"
 """The name of the button that signs in a user who arrived by link, and then opens another page."""
 _HTTP_STATUS: Final = {
     None: 200,
@@ -84,7 +84,7 @@ class ResponseRenderer(Generic[T]):
     """A renderer of engine responses as pages for one user."""
 
     engine: Engine[T]
-    links: LinkSigner
+    link_signer: LinkSigner
     layout: PageLayout
 
     async def load_context(self, request: Request) -> CommandContext[T]:
@@ -101,13 +101,13 @@ class ResponseRenderer(Generic[T]):
             return ctx, make_user_navigation(self.engine.signatures, ctx)
 
         ctx, navigation = await self.engine.store.read(load)
-        token_input = render_hidden_inputs(once=self.links.make_form_token(claims))
+        token_input = render_hidden_inputs(once=self.link_signer.make_form_token(claims))
         name = ctx.person.name or claims.visitor_name
-        calendar_token = self.links.sign(
+        calendar_token = self.link_signer.sign(
             TokenPurpose.CALENDAR, LinkClaims(claims.user_key, group_slug=claims.group_slug)
         )
-        banner = _INLINE_FORM.format(opens=INLINE_FORM_ID, hidden=token_input)
-        if claims.is_from_link and name:  # The link may have been forwarded.
+        banner = _INLINE_FORM.format(opens=INLINE_BUTTONS_FORM_ID, hidden=token_input)
+        if claims.is_page_opened_by_link and name:  # The link may have been forwarded.
             render = _make_text_renderer(ctx.locale)
             banner += _IDENTITY_BANNER.format(
                 you=render(Text("You")),
@@ -135,15 +135,15 @@ class ResponseRenderer(Generic[T]):
         def load(tx: T) -> tuple[UserLocale, LazyText, Markup] | None:
             ctx = self.engine.make_context(tx, request, request.arguments)
             return (
-                (ctx.locale, *render_new_menu(ctx))
-                if ctx.membership_or_none and list_new_menu_items(ctx)
+                (ctx.locale, *render_new_item_menu(ctx))
+                if ctx.membership_or_none and list_allowed_create_menu_items(ctx)
                 else None
             )
 
         if (page := await self.engine.store.read(load)) is None:
             return None
         (locale, title, main), viewer = page, await self.load_viewer(claims, request)
-        return self.layout.make_private_response(
+        return self.layout.make_uncached_page_response(
             main,
             locale,
             title,
@@ -155,7 +155,7 @@ class ResponseRenderer(Generic[T]):
     ) -> Html:
         """Render a form for a viewer. Arguments that have no field become hidden inputs."""
         form = form.map_fields(_expand_short_menu)
-        names = {name for field in form.fields for name in list_field_params(field.name)}
+        names = {name for field in form.fields for name in list_param_names_of_field(field.name)}
         hidden_values = {f"f-{name}": value for name, value in (arguments or {}).items() if name not in names}
         hidden = Html(viewer.hidden_inputs + render_hidden_inputs(**hidden_values))
         resolve_command = CommandLabelResolver(self.engine, form.path).resolve
@@ -194,22 +194,25 @@ class ResponseRenderer(Generic[T]):
         address = response.group_slug if isinstance(response, Reply) and not is_restricted else ""
         renderer = HtmlRenderer(
             locale=response.locale,
-            group_path=f"/{address}" if address else "",
+            group_url_path=f"/{address}" if address else "",
             hidden_inputs=viewer.hidden_inputs,
             current_short_id=response.list_item.short_id
             if isinstance(response, Reply) and response.list_item and address
             else "",
             resolve_command=CommandLabelResolver(self.engine).resolve,
-            is_navigation_button=link_buttons.is_navigation,
+            is_navigation_button=link_buttons.is_navigation_button,
             get_button_url=_get_no_url
-            if claims.is_from_link and (is_restricted or not viewer.is_member)
+            if claims.is_page_opened_by_link and (is_restricted or not viewer.is_member)
             else link_buttons.get_command_url,
         )
         if isinstance(response, Form):
             main, title = self.render_form(response, viewer, arguments), response.subtitle or response.title
             status = 409 if response.field_errors else 200
         else:
-            main, title = renderer.render_page(response.blocks, sidebar), get_title(response.blocks)
+            main, title = (
+                renderer.render_page(response.blocks, sidebar),
+                get_title_from_blocks(response.blocks),
+            )
             status = _HTTP_STATUS.get(response.error_code, 409)
         if invitation is not None:
             # Style the invitation's buttons as links, so that the first visible button is a poll option.
@@ -217,18 +220,19 @@ class ResponseRenderer(Generic[T]):
                 invitation.blocks
             )
             viewer = replace(
-                viewer, banner=_INLINE_FORM.format(opens=INLINE_FORM_ID, hidden=viewer.hidden_inputs)
+                viewer,
+                banner_html=_INLINE_FORM.format(opens=INLINE_BUTTONS_FORM_ID, hidden=viewer.hidden_inputs),
             )
-        page = self.layout.make_private_response(
+        page = self.layout.make_uncached_page_response(
             Html(f"{subject_link}{main}{footer}"),
             response.locale,
             title,
             status=status,
-            banner=viewer.banner,
+            banner=viewer.banner_html,
             headers=headers,
             navigation=None if is_restricted else viewer.navigation,
         )
-        if claims.is_from_link and viewer.is_member and not is_restricted:
+        if claims.is_page_opened_by_link and viewer.is_member and not is_restricted:
             return replace(page, body=_SESSION_LINK.sub(_convert_link_to_button, page.body))
         return page
 
@@ -248,7 +252,7 @@ class ResponseRenderer(Generic[T]):
         if (
             not show_request
             or not isinstance(show_reply, Reply)
-            or not show_reply.accepted
+            or not show_reply.is_successful
             or not show_reply.blocks
         ):
             return EMPTY_HTML
@@ -256,7 +260,7 @@ class ResponseRenderer(Generic[T]):
             return EMPTY_HTML
         if uses_entity_keys(show_request):
             return _SUBJECT_BUTTON.format(
-                opens=INLINE_FORM_ID,
+                opens=INLINE_BUTTONS_FORM_ID,
                 token=encode_payload(show_request.path, tuple(show_request.arguments.items())),
                 title=render_title(heading.text),
             )
@@ -282,7 +286,7 @@ class ResponseRenderer(Generic[T]):
                 return None if request.channel.is_private else page_request
             arguments = {GROUP_PARAM: request.arguments.get(GROUP_PARAM, ""), **arguments}
             keys = {name: argument.removeprefix(ENTITY_KEY_PREFIX) for name, argument in arguments.items()}
-            channel = ChannelRef.private(claims.account)
+            channel = ChannelRef.for_private_conversation(claims.account)
             return replace(
                 request,
                 channel=channel,
@@ -293,9 +297,9 @@ class ResponseRenderer(Generic[T]):
             )
         return None
 
-    async def render_inbox_reminder(self, claims: LinkClaims, request: Request, reply: Reply) -> Markup:
+    async def render_pending_inbox_count(self, claims: LinkClaims, request: Request, reply: Reply) -> Markup:
         """Render the number of the user's pending items, or a note that they are done, with a link to the inbox."""
-        private_request = replace(request, channel=ChannelRef.private(claims.account))
+        private_request = replace(request, channel=ChannelRef.for_private_conversation(claims.account))
         pending_count = await self.engine.store.read(
             lambda tx: len(
                 self.engine.registry.list_inbox_items(self.engine.make_context(tx, private_request, {}))
@@ -321,8 +325,8 @@ def _convert_link_to_button(match: re.Match[bytes]) -> bytes:
     style = b"go" if match[1] == b"go" else b"link " + (match[1] or b"")
     return b'<button class="%s" form="%s" name="%s" value="%s">%s</button>' % (
         style.strip(),
-        INLINE_FORM_ID.encode(),
-        SIGN_IN_TARGET_FIELD.encode(),
+        INLINE_BUTTONS_FORM_ID.encode(),
+        SIGN_IN_REDIRECT_FIELD_NAME.encode(),
         match[2],
         match[3],
     )

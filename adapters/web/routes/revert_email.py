@@ -9,7 +9,7 @@ from typing import Final, Generic
 
 from markupsafe import Markup
 
-from adapters.common.html.renderer import EMPTY_HTML, Html, HtmlRenderer, get_title
+from adapters.common.html.renderer import EMPTY_HTML, Html, HtmlRenderer, get_title_from_blocks
 from adapters.common.links.signing import (
     REVERT_EMAIL_URL_PREFIX,
     BadSignatureError,
@@ -24,7 +24,7 @@ from bot.blocks import Block, Heading, Paragraph
 from bot.engine.dispatcher import Engine
 from bot.engine.platform import HttpRequest, HttpResponse
 from bot.errors import ErrorCode
-from bot.framework.buttons import REVERT_EMAIL_PATH
+from bot.framework.buttons import REVERT_EMAIL_CHANGE_COMMAND_PATH
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource, SystemActor
@@ -41,11 +41,14 @@ class RevertEmailPage(Generic[T]):
     """The handlers for `/in/revert/…`."""
 
     engine: Engine[T]
-    links: LinkSigner
+    link_signer: LinkSigner
     layout: PageLayout
 
     async def show_confirmation(self, request: HttpRequest) -> HttpResponse:
-        """Ask for confirmation instead of reversing the change, because email scanners open every link."""
+        """Show a page that asks for confirmation, or a 403 page if the link is invalid or has expired.
+
+        The change is not reversed yet, because email scanners open every link.
+        """
         if self._find_change_key(request) is None:
             return self._render_invalid(request)
         label = HtmlRenderer(locale=negotiate_locale(request.headers)).render_text(Text("Reverse the change"))
@@ -60,7 +63,10 @@ class RevertEmailPage(Generic[T]):
         return self._render(request, blocks, 200, _FORM.format(action=request.path, label=Html(label)))
 
     async def handle_submission(self, request: HttpRequest) -> HttpResponse:
-        """Reverse the change. A second submission repeats the first reply."""
+        """Reverse the email address change, or show a 403 page if the link is invalid or has expired.
+
+        A second submission repeats the first reply.
+        """
         if (key := self._find_change_key(request)) is None:
             return self._render_invalid(request)
         command = Request(
@@ -68,7 +74,7 @@ class RevertEmailPage(Generic[T]):
             SystemActor.PLATFORM,
             ChannelRef(WEB_PLATFORM, "", ""),
             RequestSource.PLATFORM_EVENT,
-            path=REVERT_EMAIL_PATH,
+            path=REVERT_EMAIL_CHANGE_COMMAND_PATH,
             arguments={"change": key},
             platform_info=PlatformInfo(locale=parse_accept_language(request.headers)),
         )
@@ -78,9 +84,9 @@ class RevertEmailPage(Generic[T]):
 
     def _find_change_key(self, request: HttpRequest) -> str | None:
         try:
-            return self.links.verify(
+            return self.link_signer.verify(
                 TokenPurpose.REVERT_EMAIL, request.path.removeprefix(REVERT_EMAIL_URL_PREFIX)
-            )[0].key
+            )[0].token_id
         except (BadSignatureError, LinkExpiredError):
             return None
 
@@ -95,4 +101,6 @@ class RevertEmailPage(Generic[T]):
     ) -> HttpResponse:
         locale = negotiate_locale(request.headers)
         main = Html(f"{HtmlRenderer(locale=locale).render_page(blocks)}{form}")
-        return self.layout.make_private_response(main, locale, get_title(blocks), status=status)
+        return self.layout.make_uncached_page_response(
+            main, locale, get_title_from_blocks(blocks), status=status
+        )

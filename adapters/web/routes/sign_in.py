@@ -13,7 +13,7 @@ from urllib.parse import urlsplit
 
 from markupsafe import Markup
 
-from adapters.common.html.renderer import EMPTY_HTML, Html, get_title, render_hidden_inputs
+from adapters.common.html.renderer import EMPTY_HTML, Html, get_title_from_blocks, render_hidden_inputs
 from adapters.common.links.sessions import FormSubmission, SessionCookies
 from adapters.common.links.short import add_short_link
 from adapters.common.links.signing import (
@@ -30,20 +30,20 @@ from adapters.web.http.client_address import get_client_network
 from adapters.web.http.server import make_redirect
 from adapters.web.views.command_labels import is_join_command
 from adapters.web.views.layout import PageLayout
-from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef, canonical_mailbox, parse_email_address
+from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef, parse_email_address, to_canonical_mailbox
 from bot.blocks import Paragraph
-from bot.engine.platform import HttpRequest, HttpResponse, Services
+from bot.engine.platform import HttpRequest, HttpResponse, PlatformServices
 from bot.engine.user_queue import PerUserQueue
 from bot.errors import CommandError, GatewayError
 from bot.framework.buttons import CHANGE_EMAIL_PATH, LINK_ACCOUNT_PATH, SIGN_OUT_PATH
 from bot.framework.permissions import require_permission
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
-from bot.i18n.catalog import find_language
+from bot.i18n.catalog import find_supported_language
 from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource, UserLocale
 from bot.ports import EMAIL_ADDRESS_NAMESPACE, EmailQuota, T
 from bot.rendering.formatter import PlainMarkup, format_text
-from bot.rendering.phrases import disable_links
+from bot.rendering.phrases import prevent_url_autolinking
 from bot.system import generate_key
 
 log = logging.getLogger(__name__)
@@ -88,7 +88,7 @@ class LinkEmailTexts:
     subject: LazyText
     body: LazyText
     button_label: LazyText
-    make_sent_notice: Callable[[str], LazyText]
+    make_email_sent_notice: Callable[[str], LazyText]
     """Returns the page's notice for a given email address."""
 
 
@@ -97,19 +97,19 @@ _INBOX_EMAIL: Final = (
     Text("With this link you get in, once. It is good for 30 days."),
     Text("Open my inbox"),
 )
-SIGN_IN_REQUEST_TEXTS: Final = LinkEmailTexts(
+ANONYMOUS_SIGN_IN_EMAIL_TEXTS: Final = LinkEmailTexts(
     *_INBOX_EMAIL,
     lambda address: Text(
         "If {address} belongs to a member here, a link is on its way. It can take a few minutes.",
         address=address,
     ),
 )
-SIGN_IN_TEXTS: Final = LinkEmailTexts(
+SIGN_IN_EMAIL_TEXTS: Final = LinkEmailTexts(
     *_INBOX_EMAIL,
     lambda address: Text("Open the link that we sent to {address}, and you are in.", address=address),
 )
-JOIN_TEXTS: Final = replace(
-    SIGN_IN_TEXTS,
+JOIN_CONFIRMATION_EMAIL_TEXTS: Final = replace(
+    SIGN_IN_EMAIL_TEXTS,
     subject=Text("Confirm that you want to join a group"),
     body=Text("With this link you ask to join. It is good for 30 days."),
     button_label=Text("Join"),
@@ -120,7 +120,7 @@ CHANGE_EMAIL_TEXTS: Final = LinkEmailTexts(
     Text("Use this address"),
     lambda address: Text("Open the link that we sent to {address} to confirm it.", address=address),
 )
-CONTRIBUTION_TEXTS: Final = LinkEmailTexts(
+CONTRIBUTION_CONFIRMATION_EMAIL_TEXTS: Final = LinkEmailTexts(
     Text("One more press posts what you wrote"),
     Text("With this link you post what you wrote."),
     Text("Read and post"),
@@ -130,7 +130,7 @@ CONTRIBUTION_TEXTS: Final = LinkEmailTexts(
 
 def negotiate_locale(headers: Mapping[str, str]) -> UserLocale:
     """Return the locale for the browser's first language, or English if that is not supported."""
-    return UserLocale(find_language(parse_accept_language(headers)) or "en")
+    return UserLocale(find_supported_language(parse_accept_language(headers)) or "en")
 
 
 def parse_accept_language(headers: Mapping[str, str]) -> str:
@@ -143,7 +143,7 @@ class SignInPages(Generic[T]):
 
     def __init__(
         self,
-        services: Services[T],
+        services: PlatformServices[T],
         links: LinkSigner,
         sessions: SessionCookies,
         email: EmailGateway[T],
@@ -158,7 +158,7 @@ class SignInPages(Generic[T]):
         self._tasks: set[asyncio.Task[None]] = set()
 
     @property
-    def can_send_links(self) -> bool:
+    def can_email_sign_in_links(self) -> bool:
         """Whether email is configured. Without it, users can sign in only with a code."""
         return self._email.is_enabled
 
@@ -199,19 +199,24 @@ class SignInPages(Generic[T]):
             once=token_input,
             title=format_plain(title),
             lead=Markup('<p class="lead">{}</p>\n').format(format_plain(lead)) if lead else "",
-            mail=email_form if self.can_send_links else "",
+            mail=email_form if self.can_email_sign_in_links else "",
             below=footer,
-            code_title=format_plain(Text("Or type a code") if self.can_send_links else Text("Type a code")),
+            code_title=format_plain(
+                Text("Or type a code") if self.can_email_sign_in_links else Text("Type a code")
+            ),
             code_hint=format_plain(
                 Text("Your coordinator can read you one on the phone. It lasts 10 minutes.")
             ),
             code=format_plain(Text("Code, such as K7QF-3M9X-TW2P")),
             open=format_plain(Text("Open my inbox")),
         )
-        return self._layout.make_private_response(main, locale, title, status=status, headers=headers)
+        return self._layout.make_uncached_page_response(main, locale, title, status=status, headers=headers)
 
     async def render_account_sidebar(self, claims: LinkClaims, locale: UserLocale) -> Markup:
-        """Render the inbox's forms for changing the email address, staying signed in and signing out."""
+        """Render the inbox's forms for changing the email address, staying signed in and signing out.
+
+        The address form is omitted if email is not configured, or if the account is delegated.
+        """
 
         def format_plain(text: LazyText) -> str:
             return format_text(text, locale, _PLAIN)
@@ -219,8 +224,8 @@ class SignInPages(Generic[T]):
         label = format_plain(Text("Your e-mail address"))
         button_label = format_plain(Text("Use this address"))
         token_input, email_form = render_hidden_inputs(once=self._links.make_form_token(claims)), Markup()
-        if self.can_send_links and not await self._engine.store.read(
-            lambda tx: tx.is_delegated(claims.account)
+        if self.can_email_sign_in_links and not await self._engine.store.read(
+            lambda tx: tx.is_account_delegated(claims.account)
         ):
             email_form = _CHANGE_EMAIL_FORM.format(
                 once=token_input, label=label, mail=await self.get_email_address(claims), use=button_label
@@ -241,18 +246,24 @@ class SignInPages(Generic[T]):
     # Submissions
 
     async def handle_submission(self, http_request: HttpRequest) -> HttpResponse:
-        """Handle a form of the sign-in page or of the inbox's sidebar."""
+        """Handle a form of the sign-in page or of the inbox's sidebar.
+
+        It emails a link, signs in with a code, changes the address, keeps the session or signs out. An
+        invalid or expired form, or one from a page that a link opened, gets 403.
+        """
         try:
             submission = await self._sessions.verify_submission(http_request)
         except (BadSignatureError, LinkExpiredError):
             return self.render_page(http_request, Text("Get your link"), status=403)
-        if submission.page_claims.is_from_link:  # Pages that a link opens never contain these forms.
+        if (
+            submission.page_claims.is_page_opened_by_link
+        ):  # Pages that a link opens never contain these forms.
             return self.render_page(http_request, Text("Get your link"), status=403)
         if submission.page_claims.user_key:
             return await self._handle_account_form(submission, http_request)
-        if submission.get_value("code"):
-            return await self._sign_in_with_code(submission.get_value("code"), http_request)
-        return await self.send_link_email(submission.get_value("mail"), LinkClaims(""), http_request)
+        if submission.get_field_value("code"):
+            return await self._sign_in_with_code(submission.get_field_value("code"), http_request)
+        return await self.send_link_email(submission.get_field_value("mail"), LinkClaims(""), http_request)
 
     async def send_link_email(
         self,
@@ -265,6 +276,9 @@ class SignInPages(Generic[T]):
         """Email a link in the background, and return the page that says so.
 
         Neither the page nor its timing reveals whether the address belongs to a member.
+
+        An invalid or unsupported address gets an error with status 409, and an exhausted limit one with
+        429. A repeated submission sends no second email.
 
         Args:
             address: The email address as entered.
@@ -296,9 +310,9 @@ class SignInPages(Generic[T]):
             return await reject(unsupported, 409)
         delay, submission_key = timedelta(0), self._sessions.make_submission_digest(http_request)
         if not self._duplicate_limiter.is_exhausted(submission_key):
-            if self._mailbox_limiter.is_exhausted(canonical_mailbox(to)):
+            if self._mailbox_limiter.is_exhausted(to_canonical_mailbox(to)):
                 return await reject(Text("That was very often. Try again in an hour."), 429)
-            self._mailbox_limiter.record_hit(canonical_mailbox(to))
+            self._mailbox_limiter.record_hit(to_canonical_mailbox(to))
             if (
                 claims.user_key
                 and self._links.has_open_signup
@@ -310,13 +324,13 @@ class SignInPages(Generic[T]):
             # Members' sign-in links are never throttled. Other links are, because they can be sent to any
             # address.
             client_network = get_client_network(http_request.client_address)
-            delay = self._throttle.reserve_slot(client_network) if claims.user_key else delay
+            delay = self._throttle.reserve_next_send_time(client_network) if claims.user_key else delay
             claims = replace(claims, unconfirmed_email=to) if claims.user_key else claims
             send_email = partial(self._send_links, to, claims, negotiate_locale(http_request.headers), texts)
             self.run_in_background(
                 self._throttle.send_after_delay(client_network, delay, send_email) if delay else send_email()
             )
-        notice: LazyText = Text("{told}", told=texts.make_sent_notice(address))
+        notice: LazyText = Text("{told}", told=texts.make_email_sent_notice(address))
         if delay > timedelta(hours=1):
             notice = Text("{told} It can take some hours.", told=notice)
         elif delay:
@@ -329,7 +343,7 @@ class SignInPages(Generic[T]):
         main = _LINK_SENT_PAGE.format(
             **{name: format_text(text, locale, _PLAIN) for name, text in page_texts.items()}
         )
-        return self._layout.make_private_response(main, locale, title)
+        return self._layout.make_uncached_page_response(main, locale, title)
 
     def _claim_once(self, key: str) -> bool:
         """Record a key, and return whether it had not been seen within the duplicate period."""
@@ -346,7 +360,9 @@ class SignInPages(Generic[T]):
         now = self._clock.now()
 
         def spend(tx: T) -> int:
-            person = tx.load_caller_info(claims.account, ChannelRef.private(claims.account), None).person
+            person = tx.load_caller_info(
+                claims.account, ChannelRef.for_private_conversation(claims.account), None
+            ).person
             return tx.spend_email_quota(EmailQuota.REQUESTED_LINKS, now, 1, person.id if person else None)
 
         return bool(await self._engine.store.write(spend))
@@ -354,11 +370,11 @@ class SignInPages(Generic[T]):
     def _choose_texts(self, claims: LinkClaims) -> LinkEmailTexts:
         if claims.visitor_name:
             return (
-                JOIN_TEXTS
+                JOIN_CONFIRMATION_EMAIL_TEXTS
                 if is_join_command(self._engine.signatures[claims.command_path])
-                else CONTRIBUTION_TEXTS
+                else CONTRIBUTION_CONFIRMATION_EMAIL_TEXTS
             )
-        return SIGN_IN_TEXTS if claims.user_key else SIGN_IN_REQUEST_TEXTS
+        return SIGN_IN_EMAIL_TEXTS if claims.user_key else ANONYMOUS_SIGN_IN_EMAIL_TEXTS
 
     async def _send_links(
         self, address: str, claims: LinkClaims, locale: UserLocale, texts: LinkEmailTexts
@@ -377,7 +393,9 @@ class SignInPages(Generic[T]):
             )
             ctx = await self._engine.store.read(lambda tx: self._engine.make_context(tx, request, {}))
             if group := ctx.group_or_none:
-                group_note = Text("It is about the group “{group}”.", group=disable_links(group.name))
+                group_note = Text(
+                    "It is about the group “{group}”.", group=prevent_url_autolinking(group.name)
+                )
                 explanation = Text("{said} {sentence}", said=group_note, sentence=explanation)
         # A link to a new address proves nothing about the member: anyone with their session can ask for it.
         for link_claims in (
@@ -413,7 +431,7 @@ class SignInPages(Generic[T]):
         except GatewayError as error:
             log.warning("no e-mail: %s", error, extra={"action": "mail_failed"})
 
-    async def send_action_notice(
+    async def notify_link_owner_of_action(
         self, claims: LinkClaims, summary: LazyText, locale: UserLocale, request: Request
     ) -> None:
         """Email a link's owner about what was done with it, because someone else may have the link.
@@ -433,15 +451,15 @@ class SignInPages(Generic[T]):
                 locale=locale,
                 button_label=Text("Open my inbox"),
                 button_url=self._links.make_personal_url(LinkClaims(claims.user_key)),
-                group_ids=() if group is None else (group.id,),
+                related_group_ids=() if group is None else (group.id,),
             )
-            await self.send_email(email, self._links.make_digest(request.id))
+            await self.send_email(email, self._links.make_keyed_digest(request.id))
 
     async def get_email_address(self, claims: LinkClaims) -> str:
         """Return the user's email address, or "" if it is unknown or email is not configured."""
         return (
             await self._vault.get(EMAIL_ADDRESS_NAMESPACE, str(claims.account))
-            if self.can_send_links
+            if self.can_email_sign_in_links
             else None
         ) or ""
 
@@ -449,13 +467,13 @@ class SignInPages(Generic[T]):
         """List the accounts that have this email address, ignoring letter case."""
         return [
             account
-            for account, known_address in (await self.get_mailbox_accounts(address)).items()
+            for account, known_address in (await self.get_accounts_sharing_mailbox(address)).items()
             if known_address.casefold() == address.casefold()
         ]
 
-    async def get_mailbox_accounts(self, address: str) -> dict[AccountRef, str]:
+    async def get_accounts_sharing_mailbox(self, address: str) -> dict[AccountRef, str]:
         """Map the accounts whose email goes to the same mailbox as this address to their own addresses."""
-        refs = await self._vault.list_keys(EMAIL_ADDRESS_NAMESPACE, address)
+        refs = await self._vault.list_keys_by_email(EMAIL_ADDRESS_NAMESPACE, address)
         return {
             AccountRef.parse(ref): await self._vault.get(EMAIL_ADDRESS_NAMESPACE, ref) or "" for ref in refs
         }
@@ -469,7 +487,7 @@ class SignInPages(Generic[T]):
         async with self._code_queue.acquire(claims.user_key):
             if (
                 await self._execute(claims, LINK_ACCOUNT_PATH, {"code": code, "confirm": "yes"}, http_request)
-            ).accepted:
+            ).is_successful:
                 self._duplicate_limiter.record_hit(claims.user_key)
         # After a double click, the browser reads only the second response.
         if self._duplicate_limiter.is_exhausted(claims.user_key):
@@ -483,20 +501,21 @@ class SignInPages(Generic[T]):
         """Change the email address, make the session persistent, or sign out."""
         claims, action = (
             submission.session_claims or LinkClaims(submission.page_claims.user_key),
-            submission.get_value("do"),
+            submission.get_field_value("do"),
         )
         if action == "keep":
             return make_redirect(
-                "/inbox", headers=self._sessions.make_sign_in_headers(replace(claims, is_persistent=True))
+                "/inbox",
+                headers=self._sessions.make_sign_in_headers(replace(claims, is_persistent_session=True)),
             )
         if action == "mail":
-            return await self._request_email_change(claims, submission.get_value("mail"), http_request)
+            return await self._request_email_change(claims, submission.get_field_value("mail"), http_request)
         text: LazyText
         if action == "end":
             reply = await self._execute(claims, SIGN_OUT_PATH, {"sure": "yes"}, http_request)
-            if not reply.accepted:
-                return self.render_page(http_request, get_title(reply.blocks), status=503)
-            text = get_title(reply.blocks[1:])
+            if not reply.is_successful:
+                return self.render_page(http_request, get_title_from_blocks(reply.blocks), status=503)
+            text = get_title_from_blocks(reply.blocks[1:])
         else:
             await self._sessions.revoke_session(claims)
             text = Text("The links that you opened here have ended, too. The next e-mail brings a new one.")
@@ -511,7 +530,7 @@ class SignInPages(Generic[T]):
         request = Request(
             "",
             claims.account,
-            ChannelRef.private(claims.account),
+            ChannelRef.for_private_conversation(claims.account),
             RequestSource.FORM,
             platform_info=PlatformInfo(auth_level=claims.auth_level),
         )
@@ -530,7 +549,7 @@ class SignInPages(Generic[T]):
         self, claims: LinkClaims, path: str, arguments: Mapping[str, str], http_request: HttpRequest
     ) -> Reply:
         info = PlatformInfo(locale=parse_accept_language(http_request.headers), auth_level=claims.auth_level)
-        channel = ChannelRef.private(claims.account)
+        channel = ChannelRef.for_private_conversation(claims.account)
         response = await self._engine.handle(
             Request(
                 generate_key(),
@@ -558,7 +577,7 @@ class SignInPages(Generic[T]):
         if not task.cancelled() and (error := task.exception()) is not None:
             log.error("nothing was sent", exc_info=error, extra={"action": "fault"})
 
-    async def flush_emails(self) -> None:
+    async def flush_deferred_emails(self) -> None:
         """Send all throttled emails now, and wait for the background tasks."""
         self._throttle.flush_event.set()
         await asyncio.gather(*self._tasks, return_exceptions=True)

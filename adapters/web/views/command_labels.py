@@ -11,7 +11,7 @@ from bot.addresses import ChannelRef
 from bot.blocks import Button
 from bot.engine.dispatcher import Engine
 from bot.errors import CommandError
-from bot.framework.commands import Menu, Permission, Scope
+from bot.framework.commands import GroupScope, Menu, Permission
 from bot.framework.params import BoolParam, ChoiceParam
 from bot.framework.signature import CommandSignature, Param
 from bot.frozen import frozen
@@ -21,9 +21,9 @@ from bot.parse.tokenizer import tokenize_line
 from bot.ports import T
 
 
-def is_open_to_visitors(signature: CommandSignature) -> bool:
+def is_command_open_to_visitors(signature: CommandSignature) -> bool:
     """Return whether someone whom the group does not know yet may run a group command."""
-    return signature.command.permission is Permission.ANYONE and signature.command.scope is Scope.GROUP
+    return signature.command.permission is Permission.ANYONE and signature.command.scope is GroupScope.GROUP
 
 
 def is_join_command(signature: CommandSignature) -> bool:
@@ -64,10 +64,10 @@ class CommandLabelResolver(Generic[T]):
         command = parsed.signature.command
         title = (
             command.description
-            if is_open_to_visitors(parsed.signature)
+            if is_command_open_to_visitors(parsed.signature)
             else command.title or command.description
         )
-        return Button(title, command.path, tuple(parsed.arguments.items()))
+        return Button(title, command.path, tuple(parsed.raw_arguments.items()))
 
     def _find_param(self, name: str) -> Param | None:
         signatures = self.engine.signatures

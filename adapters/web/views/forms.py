@@ -23,13 +23,13 @@ from bot.models.interactions import (
     RequestSource,
     Suggestion,
     fields_to_arguments,
-    list_field_params,
+    list_param_names_of_field,
 )
 from bot.rendering.phrases import join_lines, with_timezone_hint
 
 _FIELD_PREFIX = "f-"
 """The prefix of the input names that hold a form's field values."""
-MAX_VISIBLE_FIELDS = 4
+MAX_UNCOLLAPSED_FIELDS = 4
 """The number of fields outside the collapsed section, not counting the identity fields."""
 _MIN_RECOVERED_LENGTH = 12
 """Shorter values are not worth showing again after a failed submission."""
@@ -44,7 +44,7 @@ def add_form_errors(form: Form, errors: Sequence[FieldError]) -> Form:
     """Return a copy of the form with each error attached to its field."""
 
     def add_errors(field: FormField) -> FormField:
-        texts = [error.text for error in errors if error.field in list_field_params(field.name)]
+        texts = [error.text for error in errors if error.field in list_param_names_of_field(field.name)]
         return replace(field, error=join_lines(*texts)) if texts else field
 
     return replace(form.map_fields(add_errors), field_errors=tuple(errors))
@@ -60,7 +60,7 @@ def prefill_form(form: Form, arguments: Mapping[str, str], *, only_missing: bool
     missing = (
         field
         for field in form.fields
-        if field.required and not any(arguments.get(name) for name in list_field_params(field.name))
+        if field.required and not any(arguments.get(name) for name in list_param_names_of_field(field.name))
     )
     return replace(form, fields=tuple(missing))
 
@@ -71,7 +71,7 @@ def render_html_form(form: Form, renderer: HtmlRenderer, level: int = 1, action:
     Entered values and errors are included. `level` is the level of the heading, or 0 for none.
     """
     render = renderer.render_text
-    names = {name for field in form.fields for name in list_field_params(field.name)}
+    names = {name for field in form.fields for name in list_param_names_of_field(field.name)}
     general_errors = "".join(
         f'<p class="fault">{render(error.text)}</p>'
         for error in form.field_errors
@@ -95,12 +95,12 @@ def render_html_form(form: Form, renderer: HtmlRenderer, level: int = 1, action:
     )
 
 
-def convert_arguments_to_fields(arguments: Mapping[str, str]) -> tuple[tuple[str, str], ...]:
+def convert_arguments_to_form_fields(arguments: Mapping[str, str]) -> tuple[tuple[str, str], ...]:
     """Convert arguments to the name and value pairs that a browser would submit."""
     return tuple((_FIELD_PREFIX + name, value) for name, value in arguments.items())
 
 
-def render_entered_text(submitted: Iterable[tuple[str, str]], renderer: HtmlRenderer) -> Html:
+def render_submitted_text_for_copying(submitted: Iterable[tuple[str, str]], renderer: HtmlRenderer) -> Html:
     """Render the longer values of a form that cannot be shown again, so that the user can copy them."""
     texts = (
         value.strip()
@@ -119,16 +119,16 @@ def _render_fields(form: Form, renderer: HtmlRenderer) -> str:
     Required fields without a value are always visible, as are fields with an error. The first of the others
     fill the remaining room. Fields of one parameter, such as the ranks of a ballot, stay together.
     """
-    invalid = {list_field_params(field.name) for field in form.fields if field.error}
+    invalid = {list_param_names_of_field(field.name) for field in form.fields if field.error}
     regular = [field for field in form.fields if field.name not in _IDENTITY_ATTRIBUTES]
     missing = dict.fromkeys(
-        list_field_params(field.name)
+        list_param_names_of_field(field.name)
         for field in regular
         if field.required and not field.value and not field.error
     )
-    ranked = [*(missing | dict.fromkeys(list_field_params(field.name) for field in regular))]
-    collapsed_params = {*ranked[max(MAX_VISIBLE_FIELDS, len(missing)) :]} - invalid
-    collapsed = [field for field in form.fields if list_field_params(field.name) in collapsed_params]
+    ranked = [*(missing | dict.fromkeys(list_param_names_of_field(field.name) for field in regular))]
+    collapsed_params = {*ranked[max(MAX_UNCOLLAPSED_FIELDS, len(missing)) :]} - invalid
+    collapsed = [field for field in form.fields if list_param_names_of_field(field.name) in collapsed_params]
     visible_html = "\n".join(
         render_html_field(field, renderer) for field in form.fields if field not in collapsed
     )

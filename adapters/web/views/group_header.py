@@ -11,13 +11,13 @@ from adapters.common.html.renderer import Html, HtmlRenderer
 from adapters.web.views.layout import Navigation
 from bot.framework.commands import Menu
 from bot.framework.context import CommandContext
-from bot.framework.permissions import can_read_pages, list_new_menu_items
+from bot.framework.permissions import can_read_pages, list_allowed_create_menu_items
 from bot.framework.signature import GROUP_PARAM, CommandSignature
 from bot.i18n import LazyText, Text, verbatim_text
 from bot.ports import T
 from bot.rendering.formatter import sanitize_text
 
-NEW_MENU_PAGE_NAME = "new"
+NEW_ITEM_MENU_URL_SEGMENT = "new"
 _FIRST_PAGES = ("decisions", "meetings")
 """The lists that come first in the menu."""
 _NEW_PAGE_TEMPLATE = Markup('<h1>{title}</h1>\n<ul class="menu">{items}</ul>')
@@ -30,7 +30,7 @@ def make_public_navigation(
     """Build a group's navigation for a visitor who is not signed in."""
     menu = tuple((f"/{address}/{page}", title) for page, _, title in _list_menu_pages(signatures))
     return Navigation(
-        name, f"/{address}", menu, account_link=("/in", Text("Sign in")), participation_policy=policy
+        name, f"/{address}", menu, account_link=("/in", Text("Sign in")), participation_policy_text=policy
     )
 
 
@@ -42,7 +42,11 @@ def make_user_navigation(signatures: Mapping[str, CommandSignature], ctx: Comman
         return Navigation(home_path="/inbox", menu_links=(), account_link=account_link)
     lists = [
         *_list_menu_pages(signatures),
-        *([(NEW_MENU_PAGE_NAME, NEW_MENU_PAGE_NAME, Text("New"))] if list_new_menu_items(ctx) else []),
+        *(
+            [(NEW_ITEM_MENU_URL_SEGMENT, NEW_ITEM_MENU_URL_SEGMENT, Text("New"))]
+            if list_allowed_create_menu_items(ctx)
+            else []
+        ),
     ]
     if group.slug:
         menu = tuple((f"/{group.slug}/{page}", title) for page, _, title in lists)
@@ -51,14 +55,18 @@ def make_user_navigation(signatures: Mapping[str, CommandSignature], ctx: Comman
             f"/{group.slug}",
             menu,
             account_link=account_link,
-            participation_policy=group.terms,
+            participation_policy_text=group.participation_policy,
         )
     menu = tuple(
         (f"/ask/{path.replace(' ', '.')}?{GROUP_PARAM}={group.id}", title) for _, path, title in lists
     )
     # A group without a slug has no home page.
     return Navigation(
-        sanitize_text(group.name), "/inbox", menu, account_link=account_link, participation_policy=group.terms
+        sanitize_text(group.name),
+        "/inbox",
+        menu,
+        account_link=account_link,
+        participation_policy_text=group.participation_policy,
     )
 
 
@@ -76,11 +84,11 @@ def _list_menu_pages(signatures: Mapping[str, CommandSignature]) -> list[tuple[s
     )
 
 
-def render_new_menu(ctx: CommandContext[T]) -> tuple[LazyText, Markup]:
+def render_new_item_menu(ctx: CommandContext[T]) -> tuple[LazyText, Markup]:
     """Return the "New" page's title, and its HTML with a link to each form that the user can start."""
     group, render = ctx.group, HtmlRenderer(locale=ctx.locale).render_text
     title, items = Text("New in {group}", group=group.name), []
-    for path, entry in list_new_menu_items(ctx):
+    for path, entry in list_allowed_create_menu_items(ctx):
         values = entry.values if group.slug else (*group.button_values, *entry.values)
         url = f"/{group.slug}/ask/" if group.slug else "/ask/"
         url += path.replace(" ", ".") + (f"?{urlencode(values)}" if values else "")

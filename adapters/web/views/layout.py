@@ -60,7 +60,7 @@ class Navigation:
     """The path of the menu entry to mark as current."""
     account_link: tuple[str, LazyText] | None = None
     """The path and label of the link to the user's inbox, or to the sign-in page."""
-    participation_policy: str = ""
+    participation_policy_text: str = ""
     """The group's participation policy."""
 
 
@@ -107,7 +107,7 @@ class PageLayout:
         )
         return replace(page, body=body, headers={"Content-Disposition": f'attachment; filename="{filename}"'})
 
-    def make_private_response(
+    def make_uncached_page_response(
         self,
         main: Html | Markup,
         locale: UserLocale,
@@ -149,8 +149,8 @@ def _render_header_and_footer(navigation: Navigation, language: str, operator: s
     footer = f"{render_link('/convenor', credit, language)} {operator_note}{render_link('/convenor', public, language)}"
     footer += f" · {render_link('/help/', Text('Guides'), language)}"
     policy = ""
-    if navigation.participation_policy:
-        text = phrases.format_participation_policy(navigation.participation_policy)
+    if navigation.participation_policy_text:
+        text = phrases.format_participation_policy(navigation.participation_policy_text)
         policy = f"<p>{HtmlRenderer(locale=UserLocale(language)).render_text(text)}</p>\n"
     return skip_link, header, f'<footer class="foot">\n{policy}<p>{footer}</p>\n</footer>'
 

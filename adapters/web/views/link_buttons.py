@@ -8,7 +8,7 @@ from urllib.parse import quote, urlencode
 
 from bot.blocks import Button
 from bot.engine.dispatcher import Engine
-from bot.framework.commands import Menu, NewMenuItem, Scope
+from bot.framework.commands import GroupScope, Menu, NewMenuItem
 from bot.framework.signature import GROUP_PARAM, CommandSignature
 from bot.frozen import frozen
 from bot.models.interactions import Reply, Response
@@ -21,7 +21,7 @@ class ButtonUrlResolver(Generic[T]):
 
     engine: Engine[T]
 
-    def is_navigation(self, button: Button) -> bool:
+    def is_navigation_button(self, button: Button) -> bool:
         """Return whether a button only runs a read-only command or opens an empty form."""
         signature, values = self.engine.signatures.get(button.path), dict(button.values)
         if signature is None or signature.command.read_only:
@@ -56,7 +56,7 @@ class ButtonUrlResolver(Generic[T]):
         if signature is None or not pages or pages[0].endswith("-"):
             return ""
         if any(
-            name not in signature.params_by_name or signature.params_by_name[name].is_passed_by_key
+            name not in signature.params_by_name or signature.params_by_name[name].is_passed_by_key_in_buttons
             for name in values
         ):
             return ""
@@ -70,14 +70,14 @@ class ButtonUrlResolver(Generic[T]):
         if (
             signature is None
             or not isinstance(response, Reply)
-            or not response.accepted
+            or not response.is_successful
             or not response.group_slug
         ):
             return ""
         command, group_path = signature.command, f"/{response.group_slug}"
         if response.list_item is not None:
             return f"{group_path}/{response.list_item.short_id}"
-        if command.scope is Scope.GROUP and (
+        if command.scope is GroupScope.GROUP and (
             command.find_menu_item(Menu.PAGES) or command.list_page_paths() == ["/"]
         ):
             return self.get_list_page_url(

@@ -27,7 +27,7 @@ WEEKLY_DIGEST_MESSAGE = "this week"
 """The kind of the message to a mailing list. Its subject is the key of an issue."""
 
 
-def render_digest_issue(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_digest_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render an issue with the poll results of its period, and everything else as it is now.
 
     Returns:
@@ -35,7 +35,7 @@ def render_digest_issue(context: MessageContext[UnitOfWork]) -> MessageContent |
             is left to report to a mailing list.
     """
     tx, channel = context.tx, ChannelRef.parse(context.address)
-    issue = schedules.find_issue(tx, context.subject)
+    issue = schedules.find_digest_issue(tx, context.subject)
     if issue is None:
         return None
     schedule = schedules.get_by_id(tx, issue.digest_id)
@@ -53,29 +53,32 @@ def render_digest_issue(context: MessageContext[UnitOfWork]) -> MessageContent |
         is_coordinator=channel.is_private,
         person_id=people.find_person_id_by_address(tx, context.address) if channel.is_private else None,
         channel=channel,
-        is_email=channel.is_private and channel.account.is_email,
+        is_email=channel.is_private and channel.recipient_account.is_email_account,
         results=issue.result_poll_keys,
     )
-    content = replace(content, period=(issue.period_start, issue.period_end))
+    content = replace(content, period_start_and_end=(issue.period_start, issue.period_end))
     if channel.is_private:
-        blocks = render_coordinator_issue(context.registry, tx, content, schedule)
+        blocks = render_coordinator_digest_with_tip(context.registry, tx, content, schedule)
         return MessageContent(blocks, locale, group_ids=(group.id,))
     if not content.has_reportable_content:  # The message was delayed, and its content is out of date.
         return None
     return MessageContent(
         views.render_weekly_digest(content, format_audit_checkpoint_or_url(context.registry, tx, group)),
         locale,
-        notification_text=views.format_push_text(content),
+        notification_text=views.format_push_notification_text(content),
     )
 
 
-def render_coordinator_issue(
+def render_coordinator_digest_with_tip(
     registry: Registry[UnitOfWork], tx: UnitOfWork, content: DigestContent, schedule: DigestSchedule
 ) -> tuple[Block, ...]:
     """Render a coordinator's digest. Each issue suggests one more feature, until none is left."""
     tips = content.get_feature_tips().lines[schedule.issue_count - 1 : schedule.issue_count]
     # After quiet weeks the period is longer, but it is still a weekly digest if all results are recent.
-    is_recent = content.oldest_result_at is None or content.period[1] - content.oldest_result_at <= WEEK + DAY
+    is_recent = (
+        content.oldest_poll_result_at is None
+        or content.period_start_and_end[1] - content.oldest_poll_result_at <= WEEK + DAY
+    )
     return views.render_coordinator_digest(
         content,
         tips,

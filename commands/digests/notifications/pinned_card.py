@@ -1,7 +1,7 @@
 """The pinned card, which shows who facilitates, the open polls and the open action items.
 
 It is edited in place, and no other message repeats it. Features contribute their lines through
-`hooks.summary_items`.
+`hooks.summary_items_hook`.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from bot.addresses import ChannelRef
 from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Paragraph, make_button
 from bot.framework.context import MessageContext
-from bot.framework.joining import JOIN_PATH, render_join_control, render_participation_policy
+from bot.framework.joining import JOIN_COMMAND_PATH, render_join_control, render_participation_policy
 from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
 from bot.i18n import Bold, LazyText, Link, Text, join_and, verbatim_text
 from bot.models.interactions import MessageContent
@@ -22,7 +22,7 @@ from commands.digests.summaries import (
     list_same_platform_channels,
     list_section_items,
     make_audit_log_url,
-    make_chat_line,
+    make_digest_line_with_card_link,
 )
 from storage import audit
 from storage.groups import groups
@@ -58,7 +58,9 @@ def render_pinned_card(context: MessageContext[UnitOfWork]) -> MessageContent | 
         return list_section_items(context.registry, summary_context, section)
 
     def render_section(title: Text, items: Sequence[SummaryItem], limit: int) -> list[Paragraph]:
-        texts: list[LazyText] = [make_chat_line(tx, item, channels).text for item in items[:limit]]
+        texts: list[LazyText] = [
+            make_digest_line_with_card_link(tx, item, channels).text for item in items[:limit]
+        ]
         if len(items) > limit:
             texts.append(Text("and {k} more", k=len(items) - limit))
         return [Paragraph(join_lines(Text("{title}", title=Bold(title)), *texts))] if texts else []
@@ -93,7 +95,7 @@ def render_pinned_card(context: MessageContext[UnitOfWork]) -> MessageContent | 
             ButtonRow((*_make_buttons(group), *report_buttons)),
         ]
     if url := make_audit_log_url(context.registry, tx, group):
-        count, _ = audit.get_head(tx, group.id)
+        count, _ = audit.get_chain_head(tx, group.id)
         blocks.append(Footnote(Text("{record}", record=Link(Text("Record {n}", n=count), url))))
     heading = Heading(verbatim_text(group.name))
     return MessageContent(
@@ -119,6 +121,6 @@ def _render_welcome(tx: UnitOfWork, group: Group) -> Iterator[Block]:
 def _make_buttons(group: Group) -> Iterator[Button]:
     yield make_button(Text("My inbox"), "me", group.id)
     if group.join_policy is not JoinPolicy.ROLES:
-        yield make_button(Text("Join"), JOIN_PATH, group.id)
+        yield make_button(Text("Join"), JOIN_COMMAND_PATH, group.id)
     if group.status is not GroupStatus.FORMING:
         yield make_button(Text("Decisions"), "decision list", group.id)

@@ -9,7 +9,7 @@ from typing import Final
 
 from bot.blocks import Block, Footnote, Heading, Paragraph, make_button
 from bot.framework import hooks
-from bot.framework.email_updates import EmailUpdate, link_title
+from bot.framework.email_updates import EmailUpdate, link_title_to_entity_page
 from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
 from bot.i18n import LazyText, Plural, ShortDay, Text, TextArg, join_and
 from bot.models.notifications import DAY
@@ -33,7 +33,7 @@ def _find_period(recipient: SummaryContext[UnitOfWork]) -> tuple[datetime, datet
     if settings is None:
         return None
     schedule = settings.weekly_digest_schedule
-    end = schedule.get_last_send_time_by(schedule.get_local_date(recipient.now))
+    end = schedule.get_last_send_time_on_or_before(schedule.get_local_date(recipient.now))
     if not max(recipient.since, recipient.now - MAX_SEND_DELAY) < end <= recipient.now:
         return None
     prefix = _make_key(recipient.group.id, None)
@@ -47,16 +47,16 @@ def _find_period(recipient: SummaryContext[UnitOfWork]) -> tuple[datetime, datet
         # After a change of settings, the new hour may closely follow a digest sent at the old one.
         return (start, end) if end - start > MAX_SEND_DELAY else None
     # A member's first digest also covers those missed since joining, such as during an absence.
-    membership = memberships.find_latest(recipient.tx, recipient.group.id, settings.person_id)
+    membership = memberships.find_latest_for_person(recipient.tx, recipient.group.id, settings.person_id)
     joined_at = max(membership.joined_at, end - notifications.NOTIFIED_ITEM_RETENTION) if membership else end
-    return min(joined_at, schedule.get_last_send_time_by(schedule.get_local_date(end) - DAY)), end
+    return min(joined_at, schedule.get_last_send_time_on_or_before(schedule.get_local_date(end) - DAY)), end
 
 
 def _make_key(group_id: int, end: datetime | None) -> str:
     return f"weekly {group_id} {end.isoformat() if end else ''}"
 
 
-def list_weekly_updates(recipient: SummaryContext[UnitOfWork]) -> Iterator[EmailUpdate]:
+def list_due_weekly_digests(recipient: SummaryContext[UnitOfWork]) -> Iterator[EmailUpdate]:
     """Yield a member's weekly digest, if one is due and has anything to report.
 
     Coordinators get none, because they have their own digest.
@@ -66,12 +66,12 @@ def list_weekly_updates(recipient: SummaryContext[UnitOfWork]) -> Iterator[Email
         return
     start, end = period
     context = replace(recipient, since=start, until=end + WEEK)
-    sources = context.registry.get_hooks(hooks.email_updates)
+    sources = context.registry.get_hooks(hooks.email_updates_hook)
     updates = [
-        update for source in sources if source is not list_weekly_updates for update in source(context)
+        update for source in sources if source is not list_due_weekly_digests for update in source(context)
     ]
     decided, undecided, minutes = (
-        [update for update in updates if update.section is section and update.occurred_at <= end]
+        [update for update in updates if update.digest_section is section and update.occurred_at <= end]
         for section in (SummarySection.DECIDED, SummarySection.UNDECIDED, SummarySection.MINUTES)
     )
     open_polls = list_section_items(context.registry, replace(context, person_id=None), SummarySection.OPEN)
@@ -117,7 +117,7 @@ def list_weekly_updates(recipient: SummaryContext[UnitOfWork]) -> Iterator[Email
         else Text("This week in {group}", group=group.name),
         essential_content=Text("This week"),
         blocks=blocks,
-        button=make_button(Text("Open {group}", group=group.name), "group show", group.id),
+        show_entity_button=make_button(Text("Open {group}", group=group.name), "group show", group.id),
         group_id=group.id,
         is_answerable_by_reply=True,
         summarized_update_keys=frozenset(
@@ -145,13 +145,17 @@ def _format_entry(title: TextArg, text: LazyText) -> LazyText:
 
 def _format_update(update: EmailUpdate) -> LazyText:
     assert update.summary_line is not None, "only a weekly digest has no summary line"
-    return _format_entry(link_title(update.title, update.group_id, update.short_id), update.summary_line)
+    return _format_entry(
+        link_title_to_entity_page(update.title, update.group_id, update.short_id), update.summary_line
+    )
 
 
 def _format_open_poll(group_id: int, item: SummaryItem, is_unvoted: bool) -> LazyText:
     text = Text("{text} You have not voted yet.", text=item.text) if is_unvoted else item.text
-    return _format_entry(link_title(item.title, group_id, item.short_id), text)
+    return _format_entry(link_title_to_entity_page(item.title, group_id, item.short_id), text)
 
 
 def _format_status_line(group_id: int, item: SummaryItem, label: LazyText) -> LazyText:
-    return with_label(Text("{label}:", label=label), link_title(item.text, group_id, item.short_id))
+    return with_label(
+        Text("{label}:", label=label), link_title_to_entity_page(item.text, group_id, item.short_id)
+    )

@@ -20,7 +20,7 @@ from bot.i18n import Text
 from commands.general.account import commands, jobs, lookup, notifications, summaries
 from commands.general.account.handlers import help_pages, inbox, settings, undo
 from storage.account import change_notices, delivery_log
-from storage.account.notifications import DAILY_MESSAGE_KIND, MESSAGE_REFUSED_JOB_KIND, REFUSED_INBOX_QUERY
+from storage.account import notifications as notification_storage
 from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
@@ -37,17 +37,33 @@ feature = Feature[UnitOfWork](
         ),
     ),
     jobs=(
-        Job(delivery_log.PLANNER_JOB_KIND, commands.NOTIFICATION_SETTINGS_ENTITY, jobs.run_planner),
         Job(
-            delivery_log.URGENT_PLANNER_JOB_KIND,
+            delivery_log.NOTIFICATION_PLANNING_JOB_KIND,
             commands.NOTIFICATION_SETTINGS_ENTITY,
-            jobs.run_planner_urgently,
+            jobs.run_notification_planning,
         ),
-        Job(delivery_log.WAKE_BATCH_JOB_KIND, None, jobs.wake_planner_batch),
-        Job(MESSAGE_REFUSED_JOB_KIND, commands.NOTIFICATION_SETTINGS_ENTITY, jobs.mark_unreachable),
-        Job(commands.PRUNE_MENTIONS_JOB, commands.JOB_GROUP_ENTITY, jobs.prune_pinned_card_mentions),
+        Job(
+            delivery_log.URGENT_NOTIFICATION_PLANNING_JOB_KIND,
+            commands.NOTIFICATION_SETTINGS_ENTITY,
+            jobs.run_urgent_notification_planning,
+        ),
+        Job(
+            delivery_log.NOTIFICATION_PLANNING_BATCH_JOB_KIND,
+            None,
+            jobs.schedule_notification_planning_for_batch,
+        ),
+        Job(
+            notification_storage.MESSAGE_REFUSED_JOB_KIND,
+            commands.NOTIFICATION_SETTINGS_ENTITY,
+            jobs.mark_person_unreachable,
+        ),
+        Job(
+            commands.PRUNE_PINNED_CARD_MENTIONS_JOB,
+            commands.JOB_SUBJECT_GROUP_ENTITY,
+            jobs.prune_pinned_card_mentions,
+        ),
     ),
-    entities=(
+    entity_lookups=(
         EntityLookup(
             commands.NOTIFICATION_SETTINGS_ENTITY,
             lookup.get_locked_notification_settings,
@@ -55,26 +71,31 @@ feature = Feature[UnitOfWork](
             lambda owner: str(owner.person_id),
         ),
         EntityLookup(
-            commands.JOB_GROUP_ENTITY,
-            lookup.get_job_group,
+            commands.JOB_SUBJECT_GROUP_ENTITY,
+            lookup.get_group_from_job_subject,
             lookup.suggest_nothing,
             lambda group: str(group.id),
         ),
     ),
-    messages=(OutboxMessageType(DAILY_MESSAGE_KIND, notifications.render_daily_message),),
+    message_types=(
+        OutboxMessageType(notification_storage.DAILY_MESSAGE_KIND, notifications.render_daily_message),
+    ),
     listeners={
-        PrivateButtonClicked: notifications.on_button_clicked,
-        GroupTimezoneChanged: notifications.on_group_timezone_changed,
-        MembersChanged: notifications.on_members_changed,
-        MemberDeactivated: notifications.on_member_deactivated,
+        PrivateButtonClicked: notifications.collapse_handled_daily_message_item,
+        GroupTimezoneChanged: notifications.replan_notifications_for_timezone,
+        MembersChanged: notifications.replan_changed_members_notifications,
+        MemberDeactivated: notifications.refresh_deactivated_members_daily_message,
         ProfileReported: settings.sync_platform_profile,
     },
     hooks=(
-        hooks.inbox(
-            notifications.list_unreachable_warnings,
+        hooks.make_inbox_hook(
+            notifications.list_undeliverable_message_warnings,
             notifications.list_change_notice_items,
-            precheck=(REFUSED_INBOX_QUERY, change_notices.INBOX_QUERY),
+            precheck=(
+                notification_storage.REFUSED_MESSAGE_INBOX_QUERY,
+                change_notices.CHANGE_NOTICE_INBOX_QUERY,
+            ),
         ),
-        hooks.summary_items({SummarySection.UNREACHABLE: summaries.list_mention_lines}),
+        hooks.summary_items_hook({SummarySection.UNREACHABLE: summaries.list_pinned_card_mention_lines}),
     ),
 )

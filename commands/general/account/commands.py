@@ -4,19 +4,28 @@ from dataclasses import replace
 from enum import StrEnum
 from typing import Annotated, Final
 
-from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Modal, Permission, Scope, Slash
-from bot.framework.params import ChoiceParam, IntParam, Syntax, TextParam
+from bot.framework.commands import (
+    Command,
+    FormSpec,
+    GroupScope,
+    Menu,
+    MenuItem,
+    Modal,
+    Permission,
+    SlashCommand,
+)
+from bot.framework.params import ChoiceParam, IntParam, TextParam, ValueSyntax
 from bot.i18n import Text, verbatim_text
 from bot.models.notifications import NotificationFrequency
 from bot.parse import preferences
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-PRUNE_MENTIONS_JOB: Final = "mention prune"
+PRUNE_PINNED_CARD_MENTIONS_JOB: Final = "mention prune"
 
 
 NOTIFICATION_SETTINGS_ENTITY = "mailbox"
 """The entity kind of a job whose subject is a person's notification settings."""
-JOB_GROUP_ENTITY = "channels"
+JOB_SUBJECT_GROUP_ENTITY = "channels"
 """The entity kind of a job whose subject is a group."""
 
 
@@ -24,10 +33,10 @@ class ShowInbox(Command):
     path = "me"
     description = Text("See what waits for you")
     permission = Permission.ANYONE
-    scope = Scope.OPTIONAL
+    scope = GroupScope.OPTIONAL
     read_only = True
     example = "/inbox"
-    entry_points = (Slash("inbox"),)
+    entry_points = (SlashCommand("inbox"),)
     page: Annotated[int, IntParam(description=Text("which page"), min_value=1, max_value=100)] = 1
 
 
@@ -35,11 +44,11 @@ class ShowHelp(Command):
     path = "help"
     description = Text("What you can do, and how to type it")
     permission = Permission.ANYONE
-    scope = Scope.OPTIONAL
+    scope = GroupScope.OPTIONAL
     read_only = True
     example = "/help poll"
     form = FormSpec(fields=("topic",))
-    entry_points = (Slash("help"), Modal())
+    entry_points = (SlashCommand("help"), Modal())
     topic: Annotated[str, TextParam(description=Text("a word of the list, or a command"), max_length=60)] = ""
 
 
@@ -48,7 +57,7 @@ class UndoLastAction(Command):
     description = Text("Take back what you did last in this group")
     title = Text("Undo")
     permission = Permission.ANYONE
-    scope = Scope.GROUP_OR_ALL_OWN_GROUPS
+    scope = GroupScope.GROUP_OR_ALL_OWN_GROUPS
     example = "/undo"
 
     step: Annotated[str, TextParam(description=Text("what is taken back"), hidden=True)] = ""
@@ -66,7 +75,7 @@ class Weekday(StrEnum):
     SUNDAY = "sunday"
 
 
-class NotificationHour(StrEnum):
+class NotificationHourChoice(StrEnum):
     """The local hours at which a person can receive their daily message."""
 
     SEVEN = "7"
@@ -77,14 +86,14 @@ class NotificationHour(StrEnum):
     EIGHTEEN = "18"
 
 
-HOUR_LABELS = tuple((hour, verbatim_text(f"{hour}:00")) for hour in NotificationHour)
+HOUR_LABELS = tuple((hour, verbatim_text(f"{hour}:00")) for hour in NotificationHourChoice)
 HOUR_ALIASES = (
-    (NotificationHour.SEVEN, "7:00, 7h, 7am"),
-    (NotificationHour.EIGHT, "8:00, 8h, 8am"),
-    (NotificationHour.NINE, "9:00, 9h, 9am"),
-    (NotificationHour.TEN, "10:00, 10h, 10am"),
-    (NotificationHour.TWELVE, "12:00, 12h, 12pm, noon, midi"),
-    (NotificationHour.EIGHTEEN, "18:00, 18h, 6pm"),
+    (NotificationHourChoice.SEVEN, "7:00, 7h, 7am"),
+    (NotificationHourChoice.EIGHT, "8:00, 8h, 8am"),
+    (NotificationHourChoice.NINE, "9:00, 9h, 9am"),
+    (NotificationHourChoice.TEN, "10:00, 10h, 10am"),
+    (NotificationHourChoice.TWELVE, "12:00, 12h, 12pm, noon, midi"),
+    (NotificationHourChoice.EIGHTEEN, "18:00, 18h, 6pm"),
 )
 WEEKDAY_LABELS = (
     (Weekday.MONDAY, Text("Monday")),
@@ -107,7 +116,7 @@ class UpdatePersonalSettings(Command):
     description = Text("Choose your messages, language and time zone")
     title = Text("Settings")
     permission = Permission.ANYONE
-    scope = Scope.OPTIONAL
+    scope = GroupScope.OPTIONAL
     example = "/settings at:8:00 zone:Nairobi"
     form = FormSpec(Text("Save"), ("messages", "at", "quiet", "language", "zone"))
     entry_points = (MenuItem(Menu.MORE), Modal())
@@ -130,11 +139,11 @@ class UpdatePersonalSettings(Command):
         ),
     ] = None
     at: Annotated[
-        NotificationHour | None,
+        NotificationHourChoice | None,
         ChoiceParam(
             description=Text("when the message comes"),
             label=Text("At what time?"),
-            choices=NotificationHour,
+            choices=NotificationHourChoice,
             labels=HOUR_LABELS,
             aliases=HOUR_ALIASES,
         ),
@@ -151,11 +160,12 @@ class UpdatePersonalSettings(Command):
     ] = ()
     language: Annotated[
         str | None,
-        replace(preferences.make_language_param(Text("your language, or auto")), syntax=Syntax.KEYWORD),
+        replace(preferences.make_language_param(Text("your language, or auto")), syntax=ValueSyntax.KEYWORD),
     ] = None
     zone: Annotated[
         str | None,
         replace(
-            preferences.make_timezone_param(Text("your city or time zone, or auto")), syntax=Syntax.KEYWORD
+            preferences.make_timezone_param(Text("your city or time zone, or auto")),
+            syntax=ValueSyntax.KEYWORD,
         ),
     ] = None

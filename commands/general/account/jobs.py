@@ -10,12 +10,12 @@ from bot.framework.context import CommandContext
 from bot.framework.inbox import InboxItem
 from bot.models.members import Group
 from bot.models.notifications import DAY
-from commands.general.account.commands import PRUNE_MENTIONS_JOB
+from commands.general.account.commands import PRUNE_PINNED_CARD_MENTIONS_JOB
 from commands.general.account.handlers import email_updates, planner
-from commands.general.account.notifications import collect_pending_items, refresh_daily_messages
-from commands.general.account.summaries import is_mention_due, needs_pinned_card_mention
+from commands.general.account.notifications import collect_pending_inbox_items, refresh_daily_messages
+from commands.general.account.summaries import is_pinned_card_mention_due, needs_pinned_card_mention
 from storage.account import delivery_log, notifications
-from storage.account.delivery_log import PlannerWakeBatch
+from storage.account.delivery_log import NotificationPlanningBatch
 from storage.account.notifications import NotificationSettings, NotifiedItem
 from storage.digests import mentions, pinned_card
 from storage.engine import outbox
@@ -23,7 +23,7 @@ from storage.members import memberships
 from storage.session import UnitOfWork
 
 
-def run_planner(
+def run_notification_planning(
     ctx: CommandContext[UnitOfWork], settings: NotificationSettings, *, urgent: bool = False
 ) -> None:
     """Plan a person's notifications, and mention them on pinned cards for what cannot be delivered.
@@ -33,15 +33,15 @@ def run_planner(
     no longer pending.
     """
     tx, now = ctx.tx, ctx.now
-    pending = collect_pending_items(ctx.registry, tx, now, settings)
-    updates = email_updates.list_email_updates(ctx.registry, tx, settings, now)
+    pending = collect_pending_inbox_items(ctx.registry, tx, now, settings)
+    updates = email_updates.list_updates_for_email_member(ctx.registry, tx, settings, now)
     undelivered = planner.plan_notifications(ctx, settings, pending, updates, urgent=urgent)
     _mention_on_pinned_cards(tx, now, settings, [pending[key] for key in undelivered if key in pending])
-    if settings.is_reachable_by_email(now) and memberships.list_absences_by_group(
+    if settings.is_reachable_by_email(now) and memberships.list_absence_ends_by_group(
         tx, settings.person_id, now
     ):
         # The weekly digest is due at the recipient's own hour, which no group's job knows.
-        delivery_log.wake_planner(
+        delivery_log.schedule_notification_planning(
             tx, settings.person_id, settings.weekly_digest_schedule.get_next_send_time(now)
         )
     elif settings.was_notified_today(now):
@@ -49,29 +49,31 @@ def run_planner(
             tx,
             (
                 item
-                for item in notifications.list_displayed_items(tx, settings.person_id)
+                for item in notifications.list_daily_message_items(tx, settings.person_id)
                 if _is_stale(item, pending)
             ),
         )
 
 
-def run_planner_urgently(ctx: CommandContext[UnitOfWork], settings: NotificationSettings) -> None:
+def run_urgent_notification_planning(ctx: CommandContext[UnitOfWork], settings: NotificationSettings) -> None:
     """Run a person's notification planner so that new items do not wait for their daily message."""
-    run_planner(ctx, settings, urgent=True)
+    run_notification_planning(ctx, settings, urgent=True)
 
 
-def wake_planner_batch(ctx: CommandContext[UnitOfWork], subject: str) -> None:
-    """Schedule the planner for one batch of a large audience."""
-    delivery_log.wake_batch_planners(ctx.tx, PlannerWakeBatch.parse(subject), ctx.now)
+def schedule_notification_planning_for_batch(ctx: CommandContext[UnitOfWork], subject: str) -> None:
+    """Schedule notification planning for each person in one batch of a large audience."""
+    delivery_log.schedule_notification_planning_for_batch(
+        ctx.tx, NotificationPlanningBatch.parse(subject), ctx.now
+    )
 
 
-def mark_unreachable(ctx: CommandContext[UnitOfWork], settings: NotificationSettings) -> None:
+def mark_person_unreachable(ctx: CommandContext[UnitOfWork], settings: NotificationSettings) -> None:
     """Record that a person blocks the bot or that their address bounces, and mention them on pinned cards instead."""
     tx, now = ctx.tx, ctx.now
     settings = replace(settings, notified_at=None, refused_at=now)
     notifications.save_settings(tx, settings)
     _mention_on_pinned_cards(
-        tx, now, settings, collect_pending_items(ctx.registry, tx, now, settings).values()
+        tx, now, settings, collect_pending_inbox_items(ctx.registry, tx, now, settings).values()
     )
 
 
@@ -83,7 +85,7 @@ def prune_pinned_card_mentions(ctx: CommandContext[UnitOfWork], group: Group) ->
             mentions.delete_mention(tx, group.id, person_id)
             pinned_card.refresh_pinned_card(tx, group.id)
     if mentions.list_mentioned_person_ids(tx, group.id):
-        outbox.schedule_job(tx, PRUNE_MENTIONS_JOB, str(group.id), ctx.now + DAY)
+        outbox.schedule_job(tx, PRUNE_PINNED_CARD_MENTIONS_JOB, str(group.id), ctx.now + DAY)
 
 
 def _is_stale(item: NotifiedItem, pending: dict[str, InboxItem]) -> bool:
@@ -98,9 +100,9 @@ def _mention_on_pinned_cards(
     for group_id in {
         pending_item.group_id
         for pending_item in pending
-        if pending_item.group_id is not None and is_mention_due(pending_item, now)
+        if pending_item.group_id is not None and is_pinned_card_mention_due(pending_item, now)
     }:
         mentions.add_mention(tx, group_id, settings.person_id)
         pinned_card.refresh_pinned_card(tx, group_id)
-        outbox.cancel_jobs(tx, PRUNE_MENTIONS_JOB, str(group_id))
-        outbox.schedule_job(tx, PRUNE_MENTIONS_JOB, str(group_id), now + DAY)
+        outbox.cancel_jobs(tx, PRUNE_PINNED_CARD_MENTIONS_JOB, str(group_id))
+        outbox.schedule_job(tx, PRUNE_PINNED_CARD_MENTIONS_JOB, str(group_id), now + DAY)

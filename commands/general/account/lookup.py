@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.errors import not_found
+from bot.errors import not_found_error
 from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.members import Group
@@ -21,13 +21,13 @@ def get_locked_notification_settings(
         CommandError: There is no such person.
     """
     person_id = int(subject) if subject.isdecimal() else people.find_person_id_by_address(ctx.tx, subject)
-    settings = notifications.lock_settings(ctx.tx, person_id) if person_id is not None else None
+    settings = notifications.lock_and_find_settings(ctx.tx, person_id) if person_id is not None else None
     if settings is None:
-        raise not_found(Text("There is no such person."))
+        raise not_found_error(Text("There is no such person."))
     return settings
 
 
-def get_job_group(ctx: CommandContext[UnitOfWork], subject: str, is_key: bool) -> Group:
+def get_group_from_job_subject(ctx: CommandContext[UnitOfWork], subject: str, is_key: bool) -> Group:
     """Return the group whose id is the subject of a job."""
     return people.get_group(ctx.tx, int(subject))
 

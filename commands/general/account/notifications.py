@@ -20,7 +20,11 @@ from bot.framework.member_events import MemberDeactivated
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.registry import Registry
 from bot.i18n import LazyText, Text
-from bot.models.delivery_log import MAX_PLANNED_ITEMS, NEW_ITEM_PLANNING_PERIOD, NotificationKind
+from bot.models.delivery_log import (
+    MAX_ITEMS_FOR_NOTIFICATION_PLANNING,
+    NEW_ITEM_NOTIFICATION_WINDOW,
+    NotificationKind,
+)
 from bot.models.interactions import MessageContent, Reply
 from bot.models.members import Group, Person
 from bot.rendering.reply_json import deserialize_reply, serialize_reply
@@ -43,23 +47,25 @@ MAX_CHANGE_NOTICES = 10
 # Planning
 
 
-def on_members_changed(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> None:
-    """Run the planner again for people who joined, or whose role or absence changed."""
-    delivery_log.wake_participant_planners(ctx.tx, ctx.group.id, event.participants, ctx.now)
+def replan_changed_members_notifications(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> None:
+    """Schedule notification planning for people who joined, or whose role or absence changed."""
+    delivery_log.schedule_participant_notification_planning(
+        ctx.tx, ctx.group.id, event.participant_numbers, ctx.now
+    )
 
 
-def on_group_timezone_changed(ctx: CommandContext[UnitOfWork], event: GroupTimezoneChanged) -> None:
-    """Run the planner again for all members, because those without their own time zone follow the group's."""
-    delivery_log.wake_member_planners(ctx.tx, ctx.group.id, ctx.now)
+def replan_notifications_for_timezone(ctx: CommandContext[UnitOfWork], event: GroupTimezoneChanged) -> None:
+    """Schedule notification planning for all members, since some follow the group's time zone."""
+    delivery_log.schedule_member_notification_planning(ctx.tx, ctx.group.id, ctx.now)
 
 
-def collect_pending_items(
+def collect_pending_inbox_items(
     registry: Registry[UnitOfWork], tx: UnitOfWork, now: datetime, settings: NotificationSettings
 ) -> dict[str, InboxItem]:
     """Return a person's pending items from all features, by planning key and most urgent first."""
     person = Person(settings.person_id, settings.name, settings.locale.language, settings.locale.timezone)
     locale, group = replace(settings.locale, now=now), _find_only_group(tx, settings)
-    return planner.index_pending_items(
+    return planner.index_pending_items_by_key(
         registry.list_inbox_items_for_notification(
             tx, now, person, settings.account or _NO_ACCOUNT, locale, group
         )
@@ -68,7 +74,7 @@ def collect_pending_items(
 
 def _find_only_group(tx: UnitOfWork, settings: NotificationSettings) -> Group | None:
     """Return the person's group if they have only one. Items then need not name it."""
-    own_groups = groups.list_for_person(tx, settings.person_id)
+    own_groups = groups.list_joined_groups(tx, settings.person_id)
     return people.get_group(tx, own_groups[0].group_id) if len(own_groups) == 1 else None
 
 
@@ -78,8 +84,11 @@ def _find_only_group(tx: UnitOfWork, settings: NotificationSettings) -> Group | 
 def render_daily_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render a daily message from the items that are still pending.
 
+    An item that was dealt with is shown as one line. For a member by email, results, minutes and weekly
+    digests are added.
+
     Returns:
-        None if nothing is left and the message has not been sent yet.
+        None if the person is unknown, or if nothing is left and the message has not been sent yet.
     """
     tx = context.tx
     settings = notifications.find_settings(tx, int(context.subject.partition("/")[0]))
@@ -87,16 +96,16 @@ def render_daily_message(context: MessageContext[UnitOfWork]) -> MessageContent 
         return None
     items = [
         item
-        for item in notifications.list_displayed_items(tx, settings.person_id)
+        for item in notifications.list_daily_message_items(tx, settings.person_id)
         if item.message_subject == context.subject
     ]
-    pending_by_key = collect_pending_items(context.registry, tx, context.now, settings)
+    pending_by_key = collect_pending_inbox_items(context.registry, tx, context.now, settings)
     shown: list[InboxItem | Paragraph] = []
     for item in items:
         if (pending_item := pending_by_key.get(item.entity_key)) is not None:
             shown.append(
-                pending_item.reminder_variant
-                if pending_item.reminder_variant and item.kind == NotificationKind.REMINDER
+                pending_item.item_shown_in_reminder
+                if pending_item.item_shown_in_reminder and item.kind == NotificationKind.REMINDER
                 else pending_item
             )
         elif item.replacement_text:
@@ -107,7 +116,7 @@ def render_daily_message(context: MessageContext[UnitOfWork]) -> MessageContent 
             )
     keys = {item.entity_key for item in items}
     recent = (
-        email_updates.list_email_updates(context.registry, tx, settings, items[0].notified_at)
+        email_updates.list_updates_for_email_member(context.registry, tx, settings, items[0].notified_at)
         if keys - pending_by_key.keys()
         else []
     )
@@ -126,7 +135,7 @@ def render_daily_message(context: MessageContext[UnitOfWork]) -> MessageContent 
     content = MessageContent(
         blocks if shown or not updates else (),
         settings.locale,
-        notification_text=inbox.format_push_text(shown),
+        notification_text=inbox.format_push_notification_text(shown),
         calendar_events=tuple(
             pending_item.calendar_event for pending_item in pending if pending_item.calendar_event is not None
         ),
@@ -137,13 +146,13 @@ def render_daily_message(context: MessageContext[UnitOfWork]) -> MessageContent 
         ),
     )
     return (
-        email_updates.add_email_updates(tx, content, settings, shown, updates)
+        email_updates.append_updates_to_daily_email(tx, content, settings, shown, updates)
         if settings.is_email_only
         else content
     )
 
 
-def on_button_clicked(ctx: CommandContext[UnitOfWork], event: PrivateButtonClicked) -> None:
+def collapse_handled_daily_message_item(ctx: CommandContext[UnitOfWork], event: PrivateButtonClicked) -> None:
     """Shrink an item of the daily message to one line once the person has dealt with it."""
     tx, person_id = ctx.tx, ctx.person.id
     if person_id is None:
@@ -151,7 +160,7 @@ def on_button_clicked(ctx: CommandContext[UnitOfWork], event: PrivateButtonClick
     arguments = {name: value.removeprefix(ENTITY_KEY_PREFIX) for name, value in ctx.request.arguments.items()}
     keys = {*arguments.values(), f"{ctx.request.path} {arguments.get('group')}"}
     line = event.reply.summary_line or _find_first_line(event.reply)
-    items = notifications.list_displayed_items(tx, person_id)
+    items = notifications.list_daily_message_items(tx, person_id)
     for item in items:
         if line is not None and not keys.isdisjoint((item.entity_key, item.entity_key.partition(" ")[0])):
             notifications.set_replacement_text(
@@ -160,12 +169,14 @@ def on_button_clicked(ctx: CommandContext[UnitOfWork], event: PrivateButtonClick
     refresh_daily_messages(tx, items)
 
 
-def on_member_deactivated(ctx: CommandContext[UnitOfWork], event: MemberDeactivated) -> None:
+def refresh_deactivated_members_daily_message(
+    ctx: CommandContext[UnitOfWork], event: MemberDeactivated
+) -> None:
     """Remove a group's items from the daily message of a member who has left its channel."""
-    tx, member = ctx.tx, memberships.find_by_number(ctx.tx, ctx.group.id, event.participant)
+    tx, member = ctx.tx, memberships.find_by_number(ctx.tx, ctx.group.id, event.participant_number)
     if member is None:
         return
-    items = notifications.list_displayed_items(tx, member.person_id)
+    items = notifications.list_daily_message_items(tx, member.person_id)
     for item in items:
         if item.replacement_text:  # A line does not say which group it is from.
             notifications.set_replacement_text(tx, member.person_id, item.entity_key, "")
@@ -179,18 +190,18 @@ def refresh_daily_messages(tx: UnitOfWork, items: Iterable[NotifiedItem]) -> Non
 
 
 def _find_first_line(reply: Reply) -> LazyText | None:
-    for block in reply.blocks_to_store_instead or reply.blocks:
+    for block in reply.blocks_for_repeated_request or reply.blocks:
         if isinstance(block, Paragraph):
             return block.text
         if isinstance(block, StatusLine):
-            return block.line
+            return block.full_text
     return None
 
 
 # Inbox items
 
 
-def list_unreachable_warnings(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_undeliverable_message_warnings(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield a warning if the caller wants direct messages but they cannot be delivered."""
     if ctx.person.id is not None and notifications.has_refused_message(ctx.tx, ctx.person.id):
         yield inbox.make_unreachable_warning_item()
@@ -199,12 +210,12 @@ def list_unreachable_warnings(ctx: CommandContext[UnitOfWork]) -> Iterable[Inbox
 def list_change_notice_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each recent change by somebody else to something that concerns the caller."""
     period, limit = (
-        (NEW_ITEM_PLANNING_PERIOD, MAX_PLANNED_ITEMS)
-        if ctx.is_for_notification_planner
+        (NEW_ITEM_NOTIFICATION_WINDOW, MAX_ITEMS_FOR_NOTIFICATION_PLANNING)
+        if ctx.is_planning_notifications
         else (change_notices.INBOX_DISPLAY_PERIOD, MAX_CHANGE_NOTICES)
     )
     for notice in change_notices.list_change_notices(ctx.tx, ctx.person.id or 0, ctx.now - period, limit):
-        group_name = groups.get_name_unless_current(ctx.tx, ctx.group_or_none, notice.group_id)
+        group_name = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, notice.group_id)
         group_button = make_button(Text("Show group"), "group show", notice.group_id)
         page = notice.audit_subject if ctx.registry.find_page_command(notice.audit_subject) else group_button
         yield inbox.make_change_notice_item(

@@ -11,7 +11,7 @@ from bot.framework.registry import Registry
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import Text, join_and
 from bot.models.delivery_log import MAX_REMINDER_LEAD_TIME
-from commands.general.account.notifications import collect_pending_items
+from commands.general.account.notifications import collect_pending_inbox_items
 from storage.account import linking, notifications
 from storage.digests import mentions
 from storage.session import UnitOfWork
@@ -20,7 +20,7 @@ MAX_PINNED_CARD_MENTIONS = 10
 """People that the pinned card mentions."""
 
 
-def is_mention_due(item: InboxItem, now: datetime) -> bool:
+def is_pinned_card_mention_due(item: InboxItem, now: datetime) -> bool:
     """Return whether a pending item justifies a mention now. The planner also sees items that are far off."""
     return item.mention_if_unreachable and (
         item.notify_immediately or (item.due_at is not None and item.due_at <= now + MAX_REMINDER_LEAD_TIME)
@@ -34,11 +34,11 @@ def needs_pinned_card_mention(
     settings = notifications.find_settings(tx, person_id)
     if settings is None or settings.account is None or settings.is_reachable(now):
         return False
-    pending = collect_pending_items(registry, tx, now, settings).values()
-    return any(item.group_id == group_id and is_mention_due(item, now) for item in pending)
+    pending = collect_pending_inbox_items(registry, tx, now, settings).values()
+    return any(item.group_id == group_id and is_pinned_card_mention_due(item, now) for item in pending)
 
 
-def list_mention_lines(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_pinned_card_mention_lines(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield the pinned card's line that mentions unreachable people who have pending items."""
     tx, group_id = context.tx, context.group.id
     accounts = (

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.framework.events import EntityMissing
+from bot.framework.events import ClickedEntityNotFound
 from bot.framework.feature import Feature, Handler, OutboxMessageType, PublicAuditText
 from bot.i18n import Text
 from commands.general.audit import notifications
@@ -16,12 +16,12 @@ feature = Feature[UnitOfWork](
     name="record",
     description=Text("the record: what happened, in order, and that nobody rewrote it"),
     commands=(Handler(ShowAuditLog, show_audit_log), Handler(VerifyAuditLog, verify_audit_log)),
-    messages=(OutboxMessageType(audit.BACKUP_RESTORED_AUDIT_KIND, notifications.render_restore_notice),),
+    message_types=(OutboxMessageType(audit.BACKUP_RESTORED_AUDIT_KIND, notifications.render_restore_notice),),
     audit_descriptions={
         "audit.rehashed": PublicAuditText(Text("All fingerprints computed anew")),
         audit.BACKUP_RESTORED_AUDIT_KIND: PublicAuditText(
             Text("Restored from a copy: later changes are lost")
         ),
     },
-    listeners={EntityMissing: after_restore.explain_missing_entity},
+    listeners={ClickedEntityNotFound: after_restore.explain_entity_lost_in_restore},
 )

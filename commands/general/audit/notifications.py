@@ -22,12 +22,12 @@ def render_restore_notice(context: MessageContext[UnitOfWork]) -> MessageContent
     """
     group_id, _, seq = context.subject.partition("/")
     group = people.get_group(context.tx, int(group_id))
-    (entry,) = audit.list_latest(context.tx, group.id, before=int(seq) + 1, limit=1)
+    (entry,) = audit.list_latest_entries(context.tx, group.id, before=int(seq) + 1, limit=1)
     since = datetime.fromisoformat(json.loads(entry.body)["facts"]["since"])
     has_paused = bool(recipients.list_paused(context.tx, group, context.now))
     return MessageContent(
         views.render_restore_notice(
-            since, polls.count_renewed_polls(context.tx, group.id), has_paused=has_paused
+            since, polls.count_restarted_secret_polls(context.tx, group.id), has_paused=has_paused
         ),
         group.locale,
     )

@@ -101,7 +101,7 @@ def _format_head(result: ValidChain) -> str:
     return str(AuditCheckpoint(result.head_hash, result.entry_count))
 
 
-INCOMPLETE_HASH_TEXT = Text("Copy all 64 signs of it: fewer could be forged.")
+INCOMPLETE_HASH_ERROR_TEXT = Text("Copy all 64 signs of it: fewer could be forged.")
 
 
 def render_hash_search_result(matching_entry: AuditEntry | None, *, is_complete: bool = True) -> StatusLine:
@@ -114,7 +114,9 @@ def render_hash_search_result(matching_entry: AuditEntry | None, *, is_complete:
     headline = Text("This fingerprint is not in the record.")
     return StatusLine(
         headline,
-        Text("If you copied all of it, something was rewritten.") if is_complete else INCOMPLETE_HASH_TEXT,
+        Text("If you copied all of it, something was rewritten.")
+        if is_complete
+        else INCOMPLETE_HASH_ERROR_TEXT,
     )
 
 

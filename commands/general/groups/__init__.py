@@ -21,10 +21,10 @@ feature = Feature[UnitOfWork](
     name="group",
     description=Text("groups: start one, its channels and settings"),
     commands=(
-        Handler(commands.ManageGroup, manage.show_manage_menu),
+        Handler(commands.ShowManageMenu, manage.show_manage_menu),
         Handler(commands.CreateGroup, create.create_group, customize_form=create.customize_create_form),
         Handler(commands.ShowGroup, show_and_close.show_group),
-        Handler(commands.ListGroups, show_and_close.list_groups),
+        Handler(commands.ListGroups, show_and_close.show_group_list),
         Handler(
             commands.UpdateGroupSettings,
             settings.update_group_settings,
@@ -33,13 +33,13 @@ feature = Feature[UnitOfWork](
         Handler(
             commands.ManageChannels, channels.manage_channels, customize_form=channels.customize_channel_form
         ),
-        Handler(commands.AllowMailingList, mailing_lists.allow_mailing_list),
+        Handler(commands.ConfirmMailingList, mailing_lists.confirm_mailing_list),
         Handler(commands.ResendFailedMessages, channels.resend_failed_messages),
         Handler(
             commands.CloseGroup, show_and_close.close_group, precondition=permissions.require_can_close_group
         ),
     ),
-    entities=(
+    entity_lookups=(
         EntityLookup(
             commands.CHANNEL_ENTITY,
             lookup.get_channel,
@@ -47,25 +47,27 @@ feature = Feature[UnitOfWork](
             lookup.format_channel_argument,
         ),
     ),
-    messages=(
+    message_types=(
         OutboxMessageType(
-            notifications.CHANNEL_RELEASED_MESSAGE, notifications.render_channel_released_notice
+            notifications.CHANNEL_REMOVED_BY_ADMIN_MESSAGE, notifications.render_channel_removed_by_admin
         ),
         OutboxMessageType(
             notifications.MAILING_LIST_CONSENT_MESSAGE,
-            notifications.render_list_consent_request,
+            notifications.render_mailing_list_consent_request,
             is_sent_to_mailing_lists=True,
         ),
-        OutboxMessageType(notifications.VISIBILITY_CHANGED_MESSAGE, notifications.render_visibility_notice),
+        OutboxMessageType(
+            notifications.VISIBILITY_CHANGED_MESSAGE, notifications.render_public_page_change_notice
+        ),
         OutboxMessageType(notifications.GROUP_CLOSED_MESSAGE, notifications.render_group_closed),
     ),
     hooks=(
-        hooks.inbox(
-            notifications.list_platform_outages,
-            notifications.list_delivery_failures,
-            precheck=(dead_letters.INBOX_QUERY, outages.INBOX_QUERY),
+        hooks.make_inbox_hook(
+            notifications.list_platform_outage_inbox_items,
+            notifications.list_delivery_failure_inbox_items,
+            precheck=(dead_letters.FAILED_MESSAGE_INBOX_QUERY, outages.OUTAGE_INBOX_QUERY),
         ),
-        hooks.permission_grant(permissions.can_release_channel_as_admin),
+        hooks.permission_grant_hook(permissions.can_remove_channel_as_admin),
     ),
     audit_descriptions={
         "group.created": Text("Group started"),

@@ -10,12 +10,12 @@ from bot.framework.commands import (
     Confirm,
     ConfirmWhen,
     FormSpec,
+    GroupScope,
     Menu,
     MenuItem,
     Page,
     Permission,
-    Scope,
-    Slash,
+    SlashCommand,
 )
 from bot.framework.params import (
     BoolParam,
@@ -39,7 +39,7 @@ MAX_GROUP_NAME_LENGTH = 80
 MAX_DESCRIPTION_LENGTH = 500
 MAX_STAKEHOLDER_NAME_LENGTH = 60
 MAX_SLUG_LENGTH = 40
-MAX_FIRST_QUESTION_LENGTH = 300
+MAX_FIRST_POLL_QUESTION_LENGTH = 300
 MAX_INVITEE_LIST_LENGTH = 64_000
 """The length of a pasted list of people to invite."""
 MAX_STAKEHOLDER_GROUPS = 20
@@ -54,14 +54,14 @@ _PUBLIC_PARAM = BoolParam(description=Text("can everybody on the web read what i
 _LANGUAGE_PARAM = preferences.make_language_param(Text("language of the group's messages"))
 
 
-class ManageGroup(Command):
+class ShowManageMenu(Command):
     path = "manage"
     description = Text("Manage the group, or start one here")
     permission = Permission.ANYONE
-    scope = Scope.OPTIONAL
+    scope = GroupScope.OPTIONAL
     read_only = True
     example = "/manage"
-    entry_points = (Slash("manage"),)
+    entry_points = (SlashCommand("manage"),)
 
 
 class CharterPresetChoice(StrEnum):
@@ -77,7 +77,7 @@ class CreateGroup(Command):
     description = Text("Start a group in this channel")
     title = Text("Set up this channel")
     permission = Permission.ANYONE
-    scope = Scope.NONE
+    scope = GroupScope.NONE
     example = Text('/group create "Internet Access WG" zone:Nairobi')
     form = FormSpec(Text("Create group"), ("rules", "zone"))
     name: Annotated[
@@ -132,7 +132,9 @@ class CreateGroup(Command):
     ] = ""
     ask: Annotated[
         str,
-        TextParam(description=Text("the first question"), max_length=MAX_FIRST_QUESTION_LENGTH, hidden=True),
+        TextParam(
+            description=Text("the first question"), max_length=MAX_FIRST_POLL_QUESTION_LENGTH, hidden=True
+        ),
     ] = ""
     people: Annotated[
         str,
@@ -162,7 +164,7 @@ class ListGroups(Command):
     title = Text("All groups")
     description = Text("See your groups, and public ones")
     permission = Permission.ANYONE
-    scope = Scope.NONE
+    scope = GroupScope.NONE
     read_only = True
     example = "/group list"
     entry_points = (Page("/"),)
@@ -256,7 +258,7 @@ class UpdateGroupSettings(Command):
     ] = None
 
 
-class ChannelChange(StrEnum):
+class ChannelChangeChoice(StrEnum):
     """A change to a group's list of channels."""
 
     ADD = "add"
@@ -272,13 +274,13 @@ class ManageChannels(Command):
     example = "/group home add"
     entry_points = (MenuItem(Menu.MANAGE),)
     change: Annotated[
-        ChannelChange | None,
+        ChannelChangeChoice | None,
         ChoiceParam(
             description=Text("add this channel, or remove one"),
-            choices=ChannelChange,
+            choices=ChannelChangeChoice,
             labels=(
-                (ChannelChange.ADD, Text("add this channel")),
-                (ChannelChange.REMOVE, Text("remove a channel")),
+                (ChannelChangeChoice.ADD, Text("add this channel")),
+                (ChannelChangeChoice.REMOVE, Text("remove a channel")),
             ),
         ),
     ] = None
@@ -292,13 +294,13 @@ class ManageChannels(Command):
     ] = None
 
 
-class AllowMailingList(Command):
+class ConfirmMailingList(Command):
     path = "group allow"
     min_auth = AuthLevel.LINK
     description = Text("Let a group post on a mailing list")
     title = Text("Post on this list?")
     permission = Permission.ANYONE
-    scope = Scope.NONE
+    scope = GroupScope.NONE
     example = "/group allow 9xtw2pv8ch"
     form = FormSpec(Text("Allow"), ("code",))
     code: Annotated[

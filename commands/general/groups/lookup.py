@@ -8,12 +8,12 @@ from contextlib import suppress
 from hashlib import sha256
 
 from bot.addresses import ChannelRef, parse_email_address
-from bot.errors import not_found
+from bot.errors import not_found_error
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
 from bot.i18n import Text, join_and
 from bot.models.interactions import Suggestion
-from commands.general.groups.commands import ChannelChange
+from commands.general.groups.commands import ChannelChangeChoice
 from commands.general.groups.views import GroupChannel
 from storage.groups import groups
 from storage.session import UnitOfWork
@@ -27,7 +27,7 @@ _KEY_LENGTH = 24
 def list_group_channels(ctx: CommandContext[UnitOfWork]) -> list[GroupChannel]:
     """List the channels of the current group, with their names and button keys."""
     refs = ((ChannelRef.parse(address), name) for address, name in groups.list_channels(ctx.tx, ctx.group.id))
-    return [GroupChannel(ref, name, make_channel_key(ref)) for ref, name in refs]
+    return [GroupChannel(ref, name, make_channel_button_key(ref)) for ref, name in refs]
 
 
 def get_channel(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> ChannelRef:
@@ -40,25 +40,34 @@ def get_channel(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Cha
     """
     channels = list_group_channels(ctx)
     if is_key:
-        matches = [channel.ref for channel in channels if channel.button_key == text]
+        matches = [channel.channel_ref for channel in channels if channel.button_key == text]
         if not matches:
-            raise not_found(Text("{group} no longer meets there.", group=ctx.group.name))
+            raise not_found_error(Text("{group} no longer meets there.", group=ctx.group.name))
         return matches[0]
     mention = re.fullmatch(_CHANNEL_MENTION, text.strip())
     wanted = (mention[1] if mention else text.strip().removeprefix("#")).casefold()
     matches = [
-        channel.ref
+        channel.channel_ref
         for channel in channels
-        if wanted in (channel.ref.channel.casefold(), channel.name.casefold(), str(channel.ref).casefold())
+        if wanted
+        in (
+            channel.channel_ref.channel.casefold(),
+            channel.name.casefold(),
+            str(channel.channel_ref).casefold(),
+        )
     ]
     if len(matches) == 1:
         return matches[0]
     with suppress(ValueError):
         return ChannelRef.for_email_recipient(parse_email_address(text).casefold())
-    if not channels or "@" in text or ctx.request.arguments.get("change", "").endswith(ChannelChange.ADD):
-        raise not_found(Text("This is no e-mail address. Please check it."))
+    if (
+        not channels
+        or "@" in text
+        or ctx.request.arguments.get("change", "").endswith(ChannelChangeChoice.ADD)
+    ):
+        raise not_found_error(Text("This is no e-mail address. Please check it."))
     names = join_and(*(channel.label for channel in channels))
-    raise not_found(Text("Which channel is “{typed}”? There are: {names}.", typed=text, names=names))
+    raise not_found_error(Text("Which channel is “{typed}”? There are: {names}.", typed=text, names=names))
 
 
 def suggest_channels(
@@ -69,9 +78,10 @@ def suggest_channels(
         return ()
     wanted = text.strip().removeprefix("#").casefold()
     return [
-        Suggestion(format_channel_argument(channel.ref), channel.label)
+        Suggestion(format_channel_argument(channel.channel_ref), channel.label)
         for channel in list_group_channels(ctx)
-        if wanted in (channel.name or channel.ref.channel).casefold() and is_suitable(channel.ref)
+        if wanted in (channel.name or channel.channel_ref.channel).casefold()
+        and is_suitable(channel.channel_ref)
     ]
 
 
@@ -80,6 +90,6 @@ def format_channel_argument(channel: ChannelRef) -> str:
     return channel.channel
 
 
-def make_channel_key(channel: ChannelRef) -> str:
+def make_channel_button_key(channel: ChannelRef) -> str:
     """Return a short hash of a channel's address, which fits into a button's payload."""
     return sha256(str(channel).encode()).hexdigest()[:_KEY_LENGTH]

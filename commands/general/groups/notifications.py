@@ -14,7 +14,7 @@ from bot.i18n import Bold, Code, Text, verbatim_text
 from bot.models.interactions import MessageContent
 from bot.rendering.phrases import join_lines
 from commands.general.groups import views
-from commands.general.groups.lookup import make_channel_key
+from commands.general.groups.lookup import make_channel_button_key
 from storage import audit
 from storage.audit import find_personal_value
 from storage.engine import dead_letters, outages
@@ -22,7 +22,7 @@ from storage.groups import groups, mailing_lists
 from storage.members import memberships, people
 from storage.session import UnitOfWork
 
-CHANNEL_RELEASED_MESSAGE = "channel released"
+CHANNEL_REMOVED_BY_ADMIN_MESSAGE = "channel released"
 """The notice that an administrator freed a channel. Its subject is "group id/audit entry number"."""
 
 MAILING_LIST_CONSENT_MESSAGE: Final = "mailing list asked"
@@ -35,7 +35,7 @@ GROUP_CLOSED_MESSAGE = "group closed"
 """The notice that a group was closed. Its subject is "group id/audit entry number"."""
 
 
-def render_channel_released_notice(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_channel_removed_by_admin(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the notice that an administrator removed this channel from its group."""
     group_id, _, entry_number = context.subject.partition("/")
     group = people.get_group(context.tx, int(group_id))
@@ -48,7 +48,7 @@ def render_channel_released_notice(context: MessageContext[UnitOfWork]) -> Messa
     return MessageContent((Paragraph(text),), group.locale)
 
 
-def render_list_consent_request(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_mailing_list_consent_request(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the email that asks a mailing list whether a group may post there.
 
     Returns:
@@ -88,7 +88,7 @@ def render_list_consent_request(context: MessageContext[UnitOfWork]) -> MessageC
     )
 
 
-def render_visibility_notice(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_public_page_change_notice(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the notice that the group will have a public page, or no longer has one."""
     group = groups.find_by_key(context.tx, context.subject)
     if group is None:
@@ -113,11 +113,11 @@ def render_group_closed(context: MessageContext[UnitOfWork]) -> MessageContent:
     return MessageContent((Paragraph(views.format_closed_notice(group)), *reason_blocks), group.locale)
 
 
-def list_delivery_failures(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_delivery_failure_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each channel with undelivered messages, in the groups that the caller coordinates."""
     if ctx.person.id is None:
         return
-    for group in groups.list_for_person(ctx.tx, ctx.person.id):
+    for group in groups.list_joined_groups(ctx.tx, ctx.person.id):
         if not group.is_coordinator:
             continue
         resend_button = make_button(Text("Post again"), "group resend", group.group_id)
@@ -142,17 +142,21 @@ def list_delivery_failures(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxIte
             )
 
 
-def list_platform_outages(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_platform_outage_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each platform that is down and is used by a group that the caller coordinates."""
     if ctx.person.id is None:
         return
     for outage in outages.list_for_coordinator(ctx.tx, ctx.person.id):
-        problem = Bold(Text("{platform} does not answer.", platform=outage.platform))
+        problem = Bold(Text("{platform} does not answer.", platform=outage.platform_display_name))
         text = Text("{problem} What I post there comes later.", problem=problem)
         yield InboxItem(text, is_problem=True, notify_immediately=False, web_link_target=None)
 
 
 def _make_remove_button(group_id: int, channel: ChannelRef) -> Button:
     return make_button(
-        Text("Remove this channel"), "group home", group_id, change="remove", home=make_channel_key(channel)
+        Text("Remove this channel"),
+        "group home",
+        group_id,
+        change="remove",
+        home=make_channel_button_key(channel),
     )

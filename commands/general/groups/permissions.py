@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.blocks import make_button
-from bot.errors import CommandError, permission_denied
+from bot.errors import CommandError, permission_denied_error
 from bot.framework.context import CommandContext
 from bot.i18n import Code, Text, join_and
 from bot.models.members import Role
@@ -50,17 +50,17 @@ def require_can_close_group(ctx: CommandContext[UnitOfWork]) -> None:
             Text("These polls are not over: {polls}. Close or cancel them first.", polls=names),
             buttons=(make_button(Text("Show polls"), "poll list", group.id),),
         )
-    offices.require_no_pending_vote(ctx)
+    offices.require_no_pending_office_vote(ctx)
     member = memberships.find_member(ctx.tx, ctx.membership.id)
     if offices.has_elected_coordinator(ctx.tx, group.id) and not (
-        member and offices.has_mandate(member, ctx.now) and member.role is Role.COORDINATOR
+        member and offices.has_electoral_mandate(member, ctx.now) and member.role is Role.COORDINATOR
     ):
-        raise permission_denied(
+        raise permission_denied_error(
             Text("The members have elected a coordinator. Only an elected coordinator can close the group.")
         )
 
 
-def can_release_channel_as_admin(ctx: CommandContext[UnitOfWork], path: str) -> bool:
+def can_remove_channel_as_admin(ctx: CommandContext[UnitOfWork], path: str) -> bool:
     """Return whether the caller may run the channel command because they administer the workspace.
 
     This lets an administrator remove a channel from a group that they do not coordinate.

@@ -9,10 +9,10 @@ from typing import Final
 
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Plural, Text
-from bot.i18n.input_words import keyword_set
+from bot.i18n.input_words import make_keyword_set
 from storage.groups.groups import StakeholderGroup
 
-_NONE_KEYWORDS: Final = keyword_set("none no")
+_NONE_KEYWORDS: Final = make_keyword_set("none no")
 """Input that means an empty list."""
 
 
@@ -26,10 +26,10 @@ class PlannedStakeholder:
 
 
 @frozen
-class StakeholderPlan:
+class StakeholderChangePlan:
     """The changes that a new list of stakeholder groups implies, and any validation errors."""
 
-    stakeholders: tuple[PlannedStakeholder, ...]
+    resulting_stakeholders: tuple[PlannedStakeholder, ...]
     """The stakeholder groups after the change, in order."""
     removed_stakeholders: tuple[StakeholderGroup, ...]
     errors: tuple[LazyText, ...]
@@ -40,7 +40,7 @@ def plan_stakeholder_changes(
     wanted: Sequence[str],
     normalize: Callable[[str], str],
     max_length: int,
-) -> StakeholderPlan:
+) -> StakeholderChangePlan:
     """Compare a new list of stakeholder groups with the current one.
 
     Removing a stakeholder group that has members is an error, so that nobody loses their membership.
@@ -75,7 +75,7 @@ def plan_stakeholder_changes(
     removed = tuple(
         stakeholder for stakeholder in current if not stakeholder.is_closed and stakeholder.id not in kept_ids
     )
-    return StakeholderPlan(
+    return StakeholderChangePlan(
         tuple(planned.values()),
         removed,
         tuple(

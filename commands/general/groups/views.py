@@ -19,10 +19,10 @@ from bot.blocks import (
     StatusLine,
     make_button,
 )
-from bot.framework.buttons import make_inverse_command_buttons
+from bot.framework.buttons import make_undo_buttons_for_inverse_command
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Plural, ShortDay, Text, TimezoneCity, join_and, verbatim_text
-from bot.i18n.catalog import get_native_name
+from bot.i18n.catalog import get_native_language_name
 from bot.models.charters import Charter
 from bot.models.interactions import PlatformInfo, Reply
 from bot.models.members import Group, GroupStatus
@@ -40,11 +40,11 @@ def render_group_created(group: Group, platform_info: PlatformInfo, voter_count:
     `voter_count` is the number of eligible voters if membership follows platform roles, and otherwise None.
     """
     ready, group_payload = Bold(Text("{group} is ready.", group=group.name)), group.button_values
-    timezone, language = TimezoneCity(group.timezone), get_native_name(group.language)
+    timezone, language = TimezoneCity(group.timezone), get_native_language_name(group.language)
     buttons = (
         Button(Text("Ask a first question"), "poll open", group_payload, ButtonStyle.PRIMARY),
         Button(Text("Add people"), "member add", group_payload),
-        *make_inverse_command_buttons("group close", *group_payload),
+        *make_undo_buttons_for_inverse_command("group close", *group_payload),
     )
     summary: LazyText = Text("{ready} Everybody here can join now.", ready=ready)
     if voter_count is not None:
@@ -55,13 +55,13 @@ def render_group_created(group: Group, platform_info: PlatformInfo, voter_count:
         (
             Paragraph(summary),
             Paragraph(Text("Time zone: {zone}. Language: {language}.", zone=timezone, language=language)),
-            *render_missing_permissions(platform_info),
+            *render_missing_bot_permissions(platform_info),
             ButtonRow(buttons),
         )
     )
 
 
-def render_missing_permissions(platform_info: PlatformInfo) -> tuple[Block, ...]:
+def render_missing_bot_permissions(platform_info: PlatformInfo) -> tuple[Block, ...]:
     """Render a warning if the bot cannot post or pin messages in the channel."""
     if platform_info.missing_post_permission:
         text = Text(
@@ -185,7 +185,7 @@ def render_group_settings(group: Group, seat_limits: LazyText | None) -> Reply:
     rows = (
         (
             Text("Language"),
-            Text("{language}. {zone}", language=get_native_name(group.language), zone=timezone),
+            Text("{language}. {zone}", language=get_native_language_name(group.language), zone=timezone),
         ),
         (Text("Public page"), visibility),
         *(((Text("Places"), seat_limits),) if seat_limits else ()),
@@ -216,7 +216,7 @@ def render_saved_settings(rows: Iterable[tuple[LazyText, LazyText]], undo_button
 class GroupChannel:
     """A channel of a group, as it is shown in lists and menus."""
 
-    ref: ChannelRef
+    channel_ref: ChannelRef
     name: str
     """The channel's name on its platform when it was added. It may be empty."""
     button_key: str
@@ -225,10 +225,10 @@ class GroupChannel:
     @property
     def label(self) -> Text:
         """The display name, such as "#wsis (Slack)", or the address of a mailing list."""
-        if self.ref.is_mailing_list:
-            return verbatim_text(self.ref.channel)
-        name = verbatim_text(f"#{self.name}") if self.name else Text("{channel}", channel=self.ref)
-        return Text("{channel} ({platform})", channel=name, platform=self.ref.platform.capitalize())
+        if self.channel_ref.is_mailing_list:
+            return verbatim_text(self.channel_ref.channel)
+        name = verbatim_text(f"#{self.name}") if self.name else Text("{channel}", channel=self.channel_ref)
+        return Text("{channel} ({platform})", channel=name, platform=self.channel_ref.platform.capitalize())
 
 
 def render_channel_list(

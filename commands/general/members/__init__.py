@@ -43,18 +43,22 @@ feature = Feature[UnitOfWork](
             import_list.import_members,
             customize_form=invitations.customize_import_form,
         ),
-        Handler(commands.ShowInvitation, invitations.show_invitation),
+        Handler(commands.ShowInvitation, invitations.show_invitation_banner),
         Handler(commands.DeclineInvitation, invitations.decline_invitation),
         Handler(commands.ClaimInvitation, identity_match.claim_invitation),
         Handler(
             commands.ReinviteMember,
             pending_invitations.reinvite_member,
-            overview=pending_invitations.list_pending_invitations,
+            render_overview_without_arguments=pending_invitations.show_pending_invitations,
         ),
-        Handler(commands.ApproveMember, admission.approve_member, overview=admission.list_pending_members),
         Handler(
-            commands.ApproveAllPending,
-            admission.approve_all_pending,
+            commands.ApproveMember,
+            admission.approve_member,
+            render_overview_without_arguments=admission.show_pending_requests,
+        ),
+        Handler(
+            commands.ApproveAllJoinRequests,
+            admission.approve_all_join_requests,
             precondition=permissions.require_chat_channel,
             customize_form=admission.customize_approve_all_form,
         ),
@@ -68,9 +72,11 @@ feature = Feature[UnitOfWork](
             undo=removal.undo_removal,
         ),
         Handler(commands.ReinstateMembers, removal.reinstate_members),
-        Handler(commands.ListMembers, roles.list_members),
+        Handler(commands.ListMembers, roles.show_member_list),
         Handler(commands.ShowMember, roles.show_member),
-        Handler(commands.SetAbsence, absence.set_absence, overview=absence.show_absences),
+        Handler(
+            commands.SetAbsence, absence.set_absence, render_overview_without_arguments=absence.show_absences
+        ),
         Handler(commands.EndAbsence, absence.end_absence),
         Handler(
             commands.LeaveGroup,
@@ -89,15 +95,17 @@ feature = Feature[UnitOfWork](
         Handler(commands.ManageAlternate, alternates.manage_alternate),
     ),
     jobs=(
-        Job(commands.SEND_INVITATIONS_JOB, commands.INVITING_GROUP_ENTITY, jobs.send_invitations),
-        Job(commands.FINALIZE_REMOVAL_JOB, commands.REMOVED_MEMBER_ENTITY, jobs.finalize_removal),
+        Job(commands.SEND_INVITATIONS_JOB, commands.INVITATION_JOB_GROUP_ENTITY, jobs.send_invitations),
+        Job(
+            commands.FINALIZE_REMOVAL_JOB, commands.REMOVED_MEMBER_ENTITY, jobs.hand_over_removed_members_work
+        ),
     ),
-    entities=(
+    entity_lookups=(
         EntityLookup(
             commands.REMOVED_MEMBER_ENTITY,
             lookup.get_removed_member,
             lookup.suggest_removed_members,
-            lambda member: f"#{member.number}",
+            lambda member: f"#{member.participant_number}",
         ),
         EntityLookup(
             commands.STAKEHOLDER_ENTITY,
@@ -106,8 +114,8 @@ feature = Feature[UnitOfWork](
             lambda stakeholder: str(stakeholder.name),
         ),
         EntityLookup(
-            commands.INVITING_GROUP_ENTITY,
-            lookup.get_invitation_job_group,
+            commands.INVITATION_JOB_GROUP_ENTITY,
+            lookup.get_group_for_invitation_job,
             lambda ctx, text, is_eligible: (),
             lambda group: str(group.id),
         ),
@@ -118,7 +126,7 @@ feature = Feature[UnitOfWork](
             lambda linked: format_account(linked.account),
         ),
     ),
-    messages=(
+    message_types=(
         OutboxMessageType(notifications.INVITATION_MESSAGE, notifications.render_invitation),
         OutboxMessageType(
             notifications.INVITATION_CLAIM_MESSAGE, notifications.render_invitation_claim_email
@@ -126,28 +134,28 @@ feature = Feature[UnitOfWork](
         OutboxMessageType(
             notifications.COORDINATOR_APPOINTED_MESSAGE, notifications.render_coordinator_appointment
         ),
-        OutboxMessageType(offices.ANNOUNCEMENT_MESSAGE_KIND, notifications.render_office_changes),
+        OutboxMessageType(offices.OFFICE_CHANGE_MESSAGE_KIND, notifications.render_office_changes),
         OutboxMessageType(notifications.VOTES_VOIDED_MESSAGE, notifications.render_votes_voided),
         OutboxMessageType(notifications.ACCOUNT_LINKED_MESSAGE, notifications.render_account_linked),
     ),
     hooks=(
-        hooks.inbox(
+        hooks.make_inbox_hook(
             notifications.list_inbox_items,
-            notifications.list_alternate_requests,
+            notifications.list_alternate_request_inbox_items,
             notifications.list_conflict_of_interest_items,
             precheck=(
-                notification_storage.UNREACHABLE_INBOX_QUERY,
-                memberships.REVIEW_INBOX_QUERY,
-                memberships.CHANGED_INBOX_QUERY,
-                alternate_storage.INBOX_QUERY,
-                interest_storage.INBOX_QUERY,
+                notification_storage.UNREACHABLE_MEMBERS_INBOX_QUERY,
+                memberships.MEMBERSHIP_REVIEW_INBOX_QUERY,
+                memberships.CHANGED_MEMBERSHIP_INBOX_QUERY,
+                alternate_storage.ALTERNATE_REQUEST_INBOX_QUERY,
+                interest_storage.CONFLICTED_POLL_INBOX_QUERY,
             ),
         ),
-        hooks.permission_grant(permissions.is_command_granted_to_admin),
-        hooks.permission_grant(permissions.is_command_granted_to_officer),
-        hooks.permission_grant(permissions.is_command_granted_to_recall_voter),
+        hooks.permission_grant_hook(permissions.is_command_granted_to_admin),
+        hooks.permission_grant_hook(permissions.is_command_granted_to_officer),
+        hooks.permission_grant_hook(permissions.is_recall_command_granted_to_voter),
     ),
-    listeners={FirstCommandUsed: join.greet_added_member, BindingPollEnded: recall.apply_recall},
+    listeners={FirstCommandUsed: join.greet_added_member, BindingPollEnded: recall.apply_passed_recall},
     privileged_acts={
         offices.APPOINTED_AUDIT_KIND: PrivilegedAct(
             lambda n: Plural("{n} appointment", "{n} appointments", n=n)

@@ -5,18 +5,18 @@ from enum import StrEnum
 from typing import Annotated, Final
 
 from bot.dates import DayBoundary
-from bot.framework.buttons import INVITATION_PATH
+from bot.framework.buttons import SHOW_INVITATION_COMMAND_PATH
 from bot.framework.commands import (
     Command,
     Confirm,
     ConfirmWhen,
     FormSpec,
+    GroupScope,
     Menu,
     MenuItem,
     Modal,
     Permission,
-    Scope,
-    Slash,
+    SlashCommand,
 )
 from bot.framework.params import (
     BoolParam,
@@ -31,7 +31,7 @@ from bot.framework.params import (
 )
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
-from bot.models.interactions import UserGroup
+from bot.models.interactions import PlatformUserGroup
 from bot.models.members import ROLE_ALIASES, Role
 from bot.parse.member_lists import remove_passwords
 from storage.account.linking import LinkedAccount
@@ -82,7 +82,7 @@ _TERM_END_PARAM = DateTimeParam(
 )
 
 
-class SelfAssignedRole(StrEnum):
+class SelfAssignedRoleChoice(StrEnum):
     """The roles that members can choose for themselves."""
 
     MEMBER = "member"
@@ -96,16 +96,16 @@ class JoinGroup(Command):
     permission = Permission.ANYONE
     example = Text("/join civil society")
     form = FormSpec(Text("Save"), ("stakeholder",))
-    entry_points = (Slash("join"), MenuItem(Menu.PAGES))
+    entry_points = (SlashCommand("join"), MenuItem(Menu.PAGES))
     stakeholder: Annotated[StakeholderGroup | None, _STAKEHOLDER_PARAM] = None
     role: Annotated[
-        SelfAssignedRole | None,
+        SelfAssignedRoleChoice | None,
         ChoiceParam(
             description=Text("take part, or only watch"),
-            choices=SelfAssignedRole,
+            choices=SelfAssignedRoleChoice,
             labels=(
-                (SelfAssignedRole.MEMBER, Text("take part")),
-                (SelfAssignedRole.OBSERVER, Text("only watch")),
+                (SelfAssignedRoleChoice.MEMBER, Text("take part")),
+                (SelfAssignedRoleChoice.OBSERVER, Text("only watch")),
             ),
         ),
     ] = None
@@ -125,7 +125,7 @@ class AddMembers(Command):
     example = Text("/member add @ana civil society")
     form = FormSpec(title, ("stakeholder",))
     who: Annotated[
-        PersonRef | UserGroup | tuple[PersonRef, ...],
+        PersonRef | PlatformUserGroup | tuple[PersonRef, ...],
         PersonParam(description=Text("people, or a user group, with @"), label=Text("Who?"), multiple=True),
     ]
     stakeholder: Annotated[StakeholderGroup | None, _STAKEHOLDER_PARAM] = None
@@ -161,7 +161,7 @@ class ImportMembers(Command):
 
 
 class ShowInvitation(Command):
-    path = INVITATION_PATH
+    path = SHOW_INVITATION_COMMAND_PATH
     description = Text("See who invited you")
     permission = Permission.OBSERVER
     read_only = True
@@ -218,7 +218,7 @@ class ReinviteMember(Command):
     ] = ""
 
 
-INVITING_GROUP_ENTITY = "invited people"
+INVITATION_JOB_GROUP_ENTITY = "invited people"
 """The entity kind of the group whose invitations a job sends."""
 
 
@@ -236,7 +236,7 @@ class ApproveMember(Command):
     seat: Annotated[bool, BoolParam(description=Text("yes: they are who has that name on your list"))] = False
 
 
-class ApproveAllPending(Command):
+class ApproveAllJoinRequests(Command):
     path = "member admit"
     title = Text("Let everybody in")
     form = FormSpec(title)
@@ -257,7 +257,7 @@ class SetMemberRole(Command):
     example = Text("/member role @ana facilitator")
     form = FormSpec(Text("Save"), ("vote", "until"))
     who: Annotated[
-        PersonRef | UserGroup,
+        PersonRef | PlatformUserGroup,
         PersonParam(description=Text("whose role"), label=Text("Who?"), allow_user_group=True),
     ]
     role: Annotated[Role, _ROLE_PARAM]
@@ -316,7 +316,7 @@ class RemoveMembers(Command):
     form = FormSpec(title, ("reason", "cancel", "never"))
     confirm = Confirm(when=ConfirmWhen.BATCH)
     who: Annotated[
-        PersonRef | UserGroup | tuple[PersonRef, ...],
+        PersonRef | PlatformUserGroup | tuple[PersonRef, ...],
         PersonParam(description=Text("whom"), label=Text("Who?"), multiple=True),
     ]
     reason: Annotated[
@@ -394,10 +394,10 @@ class SetAbsence(Command):
     title = Text("Away")
     description = Text("Say when you are away")
     permission = Permission.OBSERVER
-    scope = Scope.GROUP_OR_ALL_OWN_GROUPS
+    scope = GroupScope.GROUP_OR_ALL_OWN_GROUPS
     example = Text("/away friday")
     form = FormSpec(Text("Save"))
-    entry_points = (Slash("away"),)
+    entry_points = (SlashCommand("away"),)
     since: Annotated[
         datetime | None,
         DateTimeParam(
@@ -427,7 +427,7 @@ class EndAbsence(Command):
     aliases = ("back", "away back")
     description = title = Text("I am back")
     permission = Permission.OBSERVER
-    scope = Scope.GROUP_OR_ALL_OWN_GROUPS
+    scope = GroupScope.GROUP_OR_ALL_OWN_GROUPS
     example = "/back"
 
 
@@ -477,7 +477,7 @@ class DeclareInterest(Command):
     ] = None
 
 
-class AlternateChange(StrEnum):
+class AlternateActionChoice(StrEnum):
     """The steps in agreeing on an alternate, and in ending the agreement."""
 
     ASK = "ask"
@@ -499,18 +499,18 @@ class ManageAlternate(Command):
         PersonParam(description=Text("an observer of your group"), label=Text("Who votes when you cannot?")),
     ]
     change: Annotated[
-        AlternateChange,
+        AlternateActionChoice,
         ChoiceParam(
             description=Text("ask them, answer them, or end it"),
-            choices=AlternateChange,
+            choices=AlternateActionChoice,
             labels=(
-                (AlternateChange.ASK, Text("ask")),
-                (AlternateChange.ACCEPT, Text("accept")),
-                (AlternateChange.DECLINE, Text("decline")),
-                (AlternateChange.END, Text("end")),
+                (AlternateActionChoice.ASK, Text("ask")),
+                (AlternateActionChoice.ACCEPT, Text("accept")),
+                (AlternateActionChoice.DECLINE, Text("decline")),
+                (AlternateActionChoice.END, Text("end")),
             ),
         ),
-    ] = AlternateChange.ASK
+    ] = AlternateActionChoice.ASK
 
 
 LINKED_ACCOUNT_ENTITY = "linked account"
@@ -522,7 +522,7 @@ class LinkAccount(Command):
     min_auth = AuthLevel.SESSION
     description = Text("Use another account as the same person")
     permission = Permission.ANYONE
-    scope = Scope.OPTIONAL
+    scope = GroupScope.OPTIONAL
     long_running = True
     example = "/member link"
     code: Annotated[
@@ -554,7 +554,7 @@ class UnlinkAccount(Command):
     min_auth = AuthLevel.SESSION
     description = Text("Take an account away again")
     permission = Permission.ANYONE
-    scope = Scope.NONE
+    scope = GroupScope.NONE
     long_running = True
     example = "/member unlink discord"
     account: Annotated[

@@ -18,7 +18,9 @@ def send_invitations(ctx: CommandContext[UnitOfWork], group: Group) -> None:
     send_invitation_batch(ctx, group)
 
 
-def finalize_removal(ctx: CommandContext[UnitOfWork], member: Member) -> None:
+def hand_over_removed_members_work(ctx: CommandContext[UnitOfWork], member: Member) -> None:
     """Pass a removed member's action items and turns to others, unless the removal was undone."""
     if member.ended_at is not None:
-        replace(ctx, group_or_none=people.get_group(ctx.tx, member.group_id)).emit(MemberLeft(member.number))
+        replace(ctx, group_or_none=people.get_group(ctx.tx, member.group_id)).emit_event(
+            MemberLeft(member.participant_number)
+        )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from bot.errors import CommandError, ErrorCode, FieldError, not_found
+from bot.errors import CommandError, ErrorCode, FieldError, not_found_error
 from bot.framework.buttons import undo_expired_error
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
@@ -14,7 +14,7 @@ from bot.i18n import Code, StakeholderName, Text, join_and, verbatim_text
 from bot.i18n.input_words import extend_input_languages, get_folded_translations, to_english_keywords
 from bot.models.interactions import Suggestion, SystemActor
 from bot.models.members import SELECTABLE_STAKEHOLDER_NAMES, Group
-from bot.ports import WebLinks
+from bot.ports import WebServices
 from bot.rendering.role_labels import capitalize_first, format_stakeholder
 from commands.general.members.commands import STAKEHOLDER_ENTITY, LinkAccount
 from commands.general.members.rules import list_matching_name_indexes
@@ -35,7 +35,7 @@ def get_stakeholder(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) ->
     Raises:
         CommandError: No stakeholder group matches, or several do.
     """
-    stakeholders = groups.list_open_stakeholders(ctx.tx, ctx.group.id)
+    stakeholders = groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id)
     by_id = (stakeholder for stakeholder in stakeholders if is_key and text == str(stakeholder.id))
     return next(by_id, None) or match_stakeholder(stakeholders, text)
 
@@ -62,7 +62,7 @@ def match_stakeholder(stakeholders: Sequence[StakeholderGroup], raw: str) -> Sta
         return stakeholders[indexes[0]]
     if not stakeholders:
         add_command = Code("/group set stakeholders:")
-        raise not_found(
+        raise not_found_error(
             Text(
                 "This group has no stakeholder groups yet. A coordinator adds them with {set}.",
                 set=add_command,
@@ -118,7 +118,7 @@ def suggest_stakeholders(
     ctx: CommandContext[UnitOfWork], text: str, is_eligible: SuggestionFilter
 ) -> list[Suggestion]:
     """Suggest the open stakeholder groups whose names contain the text."""
-    stakeholders = groups.list_open_stakeholders(ctx.tx, ctx.group.id) if ctx.group_or_none else ()
+    stakeholders = groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id) if ctx.group_or_none else ()
     matches = (
         stakeholder
         for stakeholder in stakeholders
@@ -127,9 +127,11 @@ def suggest_stakeholders(
     return [Suggestion(stakeholder.name, format_stakeholder(stakeholder.name)) for stakeholder in matches]
 
 
-def get_email_address(tx: UnitOfWork, web: WebLinks | None, member: Member) -> str:
+def get_email_address(tx: UnitOfWork, web: WebServices | None, member: Member) -> str:
     """Return a member's email address, or "" if none is known."""
-    email_accounts = (account for account in linking.list_accounts(tx, member.person_id) if account.is_email)
+    email_accounts = (
+        account for account in linking.list_accounts(tx, member.person_id) if account.is_email_account
+    )
     return next((web.read_email_address(tx, account) for account in email_accounts), "") if web else ""
 
 
@@ -143,7 +145,7 @@ def get_member(ctx: CommandContext[UnitOfWork], person: PersonRef | None) -> Mem
     member = None if membership_id is None else memberships.find_member(ctx.tx, membership_id)
     if member is None:
         assert person is not None
-        raise not_found(
+        raise not_found_error(
             Text(
                 "{name} is not a member of {group}. To see who is: {list}",
                 name=person.name,
@@ -157,16 +159,24 @@ def get_member(ctx: CommandContext[UnitOfWork], person: PersonRef | None) -> Mem
 def find_latest_membership(ctx: CommandContext[UnitOfWork], person: PersonRef) -> Member | None:
     """Return a person's current or most recent membership in the group, or None if they never had one."""
     return (
-        None if person.person_id is None else memberships.find_latest(ctx.tx, ctx.group.id, person.person_id)
+        None
+        if person.person_id is None
+        else memberships.find_latest_for_person(ctx.tx, ctx.group.id, person.person_id)
     )
 
 
 def find_own_membership(ctx: CommandContext[UnitOfWork]) -> Member | None:
     """Return the caller's current or most recent membership in the group, or None if they never had one."""
-    return None if ctx.person.id is None else memberships.find_latest(ctx.tx, ctx.group.id, ctx.person.id)
+    return (
+        None
+        if ctx.person.id is None
+        else memberships.find_latest_for_person(ctx.tx, ctx.group.id, ctx.person.id)
+    )
 
 
-def find_unclaimed_namesake(ctx: CommandContext[UnitOfWork], member: Member) -> Member | None:
+def find_unclaimed_membership_with_same_name(
+    ctx: CommandContext[UnitOfWork], member: Member
+) -> Member | None:
     """Return the unclaimed membership that was listed or invited under this member's name, if any."""
     listed = (
         memberships.find_by_number(ctx.tx, member.group_id, member.namesake_number)
@@ -176,7 +186,7 @@ def find_unclaimed_namesake(ctx: CommandContext[UnitOfWork], member: Member) -> 
     return listed if listed is not None and listed.is_yet_to_join else None
 
 
-def get_invitation_job_group(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Group:
+def get_group_for_invitation_job(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Group:
     """Return the group whose id is the subject of an invitation job."""
     return people.get_group(ctx.tx, int(text))
 
@@ -197,11 +207,11 @@ def get_removed_member(ctx: CommandContext[UnitOfWork], text: str, is_key: bool)
     name = normalize_name(text.removeprefix("@"))
     for member in reversed(recently_removed):
         is_named = normalize_name(member.name) == name if person_id is None else member.person_id == person_id
-        if (text == f"#{member.number}" and is_key) or is_named:
+        if (text == f"#{member.participant_number}" and is_key) or is_named:
             return member
     if is_key:
         raise undo_expired_error(Text("An hour has passed."))
-    raise not_found(Text("Nobody called {name} was removed in the last hour.", name=text))
+    raise not_found_error(Text("Nobody called {name} was removed in the last hour.", name=text))
 
 
 def suggest_removed_members(
@@ -240,22 +250,22 @@ def get_linked_account(ctx: CommandContext[UnitOfWork], text: str, is_key: bool)
     ]
     if len(matches := exact_matches or partial_matches) == 1:
         return matches[0]
-    raise unknown_account_error(ctx, text)
+    raise make_unknown_account_error(ctx, text)
 
 
 def _list_linked_accounts(ctx: CommandContext[UnitOfWork]) -> list[LinkedAccount]:
     return [] if ctx.person.id is None else linking.list_linked_accounts(ctx.tx, ctx.person.id)
 
 
-def unknown_account_error(ctx: CommandContext[UnitOfWork], text: str) -> CommandError:
+def make_unknown_account_error(ctx: CommandContext[UnitOfWork], text: str) -> CommandError:
     """Make the error for text that does not identify a linked account. It lists those that can be unlinked."""
     own_accounts = [linked.account for linked in _list_linked_accounts(ctx)]
     if not own_accounts:
         link = Code(f"/{LinkAccount.path}")
-        return not_found(
+        return not_found_error(
             Text("No other account is linked with your first one. To link one: {link}", link=link)
         )
-    return not_found(
+    return not_found_error(
         Text(
             "“{typed}” is none of the accounts that you can take away, or not one alone. These are: {accounts}."
             " Your first one stays.",

@@ -32,7 +32,7 @@ class ImportEntry:
 
     person: PersonRef
     """A stranger has neither an account nor a person id."""
-    planned: PlannedMembership
+    planned_membership: PlannedMembership
     """The membership that the list gives them."""
     existing_member: Member | None
     """Their current or most recent membership, or None if they never had one."""

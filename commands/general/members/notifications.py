@@ -12,21 +12,21 @@ from bot.blocks import ButtonStyle, Footnote, Paragraph, StatusLine, make_button
 from bot.framework.context import CommandContext, MessageContext
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Plural, Text, join_and
-from bot.i18n.catalog import fold_text, list_languages, translate_text
-from bot.models.delivery_log import NEW_ITEM_PLANNING_PERIOD
+from bot.i18n.catalog import fold_case_and_accents, list_languages, translate_text
+from bot.models.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW
 from bot.models.interactions import MessageContent
 from bot.models.members import GroupStatus, InvitationStatus, Role, resolve_locale
 from bot.rendering.phrases import (
-    disable_links,
+    format_name_or_placeholder,
     format_participation_policy,
     join_lines,
-    name_or_erased,
+    prevent_url_autolinking,
     with_group_name,
 )
 from bot.rendering.role_labels import format_role, with_term_end
 from commands.general.members.commands import ManageAlternate
-from commands.general.members.lookup import find_unclaimed_namesake, get_email_address
-from commands.general.members.permissions import count_joins_at_daily_limit
+from commands.general.members.lookup import find_unclaimed_membership_with_same_name, get_email_address
+from commands.general.members.permissions import count_daily_joins_if_limit_reached
 from commands.general.members.views import accounts as account_views
 from commands.general.members.views import admission as admission_views
 from commands.general.members.views import invitations as invitation_views
@@ -55,7 +55,7 @@ VOTES_VOIDED_MESSAGE = "members voided"
 
 Its subject is the group's id, the actor and the removed participants.
 """
-MEMBERSHIP_CHANGE_INBOX_PERIOD = NEW_ITEM_PLANNING_PERIOD
+MEMBERSHIP_CHANGE_INBOX_PERIOD = NEW_ITEM_NOTIFICATION_WINDOW
 """How long the inbox shows that others have changed or ended a person's membership."""
 
 
@@ -81,17 +81,21 @@ ACCOUNT_LINKED_MESSAGE = "member linked"
 _GUIDE = Text("guide", context="role")
 
 
-def notify_coordinators(ctx: CommandContext[UnitOfWork], participant: int) -> list[str]:
+def notify_coordinators_of_request(ctx: CommandContext[UnitOfWork], participant: int) -> list[str]:
     """Notify the other coordinators that a participant awaits their review, and return their names."""
     coordinators = [
-        other for other in memberships.list_coordinators(ctx.tx, ctx.group.id) if other.number != participant
+        other
+        for other in memberships.list_coordinators(ctx.tx, ctx.group.id)
+        if other.participant_number != participant
     ]
     for coordinator in coordinators:
-        delivery_log.wake_planner(ctx.tx, coordinator.person_id, ctx.now)
+        delivery_log.schedule_notification_planning(ctx.tx, coordinator.person_id, ctx.now)
     return [other.name for other in coordinators]
 
 
-def announce_in_channels(ctx: CommandContext[UnitOfWork], kind: str, participant: int, seq: int) -> None:
+def announce_member_event_in_channels(
+    ctx: CommandContext[UnitOfWork], kind: str, participant: int, seq: int
+) -> None:
     """Queue a message about a participant and the audit entry numbered `seq` for each of the group's channels."""
     for channel in groups.list_channel_addresses(ctx.tx, ctx.group.id):
         outbox.enqueue_message(ctx.tx, kind, f"{ctx.group.id}/{seq}/{participant}", channel, ctx.now)
@@ -136,7 +140,7 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     tx, person_id = ctx.tx, ctx.person.id
     if person_id is None:
         return
-    own_groups = groups.list_for_person(tx, person_id)
+    own_groups = groups.list_joined_groups(tx, person_id)
     for joined in own_groups:
         if joined.is_coordinator:
             yield from _list_join_items(ctx, joined)
@@ -148,7 +152,7 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
         ):
             continue  # They have joined again.
         if member.ended_at is not None:
-            entry = audit.find_latest_of_kind(tx, group.id, f"#{member.number}", "member.removed")
+            entry = audit.find_latest_of_kind(tx, group.id, f"#{member.participant_number}", "member.removed")
             reason = audit.find_personal_value(tx, group.id, entry.seq, "reason") if entry else None
             if member.is_pending_approval:
                 yield InboxItem(
@@ -167,14 +171,14 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
                 else item
             )
         else:
-            inviter = memberships.find_by_number(tx, member.group_id, member.added_by)
+            inviter = memberships.find_by_number(tx, member.group_id, member.added_by_participant_number)
             yield _append_guide(
                 tx, member, member_views.make_added_to_group_item(group, inviter.name if inviter else "")
             )
 
 
 def _append_guide(tx: UnitOfWork, member: Member, item: InboxItem) -> InboxItem:
-    guide = format_newcomer_guide_hint(tx, member.group_id, member.number)
+    guide = format_newcomer_guide_hint(tx, member.group_id, member.participant_number)
     return replace(item, text=Text("{said} {sentence}", said=item.text, sentence=guide)) if guide else item
 
 
@@ -183,7 +187,7 @@ def _list_join_items(ctx: CommandContext[UnitOfWork], group: JoinedGroup) -> Ite
     awaiting = memberships.list_awaiting_review(ctx.tx, group.group_id)
     pending_count = sum(member.is_pending_approval for member in awaiting)
     surge_count = (
-        count_joins_at_daily_limit(ctx.tx, group.group_id, group.group_status, ctx.now)
+        count_daily_joins_if_limit_reached(ctx.tx, group.group_id, group.group_status, ctx.now)
         if pending_count and groups.has_chat_channel(ctx.tx, group.group_id)
         else 0
     )
@@ -202,7 +206,7 @@ def list_pending_approval_items(
 ) -> Iterator[InboxItem]:
     """Yield an item for each member who awaits approval, has asked for a change, or has a listed namesake."""
     for member in members:
-        listed = find_unclaimed_namesake(ctx, member)
+        listed = find_unclaimed_membership_with_same_name(ctx, member)
         if member.requested_role:
             yield member_views.make_change_request_item(group_name, member)
         elif member.is_pending_approval or listed is not None:
@@ -223,7 +227,11 @@ def _count_related_requests(ctx: CommandContext[UnitOfWork], member: Member) -> 
         else ()
     )
     return max(
-        (ctx.web_links.count_related_join_requests(account) for account in accounts if ctx.web_links),
+        (
+            ctx.web_links.count_join_requests_from_same_network(account)
+            for account in accounts
+            if ctx.web_links
+        ),
         default=0,
     )
 
@@ -233,9 +241,9 @@ def _list_unreachable_items(ctx: CommandContext[UnitOfWork], group: JoinedGroup)
     unreachable = notifications.list_bouncing_members(ctx.tx, group.group_id)
     if not unreachable:
         return
-    invited = memberships.list_invited(ctx.tx, group.group_id)
+    invited = memberships.list_unaccepted_invitees(ctx.tx, group.group_id)
     has_unsent = any(member.invitation_status == InvitationStatus.WAITING for member in invited)
-    invited_numbers = {member.number for member in invited}
+    invited_numbers = {member.participant_number for member in invited}
     if len(unreachable) == 1:
         ((number, name),) = unreachable
         yield pending_views.make_unreachable_member_item(
@@ -247,13 +255,13 @@ def _list_unreachable_items(ctx: CommandContext[UnitOfWork], group: JoinedGroup)
         )
 
 
-def list_alternate_requests(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_alternate_request_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each unanswered request that the caller be somebody's alternate."""
     if ctx.person.id is None:
         return
     for request in alternates.list_unanswered_requests(ctx.tx, ctx.person.id):
         group = people.get_group(ctx.tx, request.group_id)
-        requester = f"#{request.participant}"
+        requester = f"#{request.member_participant_number}"
         accept = make_button(Text("Accept"), ManageAlternate.path, group.id, who=requester, change="accept")
         decline = make_button(
             Text("Decline"), ManageAlternate.path, group.id, who=requester, change="decline"
@@ -298,11 +306,18 @@ def _find_first_poll(tx: UnitOfWork, member: Member) -> Poll | None:
 
 
 def render_invitation(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """Render an invitation email, or return None if it was answered or the group has closed in the meantime."""
+    """Render an invitation email, or return None if it was answered or the group has closed in the meantime.
+
+    It is also None if the inviter has left, or there is no web interface.
+    """
     tx, web = context.tx, context.registry.web
     group_id, number = map(int, context.subject.split("/"))
     member, group = memberships.find_by_number(tx, group_id, number), people.get_group(tx, group_id)
-    inviter = memberships.find_by_number(tx, group_id, member.added_by) if member is not None else None
+    inviter = (
+        memberships.find_by_number(tx, group_id, member.added_by_participant_number)
+        if member is not None
+        else None
+    )
     if (
         member is None
         or inviter is None
@@ -319,10 +334,14 @@ def render_invitation(context: MessageContext[UnitOfWork]) -> MessageContent | N
         group, member, inviter.name, address, _find_first_poll(tx, member), is_trusted=is_trusted
     )
     # Until somebody has accepted, the group may be spam, so its own text must not contain links.
-    if group.terms:
+    if group.participation_policy:
         blocks += (
             Footnote(
-                format_participation_policy(group.terms if is_trusted else f"“{disable_links(group.terms)}”")
+                format_participation_policy(
+                    group.participation_policy
+                    if is_trusted
+                    else f"“{prevent_url_autolinking(group.participation_policy)}”"
+                )
             ),
         )
     return MessageContent(
@@ -335,14 +354,21 @@ def render_invitation(context: MessageContext[UnitOfWork]) -> MessageContent | N
 
 
 def render_invitation_claim_email(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """Render the email that asks an invited person to confirm that a chat account is theirs."""
+    """Render the email that asks an invited person to confirm that a chat account is theirs.
+
+    The result is None if the member who joined in the chat has left.
+    """
     group_id, number = map(int, context.subject.split("/"))
     group = people.get_group(context.tx, group_id)
     member = memberships.find_by_number(context.tx, group_id, number)
     if member is None:
         return None
     chat_account = next(
-        (account for account in linking.list_accounts(context.tx, member.person_id) if not account.is_email),
+        (
+            account
+            for account in linking.list_accounts(context.tx, member.person_id)
+            if not account.is_email_account
+        ),
         None,
     )
     platform = chat_account.platform.capitalize() if chat_account else ""
@@ -350,7 +376,7 @@ def render_invitation_claim_email(context: MessageContext[UnitOfWork]) -> Messag
     return MessageContent(
         invitation_views.render_invitation_claim_prompt(group, name, platform, number),
         group.locale,
-        is_sign_in=True,
+        has_sign_in_link=True,
     )
 
 
@@ -391,9 +417,11 @@ def render_office_changes(context: MessageContext[UnitOfWork]) -> MessageContent
 
 def _describe_office_change(tx: UnitOfWork, group_id: int, entry: audit.AuditEntry) -> LazyText:
     facts = json.loads(entry.body)["facts"]
-    name = Bold(name_or_erased(audit.find_participant_name(tx, group_id, facts["participant"]) or ""))
+    name = Bold(
+        format_name_or_placeholder(audit.find_participant_name(tx, group_id, facts["participant"]) or "")
+    )
     actor = (
-        name_or_erased(audit.find_participant_name(tx, group_id, entry.actor_number) or "")
+        format_name_or_placeholder(audit.find_participant_name(tx, group_id, entry.actor_number) or "")
         if entry.actor_number
         else None
     )
@@ -448,7 +476,8 @@ def _describe_membership(kind: str, name: Bold, actor: LazyText | None) -> LazyT
 def _is_guide(role: str) -> bool:
     """Return whether a rotation's role is "guide" in any supported language. Roles are stored as typed."""
     return any(
-        fold_text(role) == fold_text(translate_text(_GUIDE.source, language, _GUIDE.context))
+        fold_case_and_accents(role)
+        == fold_case_and_accents(translate_text(_GUIDE.source, language, _GUIDE.context))
         for language in list_languages()
     )
 

@@ -9,11 +9,11 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 
 from bot.blocks import make_button
-from bot.errors import CommandError, not_found, permission_denied
+from bot.errors import CommandError, not_found_error, permission_denied_error
 from bot.framework.context import CommandContext
 from bot.i18n import Text, join_and
 from bot.models.members import GroupStatus, JoinMethod, JoinPolicy
-from bot.ports import WebLinks
+from bot.ports import WebServices
 from commands.general.members.commands import (
     ApproveMember,
     LeaveGroup,
@@ -32,9 +32,9 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 DAY = timedelta(days=1)
-MIN_DAILY_JOIN_LIMIT = 5
+MIN_UNAPPROVED_JOINS_ALLOWED_PER_DAY = 5
 """People who can join without approval within a day, however small the group is."""
-MEMBERS_PER_UNAPPROVED_DAILY_JOIN = 4
+EXISTING_MEMBERS_PER_ALLOWED_DAILY_JOIN = 4
 """A larger group can grow by one in this many members a day without approval."""
 REAPPLY_DELAY = timedelta(days=7)
 """How long somebody whose request to join was declined must wait before asking again."""
@@ -60,7 +60,7 @@ def is_command_granted_to_officer(ctx: CommandContext[UnitOfWork], path: str) ->
     return offices.holds_office(get_member(ctx, None))
 
 
-def is_command_granted_to_recall_voter(ctx: CommandContext[UnitOfWork], path: str) -> bool:
+def is_recall_command_granted_to_voter(ctx: CommandContext[UnitOfWork], path: str) -> bool:
     """Return whether the command proposes a recall and the caller is entitled to do that."""
     return path == ProposeRecall.path and can_propose_recall(ctx)
 
@@ -71,9 +71,9 @@ def can_propose_recall(ctx: CommandContext[UnitOfWork]) -> bool:
     The roll decides, not the current role, so that removing or demoting critics does not prevent a recall.
     """
     member = find_own_membership(ctx)
-    return member is not None and office_votes.make_office_roll(
+    return member is not None and office_votes.make_office_vote_roll(
         ctx.tx, ctx.group.id, ctx.now, ctx.now
-    ).has_participant(member.number)
+    ).has_participant(member.participant_number)
 
 
 def require_can_resign(ctx: CommandContext[UnitOfWork]) -> Member:
@@ -102,7 +102,7 @@ def require_can_leave(ctx: CommandContext[UnitOfWork]) -> Member:
     """
     member = find_own_membership(ctx)
     if member is None or member.ended_at is not None:
-        raise not_found(Text("You are no member of {group}.", group=ctx.group.name))
+        raise not_found_error(Text("You are no member of {group}.", group=ctx.group.name))
     require_other_coordinator(ctx, member)
     return member
 
@@ -135,7 +135,7 @@ def needs_approval_to_join(ctx: CommandContext[UnitOfWork], previous: Member | N
         return False
     return (
         not _is_in_channel(ctx)
-        or count_joins_at_daily_limit(ctx.tx, ctx.group.id, ctx.group.status, ctx.now) > 0
+        or count_daily_joins_if_limit_reached(ctx.tx, ctx.group.id, ctx.group.status, ctx.now) > 0
     )
 
 
@@ -153,7 +153,7 @@ def require_not_recently_declined(ctx: CommandContext[UnitOfWork], previous: Mem
         return
     if ctx.now - previous.ended_at < REAPPLY_DELAY:
         names = [coordinator.name for coordinator in memberships.list_coordinators(ctx.tx, ctx.group.id)]
-        raise permission_denied(
+        raise permission_denied_error(
             Text(
                 "You were not let in to {group}. Please talk to {names}.",
                 group=ctx.group.name,
@@ -170,7 +170,7 @@ def _was_removed(ctx: CommandContext[UnitOfWork], previous: Member | None) -> bo
     accounts = [] if ctx.person.id is None else linking.list_accounts(ctx.tx, ctx.person.id)
     if previous is not None and (previous.is_removed or len(accounts) == 1):
         return previous.is_removed
-    return erased_accounts.was_removed_from_group(ctx.tx, accounts or [ctx.account], ctx.group.id)
+    return erased_accounts.was_erased_after_removal(ctx.tx, accounts or [ctx.account], ctx.group.id)
 
 
 def _is_in_channel(ctx: CommandContext[UnitOfWork]) -> bool:
@@ -183,7 +183,9 @@ def _is_in_channel(ctx: CommandContext[UnitOfWork]) -> bool:
     return ctx.tx.capabilities.get(ctx.account).has_channels and group_id == ctx.group.id
 
 
-def count_joins_at_daily_limit(tx: UnitOfWork, group_id: int, status: GroupStatus, now: datetime) -> int:
+def count_daily_joins_if_limit_reached(
+    tx: UnitOfWork, group_id: int, status: GroupStatus, now: datetime
+) -> int:
     """Return how many people joined without approval in the last day, if that has reached the limit.
 
     Returns:
@@ -194,8 +196,8 @@ def count_joins_at_daily_limit(tx: UnitOfWork, group_id: int, status: GroupStatu
         return 0
     joined = memberships.count_joined_since(tx, group_id, now - DAY)
     if joined < max(
-        MIN_DAILY_JOIN_LIMIT,
-        (memberships.count_members(tx, group_id) - joined) // MEMBERS_PER_UNAPPROVED_DAILY_JOIN,
+        MIN_UNAPPROVED_JOINS_ALLOWED_PER_DAY,
+        (memberships.count_active_members(tx, group_id) - joined) // EXISTING_MEMBERS_PER_ALLOWED_DAILY_JOIN,
     ):
         return 0
     open_until = groups.get_group_row(tx, group_id).join_limit_lifted_until
@@ -220,7 +222,7 @@ def can_declare_interest(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     return poll.state != "withdrawn"
 
 
-def require_email_delivery(ctx: CommandContext[UnitOfWork]) -> WebLinks:
+def require_email_delivery(ctx: CommandContext[UnitOfWork]) -> WebServices:
     """Return the web interface if the server can send invitations with working links.
 
     Raises:

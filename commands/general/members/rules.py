@@ -8,7 +8,7 @@ from hashlib import sha256
 
 from bot.dates.timezones import is_end_of_day
 
-STAKEHOLDER_CHANGE_INTERVAL = timedelta(days=90)
+MIN_STAKEHOLDER_CHANGE_INTERVAL = timedelta(days=90)
 """The minimum time between changes, so that nobody votes for one stakeholder group today and another tomorrow."""
 
 
@@ -16,8 +16,8 @@ def find_next_stakeholder_change_time(changed_at: datetime | None, now: datetime
     """Return when a member may next change their stakeholder group, or None if they may do so now."""
     return (
         None
-        if changed_at is None or now - changed_at >= STAKEHOLDER_CHANGE_INTERVAL
-        else changed_at + STAKEHOLDER_CHANGE_INTERVAL
+        if changed_at is None or now - changed_at >= MIN_STAKEHOLDER_CHANGE_INTERVAL
+        else changed_at + MIN_STAKEHOLDER_CHANGE_INTERVAL
     )
 
 
@@ -73,7 +73,7 @@ def subtract_span(spans: Iterable[TimeSpan], span: TimeSpan) -> list[TimeSpan]:
 LINK_CODE_LIFETIME = timedelta(minutes=10)
 MAX_FAILED_LINK_ATTEMPTS = 5
 """The number of consecutive wrong codes after which an account is locked out."""
-LINK_LOCKOUT_PERIOD = timedelta(minutes=10)
+ACCOUNT_LINK_LOCKOUT_PERIOD = timedelta(minutes=10)
 
 _ALPHABET = "23456789ABCDEFGHJKLMNPQRSTUVWXYZ"
 
@@ -90,10 +90,10 @@ def hash_link_code(text: str) -> str:
 
 
 def count_failed_link_attempts(attempts: tuple[int, datetime] | None, now: datetime) -> int:
-    """Return the number of consecutive wrong codes, which is reset after `LINK_LOCKOUT_PERIOD`.
+    """Return the number of consecutive wrong codes, which is reset after `ACCOUNT_LINK_LOCKOUT_PERIOD`.
 
     `attempts` is the stored count with the time of the last attempt, or None if there was none.
     """
-    if attempts is None or now >= attempts[1] + LINK_LOCKOUT_PERIOD:
+    if attempts is None or now >= attempts[1] + ACCOUNT_LINK_LOCKOUT_PERIOD:
         return 0
     return attempts[0]

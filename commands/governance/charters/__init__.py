@@ -24,7 +24,7 @@ feature = Feature[UnitOfWork](
             precondition=permissions.require_adjustable_quorum,
         ),
     ),
-    entities=(
+    entity_lookups=(
         EntityLookup(
             "preset",
             lookup.get_preset,
@@ -33,13 +33,13 @@ feature = Feature[UnitOfWork](
             related_details={"poll": show.get_charter_poll_details},
         ),
     ),
-    messages=(
+    message_types=(
         OutboxMessageType(notifications.CHARTER_ADOPTED_MESSAGE_KIND, notifications.render_adoption_message),
     ),
-    listeners={BindingPollEnded: adoption.handle_charter_poll_ended},
+    listeners={BindingPollEnded: adoption.adopt_charter_if_poll_passed},
     hooks=(
-        hooks.summary_items({SummarySection.DECIDED: summaries.list_charter_changes}),
-        hooks.permission_grant(permissions.can_member_open_poll),
+        hooks.summary_items_hook({SummarySection.DECIDED: summaries.list_charter_change_digest_lines}),
+        hooks.permission_grant_hook(permissions.does_charter_let_member_open_poll),
     ),
     audit_descriptions={
         "charter.adopted": PublicAuditText(Text("Rules changed")),

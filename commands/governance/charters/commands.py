@@ -10,7 +10,7 @@ from bot.models.charters import Charter
 from bot.parse import quorum
 from commands.governance.charters.rules import CharterOverride, parse_overrides
 
-MAX_OVERRIDES_LENGTH = 600
+MAX_CHARTER_OVERRIDES_LENGTH = 600
 """Maximum length of all overrides together, in characters."""
 
 _PRESET_PARAM = EntityParam("preset", description=Text("which rules, such as consent"), bare=True)
@@ -67,7 +67,7 @@ class ProposeCharter(Command):
             description=Text("what shall differ, as name=value, separated by |"),
             parse=parse_overrides,
             hint=_OVERRIDES_HINT,
-            max_length=MAX_OVERRIDES_LENGTH,
+            max_length=MAX_CHARTER_OVERRIDES_LENGTH,
         ),
     ] = ()
     sure: Annotated[bool, _CONFIRMED_PARAM] = False

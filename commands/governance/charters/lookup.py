@@ -10,7 +10,7 @@ from pathlib import Path
 from types import MappingProxyType
 from typing import TYPE_CHECKING
 
-from bot.errors import invalid_argument, not_found
+from bot.errors import invalid_argument_error, not_found_error
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
 from bot.i18n import Code, Text, join_and
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
 PRESETS_DIR = Path(__file__).parent / "presets"
-GENERIC_PRESET_NAMES = ("majority", "consent", "balanced")
+ORGANIZATION_NEUTRAL_PRESET_NAMES = ("majority", "consent", "balanced")
 """Presets that are not based on an organisation's published rules. They are listed first."""
 
 
@@ -46,9 +46,12 @@ def load_preset(file: Path) -> Charter:
 @lru_cache(maxsize=1)
 def load_presets() -> Mapping[str, Charter]:
     """Return all presets by name, generic ones first. The files are read only once."""
-    others = sorted({file.stem for file in PRESETS_DIR.glob("*.toml")} - {*GENERIC_PRESET_NAMES})
+    others = sorted({file.stem for file in PRESETS_DIR.glob("*.toml")} - {*ORGANIZATION_NEUTRAL_PRESET_NAMES})
     return MappingProxyType(
-        {name: load_preset(PRESETS_DIR / f"{name}.toml") for name in (*GENERIC_PRESET_NAMES, *others)}
+        {
+            name: load_preset(PRESETS_DIR / f"{name}.toml")
+            for name in (*ORGANIZATION_NEUTRAL_PRESET_NAMES, *others)
+        }
     )
 
 
@@ -78,11 +81,11 @@ def get_preset(ctx: CommandContext[UnitOfWork], raw: str, is_key: bool) -> Chart
         text = Text("I know no rules “{typed}”. Do you mean {near}?", typed=raw, near=names)
         if len(similar) > 1:
             text = Text("This could mean {candidates}. Which one?", candidates=names)
-        raise invalid_argument(
+        raise invalid_argument_error(
             "preset", text, *((format_charter_title(preset), preset.preset) for preset in similar)
         )
     names = join_and(*map(Code, load_presets()))
-    raise not_found(Text("I know no rules “{typed}”. There are {names}.", typed=raw, names=names))
+    raise not_found_error(Text("I know no rules “{typed}”. There are {names}.", typed=raw, names=names))
 
 
 def suggest_presets(

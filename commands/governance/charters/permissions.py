@@ -6,7 +6,7 @@ from bot.blocks import make_button
 from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.i18n import Text
-from bot.models.charters import load_charter
+from bot.models.charters import parse_stored_charter
 from bot.models.members import Role
 from bot.rendering.phrases import format_charter_title
 from storage.charters import charters
@@ -15,8 +15,11 @@ from storage.session import UnitOfWork
 _POLL_OPENING_PATHS = ("poll open", "call", "meeting open")
 
 
-def can_member_open_poll(ctx: CommandContext[UnitOfWork], path: str) -> bool:
-    """Return whether the charter lets the caller, as a member, run the poll-opening command `path`."""
+def does_charter_let_member_open_poll(ctx: CommandContext[UnitOfWork], path: str) -> bool:
+    """Return whether the charter lets the caller, as a member, run the poll-opening command `path`.
+
+    It is false for observers and non-members, and for any command that does not open a poll.
+    """
     membership = ctx.membership_or_none
     if (
         path not in _POLL_OPENING_PATHS
@@ -24,7 +27,10 @@ def can_member_open_poll(ctx: CommandContext[UnitOfWork], path: str) -> bool:
         or membership.effective_role.rank < Role.MEMBER.rank
     ):
         return False
-    return load_charter(charters.get_current(ctx.tx, ctx.group.id).rules).policy.openers == Role.MEMBER.value
+    return (
+        parse_stored_charter(charters.get_current(ctx.tx, ctx.group.id).rules).default_poll_policy.openers
+        == Role.MEMBER.value
+    )
 
 
 def require_adjustable_quorum(ctx: CommandContext[UnitOfWork]) -> None:
@@ -33,8 +39,8 @@ def require_adjustable_quorum(ctx: CommandContext[UnitOfWork]) -> None:
     Raises:
         CommandError: The charter follows published rules that define their own quorum.
     """
-    charter = load_charter(charters.get_current(ctx.tx, ctx.group.id).rules)
-    if charter.policy.turnout is None:
+    charter = parse_stored_charter(charters.get_current(ctx.tx, ctx.group.id).rules)
+    if charter.default_poll_policy.turnout is None:
         text = Text(
             "Your rules say themselves how many must vote: {rules}.", rules=format_charter_title(charter)
         )

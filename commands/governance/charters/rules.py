@@ -11,7 +11,7 @@ import re
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Final
 
-from bot.dates.durations import list_grammar_translations
+from bot.dates.durations import to_grammar_terms_per_language
 from bot.errors import CommandError, ErrorCode, FieldError
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Text, TextArg, join_and
@@ -22,7 +22,7 @@ from bot.models.charter_values import (
     NonResponsePolicy,
     serialize_charter_value,
 )
-from bot.models.charters import OVERRIDE_CITATION, SETTING_PARSERS, Charter, PollPolicy, PollRuleValues
+from bot.models.charters import GROUP_OVERRIDE_CITATION, SETTING_PARSERS, Charter, PollPolicy, PollRuleValues
 
 
 @frozen
@@ -108,9 +108,9 @@ def apply_overrides(
                 Text("I cannot read {override}. Write it as in {example}.", example=example, **args)
             )
             continue
-        args |= {"asked": format_setting_value(before), "source": charter.get_source(name, kind)}
+        args |= {"asked": format_setting_value(before), "source": charter.get_setting_citation(name, kind)}
         if not _is_weaker(name, value, before, list_loosened):
-            changed = changed.with_setting(kind, name, value, OVERRIDE_CITATION)
+            changed = changed.with_setting(kind, name, value, GROUP_OVERRIDE_CITATION)
         elif name in _COMPARABLE:
             errors.append(
                 Text("{override} asks for less than these rules: {asked} ({source}). Ask for more.", **args)
@@ -127,10 +127,10 @@ def apply_overrides(
                     "{override} is shorter than a poll may be: {asked} ({source}). Choose a longer time.",
                     override=Code(str(by_key[key])),
                     asked=format_setting_value(policy.minimum),
-                    source=changed.get_source("minimum", kind),
+                    source=changed.get_setting_citation("minimum", kind),
                 )
             )
-        changed = changed.with_setting(kind, "usual", policy.minimum, OVERRIDE_CITATION)
+        changed = changed.with_setting(kind, "usual", policy.minimum, GROUP_OVERRIDE_CITATION)
     if errors:
         raise CommandError(
             errors[0], ErrorCode.MALFORMED, tuple(FieldError("overrides", error) for error in errors)
@@ -139,7 +139,7 @@ def apply_overrides(
 
 
 def _list_setting_keys(charter: Charter) -> Iterator[str]:
-    yield from charter.policy.get_specified_settings()
+    yield from charter.default_poll_policy.get_specified_settings()
     for kind, policy in charter.policies_by_poll_kind.items():
         yield from (f"{kind}.{name}" for name in policy.get_specified_settings())
 
@@ -173,7 +173,7 @@ def _parse_value(
     try:
         value = SETTING_PARSERS[name](raw)
     except ValueError:
-        value = SETTING_PARSERS[name](next(iter(list_grammar_translations(raw)), raw))  # `7 días`
+        value = SETTING_PARSERS[name](next(iter(to_grammar_terms_per_language(raw)), raw))  # `7 días`
     if name not in _THRESHOLDS:
         return value
     if before and " of " not in value:
@@ -196,11 +196,14 @@ def _is_weaker(
         return bool(value > before)
     if name == "turnout":
         # The reduced quorum is Convenor's own addition, so a group may choose it.
-        is_sooner = value.reduced_after is not None and (
-            before.reduced_after is None or value.reduced_after < before.reduced_after
+        is_sooner = value.time_until_reduced_quorum is not None and (
+            before.time_until_reduced_quorum is None
+            or value.time_until_reduced_quorum < before.time_until_reduced_quorum
         )
         return bool(
-            value.share < before.share or 0 < value.reduced_quorum < MIN_VOTERS_FOR_DECISION or is_sooner
+            value.required_share_of_members < before.required_share_of_members
+            or 0 < value.reduced_quorum < MIN_VOTERS_FOR_DECISION
+            or is_sooner
         )
     if name in _THRESHOLDS:
         loosened_names = list_loosened(
@@ -231,13 +234,13 @@ def _is_compatible_stage(stage: AppealStage, before: AppealStage) -> bool:
 
 def _derive_silence_policy(charter: Charter) -> Charter:
     """Set how silence and abstention count in a vote, which follows from the threshold's base."""
-    if charter.policy.methods[0] != "vote":
+    if charter.default_poll_policy.methods[0] != "vote":
         return charter
-    base = charter.policy.threshold.partition(" of ")[2]
+    base = charter.default_poll_policy.threshold.partition(" of ")[2]
     silence = NonResponsePolicy.AGAINST if base == "roll" else NonResponsePolicy.NO_EFFECT
     abstention = AbstentionPolicy.AGAINST if base in ("roll", "cast") else AbstentionPolicy.PARTICIPATION_ONLY
-    if (silence, abstention) == (charter.policy.silence, charter.policy.abstention):
+    if (silence, abstention) == (charter.default_poll_policy.silence, charter.default_poll_policy.abstention):
         return charter
-    return charter.with_setting("", "silence", silence, OVERRIDE_CITATION).with_setting(
-        "", "abstention", abstention, OVERRIDE_CITATION
+    return charter.with_setting("", "silence", silence, GROUP_OVERRIDE_CITATION).with_setting(
+        "", "abstention", abstention, GROUP_OVERRIDE_CITATION
     )

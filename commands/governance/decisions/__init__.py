@@ -31,9 +31,9 @@ feature = Feature[UnitOfWork](
         Handler(
             commands.DetermineOutcome,
             item_determination.determine_outcome,
-            {"poll": permissions.require_can_determine},
+            {"poll": permissions.require_can_determine_outcome},
             customize_form=forms.customize_determination_form,
-            overview=determination.show_outcome_overview,
+            render_overview_without_arguments=determination.show_outcome_overview,
         ),
         Handler(
             commands.ChallengeOutcome,
@@ -49,7 +49,7 @@ feature = Feature[UnitOfWork](
         Handler(
             commands.AcceptChallengeResponse,
             appeals.accept_challenge_response,
-            {"decision": permissions.require_can_accept_response},
+            {"decision": permissions.require_can_accept_challenge_response},
         ),
         Handler(commands.AppealOutcome, appeals.appeal_outcome, {"decision": permissions.require_can_appeal}),
         Handler(
@@ -61,12 +61,16 @@ feature = Feature[UnitOfWork](
             commands.DecideAppeal,
             appeals.decide_appeal,
             {"decision": permissions.require_can_decide_appeal},
-            customize_form=forms.customize_ruling_form,
+            customize_form=forms.customize_appeal_ruling_form,
         ),
         Handler(
             commands.AddMinorityView, review.add_minority_view, {"decision": permissions.require_in_force}
         ),
-        Handler(commands.ScheduleReview, review.schedule_review, {"decision": permissions.require_in_force}),
+        Handler(
+            commands.ScheduleDecisionReview,
+            review.schedule_decision_review,
+            {"decision": permissions.require_in_force},
+        ),
         Handler(
             commands.SupersedeDecision,
             review.supersede_decision,
@@ -76,63 +80,67 @@ feature = Feature[UnitOfWork](
         Handler(
             commands.UpdateImplementationStatus,
             implementation.update_implementation_status,
-            {"decision": permissions.get_implementable_decision},
+            {"decision": permissions.get_top_level_decision_to_implement},
             customize_form=implementation.customize_status_form,
             undo=implementation.undo_status_update,
         ),
         Handler(
-            commands.ReviewSuspendedItems,
-            suspension.review_suspended_items,
-            {"decision": permissions.require_suspended_items},
+            commands.CancelOrKeepSuspendedActionItems,
+            suspension.cancel_or_keep_suspended_action_items,
+            {"decision": permissions.require_suspended_action_items},
         ),
         Handler(commands.ShowDecision, show.show_decision),
-        Handler(commands.ListDecisions, show.list_decisions),
+        Handler(commands.ListDecisions, show.show_decision_list),
     ),
     jobs=(
-        Job(commands.STATUS_REQUEST_JOB_KIND, "decision", jobs.request_quarterly_status_update),
+        Job(
+            commands.IMPLEMENTATION_UPDATE_REQUEST_JOB_KIND, "decision", jobs.request_quarterly_status_update
+        ),
         Job("appeal lapse", "decision", jobs.lapse_unsupported_appeals),
     ),
-    entities=(
+    entity_lookups=(
         EntityLookup(
             "decision",
             lookup.get_decision,
             lookup.suggest_decisions,
             short_id_prefix="D",
-            related_details={"poll": show.get_decision_details},
+            related_details={"poll": show.render_decision_details_for_poll},
             get_start_time=lambda decision: decision.poll_opened_at,
         ),
         # These values stay raw text, because the valid outcomes and meanings depend on the poll.
-        EntityLookup("designation", lambda ctx, raw, is_key: raw, lookup.suggest_outcomes, str),
-        EntityLookup("meaning", lambda ctx, raw, is_key: raw, lookup.suggest_outcome_meanings, str),
+        EntityLookup("designation", lambda ctx, raw, is_key: raw, lookup.suggest_consensus_designations, str),
+        EntityLookup(
+            "meaning", lambda ctx, raw, is_key: raw, lookup.suggest_adoption_meanings_of_designation, str
+        ),
     ),
     listeners={
-        PollEnded: determination.handle_poll_ended,
-        ActionItemChanged: implementation.handle_action_item_changed,
+        PollEnded: determination.record_decision_or_request_determination,
+        ActionItemChanged: implementation.refresh_decision_after_action_item_change,
     },
     hooks=(
-        hooks.inbox(
+        hooks.make_inbox_hook(
             notifications.list_determination_inbox_items,
             notifications.list_dispute_and_review_inbox_items,
-            notifications.list_status_request_inbox_items,
-            notifications.list_suspension_inbox_items,
+            notifications.list_implementation_update_inbox_items,
+            notifications.list_suspended_action_item_inbox_items,
             precheck=(
-                pending_outcomes.INBOX_QUERY,
-                *decisions.INBOX_QUERIES,
+                pending_outcomes.PENDING_OUTCOME_INBOX_QUERY,
+                *decisions.DECISION_INBOX_QUERIES,
                 action_items.SUSPENDED_INBOX_QUERY,
             ),
         ),
-        hooks.summary_items(
+        hooks.summary_items_hook(
             {
-                SummarySection.UPCOMING: summaries.list_upcoming_deadlines,
+                SummarySection.UPCOMING: summaries.list_deadline_digest_lines,
                 SummarySection.AGENDA_ITEMS: summaries.suggest_agenda_items,
-                SummarySection.REPORT_FIGURES: summaries.list_decision_totals,
-                SummarySection.IMPLEMENTATION: summaries.list_implementation_lines,
+                SummarySection.REPORT_FIGURES: summaries.list_decision_count_report_lines,
+                SummarySection.IMPLEMENTATION: summaries.list_implementation_report_lines,
             }
         ),
-        hooks.minutes_lines({"decision.determined": summaries.make_outcome_minutes_line}),
-        hooks.calendar_events(summaries.list_calendar_events),
-        hooks.decision_summary(summaries.find_decision_summary),
-        hooks.group_page(web_pages.render_recent_decisions),
+        hooks.minutes_lines_hook({"decision.determined": summaries.make_outcome_minutes_line}),
+        hooks.calendar_events_hook(summaries.list_calendar_events),
+        hooks.decision_summary_hook(summaries.find_decision_summary),
+        hooks.group_page_section_hook(web_pages.render_recent_decisions),
     ),
     privileged_acts={
         "decision.determined": PrivilegedAct(

@@ -13,17 +13,17 @@ from bot.framework.params import (
     EntityParam,
     IntParam,
     LongTextParam,
-    Syntax,
     TextParam,
+    ValueSyntax,
 )
 from bot.i18n import Text
-from commands.governance.decisions.models import StatusAssignments, parse_status_assignments
-from commands.governance.decisions.rules import RULING_LABELS, AppealRuling
+from commands.governance.decisions.models import ItemStatusAssignments, parse_status_assignments
+from commands.governance.decisions.rules import APPEAL_RULING_LABELS, AppealRuling
 from storage.decisions.decisions import Decision, DecisionStatus
 from storage.polls.polls import Poll
 
 # Job kinds are stored in the database, so changing one needs a migration.
-STATUS_REQUEST_JOB_KIND: Final = "decision request progress"
+IMPLEMENTATION_UPDATE_REQUEST_JOB_KIND: Final = "decision request progress"
 
 
 MAX_REASONING_LENGTH = 4000
@@ -139,7 +139,7 @@ class DecideAppeal(DecisionCommand):
             description=Text("confirm it, or set it aside"),
             label=Text("What was decided?"),
             choices=AppealRuling,
-            labels=RULING_LABELS,
+            labels=APPEAL_RULING_LABELS,
             # Published appeal procedures use these terms.
             aliases=((AppealRuling.CONFIRMED, "confirm, upheld"), (AppealRuling.SET_ASIDE, "annulled")),
         ),
@@ -157,7 +157,7 @@ class AddMinorityView(DecisionCommand):
     text: Annotated[str, _make_text_param(Text("your view"), Text("What is your view?"))]
 
 
-class ScheduleReview(DecisionCommand):
+class ScheduleDecisionReview(DecisionCommand):
     path = "decision review"
     description = Text("Set a date to review a decision")
     title = Text("Set review date")
@@ -199,14 +199,14 @@ class UpdateImplementationStatus(DecisionCommand):
     form = FormSpec(Text("Save"), ("state", "note"))
 
     state: Annotated[
-        StatusAssignments,
+        ItemStatusAssignments,
         CustomParam(
             description=Text("how far it is"),
             label=Text("How far is it?"),
             parse=parse_status_assignments,
             hint=Text("Write done, under way, passed on or stopped."),
             max_length=2000,
-            syntax=Syntax.KEYWORD,
+            syntax=ValueSyntax.KEYWORD,
         ),
     ]
     note: Annotated[
@@ -252,14 +252,14 @@ class ListDecisions(Command):
     page: Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=1000)] = 1
 
 
-class SuspendedItemChoice(StrEnum):
+class SuspendedActionItemChoice(StrEnum):
     """A facilitator's choice about the action items of a decision that is no longer in force."""
 
     CANCEL = "cancel"
     KEEP = "keep"
 
 
-class ReviewSuspendedItems(Command):
+class CancelOrKeepSuspendedActionItems(Command):
     path = "decision actions"
     description = Text("Cancel or keep the action items of a former decision")
     permission = Permission.FACILITATOR
@@ -267,14 +267,14 @@ class ReviewSuspendedItems(Command):
 
     decision: Annotated[Decision, EntityParam("decision", description=Text("which decision"))]
     choice: Annotated[
-        SuspendedItemChoice,
+        SuspendedActionItemChoice,
         ChoiceParam(
             description=Text("cancel or keep"),
             label=Text("Open action items"),
-            choices=SuspendedItemChoice,
+            choices=SuspendedActionItemChoice,
             labels=(
-                (SuspendedItemChoice.CANCEL, Text("Cancel them")),
-                (SuspendedItemChoice.KEEP, Text("Keep them")),
+                (SuspendedActionItemChoice.CANCEL, Text("Cancel them")),
+                (SuspendedActionItemChoice.KEEP, Text("Keep them")),
             ),
         ),
     ]

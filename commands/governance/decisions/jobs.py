@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from bot.framework.context import CommandContext
 from bot.models.members import GroupStatus
-from commands.governance.decisions.commands import STATUS_REQUEST_JOB_KIND
-from commands.governance.decisions.handlers.appeals import update_decision_status
+from commands.governance.decisions.commands import IMPLEMENTATION_UPDATE_REQUEST_JOB_KIND
+from commands.governance.decisions.handlers.appeals import recompute_decision_status
 from commands.governance.decisions.handlers.implementation import needs_status_update, request_status_update
-from commands.governance.decisions.lookup import list_current_appeals, load_implementation_history
-from commands.governance.decisions.rules import STATUS_UPDATE_INTERVAL
+from commands.governance.decisions.lookup import (
+    list_current_challenges_and_appeals,
+    load_implementation_history,
+)
+from commands.governance.decisions.rules import IMPLEMENTATION_UPDATE_INTERVAL
 from storage import audit
 from storage.decisions import appeals, implementation
 from storage.decisions.appeals import AppealStatus
@@ -29,14 +32,19 @@ def request_quarterly_status_update(ctx: CommandContext[UnitOfWork], decision: D
         implementation.request_status_update(ctx.tx, decision.id, None)
     else:
         request_status_update(ctx, decision, repeat=True)
-        outbox.schedule_job(ctx.tx, STATUS_REQUEST_JOB_KIND, decision.key, ctx.now + STATUS_UPDATE_INTERVAL)
+        outbox.schedule_job(
+            ctx.tx,
+            IMPLEMENTATION_UPDATE_REQUEST_JOB_KIND,
+            decision.key,
+            ctx.now + IMPLEMENTATION_UPDATE_INTERVAL,
+        )
 
 
 def lapse_unsupported_appeals(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """Close the appeals against a decision that did not gather enough support in time."""
     tx = ctx.tx
-    for case in list_current_appeals(tx, decision):
+    for case in list_current_challenges_and_appeals(tx, decision):
         if case.state == AppealStatus.GATHERING_SUPPORT:
             seq = audit.log_event(ctx, "decision.appeal_lapsed", decision, actor=None)
             appeals.set_case_status(tx, case.id, AppealStatus.LAPSED, None)
-            update_decision_status(ctx, decision, seq)
+            recompute_decision_status(ctx, decision, seq)

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from bot.errors import CommandError, not_found
+from bot.errors import CommandError, not_found_error
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.i18n import Text
 from bot.models.charter_values import AppealStage
 from bot.models.interactions import Suggestion, SystemActor
-from bot.parse.tokenizer import parse_item_id
+from bot.parse.tokenizer import parse_short_id_with_item
 from bot.parse.values import uses_entity_keys
 from commands.governance.decisions.models import WHOLE_DECISION_ITEM_NUMBER, ImplementationHistory
 from commands.governance.decisions.rules import (
@@ -53,11 +53,11 @@ def get_decision(ctx: CommandContext[UnitOfWork], raw: str, is_key: bool) -> Dec
     if is_key or is_job:
         decision = decisions.find_by_key(ctx.tx, raw)
     elif raw.strip()[:1] in "pP":
-        decision = decisions.find_by_poll_number(ctx.tx, ctx.group.id, *parse_item_id(raw, "p"))
+        decision = decisions.find_by_poll_number(ctx.tx, ctx.group.id, *parse_short_id_with_item(raw, "p"))
     else:
-        decision = decisions.find_by_number(ctx.tx, ctx.group.id, *parse_item_id(raw, "d"))
+        decision = decisions.find_by_number(ctx.tx, ctx.group.id, *parse_short_id_with_item(raw, "d"))
     if decision is None or not (is_job or decision.group_id == ctx.group.id):
-        raise not_found(Text("There is no such decision here."))
+        raise not_found_error(Text("There is no such decision here."))
     if is_job:
         people.lock_group(ctx.tx, decision.group_id)
         decision = decisions.find_by_key(ctx.tx, raw) or decision
@@ -70,7 +70,7 @@ def suggest_decisions(
     """Suggest the group's recent decisions that match the input, newest first."""
     if ctx.group_or_none is None:
         return ()
-    newest = closed.list_decided(ctx.tx, ctx.group.id, "", 4 * MAX_SUGGESTIONS)
+    newest = closed.list_decided_polls(ctx.tx, ctx.group.id, "", 4 * MAX_SUGGESTIONS)
     rows = {row.decision.id: row for row in newest if row.decision}
     candidates = [row.decision for row in newest if row.decision]
     matches = filter_matches(
@@ -80,20 +80,23 @@ def suggest_decisions(
         Suggestion(
             decision.short_id,
             cards.format_decision_line(
-                decision, results.get_outcome(ctx.tx, rows[decision.id], public=ctx.is_outsider)
+                decision, results.get_outcome(ctx.tx, rows[decision.id], public=ctx.sees_only_public_content)
             ),
         )
         for decision in matches[:MAX_SUGGESTIONS]
     ]
 
 
-def suggest_outcomes(
+def suggest_consensus_designations(
     ctx: CommandContext[UnitOfWork], raw: str, accepts: SuggestionFilter
 ) -> Sequence[Suggestion]:
-    """Suggest the designations that the poll's votes and objections do not contradict."""
+    """Suggest the designations that the poll's votes and objections do not contradict.
+
+    Only those that match the input are suggested. Without a poll that has a result, the defaults are used.
+    """
     poll = _find_named_poll(ctx)
     outcomes = (
-        list_permissible_designations(ctx.tx, poll)
+        list_designations_consistent_with_votes(ctx.tx, poll)
         if poll is not None and poll.result
         else DEFAULT_DESIGNATIONS
     )
@@ -105,7 +108,7 @@ def suggest_outcomes(
     ]
 
 
-def suggest_outcome_meanings(
+def suggest_adoption_meanings_of_designation(
     ctx: CommandContext[UnitOfWork], raw: str, accepts: SuggestionFilter
 ) -> Sequence[Suggestion]:
     """Suggest meanings, such as "adopted", for designations that do not imply one."""
@@ -124,8 +127,8 @@ def suggest_outcome_meanings(
 
 def _list_meanings(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[str, ...]:
     per_outcome = (
-        determination.list_designation_meanings(poll, outcome)
-        for outcome in list_permissible_designations(ctx.tx, poll)
+        determination.list_possible_designation_outcomes(poll, outcome)
+        for outcome in list_designations_consistent_with_votes(ctx.tx, poll)
     )
     return tuple(dict.fromkeys(meaning for choices in per_outcome for meaning in choices))
 
@@ -151,8 +154,11 @@ def get_decision_poll(tx: UnitOfWork, decision: Decision) -> Poll:
     return poll
 
 
-def list_designations(tx: UnitOfWork, poll: Poll) -> tuple[str, ...]:
-    """List the designations that the poll's rules allow, or the tied options after a tie."""
+def list_consensus_designations(tx: UnitOfWork, poll: Poll) -> tuple[str, ...]:
+    """List the designations that the poll's rules allow, or the tied options after a tie.
+
+    If the rules name none, `DEFAULT_DESIGNATIONS` apply.
+    """
     return (
         determination.list_casting_vote_options(poll)
         or group_rules.get_poll_policy(tx, poll).designations
@@ -160,9 +166,9 @@ def list_designations(tx: UnitOfWork, poll: Poll) -> tuple[str, ...]:
     )
 
 
-def list_permissible_designations(tx: UnitOfWork, poll: Poll) -> Sequence[str]:
+def list_designations_consistent_with_votes(tx: UnitOfWork, poll: Poll) -> Sequence[str]:
     """List the poll's designations that its votes and objections do not contradict."""
-    designations, evidence = list_designations(tx, poll), determination.collect_evidence(tx, poll)
+    designations, evidence = list_consensus_designations(tx, poll), determination.collect_evidence(tx, poll)
     return [
         designation
         for designation in designations
@@ -170,26 +176,26 @@ def list_permissible_designations(tx: UnitOfWork, poll: Poll) -> Sequence[str]:
     ]
 
 
-def list_current_appeals(tx: UnitOfWork, decision: Decision) -> list[AppealCase]:
+def list_current_challenges_and_appeals(tx: UnitOfWork, decision: Decision) -> list[AppealCase]:
     """List the challenges and appeals against a decision's current outcome."""
     return appeals.filter_current_cases(appeals.list_for_decision(tx, decision.id))
 
 
-def list_own_appeals(ctx: CommandContext[UnitOfWork], decision: Decision) -> list[AppealCase]:
+def list_own_challenges_and_appeals(ctx: CommandContext[UnitOfWork], decision: Decision) -> list[AppealCase]:
     """List the caller's challenges and appeals against a decision's current outcome."""
     return [
         case
-        for case in list_current_appeals(ctx.tx, decision)
-        if case.appellant_number == ctx.membership.number
+        for case in list_current_challenges_and_appeals(ctx.tx, decision)
+        if case.appellant_number == ctx.membership.participant_number
     ]
 
 
-def is_awaiting_acceptance(case: AppealCase) -> bool:
+def is_challenge_response_awaiting_acceptance(case: AppealCase) -> bool:
     """Return whether a challenge has a response that its author has neither accepted nor appealed."""
     return case.state in (AppealStatus.MAINTAINED, AppealStatus.OUTCOME_CHANGED) and not case.is_settled
 
 
-def filter_open_appeals(cases: Iterable[AppealCase]) -> list[AppealCase]:
+def filter_open_challenges_and_appeals(cases: Iterable[AppealCase]) -> list[AppealCase]:
     """Return the challenges and appeals that are awaiting a response or a ruling."""
     return [case for case in cases if case.state == AppealStatus.OPEN and not case.is_settled]
 
@@ -202,7 +208,7 @@ def find_next_appeal_stage(tx: UnitOfWork, decision: Decision) -> tuple[int, App
     stages = list_appeal_stages(group_rules.get_poll_policy(tx, get_decision_poll(tx, decision)).ladder)
     levels = [
         case.level
-        for case in list_current_appeals(tx, decision)
+        for case in list_current_challenges_and_appeals(tx, decision)
         if case.state in (AppealStatus.CONFIRMED, AppealStatus.OPEN)
     ]
     level = max(levels, default=0)
@@ -239,8 +245,8 @@ def load_implementation_history(tx: UnitOfWork, decision: Decision) -> Implement
             else ()
         ),
     ]
-    item_decisions = decisions.list_for_items(tx, decision.poll_id)
-    titles = implementation.get_item_titles(tx, decision.poll_id) if item_decisions else {}
+    item_decisions = decisions.list_for_poll_items(tx, decision.poll_id)
+    titles = implementation.get_poll_item_titles(tx, decision.poll_id) if item_decisions else {}
     adopted = {
         item_decision.item_number
         for item_decision in item_decisions or (decision,)

@@ -18,9 +18,9 @@ from bot.errors import ParseError
 from bot.framework.params import ChoiceParam
 from bot.frozen import frozen
 from bot.i18n import Text
-from bot.i18n.input_words import compile_localized, keyword_set, matches_any_translation
+from bot.i18n.input_words import compile_localized_pattern, make_keyword_set, matches_any_translation
 from commands.polls.api.results import item_lists
-from storage.action_items import ActionItemEvent, ActionItemView, get_view_as_of
+from storage.action_items import ActionItemEvent, ActionItemView, get_action_item_as_of
 from storage.decisions.implementation import StatusUpdate
 
 
@@ -41,21 +41,21 @@ class ImplementationStatus(StrEnum):
         return self in (ImplementationStatus.NOT_STARTED, ImplementationStatus.IN_PROGRESS)
 
 
-SETTABLE_STATUS_LABELS: Final = {
+MANUALLY_SETTABLE_STATUS_LABELS: Final = {
     ImplementationStatus.IMPLEMENTED: Text("Done", context="decision"),
     ImplementationStatus.IN_PROGRESS: Text("Under way"),
     ImplementationStatus.REFERRED: Text("Passed on"),
     ImplementationStatus.DISCONTINUED: Text("Stopped"),
     ImplementationStatus.NOT_STARTED: Text("Not started"),
 }
-STATUS_LABELS: Final = {
-    **SETTABLE_STATUS_LABELS,
+IMPLEMENTATION_STATUS_LABELS: Final = {
+    **MANUALLY_SETTABLE_STATUS_LABELS,
     ImplementationStatus.PARTLY_IMPLEMENTED: Text("Partly implemented"),
 }
 _STATUS_PARAM: Final = ChoiceParam(
     description=Text("how far it is"),
     choices=ImplementationStatus,
-    labels=tuple(SETTABLE_STATUS_LABELS.items()),
+    labels=tuple(MANUALLY_SETTABLE_STATUS_LABELS.items()),
     aliases=(
         (ImplementationStatus.IMPLEMENTED, "finished, complete, completed, implemented, closed, close"),
         (ImplementationStatus.IN_PROGRESS, "underway, in progress, started, ongoing, doing, wip"),
@@ -70,16 +70,16 @@ _STATUS_PARAM: Final = ChoiceParam(
 
 # Parsing status updates
 
-NO_CHANGE_KEYWORD: Final = "nothing new"
+STATUS_UNCHANGED_KEYWORD: Final = "nothing new"
 REMAINING_ITEMS_MARKER: Final = "others"
 _ITEM_NUMBERS_ERROR: Final = Text("Which parts? Write numbers, such as 2, 5, 12 to 15.")
-StatusAssignments = tuple[tuple[ImplementationStatus, str], ...]
+ItemStatusAssignments = tuple[tuple[ImplementationStatus, str], ...]
 """Pairs of a status and the items that it applies to. An empty tuple means that nothing has changed.
 
 The items are a list of numbers as text, `REMAINING_ITEMS_MARKER`, or "" for the entire decision.
 """
-_NO_CHANGE_KEYWORDS: Final = keyword_set("nothing new, unchanged, no change, no news")
-_ALL_ITEMS_KEYWORDS: Final = keyword_set("all, all parts, everything")
+_NO_CHANGE_KEYWORDS: Final = make_keyword_set("nothing new, unchanged, no change, no news")
+_ALL_ITEMS_KEYWORDS: Final = make_keyword_set("all, all parts, everything")
 _TO_ASCII_PUNCTUATION: Final = str.maketrans("、，،；؛：＝", ",,,;;:=")
 _ASSIGNMENT_SEPARATOR: Final = r"[|;\n]|(?<=[^\W\d]),|,(?=\s*(?!{and}\b)[^\W\d])"
 """Not every comma separates assignments, as in `done 1, 2, under way 3`."""
@@ -88,7 +88,7 @@ _ITEM_NUMBERS_PATTERN: Final = (
 )
 
 
-def parse_status_assignments(raw: str) -> StatusAssignments:
+def parse_status_assignments(raw: str) -> ItemStatusAssignments:
     """Parse a status update such as `done`, `nothing new` or `done = 16 to 18 | under way = others`.
 
     Raises:
@@ -99,7 +99,7 @@ def parse_status_assignments(raw: str) -> StatusAssignments:
         return ()
     assignments = tuple(
         _parse_assignment(clause.strip())
-        for clause in compile_localized(_ASSIGNMENT_SEPARATOR).split(raw)
+        for clause in compile_localized_pattern(_ASSIGNMENT_SEPARATOR).split(raw)
         if clause.strip()
     )
     if not assignments or (len(assignments) > 1 and not all(items for _, items in assignments)):
@@ -111,14 +111,14 @@ def parse_status_assignments(raw: str) -> StatusAssignments:
 
 def _parse_assignment(clause: str) -> tuple[ImplementationStatus, str]:
     """Parse one status and its items, which may be given in either order."""
-    if (status := _STATUS_PARAM.find_choice(clause)) in SETTABLE_STATUS_LABELS:
+    if (status := _STATUS_PARAM.find_choice(clause)) in MANUALLY_SETTABLE_STATUS_LABELS:
         return ImplementationStatus(status), ""
     for gap in re.finditer(r"\s*[=:]\s*|\s+", clause):
         left, right = clause[: gap.start()], clause[gap.end() :]
         for word, raw_items in ((left, right), (right, left)):
             status = (
                 candidate
-                if (candidate := _STATUS_PARAM.find_choice(word)) in SETTABLE_STATUS_LABELS
+                if (candidate := _STATUS_PARAM.find_choice(word)) in MANUALLY_SETTABLE_STATUS_LABELS
                 else None
             )
             if status and (items := _parse_item_numbers(raw_items)):
@@ -139,9 +139,11 @@ def _parse_item_numbers(raw: str) -> str:
         or raw.casefold() in _ALL_ITEMS_KEYWORDS
     ):
         return REMAINING_ITEMS_MARKER
-    numbers = compile_localized(_ITEM_NUMBERS_PATTERN).fullmatch(raw)
+    numbers = compile_localized_pattern(_ITEM_NUMBERS_PATTERN).fullmatch(raw)
     return (
-        compile_localized(r"\s{and}\s").sub(", ", compile_localized(r"\s{to}\s").sub("-", numbers[1]))
+        compile_localized_pattern(r"\s{and}\s").sub(
+            ", ", compile_localized_pattern(r"\s{to}\s").sub("-", numbers[1])
+        )
         if numbers
         else ""
     )
@@ -154,7 +156,7 @@ WHOLE_DECISION_ITEM_NUMBER: Final = ""
 
 
 @frozen
-class ItemProgress:
+class DecisionItemProgress:
     """The implementation progress of one item of a decision."""
 
     status: ImplementationStatus = ImplementationStatus.NOT_STARTED
@@ -172,7 +174,7 @@ class ImplementationProgress:
     """A snapshot of a decision's implementation at one point in time."""
 
     as_of: datetime
-    progress_by_item: Mapping[str, ItemProgress]
+    progress_by_item: Mapping[str, DecisionItemProgress]
     """The adopted items by number, in order. Empty if there is nothing to implement."""
     overdue_action_items: tuple[tuple[str, ActionItemView], ...] = ()
     """Overdue action items, each with its item number, which is empty if it concerns all items."""
@@ -181,17 +183,17 @@ class ImplementationProgress:
     latest_note: str = ""
     """The note of the latest status update."""
 
-    def list_item_numbers(self, status: ImplementationStatus) -> list[str]:
+    def list_item_numbers_with_status(self, status: ImplementationStatus) -> list[str]:
         """List the numbers of the items that have a given status."""
         return [number for number, item in self.progress_by_item.items() if item.status is status]
 
     @property
-    def is_open(self) -> bool:
+    def has_unfinished_items(self) -> bool:
         """Whether any item has not started or is in progress."""
         return any(item.status.is_open for item in self.progress_by_item.values())
 
     @property
-    def is_tracked(self) -> bool:
+    def has_recorded_activity(self) -> bool:
         """Whether a status update or an action item has affected it. Many decisions need no work."""
         return bool(self.progress_by_item and self.overdue_action_items) or any(
             item.updated_at for item in self.progress_by_item.values()
@@ -201,7 +203,7 @@ class ImplementationProgress:
     def status(self) -> ImplementationStatus:
         """The overall status: open while any item is open, and implemented only if every item is."""
         statuses = {item.status for item in self.progress_by_item.values()}
-        if self.is_open:
+        if self.has_unfinished_items:
             return (
                 ImplementationStatus.NOT_STARTED
                 if statuses == {ImplementationStatus.NOT_STARTED}
@@ -242,7 +244,7 @@ class ImplementationHistory:
         """
         superseded = {number for number, when in self.superseded_at_by_item.items() if when <= as_of}
         reported = {
-            number: ItemProgress() for number in self.adopted_item_numbers if number not in superseded
+            number: DecisionItemProgress() for number in self.adopted_item_numbers if number not in superseded
         }
         reported_seq = dict.fromkeys(reported, 0)
         started: dict[int, ActionItemEvent] = {}
@@ -252,7 +254,7 @@ class ImplementationHistory:
             if isinstance(event, StatusUpdate):
                 last_update, statuses = event, self._parse_statuses(event)
                 for number in reported.keys() & statuses.keys():
-                    reported[number] = ItemProgress(statuses[number], event.created_at, event.note)
+                    reported[number] = DecisionItemProgress(statuses[number], event.created_at, event.note)
                     reported_seq[number] = event.seq
                 answered = statuses or reported  # A report of no change covers every item.
                 ended = {
@@ -269,7 +271,7 @@ class ImplementationHistory:
         moves = [event for event in self.events if isinstance(event, ActionItemEvent) and event.is_reschedule]
         still_open = sorted(
             (
-                get_view_as_of(self.action_items_by_number[number], moves, as_of)
+                get_action_item_as_of(self.action_items_by_number[number], moves, as_of)
                 for number in started.keys() - ended.keys()
             ),
             key=lambda action_item: (

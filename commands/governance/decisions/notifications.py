@@ -8,11 +8,14 @@ from typing import Final
 from bot.framework.context import CommandContext
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Plural, Text
-from bot.rendering.phrases import join_lines, list_with_overflow, with_group_name
-from commands.governance.decisions.commands import ReviewSuspendedItems, SuspendedItemChoice
+from bot.rendering.phrases import join_lines, join_with_overflow_count, with_group_name
+from commands.governance.decisions.commands import CancelOrKeepSuspendedActionItems, SuspendedActionItemChoice
 from commands.governance.decisions.handlers.implementation import needs_status_update
 from commands.governance.decisions.lookup import can_appeal_further, load_implementation_history
-from commands.governance.decisions.permissions import list_challenge_responders, list_neutral_facilitators
+from commands.governance.decisions.permissions import (
+    list_challenge_responder_numbers,
+    list_neutral_facilitator_numbers,
+)
 from commands.governance.decisions.views import cards
 from commands.governance.decisions.views import implementation as views
 from commands.governance.decisions.views.cards import make_decision_button
@@ -35,7 +38,7 @@ MAX_FOLLOW_UP_INBOX_ITEMS: Final = 5
 """Maximum number of requests for a status update, and of suspension reviews, in an inbox."""
 
 
-MAX_NAMED_ACTION_ITEMS = 3
+MAX_ACTION_ITEMS_NAMED_IN_INBOX_ITEM = 3
 
 
 def list_determination_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
@@ -50,20 +53,22 @@ def list_determination_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[
     for pending in pending_outcomes.list_for_facilitator(tx, person_id, MAX_INBOX_ITEMS_PER_TYPE):
         poll, membership = (
             polls.find_in_any_group(tx, pending.poll_key),
-            memberships.find_latest(tx, pending.group_id, person_id),
+            memberships.find_latest_for_person(tx, pending.group_id, person_id),
         )
         if poll is None or membership is None:
             continue
-        eligible = determination.list_determiners(tx, poll)
+        eligible = determination.list_outcome_determiners(tx, poll)
         may_help = (
             ctx.now >= pending.due_at and determination.find_determiner_conflict(tx, poll, membership) is None
         )
-        if may_help or membership.number in (declarer.number for declarer in eligible):
+        if may_help or membership.participant_number in (
+            declarer.participant_number for declarer in eligible
+        ):
             yield cards.render_determination_request(
                 poll, determination.collect_evidence(tx, poll), pending.due_at
             )
         elif membership.is_coordinator and not eligible:
-            yield cards.render_no_determiner_notice(poll)
+            yield cards.render_nobody_can_determine_notice(poll)
 
 
 def list_dispute_and_review_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
@@ -71,7 +76,7 @@ def list_dispute_and_review_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iter
     if ctx.person.id is None:
         return
     for decision in decisions.list_disputed(ctx.tx, ctx.person.id, MAX_INBOX_ITEMS_PER_TYPE):
-        membership = memberships.find_latest(ctx.tx, decision.group_id, ctx.person.id)
+        membership = memberships.find_latest_for_person(ctx.tx, decision.group_id, ctx.person.id)
         if membership is not None:
             yield from _list_dispute_items(ctx, decision, membership)
     yield from map(
@@ -84,8 +89,10 @@ def _list_dispute_items(
     ctx: CommandContext[UnitOfWork], decision: Decision, membership: Member
 ) -> Iterable[InboxItem]:
     number, neutral = (
-        membership.number,
-        list_neutral_facilitators(ctx.tx, decision) if decision.state == DecisionStatus.APPEALED else [],
+        membership.participant_number,
+        list_neutral_facilitator_numbers(ctx.tx, decision)
+        if decision.state == DecisionStatus.APPEALED
+        else [],
     )
     for case in appeals.filter_current_cases(appeals.list_for_decision(ctx.tx, decision.id)):
         if case.is_settled:
@@ -93,12 +100,12 @@ def _list_dispute_items(
         is_overdue = case.due_at is not None and ctx.now >= case.due_at
         match AppealStatus(case.state):
             case AppealStatus.OPEN if case.level and number in neutral:
-                yield cards.render_ruling_request(decision, case)
+                yield cards.render_appeal_ruling_request(decision, case)
             case AppealStatus.OPEN if case.level and is_overdue and number == case.appellant_number:
                 yield cards.render_overdue_appeal(decision, can_appeal=can_appeal_further(ctx.tx, decision))
             case AppealStatus.OPEN if case.level and membership.is_coordinator and not neutral:
-                yield cards.render_no_adjudicator_notice(decision, case)
-            case AppealStatus.OPEN if not case.level and number in list_challenge_responders(
+                yield cards.render_nobody_can_decide_appeal_notice(decision, case)
+            case AppealStatus.OPEN if not case.level and number in list_challenge_responder_numbers(
                 ctx.tx, decision
             ):
                 yield cards.render_challenge_response_request(decision, case)
@@ -112,25 +119,29 @@ def _list_dispute_items(
                 pass
 
 
-def list_status_request_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_implementation_update_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each decision on which the caller is asked for a status update."""
     if ctx.person.id is None:
         return
-    for decision in implementation.list_needing_update(ctx.tx, ctx.person.id, MAX_FOLLOW_UP_INBOX_ITEMS):
+    for decision in implementation.list_decisions_needing_status_update(
+        ctx.tx, ctx.person.id, MAX_FOLLOW_UP_INBOX_ITEMS
+    ):
         history = load_implementation_history(ctx.tx, decision)
         progress = history.compute_progress(ctx.now)
         if needs_status_update(decision, history, progress):
-            yield views.render_status_request(
+            yield views.render_status_update_request(
                 decision,
                 history,
                 progress,
-                groups.get_name_unless_current(ctx.tx, ctx.group_or_none, decision.group_id),
+                groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, decision.group_id),
             )
 
 
-def list_suspension_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
+def list_suspended_action_item_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
     """Yield inbox items that ask a facilitator to keep or cancel suspended action items."""
-    for key in action_items.list_decisions_to_review(ctx.tx, ctx.person.id or 0, MAX_FOLLOW_UP_INBOX_ITEMS):
+    for key in action_items.list_decision_keys_with_suspended_items(
+        ctx.tx, ctx.person.id or 0, MAX_FOLLOW_UP_INBOX_ITEMS
+    ):
         decision = decisions.find_by_key(ctx.tx, key)
         assert decision is not None, "a decision is never deleted"
         suspended = action_items.list_suspended(ctx.tx, decision.group_id, key)
@@ -138,22 +149,25 @@ def list_suspension_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterator[Inb
             "This decision no longer applies, and has {n} open action item: {items}.",
             "This decision no longer applies, and has {n} open action items: {items}.",
             n=len(suspended),
-            items=list_with_overflow(
-                [action_item.short_id for action_item in suspended], MAX_NAMED_ACTION_ITEMS
+            items=join_with_overflow_count(
+                [action_item.short_id for action_item in suspended], MAX_ACTION_ITEMS_NAMED_IN_INBOX_ITEM
             ),
         )
         buttons = (
             make_decision_button(
                 decision,
                 Text("Cancel them"),
-                ReviewSuspendedItems.path,
-                choice=SuspendedItemChoice.CANCEL.value,
+                CancelOrKeepSuspendedActionItems.path,
+                choice=SuspendedActionItemChoice.CANCEL.value,
             ),
             make_decision_button(
-                decision, Text("Keep them"), ReviewSuspendedItems.path, choice=SuspendedItemChoice.KEEP.value
+                decision,
+                Text("Keep them"),
+                CancelOrKeepSuspendedActionItems.path,
+                choice=SuspendedActionItemChoice.KEEP.value,
             ),
         )
-        group_name = groups.get_name_unless_current(ctx.tx, ctx.group_or_none, decision.group_id)
+        group_name = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, decision.group_id)
         title = Text("{title}", title=Bold(decision.question))
         yield InboxItem(
             with_group_name(group_name, join_lines(title, text)),

@@ -7,18 +7,18 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from bot.errors import CommandError, permission_denied
+from bot.errors import CommandError, permission_denied_error
 from bot.framework.context import CommandContext
 from bot.i18n import Code, RelativeTime, ShortDateTime, Text, join_and
 from bot.rendering import phrases
 from commands.governance.decisions.lookup import (
-    filter_open_appeals,
+    filter_open_challenges_and_appeals,
     find_next_appeal_stage,
     find_parent_decision,
     get_decision_poll,
-    is_awaiting_acceptance,
-    list_current_appeals,
-    list_own_appeals,
+    is_challenge_response_awaiting_acceptance,
+    list_current_challenges_and_appeals,
+    list_own_challenges_and_appeals,
 )
 from commands.governance.decisions.views.cards import make_decision_button
 from commands.polls.api import results, voting
@@ -41,8 +41,11 @@ def require_in_force(ctx: CommandContext[UnitOfWork], decision: Decision) -> Non
         raise CommandError(Text("This outcome was set aside."))
 
 
-def require_can_determine(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_can_determine_outcome(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller may determine a poll's outcome.
+
+    An outcome that was set aside can be determined again, unless it is an item's and the decision on the
+    whole poll is no longer in force.
 
     Raises:
         CommandError: The poll has not closed, its votes decide by themselves, its outcome is already
@@ -60,9 +63,10 @@ def require_can_determine(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     decision = decisions.find_for_poll(ctx.tx, poll.id)
     if decision is not None and decision.state != DecisionStatus.SET_ASIDE:
         text = Text(
-            "{name} has declared the outcome already.", name=phrases.name_or_erased(decision.declarer_name)
+            "{name} has declared the outcome already.",
+            name=phrases.format_name_or_placeholder(decision.declarer_name),
         )
-        if decision.declarer_number == ctx.membership.number:
+        if decision.declarer_number == ctx.membership.participant_number:
             text = Text("You have declared the outcome already.")
         elif not decision.declarer_number:
             text = Text("Nobody objected, so the outcome was declared by itself.")
@@ -74,19 +78,21 @@ def require_can_determine(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     ):
         require_in_force(ctx, parent)
     if reason := determination.find_determiner_conflict(ctx.tx, poll, ctx.membership):
-        others = join_and(*(membership.name for membership in determination.list_determiners(ctx.tx, poll)))
+        others = join_and(
+            *(membership.name for membership in determination.list_outcome_determiners(ctx.tx, poll))
+        )
         text = Text("{why} Another facilitator has to do it.", why=reason)
         if others.items:
             text = Text("{why} Only they can do it: {others}.", why=reason, others=others)
-        raise permission_denied(text)
+        raise permission_denied_error(text)
 
 
 def _require_determined_by_another(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     require_in_force(ctx, decision)
     if not decision.is_declared:
         raise CommandError(Text("The votes decided this. You can add a minority view."))
-    if ctx.membership.number == decision.declarer_number:
-        raise permission_denied(Text("You declared this outcome yourself."))
+    if ctx.membership.participant_number == decision.declarer_number:
+        raise permission_denied_error(Text("You declared this outcome yourself."))
 
 
 def require_can_challenge(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
@@ -94,12 +100,14 @@ def require_can_challenge(ctx: CommandContext[UnitOfWork], decision: Decision) -
 
     Each member may challenge once, before the deadline, unless an appeal is under way. The items of a
     multipart poll are challenged individually.
+    The decision must be in force, and must have been determined by someone other than the caller and not by
+    the votes alone.
     """
     _require_determined_by_another(ctx, decision)
     if not decision.outcome:
-        first = decisions.list_for_items(ctx.tx, decision.poll_id)[0]
+        first = decisions.list_for_poll_items(ctx.tx, decision.poll_id)[0]
         raise CommandError(Text("Challenge one part of it, such as {part}.", part=Code(first.short_id)))
-    if list_own_appeals(ctx, decision):
+    if list_own_challenges_and_appeals(ctx, decision):
         raise CommandError(Text("You have challenged this outcome already."))
     if decision.state == DecisionStatus.APPEALED:
         raise CommandError(Text("There is an appeal against this outcome already."))
@@ -125,22 +133,24 @@ def require_can_respond_to_challenge(ctx: CommandContext[UnitOfWork], decision: 
     The person who determined the outcome responds. If they have left or missed the deadline, a neutral
     facilitator may respond instead.
     """
-    challenges = filter_open_appeals(list_current_appeals(ctx.tx, decision))
+    challenges = filter_open_challenges_and_appeals(list_current_challenges_and_appeals(ctx.tx, decision))
     if decision.state != DecisionStatus.CHALLENGED or not challenges:
         raise CommandError(Text("Nobody waits for an answer here."))
-    if ctx.membership.number in list_challenge_responders(ctx.tx, decision):
+    if ctx.membership.participant_number in list_challenge_responder_numbers(ctx.tx, decision):
         return
     is_overdue = any(case.due_at is not None and ctx.now >= case.due_at for case in challenges)
     has_left = memberships.find_by_number(ctx.tx, decision.group_id, decision.declarer_number) is None
-    if not (is_overdue or has_left) or ctx.membership.number not in list_neutral_facilitators(
+    if not (
+        is_overdue or has_left
+    ) or ctx.membership.participant_number not in list_neutral_facilitator_numbers(
         ctx.tx, decision, for_appeal=False
     ):
-        raise permission_denied(
+        raise permission_denied_error(
             Text("{name} answers this challenge.", name=results.format_determiner_name(decision))
         )
 
 
-def list_challenge_responders(tx: UnitOfWork, decision: Decision) -> list[int]:
+def list_challenge_responder_numbers(tx: UnitOfWork, decision: Decision) -> list[int]:
     """List the participant numbers of those who must respond to a challenge.
 
     This is the person who determined the outcome. For an automatic determination, it is everyone who could
@@ -148,20 +158,25 @@ def list_challenge_responders(tx: UnitOfWork, decision: Decision) -> list[int]:
     """
     if decision.declarer_number:
         return [decision.declarer_number]
-    challengers = {case.appellant_number for case in list_current_appeals(tx, decision)}
+    challengers = {case.appellant_number for case in list_current_challenges_and_appeals(tx, decision)}
     eligible = (
-        membership.number
-        for membership in determination.list_determiners(tx, get_decision_poll(tx, decision))
+        membership.participant_number
+        for membership in determination.list_outcome_determiners(tx, get_decision_poll(tx, decision))
     )
-    return [number for number in eligible if number not in challengers] or list_neutral_facilitators(
+    return [number for number in eligible if number not in challengers] or list_neutral_facilitator_numbers(
         tx, decision, for_appeal=False
     )
 
 
-def require_can_accept_response(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
-    """Check that a challenge by the caller has a response that is awaiting acceptance."""
+def require_can_accept_challenge_response(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
+    """Check that a challenge by the caller has a response that is awaiting acceptance.
+
+    The decision must also be in force.
+    """
     require_in_force(ctx, decision)
-    if not any(map(is_awaiting_acceptance, list_own_appeals(ctx, decision))):
+    if not any(
+        map(is_challenge_response_awaiting_acceptance, list_own_challenges_and_appeals(ctx, decision))
+    ):
         raise CommandError(Text("No answer waits for you here."))
 
 
@@ -170,9 +185,11 @@ def require_can_appeal(ctx: CommandContext[UnitOfWork], decision: Decision) -> N
 
     A challenger may appeal against the response, against the ruling on their last appeal, or because a
     deadline passed without either.
+    The decision must be in force and determined by someone else. The appeal is also refused while the
+    caller's own appeal gathers support, if no stage is left, or after the appeal deadline.
     """
     _require_determined_by_another(ctx, decision)
-    own_cases = [case for case in list_own_appeals(ctx, decision) if not case.is_settled]
+    own_cases = [case for case in list_own_challenges_and_appeals(ctx, decision) if not case.is_settled]
     if not own_cases and decision.state != DecisionStatus.APPEALED:
         raise CommandError(
             Text("An appeal goes against the answer to a challenge. Challenge the outcome first.")
@@ -182,7 +199,7 @@ def require_can_appeal(ctx: CommandContext[UnitOfWork], decision: Decision) -> N
     last = own_cases[-1]
     if last.state == AppealStatus.OPEN and last.due_at is not None and ctx.now < last.due_at:
         name = (
-            phrases.format_appeal_body(last.appeal_body)
+            phrases.format_appeal_deciding_body(last.appeal_body)
             if last.level
             else results.format_determiner_name(decision)
         )
@@ -196,20 +213,23 @@ def require_can_appeal(ctx: CommandContext[UnitOfWork], decision: Decision) -> N
 
 
 def require_can_support_appeal(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
-    """Check that an appeal is gathering support and that the caller may add theirs."""
+    """Check that an appeal is gathering support and that the caller may add theirs.
+
+    The person who determined the outcome, the appellant and existing supporters are refused.
+    """
     gathering = [
         case
-        for case in list_current_appeals(ctx.tx, decision)
+        for case in list_current_challenges_and_appeals(ctx.tx, decision)
         if case.state == AppealStatus.GATHERING_SUPPORT
     ]
     if not gathering:
         raise CommandError(Text("No appeal needs support here."))
-    appeal, number = gathering[-1], ctx.membership.number
+    appeal, number = gathering[-1], ctx.membership.participant_number
     if number == decision.declarer_number:
-        raise permission_denied(Text("You declared this outcome yourself."))
+        raise permission_denied_error(Text("You declared this outcome yourself."))
     if number in (
         appeal.appellant_number,
-        *(supporter.participant for supporter in appeals.list_supporters(ctx.tx, appeal.id)),
+        *(supporter.participant_number for supporter in appeals.list_supporters(ctx.tx, appeal.id)),
     ):
         raise CommandError(Text("You support this appeal already."))
 
@@ -219,15 +239,17 @@ def require_can_decide_appeal(ctx: CommandContext[UnitOfWork], decision: Decisio
 
     If the rules name an appeal body, the facilitator records that body's ruling.
     """
-    if decision.state != DecisionStatus.APPEALED or not filter_open_appeals(
-        list_current_appeals(ctx.tx, decision)
+    if decision.state != DecisionStatus.APPEALED or not filter_open_challenges_and_appeals(
+        list_current_challenges_and_appeals(ctx.tx, decision)
     ):
         raise CommandError(Text("No appeal waits for a decision here."))
-    if ctx.membership.number not in list_neutral_facilitators(ctx.tx, decision):
-        raise permission_denied(Text("Only a neutral facilitator can decide an appeal."))
+    if ctx.membership.participant_number not in list_neutral_facilitator_numbers(ctx.tx, decision):
+        raise permission_denied_error(Text("Only a neutral facilitator can decide an appeal."))
 
 
-def list_neutral_facilitators(tx: UnitOfWork, decision: Decision, *, for_appeal: bool = True) -> list[int]:
+def list_neutral_facilitator_numbers(
+    tx: UnitOfWork, decision: Decision, *, for_appeal: bool = True
+) -> list[int]:
     """List the participant numbers of the facilitators who are not involved in a decision.
 
     Anyone who determined or disputed the outcome, proposed the poll, objected or declared an interest is
@@ -237,12 +259,14 @@ def list_neutral_facilitators(tx: UnitOfWork, decision: Decision, *, for_appeal:
     for case in appeals.list_for_decision(tx, decision.id):
         involved |= {
             case.appellant_number,
-            *(supporter.participant for supporter in appeals.list_supporters(tx, case.id)),
+            *(supporter.participant_number for supporter in appeals.list_supporters(tx, case.id)),
         }
         if for_appeal and not case.level:
             involved.add(case.responder_number)
     poll = get_decision_poll(tx, decision)
-    numbers = (membership.number for membership in memberships.list_facilitators(tx, decision.group_id))
+    numbers = (
+        membership.participant_number for membership in memberships.list_facilitators(tx, decision.group_id)
+    )
     return [
         number
         for number in numbers
@@ -256,7 +280,7 @@ def require_undisputed(ctx: CommandContext[UnitOfWork], decision: Decision) -> N
     disputed = (DecisionStatus.CHALLENGED, DecisionStatus.APPEALED)
     if any(
         candidate.state in disputed
-        for candidate in (decision, *decisions.list_for_items(ctx.tx, decision.poll_id))
+        for candidate in (decision, *decisions.list_for_poll_items(ctx.tx, decision.poll_id))
     ):
         raise CommandError(Text("This outcome is challenged. That has to be answered first."))
 
@@ -265,6 +289,7 @@ def require_can_supersede(ctx: CommandContext[UnitOfWork], decision: Decision) -
     """Check that a facilitator may mark a decision as superseded.
 
     A decision about an office can be changed only by an election or a recall.
+    The decision must be in force, and neither it nor any of its items may be challenged or appealed.
     """
     require_undisputed(ctx, decision)
     if get_decision_poll(ctx.tx, decision).participant_numbers:
@@ -273,7 +298,7 @@ def require_can_supersede(ctx: CommandContext[UnitOfWork], decision: Decision) -
         )
 
 
-def get_implementable_decision(ctx: CommandContext[UnitOfWork], decision: Decision) -> Decision:
+def get_top_level_decision_to_implement(ctx: CommandContext[UnitOfWork], decision: Decision) -> Decision:
     """Return the top-level decision on which this decision's implementation is tracked.
 
     Raises:
@@ -291,7 +316,7 @@ def get_implementable_decision(ctx: CommandContext[UnitOfWork], decision: Decisi
     return parent
 
 
-def require_suspended_items(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
+def require_suspended_action_items(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """Check that a decision has suspended action items."""
     if not action_items.list_suspended(ctx.tx, decision.group_id, decision.key):
         text = Text("No action items of {decision} are suspended.", decision=Code(decision.short_id))

@@ -17,9 +17,9 @@ from bot.i18n import Text
 from bot.models.charter_values import AppealStage
 from commands.polls.api.results import determination, is_adopting_designation
 
-DEFAULT_RESPONSE_PERIOD: Final = timedelta(days=7)
+DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT: Final = timedelta(days=7)
 """Time to determine an outcome, respond to a challenge or decide an appeal, unless the charter sets one."""
-STATUS_UPDATE_INTERVAL: Final = timedelta(days=91)
+IMPLEMENTATION_UPDATE_INTERVAL: Final = timedelta(days=91)
 """Time after the last status update at which facilitators are asked for another."""
 
 
@@ -30,7 +30,7 @@ class AppealRuling(StrEnum):
     SET_ASIDE = "set-aside"
 
 
-RULING_LABELS: Final = (
+APPEAL_RULING_LABELS: Final = (
     (AppealRuling.CONFIRMED, Text("Confirm outcome")),
     (AppealRuling.SET_ASIDE, Text("Set aside")),
 )
@@ -42,7 +42,7 @@ DEFAULT_DESIGNATIONS: Final = ("consensus", "rough consensus", "strong support",
 """The designations that apply if the charter names none."""
 
 
-class DesignationExclusionText:
+class DesignationRuledOutMessages:
     """Messages that explain why the votes and objections rule out a designation."""
 
     OPPOSED = Text("Somebody is against it.")
@@ -81,62 +81,62 @@ def find_designation_exclusion_reason(
     match outcome:
         case "full consensus":
             checks = (
-                (opposed, DesignationExclusionText.OPPOSED),
-                (supporters == 0, DesignationExclusionText.UNSUPPORTED),
+                (opposed, DesignationRuledOutMessages.OPPOSED),
+                (supporters == 0, DesignationRuledOutMessages.UNSUPPORTED),
             )
         case "unanimity":
             missing = (
                 evidence.in_favor_count is not None and evidence.in_favor_count < evidence.eligible_count
             )
             checks = (
-                (opposed, DesignationExclusionText.OPPOSED),
-                (missing, DesignationExclusionText.NOT_UNANIMOUS),
+                (opposed, DesignationRuledOutMessages.OPPOSED),
+                (missing, DesignationRuledOutMessages.NOT_UNANIMOUS),
             )
         case "consensus" if "dissent" in designations:
             checks = (
-                (sustained, DesignationExclusionText.OBJECTION_SUSTAINED),
-                (evidence.in_favor_count == 0, DesignationExclusionText.UNSUPPORTED),
+                (sustained, DesignationRuledOutMessages.OBJECTION_SUSTAINED),
+                (evidence.in_favor_count == 0, DesignationRuledOutMessages.UNSUPPORTED),
             )
         case "dissent":
-            checks = ((not sustained, DesignationExclusionText.NO_OBJECTION),)
+            checks = ((not sustained, DesignationRuledOutMessages.NO_OBJECTION),)
         case "consensus":
             checks = (
-                (supporters == 0, DesignationExclusionText.UNSUPPORTED),
-                (lacks_majority, DesignationExclusionText.NO_MAJORITY),
+                (supporters == 0, DesignationRuledOutMessages.UNSUPPORTED),
+                (lacks_majority, DesignationRuledOutMessages.NO_MAJORITY),
             )
         case "strong support but significant opposition":
             checks = (
-                (unopposed, DesignationExclusionText.UNOPPOSED),
-                (lacks_majority, DesignationExclusionText.NO_MAJORITY),
+                (unopposed, DesignationRuledOutMessages.UNOPPOSED),
+                (lacks_majority, DesignationRuledOutMessages.NO_MAJORITY),
             )
         case "divergence":
             checks = (
                 (
                     unopposed and bool(supporters) and not evidence.has_too_few_votes,
-                    DesignationExclusionText.UNOPPOSED,
+                    DesignationRuledOutMessages.UNOPPOSED,
                 ),
             )
         case "minority view":
             has_majority = supporters is not None and not lacks_majority and not evidence.has_too_few_votes
             checks = (
-                (supporters == 0, DesignationExclusionText.UNSUPPORTED),
-                (has_majority, DesignationExclusionText.MAJORITY),
+                (supporters == 0, DesignationRuledOutMessages.UNSUPPORTED),
+                (has_majority, DesignationRuledOutMessages.MAJORITY),
             )
         case "rough consensus":
             # RFC 7282: all issues are addressed, but not necessarily accommodated. No votes are required,
             # because support may come from elsewhere, such as a mailing list, as the chair's rationale
             # explains.
             checks = (
-                (evidence.unanswered_objection_count > 0, DesignationExclusionText.UNANSWERED_OBJECTION),
+                (evidence.unanswered_objection_count > 0, DesignationRuledOutMessages.UNANSWERED_OBJECTION),
             )
         case _:
             pass
     if outcome in _REQUIRING_QUORUM:
-        checks = ((evidence.has_too_few_votes, DesignationExclusionText.NO_QUORUM), *checks)
+        checks = ((evidence.has_too_few_votes, DesignationRuledOutMessages.NO_QUORUM), *checks)
     if is_adopting_designation(outcome):
         checks = (
             *checks,
-            (evidence.unanswered_comment_count > 0, DesignationExclusionText.UNANSWERED_COMMENT),
+            (evidence.unanswered_comment_count > 0, DesignationRuledOutMessages.UNANSWERED_COMMENT),
         )
     return next((reason for applies, reason in checks if applies), None)
 
@@ -145,7 +145,7 @@ _REQUIRING_QUORUM: Final = ("full consensus", "consensus", "strong support but s
 """Designations that cannot be chosen if too few members voted."""
 
 
-def find_designation(raw: str, designations: Sequence[str]) -> str | None:
+def find_designation_by_name(raw: str, designations: Sequence[str]) -> str | None:
     """Return the designation that the input names in full or by prefix, or None without a unique match."""
     query = _normalize(raw)
     exact = [designation for designation in designations if _normalize(designation) == query]
@@ -171,7 +171,7 @@ def compute_deadline(start: datetime, duration: timedelta) -> datetime:
 
 def get_challenge_response_period(stages: Sequence[AppealStage]) -> timedelta:
     """Return the time allowed for responding to a challenge."""
-    return (stages[0].time_limit if stages else None) or DEFAULT_RESPONSE_PERIOD
+    return (stages[0].time_limit if stages else None) or DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT
 
 
 def list_appeal_stages(stages: Sequence[AppealStage]) -> tuple[AppealStage, ...]:

@@ -10,7 +10,7 @@ from bot.framework.context import CommandContext
 from bot.framework.summaries import DecisionSummary, MinutesLine, SummaryContext, SummaryItem
 from bot.i18n import RelativeTime, Text
 from bot.models.calendar_event import CalendarEvent
-from bot.parse.tokenizer import parse_id_number, parse_item_id
+from bot.parse.tokenizer import parse_short_id_number, parse_short_id_with_item
 from bot.rendering.phrases import with_label
 from commands.governance.decisions.handlers import web_pages
 from commands.governance.decisions.lookup import get_decision_poll, load_implementation_history
@@ -29,14 +29,20 @@ from storage.polls import closed, pending_outcomes, polls
 from storage.session import UnitOfWork
 
 
-def list_upcoming_deadlines(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Yield digest lines for the determinations and reviews that are due by the end of the period."""
+def list_deadline_digest_lines(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+    """Yield digest lines for the determinations and reviews that are due by the end of the period.
+
+    Overdue determinations are included and marked as urgent. Reviews that are past, or whose decision is no
+    longer in force, are left out.
+    """
     for pending in pending_outcomes.list_for_group(context.tx, context.group.id):
         due_at, card = pending.due_at, ("poll card", pending.poll_key)
         if due_at < context.until:
             text, urgent = Text("The outcome is due {due}.", due=RelativeTime(due_at)), due_at <= context.now
             yield SummaryItem(due_at, text, is_urgent=urgent, title=pending.question, card_kind_and_key=card)
-    for decision in decisions.list_with_upcoming_dates(context.tx, context.group.id, context.now):
+    for decision in decisions.list_with_upcoming_challenge_or_review(
+        context.tx, context.group.id, context.now
+    ):
         review_at = decision.review_at
         if review_at is not None and context.now < review_at < context.until and decision.is_in_force:
             text = Text("Review {due}.", due=RelativeTime(review_at))
@@ -54,7 +60,9 @@ def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
             yield SummaryItem(
                 pending.pending_since, text, title=pending.question, agenda_short_ids=poll.short_id
             )
-    for decision in decisions.list_with_upcoming_dates(context.tx, context.group.id, context.since):
+    for decision in decisions.list_with_upcoming_challenge_or_review(
+        context.tx, context.group.id, context.since
+    ):
         review_at = decision.review_at
         if review_at is not None and review_at < context.until and decision.is_in_force:
             yield SummaryItem(
@@ -67,7 +75,7 @@ def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
 
 def make_outcome_minutes_line(tx: UnitOfWork, group_id: int, short_id: str, name: str) -> MinutesLine | None:
     """Return the line in the minutes for a determined outcome, or None if there is no such decision."""
-    decision = decisions.find_by_number(tx, group_id, *parse_item_id(short_id, "d"))
+    decision = decisions.find_by_number(tx, group_id, *parse_short_id_with_item(short_id, "d"))
     return (
         None if decision is None else results.make_outcome_minutes_line(tx, get_decision_poll(tx, decision))
     )
@@ -86,7 +94,7 @@ def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iter
                 updated_at=pending.pending_since,
                 created_at=poll.opens_at,
             )
-    for decision in decisions.list_with_upcoming_dates(tx, group_id, since):
+    for decision in decisions.list_with_upcoming_challenge_or_review(tx, group_id, since):
         if decision.review_at is not None and decision.review_at > since:
             yield CalendarEvent(
                 uid=f"{decision.key}-review",
@@ -114,22 +122,26 @@ def _list_decisions_in_period(
             # A decision that was superseded or set aside is not implemented.
             progress = ImplementationProgress(context.until, {})
         has_changed = any(context.since < event.created_at <= context.until for event in history.events)
-        is_worked_on = progress.is_tracked and (has_changed or progress.is_open)
+        is_worked_on = progress.has_recorded_activity and (has_changed or progress.has_unfinished_items)
         if row.decision.decided_at > context.since or is_worked_on:
             yield row.decision, results.get_outcome(tx, row, public=public), history, progress
 
 
-def list_implementation_lines(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_implementation_report_lines(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a report line with the outcome and status of each decision made or worked on in the period."""
     for decision, outcome, _, progress in _list_decisions_in_period(context):
         status = views.format_brief_progress(progress)
-        text = Text("{word} {text}", word=outcome.short_text, text=status) if status else outcome.short_text
+        text = (
+            Text("{word} {text}", word=outcome.label_as_sentence, text=status)
+            if status
+            else outcome.label_as_sentence
+        )
         yield SummaryItem(
             decision.decided_at, text, title=decision.question, agenda_short_ids=decision.short_id
         )
 
 
-def list_decision_totals(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_decision_count_report_lines(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield report lines that count decisions by implementation status.
 
     There is a line for the period's decisions and, where applicable, one for earlier decisions that are
@@ -150,10 +162,11 @@ def list_decision_totals(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
     )
     if earlier := [progress for decision, _, _, progress in rows if decision.decided_at <= context.since]:
         yield SummaryItem(
-            context.since, with_label(Text("Earlier decisions:"), views.format_combined_progress(earlier))
+            context.since,
+            with_label(Text("Earlier decisions:"), views.format_progress_across_decisions(earlier)),
         )
     if multipart := [
-        progress for _, _, history, progress in rows if history.item_titles and progress.is_tracked
+        progress for _, _, history, progress in rows if history.item_titles and progress.has_recorded_activity
     ]:
         statuses = Counter(
             item.status for progress in multipart for item in progress.progress_by_item.values()
@@ -171,7 +184,7 @@ def find_decision_summary(ctx: CommandContext[UnitOfWork], short_id: str) -> Dec
         None if there is no such decision, as is the case while some of its items have no outcome.
     """
     tx = ctx.tx
-    decision = decisions.find_by_number(tx, ctx.group.id, parse_id_number(short_id, "d"))
+    decision = decisions.find_by_number(tx, ctx.group.id, parse_short_id_number(short_id, "d"))
     if decision is None:
         return None
     row = closed.get_ended_poll(tx, decision.poll_id)
@@ -184,7 +197,7 @@ def find_decision_summary(ctx: CommandContext[UnitOfWork], short_id: str) -> Dec
         is_adopted=outcome.is_adopted,
         implementation_status=progress.status.value if progress.progress_by_item else "",
         is_done=progress.status is ImplementationStatus.IMPLEMENTED,
-        item_statuses={
+        implementation_statuses_by_item={
             number: item.status.value
             for number, item in progress.progress_by_item.items()
             if number != WHOLE_DECISION_ITEM_NUMBER

@@ -28,33 +28,49 @@ feature = Feature[UnitOfWork](
         Handler(commands.OpenElection, candidacy.open_election),
         Handler(
             commands.StandForElection,
-            nominations.stand_for_election,
-            {"poll": permissions.require_can_nominate},
-            customize_form=nominations.fill_candidacy_form,
+            nominations.stand_nominate_or_accept_seat,
+            {"poll": permissions.require_nominations_open_or_seat_offer},
+            customize_form=nominations.customize_candidacy_form,
         ),
         Handler(
             commands.NominateMember,
             nominations.nominate_member,
-            {"poll": permissions.require_can_nominate},
-            customize_form=nominations.fill_nomination_form,
+            {"poll": permissions.require_nominations_open_or_seat_offer},
+            customize_form=nominations.customize_nomination_form,
         ),
         Handler(
             commands.WithdrawCandidacy,
             nominations.withdraw_candidacy,
             {"poll": permissions.require_can_withdraw},
-            suggestion_filters={"poll": lookup.is_open_or_offers_seat},
+            suggestion_filters={"poll": lookup.is_poll_open_or_offering_caller_a_seat},
             undo=candidacy.undo_withdrawal,
         ),
-        Handler(commands.RepeatElection, candidacy.repeat_election, {"poll": permissions.require_can_repeat}),
-        Handler(commands.ExpireTerms, expired_terms.expire_terms, undo=expired_terms.undo_expire_terms),
+        Handler(
+            commands.RepeatFailedElection,
+            candidacy.repeat_failed_election,
+            {"poll": permissions.require_can_repeat_election},
+        ),
+        Handler(
+            commands.EndExpiredTerms,
+            expired_terms.end_expired_terms,
+            undo=expired_terms.undo_end_expired_terms,
+        ),
     ),
     jobs=(
-        Job(commands.EXPIRE_SEAT_OFFERS_JOB_KIND, commands.GROUP_ENTITY_TYPE, jobs.expire_seat_offers),
-        Job(terms_of_office.TERM_END_JOB_KIND, commands.GROUP_ENTITY_TYPE, jobs.announce_expired_terms),
+        Job(
+            commands.EXPIRE_SEAT_OFFERS_JOB_KIND,
+            commands.ELECTION_JOB_GROUP_ENTITY_TYPE,
+            jobs.expire_seat_offers,
+        ),
+        Job(
+            terms_of_office.TERM_END_JOB_KIND,
+            commands.ELECTION_JOB_GROUP_ENTITY_TYPE,
+            jobs.notify_coordinators_of_expired_terms,
+        ),
     ),
-    entities=(
+    entity_lookups=(
         EntityLookup(
-            commands.GROUP_ENTITY_TYPE,
+            commands.ELECTION_JOB_GROUP_ENTITY_TYPE,
             lookup.get_group_by_id,
             lambda ctx, typed, suits: (),
             lambda group: str(group.id),
@@ -62,19 +78,19 @@ feature = Feature[UnitOfWork](
         ),
     ),
     listeners={
-        BindingPollEnded: results.advance_election,
-        MemberLeft: vacancies.handle_membership_change,
-        MembersChanged: vacancies.handle_membership_change,
-        MembersRemoved: vacancies.handle_membership_change,
+        BindingPollEnded: results.open_vote_or_seat_winners,
+        MemberLeft: vacancies.refresh_elections_after_membership_change,
+        MembersChanged: vacancies.refresh_elections_after_membership_change,
+        MembersRemoved: vacancies.refresh_elections_after_membership_change,
     },
     hooks=(
-        hooks.inbox(
-            notifications.list_inbox_items,
-            notifications.list_expired_term_items,
-            precheck=(elections.INBOX_QUERY, terms_of_office.INBOX_QUERY),
+        hooks.make_inbox_hook(
+            notifications.list_election_inbox_items,
+            notifications.list_expired_term_inbox_items,
+            precheck=(elections.ELECTION_INBOX_QUERY, terms_of_office.TERM_OF_OFFICE_INBOX_QUERY),
         ),
-        hooks.summary_items({SummarySection.CURRENT_TURNS: summaries.summarize_expired_terms}),
-        hooks.group_page(summaries.render_group_section),
+        hooks.summary_items_hook({SummarySection.CURRENT_TURNS: summaries.summarize_expired_terms}),
+        hooks.group_page_section_hook(summaries.render_offices_on_group_page),
     ),
     privileged_acts={
         "member.term_expired": PrivilegedAct(

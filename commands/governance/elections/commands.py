@@ -34,9 +34,9 @@ EXPIRE_SEAT_OFFERS_JOB_KIND: Final = "election expire offers"
 
 
 MAX_SEATS = 25
-MAX_STATEMENT_LENGTH = 600
+MAX_CANDIDATE_STATEMENT_LENGTH = 600
 """Maximum length of a candidate's statement, in characters."""
-GROUP_ENTITY_TYPE = "group with terms"
+ELECTION_JOB_GROUP_ENTITY_TYPE = "group with terms"
 """The entity type that the election jobs take as their subject."""
 
 _POLL_PARAM = EntityParam("poll", description=Text("which election"))
@@ -111,7 +111,7 @@ class OpenElection(Command):
     ] = 0
 
 
-class RepeatElection(Command):
+class RepeatFailedElection(Command):
     path = "election again"
     description = Text("Ask again who stands")
     permission = Permission.FACILITATOR
@@ -136,7 +136,7 @@ class StandForElection(Command):
             description=Text("a few sentences for the voters, or for the nominee"),
             label=Text("Why do you stand?"),
             hint=Text("Members read this."),
-            max_length=MAX_STATEMENT_LENGTH,
+            max_length=MAX_CANDIDATE_STATEMENT_LENGTH,
         ),
     ] = ""
     who: Annotated[
@@ -163,7 +163,7 @@ class NominateMember(Command):
             description=Text("a few sentences for the nominee"),
             label=Text("Why do you nominate them?"),
             hint=Text("The nominee reads this."),
-            max_length=MAX_STATEMENT_LENGTH,
+            max_length=MAX_CANDIDATE_STATEMENT_LENGTH,
         ),
     ] = ""
 
@@ -182,7 +182,7 @@ class WithdrawCandidacy(Command):
     poll: Annotated[Poll, _POLL_PARAM]
 
 
-class ExpireTerms(Command):
+class EndExpiredTerms(Command):
     path = "election release"
     aliases = ("member release",)
     description = Text("Let go those whose term is over")

@@ -27,7 +27,9 @@ def expire_seat_offers(ctx: CommandContext[UnitOfWork], group: Group) -> None:
         now=max(ctx.now, tx.get_last_audit_entry_time(people.get_group(tx, group.id))),
     )
     for election in (
-        () if group.status is GroupStatus.CLOSED else elections.list_current(tx, group.id, ctx.now)
+        ()
+        if group.status is GroupStatus.CLOSED
+        else elections.list_with_unexpired_terms(tx, group.id, ctx.now)
     ):
         for candidate in elections.list_candidates(tx, election.id):
             if (
@@ -43,9 +45,9 @@ def expire_seat_offers(ctx: CommandContext[UnitOfWork], group: Group) -> None:
         update_seat_offers(ctx, election)
 
 
-def announce_expired_terms(ctx: CommandContext[UnitOfWork], group: Group) -> None:
+def notify_coordinators_of_expired_terms(ctx: CommandContext[UnitOfWork], group: Group) -> None:
     """Notify the coordinators and refresh the pinned card if an open group has expired terms of office."""
     tx = ctx.tx
     if group.status is not GroupStatus.CLOSED and terms_of_office.list_expired(tx, group.id, ctx.now):
         pinned_card.refresh_pinned_card(tx, group.id)
-        delivery_log.wake_coordinator_planners(tx, group.id, ctx.now)
+        delivery_log.schedule_coordinator_notification_planning(tx, group.id, ctx.now)

@@ -20,19 +20,19 @@ from storage.session import UnitOfWork
 def get_latest_election_poll(tx: UnitOfWork, election_key: str) -> PollBase:
     """Return an election's vote, or its call for nominations if the vote has not opened."""
     poll = binding_polls.find_latest_by_subject(
-        tx, elections.ELECTION_PURPOSE, election_key
-    ) or binding_polls.find_latest_by_subject(tx, elections.NOMINATION_PURPOSE, election_key)
+        tx, elections.ELECTION_BINDING_POLL_KIND, election_key
+    ) or binding_polls.find_latest_by_subject(tx, elections.NOMINATION_BINDING_POLL_KIND, election_key)
     assert poll is not None, "every election has a call for nominations"
     return poll
 
 
 def find_own_candidacy(ctx: CommandContext[UnitOfWork], candidates: Iterable[Candidate]) -> Candidate | None:
     """Return the caller's entry among the candidates, or None."""
-    number = ctx.membership_or_none.number if ctx.membership_or_none else 0
+    number = ctx.membership_or_none.participant_number if ctx.membership_or_none else 0
     return next((candidate for candidate in candidates if candidate.participant == number), None)
 
 
-def list_outgoing_holders(tx: UnitOfWork, election: Election) -> list[memberships.Member]:
+def list_outgoing_office_holders(tx: UnitOfWork, election: Election) -> list[memberships.Member]:
     """List the current holders whose terms end with the result, as fixed when nominations opened."""
     numbers = (
         candidate.participant
@@ -43,7 +43,7 @@ def list_outgoing_holders(tx: UnitOfWork, election: Election) -> list[membership
     return [member for member in members if member is not None and member.role is election.awarded_role]
 
 
-def list_affiliation_limited_holders(
+def list_holders_counted_for_affiliation_limit(
     tx: UnitOfWork, election: Election, excluding: Iterable[memberships.Member] = ()
 ) -> list[memberships.Member]:
     """List the holders of the elected role who count towards the affiliation limit, if there is one."""
@@ -52,11 +52,11 @@ def list_affiliation_limited_holders(
         if election.affiliation_limit
         else ()
     )
-    excluded = {member.number for member in excluding}
-    return [member for member in members if member.number not in excluded]
+    excluded = {member.participant_number for member in excluding}
+    return [member for member in members if member.participant_number not in excluded]
 
 
-def make_affiliation_seat_counter(
+def make_available_seats_per_affiliation_counter(
     election: Election, continuing: Iterable[memberships.Member]
 ) -> Callable[[str], int]:
     """Return a function that tells how many more seats an organisation can win.
@@ -76,7 +76,7 @@ def make_affiliation_seat_counter(
 def find_own_seat_offer(ctx: CommandContext[UnitOfWork], poll: Poll) -> Candidate | None:
     """Return the caller's candidacy if they have been offered a vacant seat of this election."""
     if (
-        poll.purpose != elections.ELECTION_PURPOSE
+        poll.purpose != elections.ELECTION_BINDING_POLL_KIND
         or elections.get_by_key(ctx.tx, poll.subject).term_ends_at <= ctx.now
     ):
         return None
@@ -86,7 +86,7 @@ def find_own_seat_offer(ctx: CommandContext[UnitOfWork], poll: Poll) -> Candidat
     )
 
 
-def list_vacating_winners(
+def list_winners_who_vacated_seat(
     tx: UnitOfWork, election: Election, candidates: Iterable[Candidate]
 ) -> list[Candidate]:
     """List the winners who have vacated their seat.
@@ -101,7 +101,7 @@ def list_vacating_winners(
     return [candidate for candidate, member in held if member is None or member.mandate_poll_id is None]
 
 
-def is_open_or_offers_seat(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
+def is_poll_open_or_offering_caller_a_seat(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Return whether a poll is worth suggesting: it is open, or has a vacant seat on offer to the caller."""
     return poll.ended_at is None or find_own_seat_offer(ctx, poll) is not None
 

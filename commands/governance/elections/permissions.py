@@ -6,15 +6,15 @@ from collections.abc import Iterable
 
 from bot.errors import CommandError
 from bot.framework.context import CommandContext
-from bot.framework.quotas import DailyQuota, get_quota_day_start, require_quota
+from bot.framework.quotas import DailyQuota, get_quota_day_start, require_remaining_quota
 from bot.i18n import Text
 from commands.governance.elections import lookup, views
 from commands.governance.elections.lookup import (
     find_own_candidacy,
     get_latest_election_poll,
-    list_affiliation_limited_holders,
-    list_outgoing_holders,
-    make_affiliation_seat_counter,
+    list_holders_counted_for_affiliation_limit,
+    list_outgoing_office_holders,
+    make_available_seats_per_affiliation_counter,
 )
 from commands.governance.elections.rules import is_short_nomination_period
 from commands.polls.api import opening
@@ -25,7 +25,7 @@ from storage.polls import binding_polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-NOMINATION_QUOTA = DailyQuota(
+DAILY_NOMINATION_QUOTA = DailyQuota(
     member_limit=20,
     new_member_limit=10,
     facilitator_limit=20,
@@ -34,9 +34,9 @@ NOMINATION_QUOTA = DailyQuota(
 """The daily limit on standing and nominating, since each adds a permanent audit entry."""
 
 
-def require_can_repeat(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_can_repeat_election(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the poll belongs to an election that has ended without filling a seat."""
-    if poll.purpose not in (elections.NOMINATION_PURPOSE, elections.ELECTION_PURPOSE):
+    if poll.purpose not in (elections.NOMINATION_BINDING_POLL_KIND, elections.ELECTION_BINDING_POLL_KIND):
         raise CommandError(Text("This poll is no election."))
     latest = get_latest_election_poll(ctx.tx, poll.subject)
     if latest.ended_at is None or binding_polls.has_unbroken_tie(ctx.tx, latest):
@@ -54,14 +54,14 @@ def require_can_repeat(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
 
 def require_nominations_open(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the poll is an open call for nominations."""
-    if poll.purpose == elections.ELECTION_PURPOSE:
+    if poll.purpose == elections.ELECTION_BINDING_POLL_KIND:
         raise CommandError(Text("The time for names is over."), buttons=(views.make_details_button(poll),))
-    if poll.purpose != elections.NOMINATION_PURPOSE:
+    if poll.purpose != elections.NOMINATION_BINDING_POLL_KIND:
         raise CommandError(Text("This poll is no election."))
     opening.require_poll_open(poll, ctx.now)
 
 
-def require_eligible(
+def require_eligible_candidate(
     ctx: CommandContext[UnitOfWork], poll: Poll, election: Election, member: memberships.Member
 ) -> None:
     """Check that a member can be a candidate.
@@ -83,10 +83,10 @@ def require_eligible(
             name=member.name,
         )
         raise CommandError(text, buttons=(views.make_details_button(poll),))
-    continuing = list_affiliation_limited_holders(
-        ctx.tx, election, excluding=(*list_outgoing_holders(ctx.tx, election), member)
+    continuing = list_holders_counted_for_affiliation_limit(
+        ctx.tx, election, excluding=(*list_outgoing_office_holders(ctx.tx, election), member)
     )
-    if not make_affiliation_seat_counter(election, continuing)(member.affiliation):
+    if not make_available_seats_per_affiliation_counter(election, continuing)(member.affiliation):
         text = Text(
             "{organisation} has all its places already, so you cannot stand.", organisation=member.affiliation
         )
@@ -105,10 +105,12 @@ def require_nomination_quota(ctx: CommandContext[UnitOfWork]) -> None:
     spent, _ = ctx.tx.count_recent_audit_entries(
         ctx.group.id, ctx.membership, kinds, get_quota_day_start(ctx), ctx.now
     )
-    require_quota(ctx, NOMINATION_QUOTA, used=spent)
+    require_remaining_quota(ctx, DAILY_NOMINATION_QUOTA, used=spent)
 
 
-def require_ballot_space(candidates: Iterable[Candidate], own_candidate: Candidate | None) -> None:
+def require_room_for_candidate_on_ballot(
+    candidates: Iterable[Candidate], own_candidate: Candidate | None
+) -> None:
     """Check that the ranked ballot has space for the caller besides the other candidates."""
     if (
         sum(candidate.is_standing for candidate in candidates if candidate != own_candidate)
@@ -126,24 +128,27 @@ def get_withdrawable_candidate(ctx: CommandContext[UnitOfWork], poll: Poll) -> C
     own_candidate = find_own_candidacy(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
     if own_candidate is None or (
         own_candidate.status in (CandidateStatus.NONE, CandidateStatus.WITHDREW, CandidateStatus.DECLINED)
-        and not own_candidate.is_nominated
+        and not own_candidate.has_unanswered_nomination
     ):
         raise CommandError(Text("You do not stand in this election."))
     latest = get_latest_election_poll(ctx.tx, poll.subject)
-    if own_candidate.is_nominated and latest.purpose == elections.ELECTION_PURPOSE:
+    if own_candidate.has_unanswered_nomination and latest.purpose == elections.ELECTION_BINDING_POLL_KIND:
         raise CommandError(Text("You do not stand in this election."))
     if latest.ended_at is not None or latest.closes_at <= ctx.now:
         raise CommandError(Text("This election is over."), buttons=(views.make_details_button(latest),))
     return own_candidate
 
 
-def require_can_nominate(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_nominations_open_or_seat_offer(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that nominations are open, or that the caller has been offered a vacant seat."""
     if lookup.find_own_seat_offer(ctx, poll) is None:
         require_nominations_open(ctx, poll)
 
 
 def require_can_withdraw(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Check that the caller has a candidacy, a nomination or an offer to give up."""
+    """Check that the caller has a candidacy, a nomination or an offer to give up.
+
+    A candidacy or nomination can no longer be given up once the election is over.
+    """
     if lookup.find_own_seat_offer(ctx, poll) is None:
         get_withdrawable_candidate(ctx, poll)

@@ -9,9 +9,9 @@ from bot.models.members import TERM_RENEWAL_PERIOD, Group, Role
 from bot.models.notifications import DAY
 from storage.elections import Election
 
-WEEK = timedelta(days=7)
+MIN_FULL_NOMINATION_PERIOD = timedelta(days=7)
 """The shortest nomination period if a coordinator's term can end (as at CNCF), and that of a repeated election."""
-NOMINATION_PERIOD_TOLERANCE = timedelta(days=1)
+MIN_NOMINATION_PERIOD_TOLERANCE = timedelta(days=1)
 """Tolerance that lets the same day of next week count as a week, at any hour."""
 SEAT_OFFER_ACCEPTANCE_PERIOD = timedelta(days=14)
 """The time that a runner-up has to accept a vacant seat."""
@@ -19,7 +19,7 @@ SEAT_OFFER_ACCEPTANCE_PERIOD = timedelta(days=14)
 
 def is_short_nomination_period(opens_at: datetime, closes_at: datetime) -> bool:
     """Return whether nominations, and therefore the vote, are so short that most members could miss them."""
-    return closes_at < opens_at + WEEK - NOMINATION_PERIOD_TOLERANCE
+    return closes_at < opens_at + MIN_FULL_NOMINATION_PERIOD - MIN_NOMINATION_PERIOD_TOLERANCE
 
 
 def compute_vote_deadline(
@@ -56,7 +56,7 @@ def compute_vote_deadline(
     return max(end_of_day(opens_at, group.timezone, days), end_of_day(earliest, group.timezone))
 
 
-def get_free_seat_reference_time(election: Election, result_at: datetime) -> datetime:
+def get_time_for_counting_free_seats(election: Election, result_at: datetime) -> datetime:
     """Return the time as of which free seats are counted.
 
     An election of members ends the terms that expire soon, so those seats count as free.

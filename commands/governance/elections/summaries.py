@@ -10,7 +10,7 @@ from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import LazyText, Text
 from bot.models.members import GroupStatus
 from bot.rendering.phrases import join_lines
-from bot.rendering.role_labels import format_ended_terms
+from bot.rendering.role_labels import format_ended_term_count
 from commands.governance.elections import views
 from storage.groups import seat_limits
 from storage.members import memberships, terms_of_office
@@ -20,11 +20,14 @@ from storage.session import UnitOfWork
 def summarize_expired_terms(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a pinned-card line if any terms of office have expired."""
     if expired := terms_of_office.list_expired(context.tx, context.group.id, context.now):
-        yield SummaryItem(context.now, format_ended_terms(member.term_ends_at for member in expired))
+        yield SummaryItem(context.now, format_ended_term_count(member.term_ends_at for member in expired))
 
 
-def render_group_section(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
-    """Render the coordinators, expired terms and free seats for the group's page."""
+def render_offices_on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
+    """Render the coordinators, expired terms and free seats for the group's page.
+
+    Nothing is rendered for a closed group.
+    """
     tx, group = ctx.tx, ctx.group
     if group.status is GroupStatus.CLOSED:
         return ()
@@ -35,7 +38,7 @@ def render_group_section(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
         rows.append(
             (
                 Text("Terms", context="of office"),
-                format_ended_terms(member.term_ends_at for member in expired),
+                format_ended_term_count(member.term_ends_at for member in expired),
             )
         )
     rows += ((Text("Places"), free) for free in seat_limits.describe_vacancies(tx, group.id, ctx.now))

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from datetime import datetime
 
 from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, StatusLine, make_button
-from bot.framework.buttons import make_inverse_command_buttons
+from bot.framework.buttons import make_undo_buttons_for_inverse_command
 from bot.framework.inbox import InboxItem
 from bot.i18n import (
     Bold,
@@ -23,11 +23,11 @@ from bot.models.interactions import Reply
 from bot.models.members import Role
 from bot.rendering.phrases import (
     ensure_full_stop,
+    format_name_or_placeholder,
+    format_text_or_erased_placeholder,
     join_commas,
     join_lines,
-    list_with_overflow,
-    name_or_erased,
-    text_or_erased,
+    join_with_overflow_count,
     with_group_name,
 )
 from bot.rendering.role_labels import format_role, format_term_end, format_term_number, with_term_end
@@ -56,12 +56,12 @@ def make_show_vote_button(poll: PollBase) -> Button:
     return _make_poll_button(poll, Text("Show the vote"), "poll show")
 
 
-def make_repeat_button(poll: PollBase, label: LazyText = _REPEAT_LABEL) -> Button:
+def make_repeat_election_button(poll: PollBase, label: LazyText = _REPEAT_LABEL) -> Button:
     """Make the button that repeats a failed election."""
     return _make_poll_button(poll, label, "election again")
 
 
-def make_stand_button(poll: PollBase, *, has_stood: bool = False) -> Button:
+def make_stand_for_election_button(poll: PollBase, *, has_stood: bool = False) -> Button:
     """Make the button that opens the form for standing, or for editing one's statement."""
     return _make_poll_button(
         poll, Text("Edit statement") if has_stood else Text("Stand"), "election stand", window="yes"
@@ -96,11 +96,12 @@ def make_new_election_button(group_id: int) -> Button:
 def format_member_names(members: Sequence[Member]) -> LazyText:
     """Format members' names as a sentence, abbreviating a long list."""
     return Text(
-        "{answers}.", answers=list_with_overflow([member.name for member in members], MAX_NAMES_PER_SENTENCE)
+        "{answers}.",
+        answers=join_with_overflow_count([member.name for member in members], MAX_NAMES_PER_SENTENCE),
     )
 
 
-def format_office(election: Election) -> LazyText:
+def format_elected_role_and_term_end(election: Election) -> LazyText:
     """Format the role that an election awards, with the end of its term."""
     return with_term_end(format_role(election.awarded_role), election.term_ends_at)
 
@@ -108,7 +109,7 @@ def format_office(election: Election) -> LazyText:
 def format_office_holder(member: Member) -> LazyText:
     """Format a member's name, adding the end of the term for a coordinator who has one."""
     if member.term_ends_at is None or member.role is not Role.COORDINATOR:
-        return name_or_erased(member.name)
+        return format_name_or_placeholder(member.name)
     return Text("{name}, until {day}", name=member.name, day=format_term_end(member.term_ends_at))
 
 
@@ -119,7 +120,7 @@ def render_election_summary(election: Election, outgoing: Sequence[Member]) -> P
             "{n} place: {place}.",
             "{n} places: {place}.",
             n=election.seat_count,
-            place=format_office(election),
+            place=format_elected_role_and_term_end(election),
         )
     ]
     if outgoing:
@@ -140,7 +141,7 @@ def render_election_opened(poll: PollBase, election: Election, outgoing: Sequenc
     deadline = Text(
         "People can stand until {closes}. Then members vote.", closes=ShortDateTime(poll.closes_at)
     )
-    undo_buttons = make_inverse_command_buttons(
+    undo_buttons = make_undo_buttons_for_inverse_command(
         "poll withdraw", ("group", str(poll.group_id)), ("poll", poll.key)
     )
     summary = Paragraph(join_lines(render_election_summary(election, outgoing).text, deadline))
@@ -176,12 +177,12 @@ def render_candidates(
             notes.append(Text("no longer standing"))
         if candidate.status == CandidateStatus.FILLED_VACANCY:
             notes.append(Text("followed later"))
-        name = Bold(name_or_erased(candidate.name))
+        name = Bold(format_name_or_placeholder(candidate.name))
         title = (
             Text("{name}: {term}.", name=name, term=join_commas(notes)) if notes else Text("{who}", who=name)
         )
         yield Paragraph(
-            join_lines(title, text_or_erased(candidate.statement))
+            join_lines(title, format_text_or_erased_placeholder(candidate.statement))
             if candidate.statement and with_statements
             else title
         )
@@ -189,8 +190,8 @@ def render_candidates(
 
 def render_candidacy_saved(poll: PollBase, statement: str) -> Reply:
     """Render the confirmation that the caller is a candidate."""
-    buttons = ButtonRow((make_stand_button(poll, has_stood=True), make_withdraw_button(poll)))
-    quoted = (Paragraph(text_or_erased(statement)),) if statement else ()
+    buttons = ButtonRow((make_stand_for_election_button(poll, has_stood=True), make_withdraw_button(poll)))
+    quoted = (Paragraph(format_text_or_erased_placeholder(statement)),) if statement else ()
     return Reply((StatusLine(Text("You stand:"), verbatim_text(poll.question)), *quoted, buttons))
 
 
@@ -204,7 +205,7 @@ def render_candidacy_withdrawn(poll: PollBase, undo_buttons: Sequence[Button]) -
     )
 
 
-def render_call_to_stand(poll: PollBase, other_group: str) -> InboxItem:
+def render_invitation_to_stand_for_election(poll: PollBase, other_group: str) -> InboxItem:
     """Render the inbox item that invites a member to stand for election."""
     closes = RelativeTime(poll.closes_at)
     text = Text(
@@ -216,15 +217,15 @@ def render_call_to_stand(poll: PollBase, other_group: str) -> InboxItem:
         verbatim_text(poll.question),
         deadline,
         poll.closes_at,
-        buttons=(make_stand_button(poll),),
+        buttons=(make_stand_for_election_button(poll),),
     )
-    buttons = make_stand_button(poll), make_details_button(poll)
+    buttons = make_stand_for_election_button(poll), make_details_button(poll)
     return InboxItem(
         with_group_name(other_group, text),
         buttons,
         due_at=poll.closes_at,
         notify_immediately=False,
-        has_card=True,
+        is_announced_by_channel_card=True,
         web_link_target=list_item,
     )
 
@@ -233,15 +234,17 @@ def render_nomination_inbox_item(poll: PollBase, nominator: str, reason: str, ot
     """Render the inbox item that asks a nominee to accept."""
     text: LazyText = Text(
         "{name} has nominated you: {question} Answer by {closes}.",
-        name=name_or_erased(nominator),
+        name=format_name_or_placeholder(nominator),
         question=Bold(ensure_full_stop(poll.question)),
         closes=RelativeTime(poll.closes_at),
     )
     return InboxItem(
-        with_group_name(other_group, join_lines(text, text_or_erased(reason)) if reason else text),
+        with_group_name(
+            other_group, join_lines(text, format_text_or_erased_placeholder(reason)) if reason else text
+        ),
         make_accept_and_decline_buttons(poll),
         due_at=poll.closes_at,
-        has_reminder=True,
+        needs_deadline_reminder=True,
         entity_key_override=f"{poll.key} nomination",
         web_link_target=poll.short_id,
     )
@@ -253,7 +256,7 @@ def render_vacancy_notice(
     """Render the inbox item that informs coordinators of a vacancy. `tied` names others of the successor's rank."""
     text: LazyText = Text(
         "{who} has vacated a seat. It has been offered to {name}, who was next in the vote.",
-        who=name_or_erased(leaver.name),
+        who=format_name_or_placeholder(leaver.name),
         name=Bold(successor.name),
     )
     if tied:
@@ -274,26 +277,26 @@ def render_seat_offer(poll: PollBase, election: Election, deadline: datetime, ot
     """Render the inbox item that offers a vacant seat."""
     text = Text(
         "A seat is vacant, and you were next in the vote: {place}. Answer by {deadline}.",
-        place=Bold(format_office(election)),
+        place=Bold(format_elected_role_and_term_end(election)),
         deadline=RelativeTime(deadline),
     )
     return InboxItem(
         with_group_name(other_group, text),
         make_accept_and_decline_buttons(poll),
         due_at=deadline,
-        has_reminder=True,
+        needs_deadline_reminder=True,
         mention_if_unreachable=True,
         entity_key_override=f"{poll.key} offer",
         web_link_target=poll.short_id,
     )
 
 
-def format_coordinators_remain_notice(coordinators: Sequence[str]) -> LazyText:
+def format_coordinators_stay_in_office_notice(coordinators: Sequence[str]) -> LazyText:
     """Format the notice that coordinators remain in office until members have voted."""
     return Text("Coordinators stay until members have voted: {names}.", names=join_and(*coordinators))
 
 
-def render_terms_expired(
+def render_terms_ended_confirmation(
     outgoing: Sequence[Member], coordinators: Sequence[str], group_id: int, undo_buttons: Sequence[Button]
 ) -> Reply:
     """Render the new roles of those whose terms were ended, and the coordinators who remain."""
@@ -306,7 +309,7 @@ def render_terms_expired(
             texts.append(Text("{label} {names}", label=Bold(label), names=format_member_names(affected)))
     if coordinators:
         return Reply.from_text(
-            join_lines(*texts, format_coordinators_remain_notice(coordinators)),
+            join_lines(*texts, format_coordinators_stay_in_office_notice(coordinators)),
             *undo_buttons,
             make_new_election_button(group_id),
         )

@@ -19,33 +19,33 @@ feature = Feature[UnitOfWork](
     description=Text("requests: groups ask each other"),
     commands=(
         Handler(
-            commands.SendLiaison,
+            commands.SendLiaisonRequest,
             requests.send_request,
             customize_form=requests.customize_send_form,
-            overview=show.show_request_overview,
+            render_overview_without_arguments=show.show_request_list_for_bare_command,
         ),
-        Handler(commands.ListLiaisons, show.list_requests),
-        Handler(commands.ShowLiaison, show.show_request),
+        Handler(commands.ListLiaisonRequests, show.show_request_list),
+        Handler(commands.ShowLiaisonRequest, show.show_request),
         Handler(
-            commands.ClaimLiaison,
+            commands.ClaimLiaisonRequest,
             requests.claim_request,
             {"request": permissions.require_can_claim},
             undo=undo_last_event,
         ),
         Handler(
-            commands.RescheduleLiaison,
+            commands.ChangeLiaisonRequestDueDate,
             requests.reschedule_request,
             {"request": permissions.require_can_reschedule},
             undo=undo_last_event,
         ),
         Handler(
-            commands.ReferLiaison,
+            commands.ReferLiaisonRequest,
             requests.refer_request,
-            {"request": permissions.require_can_refer},
+            {"request": permissions.require_can_refer_or_consult},
             undo=undo_last_event,
         ),
         Handler(
-            commands.RespondToLiaison,
+            commands.RespondToLiaisonRequest,
             requests.respond_to_request,
             {"request": permissions.require_can_respond},
             undo=undo_last_event,
@@ -53,59 +53,63 @@ feature = Feature[UnitOfWork](
         Handler(
             commands.DisputeResponse,
             requests.dispute_response,
-            {"request": permissions.require_can_dispute},
+            {"request": permissions.require_can_dispute_response},
             undo=undo_last_event,
         ),
         Handler(
-            commands.ConsultOnLiaison, requests.consult_members, {"request": permissions.require_can_refer}
+            commands.ConsultMembersOnLiaisonRequest,
+            requests.consult_members,
+            {"request": permissions.require_can_refer_or_consult},
         ),
         Handler(
             commands.AcceptResponse,
             requests.accept_response,
-            {"request": permissions.require_can_accept},
+            {"request": permissions.require_can_accept_response},
             undo=undo_last_event,
         ),
         Handler(
-            commands.DeclineLiaison,
+            commands.DeclineLiaisonRequest,
             requests.decline_request,
             {"request": permissions.require_can_decline},
             undo=undo_last_event,
         ),
         Handler(
-            commands.WithdrawLiaison,
+            commands.WithdrawLiaisonRequest,
             requests.withdraw_request,
             {"request": permissions.require_can_withdraw},
             undo=undo_last_event,
         ),
     ),
-    jobs=(Job("liaison follow up", "request", jobs.follow_up_request),),
-    entities=(
+    jobs=(Job("liaison follow up", "request", jobs.lapse_offer_or_send_reminder),),
+    entity_lookups=(
         EntityLookup(
             "request",
             lookup.get_request,
             lookup.suggest_requests,
             short_id_prefix="Q",
-            choice_prompt=Text("Which request do you mean?"),
-            get_start_time=lookup.get_public_visibility_time,
+            which_entity_question=Text("Which request do you mean?"),
+            get_start_time=lookup.get_time_for_public_visibility_check,
         ),
         EntityLookup(
             "receiver", lookup.get_recipient, lookup.suggest_recipients, lambda receiver: receiver.unique_name
         ),
     ),
-    messages=(
-        OutboxMessageType(transitions.OFFER_CARD_KIND, notifications.render_offer_message),
+    message_types=(
+        OutboxMessageType(transitions.OPEN_REQUEST_OFFER_CARD_KIND, notifications.render_offer_message),
         OutboxMessageType(transitions.RESPONSE_CARD_KIND, notifications.render_response_message),
     ),
     listeners={
-        BindingPollEnded: requests.respond_with_outcome,
-        PollReopening: requests.resume_consultation,
-        GroupClosing: requests.settle_requests_on_close,
+        BindingPollEnded: requests.respond_with_consensus_call_outcome,
+        PollReopening: requests.resume_consultation_on_poll_reopening,
+        GroupClosing: requests.withdraw_or_decline_closing_groups_requests,
     },
     hooks=(
-        hooks.inbox(notifications.list_inbox_items, precheck=(liaisons.INBOX_QUERY,)),
-        hooks.summary_items({SummarySection.ASSIGNMENTS: summaries.summarize_pending_requests}),
-        hooks.group_page(summaries.render_group_section),
-        hooks.email_updates(notifications.list_response_updates),
+        hooks.make_inbox_hook(
+            notifications.list_liaison_inbox_items, precheck=(liaisons.LIAISON_REQUEST_INBOX_QUERY,)
+        ),
+        hooks.summary_items_hook({SummarySection.ASSIGNMENTS: summaries.summarize_pending_requests}),
+        hooks.group_page_section_hook(summaries.render_requests_on_group_page),
+        hooks.email_updates_hook(notifications.list_response_email_updates),
     ),
     # None of these is public, because they quote other groups.
     audit_descriptions={

@@ -17,7 +17,7 @@ from bot.framework.commands import (
 )
 from bot.framework.params import BoolParam, DateTimeParam, EntityParam, IntParam, LongTextParam, TextParam
 from bot.i18n import Text
-from storage.groups.subgroups import AddressableGroup
+from storage.groups.subgroups import LiaisonTargetGroup
 from storage.liaisons import LiaisonRecipient, LiaisonRequest
 
 MAX_RESPONSE_LENGTH = 2000
@@ -26,7 +26,7 @@ _REASON_PARAM = LongTextParam(description=Text("why"), label=Text("Why?"), max_l
 _GROUP_LABEL = Text("Which group?")
 
 
-class SendLiaison(Command):
+class SendLiaisonRequest(Command):
     path = "request ask"
     aliases = ("request", "request add")
     description = Text("Ask another group for something")
@@ -52,7 +52,7 @@ class SendLiaison(Command):
     ] = None
 
 
-class ListLiaisons(Command):
+class ListLiaisonRequests(Command):
     path = "request list"
     aliases = ("requests",)
     description = Text("Show what groups ask of each other")
@@ -66,7 +66,7 @@ class ListLiaisons(Command):
     page: Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=1000)] = 1
 
 
-class LiaisonCommand(Command):
+class LiaisonRequestCommand(Command):
     """Base class of the commands about one request.
 
     A member who claimed an open offer needs no higher role to work on it.
@@ -75,7 +75,7 @@ class LiaisonCommand(Command):
     request: Annotated[LiaisonRequest, EntityParam("request", description=Text("which request, such as Q-1"))]
 
 
-class ShowLiaison(LiaisonCommand):
+class ShowLiaisonRequest(LiaisonRequestCommand):
     path = "request show"
     description = Text("Show a request and its answer")
     permission = Permission.ANYONE
@@ -84,13 +84,13 @@ class ShowLiaison(LiaisonCommand):
     entry_points = (Page("Q-"), Modal())
 
 
-class ClaimLiaison(LiaisonCommand):
+class ClaimLiaisonRequest(LiaisonRequestCommand):
     path = "request take"
     description = Text("Take a request that is for anybody")
     example = "/request take Q-1"
 
 
-class ConsultOnLiaison(LiaisonCommand):
+class ConsultMembersOnLiaisonRequest(LiaisonRequestCommand):
     path = "request consult"
     aliases = ("request call",)
     description = Text("Ask members, and send their result back")
@@ -102,7 +102,7 @@ class ConsultOnLiaison(LiaisonCommand):
     question: Annotated[str, TextParam(description=Text("what is proposed"), label=Text("Proposal"))] = ""
 
 
-class RescheduleLiaison(LiaisonCommand):
+class ChangeLiaisonRequestDueDate(LiaisonRequestCommand):
     path = "request due"
     description = Text("Change when the answer is due")
     title = Text("More time")
@@ -121,7 +121,7 @@ class RescheduleLiaison(LiaisonCommand):
     reason: Annotated[str, _REASON_PARAM] = ""
 
 
-class RespondToLiaison(LiaisonCommand):
+class RespondToLiaisonRequest(LiaisonRequestCommand):
     path = "request answer"
     description = Text("Answer a request")
     title = Text("Answer")
@@ -144,7 +144,7 @@ class RespondToLiaison(LiaisonCommand):
     ] = False
 
 
-class ReferLiaison(LiaisonCommand):
+class ReferLiaisonRequest(LiaisonRequestCommand):
     path = "request pass"
     aliases = ("request forward",)
     description = Text("Pass a request on to another group")
@@ -154,7 +154,7 @@ class ReferLiaison(LiaisonCommand):
     form = FormSpec(title, ("note",))
 
     to: Annotated[
-        AddressableGroup,
+        LiaisonTargetGroup,
         EntityParam("other group", description=Text("which group"), label=_GROUP_LABEL, bare=True),
     ]
     note: Annotated[
@@ -167,7 +167,7 @@ class ReferLiaison(LiaisonCommand):
     ] = ""
 
 
-class DeclineLiaison(LiaisonCommand):
+class DeclineLiaisonRequest(LiaisonRequestCommand):
     path = "request decline"
     description = Text("Give a request back")
     title = Text("Not us")
@@ -177,7 +177,7 @@ class DeclineLiaison(LiaisonCommand):
     reason: Annotated[str, _REASON_PARAM] = ""
 
 
-class DisputeResponse(LiaisonCommand):
+class DisputeResponse(LiaisonRequestCommand):
     path = "request dispute"
     description = Text("Say why an answer is not enough")
     title = Text("Not enough")
@@ -193,7 +193,7 @@ class DisputeResponse(LiaisonCommand):
     ]
 
 
-class AcceptResponse(LiaisonCommand):
+class AcceptResponse(LiaisonRequestCommand):
     path = "request accept"
     aliases = ("request close", "request done")
     description = Text("Accept the answer to a request")
@@ -203,7 +203,7 @@ class AcceptResponse(LiaisonCommand):
     confirm = Confirm(when=ConfirmWhen.BATCH)
 
 
-class WithdrawLiaison(LiaisonCommand):
+class WithdrawLiaisonRequest(LiaisonRequestCommand):
     path = "request withdraw"
     description = Text("Withdraw a request of your group")
     title = Text("Withdraw request")

@@ -9,7 +9,7 @@ from storage.liaisons import LiaisonRequest, LiaisonStatus
 from storage.session import UnitOfWork
 
 
-def follow_up_request(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+def lapse_offer_or_send_reminder(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """Let an unclaimed offer lapse, or send a reminder of a request that still needs a response."""
     if request.state == LiaisonStatus.OFFERED and request.due_at <= ctx.now:
         transitions.apply_request_event(ctx, request, LiaisonEventKind.LAPSED, state=LiaisonStatus.LAPSED)

@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import UTC, datetime
 
-from bot.errors import not_found
+from bot.errors import not_found_error
 from bot.framework.context import CommandContext
-from bot.framework.feature import SuggestionFilter, accept_all
+from bot.framework.feature import SuggestionFilter, accept_all_entities
 from bot.i18n import Code, LazyText, Text, verbatim_text
-from bot.i18n.input_words import keyword_set
+from bot.i18n.input_words import make_keyword_set
 from bot.models.interactions import Suggestion, SystemActor
-from bot.parse.tokenizer import parse_id_number
-from bot.rendering.phrases import disable_links, with_badge
+from bot.parse.tokenizer import parse_short_id_number
+from bot.rendering.phrases import prevent_url_autolinking, with_badge
 from commands.governance.liaisons import views
-from commands.governance.liaisons.views import LiaisonEventView, LiaisonView
+from commands.governance.liaisons.views import LiaisonEventView, LiaisonRequestView
 from commands.polls.api.results import get_outcome
 from storage import liaisons
 from storage.db.normalize import filter_matches, normalize_name
@@ -26,8 +26,8 @@ from storage.session import UnitOfWork
 
 MAX_SUGGESTIONS = 25
 ANY_RELATED_GROUP_KEYWORD = "anybody"
-_ANYBODY_KEYWORDS = keyword_set("anybody anyone")
-MAX_REQUESTS_IN_TOTALS = 1000
+_ANYBODY_KEYWORDS = make_keyword_set("anybody anyone")
+MAX_REQUESTS_COUNTED_IN_TOTALS = 1000
 """The maximum number of open requests that the totals above a list take into account."""
 
 
@@ -41,15 +41,17 @@ def get_request(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Lia
     """
     tx = ctx.tx
     if ctx.request.actor is SystemActor.SCHEDULER:
-        if request := liaisons.find_as_sender(tx, text):
+        if request := liaisons.find_sender_view_by_key(tx, text):
             people.lock_group(tx, request.sender_group_id)
-            request = liaisons.find_as_sender(tx, text)
+            request = liaisons.find_sender_view_by_key(tx, text)
     elif is_key:
         request = liaisons.find_by_key(tx, ctx.group.id, text)
     else:
-        request = liaisons.find_by_number(tx, ctx.group.id, parse_id_number(text, "q"))
+        request = liaisons.find_by_number(tx, ctx.group.id, parse_short_id_number(text, "q"))
     if request is None:
-        raise not_found(Text("There is no such request here. To see all: {list}", list=Code("/request list")))
+        raise not_found_error(
+            Text("There is no such request here. To see all: {list}", list=Code("/request list"))
+        )
     return request
 
 
@@ -73,7 +75,7 @@ def suggest_requests(
     ]
 
 
-def get_public_visibility_time(request: LiaisonRequest) -> datetime:
+def get_time_for_public_visibility_check(request: LiaisonRequest) -> datetime:
     """Return the time that decides whether the public may see a request.
 
     Requests from private groups and unsolicited requests get the earliest possible time, which keeps them
@@ -97,7 +99,9 @@ def suggest_recipients(
     ctx: CommandContext[UnitOfWork], text: str, is_suitable: SuggestionFilter
 ) -> Sequence[Suggestion]:
     """Suggest other groups, and "anybody" for an open offer."""
-    others = ctx.registry.entities["other group"].suggest(ctx, text, accept_all)[: MAX_SUGGESTIONS - 1]
+    others = ctx.registry.entities["other group"].suggest(ctx, text, accept_all_entities)[
+        : MAX_SUGGESTIONS - 1
+    ]
     return (
         [*others, Suggestion(ANY_RELATED_GROUP_KEYWORD, Text("anybody"))]
         if normalize_name(text) in ANY_RELATED_GROUP_KEYWORD
@@ -110,20 +114,22 @@ def suggest_recipients(
 
 def make_liaison_view_for_caller(
     ctx: CommandContext[UnitOfWork], request: LiaisonRequest, *, with_events: bool = False
-) -> LiaisonView:
+) -> LiaisonRequestView:
     """Return what the caller may see of a request."""
-    return make_liaison_view(ctx.tx, request, ctx.now, public=ctx.is_outsider, with_events=with_events)
+    return make_liaison_view(
+        ctx.tx, request, ctx.now, public=ctx.sees_only_public_content, with_events=with_events
+    )
 
 
 def make_liaison_view(
     tx: UnitOfWork, request: LiaisonRequest, now: datetime, *, public: bool = False, with_events: bool = False
-) -> LiaisonView:
+) -> LiaisonRequestView:
     """Return what a member of the request's group, or the public, may see of it.
 
     All rendering is based on this view alone. A private group is named only to its related groups and to
     those that it deals with directly. The public sees neither its name nor its words.
     """
-    sides = {side.group_id: side for side in liaisons.list_sides(tx, request.id)}
+    sides = {side.group_id: side for side in liaisons.list_request_sides(tx, request.id)}
     known = {request.group_id}
     if not public:
         known |= {
@@ -142,7 +148,7 @@ def make_liaison_view(
         names[request.sender_group_id] = with_badge(
             sides[request.sender_group_id].group_name, Text("name chosen by the group")
         )
-        text = disable_links(text)
+        text = prevent_url_autolinking(text)
     events = liaisons.list_events(tx, request.id) if with_events else ()
     event_views = (
         _make_event_view(tx, event, sides.get(event.group_id), request, public=public)
@@ -150,13 +156,13 @@ def make_liaison_view(
         if not request.last_visible_event_id or event.id <= request.last_visible_event_id
     )
     assignee = sides.get(request.assigned_group_id)
-    return LiaisonView(
+    return LiaisonRequestView(
         request,
         text,
         names,
         tuple(event_views),
         now,
-        is_assignee_closed=assignee is not None and assignee.is_group_closed,
+        is_assigned_group_closed=assignee is not None and assignee.is_group_closed,
     )
 
 
@@ -169,12 +175,12 @@ def _make_event_view(
     if poll is None or poll.ended_at is None:
         return LiaisonEventView(
             event,
-            verbatim_text(disable_links(event.text) if request.is_unsolicited else event.text)
+            verbatim_text(prevent_url_autolinking(event.text) if request.is_unsolicited else event.text)
             if event.text
             else None,
         )
     outcome = get_outcome(tx, poll, public=True)  # All groups see the same outcome, without individual votes.
-    text: LazyText = outcome.full_text
+    text: LazyText = outcome.label_with_explanation
     if poll.question != request.text:
         text = Text("“{question}” {outcome}", question=poll.question, outcome=text)
     return LiaisonEventView(event, text)
@@ -185,5 +191,5 @@ def list_visible_requests(
 ) -> list[LiaisonRequest]:
     """List the group's open or finished requests that the caller may see."""
     return liaisons.list_requests(
-        ctx.tx, ctx.group.id, is_open, limit, offset, ctx.visible_since, ctx.is_outsider
+        ctx.tx, ctx.group.id, is_open, limit, offset, ctx.visible_since, ctx.sees_only_public_content
     )

@@ -13,23 +13,23 @@ from bot.framework.email_updates import EmailUpdate
 from bot.framework.inbox import InboxItem
 from bot.framework.summaries import SummaryContext, SummarySection
 from bot.i18n import verbatim_text
-from bot.models.delivery_log import MAX_PLANNED_ITEMS, NEW_ITEM_PLANNING_PERIOD
+from bot.models.delivery_log import MAX_ITEMS_FOR_NOTIFICATION_PLANNING, NEW_ITEM_NOTIFICATION_WINDOW
 from bot.models.interactions import MessageContent, UserLocale
 from bot.rendering.phrases import join_lines, with_group_name
 from commands.governance.liaisons import views
 from commands.governance.liaisons.lookup import make_liaison_view
 from commands.governance.liaisons.permissions import list_allowed_buttons
-from commands.governance.liaisons.rules import INBOX_VISIBILITY_PERIOD, LiaisonEventKind
+from commands.governance.liaisons.rules import DUE_SOON_OR_RECENT_CHANGE_PERIOD, LiaisonEventKind
 from storage import liaisons
 from storage.groups import groups
-from storage.liaisons import LiaisonStatus, OwnLiaisonRequest
+from storage.liaisons import LiaisonStatus, PersonLiaisonRequest
 from storage.members import memberships, people
 from storage.session import UnitOfWork
 
 MAX_INBOX_ITEMS = 10
 
 
-def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_liaison_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield the requests that need the caller's action or have changed lately, from all their groups."""
     tx, person_id = ctx.tx, ctx.person.id or 0
     requests = (
@@ -38,26 +38,26 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     )
     return islice(
         filter(None, (_make_inbox_item(ctx, request) for request in requests)),
-        MAX_PLANNED_ITEMS if ctx.is_for_notification_planner else MAX_INBOX_ITEMS,
+        MAX_ITEMS_FOR_NOTIFICATION_PLANNING if ctx.is_planning_notifications else MAX_INBOX_ITEMS,
     )
 
 
 def _get_new_window(ctx: CommandContext[UnitOfWork]) -> timedelta:
-    return NEW_ITEM_PLANNING_PERIOD if ctx.is_for_notification_planner else INBOX_VISIBILITY_PERIOD
+    return NEW_ITEM_NOTIFICATION_WINDOW if ctx.is_planning_notifications else DUE_SOON_OR_RECENT_CHANGE_PERIOD
 
 
-def _make_inbox_item(ctx: CommandContext[UnitOfWork], request: OwnLiaisonRequest) -> InboxItem | None:
+def _make_inbox_item(ctx: CommandContext[UnitOfWork], request: PersonLiaisonRequest) -> InboxItem | None:
     tx, now, state, group_id = ctx.tx, ctx.now, request.state, request.group_id
     is_recent, is_sender = (
         request.changed_at > now - _get_new_window(ctx),
         request.sender_group_id == group_id,
     )
     # Members without a chat do not see the offer's card.
-    is_offered = state == LiaisonStatus.OFFERED and request.changed_at > now - NEW_ITEM_PLANNING_PERIOD
+    is_offered = state == LiaisonStatus.OFFERED and request.changed_at > now - NEW_ITEM_NOTIFICATION_WINDOW
     is_offered = is_offered and people.is_email_only(tx, ctx.person.id or 0)
     is_urgent = (
         state in (LiaisonStatus.WAITING, LiaisonStatus.DISPUTED)
-        or request.due_at <= now + INBOX_VISIBILITY_PERIOD
+        or request.due_at <= now + DUE_SOON_OR_RECENT_CHANGE_PERIOD
     )
     must_respond = (
         request.needs_response
@@ -103,7 +103,7 @@ def _make_inbox_item(ctx: CommandContext[UnitOfWork], request: OwnLiaisonRequest
         text, due = views.format_overdue_notice(view), request.due_at
     else:
         return None
-    other_group = groups.get_name_unless_current(tx, ctx.group_or_none, group_id)
+    other_group = groups.get_name_unless_current_group(tx, ctx.group_or_none, group_id)
     # The same person may facilitate in two of the request's groups.
     key = request.key if must_respond or must_review else f"{request.key} {group_id}"
     is_personal = must_respond and not request.is_unsolicited
@@ -114,20 +114,20 @@ def _make_inbox_item(ctx: CommandContext[UnitOfWork], request: OwnLiaisonRequest
         else join_lines(views.format_event(view, last), views.format_status(view))
     )
     list_item = replace(views.render_list_item(view), text=with_group_name(other_group, page_text))
-    if request.is_unsolicited and ctx.is_for_notification_planner:
+    if request.is_unsolicited and ctx.is_planning_notifications:
         due = None  # The deadline of an unsolicited request must not make anything urgent.
     return InboxItem(
         with_group_name(other_group, text),
         buttons,
         due_at=due,
         mention_if_unreachable=is_personal,
-        has_card=is_offered,
+        is_announced_by_channel_card=is_offered,
         entity_key_override=key,
         web_link_target=list_item,
     )
 
 
-def list_response_updates(context: SummaryContext[UnitOfWork]) -> Iterable[EmailUpdate]:
+def list_response_email_updates(context: SummaryContext[UnitOfWork]) -> Iterable[EmailUpdate]:
     """Yield an email update for each new response to the group's requests.
 
     These replace the channel's card for members without a chat. Facilitators get an inbox item instead.
@@ -154,17 +154,17 @@ def list_response_updates(context: SummaryContext[UnitOfWork]) -> Iterable[Email
                     subject=title,
                     essential_content=line,
                     blocks=(Paragraph(line),),
-                    button=views.make_details_button(request),
+                    show_entity_button=views.make_details_button(request),
                     group_id=group_id,
                     short_id=request.short_id,
                     summary_line=line,
-                    section=SummarySection.ASSIGNMENTS,
+                    digest_section=SummarySection.ASSIGNMENTS,
                 )
 
 
 def _find_channel_view(
     context: MessageContext[UnitOfWork], key: str
-) -> tuple[views.LiaisonView, UserLocale] | None:
+) -> tuple[views.LiaisonRequestView, UserLocale] | None:
     """Return the request as the channel's group sees it, with that group's locale."""
     group = groups.find_by_channel(context.tx, context.address)
     request = liaisons.find_by_key(context.tx, group.id, key) if group else None

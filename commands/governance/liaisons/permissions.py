@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.blocks import Button, make_button
-from bot.errors import CommandError, permission_denied
+from bot.errors import CommandError, permission_denied_error
 from bot.framework.context import CommandContext
 from bot.framework.error_replies import explain_required_role
 from bot.framework.permissions import can_use_command
@@ -14,15 +14,15 @@ from bot.models.members import Role
 from commands.governance.liaisons import views
 from commands.governance.liaisons.lookup import make_liaison_view_for_caller
 from commands.governance.liaisons.rules import (
-    MAX_CONSECUTIVE_WITHDRAWALS,
-    MAX_DAILY_REQUESTS,
+    MAX_DAILY_REQUESTS_PER_RECIPIENT,
     MAX_EVENTS_PER_REQUEST,
-    MAX_PENDING_REQUESTS,
+    MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT,
     WEEK,
+    WITHDRAWALS_BEFORE_COUNTING_AS_UNSOLICITED,
 )
 from storage import liaisons
 from storage.groups import subgroups
-from storage.groups.subgroups import AddressableGroup
+from storage.groups.subgroups import LiaisonTargetGroup
 from storage.liaisons import LiaisonRequest, LiaisonStatus
 from storage.polls import binding_polls
 from storage.session import UnitOfWork
@@ -40,16 +40,18 @@ def _make_status_error(ctx: CommandContext[UnitOfWork], request: LiaisonRequest,
 
 def _require_representative(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     has_claimed = (
-        request.assigned_group_id == ctx.group.id and request.claimant_number == ctx.membership.number
+        request.assigned_group_id == ctx.group.id
+        and request.claimant_number == ctx.membership.participant_number
     )
     if not has_claimed and ctx.membership.effective_role.rank < Role.FACILITATOR.rank:
-        raise permission_denied(explain_required_role(ctx, Role.FACILITATOR))
+        raise permission_denied_error(explain_required_role(ctx, Role.FACILITATOR))
 
 
 def require_can_respond(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """Check that the caller may respond for the assigned group, or for one that referred the request.
 
     A group that refers a request remains responsible for it.
+    The request must still need a response, and the caller must be a facilitator or have claimed it.
     """
     is_recipient = request.assigned_group_id == ctx.group.id or request.sender_group_id != ctx.group.id
     if request.last_visible_event_id or not request.needs_response or not is_recipient:
@@ -57,8 +59,11 @@ def require_can_respond(ctx: CommandContext[UnitOfWork], request: LiaisonRequest
     _require_representative(ctx, request)
 
 
-def require_assigned(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
-    """Check that the request is assigned to the caller's group, and that the caller may work on it."""
+def require_assigned_to_callers_group(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+    """Check that the request awaits the response of the caller's group, to which it is assigned.
+
+    The caller must be a facilitator or have claimed it, and its history must be below the event limit.
+    """
     require_can_respond(ctx, request)
     if request.assigned_group_id != ctx.group.id:
         raise _make_status_error(ctx, request, Text("This request does not wait for your group."))
@@ -71,39 +76,52 @@ def require_below_event_limit(ctx: CommandContext[UnitOfWork], request: LiaisonR
         raise CommandError(Text("This request has changed very often. End it, and begin a new one."))
 
 
-def require_can_refer(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
-    """Check that the caller may refer the request to another group, or put it to the members."""
-    require_assigned(ctx, request)
+def require_can_refer_or_consult(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+    """Check that the caller may refer the request to another group, or put it to the members.
+
+    It must pass `require_assigned_to_callers_group`, and no consensus call on it may be running.
+    """
+    require_assigned_to_callers_group(ctx, request)
     if binding_polls.find_conflicting_poll(
-        ctx.tx, ctx.group.id, binding_polls.LIAISON_REQUEST_PURPOSE, request.key
+        ctx.tx, ctx.group.id, binding_polls.LIAISON_REQUEST_BINDING_POLL_KIND, request.key
     ):
         raise _make_status_error(ctx, request, Text("Wait for the result, or cancel the call."))
 
 
 def require_can_decline(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
-    """Check that the caller may decline the request. A subgroup's request has to be answered."""
-    require_can_refer(ctx, request)
+    """Check that the caller may decline the request. A subgroup's request has to be answered.
+
+    Everything that `require_can_refer_or_consult` checks applies too.
+    """
+    require_can_refer_or_consult(ctx, request)
     if request.is_from_subgroup:
         text = Text("This comes from a part of your group. Answer it, even if the answer is no.")
         raise CommandError(text, buttons=(views.make_respond_button(request),))
 
 
 def require_can_reschedule(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
-    """Check that the caller may change the due date, for the sender or the assigned group."""
+    """Check that the caller may change the due date, for the sender or the assigned group.
+
+    The request must be on offer or need a response, and be below the event limit. The caller must be a
+    facilitator or have claimed it.
+    """
     if request.sender_group_id == ctx.group.id and (
         request.needs_response or request.state == LiaisonStatus.OFFERED
     ):
         _require_representative(ctx, request)
         require_below_event_limit(ctx, request)
     else:
-        require_assigned(ctx, request)
+        require_assigned_to_callers_group(ctx, request)
 
 
 def require_can_claim(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
-    """Check that the request is an open offer that the caller's group can claim."""
+    """Check that the request is an open offer that the caller's group can claim.
+
+    It is also refused if the group's mandate has ended or the request has reached the event limit.
+    """
     if request.last_visible_event_id or request.state != LiaisonStatus.OFFERED:
         raise _make_status_error(ctx, request, Text("Nobody is looked for now."))
-    require_active_mandate(ctx, ctx.group.id)
+    require_subgroup_mandate_not_ended(ctx, ctx.group.id)
     require_below_event_limit(ctx, request)
 
 
@@ -115,18 +133,21 @@ def require_can_withdraw(ctx: CommandContext[UnitOfWork], request: LiaisonReques
         raise _make_status_error(ctx, request, Text("This request is over."))
 
 
-def require_can_accept(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+def require_can_accept_response(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """Check that the caller's group sent the request, and that there is a response to accept."""
     require_can_withdraw(ctx, request)
     if request.state not in (LiaisonStatus.ANSWERED, LiaisonStatus.DISPUTED):
         raise _make_status_error(ctx, request, Text("There is no answer yet."))
 
 
-def require_can_dispute(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
-    """Check that there is a new response to dispute, from a group that is not closed."""
-    require_can_accept(ctx, request)
+def require_can_dispute_response(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+    """Check that there is a new response to dispute, from a group that is not closed.
+
+    The caller's group must have sent the request, which must be unfinished and below the event limit.
+    """
+    require_can_accept_response(ctx, request)
     require_below_event_limit(ctx, request)
-    if make_liaison_view_for_caller(ctx, request).is_assignee_closed:
+    if make_liaison_view_for_caller(ctx, request).is_assigned_group_closed:
         raise CommandError(Text("That group is closed."), buttons=(views.make_details_button(request),))
     if request.state == LiaisonStatus.DISPUTED:
         raise _make_status_error(ctx, request, Text("There is no new answer yet."))
@@ -135,9 +156,9 @@ def require_can_dispute(ctx: CommandContext[UnitOfWork], request: LiaisonRequest
 # Between two groups
 
 
-def require_active_mandate(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
+def require_subgroup_mandate_not_ended(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
     """Check that the group is not a subgroup whose mandate has ended."""
-    link = subgroups.find_parent_link(ctx.tx, group_id)
+    link = subgroups.find_agreed_parent_link(ctx.tx, group_id)
     if link is not None and link.ends_at is not None and link.has_ended(ctx.now):
         text = Text(
             "The mandate of {group} ended {day}. Its larger group can extend it.",
@@ -147,7 +168,7 @@ def require_active_mandate(ctx: CommandContext[UnitOfWork], group_id: int) -> No
         raise CommandError(text)
 
 
-def would_be_unsolicited(ctx: CommandContext[UnitOfWork], other: AddressableGroup) -> bool:
+def would_request_be_unsolicited(ctx: CommandContext[UnitOfWork], other: LiaisonTargetGroup) -> bool:
     """Return whether a request from the caller's group to the other would be unsolicited.
 
     That is so for an unrelated group that did not take up the last request or, if there was none, has never
@@ -155,7 +176,9 @@ def would_be_unsolicited(ctx: CommandContext[UnitOfWork], other: AddressableGrou
     """
     if other.is_related_or_joined:
         return False
-    recent = liaisons.list_between_groups(ctx.tx, ctx.group.id, other.group.id, MAX_DAILY_REQUESTS)
+    recent = liaisons.list_between_groups(
+        ctx.tx, ctx.group.id, other.group.id, MAX_DAILY_REQUESTS_PER_RECIPIENT
+    )
     if not recent:
         return not liaisons.list_between_groups(ctx.tx, other.group.id, ctx.group.id, 1)
     return (
@@ -165,12 +188,12 @@ def would_be_unsolicited(ctx: CommandContext[UnitOfWork], other: AddressableGrou
             request.state == LiaisonStatus.DECLINED and request.changed_at > ctx.now - WEEK
             for request in recent
         )
-        or [request.state for request in recent[:MAX_CONSECUTIVE_WITHDRAWALS]]
-        == [LiaisonStatus.WITHDRAWN] * MAX_CONSECUTIVE_WITHDRAWALS
+        or [request.state for request in recent[:WITHDRAWALS_BEFORE_COUNTING_AS_UNSOLICITED]]
+        == [LiaisonStatus.WITHDRAWN] * WITHDRAWALS_BEFORE_COUNTING_AS_UNSOLICITED
     )
 
 
-def require_can_send(ctx: CommandContext[UnitOfWork], other: AddressableGroup) -> None:
+def require_can_send(ctx: CommandContext[UnitOfWork], other: LiaisonTargetGroup) -> None:
     """Check that the caller's group may send one more request to the other group.
 
     Raises:
@@ -178,23 +201,23 @@ def require_can_send(ctx: CommandContext[UnitOfWork], other: AddressableGroup) -
             requests is reached.
     """
     tx, sender_id, group = ctx.tx, ctx.group.id, other.group
-    require_active_mandate(ctx, group.id)
+    require_subgroup_mandate_not_ended(ctx, group.id)
     buttons = (make_button(Text("Show requests"), "request list", sender_id),)
-    if liaisons.count_unclaimed(tx, sender_id, group.id) >= MAX_PENDING_REQUESTS:
+    if liaisons.count_unclaimed_from_group(tx, sender_id, group.id) >= MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT:
         text = Text(
             "{most} of your requests wait at {group}. Withdraw one, or wait until one is taken up.",
-            most=MAX_PENDING_REQUESTS,
+            most=MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT,
             group=group.name,
         )
         raise CommandError(text, buttons=buttons)
-    recent = liaisons.list_between_groups(tx, sender_id, group.id, MAX_DAILY_REQUESTS)
+    recent = liaisons.list_between_groups(tx, sender_id, group.id, MAX_DAILY_REQUESTS_PER_RECIPIENT)
     if (
         ctx.registry.enforces_quotas
-        and len(recent) == MAX_DAILY_REQUESTS
+        and len(recent) == MAX_DAILY_REQUESTS_PER_RECIPIENT
         and recent[-1].received_at >= get_quota_day_start(ctx)
     ):
         raise CommandError(Text("Your group has sent many requests today. You can send more tomorrow."))
-    if not would_be_unsolicited(ctx, other):
+    if not would_request_be_unsolicited(ctx, other):
         return
     if recent and recent[0].is_open and recent[0].state == LiaisonStatus.WAITING:
         text = Text("{group} has not taken up your last request. Wait for that.", group=group.name)
@@ -204,7 +227,7 @@ def require_can_send(ctx: CommandContext[UnitOfWork], other: AddressableGroup) -
         raise CommandError(
             Text("You can ask {group} again from {day}.", group=group.name, day=ShortDay(allowed_at))
         )
-    if liaisons.count_unsolicited(tx, group.id, ctx.now - WEEK) >= MAX_PENDING_REQUESTS:
+    if liaisons.count_unsolicited(tx, group.id, ctx.now - WEEK) >= MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT:
         text = Text(
             "Many new groups have asked {group} this week. Try again next week, or join it first.",
             group=group.name,
@@ -212,7 +235,7 @@ def require_can_send(ctx: CommandContext[UnitOfWork], other: AddressableGroup) -
         raise CommandError(text)
 
 
-def require_can_offer(ctx: CommandContext[UnitOfWork]) -> None:
+def require_can_offer_to_related_groups(ctx: CommandContext[UnitOfWork]) -> None:
     """Check that the group has not reached its limits on open offers.
 
     Each offer posts a card in every channel of the related groups.
@@ -222,18 +245,23 @@ def require_can_offer(ctx: CommandContext[UnitOfWork]) -> None:
         request
         for is_open in (True, False)
         for request in liaisons.list_requests(
-            tx, sender_id, is_open, _MAX_OFFERS_SCANNED if is_open else MAX_DAILY_REQUESTS
+            tx, sender_id, is_open, _MAX_OFFERS_SCANNED if is_open else MAX_DAILY_REQUESTS_PER_RECIPIENT
         )
         if request.is_offer and request.sender_group_id == sender_id
     ]
-    if sum(request.state == LiaisonStatus.OFFERED for request in offers) >= MAX_PENDING_REQUESTS:
+    if (
+        sum(request.state == LiaisonStatus.OFFERED for request in offers)
+        >= MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT
+    ):
         text = Text(
-            "{most} of your requests wait for anybody. Withdraw one first.", most=MAX_PENDING_REQUESTS
+            "{most} of your requests wait for anybody. Withdraw one first.",
+            most=MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT,
         )
         raise CommandError(text, buttons=(make_button(Text("Show requests"), "request list", sender_id),))
     if (
         ctx.registry.enforces_quotas
-        and sum(request.sent_at >= get_quota_day_start(ctx) for request in offers) >= MAX_PENDING_REQUESTS
+        and sum(request.sent_at >= get_quota_day_start(ctx) for request in offers)
+        >= MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT
     ):
         raise CommandError(Text("Your group has sent many requests today. You can send more tomorrow."))
 
@@ -245,9 +273,9 @@ def list_allowed_buttons(ctx: CommandContext[UnitOfWork], request: LiaisonReques
     handlers = ctx.registry.commands
     allowed = [
         button
-        for button in views.make_action_buttons(request)
+        for button in views.make_all_request_buttons(request)
         if can_use_command(ctx, get_signature(handlers[button.path].command))
-        and handlers[button.path].is_applicable(ctx, "request", request)
+        and handlers[button.path].is_applicable_to_entity(ctx, "request", request)
     ]
     offers_mediation = allowed and request.state == LiaisonStatus.DISPUTED
     return [*allowed, views.make_mediation_button(request)] if offers_mediation else allowed

@@ -9,13 +9,13 @@ from typing import Final
 WEEK: Final = timedelta(days=7)
 DEFAULT_RESPONSE_PERIOD: Final = 4 * WEEK
 """The time allowed for a response if no due date is given."""
-INBOX_VISIBILITY_PERIOD: Final = timedelta(days=4)
+DUE_SOON_OR_RECENT_CHANGE_PERIOD: Final = timedelta(days=4)
 """Requests that are due or have changed within this time appear in the inbox. It spans a weekend."""
-MAX_PENDING_REQUESTS: Final = 5
+MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT: Final = 5
 """Unclaimed requests from one group to another. It also limits open offers, and unsolicited requests a week."""
-MAX_DAILY_REQUESTS: Final = 20
+MAX_DAILY_REQUESTS_PER_RECIPIENT: Final = 20
 """Requests from one group to another in a day, including withdrawn ones."""
-MAX_CONSECUTIVE_WITHDRAWALS: Final = 3
+WITHDRAWALS_BEFORE_COUNTING_AS_UNSOLICITED: Final = 3
 """After this many withdrawals in a row, requests to an unrelated group count as unsolicited again."""
 MAX_EVENTS_PER_REQUEST: Final = 100
 """After this many events, a request can only get a final response or be closed."""
@@ -42,6 +42,6 @@ class LiaisonEventKind(StrEnum):
 
 def get_next_reminder_time(due_at: datetime, after: datetime) -> datetime:
     """Return the first reminder time after `after`: four days before the due date, on it, then weekly."""
-    if after < due_at - INBOX_VISIBILITY_PERIOD:
-        return due_at - INBOX_VISIBILITY_PERIOD
+    if after < due_at - DUE_SOON_OR_RECENT_CHANGE_PERIOD:
+        return due_at - DUE_SOON_OR_RECENT_CHANGE_PERIOD
     return due_at if after < due_at else due_at + ((after - due_at) // WEEK + 1) * WEEK

@@ -9,7 +9,7 @@ from bot.framework.context import CommandContext
 from bot.framework.summaries import SummaryContext, SummaryItem
 from commands.governance.liaisons import views
 from commands.governance.liaisons.lookup import (
-    MAX_REQUESTS_IN_TOTALS,
+    MAX_REQUESTS_COUNTED_IN_TOTALS,
     list_visible_requests,
     make_liaison_view,
     make_liaison_view_for_caller,
@@ -21,15 +21,15 @@ MAX_REQUESTS_ON_PINNED_CARD = 50
 """Open requests that are considered for the pinned card."""
 
 
-def render_group_section(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
+def render_requests_on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """Render the first open requests for the group's page, if the group has any requests."""
-    open_requests = list_visible_requests(ctx, is_open=True, limit=MAX_REQUESTS_IN_TOTALS)
+    open_requests = list_visible_requests(ctx, is_open=True, limit=MAX_REQUESTS_COUNTED_IN_TOTALS)
     if not open_requests and not list_visible_requests(ctx, is_open=False, limit=1):
         return ()
-    return views.render_request_preview(
+    return views.render_request_list_preview(
         [
             make_liaison_view_for_caller(ctx, request)
-            for request in open_requests[: views.MAX_PREVIEW_ENTRIES]
+            for request in open_requests[: views.MAX_REQUESTS_OR_EVENTS_IN_PREVIEW]
         ],
         open_requests,
         ctx.now,
@@ -43,7 +43,7 @@ def summarize_pending_requests(context: SummaryContext[UnitOfWork]) -> Iterable[
     """
     for request in liaisons.list_requests(context.tx, context.group.id, True, MAX_REQUESTS_ON_PINNED_CARD):
         if request.needs_response and not request.is_unsolicited:
-            text = views.format_pinned_line(make_liaison_view(context.tx, request, context.now))
+            text = views.format_pinned_card_line(make_liaison_view(context.tx, request, context.now))
             yield SummaryItem(
                 request.due_at,
                 text,

@@ -21,7 +21,7 @@ from storage.liaisons import LiaisonEvent, LiaisonRequest, LiaisonStatus
 
 _EXCERPT_LENGTH: Final = 100
 """Characters of a request's text that are shown in lists."""
-MAX_PREVIEW_ENTRIES: Final = 5
+MAX_REQUESTS_OR_EVENTS_IN_PREVIEW: Final = 5
 """The number of requests on the group's page, and of events in a chat reply."""
 _ANONYMOUS_GROUP: Final = Text("Another group")
 
@@ -36,7 +36,7 @@ class LiaisonEventView:
 
 
 @frozen
-class LiaisonView:
+class LiaisonRequestView:
     """A request as one viewer may see it at a given time."""
 
     request: LiaisonRequest
@@ -45,7 +45,7 @@ class LiaisonView:
     """The names of the parties that the viewer may see, by group id."""
     events: tuple[LiaisonEventView, ...]
     now: datetime
-    is_assignee_closed: bool
+    is_assigned_group_closed: bool
     """Whether the assigned group has been closed."""
 
     def get_group_name(self, group_id: int) -> LazyText:
@@ -84,7 +84,7 @@ _STATUS_LABELS: Final[Mapping[LiaisonStatus, tuple[Text, Tone]]] = {
 }
 
 
-def _render_status_line(view: LiaisonView) -> StatusLine:
+def _render_status_line(view: LiaisonRequestView) -> StatusLine:
     request = view.request
     sender, due = view.get_group_name(request.sender_group_id), ShortDay(request.due_at, request.timezone)
     if request.last_visible_event_id:
@@ -95,7 +95,7 @@ def _render_status_line(view: LiaisonView) -> StatusLine:
     parts: list[LazyText] = [Text("From: {group}.", group=sender)]
     if request.assigned_group_id:
         parts.append(Text("To: {group}.", group=view.get_group_name(request.assigned_group_id)))
-    if request.is_open and view.is_assignee_closed:
+    if request.is_open and view.is_assigned_group_closed:
         parts.append(Text("That group is closed."))
     elif request.is_overdue(view.now):
         parts.append(Text("Late since {day}.", day=due))
@@ -106,12 +106,12 @@ def _render_status_line(view: LiaisonView) -> StatusLine:
     return StatusLine(Text("{word}.", word=status_label), text, tone)
 
 
-def format_status(view: LiaisonView) -> LazyText:
+def format_status(view: LiaisonRequestView) -> LazyText:
     """Format the status, parties and due date: "Received. From: Council. To: Drafting team. Answer by…"."""
-    return _render_status_line(view).line
+    return _render_status_line(view).full_text
 
 
-def format_event(view: LiaisonView, event_view: LiaisonEventView) -> LazyText:
+def format_event(view: LiaisonRequestView, event_view: LiaisonEventView) -> LazyText:
     """Format what a group did, followed by its text."""
     event = event_view.event
     group, due = view.get_group_name(event.group_id), ShortDay(event.due_at, view.request.timezone)
@@ -183,7 +183,7 @@ def make_mediation_button(request: LiaisonRequest) -> Button:
     return make_request_button(request, Text("Ask a mediator"), "action mediate")
 
 
-def make_action_buttons(request: LiaisonRequest) -> tuple[Button, ...]:
+def make_all_request_buttons(request: LiaisonRequest) -> tuple[Button, ...]:
     """Make a button for each action on a request, commonest first. The guards decide which are shown."""
     return (
         make_claim_button(request),
@@ -201,9 +201,11 @@ def make_action_buttons(request: LiaisonRequest) -> tuple[Button, ...]:
 # Single requests
 
 
-def render_request(view: LiaisonView, buttons: Sequence[Button], *, is_page: bool) -> tuple[Block, ...]:
+def render_request(
+    view: LiaisonRequestView, buttons: Sequence[Button], *, is_page: bool
+) -> tuple[Block, ...]:
     """Render a request with its status and history. A chat reply has only the latest events."""
-    events = view.events if is_page else view.events[-MAX_PREVIEW_ENTRIES:]
+    events = view.events if is_page else view.events[-MAX_REQUESTS_OR_EVENTS_IN_PREVIEW:]
     timezone = view.request.timezone
     history = (
         Text("{day}: {text}", day=ShortDay(event.event.created_at, timezone), text=format_event(view, event))
@@ -217,7 +219,7 @@ def render_request(view: LiaisonView, buttons: Sequence[Button], *, is_page: boo
     )
 
 
-def render_list_item(view: LiaisonView) -> ListItem:
+def render_list_item(view: LiaisonRequestView) -> ListItem:
     """Render a request as an item of a list."""
     request = view.request
     ended_at = None if request.is_open else request.changed_at
@@ -231,8 +233,8 @@ def render_list_item(view: LiaisonView) -> ListItem:
     )
 
 
-def render_confirmation(
-    label: LazyText, view: LiaisonView, *buttons: Button, text: str = ""
+def render_request_change_confirmation(
+    label: LazyText, view: LiaisonRequestView, *buttons: Button, text: str = ""
 ) -> tuple[Block, ...]:
     """Render the confirmation of a change: the saved text and the new status."""
     quoted = (Paragraph(Text("Saved: “{reason}”", reason=text)),) if text else ()
@@ -244,14 +246,14 @@ def render_confirmation(
     )
 
 
-def format_request_text(view: LiaisonView) -> LazyText:
+def format_request_text(view: LiaisonRequestView) -> LazyText:
     """Format the sender's name and the full text of the request."""
     return with_label(
         Text("{group} asks:", group=view.get_group_name(view.request.sender_group_id)), view.request_text
     )
 
 
-def format_response_needed_notice(view: LiaisonView) -> LazyText:
+def format_response_needed_notice(view: LiaisonRequestView) -> LazyText:
     """Format the inbox text that asks for a response, with the latest event if it adds anything."""
     request, last = view.request, view.events[-1]
     due = DueDate(request.due_at, request.timezone)
@@ -264,17 +266,17 @@ def format_response_needed_notice(view: LiaisonView) -> LazyText:
     return join_lines(format_request_text(view), *((format_event(view, last),) if is_news else ()), when)
 
 
-def format_event_notice(view: LiaisonView, event_view: LiaisonEventView) -> LazyText:
+def format_event_notice(view: LiaisonRequestView, event_view: LiaisonEventView) -> LazyText:
     """Format a notification of an event, below an excerpt of the request."""
     return join_lines(Text("{text}", text=Bold(view.excerpt)), format_event(view, event_view))
 
 
-def format_overdue_notice(view: LiaisonView) -> LazyText:
+def format_overdue_notice(view: LiaisonRequestView) -> LazyText:
     """Format the notice that a request sent by the group is overdue."""
     return join_lines(Text("{text}", text=Bold(view.excerpt)), format_status(view))
 
 
-def format_pinned_line(view: LiaisonView) -> LazyText:
+def format_pinned_card_line(view: LiaisonRequestView) -> LazyText:
     """Format a request for the pinned card, whose heading tells whether it is overdue."""
     request = view.request
     text, due = ensure_full_stop(view.excerpt), DueDate(request.due_at, request.timezone)
@@ -291,7 +293,7 @@ def format_pinned_line(view: LiaisonView) -> LazyText:
     return Text("{text} {group}, {due}", text=text, group=assignee, due=due)
 
 
-def render_offer_card(view: LiaisonView) -> tuple[Block, ...]:
+def render_offer_card(view: LiaisonRequestView) -> tuple[Block, ...]:
     """Render an offer with its claim button, or with the event that closed it."""
     request = view.request
     if request.state == LiaisonStatus.OFFERED and not request.last_visible_event_id:
@@ -325,7 +327,7 @@ def _render_totals(requests: Sequence[LiaisonRequest], now: datetime) -> Paragra
 
 
 def render_request_list(
-    request_views: Sequence[LiaisonView],
+    request_views: Sequence[LiaisonRequestView],
     open_requests: Sequence[LiaisonRequest],
     now: datetime,
     buttons: Sequence[Button],
@@ -350,8 +352,8 @@ def render_request_list(
     yield ButtonRow(tuple(buttons))
 
 
-def render_request_preview(
-    request_views: Sequence[LiaisonView], open_requests: Sequence[LiaisonRequest], now: datetime
+def render_request_list_preview(
+    request_views: Sequence[LiaisonRequestView], open_requests: Sequence[LiaisonRequest], now: datetime
 ) -> Iterable[Block]:
     """Render the totals and the first requests for the group's page."""
     yield Heading(Text("Requests"))

@@ -32,24 +32,24 @@ feature = Feature[UnitOfWork](
         Handler(
             commands.ScheduleMeeting,
             scheduling.schedule_meeting,
-            overview=show.show_next_meeting,
+            render_overview_without_arguments=show.show_next_meeting,
             customize_form=web_pages.customize_schedule_form,
         ),
         Handler(commands.ShowMeeting, show.show_meeting),
         Handler(commands.ShowLatestMinutes, show.show_latest_minutes),
-        Handler(commands.ListMeetings, show.list_meetings),
+        Handler(commands.ListMeetings, show.show_meeting_list),
         Handler(
             commands.EditMeeting,
             scheduling.edit_meeting,
             {"meeting": permissions.require_can_edit},
-            customize_form=scheduling.fill_edit_form,
+            customize_form=scheduling.prefill_edit_form,
             undo=scheduling.undo_meeting_change,
         ),
         Handler(
             commands.MoveMeeting,
             scheduling.edit_meeting,
             {"meeting": permissions.require_can_edit},
-            customize_form=scheduling.fill_edit_form,
+            customize_form=scheduling.prefill_edit_form,
         ),
         Handler(
             commands.CancelMeeting,
@@ -75,7 +75,9 @@ feature = Feature[UnitOfWork](
             {"meeting": permissions.require_agenda_editable},
         ),
         Handler(commands.ShowAgenda, agenda_edits.show_agenda),
-        Handler(commands.SendRsvp, attendance.send_rsvp, {"meeting": permissions.require_can_rsvp}),
+        Handler(
+            commands.SendRsvp, attendance.record_rsvp_or_attendance, {"meeting": permissions.require_can_rsvp}
+        ),
         Handler(
             commands.RequestToSpeak,
             speaker_queue.request_to_speak,
@@ -88,57 +90,68 @@ feature = Feature[UnitOfWork](
         ),
         Handler(commands.GiveFloor, speaker_queue.give_floor, {"meeting": permissions.require_in_session}),
         Handler(
-            commands.TakeUpItem, proceedings.take_up_agenda_item, {"meeting": permissions.require_in_session}
+            commands.TakeUpAgendaItem,
+            proceedings.take_up_agenda_item,
+            {"meeting": permissions.require_in_session},
         ),
         Handler(
-            commands.ProposeDecision, chair.propose_decision, {"meeting": permissions.require_in_session}
+            commands.OpenConsensusCallFromMeeting,
+            chair.open_consensus_call_from_meeting,
+            {"meeting": permissions.require_in_session},
         ),
         Handler(commands.AddMinuteNote, notes.add_note, {"meeting": permissions.require_can_add_note}),
         Handler(
             commands.StrikeMinuteNote,
-            notes.strike_note,
+            notes.strike_or_restore_note,
             {"meeting": permissions.require_can_add_note},
             customize_form=notes.customize_strike_form,
         ),
-        Handler(commands.ConfirmMeeting, chair.confirm_meeting, _CHANGE_GUARDS),
+        Handler(
+            commands.ConfirmMeetingWithEmptyAgenda, chair.confirm_meeting_with_empty_agenda, _CHANGE_GUARDS
+        ),
     ),
     jobs=(
-        Job(commands.ADVANCE_MEETING_JOB_KIND, "meeting", jobs.advance_meeting),
+        Job(commands.MEETING_STATUS_TRANSITION_JOB_KIND, "meeting", jobs.run_due_meeting_transition),
         Job(commands.MEETING_REMINDER_JOB_KIND, "meeting", jobs.send_meeting_reminders),
     ),
-    entities=(
+    entity_lookups=(
         EntityLookup(
             "meeting",
             lookup.get_meeting,
             lookup.suggest_meetings,
             short_id_prefix="M",
-            choice_prompt=Text("Which meeting do you mean?"),
+            which_entity_question=Text("Which meeting do you mean?"),
             get_start_time=lambda meeting: meeting.planned_at,
         ),
     ),
-    messages=(
+    message_types=(
         OutboxMessageType(meetings.MEETING_CARD_KIND, notifications.render_meeting_card),
-        OutboxMessageType(meetings.MEETING_EVENT_KIND, notifications.render_scheduled_event),
-        OutboxMessageType(notifications.TIME_PROMPT_MESSAGE_KIND, notifications.render_time_prompt),
+        OutboxMessageType(meetings.SERVER_EVENT_MESSAGE_KIND, notifications.render_platform_scheduled_event),
+        OutboxMessageType(
+            notifications.ASK_START_TIME_MESSAGE_KIND, notifications.render_start_time_request_message
+        ),
     ),
-    listeners={ChannelAdded: scheduling.post_cards_to_new_channel, PollEnded: scheduling.schedule_from_poll},
+    listeners={
+        ChannelAdded: scheduling.post_cards_to_new_channel,
+        PollEnded: scheduling.schedule_meeting_from_poll_result,
+    },
     hooks=(
-        hooks.inbox(
+        hooks.make_inbox_hook(
             notifications.list_reminder_inbox_items,
             notifications.list_chair_inbox_items,
-            precheck=(meetings.UPCOMING_INBOX_QUERY, meetings.RUNNING_INBOX_QUERY),
+            precheck=(meetings.UPCOMING_MEETING_INBOX_QUERY, meetings.RUNNING_MEETING_INBOX_QUERY),
         ),
-        hooks.summary_items(
+        hooks.summary_items_hook(
             {
                 SummarySection.STATUS: summaries.summarize_for_digest,
                 SummarySection.CURRENT_TURNS: summaries.summarize_for_pinned_card,
             }
         ),
-        hooks.calendar_events(summaries.list_calendar_events),
-        hooks.email_updates(notifications.list_minutes_email_updates),
-        hooks.group_page(summaries.render_group_section),
-        hooks.stakeholder_shares(summaries.list_speaking_shares),
-        hooks.permission_grant(permissions.can_chair_as_backup),
+        hooks.calendar_events_hook(summaries.list_calendar_events),
+        hooks.email_updates_hook(notifications.list_minutes_email_updates),
+        hooks.group_page_section_hook(summaries.render_meetings_on_group_page),
+        hooks.stakeholder_shares_hook(summaries.list_speech_counts_by_stakeholder),
+        hooks.permission_grant_hook(permissions.can_chair_as_backup),
     ),
     audit_descriptions={
         "meeting.scheduled": PublicAuditText(Text("Meeting planned")),

@@ -16,7 +16,7 @@ from bot.framework.commands import (
     NewMenuItem,
     Page,
     Permission,
-    Slash,
+    SlashCommand,
 )
 from bot.framework.params import (
     BoolParam,
@@ -28,15 +28,15 @@ from bot.framework.params import (
     LongTextParam,
     PersonParam,
     PersonRef,
-    Syntax,
     TextParam,
+    ValueSyntax,
 )
 from bot.i18n import Text
 from bot.parse.schedule import ParsedSchedule
 from storage.meetings.meetings import Meeting
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-ADVANCE_MEETING_JOB_KIND: Final = "meeting advance"
+MEETING_STATUS_TRANSITION_JOB_KIND: Final = "meeting advance"
 MEETING_REMINDER_JOB_KIND: Final = "meeting remind"
 
 
@@ -70,7 +70,7 @@ _TITLE_PARAM = TextParam(description=Text("what it is about"), label=Text("What 
 _LINK_PARAM = TextParam(
     description=Text("the link to the call, or the room"),
     label=Text("Link to the call, or the room"),
-    syntax=Syntax.LINK,
+    syntax=ValueSyntax.LINK,
 )
 _REASON_PARAM = TextParam(description=Text("why"), label=Text("Why?"))
 _ITEM_PARAM = TextParam(
@@ -97,7 +97,7 @@ _START_OPTIONS_PARAM = replace(
     hint=Text("Such as thursday 14:00. Several times, one per line: members choose."),
     multiple=True,
 )
-NEW_START_PARAM = replace(_START_PARAM, rescheduled_attribute="starts_at")
+RESCHEDULED_START_TIME_PARAM = replace(_START_PARAM, rescheduled_attribute="starts_at")
 
 
 class ScheduleMeeting(Command):
@@ -109,7 +109,7 @@ class ScheduleMeeting(Command):
     example = Text("/meet thursday 14:00")
     form = FormSpec(Text("Plan meeting"), ("when", "about", "link"))
     entry_points = (
-        Slash("meet"),
+        SlashCommand("meet"),
         NewMenuItem(Text("Meeting"), Text("At one time, or at the best of several."), order=3),
     )
 
@@ -171,7 +171,7 @@ class EditMeeting(MeetingCommand):
     example = Text("/meeting edit M-1 friday 15:00")
     form = FormSpec(Text("Save"), ("when", "about", "link", "lasts"))
 
-    when: Annotated[ParsedSchedule | None, NEW_START_PARAM] = None
+    when: Annotated[ParsedSchedule | None, RESCHEDULED_START_TIME_PARAM] = None
     about_: Annotated[str, _TITLE_PARAM] = ""
     link: Annotated[str, _LINK_PARAM] = ""
     lasts: Annotated[int, _DURATION_PARAM] = 0
@@ -191,7 +191,7 @@ class MoveMeeting(EditMeeting):
     example = Text("/meeting move M-1 friday 15:00")
     form = FormSpec(Text("Save"), ("when", "reason"))
 
-    when: Annotated[ParsedSchedule, NEW_START_PARAM] = field()
+    when: Annotated[ParsedSchedule, RESCHEDULED_START_TIME_PARAM] = field()
 
 
 class CancelMeeting(MeetingCommand):
@@ -336,7 +336,7 @@ class InSessionCommand(Command):
     ] = None
 
 
-class TakeUpItem(InSessionCommand):
+class TakeUpAgendaItem(InSessionCommand):
     path = "meeting take"
     aliases = (
         "meeting end topic:end",
@@ -407,7 +407,7 @@ class GiveFloor(InSessionCommand):
     after: Annotated[int, IntParam(description=Text("how many had spoken"), hidden=True)] = -1
 
 
-class ProposeDecision(InSessionCommand):
+class OpenConsensusCallFromMeeting(InSessionCommand):
     path = "meeting decide"
     title = Text("Decide")
     description = Text("Ask all members about what you agreed on")
@@ -465,7 +465,7 @@ class StrikeMinuteNote(MeetingCommand):
     back: Annotated[bool, BoolParam(description=Text("put it back?"), hidden=True)] = False
 
 
-class ConfirmMeeting(MeetingCommand):
+class ConfirmMeetingWithEmptyAgenda(MeetingCommand):
     path = "meeting keep"
     description = Text("Say that a meeting without topics takes place")
     example = "/meeting keep M-1"

@@ -6,23 +6,26 @@ from bot.framework.context import CommandContext
 from bot.models.members import GroupStatus
 from commands.governance.meetings.handlers.proceedings import adjourn_meeting, approve_minutes, begin_meeting
 from commands.governance.meetings.handlers.scheduling import announce_meeting_if_due
-from commands.governance.meetings.notifications import repost_meeting_card
-from commands.governance.meetings.rules.timing import FINAL_REMINDER_LEAD_TIME, find_next_transition_time
+from commands.governance.meetings.notifications import repost_meeting_card_if_start_is_near
+from commands.governance.meetings.rules.timing import (
+    FINAL_REMINDER_LEAD_TIME,
+    find_next_status_transition_time,
+)
 from storage.account import delivery_log
 from storage.meetings.meetings import Meeting, MeetingStatus
 from storage.members import people
 from storage.session import UnitOfWork
 
 
-def advance_meeting(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
+def run_due_meeting_transition(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     """Announce, begin or adjourn a meeting, or approve its minutes, whichever is due.
 
-    After downtime, the missed steps run in order.
+    Nothing happens if no step is due or the group is closed. After downtime, the missed steps run in order.
     """
     tx = ctx.tx
     people.lock_group(tx, meeting.group_id)
     tx.refresh(meeting)  # The meeting may have changed while this job waited for the lock.
-    group, due = people.get_group(tx, meeting.group_id), find_next_transition_time(meeting)
+    group, due = people.get_group(tx, meeting.group_id), find_next_status_transition_time(meeting)
     if due is None or due > ctx.now or group.status is GroupStatus.CLOSED:
         return
     match meeting.state:
@@ -37,7 +40,11 @@ def advance_meeting(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
 
 
 def send_meeting_reminders(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
-    """Remind each member on the day before a meeting, in their own time zone, and the channel just before it."""
+    """Remind each member on the day before a meeting, in their own time zone, and the channel just before it.
+
+    Each run does one of the two, depending on how near the start is. Nothing is sent if the meeting has
+    started or is no longer planned, or if the group is closed.
+    """
     tx = ctx.tx
     group = people.get_group(tx, meeting.group_id)
     if (
@@ -47,6 +54,6 @@ def send_meeting_reminders(ctx: CommandContext[UnitOfWork], meeting: Meeting) ->
     ):
         return
     if meeting.starts_at - ctx.now <= FINAL_REMINDER_LEAD_TIME:
-        repost_meeting_card(ctx, meeting)
+        repost_meeting_card_if_start_is_near(ctx, meeting)
     else:
-        delivery_log.wake_member_planners(tx, meeting.group_id, ctx.now)
+        delivery_log.schedule_member_notification_planning(tx, meeting.group_id, ctx.now)

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from bot.errors import not_found
+from bot.errors import not_found_error
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
 from bot.i18n import Code, Text
 from bot.models.interactions import Suggestion
-from bot.parse.tokenizer import parse_id_number
+from bot.parse.tokenizer import parse_short_id_number
 from commands.governance.meetings.views import cards
 from storage.db.normalize import filter_matches
 from storage.meetings import meetings
@@ -30,9 +30,9 @@ def get_meeting(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Mee
     if is_key:
         meeting = meetings.find_by_key(ctx.tx, text)
     else:
-        meeting = meetings.find_by_number(ctx.tx, ctx.group.id, parse_id_number(text, "m"))
+        meeting = meetings.find_by_number(ctx.tx, ctx.group.id, parse_short_id_number(text, "m"))
     if meeting is None or (ctx.group_or_none is not None and meeting.group_id != ctx.group.id):
-        raise not_found(
+        raise not_found_error(
             Text("I cannot find this meeting here. To see all: {list}", list=Code("/meeting list"))
         )
     return meeting
@@ -55,7 +55,7 @@ def suggest_meetings(
     ]
 
 
-def find_facilitator_turn(tx: UnitOfWork, meeting: Meeting) -> Turn | None:
+def find_facilitator_rotation_turn(tx: UnitOfWork, meeting: Meeting) -> Turn | None:
     """Return the assigned facilitator's turn in which the meeting starts, or None."""
     later = turns.list_ending_after(tx, meeting.group_id, meeting.starts_at)
     current = (turn for turn in later if turn.starts_at <= meeting.starts_at and turn.role == "facilitator")
@@ -64,5 +64,5 @@ def find_facilitator_turn(tx: UnitOfWork, meeting: Meeting) -> Turn | None:
 
 def list_facilitator_names(tx: UnitOfWork, meeting: Meeting) -> list[str]:
     """List the names of those whose turn it is to facilitate the meeting."""
-    turn = find_facilitator_turn(tx, meeting)
+    turn = find_facilitator_rotation_turn(tx, meeting)
     return [assignee.name for assignee in turn.holders] if turn else []

@@ -27,11 +27,11 @@ from commands.governance.meetings.handlers.agenda import (
     list_agenda_entries,
     make_agenda_view,
 )
-from commands.governance.meetings.handlers.in_session import load_session_view
+from commands.governance.meetings.handlers.in_session import load_running_meeting_view
 from commands.governance.meetings.handlers.minutes import compile_minutes
 from commands.governance.meetings.handlers.time_poll import derive_meeting_title
-from commands.governance.meetings.lookup import find_facilitator_turn
-from commands.governance.meetings.permissions import is_acting_backup
+from commands.governance.meetings.lookup import find_facilitator_rotation_turn
+from commands.governance.meetings.permissions import is_acting_backup_chair
 from commands.governance.meetings.rules.timing import FINAL_REMINDER_LEAD_TIME
 from commands.governance.meetings.summaries import make_calendar_event
 from commands.governance.meetings.views import cards, in_session, minutes_text
@@ -44,11 +44,11 @@ from storage.meetings.meetings import Meeting, MeetingStatus
 from storage.members import memberships, people
 from storage.session import UnitOfWork
 
-MAX_EMAILED_MEETINGS: Final = 7
+MAX_MEETINGS_CHECKED_FOR_MINUTES_EMAIL: Final = 7
 """Recent meetings that are considered for email updates: one for each day of a week."""
-TIME_PROMPT_MESSAGE_KIND: Final = "meeting time prompt"
+ASK_START_TIME_MESSAGE_KIND: Final = "meeting time prompt"
 """The message that asks for a meeting's time of day. Its subject is `<group id>/<poll key>`."""
-INBOX_LEAD_TIME: Final = timedelta(days=4)
+MEETING_INBOX_LEAD_TIME: Final = timedelta(days=4)
 """How long before its start a meeting appears in the inbox. It spans a weekend."""
 EMPTY_AGENDA_PROMPT_LEAD_TIME: Final = timedelta(days=2)
 """How long before its start the chair is asked whether a meeting with an empty agenda goes ahead."""
@@ -60,7 +60,7 @@ def list_minutes_email_updates(context: SummaryContext[UnitOfWork]) -> Iterator[
     The email has the decisions and action items. The attendance list is only on the linked page.
     """
     tx, group = context.tx, context.group
-    for meeting in reversed(meetings.list_past(tx, group.id, MAX_EMAILED_MEETINGS)):
+    for meeting in reversed(meetings.list_past(tx, group.id, MAX_MEETINGS_CHECKED_FOR_MINUTES_EMAIL)):
         if meeting.ended_at is None or meeting.ended_at <= context.since:
             continue
         meeting_minutes = compile_minutes(context.registry, tx, meeting)
@@ -73,13 +73,13 @@ def list_minutes_email_updates(context: SummaryContext[UnitOfWork]) -> Iterator[
                 essential_content=Text("Minutes"),
                 blocks=(
                     Paragraph(meeting_minutes.format_summary()),
-                    *map(Paragraph, meeting_minutes.format_results()),
+                    *map(Paragraph, meeting_minutes.format_decision_and_action_item_sections()),
                 ),
-                button=minutes_text.make_read_minutes_button(meeting),
+                show_entity_button=minutes_text.make_read_minutes_button(meeting),
                 group_id=group.id,
                 short_id=meeting.short_id,
                 summary_line=meeting_minutes.format_summary(),
-                section=SummarySection.MINUTES,
+                digest_section=SummarySection.MINUTES,
                 is_answerable_by_reply=True,
             )
 
@@ -110,20 +110,23 @@ def notify_schedule_change(
     tx, group_id = ctx.tx, meeting.group_id
     meetings.clear_rsvps(tx, meeting.id, "" if starts_at else RsvpResponse.APOLOGIES.value)
     if meeting.starts_at - ctx.now <= MAX_REMINDER_LEAD_TIME:
-        meetings.add_missing_rsvps(tx, group_id, meeting.id)
-    repost_meeting_card(ctx, meeting, starts_at)
-    person_ids = meetings.list_person_ids_to_notify(tx, group_id, meeting.id)
-    delivery_log.wake_planners(tx, person_ids, ctx.now)
+        meetings.add_blank_rsvps(tx, group_id, meeting.id)
+    repost_meeting_card_if_start_is_near(ctx, meeting, starts_at)
+    person_ids = meetings.list_person_ids_with_blank_rsvp(tx, group_id, meeting.id)
+    delivery_log.schedule_bulk_notification_planning(tx, person_ids, ctx.now)
     return len(person_ids)
 
 
-def repost_meeting_card(
+def repost_meeting_card_if_start_is_near(
     ctx: CommandContext[UnitOfWork], meeting: Meeting, starts_at: datetime | None = None
 ) -> None:
-    """Repost the card if the meeting's current or new start is near. Otherwise editing it is enough."""
+    """Repost the card if the meeting's current or new start is near. Otherwise editing it is enough.
+
+    A card that has not been posted yet is left alone.
+    """
     if (
         meeting.is_agenda_posted
-        and min(meeting.starts_at, starts_at or meeting.starts_at) - ctx.now <= INBOX_LEAD_TIME
+        and min(meeting.starts_at, starts_at or meeting.starts_at) - ctx.now <= MEETING_INBOX_LEAD_TIME
     ):
         for channel in groups.list_channel_addresses(ctx.tx, meeting.group_id):
             outbox.repost_card(ctx.tx, meetings.MEETING_CARD_KIND, meeting.key, channel, ctx.now)
@@ -138,19 +141,19 @@ def list_reminder_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[Inbox
         return
     settled_responses = (
         [RsvpResponse.APOLOGIES]
-        if ctx.is_for_notification_planner
+        if ctx.is_planning_notifications
         else [RsvpResponse.ATTENDING, RsvpResponse.APOLOGIES]
     )
-    until = ctx.now + (MAX_REMINDER_LEAD_TIME if ctx.is_for_notification_planner else INBOX_LEAD_TIME)
+    until = ctx.now + (MAX_REMINDER_LEAD_TIME if ctx.is_planning_notifications else MEETING_INBOX_LEAD_TIME)
     for own_meeting in meetings.list_upcoming_for_person(ctx.tx, ctx.person.id, ctx.now, until):
         meeting = own_meeting.meeting
         needs_confirmation = _needs_confirmation(ctx, meeting)
         if own_meeting.rsvp not in settled_responses or needs_confirmation:
             group_name = people.get_group(ctx.tx, meeting.group_id).name
-            other_group = groups.get_name_unless_current(ctx.tx, ctx.group_or_none, meeting.group_id)
+            other_group = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, meeting.group_id)
             has_changed = own_meeting.rsvp == "" or meeting.state == MeetingStatus.CANCELLED
-            reason = agenda_items.get_change_reason(ctx.tx, meeting) if has_changed else ""
-            item = cards.render_reminder_item(
+            reason = agenda_items.get_meeting_change_reason(ctx.tx, meeting) if has_changed else ""
+            item = cards.render_meeting_reminder_inbox_item(
                 own_meeting, group_name, other_group, make_calendar_event(meeting, group_name), reason
             )
             yield cards.render_empty_agenda_prompt(meeting, item) if needs_confirmation else item
@@ -163,7 +166,7 @@ def _needs_confirmation(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> bo
     daily message asks it on the day before.
     """
     tx, remaining = ctx.tx, meeting.starts_at - ctx.now
-    is_near = remaining <= EMPTY_AGENDA_PROMPT_LEAD_TIME or ctx.is_for_notification_planner
+    is_near = remaining <= EMPTY_AGENDA_PROMPT_LEAD_TIME or ctx.is_planning_notifications
     if (
         not is_near
         or meeting.state != MeetingStatus.PLANNED
@@ -172,11 +175,11 @@ def _needs_confirmation(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> bo
     ):
         return False
     member, turn = (
-        memberships.find_latest(tx, meeting.group_id, ctx.person.id or 0),
-        find_facilitator_turn(tx, meeting),
+        memberships.find_latest_for_person(tx, meeting.group_id, ctx.person.id or 0),
+        find_facilitator_rotation_turn(tx, meeting),
     )
     chairs = [assignee.participant for assignee in turn.holders] if turn else [meeting.creator_number]
-    if member is None or member.number not in chairs:
+    if member is None or member.participant_number not in chairs:
         return False
     return is_agenda_empty(ctx.registry, tx, people.get_group(tx, meeting.group_id), meeting, ctx.now)
 
@@ -185,17 +188,17 @@ def list_chair_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxIte
     """Yield an inbox item for each meeting in progress that the caller chairs."""
     tx, person_id = ctx.tx, ctx.person.id
     for meeting in meetings.list_running_for_person(tx, person_id) if person_id is not None else ():
-        member = memberships.find_latest(tx, meeting.group_id, person_id or 0)
+        member = memberships.find_latest_for_person(tx, meeting.group_id, person_id or 0)
         if member is None or member.ended_at is not None:
             continue
-        turn = find_facilitator_turn(tx, meeting)
+        turn = find_facilitator_rotation_turn(tx, meeting)
         is_assigned = (
-            turn.find_holder(member.number) is not None
+            turn.find_holder(member.participant_number) is not None
             if turn
             else member.effective_role.rank >= Role.FACILITATOR.rank
         )
-        if is_assigned or is_acting_backup(tx, meeting, member.number, ctx.now):
-            other_group = groups.get_name_unless_current(tx, ctx.group_or_none, meeting.group_id)
+        if is_assigned or is_acting_backup_chair(tx, meeting, member.participant_number, ctx.now):
+            other_group = groups.get_name_unless_current_group(tx, ctx.group_or_none, meeting.group_id)
             item = in_session.render_chair_inbox_item(meeting)
             yield replace(item, text=with_group_name(other_group, item.text))
 
@@ -210,7 +213,9 @@ def render_meeting_card(context: MessageContext[UnitOfWork]) -> MessageContent |
         return None
     group = people.get_group(tx, meeting.group_id)
     if meeting.state == MeetingStatus.CANCELLED:
-        blocks = cards.render_canceled_card(meeting, group.name, agenda_items.get_change_reason(tx, meeting))
+        blocks = cards.render_canceled_card(
+            meeting, group.name, agenda_items.get_meeting_change_reason(tx, meeting)
+        )
         push = cards.format_change_notice(meeting, group.name, is_cancelled=True)
         return (
             MessageContent(blocks, group.locale, notification_text=push, is_silent=True)
@@ -227,7 +232,10 @@ def render_meeting_card(context: MessageContext[UnitOfWork]) -> MessageContent |
         )
     if meeting.state == MeetingStatus.RUNNING:
         return MessageContent(
-            (*load_session_view(tx, group, meeting).render_card(), *render_participation_policy(group)),
+            (
+                *load_running_meeting_view(tx, group, meeting).render_card(),
+                *render_participation_policy(group),
+            ),
             group.locale,
             notification_text=push,
         )
@@ -247,7 +255,7 @@ def render_meeting_card(context: MessageContext[UnitOfWork]) -> MessageContent |
     )
 
 
-def post_scheduled_event(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
+def enqueue_platform_scheduled_event(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     """Queue a scheduled event on each of the group's servers that supports them."""
     channels = map(ChannelRef.parse, groups.list_channel_addresses(ctx.tx, meeting.group_id))
     servers = {
@@ -256,10 +264,10 @@ def post_scheduled_event(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> N
         if ctx.tx.capabilities.get(channel).has_scheduled_events
     }
     for events in servers.values():
-        outbox.enqueue_card(ctx.tx, meetings.MEETING_EVENT_KIND, meeting.key, str(events), ctx.now)
+        outbox.enqueue_card(ctx.tx, meetings.SERVER_EVENT_MESSAGE_KIND, meeting.key, str(events), ctx.now)
 
 
-def render_scheduled_event(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_platform_scheduled_event(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render a meeting's scheduled event, or None to delete it once the meeting is over or cancelled."""
     tx, meeting = context.tx, meetings.find_by_key(context.tx, context.subject)
     if meeting is None or meeting.state not in (MeetingStatus.PLANNED, MeetingStatus.RUNNING):
@@ -267,13 +275,13 @@ def render_scheduled_event(context: MessageContext[UnitOfWork]) -> MessageConten
     group = people.get_group(tx, meeting.group_id)
     items = [entry.text for entry in list_agenda_entries(context.registry, tx, group, meeting, context.now)]
     return MessageContent(
-        cards.render_event_description(meeting, items),
+        cards.render_scheduled_event_description(meeting, items),
         group.locale,
         calendar_events=(make_calendar_event(meeting, group.name),),
     )
 
 
-def render_time_prompt(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_start_time_request_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the message that asks a facilitator for the time of day, after members have chosen a day."""
     tx, (group_id, _, poll_key) = context.tx, context.subject.partition("/")
     result, scheduling_poll = (
@@ -283,7 +291,7 @@ def render_time_prompt(context: MessageContext[UnitOfWork]) -> MessageContent | 
     if result is None:
         return None
     title = scheduling_poll.title if scheduling_poll else derive_meeting_title(result.poll_question)
-    blocks = cards.render_time_question(
+    blocks = cards.render_start_time_question(
         int(group_id), result.starts_at, title, scheduling_poll.link if scheduling_poll else ""
     )
     return MessageContent(blocks, people.get_group(tx, int(group_id)).locale)

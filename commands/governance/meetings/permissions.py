@@ -5,13 +5,13 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 from typing import Final
 
-from bot.errors import CommandError, permission_denied
+from bot.errors import CommandError, permission_denied_error
 from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.members import Role
-from bot.rendering.phrases import name_or_erased
-from commands.governance.meetings.commands import GiveFloor, ProposeDecision, TakeUpItem
-from commands.governance.meetings.lookup import find_facilitator_turn
+from bot.rendering.phrases import format_name_or_placeholder
+from commands.governance.meetings.commands import GiveFloor, OpenConsensusCallFromMeeting, TakeUpAgendaItem
+from commands.governance.meetings.lookup import find_facilitator_rotation_turn
 from commands.governance.meetings.models import ADJOURNED_AUDIT_KIND
 from commands.governance.meetings.views import minutes_text
 from storage import audit
@@ -23,8 +23,8 @@ from storage.session import UnitOfWork
 
 BACKUP_CHAIR_TAKEOVER_DELAY: Final = timedelta(minutes=5)
 """The time after which the backup can chair a meeting if the facilitator has not arrived."""
-CHAIR_COMMAND_PATHS: Final = (GiveFloor.path, TakeUpItem.path, ProposeDecision.path)
-NOT_ORGANIZER_TEXT: Final = Text("Only who planned this meeting or a facilitator can change it.")
+CHAIR_COMMAND_PATHS: Final = (GiveFloor.path, TakeUpAgendaItem.path, OpenConsensusCallFromMeeting.path)
+NOT_ORGANIZER_ERROR_TEXT: Final = Text("Only who planned this meeting or a facilitator can change it.")
 _NOT_PLANNED_TEXTS: Final = {
     MeetingStatus.RUNNING: Text("This meeting has begun."),
     MeetingStatus.ENDED: Text("This meeting is over."),
@@ -36,20 +36,21 @@ def can_manage_meeting(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> boo
     """Return whether the caller scheduled the meeting, or is at least a facilitator."""
     membership = ctx.membership_or_none
     return membership is not None and (
-        membership.number == meeting.creator_number or membership.effective_role.rank >= Role.FACILITATOR.rank
+        membership.participant_number == meeting.creator_number
+        or membership.effective_role.rank >= Role.FACILITATOR.rank
     )
 
 
 def require_can_change_planned_meeting(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     """Check that the caller manages the meeting, and that it has neither begun nor been cancelled."""
     if not can_manage_meeting(ctx, meeting):
-        raise permission_denied(NOT_ORGANIZER_TEXT)
+        raise permission_denied_error(NOT_ORGANIZER_ERROR_TEXT)
     if meeting.state in _NOT_PLANNED_TEXTS:
         raise CommandError(_NOT_PLANNED_TEXTS[meeting.state])
 
 
 def require_can_edit(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
-    """Check that the caller may edit the meeting.
+    """Check that the caller manages the meeting, and that it is planned or in progress.
 
     The link, title and duration can still be changed while it is in progress.
     """
@@ -71,18 +72,18 @@ def require_agenda_editable(ctx: CommandContext[UnitOfWork], meeting: Meeting) -
 
 
 def require_can_rsvp(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
-    """Check that attendance can still be recorded for the meeting."""
-    require_minutes_open(meeting)
+    """Check that attendance can still be recorded: the meeting is not cancelled, nor its minutes approved."""
+    require_minutes_editable(meeting)
 
 
 def require_can_add_note(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
-    """Check that the meeting has begun and that its minutes are not yet approved."""
+    """Check that the meeting has begun, was not cancelled, and that its minutes are not yet approved."""
     if meeting.state == MeetingStatus.PLANNED:
         raise CommandError(Text("This meeting has not begun. You can add a topic."))
-    require_minutes_open(meeting)
+    require_minutes_editable(meeting)
 
 
-def require_minutes_open(meeting: Meeting) -> None:
+def require_minutes_editable(meeting: Meeting) -> None:
     """Check that the meeting is not cancelled and that its minutes are not yet approved."""
     if meeting.state == MeetingStatus.CANCELLED:
         raise CommandError(Text("This meeting was cancelled."))
@@ -110,22 +111,24 @@ def make_meeting_over_error(ctx: CommandContext[UnitOfWork], meeting: Meeting) -
     )
     text = Text("This meeting is over.")
     if membership is not None and membership.person_id != ctx.person.id:
-        text = Text("This meeting is over. {name} ended it.", name=name_or_erased(membership.name))
+        text = Text(
+            "This meeting is over. {name} ended it.", name=format_name_or_placeholder(membership.name)
+        )
     return CommandError(text, buttons=(minutes_text.make_read_minutes_button(meeting),))
 
 
-def is_chair(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> bool:
+def can_chair_meeting(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> bool:
     """Return whether the caller may chair the meeting, as a facilitator or as the acting backup."""
     membership = ctx.membership_or_none
     return membership is not None and (
         membership.effective_role.rank >= Role.FACILITATOR.rank
-        or is_acting_backup(ctx.tx, meeting, membership.number, ctx.now)
+        or is_acting_backup_chair(ctx.tx, meeting, membership.participant_number, ctx.now)
     )
 
 
-def is_acting_backup(tx: UnitOfWork, meeting: Meeting, participant: int, now: datetime) -> bool:
+def is_acting_backup_chair(tx: UnitOfWork, meeting: Meeting, participant: int, now: datetime) -> bool:
     """Return whether a participant is the backup, and everyone assigned to facilitate is away or late."""
-    turn = find_facilitator_turn(tx, meeting)
+    turn = find_facilitator_rotation_turn(tx, meeting)
     return (
         turn is not None
         and turn.backup_number == participant
@@ -138,11 +141,13 @@ def _is_away(tx: UnitOfWork, meeting: Meeting, assignee: TurnAssignee, now: date
     if (
         assignee.state == AssigneeStatus.AWAY
         or membership is None
-        or membership.id in memberships.get_current_absences(tx, meeting.group_id, now)
+        or membership.id in memberships.get_current_absence_ends(tx, meeting.group_id, now)
     ):
         return True
     present = {
-        attendee.participant for attendee in meetings.list_attendance(tx, meeting.id) if attendee.arrived_at
+        attendee.participant_number
+        for attendee in meetings.list_attendance(tx, meeting.id)
+        if attendee.arrived_at
     }
     began_at = meeting.began_at or now
     return assignee.participant not in present and now - began_at >= BACKUP_CHAIR_TAKEOVER_DELAY
@@ -156,4 +161,7 @@ def can_chair_as_backup(ctx: CommandContext[UnitOfWork], path: str) -> bool:
         *meetings.list_running(ctx.tx, ctx.group.id),
         *meetings.list_past(ctx.tx, ctx.group.id, 1),
     )  # The last meeting counts too, so that adjourning it can be undone.
-    return any(is_acting_backup(ctx.tx, meeting, ctx.membership.number, ctx.now) for meeting in recent)
+    return any(
+        is_acting_backup_chair(ctx.tx, meeting, ctx.membership.participant_number, ctx.now)
+        for meeting in recent
+    )

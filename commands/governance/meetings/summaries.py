@@ -8,7 +8,7 @@ from datetime import datetime, timedelta
 from bot.blocks import Block, FieldList, Heading
 from bot.framework.buttons import make_page_link
 from bot.framework.context import CommandContext
-from bot.framework.summaries import StakeholderShare, SummaryContext, SummaryItem
+from bot.framework.summaries import CountsByStakeholderGroup, SummaryContext, SummaryItem
 from bot.i18n import ShortDateTime, Text
 from bot.models.calendar_event import CalendarEvent
 from commands.governance.meetings.handlers import agenda
@@ -68,14 +68,16 @@ def summarize_for_pinned_card(context: SummaryContext[UnitOfWork]) -> Iterable[S
         yield SummaryItem(meeting.starts_at, cards.format_title_and_time(meeting, context.group.name))
 
 
-def list_speaking_shares(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:
+def list_speech_counts_by_stakeholder(
+    context: SummaryContext[UnitOfWork],
+) -> Iterable[CountsByStakeholderGroup]:
     """Yield how often each stakeholder group spoke during the period."""
-    yield StakeholderShare(
+    yield CountsByStakeholderGroup(
         Text("Spoke"), speakers.count_speeches(context.tx, context.group.id, context.since, context.until)
     )
 
 
-def render_group_section(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
+def render_meetings_on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """Render the upcoming meetings and the latest minutes for the group's page."""
     tx, group = ctx.tx, ctx.group
     upcoming = [

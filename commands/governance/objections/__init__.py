@@ -32,11 +32,11 @@ feature = Feature[UnitOfWork](
             lifecycle.raise_objection,
             {"poll": permissions.require_open_for_objections},
             customize_form=lifecycle.customize_objection_form,
-            overview=lifecycle.show_open_proposals,
-            is_anonymous=anonymous.is_anonymous_submission,
-            join_prompt=commands.OBJECTION_JOIN_PROMPT,
+            render_overview_without_arguments=lifecycle.show_proposals_to_object_to,
+            is_caller_anonymous=anonymous.is_anonymous_submission,
+            join_prompt=commands.JOIN_GROUP_TO_OBJECT_PROMPT,
         ),
-        Handler(commands.ListComments, comments.list_comments),
+        Handler(commands.ListComments, comments.show_comment_list),
         Handler(
             commands.ShowCommentDisposition,
             disposition.show_comment_disposition,
@@ -62,8 +62,8 @@ feature = Feature[UnitOfWork](
         Handler(
             commands.VoteOnAmendments,
             amendments.open_amendment_vote,
-            {"part": permissions.require_can_vote_on_amendments},
-            suggestion_filters={"only": permissions.is_amendment},
+            {"part": permissions.require_can_open_amendment_vote},
+            suggestion_filters={"only": permissions.is_unresolved_amendment},
         ),
         Handler(
             commands.HideComment,
@@ -75,51 +75,51 @@ feature = Feature[UnitOfWork](
             commands.ResolveObjection,
             lifecycle.resolve_objection,
             {"objection": permissions.require_can_resolve},
-            undo=lifecycle.restore_objection,
-            is_anonymous=anonymous.is_anonymous_author,
+            undo=lifecycle.undo_objection_settlement,
+            is_caller_anonymous=anonymous.is_callers_anonymous_objection,
         ),
         Handler(
             commands.MaintainObjection,
             lifecycle.maintain_objection,
             {"objection": permissions.require_can_maintain},
-            is_anonymous=anonymous.is_anonymous_author,
+            is_caller_anonymous=anonymous.is_callers_anonymous_objection,
         ),
         Handler(
             commands.OverruleObjection,
             lifecycle.overrule_objection,
             {"objection": permissions.require_can_overrule},
-            undo=lifecycle.restore_objection,
+            undo=lifecycle.undo_objection_settlement,
         ),
         Handler(
-            commands.EscalateComment,
-            lifecycle.escalate_comment,
-            {"objection": permissions.require_can_escalate},
+            commands.EscalateCommentToObjection,
+            lifecycle.escalate_comment_to_objection,
+            {"objection": permissions.require_can_escalate_comment},
         ),
         Handler(
             commands.WithdrawObjection,
             lifecycle.withdraw_objection,
             {"objection": permissions.require_can_withdraw},
-            undo=lifecycle.restore_objection,
-            is_anonymous=anonymous.is_anonymous_author,
+            undo=lifecycle.undo_objection_settlement,
+            is_caller_anonymous=anonymous.is_callers_anonymous_objection,
         ),
         Handler(
-            commands.ConfirmComment,
-            mailing_lists.confirm_comment,
-            {"objection": permissions.require_can_confirm},
+            commands.ConfirmEmailedComment,
+            mailing_lists.confirm_emailed_comment,
+            {"objection": permissions.require_can_confirm_emailed_comment},
         ),
         Handler(commands.ShowObjection, show.show_objection),
     ),
-    entities=(
+    entity_lookups=(
         EntityLookup(
             "objection",
             lookup.get_objection,
             lookup.suggest_objections,
             short_id_prefix="O",
-            related_details={"poll": show.get_objection_details},
+            related_details={"poll": show.render_objections_for_poll_details},
             get_start_time=lambda objection: objection.poll_opened_at,
         ),
     ),
-    messages=(
+    message_types=(
         OutboxMessageType(
             notifications.MAILING_LIST_RESPONSE_MESSAGE_KIND,
             notifications.render_mailing_list_response,
@@ -128,30 +128,40 @@ feature = Feature[UnitOfWork](
     ),
     listeners={
         MailingListCommentReceived: mailing_lists.add_emailed_comment,
-        BindingPollEnded: amendments.apply_amendment_vote,
+        BindingPollEnded: amendments.apply_amendment_vote_result,
         VoteChanged: lifecycle.sync_objection_with_vote,
         MembersRemoved: lifecycle.void_ineligible_members_objections,
     },
     hooks=(
-        hooks.inbox(notifications.list_inbox_items, precheck=objections.INBOX_QUERIES),
-        hooks.summary_items(
+        hooks.make_inbox_hook(
+            notifications.list_objection_inbox_items, precheck=objections.OBJECTION_INBOX_QUERIES
+        ),
+        hooks.summary_items_hook(
             {
-                SummarySection.UPCOMING: summaries.list_unanswered_objections,
+                SummarySection.UPCOMING: summaries.list_unanswered_objection_digest_lines,
                 SummarySection.AGENDA_ITEMS: summaries.suggest_agenda_items,
             }
         ),
-        hooks.minutes_lines(
+        hooks.minutes_lines_hook(
             {
-                "objection.raised": summaries.make_minutes_hook(cards.format_objection_minutes_line),
-                mailing_lists.EMAILED_COMMENT_AUDIT_KIND: summaries.make_minutes_hook(
+                "objection.raised": summaries.make_objection_minutes_line_hook(
                     cards.format_objection_minutes_line
                 ),
-                "objection.responded": summaries.make_minutes_hook(cards.format_response_minutes_line),
-                "objection.resolved": summaries.make_minutes_hook(cards.format_resolution_minutes_line),
-                "objection.overruled": summaries.make_minutes_hook(cards.format_overruling_minutes_line),
+                mailing_lists.EMAILED_COMMENT_AUDIT_KIND: summaries.make_objection_minutes_line_hook(
+                    cards.format_objection_minutes_line
+                ),
+                "objection.responded": summaries.make_objection_minutes_line_hook(
+                    cards.format_response_minutes_line
+                ),
+                "objection.resolved": summaries.make_objection_minutes_line_hook(
+                    cards.format_resolution_minutes_line
+                ),
+                "objection.overruled": summaries.make_objection_minutes_line_hook(
+                    cards.format_overruling_minutes_line
+                ),
             }
         ),
-        hooks.stakeholder_shares(summaries.list_stakeholder_shares),
+        hooks.stakeholder_shares_hook(summaries.list_objection_counts_by_stakeholder),
     ),
     privileged_acts={
         "objection.overruled": PrivilegedAct(

@@ -9,7 +9,16 @@ from datetime import datetime
 from enum import StrEnum
 from typing import Annotated, Final
 
-from bot.framework.commands import Command, Confirm, ConfirmWhen, FormSpec, Modal, Page, Permission, Slash
+from bot.framework.commands import (
+    Command,
+    Confirm,
+    ConfirmWhen,
+    FormSpec,
+    Modal,
+    Page,
+    Permission,
+    SlashCommand,
+)
 from bot.framework.feature import JoinPrompt
 from bot.framework.params import ChoiceParam, DateTimeParam, EntityParam, IntParam, LongTextParam, TextParam
 from bot.i18n import Text
@@ -28,7 +37,7 @@ class ObjectionKind(StrEnum):
     COMMENT = "comment"
 
 
-class Attribution(StrEnum):
+class AuthorAttributionChoice(StrEnum):
     """The way in which an objection's author is identified to the group."""
 
     NAME = "name"
@@ -36,7 +45,7 @@ class Attribution(StrEnum):
     MEMBER = "member"
 
 
-class CommentOpinion(StrEnum):
+class CommentOpinionChoice(StrEnum):
     """A commenter's overall opinion of the text."""
 
     GOOD = comments.OPINION_GOOD
@@ -59,7 +68,9 @@ class ResponseDisposition(StrEnum):
     STAYS = "stays"
 
 
-OBJECTION_JOIN_PROMPT = JoinPrompt(Text("Only members can object."), Text("Your objection waits for that."))
+JOIN_GROUP_TO_OBJECT_PROMPT = JoinPrompt(
+    Text("Only members can object."), Text("Your objection waits for that.")
+)
 
 
 class RaiseObjection(Command):
@@ -70,7 +81,7 @@ class RaiseObjection(Command):
     permission = Permission.ANYONE
     example = Text('/objection raise P-1 "It leaves out the islands" resolve:"Name them in section 2"')
     form = FormSpec(Text("Post objection"), ("part", "text", "resolve", "shown"))
-    entry_points = (Slash("object"),)
+    entry_points = (SlashCommand("object"),)
 
     poll: Annotated[
         Poll, EntityParam("poll", description=Text("which poll, such as P-1"), label=Text("Proposal"))
@@ -107,24 +118,24 @@ class RaiseObjection(Command):
         ),
     ] = ObjectionKind.OBJECTION
     shown: Annotated[
-        Attribution,
+        AuthorAttributionChoice,
         ChoiceParam(
             description=Text("as whom the group sees you: name, region or member"),
             label=Text("Shown as"),
             hint=Text("Nobody in the group learns who you are. Who runs this server could find out."),
-            choices=Attribution,
+            choices=AuthorAttributionChoice,
         ),
-    ] = Attribution.NAME
+    ] = AuthorAttributionChoice.NAME
     opinion: Annotated[
-        CommentOpinion | None,
+        CommentOpinionChoice | None,
         ChoiceParam(
             description=Text("with a comment: what you think of the text"),
             label=Text("What do you think of it?"),
-            choices=CommentOpinion,
+            choices=CommentOpinionChoice,
             labels=(
-                (CommentOpinion.GOOD, Text("Good as it is")),
-                (CommentOpinion.CHANGES, Text("Good with changes")),
-                (CommentOpinion.NOT_GOOD, Text("Not good")),
+                (CommentOpinionChoice.GOOD, Text("Good as it is")),
+                (CommentOpinionChoice.CHANGES, Text("Good with changes")),
+                (CommentOpinionChoice.NOT_GOOD, Text("Not good")),
             ),
         ),
     ] = None
@@ -298,14 +309,14 @@ class OverruleObjection(ObjectionCommand):
     ]
 
 
-class EscalateComment(ObjectionCommand):
+class EscalateCommentToObjection(ObjectionCommand):
     path = "objection treat"
     description = Text("Treat a comment as an objection")
     permission = Permission.FACILITATOR
     example = "/objection treat O-1"
 
 
-class ConfirmComment(ObjectionCommand):
+class ConfirmEmailedComment(ObjectionCommand):
     path = "objection confirm"
     description = Text("Confirm your comment from a mailing list")
     permission = Permission.ANYONE

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from bot.addresses import AccountRef
-from bot.errors import invalid_argument, not_found
+from bot.errors import invalid_argument_error, not_found_error
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
 from bot.i18n import Text
 from bot.models.interactions import Suggestion
-from bot.parse.tokenizer import parse_id_number, parse_item_id
+from bot.parse.tokenizer import parse_short_id_number, parse_short_id_with_item
 from commands.governance.objections.commands import UNRESOLVED_STATUSES, ObjectionKind
 from commands.governance.objections.rules import is_new_wording
 from commands.governance.objections.views import cards
@@ -24,7 +24,7 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 MAX_SUGGESTIONS = 25
-MAX_RECENT_COMMENTS = 50
+MAX_COMMENTS_LISTED_WITH_OBJECTIONS = 50
 """Maximum number of comments that are listed with a poll's objections."""
 
 
@@ -40,9 +40,9 @@ def get_objection(ctx: CommandContext[UnitOfWork], raw: str, is_key: bool) -> Ob
     elif raw.strip()[:1] in "pP":
         objection = _find_by_poll(ctx, raw)
     else:
-        objection = objections.find_by_number(tx, group_id, parse_id_number(raw, "o"))
+        objection = objections.find_by_number(tx, group_id, parse_short_id_number(raw, "o"))
     if objection is None:
-        raise not_found(Text("There is no such objection here."))
+        raise not_found_error(Text("There is no such objection here."))
     return objection
 
 
@@ -52,9 +52,9 @@ def _find_by_poll(ctx: CommandContext[UnitOfWork], raw: str) -> Objection | None
     Raises:
         CommandError: Several remain. The error offers them as choices.
     """
-    number, item_number = parse_item_id(raw, "p")
+    number, item_number = parse_short_id_with_item(raw, "p")
     caller, poll = (
-        guests.find_caller_participant(ctx),
+        guests.find_caller_participant_number(ctx),
         polls.find_by_number(ctx.tx, ctx.group.id, number, None, item_number),
     )
     raised = list_objections_and_comments(ctx.tx, poll) if poll else []
@@ -63,19 +63,25 @@ def _find_by_poll(ctx: CommandContext[UnitOfWork], raw: str) -> Objection | None
     matches = [objection for objection in matches if objection.kind == ObjectionKind.OBJECTION] or matches
     if len(matches) > 1:
         choices = ((cards.format_objection_label(objection), objection.short_id) for objection in matches)
-        raise invalid_argument("objection", Text("Which one do you mean?"), *choices)
+        raise invalid_argument_error("objection", Text("Which one do you mean?"), *choices)
     return matches[0] if matches else None
 
 
 def list_objections_and_comments(tx: UnitOfWork, poll: Poll) -> list[Objection]:
     """List all objections to a poll, followed by its most recent comments."""
-    return [*objections.list_for_poll(tx, poll.id), *comments.list_newest(tx, poll.id, MAX_RECENT_COMMENTS)]
+    return [
+        *objections.list_for_poll(tx, poll.id),
+        *comments.list_newest(tx, poll.id, MAX_COMMENTS_LISTED_WITH_OBJECTIONS),
+    ]
 
 
 def suggest_objections(
     ctx: CommandContext[UnitOfWork], raw: str, accepts: SuggestionFilter
 ) -> Sequence[Suggestion]:
-    """Suggest the group's recent objections that match the input, unresolved ones first."""
+    """Suggest the group's recent objections that match the input, unresolved ones first.
+
+    Comments are suggested too, unless they are hidden.
+    """
     if ctx.group_or_none is None:
         return ()
     newest = objections.list_newest(ctx.tx, ctx.group.id, 4 * MAX_SUGGESTIONS)

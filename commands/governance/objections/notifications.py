@@ -29,11 +29,12 @@ MAILING_LIST_RESPONSE_MESSAGE_KIND = "answer on a mailing list"
 """The message kind of a response on a mailing list. Its subject is "group id/objection key"."""
 
 
-def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_objection_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield the caller's pending items about objections, across all of their groups.
 
     These are objections to respond to, responses and rulings on their own objections, edits that they
     promised, and the end of objections that they supported.
+    Comments are covered as well as objections.
     """
     if ctx.person.id is None:
         return
@@ -51,11 +52,13 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
         if others and first.poll_item_number:
             parent = polls.find_in_any_group(tx, key)
             assert parent is not None, "a poll is never deleted"
-            yield cards.render_grouped_response_request(parent, 1 + len(others))
+            yield cards.render_multipart_poll_response_request(parent, 1 + len(others))
             continue
         for objection in (first, *others):
             yield (
-                cards.render_emailed_comment_request(objection, can_escalate=_can_escalate(ctx, objection))
+                cards.render_emailed_comment_response_request(
+                    objection, can_escalate=_can_escalate(ctx, objection)
+                )
                 if objection.mailing_list_post
                 else cards.render_response_request(objection)
             )
@@ -63,18 +66,18 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
         tx, person_id, ObjectionStatus.ANSWERED.value, MAX_INBOX_ITEMS_PER_TYPE
     ):
         yield (
-            public_comments.render_resolution_request(objection)
+            public_comments.render_resolve_or_maintain_prompt(objection)
             if objection.is_public_comment
-            else cards.render_resolution_request(objection)
+            else cards.render_resolve_or_maintain_prompt(objection)
         )
     for objection in objections.list_anonymous_answered(tx, person_id, MAX_INBOX_ITEMS_PER_TYPE):
-        membership = memberships.find_latest(tx, objection.group_id, person_id)
+        membership = memberships.find_latest_for_person(tx, objection.group_id, person_id)
         if (
             membership is not None
-            and lookup.find_author_participant_number(ctx, objection) == membership.number
+            and lookup.find_author_participant_number(ctx, objection) == membership.participant_number
         ):
             yield (
-                cards.render_resolution_request(objection)
+                cards.render_resolve_or_maintain_prompt(objection)
                 if objection.state == ObjectionStatus.ANSWERED
                 else cards.render_overruled_notice(objection)
             )
@@ -89,7 +92,7 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
         if edited is None or edited.seq < objection.response_seq:
             yield cards.render_promised_edit_reminder(objection)
     yield from map(
-        cards.render_supporter_notice,
+        cards.render_objection_ended_notice_for_supporter,
         objections.list_settled_for_supporter(tx, person_id, MAX_INBOX_ITEMS_PER_TYPE),
     )
 
@@ -101,7 +104,7 @@ def _can_escalate(ctx: CommandContext[UnitOfWork], comment: Objection) -> bool:
     return (
         membership is not None
         and membership.effective_role.rank >= Role.FACILITATOR.rank
-        and passes_guard(permissions.require_can_escalate, group_ctx, comment)
+        and passes_guard(permissions.require_can_escalate_comment, group_ctx, comment)
     )
 
 
@@ -113,7 +116,7 @@ def render_mailing_list_response(context: MessageContext[UnitOfWork]) -> Message
         return None
     locale = people.get_group(context.tx, objection.group_id).locale
     return MessageContent(
-        cards.render_quoted_response(objection),
+        cards.render_comment_with_response(objection),
         locale,
         reply_to=MessageRef.parse(objection.mailing_list_post),
     )

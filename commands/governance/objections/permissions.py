@@ -6,7 +6,7 @@ Each `require_` function raises `CommandError` if the action is not allowed, in 
 from __future__ import annotations
 
 from bot.blocks import make_button
-from bot.errors import CommandError, permission_denied
+from bot.errors import CommandError, permission_denied_error
 from bot.framework.context import CommandContext
 from bot.framework.feature import passes_guard
 from bot.i18n import Bold, RelativeTime, ShortDateTime, Text
@@ -31,7 +31,7 @@ from storage.session import UnitOfWork
 
 def is_author(ctx: CommandContext[UnitOfWork], objection: Objection) -> bool:
     """Return whether the caller raised an objection, by name or anonymously."""
-    number = guests.find_caller_participant(ctx)
+    number = guests.find_caller_participant_number(ctx)
     return number is not None and number == lookup.find_author_participant_number(ctx, objection)
 
 
@@ -46,7 +46,7 @@ def require_open_for_comments(ctx: CommandContext[UnitOfWork], poll: Poll) -> No
     It does so while it is open and while its outcome is pending, in which case the determination waits for
     the response. Calls for nominations and sign-on letters never do.
     """
-    if poll.purpose == elections.NOMINATION_PURPOSE:
+    if poll.purpose == elections.NOMINATION_BINDING_POLL_KIND:
         raise CommandError(
             Text("People can stand until {closes}. Then members vote.", closes=ShortDateTime(poll.closes_at))
         )
@@ -108,15 +108,15 @@ def require_can_respond(ctx: CommandContext[UnitOfWork], objection: Objection) -
     """Check that the caller is the proposer or a facilitator, and not the unresolved objection's author."""
     require_unresolved(ctx, objection)
     if is_author(ctx, objection):
-        raise permission_denied(Text("This is your own objection. Somebody else answers it."))
+        raise permission_denied_error(Text("This is your own objection. Somebody else answers it."))
     if (
-        ctx.membership.number != objection.proposer_number
+        ctx.membership.participant_number != objection.proposer_number
         and ctx.membership.effective_role.rank < Role.FACILITATOR.rank
     ):
         proposer = memberships.find_by_number(ctx.tx, ctx.group.id, objection.proposer_number)
         if proposer is None:
-            raise permission_denied(Text("Only a facilitator can answer this objection."))
-        raise permission_denied(
+            raise permission_denied_error(Text("Only a facilitator can answer this objection."))
+        raise permission_denied_error(
             Text("Only {name} or a facilitator can answer this objection.", name=proposer.name)
         )
 
@@ -125,18 +125,23 @@ def require_can_resolve(ctx: CommandContext[UnitOfWork], objection: Objection) -
     """Check that an objection is unresolved and that the caller is its author."""
     require_unresolved(ctx, objection)
     if not is_author(ctx, objection):
-        text = Text("Only {name} can say this.", name=phrases.name_or_erased(objection.author_name))
+        text = Text(
+            "Only {name} can say this.", name=phrases.format_name_or_placeholder(objection.author_name)
+        )
         details = cards.make_objection_button(objection, Text("Details"), "objection show")
         if ctx.membership_or_none is None or not passes_guard(require_can_respond, ctx, objection):
-            raise permission_denied(text, details)
+            raise permission_denied_error(text, details)
         text = Text("{text} To accept the point, answer that the proposal changes.", text=text)
-        raise permission_denied(
+        raise permission_denied_error(
             text, cards.make_objection_button(objection, Text("Answer"), "objection answer"), details
         )
 
 
-def require_can_confirm(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
-    """Check that the caller may confirm a comment that arrived by email in their name."""
+def require_can_confirm_emailed_comment(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
+    """Check that the caller may confirm a comment that arrived by email in their name.
+
+    It must be unresolved and still unconfirmed, and the caller must have no other comment on the poll.
+    """
     require_can_resolve(ctx, objection)
     if not objection.is_unconfirmed:
         raise CommandError(Text("This needs no confirmation."))
@@ -148,7 +153,10 @@ def require_can_confirm(ctx: CommandContext[UnitOfWork], objection: Objection) -
 
 
 def require_can_maintain(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
-    """Check that the caller is the author of an objection that has received a response."""
+    """Check that the caller is the author of an objection that has received a response.
+
+    The objection must be unresolved, and it must still be possible to act on it.
+    """
     require_can_resolve(ctx, objection)
     if objection.state != ObjectionStatus.ANSWERED:
         raise CommandError(Text("Your objection is open already."))
@@ -158,8 +166,11 @@ def require_can_withdraw(ctx: CommandContext[UnitOfWork], objection: Objection) 
     """Check that an objection is unresolved and that the caller is its author or a supporter."""
     require_unresolved(ctx, objection)
     if not is_author(ctx, objection) and not is_supporter(ctx, objection):
-        raise permission_denied(
-            Text("Only {name} can withdraw this.", name=phrases.name_or_erased(objection.author_name))
+        raise permission_denied_error(
+            Text(
+                "Only {name} can withdraw this.",
+                name=phrases.format_name_or_placeholder(objection.author_name),
+            )
         )
 
 
@@ -175,9 +186,9 @@ def require_can_overrule(ctx: CommandContext[UnitOfWork], objection: Objection) 
     poll = polls.find_in_any_group(ctx.tx, objection.poll_key)
     assert poll is not None, "a poll is never deleted"
     if objection.is_anonymous and is_author(ctx, objection):
-        raise permission_denied(Text("This is your own objection. Somebody else rules on it."))
-    if reason := determination.find_neutrality_conflict(ctx.tx, poll, ctx.membership.number):
-        raise permission_denied(Text("Only a neutral facilitator can overrule it. {why}", why=reason))
+        raise permission_denied_error(Text("This is your own objection. Somebody else rules on it."))
+    if reason := determination.find_neutrality_conflict(ctx.tx, poll, ctx.membership.participant_number):
+        raise permission_denied_error(Text("Only a neutral facilitator can overrule it. {why}", why=reason))
 
 
 def require_can_hide(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
@@ -188,10 +199,11 @@ def require_can_hide(ctx: CommandContext[UnitOfWork], objection: Objection) -> N
         raise CommandError(Text("This comment is hidden already."))
 
 
-def require_can_escalate(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
+def require_can_escalate_comment(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
     """Check that a comment can be escalated to an objection.
 
     Voters have to object themselves, so that nobody else can reverse their vote.
+    It is also refused if the comment is settled or is a public comment, or if its author already has an objection.
     """
     require_unresolved(ctx, objection)
     if objection.kind != ObjectionKind.COMMENT:
@@ -202,7 +214,7 @@ def require_can_escalate(ctx: CommandContext[UnitOfWork], objection: Objection) 
         raise CommandError(
             Text(
                 "{name} can vote, so only they can object.",
-                name=phrases.name_or_erased(objection.author_name),
+                name=phrases.format_name_or_placeholder(objection.author_name),
             )
         )
     if (
@@ -211,17 +223,18 @@ def require_can_escalate(ctx: CommandContext[UnitOfWork], objection: Objection) 
     ):
         raise CommandError(
             Text(
-                "There is an objection of {name} already.", name=phrases.name_or_erased(objection.author_name)
+                "There is an objection of {name} already.",
+                name=phrases.format_name_or_placeholder(objection.author_name),
             )
         )
 
 
 def is_supporter(ctx: CommandContext[UnitOfWork], objection: Objection) -> bool:
     """Return whether the caller currently supports an objection."""
-    caller = guests.find_caller_participant(ctx)
+    caller = guests.find_caller_participant_number(ctx)
     return any(
         supporter.objection_id == objection.id
-        and supporter.participant == caller
+        and supporter.participant_number == caller
         and not supporter.is_withdrawn
         for supporter in objections.list_supporters(ctx.tx, objection.poll_id)
     )
@@ -231,7 +244,7 @@ def _require_amendable(ctx: CommandContext[UnitOfWork], item: Poll) -> None:
     """Check that an item can be edited and that no vote on its amendments is running."""
     opening.require_can_reword(ctx, item)
     if ranking := binding_polls.find_conflicting_poll(
-        ctx.tx, item.group_id, binding_polls.AMENDMENT_PURPOSE, item.key
+        ctx.tx, item.group_id, binding_polls.AMENDMENT_BINDING_POLL_KIND, item.key
     ):
         show = make_button(Text("Details"), "poll show", item.group_id, poll=ranking.key)
         text = Text("Members are choosing a wording for this part. Wait for the result.")
@@ -239,7 +252,11 @@ def _require_amendable(ctx: CommandContext[UnitOfWork], item: Poll) -> None:
 
 
 def require_can_accept_amendment(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
-    """Check that an objection proposes a new wording for an item and that the caller may apply it."""
+    """Check that an objection proposes a new wording for an item and that the caller may apply it.
+
+    The caller must be allowed to respond to it, the item must be editable, and no vote on its amendments
+    may be running.
+    """
     if not objection.poll_item_number or objection.kind != ObjectionKind.OBJECTION or not objection.remedy:
         raise CommandError(
             Text("This is no wording for a part. You can answer it, and edit the text yourself.")
@@ -251,10 +268,11 @@ def require_can_accept_amendment(ctx: CommandContext[UnitOfWork], objection: Obj
         raise CommandError(Text("This wording changes nothing."))
 
 
-def require_can_vote_on_amendments(ctx: CommandContext[UnitOfWork], item: Poll) -> None:
+def require_can_open_amendment_vote(ctx: CommandContext[UnitOfWork], item: Poll) -> None:
     """Check that an item has amendments and that a ranked vote on them can be opened.
 
     The vote is refused if it would publish a text from before the group became public.
+    The item must belong to a multipart poll and be editable, and no such vote may be running.
     """
     if item.parent_id is None:
         raise CommandError(Text("Name one part of a text, such as P-1.2."))
@@ -267,7 +285,7 @@ def require_can_vote_on_amendments(ctx: CommandContext[UnitOfWork], item: Poll) 
         raise CommandError(Text("Nobody has proposed another wording for this part."))
 
 
-def is_amendment(ctx: CommandContext[UnitOfWork], objection: Objection) -> bool:
+def is_unresolved_amendment(ctx: CommandContext[UnitOfWork], objection: Objection) -> bool:
     """Return whether an objection is unresolved and proposes a wording for an item."""
     return bool(objection.poll_item_number and objection.remedy) and objection.state in UNRESOLVED_STATUSES
 

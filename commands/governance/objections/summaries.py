@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from itertools import groupby
 
-from bot.framework.summaries import MinutesLine, StakeholderShare, SummaryContext, SummaryItem
+from bot.framework.summaries import CountsByStakeholderGroup, MinutesLine, SummaryContext, SummaryItem
 from bot.i18n import LazyText, Text
-from bot.parse.tokenizer import parse_id_number
+from bot.parse.tokenizer import parse_short_id_number
 from commands.governance.objections.views import cards, public_comments
 from commands.polls.api.voting import format_objection_author
 from storage.objections import comments, objections
@@ -15,7 +15,7 @@ from storage.objections.objections import Objection
 from storage.session import UnitOfWork
 
 
-def list_unanswered_objections(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_unanswered_objection_digest_lines(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield, for coordinators only, a digest line for each poll with unanswered objections."""
     if not context.is_for_coordinator:
         return
@@ -24,7 +24,7 @@ def list_unanswered_objections(context: SummaryContext[UnitOfWork]) -> Iterable[
         first, *others = poll_objections
         names = [format_objection_author(objection) for objection in (first, *others)]
         yield SummaryItem(
-            first.closes_at, cards.format_unanswered_authors(first.question, names), is_urgent=True
+            first.closes_at, cards.format_authors_awaiting_response(first.question, names), is_urgent=True
         )
 
 
@@ -46,7 +46,7 @@ def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
             card_kind_and_key=card,
             agenda_short_ids=first.poll_short_id,
         )
-    for poll in comments.list_unanswered_polls(context.tx, context.group.id):
+    for poll in comments.list_polls_with_unanswered_comments(context.tx, context.group.id):
         text, card = (
             public_comments.format_unanswered_count(poll.unanswered_count),
             ("poll card", poll.poll_key),
@@ -60,13 +60,16 @@ def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
         )
 
 
-def make_minutes_hook(
+def make_objection_minutes_line_hook(
     format_line: Callable[[Objection], LazyText],
 ) -> Callable[[UnitOfWork, int, str, str], MinutesLine | None]:
-    """Return a hook that records an objection in the minutes, under the agenda item of its poll."""
+    """Return a hook that records an objection in the minutes, under the agenda item of its poll.
+
+    The hook returns None for an unknown objection and for one on a check-in.
+    """
 
     def make_line(tx: UnitOfWork, group_id: int, short_id: str, name: str) -> MinutesLine | None:
-        objection = objections.find_by_number(tx, group_id, parse_id_number(short_id, "o"))
+        objection = objections.find_by_number(tx, group_id, parse_short_id_number(short_id, "o"))
         return (
             MinutesLine(format_line(objection), objection.poll_short_id)
             if objection and not objection.is_check_in
@@ -76,9 +79,11 @@ def make_minutes_hook(
     return make_line
 
 
-def list_stakeholder_shares(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:
+def list_objection_counts_by_stakeholder(
+    context: SummaryContext[UnitOfWork],
+) -> Iterable[CountsByStakeholderGroup]:
     """Yield the period's objections and comments, counted by stakeholder group."""
-    yield StakeholderShare(
+    yield CountsByStakeholderGroup(
         Text("Commented"),
         dict(objections.count_by_stakeholder(context.tx, context.group.id, context.since, context.until)),
     )

@@ -29,28 +29,30 @@ feature = Feature[UnitOfWork](
             customize_form=submission.customize_submission_form,
         ),
     ),
-    jobs=(Job(commands.REPORT_DUE_JOB_KIND, "digest", jobs.request_report),),
-    messages=(
+    jobs=(Job(commands.REPORT_DUE_JOB_KIND, "digest", jobs.remind_facilitators_of_due_report),),
+    message_types=(
         OutboxMessageType(
             notifications.GROUP_REPORT_MESSAGE_KIND,
-            notifications.render_group_report,
+            notifications.render_report_for_own_group,
             is_sent_to_mailing_lists=True,
         ),
         OutboxMessageType(
             notifications.RECIPIENT_REPORT_MESSAGE_KIND,
-            notifications.render_recipient_report,
+            notifications.render_report_for_recipient,
             is_sent_to_mailing_lists=True,
         ),
     ),
     hooks=(
-        hooks.inbox(notifications.list_inbox_items, precheck=(schedules.INBOX_QUERY,)),
-        hooks.summary_items(
+        hooks.make_inbox_hook(
+            notifications.list_report_due_inbox_items, precheck=(schedules.OUTSTANDING_REPORT_INBOX_QUERY,)
+        ),
+        hooks.summary_items_hook(
             {
-                SummarySection.REPORTS: summaries.list_recent_reports,
-                SummarySection.STATUS: summaries.list_annual_report_link,
+                SummarySection.REPORTS: summaries.list_pinned_card_report_links,
+                SummarySection.STATUS: summaries.list_annual_report_digest_lines,
             }
         ),
-        hooks.group_page(show.render_report_link),
+        hooks.group_page_section_hook(show.render_current_year_report_button),
     ),
     audit_descriptions={
         "report.scheduled": Text("Report set up"),

@@ -28,7 +28,7 @@ _PERIOD_PARAM = TextParam(
 _ANSWER_PARAM = LongTextParam(
     description=Text("your answer to a question of the receiver"), label=Text("Your answer"), max_length=1500
 )
-ANSWER_PARAMETER_NAMES = ("first", "second", "third", "fourth", "fifth")
+REPORT_ANSWER_PARAMETER_NAMES = ("first", "second", "third", "fourth", "fifth")
 """Names of the answer parameters. A Discord form has at most five fields."""
 
 

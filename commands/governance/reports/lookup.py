@@ -7,7 +7,7 @@ from datetime import datetime
 from typing import Final
 
 from bot.dates.timezones import to_local_date
-from bot.errors import ParseError, invalid_argument, not_found
+from bot.errors import ParseError, invalid_argument_error, not_found_error
 from bot.framework.context import CommandContext
 from bot.i18n import LongDate, Text
 from bot.models.members import Group, GroupStatus
@@ -21,7 +21,7 @@ from storage.groups import groups
 from storage.members import memberships
 from storage.session import UnitOfWork
 
-REPORT_SCHEDULE_AUDIENCE: Final = "report"
+DIGEST_SCHEDULE_AUDIENCE_FOR_REPORTS: Final = "report"
 """The `audience` that marks the report schedule among a group's digest schedules."""
 RECURRENCE_RULE_BY_FREQUENCY: Final = {
     ReportFrequency.NEVER: "",
@@ -42,15 +42,15 @@ def get_reporting_period(ctx: CommandContext[UnitOfWork], raw: str) -> Reporting
     try:
         period = parse_reporting_period(raw, to_local_date(ctx.now, timezone))
     except ParseError as misread:
-        raise invalid_argument("period", misread.text) from None
+        raise invalid_argument_error("period", misread.text) from None
     if period.get_start(timezone) > ctx.now:
-        raise invalid_argument(
+        raise invalid_argument_error(
             "period", Text("{period} has not begun.", period=period.format_label(timezone))
         )
     if period.get_end(timezone) <= ctx.visible_since:
-        raise not_found(Text("There is no such page."))
+        raise not_found_error(Text("There is no such page."))
     if period.get_end(timezone) <= (created_at := groups.get_group_row(ctx.tx, ctx.group.id).created_at):
-        raise invalid_argument(
+        raise invalid_argument_error(
             "period", Text("This group began on {day}. Choose a later time.", day=LongDate(created_at))
         )
     return period
@@ -71,13 +71,13 @@ def find_report_schedule(tx: UnitOfWork, group_id: int) -> DigestSchedule | None
         (
             schedule
             for schedule in schedules.list_schedules(tx, group_id)
-            if schedule.audience == REPORT_SCHEDULE_AUDIENCE
+            if schedule.audience == DIGEST_SCHEDULE_AUDIENCE_FOR_REPORTS
         ),
         None,
     )
 
 
-def get_current_period(rule: str, now: datetime, timezone: str) -> ReportingPeriod:
+def get_current_reporting_period(rule: str, now: datetime, timezone: str) -> ReportingPeriod:
     """Return the calendar year containing `now` if the recurrence rule is yearly, or else the quarter."""
     return ReportingPeriod.containing(
         to_local_date(now, timezone), 12 if rule == RECURRENCE_RULE_BY_FREQUENCY[ReportFrequency.YEAR] else 3

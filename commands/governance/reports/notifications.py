@@ -18,7 +18,7 @@ from commands.governance.reports.commands import SubmitReport
 from commands.governance.reports.handlers import statistics
 from commands.governance.reports.lookup import (
     find_unreported_period,
-    get_current_period,
+    get_current_reporting_period,
     get_recipient_name,
     load_report_submission,
 )
@@ -35,7 +35,7 @@ GROUP_REPORT_MESSAGE_KIND, RECIPIENT_REPORT_MESSAGE_KIND = "report", "report rec
 """Message kinds for the group's and the recipient's copy. The subject is "group id/audit entry number"."""
 
 
-def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_report_due_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each group in which the caller is a facilitator and a report is due."""
     for schedule in (
         schedules.list_outstanding_reports(ctx.tx, ctx.person.id) if ctx.person.id is not None else ()
@@ -53,11 +53,11 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
         submit = make_button(Text("Write report"), SubmitReport.path, group.id, period=str(period))
         numbers = views.make_report_button(group, period, Text("See the numbers"))
         yield InboxItem(
-            with_group_name(groups.get_name_unless_current(ctx.tx, ctx.group_or_none, group.id), text),
+            with_group_name(groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, group.id), text),
             (submit, numbers),
-            due_at=get_current_period(schedule.recurrence, schedule.period_start, group.timezone).get_end(
-                group.timezone
-            ),
+            due_at=get_current_reporting_period(
+                schedule.recurrence, schedule.period_start, group.timezone
+            ).get_end(group.timezone),
             mention_if_unreachable=True,
             entity_key_override=schedule.key,
             web_link_target=numbers,
@@ -97,10 +97,10 @@ def _render_report_message(context: MessageContext[UnitOfWork], *, is_own: bool)
         [views.format_submitted_by(report, group.timezone)],
     )
     if report.period.get_end(group.timezone) > report.submitted_at:
-        footnotes.append(views.format_interim_note(report.submitted_at, group.timezone))
+        footnotes.append(views.format_period_not_ended_note(report.submitted_at, group.timezone))
     blocks: list[Block] = [
         Heading(title),
-        Paragraph(join_lines(*statistics.list_summary_lines(statistics_context))),
+        Paragraph(join_lines(*statistics.list_key_figure_lines(statistics_context))),
         *views.render_report_answers(report),
     ]
     # Activity from before a group became public stays private, including labels used only by action items
@@ -134,11 +134,11 @@ def _render_report_message(context: MessageContext[UnitOfWork], *, is_own: bool)
     )
 
 
-def render_group_report(context: MessageContext[UnitOfWork]) -> MessageContent:
+def render_report_for_own_group(context: MessageContext[UnitOfWork]) -> MessageContent:
     """Render a submitted report for the reporting group, with a button that opens it in full."""
     return _render_report_message(context, is_own=True)
 
 
-def render_recipient_report(context: MessageContext[UnitOfWork]) -> MessageContent:
+def render_report_for_recipient(context: MessageContext[UnitOfWork]) -> MessageContent:
     """Render a submitted report for its recipient, with a link if the report is public."""
     return _render_report_message(context, is_own=False)

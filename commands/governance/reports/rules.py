@@ -16,7 +16,12 @@ from bot.dates.tokenizer import MONTH_PATTERN, MONTHS, normalize_phrase, to_gram
 from bot.errors import ParseError
 from bot.frozen import frozen
 from bot.i18n import LazyText, ShortDay, Text
-from bot.i18n.input_words import compile_localized, keyword_set, list_all_input_languages, load_vocabulary
+from bot.i18n.input_words import (
+    compile_localized_pattern,
+    list_all_input_languages,
+    load_vocabulary,
+    make_keyword_set,
+)
 
 _DAY: Final = timedelta(days=1)
 _MONTHS_PER_UNIT: Final = {"month": 1, "quarter": 3, "semester": 6, "year": 12}
@@ -32,7 +37,7 @@ _RANGE_SEPARATOR: Final = (
 """A bare hyphen is a separator only between two values of the same kind, as in `july-september`."""
 
 
-_RELATIVE_PERIODS: Final = keyword_set(
+_RELATIVE_PERIODS: Final = make_keyword_set(
     "this year, last year, this quarter, last quarter, this month, last month"
 )
 """Other dates never look back, so each language's vocabulary lists these phrases specifically."""
@@ -115,14 +120,16 @@ def parse_reporting_period(raw: str, today: date) -> ReportingPeriod:
     Raises:
         ParseError: The input is not understood, or the period ends before it begins.
     """
-    plain = compile_localized(r"^(?:{from}|{of}|{between}|{for}|{in}|{since}|за)\s+").sub("", raw.strip())
-    bounds = [bound.strip() for bound in compile_localized(_RANGE_SEPARATOR).split(plain)]
+    plain = compile_localized_pattern(r"^(?:{from}|{of}|{between}|{for}|{in}|{since}|за)\s+").sub(
+        "", raw.strip()
+    )
+    bounds = [bound.strip() for bound in compile_localized_pattern(_RANGE_SEPARATOR).split(plain)]
     try:
         if len(bounds) != 2:
             period = _parse_single_period(plain, today, today)
             return (
                 ReportingPeriod(period.first_day, today)
-                if compile_localized(r"{since}\s").match(raw) and period.first_day <= today
+                if compile_localized_pattern(r"{since}\s").match(raw) and period.first_day <= today
                 else period
             )
         if re.search(r"\d{4}", bounds[1]):  # `july to september 2026`

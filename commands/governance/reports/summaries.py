@@ -20,7 +20,7 @@ PINNED_REPORT_LINK_DURATION: Final = timedelta(days=31)
 """How long the pinned card links to a report."""
 
 
-def list_recent_reports(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_pinned_card_report_links(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield pinned-card links to a report submitted in the last month and, in January, to last year's."""
     tx, group = context.tx, context.group
     year = ReportingPeriod.containing(to_local_date(context.now, group.timezone), 12, periods_ago=1)
@@ -43,7 +43,7 @@ def _existed_before(context: SummaryContext[UnitOfWork], moment: datetime) -> bo
     return groups.get_group_row(context.tx, context.group.id).created_at < moment
 
 
-def list_annual_report_link(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_annual_report_digest_lines(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a link to last year's report for the first weekly digest of a year.
 
     This serves members who see no pinned card. A private group has no public page, so each reader gets a

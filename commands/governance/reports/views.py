@@ -9,17 +9,17 @@ from typing import Final, NamedTuple
 
 from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import Block, Button, Heading, ListItem, Paragraph, StatusLine, Table, make_button
-from bot.framework.summaries import StakeholderShare, SummaryItem
+from bot.framework.summaries import CountsByStakeholderGroup, SummaryItem
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Link, Plural, ShortDay, StakeholderName, Text, verbatim_text
 from bot.models.members import Group
 from bot.rendering.phrases import (
     format_comment_count,
-    format_response_counts,
+    format_comment_response_counts,
+    format_name_or_placeholder,
+    format_text_or_erased_placeholder,
     join_commas,
     join_lines,
-    name_or_erased,
-    text_or_erased,
     with_label,
     with_overdue_count,
 )
@@ -41,13 +41,13 @@ class StakeholderTurnout(NamedTuple):
     eligible_count: int
 
 
-class ConsultationSummary(NamedTuple):
+class PublicCommentSummary(NamedTuple):
     """The comment counts of one public comment poll. Accepted comments are those that led to a change."""
 
     short_id: str
     question: str
     comment_counts: CommentCounts
-    accepted_count: int
+    accepted_comment_count: int
 
 
 @frozen
@@ -119,7 +119,7 @@ def format_objection_counts(raised: Sequence[tuple[str, bool]]) -> LazyText | No
     return with_label(Text("Objections:"), text)
 
 
-def format_consultation_totals(consultations: Sequence[ConsultationSummary]) -> LazyText | None:
+def format_consultation_totals(consultations: Sequence[PublicCommentSummary]) -> LazyText | None:
     """Format the combined comment counts of all consultations, or return None if there were none."""
     if not consultations:
         return None
@@ -127,20 +127,20 @@ def format_consultation_totals(consultations: Sequence[ConsultationSummary]) -> 
         *map(sum, zip(*(consultation.comment_counts for consultation in consultations), strict=True))
     )
     text = format_consultation_result(
-        ConsultationSummary(
-            "", "", totals, sum(consultation.accepted_count for consultation in consultations)
+        PublicCommentSummary(
+            "", "", totals, sum(consultation.accepted_comment_count for consultation in consultations)
         )
     )
     return with_label(Plural("{n} consultation:", "{n} consultations:", n=len(consultations)), text)
 
 
-def format_consultation_result(consultation: ConsultationSummary) -> LazyText:
+def format_consultation_result(consultation: PublicCommentSummary) -> LazyText:
     """Format how many comments a consultation received and how they were answered."""
     count, responses = (
         consultation.comment_counts.comment_count,
-        format_response_counts(
+        format_comment_response_counts(
             consultation.comment_counts.answered_count,
-            consultation.accepted_count,
+            consultation.accepted_comment_count,
             consultation.comment_counts.unanswered_count,
         ),
     )
@@ -170,7 +170,7 @@ def format_member_count(count: int, term_ends: Sequence[datetime]) -> LazyText:
     return with_label(Text("Members:"), text)
 
 
-def format_privileged_acts(counts: Sequence[LazyText]) -> LazyText | None:
+def format_privileged_act_counts(counts: Sequence[LazyText]) -> LazyText | None:
     """Format the counts of privileged acts as one line, or return None if there were none."""
     return with_label(Text("Use of powers:"), _format_list(counts)) if counts else None
 
@@ -211,19 +211,19 @@ def render_report_answers(submission: ReportSubmission) -> Iterable[Block]:
     """Yield a paragraph for each answer in a submitted report, headed by its question."""
     for question, answer in submission.answers:
         heading = (Text("{title}", title=Bold(question)),) if question else ()
-        yield Paragraph(join_lines(*heading, text_or_erased(answer)))
+        yield Paragraph(join_lines(*heading, format_text_or_erased_placeholder(answer)))
 
 
 def format_submitted_by(submission: ReportSubmission, timezone: str) -> LazyText:
     """Format the note that says who submitted a report and when."""
     return Text(
         "Sent by {name} on {day}.",
-        name=name_or_erased(submission.author_name),
+        name=format_name_or_placeholder(submission.author_name),
         day=ShortDay(submission.submitted_at, timezone),
     )
 
 
-def format_interim_note(as_of: datetime, timezone: str) -> LazyText:
+def format_period_not_ended_note(as_of: datetime, timezone: str) -> LazyText:
     """Format the note that the period has not ended and that the figures are those of a given day."""
     return Text("This time is not over. The numbers are those of {day}.", day=ShortDay(as_of, timezone))
 
@@ -231,7 +231,7 @@ def format_interim_note(as_of: datetime, timezone: str) -> LazyText:
 # Scheduling and submitting
 
 
-def format_readership_note(recipient: str, *, is_public: bool) -> LazyText:
+def format_who_reads_report_note(recipient: str, *, is_public: bool) -> LazyText:
     """Format the note in the submission form that says who will read the report."""
     text = Text("The numbers are added. Members read it.")
     if recipient:
@@ -277,11 +277,11 @@ def render_decision_sections(summary_items: Sequence[SummaryItem], since: dateti
 
 
 def render_consultation_table(
-    group: Group, consultations: Sequence[ConsultationSummary]
+    group: Group, consultations: Sequence[PublicCommentSummary]
 ) -> tuple[Block, ...]:
     """Render a table of consultations, in which each question links to its disposition of comments."""
 
-    def make_row(consultation: ConsultationSummary) -> tuple[LazyText, ...]:
+    def make_row(consultation: PublicCommentSummary) -> tuple[LazyText, ...]:
         target, counts = (
             MessageRef(ChannelRef.for_page(group.slug), f"answers?poll={consultation.short_id}"),
             consultation.comment_counts,
@@ -290,8 +290,8 @@ def render_consultation_table(
             "{link}", link=Link(consultation.question, target) if group.slug else consultation.question
         )
         done = (
-            format_response_counts(
-                counts.answered_count, consultation.accepted_count, counts.unanswered_count
+            format_comment_response_counts(
+                counts.answered_count, consultation.accepted_comment_count, counts.unanswered_count
             )
             if counts.comment_count
             else verbatim_text("–")
@@ -301,7 +301,7 @@ def render_consultation_table(
     table = Table(
         (Text("We asked"), Text("You said"), Text("We did")),
         tuple(map(make_row, consultations)),
-        is_stackable=True,
+        stacks_on_narrow_screens=True,
     )
     return (Heading(Text("We asked, you said, we did")), table) if consultations else ()
 
@@ -323,7 +323,9 @@ def render_labeled_action_items(
             )
 
 
-def render_balance_table(stakeholders: Sequence[str], shares: Sequence[StakeholderShare]) -> Block:
+def render_stakeholder_balance_table(
+    stakeholders: Sequence[str], shares: Sequence[CountsByStakeholderGroup]
+) -> Block:
     """Render each stakeholder group's share of each activity, with columns that add up to 100 %."""
     if not shares:
         no_groups = Text("This compares stakeholder groups. Your group has none.")

@@ -17,13 +17,21 @@ from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.charters import PollPolicy
 from bot.models.interactions import Reply
-from commands.polls.commands import OpenCall, OpenPoll
+from commands.polls.commands import OpenConsensusOrPublicCall, OpenPoll
 from commands.polls.handlers.closing.outcome import get_outcome
-from commands.polls.handlers.details import count_eligible
+from commands.polls.handlers.details import count_voters_on_roll
 from commands.polls.handlers.opening import consensus_calls, group_rules
 from commands.polls.handlers.opening.charter_limits import get_charter_limits
-from commands.polls.handlers.opening.create import get_consensus_rules, open_draft, require_not_duplicate
-from commands.polls.handlers.opening.editing import extend_for_edit, require_time_to_read_edit, reword_item
+from commands.polls.handlers.opening.create import (
+    get_consensus_rules,
+    require_not_duplicate,
+    store_and_open_draft,
+)
+from commands.polls.handlers.opening.editing import (
+    extend_deadline_for_edit,
+    require_time_to_read_edit,
+    reword_item,
+)
 from commands.polls.handlers.opening.quotas import require_daily_quota, require_poll_quota
 from commands.polls.handlers.opening.validation import PollDraft, make_poll_draft
 from commands.polls.models import POLL_CARD_KIND, BindingPollEnded, PollReopening
@@ -32,7 +40,7 @@ from commands.polls.rules.methods import BallotType, VotingMethod
 from commands.polls.rules.options import InvalidOptionsError, validate_options
 from commands.polls.rules.poll_rules import PollRules, TallyMethod, load_rules
 from commands.polls.rules.scores import RATING_SCALES, parse_scores
-from commands.polls.rules.time_slots import format_slot, is_all_day_slot, parse_slot
+from commands.polls.rules.time_slots import format_time_slot_option, is_all_day_slot, parse_time_slot_option
 from commands.polls.rules.verdict import ResultReason
 from commands.polls.views import card
 from storage.charters import charters
@@ -47,15 +55,15 @@ __all__ = [
     "MAX_RANKED_OPTIONS",
     "BindingPollEnded",
     "PollReopening",
-    "extend_for_edit",
+    "extend_deadline_for_edit",
     "find_agreed_time",
     "get_min_poll_duration",
     "group_rules",
     "open_availability_poll",
     "open_binding_consensus_call",
     "open_binding_poll",
+    "open_call_on_meeting_agreement",
     "open_election_or_recall",
-    "open_meeting_agreement",
     "open_nominations",
     "refresh_poll_card",
     "require_can_reword",
@@ -64,7 +72,7 @@ __all__ = [
     "require_poll_quota",
     "require_time_to_read_edit",
     "reword_item",
-    "was_posting_undone",
+    "was_poll_posting_undone",
 ]
 
 
@@ -137,13 +145,13 @@ def open_election_or_recall(
     duration: timedelta | None = None,
     needs_half_turnout: bool = False,
 ) -> Poll:
-    """Open an election or a recall, as a binding poll with the roll of `make_office_roll`.
+    """Open an election or a recall, as a binding poll with the roll of `make_office_vote_roll`.
 
     It is always a vote, so that no single objection blocks it, and secret where the charter allows.
 
     Args:
         ctx: The proposer's context, in the group.
-        question: The question. Without `names`, it has a `format_placeholder` in place of each name.
+        question: The question. Without `names`, it has a `format_name_placeholder` in place of each name.
         purpose: Identifies the feature that listens for `BindingPollEnded`.
         subject: What the feature needs in order to carry out the result.
         participants: The participants whom it is about, in the order of `names`.
@@ -163,14 +171,16 @@ def open_election_or_recall(
         CommandError: The charter does not allow the vote on this roll. Nothing has been written.
     """
     charter = (
-        charters.get_for_poll(ctx.tx, nominations.id)
+        charters.get_charter_at_poll_creation(ctx.tx, nominations.id)
         if nominations
-        else charters.find_in_force_at(ctx.tx, ctx.group.id, ctx.now - voter_history.RECORD_DATE_LEAD_TIME)
+        else charters.find_in_force_at(
+            ctx.tx, ctx.group.id, ctx.now - voter_history.OFFICE_VOTE_ELIGIBILITY_LEAD_TIME
+        )
     )
     policy = get_charter_limits(ctx.tx, ctx.group.id, "", [], charter).policy
     is_ranked, audit_question = len(names) > seats, "" if names else question
     command = OpenPoll(
-        question=personnel.fill_in_names(ctx.tx, ctx.group.id, audit_question) or question,
+        question=personnel.replace_name_placeholders(ctx.tx, ctx.group.id, audit_question) or question,
         method=VotingMethod.VOTE,
         secret=policy.visibility in ("", "secret")
         and not policy.cap
@@ -233,7 +243,7 @@ def _open_with_purpose(
 ) -> Poll:
     values = {"purpose": purpose, "subject": subject, "requires_half_turnout": needs_half_turnout}
     poll = prepared.poll.model_copy(update={**values, "rules": json.dumps(rules.to_json())})
-    return open_draft(ctx, replace(prepared, poll=poll))
+    return store_and_open_draft(ctx, replace(prepared, poll=poll))
 
 
 def get_min_poll_duration(tx: UnitOfWork, group_id: int, poll: PollBase | None = None) -> timedelta:
@@ -247,7 +257,7 @@ def get_min_poll_duration(tx: UnitOfWork, group_id: int, poll: PollBase | None =
     Returns:
         The duration, which is zero if the charter sets no minimum.
     """
-    charter = charters.get_for_poll(tx, poll.id) if poll else None
+    charter = charters.get_charter_at_poll_creation(tx, poll.id) if poll else None
     return get_charter_limits(tx, group_id, "", [], charter).policy.minimum or timedelta()
 
 
@@ -273,7 +283,7 @@ def open_nominations(
         ctx, OpenPoll(question=question, method=VotingMethod.NOMINATIONS, closes=closes_at), has_purpose=True
     )
     poll = prepared.poll.model_copy(update={"purpose": purpose, "subject": subject, "is_binding": False})
-    return open_draft(ctx, replace(prepared, poll=poll))
+    return store_and_open_draft(ctx, replace(prepared, poll=poll))
 
 
 def _make_candidate_options(names: Sequence[str]) -> list[str]:
@@ -300,7 +310,7 @@ def refresh_poll_card(tx: UnitOfWork, poll: PollBase) -> None:
     outbox.refresh_cards(tx, POLL_CARD_KIND, poll.key)
 
 
-def was_posting_undone(tx: UnitOfWork, poll: PollBase) -> bool:
+def was_poll_posting_undone(tx: UnitOfWork, poll: PollBase) -> bool:
     """Return whether a poll was cancelled with Undo, which is possible only before anyone has voted.
 
     Args:
@@ -338,8 +348,8 @@ def open_binding_consensus_call(
     )
     rules = json.dumps(replace(load_rules(prepared.poll.rules), is_determined_by_facilitator=False).to_json())
     poll = prepared.poll.model_copy(update={"purpose": purpose, "subject": subject, "rules": rules})
-    poll = open_draft(ctx, replace(prepared, poll=poll))
-    return Reply(card.render_poll_posted(poll, count_eligible(poll)))
+    poll = store_and_open_draft(ctx, replace(prepared, poll=poll))
+    return Reply(card.render_poll_posted_confirmation(poll, count_voters_on_roll(poll)))
 
 
 @frozen
@@ -347,10 +357,10 @@ class AgreedMeetingTime:
     """The time that an availability poll selected."""
 
     starts_at: datetime
-    available_participants: tuple[int, ...]
+    available_participant_numbers: tuple[int, ...]
     """The participants who said that they are available then."""
     poll_question: str
-    proposer_participant: int
+    proposer_number: int
     """The participant who opened the poll."""
     is_all_day: bool
     """Whether the options were whole days, in which case `starts_at` is noon UTC."""
@@ -373,13 +383,13 @@ def open_availability_poll(
         CommandError: The proposer's quota is used up, the times are invalid, or the same poll is already open.
     """
     require_poll_quota(ctx)
-    options = tuple(map(format_slot, times))
+    options = tuple(map(format_time_slot_option, times))
     prepared = make_poll_draft(
         ctx, OpenPoll(question=question, options=options, method=VotingMethod.AVAILABILITY)
     )
     require_not_duplicate(ctx.tx, prepared.poll, can_override=False)
-    poll = open_draft(ctx, prepared)
-    return poll.key, Reply(card.render_poll_posted(poll, count_eligible(poll)))
+    poll = store_and_open_draft(ctx, prepared)
+    return poll.key, Reply(card.render_poll_posted_confirmation(poll, count_voters_on_roll(poll)))
 
 
 def find_agreed_time(tx: UnitOfWork, poll_key: str) -> AgreedMeetingTime | None:
@@ -405,17 +415,21 @@ def find_agreed_time(tx: UnitOfWork, poll_key: str) -> AgreedMeetingTime | None:
     ((pick, _),) = result.verdict.option_totals
     votes = ballots.list_named_votes(tx, poll.id, 0, _MAX_VOTES_READ)
     available = (
-        vote.number
+        vote.participant_number
         for vote in votes
         if parse_scores(VotingMethod.AVAILABILITY, vote.choice).get(pick) == _AVAILABLE_SCORE
     )
     slot = poll.options[int(pick[1:]) - 1]
     return AgreedMeetingTime(
-        parse_slot(slot), tuple(available), poll.question, poll.proposer_number, is_all_day_slot(slot)
+        parse_time_slot_option(slot),
+        tuple(available),
+        poll.question,
+        poll.proposer_number,
+        is_all_day_slot(slot),
     )
 
 
-def open_meeting_agreement(
+def open_call_on_meeting_agreement(
     ctx: CommandContext[UnitOfWork], proposal: str, meeting_short_id: str, *, allow_duplicate: bool
 ) -> Reply:
     """Open a call for consensus on what a meeting agreed, so that absent members can object.
@@ -433,5 +447,7 @@ def open_meeting_agreement(
         CommandError: The call cannot be opened, for example because it is a duplicate or the quota is used up.
     """
     return consensus_calls.open_consensus_or_public_call(
-        ctx, OpenCall(question=proposal, again=allow_duplicate), meeting_short_id=meeting_short_id
+        ctx,
+        OpenConsensusOrPublicCall(question=proposal, again=allow_duplicate),
+        meeting_short_id=meeting_short_id,
     )

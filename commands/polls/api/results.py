@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from commands.polls.handlers.closing import determination
 from commands.polls.handlers.closing.announcing import announce_changed_outcome
-from commands.polls.handlers.closing.meeting_agreements import find_unopposed_evidence
+from commands.polls.handlers.closing.meeting_agreements import find_evidence_if_unopposed
 from commands.polls.handlers.closing.outcome import get_outcome
 from commands.polls.handlers.show import render_poll_page
 from commands.polls.models import PollOutcome
@@ -21,7 +21,7 @@ __all__ = [
     "announce_changed_outcome",
     "count_groups_to_merge",
     "determination",
-    "find_unopposed_evidence",
+    "find_evidence_if_unopposed",
     "format_consensus_level",
     "format_determiner_name",
     "get_lowercase_level_translations",

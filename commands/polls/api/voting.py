@@ -6,9 +6,9 @@ from bot.blocks import Button
 from bot.framework.context import CommandContext
 from bot.i18n import LazyText, Text
 from commands.polls.handlers.details import get_rules
-from commands.polls.handlers.opening.editing import postpone_for_objection
-from commands.polls.handlers.voting.eligibility import reclaim_own_vote
-from commands.polls.handlers.voting.text_version import is_current_text, list_reading_languages
+from commands.polls.handlers.opening.editing import postpone_deadline_for_objection
+from commands.polls.handlers.voting.eligibility import reclaim_vote_from_alternate
+from commands.polls.handlers.voting.text_version import is_current_text, list_caller_languages
 from commands.polls.handlers.voting.vote import remove_vote, store_vote
 from commands.polls.models import MailingListCommentReceived, VoteChanged
 from commands.polls.public_comment import guests
@@ -28,13 +28,13 @@ from storage.session import UnitOfWork
 __all__ = [
     "MailingListCommentReceived",
     "VoteChanged",
-    "cast_objection",
+    "cast_objection_vote",
     "does_objection_count_as_no",
     "format_email_choice",
     "format_item_label",
     "format_objection_author",
     "guests",
-    "has_objected",
+    "has_caller_voted_object",
     "is_current_text",
     "is_objection_a_vote",
     "list_custom_options",
@@ -42,8 +42,8 @@ __all__ = [
     "make_consensus_call_button",
     "make_poll_button",
     "parse_email_reply",
-    "postpone_for_objection",
-    "reclaim_own_vote",
+    "postpone_deadline_for_objection",
+    "reclaim_vote_from_alternate",
     "withdraw_objection_vote",
 ]
 
@@ -107,7 +107,7 @@ def is_objection_a_vote(poll: Poll) -> bool:
     return OBJECT in VotingMethod(poll.method).traits.fixed_choices
 
 
-def has_objected(poll: Poll) -> bool:
+def has_caller_voted_object(poll: Poll) -> bool:
     """Return whether the caller personally voted "object" on the current text.
 
     Args:
@@ -133,7 +133,7 @@ def does_objection_count_as_no(poll: Poll) -> bool:
     return NO in choices and not poll.has_voted and poll.visibility != VoteVisibility.SECRET
 
 
-def cast_objection(ctx: CommandContext[UnitOfWork], poll: Poll, reason: str) -> None:
+def cast_objection_vote(ctx: CommandContext[UnitOfWork], poll: Poll, reason: str) -> None:
     """Store the caller's vote as "object", without emitting `VoteChanged`.
 
     Args:
@@ -142,7 +142,7 @@ def cast_objection(ctx: CommandContext[UnitOfWork], poll: Poll, reason: str) -> 
         reason: The reason for the objection.
     """
     assert poll.voter is not None, "only eligible voters can object"
-    store_vote(ctx, poll, poll.voter, OBJECT, reason, list_reading_languages(ctx))
+    store_vote(ctx, poll, poll.voter, OBJECT, reason, list_caller_languages(ctx))
 
 
 def withdraw_objection_vote(ctx: CommandContext[UnitOfWork], poll_key: str) -> tuple[Button, ...]:

@@ -11,11 +11,17 @@ feature = Feature[UnitOfWork](
     name="letter",
     description=Text("answers by e-mail"),
     commands=(
-        Handler(commands.ShowEmailText, handlers.show_email_text),
+        Handler(commands.ShowPollTextForEmail, handlers.show_poll_text_for_email),
         Handler(commands.ReceiveReply, handlers.receive_reply),
         Handler(commands.ReceiveMailingListComment, handlers.receive_mailing_list_comment),
-        Handler(commands.RevokeExposedEmail, handlers.revoke_exposed_email),
-        Handler(commands.SubmitReply, handlers.submit_reply, customize_form=handlers.customize_reply_form),
+        Handler(commands.RevokeEmailLeakedToList, handlers.revoke_email_leaked_to_list),
+        Handler(
+            commands.SubmitEmailReplyFromWeb,
+            handlers.submit_email_reply_from_web,
+            customize_form=handlers.customize_reply_form,
+        ),
     ),
-    messages=(OutboxMessageType(notifications.RESPONSE_MESSAGE_KIND, notifications.render_queued_response),),
+    message_types=(
+        OutboxMessageType(notifications.RESPONSE_MESSAGE_KIND, notifications.render_queued_response),
+    ),
 )

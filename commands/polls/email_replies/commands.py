@@ -5,8 +5,13 @@ from __future__ import annotations
 from enum import StrEnum
 from typing import Annotated
 
-from bot.framework.buttons import EMAIL_COMMENT_PATH, EMAIL_EXPOSED_PATH, EMAIL_REPLY_PATH, EMAIL_TEXT_PATH
-from bot.framework.commands import Command, FormSpec, Permission, Scope
+from bot.framework.buttons import (
+    MAILING_LIST_REPLY_COMMAND_PATH,
+    PROCESS_EMAIL_REPLY_COMMAND_PATH,
+    RENDER_POLL_EMAIL_COMMAND_PATH,
+    REPORT_LEAKED_EMAIL_COMMAND_PATH,
+)
+from bot.framework.commands import Command, FormSpec, GroupScope, Permission
 from bot.framework.params import BoolParam, ChoiceParam, EntityParam, IntParam, LongTextParam, TextParam
 from bot.i18n import Text
 from storage.polls.polls import Poll
@@ -15,7 +20,7 @@ MAX_REPLY_LENGTH = 2000
 """The characters of a reply that are read, which is also the limit for an objection."""
 
 
-class SubmissionType(StrEnum):
+class ReplySubmissionChoice(StrEnum):
     """What the text of a reply is submitted as."""
 
     VOTE = "vote"
@@ -23,8 +28,8 @@ class SubmissionType(StrEnum):
     OBJECTION = "objection"
 
 
-class ShowEmailText(Command):
-    path = EMAIL_TEXT_PATH
+class ShowPollTextForEmail(Command):
+    path = RENDER_POLL_EMAIL_COMMAND_PATH
     description = Text("Show what an e-mail says of a poll")
     permission = Permission.ANYONE
     read_only = True
@@ -41,13 +46,13 @@ class InboundEmailCommand(Command):
     """Base class of the commands that only the email adapter can run, about an email that the bot sent."""
 
     permission = Permission.PLATFORM
-    scope = Scope.NONE
+    scope = GroupScope.NONE
 
     letter: Annotated[str, TextParam(description=Text("the mark of our e-mail"))]
 
 
 class ReceiveReply(InboundEmailCommand):
-    path = EMAIL_REPLY_PATH
+    path = PROCESS_EMAIL_REPLY_COMMAND_PATH
     description = Text("Take an answer to an e-mail")
 
     message: Annotated[str, TextParam(description=Text("its Message-ID"), max_length=500)]
@@ -62,7 +67,7 @@ class ReceiveReply(InboundEmailCommand):
 
 
 class ReceiveMailingListComment(InboundEmailCommand):
-    path = EMAIL_COMMENT_PATH
+    path = MAILING_LIST_REPLY_COMMAND_PATH
     description = Text("Take an answer on a mailing list as a comment")
 
     text: Annotated[str, LongTextParam(description=Text("what was written"), max_length=MAX_REPLY_LENGTH)]
@@ -70,12 +75,12 @@ class ReceiveMailingListComment(InboundEmailCommand):
     sender: Annotated[str, TextParam(description=Text("from whom it claims to come"))] = ""
 
 
-class RevokeExposedEmail(InboundEmailCommand):
-    path = EMAIL_EXPOSED_PATH
+class RevokeEmailLeakedToList(InboundEmailCommand):
+    path = REPORT_LEAKED_EMAIL_COMMAND_PATH
     description = Text("End an e-mail that reached a mailing list")
 
 
-class SubmitReply(Command):
+class SubmitEmailReplyFromWeb(Command):
     path = "letter post"
     description = Text("Vote or comment with what you wrote in an e-mail")
     title = Text("Is this your vote?")
@@ -89,7 +94,7 @@ class SubmitReply(Command):
     choice: Annotated[str, TextParam(description=Text("your answer"), bare=True)] = ""
     text: Annotated[str, LongTextParam(description=Text("what you wrote"), max_length=MAX_REPLY_LENGTH)] = ""
     way: Annotated[
-        SubmissionType,
-        ChoiceParam(description=Text("a vote, a comment or an objection"), choices=SubmissionType),
-    ] = SubmissionType.VOTE
+        ReplySubmissionChoice,
+        ChoiceParam(description=Text("a vote, a comment or an objection"), choices=ReplySubmissionChoice),
+    ] = ReplySubmissionChoice.VOTE
     read: Annotated[str, TextParam(description=Text("which text you have read"), hidden=True)] = ""

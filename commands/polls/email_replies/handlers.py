@@ -9,16 +9,16 @@ from typing import Any, Final
 
 from bot.addresses import AccountRef, MessageRef
 from bot.blocks import Button, Paragraph
-from bot.errors import CommandError, invalid_argument, not_found
+from bot.errors import CommandError, invalid_argument_error, not_found_error
 from bot.framework.buttons import VOTE_PATH
 from bot.framework.context import CommandContext
 from bot.framework.events import FirstCommandUsed
-from bot.framework.joining import is_first_action
+from bot.framework.joining import is_first_change_in_group
 from bot.framework.payloads import decode_payload
 from bot.i18n import Text, verbatim_text
-from bot.i18n.input_words import keyword_set, list_all_input_languages, use_input_languages
+from bot.i18n.input_words import list_all_input_languages, make_keyword_set, use_input_languages
 from bot.models.arguments import SHORT_ID_ITEM_SUFFIX_PATTERN
-from bot.models.auth import LINK_DELAY_AFTER_REVOCATION, AuthLevel
+from bot.models.auth import NEW_LINK_DELAY_AFTER_REVOCATION, AuthLevel
 from bot.models.interactions import (
     FieldType,
     Form,
@@ -38,10 +38,10 @@ from commands.polls.email_replies.commands import (
     InboundEmailCommand,
     ReceiveMailingListComment,
     ReceiveReply,
-    RevokeExposedEmail,
-    ShowEmailText,
-    SubmissionType,
-    SubmitReply,
+    ReplySubmissionChoice,
+    RevokeEmailLeakedToList,
+    ShowPollTextForEmail,
+    SubmitEmailReplyFromWeb,
 )
 from commands.polls.email_replies.notifications import queue_response
 from storage.account import revocations
@@ -50,25 +50,29 @@ from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-MAX_RESPONSES_PER_DAY: Final = 10
+MAX_DAILY_RESPONSES_PER_PERSON: Final = 10
 """The limit for one person, whose auto-responder may reply to each. A counted vote is always confirmed."""
 _SHORT_ID_PREFIX: Final = re.compile(
     rf"\s*[Pp]\s?[-–]?\s?([0-9]{{1,9}})((?:{SHORT_ID_ITEM_SUFFIX_PATTERN})?)\b[\s:.,)–-]*"
 )
 """The short id with which a reply begins if the email contained several polls."""
-_UNSUBSCRIBE_KEYWORDS: Final = keyword_set("stop unsubscribe")
+_UNSUBSCRIBE_KEYWORDS: Final = make_keyword_set("stop unsubscribe")
 """Words that unsubscribe the sender if one is alone in the first line, in any language."""
 
 
-def show_email_text(ctx: CommandContext[UnitOfWork], command: ShowEmailText) -> Reply:
+def show_poll_text_for_email(ctx: CommandContext[UnitOfWork], command: ShowPollTextForEmail) -> Reply:
     """Show the text that an email gives below a poll's question.
 
-    If it is complete and a reply can be a vote, a footnote explains how to vote.
+    If it is complete and a reply can be a vote, a footnote explains how to vote. Links are disabled for a
+    member whom someone else added.
+
+    Raises:
+        CommandError: The poll's text no longer has the digest `command.read`.
     """
     poll = command.poll
     if command.read not in ("", poll.current_text_digest):
         raise CommandError(Text("The question has changed"))
-    is_invited = ctx.membership_or_none is not None and ctx.membership.added_by != 0
+    is_invited = ctx.membership_or_none is not None and ctx.membership.added_by_participant_number != 0
     return Reply(
         views.render_poll_text(poll, _list_items(ctx, poll), command.words, allow_links=not is_invited)
     )
@@ -76,7 +80,7 @@ def show_email_text(ctx: CommandContext[UnitOfWork], command: ShowEmailText) -> 
 
 def _list_items(ctx: CommandContext[UnitOfWork], poll: Poll) -> Sequence[Poll]:
     """List a poll's items with the caller's votes."""
-    return polls.list_items(ctx.tx, poll.id, ctx.person.id) if poll.item_count else ()
+    return polls.list_poll_items(ctx.tx, poll.id, ctx.person.id) if poll.item_count else ()
 
 
 # Replies to a personal email
@@ -85,8 +89,8 @@ def _list_items(ctx: CommandContext[UnitOfWork], poll: Poll) -> Sequence[Poll]:
 def receive_reply(ctx: CommandContext[UnitOfWork], command: ReceiveReply) -> Reply:
     """Process a reply to a personal email once, and queue the response in the same transaction.
 
-    The reply may cast a vote or unsubscribe its sender. Beyond `MAX_RESPONSES_PER_DAY`, only counted votes
-    get a response.
+    The reply may cast a vote or unsubscribe its sender. Beyond `MAX_DAILY_RESPONSES_PER_PERSON`, only
+    counted votes get a response.
     """
     email, key = _get_sent_email(ctx, command), ctx.request.id
     if sent_emails.find_response(ctx.tx, key) is not None:
@@ -97,7 +101,7 @@ def receive_reply(ctx: CommandContext[UnitOfWork], command: ReceiveReply) -> Rep
     if (
         is_counted
         or sent_emails.count_responses_since(ctx.tx, str(email.account), ctx.now - DAY)
-        < MAX_RESPONSES_PER_DAY
+        < MAX_DAILY_RESPONSES_PER_PERSON
     ):
         queue_response(ctx, key, email.account, reply, email.unsubscribe_command, command.message)
     return Reply(())
@@ -107,7 +111,7 @@ def _process_reply(
     ctx: CommandContext[UnitOfWork], email: SentEmail, command: ReceiveReply
 ) -> tuple[Reply, bool]:
     """Act on a reply. Return the response, and whether a vote was counted."""
-    revoked_at = ctx.tx.find_revoked_at(email.account, is_link=False)
+    revoked_at = ctx.tx.find_access_revoked_at(email.account, is_link=False)
     if revoked_at is not None and email.sent_at <= revoked_at:
         return views.render_email_revoked(), False
     with use_input_languages(*list_all_input_languages()):
@@ -119,18 +123,18 @@ def _process_reply(
     candidates = (polls.find_in_any_group(ctx.tx, key, ctx.person.id) for key in email.poll_keys)
     poll, text = _select_poll([poll for poll in candidates if poll is not None], command.text)
     if poll is None:
-        return views.render_ambiguous_reply(), False
+        return views.render_no_single_poll_response(), False
     ctx = _make_account_context(ctx, email.account, poll.group_id)
     with use_input_languages(ctx.locale.language, ctx.group.language):
         parsed = voting.parse_email_reply(poll, text)
         if (obstacle := _find_obstacle(ctx, email, poll)) is not None:
             return obstacle, False
         if command.sender:
-            return views.render_other_sender_prompt(
+            return views.render_confirm_other_sender_prompt(
                 poll, text, parsed[0] if parsed else "", command.sender
             ), False
         if parsed is None or command.indirect:
-            return views.render_unclear_reply(poll, text), False
+            return views.render_unclear_vote_response(poll, text), False
     choice, reason = parsed
     if poll.voter is not None and (poll.has_voted or any(item.has_voted for item in _list_items(ctx, poll))):
         if choice == poll.voter.choice and reason in ("", poll.voter.reason):
@@ -139,20 +143,21 @@ def _process_reply(
     if not email.quoted_poll_hash:
         return views.render_web_vote_required(poll, views.INCOMPLETE_TEXT_NOTICE), False
     reply = _cast_email_vote(ctx, poll, choice, reason, email.quoted_poll_hash)
-    return reply, reply.accepted
+    return reply, reply.is_successful
 
 
 def _find_obstacle(ctx: CommandContext[UnitOfWork], email: SentEmail, poll: Poll) -> Reply | None:
     """Return the response if no reply to this email can be a vote, whatever it says."""
     if poll.state != "open" or ctx.now >= poll.closes_at:
-        return views.render_too_late(
-            poll, results.get_outcome(ctx.tx, poll).full_text if poll.state == "closed" else None
+        return views.render_poll_ended_response(
+            poll, results.get_outcome(ctx.tx, poll).label_with_explanation if poll.state == "closed" else None
         )
     if not voting.is_current_text(ctx, poll, email.quoted_poll_hash):
         return views.render_question_changed(poll)
     if not voting.list_email_vote_choices(poll):
         return views.render_web_vote_required(
-            poll, views.SECRET_BALLOT_NOTICE if poll.visibility == "secret" else views.COMPLEX_BALLOT_NOTICE
+            poll,
+            views.SECRET_BALLOT_NOTICE if poll.visibility == "secret" else views.BALLOT_NEEDS_WEB_PAGE_NOTICE,
         )
     return None
 
@@ -171,8 +176,8 @@ def _cast_email_vote(
     ctx: CommandContext[UnitOfWork], poll: Poll, choice: str, reason: str, digest: str
 ) -> Reply:
     """Vote as a button click in the poll's group would. For an invited member, this accepts the invitation."""
-    if is_first_action(ctx, ReceiveReply):
-        ctx.emit(FirstCommandUsed(VOTE_PATH))
+    if is_first_change_in_group(ctx, ReceiveReply):
+        ctx.emit_event(FirstCommandUsed(VOTE_PATH))
         ctx = _make_account_context(ctx, ctx.account, poll.group_id)
     try:
         vote_reply = ctx.invoke_button(
@@ -182,8 +187,8 @@ def _cast_email_vote(
         return views.render_vote_refused(
             poll, error.field_errors[0].text if error.field_errors else error.text
         )
-    if not vote_reply.accepted:
-        return views.render_web_vote_required(poll, views.COMPLEX_BALLOT_NOTICE)
+    if not vote_reply.is_successful:
+        return views.render_web_vote_required(poll, views.BALLOT_NEEDS_WEB_PAGE_NOTICE)
     names = [
         name for name in ctx.tx.list_officer_names(poll.group_id, Role.COORDINATOR) if name != ctx.person.name
     ]
@@ -203,19 +208,19 @@ def _unsubscribe(ctx: CommandContext[UnitOfWork], email: SentEmail) -> Reply:
         return views.render_unsubscribed((Paragraph(error.text),))
 
 
-def revoke_exposed_email(ctx: CommandContext[UnitOfWork], command: RevokeExposedEmail) -> Reply:
+def revoke_email_leaked_to_list(ctx: CommandContext[UnitOfWork], command: RevokeEmailLeakedToList) -> Reply:
     """Invalidate a personal email that reached a mailing list, where anyone can read its reply token.
 
     Replies to it no longer count. Its recipient's links are revoked, and they are sent a new one.
     """
     email = _get_sent_email(ctx, command)
     sent_emails.delete_sent_email(ctx.tx, email.message_id)
-    revocations.revoke_account(ctx.tx, email.account, ctx.now, includes_sessions=False)
+    revocations.revoke_account_links_and_sessions(ctx.tx, email.account, ctx.now, includes_sessions=False)
     queue_response(
-        replace(ctx, now=ctx.now + LINK_DELAY_AFTER_REVOCATION),
+        replace(ctx, now=ctx.now + NEW_LINK_DELAY_AFTER_REVOCATION),
         ctx.request.id,
         email.account,
-        views.render_email_exposed(),
+        views.render_leaked_email_warning(),
         email.unsubscribe_command,
     )
     return Reply(())
@@ -223,7 +228,7 @@ def revoke_exposed_email(ctx: CommandContext[UnitOfWork], command: RevokeExposed
 
 def _get_sent_email(ctx: CommandContext[UnitOfWork], command: InboundEmailCommand) -> SentEmail:
     if (email := ctx.tx.find_sent_email(command.letter)) is None:
-        raise not_found(Text("I do not know this e-mail."))
+        raise not_found_error(Text("I do not know this e-mail."))
     return email
 
 
@@ -266,7 +271,7 @@ def receive_mailing_list_comment(
     person_id = list_context.person.id if list_context.person else None
     poll = polls.find_in_any_group(tx, email.poll_keys[0], person_id) if email.poll_keys else None
     if poll is None or list_context.group is None or poll.group_id != list_context.group.id:
-        raise not_found(Text("I do not know this e-mail."))
+        raise not_found_error(Text("I do not know this e-mail."))
     ctx = _make_account_context(ctx, account, name=command.name)
     # The name may be forged, so it is shown beside comments here and in no other group.
     if person_id is None:
@@ -278,7 +283,7 @@ def receive_mailing_list_comment(
         if not poll.has_voted and sent_emails.find_response(tx, key := f"{poll.key} {person_id}") is None:
             queue_response(ctx, key, account, views.render_mailing_list_vote_prompt(poll, parsed[0]))
         return Reply(())
-    ctx.emit(
+    ctx.emit_event(
         voting.MailingListCommentReceived(
             poll, command.text, str(MessageRef(ctx.request.channel, email.message_id))
         )
@@ -297,16 +302,16 @@ def receive_mailing_list_comment(
 # The confirmation page
 
 
-def submit_reply(ctx: CommandContext[UnitOfWork], command: SubmitReply) -> Reply:
+def submit_email_reply_from_web(ctx: CommandContext[UnitOfWork], command: SubmitEmailReplyFromWeb) -> Reply:
     """Submit the text of an email as a vote, a comment or an objection, as its author chose on the page."""
     poll, text = command.poll, command.text
-    if command.way is SubmissionType.VOTE:
+    if command.way is ReplySubmissionChoice.VOTE:
         if not command.choice:
-            raise invalid_argument("choice", Text("Choose your answer."))
+            raise invalid_argument_error("choice", Text("Choose your answer."))
         arguments = {"choice": command.choice, "reason": text, "read": command.read}
         return ctx.invoke_button(voting.make_poll_button(poll, Text("Vote"), VOTE_PATH, **arguments))
     if not text:
-        raise invalid_argument("text", Text("Please write why."))
+        raise invalid_argument_error("text", Text("Please write why."))
     button = voting.make_poll_button(poll, Text("Post"), "objection raise", kind=command.way.value, text=text)
     return ctx.invoke_button(button)
 
@@ -322,7 +327,7 @@ def customize_reply_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str
     )
     poll_texts = (
         views.list_poll_paragraphs(poll, _list_items(ctx, poll))
-        if ctx.tx.capabilities.get(ctx.request.channel).has_pages
+        if ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages
         else ()
     )
     fields = (
@@ -346,8 +351,8 @@ def customize_reply_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str
         ),
     )
     alternatives = (
-        (SubmissionType.COMMENT, Text("Post as comment")),
-        (SubmissionType.OBJECTION, Text("Object with this")),
+        (ReplySubmissionChoice.COMMENT, Text("Post as comment")),
+        (ReplySubmissionChoice.OBJECTION, Text("Object with this")),
     )
     submit_options = tuple(
         Suggestion(submission_type.value, label) for submission_type, label in alternatives

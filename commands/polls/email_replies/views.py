@@ -11,9 +11,9 @@ from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Paragraph, Q
 from bot.errors import ErrorCode
 from bot.framework.buttons import INBOX_PATH
 from bot.i18n import Bold, LazyText, ShortDateTime, Text, verbatim_text
-from bot.i18n.translated import combine_translations, list_text_versions
+from bot.i18n.translated import combine_translations, list_original_and_translations
 from bot.models.interactions import Reply
-from bot.rendering.phrases import disable_links, join_lines
+from bot.rendering.phrases import join_lines, prevent_url_autolinking
 from bot.rendering.truncation import truncate_text
 from commands.polls.api import voting
 from storage.polls.polls import Poll
@@ -22,7 +22,7 @@ INCOMPLETE_TEXT_NOTICE: Final = Text(
     "An answer counts only if my e-mail held the whole text, and asked nothing else."
 )
 SECRET_BALLOT_NOTICE: Final = Text("This ballot is secret, and e-mails are not.")
-COMPLEX_BALLOT_NOTICE: Final = Text("This question takes more than one line.")
+BALLOT_NEEDS_WEB_PAGE_NOTICE: Final = Text("This question takes more than one line.")
 _INBOX_BUTTON: Final = ButtonRow((Button(Text("Open my inbox"), INBOX_PATH),))
 _WORD: Final = re.compile(r"[\u2e80-\u9fff]{1,2}|[^\s\u2e80-\u9fff]{1,40}")
 _MAX_HINT_CHOICES: Final = 5
@@ -59,9 +59,9 @@ def render_poll_text(
     """
     full_text = combine_translations("\n".join, list_poll_paragraphs(poll, items))
     shown = combine_translations(lambda texts: _truncate_words(texts[0], max_words), (full_text,))
-    is_complete = list_text_versions(shown) == list_text_versions(full_text)
+    is_complete = list_original_and_translations(shown) == list_original_and_translations(full_text)
     if not allow_links:
-        shown = combine_translations(lambda texts: disable_links(texts[0]), (shown,))
+        shown = combine_translations(lambda texts: prevent_url_autolinking(texts[0]), (shown,))
     quote = (Quote(verbatim_text(shown)),) if shown else ()
     if not is_complete:
         return *quote, Paragraph(Text("The whole text is on the page."))
@@ -116,7 +116,7 @@ def render_vote_refused(poll: Poll, reason: LazyText) -> Reply:
     )
 
 
-def render_unclear_reply(poll: Poll, text: str) -> Reply:
+def render_unclear_vote_response(poll: Poll, text: str) -> Reply:
     """Render the response to a reply that is not clearly a vote. Its author can submit it on the page."""
     wrote = Text("You wrote: “{text}”", text=_make_excerpt(text))
     if not text.strip():
@@ -132,7 +132,7 @@ def render_unclear_reply(poll: Poll, text: str) -> Reply:
     )
 
 
-def render_other_sender_prompt(poll: Poll, text: str, choice: str, sender: str) -> Reply:
+def render_confirm_other_sender_prompt(poll: Poll, text: str, choice: str, sender: str) -> Reply:
     """Render the question whether a reply from another address was the member's. It never goes to the sender."""
     message = join_lines(
         Text("Somebody answered for you from {address}.", address=sender),
@@ -191,7 +191,7 @@ def render_question_changed(poll: Poll) -> Reply:
     )
 
 
-def render_too_late(poll: Poll, outcome: LazyText | None) -> Reply:
+def render_poll_ended_response(poll: Poll, outcome: LazyText | None) -> Reply:
     """Render the response to a reply after a poll ended. `outcome` is None while it is being counted."""
     if poll.state == "withdrawn":
         return _render_response(
@@ -207,7 +207,7 @@ def render_too_late(poll: Poll, outcome: LazyText | None) -> Reply:
     )
 
 
-def render_ambiguous_reply() -> Reply:
+def render_no_single_poll_response() -> Reply:
     """Render the response to a reply whose email contained several polls, or none."""
     message = join_lines(Text("I cannot tell what your answer is for."), Text("Nothing is counted."))
     return Reply((Heading(Text("Please answer on the page")), Paragraph(message), _INBOX_BUTTON))
@@ -230,7 +230,7 @@ def render_unsubscribed(blocks: Sequence[Block]) -> Reply:
     )
 
 
-def render_email_exposed() -> Reply:
+def render_leaked_email_warning() -> Reply:
     """Render the warning that a personal email reached a mailing list, with a new link."""
     message = join_lines(
         Text("An e-mail that was only for you has reached a mailing list, where others can read it."),

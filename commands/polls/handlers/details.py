@@ -7,14 +7,14 @@ from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace
 
-from bot.models.charters import load_charter
+from bot.models.charters import parse_stored_charter
 from bot.models.members import Group, GroupStatus
 from commands.polls.handlers.closing import result_json
 from commands.polls.handlers.closing.outcome import get_outcome, get_visible_result
 from commands.polls.handlers.opening.method_options import add_suggested_time
 from commands.polls.handlers.voting.quorum import count_quorum_exclusions
 from commands.polls.models import PollDetails, PollOutcome, has_ended
-from commands.polls.rules.counting import adjust_for_objectors, count_poll
+from commands.polls.rules.counting import count_objectors_as_not_in_favor, count_poll
 from commands.polls.rules.early_close import is_result_certain
 from commands.polls.rules.elections import list_pairwise_results
 from commands.polls.rules.item_results import summarize_item_results
@@ -23,11 +23,11 @@ from commands.polls.rules.poll_rules import (
     PollRules,
     RollSize,
     TallyMethod,
-    count_quorum_votes,
+    count_votes_needed_for_quorum,
     load_rules,
     sum_roll_sizes,
 )
-from commands.polls.rules.quorum import NO_EXCLUSIONS, calculate_effective_quorum
+from commands.polls.rules.quorum import NO_QUORUM_EXCLUSIONS, calculate_effective_quorum
 from commands.polls.rules.results import BallotCount, ObjectionCounts, PollResult
 from commands.polls.rules.secrecy import can_show_election_count
 from commands.polls.rules.totals import count_rankings
@@ -54,7 +54,7 @@ MAX_OPEN_POLLS = 100
 """The maximum number of polls that a group can have open at once."""
 
 
-def list_open_member_polls(tx: UnitOfWork, group_id: int) -> list[Poll]:
+def list_open_votable_polls(tx: UnitOfWork, group_id: int) -> list[Poll]:
     """List a group's open polls in which members vote, leaving out calls to the public.
 
     At most `MAX_OPEN_POLLS` polls are read.
@@ -76,7 +76,7 @@ def get_roll_sizes(poll: PollBase) -> tuple[RollSize, ...]:
     return tuple(RollSize(*size[:3]) for size in json.loads(poll.roll_sizes))
 
 
-def count_eligible(poll: PollBase) -> int:
+def count_voters_on_roll(poll: PollBase) -> int:
     """Count the people who can vote in a poll."""
     return sum_roll_sizes(get_roll_sizes(poll)).eligible_count
 
@@ -97,14 +97,16 @@ def compute_result(tx: UnitOfWork, poll: PollBase, objection_summary: PollObject
     counts = tuple(iter_ballot_counts(tx, poll, rules))
     if objection_summary.objector_numbers and poll.visibility != VoteVisibility.SECRET:
         rows = ballots.list_participant_votes(tx, poll.id, objection_summary.objector_numbers)
-        counts = adjust_for_objectors(rules, counts, (BallotCount(*row) for row in rows))
+        counts = count_objectors_as_not_in_favor(rules, counts, (BallotCount(*row) for row in rows))
     objection_counts = ObjectionCounts(
         len(objection_summary.open_short_ids),
         objection_summary.resolved_count,
         len(objection_summary.overruled_short_ids),
     )
     exclusions = (
-        count_quorum_exclusions(tx, poll, objection_summary) if rules.decision_quorum else NO_EXCLUSIONS
+        count_quorum_exclusions(tx, poll, objection_summary)
+        if rules.decision_quorum
+        else NO_QUORUM_EXCLUSIONS
     )
     result = count_poll(rules, poll.options, get_roll_sizes(poll), counts, objection_counts, exclusions)
     if (
@@ -122,7 +124,7 @@ def _compute_multipart_result(
     tx: UnitOfWork, parent: PollBase, rules: PollRules, objection_summary: PollObjections
 ) -> PollResult:
     """Combine the final or interim results of the items that were not cancelled."""
-    items = [item for item in polls.list_items(tx, parent.id) if item.state != PollStatus.WITHDRAWN]
+    items = [item for item in polls.list_poll_items(tx, parent.id) if item.state != PollStatus.WITHDRAWN]
     results = {
         item.item_number: result_json.load_result(item.result)
         if item.result
@@ -165,7 +167,7 @@ def is_poll_result_certain(tx: UnitOfWork, poll: Poll) -> bool:
     if poll.item_count:
         return all(
             is_poll_result_certain(tx, item)
-            for item in polls.list_items(tx, poll.id)
+            for item in polls.list_poll_items(tx, poll.id)
             if item.state == PollStatus.OPEN
         )
     counts, exclusions = (
@@ -185,7 +187,7 @@ def count_votes_needed(tx: UnitOfWork, poll: Poll, objection_summary: PollObject
         if rules.decision_quorum
         else 0
     )
-    return max(decision_quorum, count_quorum_votes(rules.quorum_share, roll.available_count))
+    return max(decision_quorum, count_votes_needed_for_quorum(rules.quorum_share, roll.available_count))
 
 
 def count_people_who_voted(tx: UnitOfWork, poll: Poll) -> int:
@@ -207,7 +209,7 @@ def iter_ballot_counts(tx: UnitOfWork, poll: PollBase, rules: PollRules) -> Iter
     return (BallotCount(*row) for row in count_ballots(tx, poll.id))
 
 
-def build_details(
+def build_poll_details(
     tx: UnitOfWork, poll: Poll, group: Group | None = None, *, public: bool = False
 ) -> PollDetails:
     """Collect what any member may currently see of a poll or, with `public`, what the public may see."""
@@ -230,28 +232,30 @@ def build_details(
         rules=get_rules(poll),
         proposer_name=polls.get_proposer_name(tx, poll),
         roll_sizes=get_roll_sizes(poll),
-        votes_by_stakeholder=turnout,
+        vote_counts_by_stakeholder=turnout,
         votes_needed=count_votes_needed(tx, poll, objection_summary) if poll.state == PollStatus.OPEN else 0,
         result=result,
         objection_summary=objection_summary,
         admits_new_members=group.status is GroupStatus.FORMING and not poll.participant_numbers,
         shows_translation=group.language in poll.parsed_translations,
-        is_binding_by_default=load_charter(poll_charter.rules_json).get_policy(poll_charter.poll_kind).binding
+        is_binding_by_default=parse_stored_charter(poll_charter.rules_json)
+        .get_policy(poll_charter.poll_kind)
+        .binding
         is not False,
         outcome=outcome,
         previous_round_outcome=_find_previous_outcome(tx, poll, public=public),
         changes=tuple(polls.list_changes(tx, poll.id)),
         charter_version=poll_charter.version if poll_charter.is_binding_on_poll else 0,
         tie=ties.find_tie(tx, poll.id) if poll.state == PollStatus.CLOSED else None,
-        declared_interest_count=len(interests.list_conflicted_participants(tx, poll.id)),
+        declared_interest_count=len(interests.list_conflicted_participant_numbers(tx, poll.id)),
         recusal_count=len(alternates.list_recusals(tx, poll.id)),
-        departure_count=alternates.count_departures(tx, poll.id),
+        departed_voter_count=alternates.count_departed_voters(tx, poll.id),
         comment_counts=comments.count_comments(tx, poll.id) if poll.method == VotingMethod.COMMENTS else None,
         signature_counts=signatures.count_signatures(tx, poll.id)
         if poll.method == VotingMethod.SIGNATURES
         else None,
         candidates=tuple(elections.list_candidates_for_poll(tx, poll)),
-        reassignment_names=tuple(
+        reassigned_from_to_names=tuple(
             (giver, taker) for _, giver, _, taker in interests.list_reassignments(tx, poll.id)
         ),
     )

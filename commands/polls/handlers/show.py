@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import Block, Button, Heading, ListItem, Paragraph, Quote, Tone
 from bot.dates.timezones import get_timezone
-from bot.errors import CommandError, not_found, permission_denied
+from bot.errors import CommandError, not_found_error, permission_denied_error
 from bot.framework import visibility
 from bot.framework.buttons import make_next_page_button, render_search_page
 from bot.framework.context import CommandContext
@@ -19,11 +19,11 @@ from bot.i18n.catalog import format_long_date
 from bot.models.interactions import UNSET_LOCALE, Reply
 from bot.models.members import GroupStatus
 from commands.polls import permissions
-from commands.polls.commands import ListPolls, OpenPoll, PollSection, ShowPoll
+from commands.polls.commands import ListPolls, OpenPoll, PollSectionChoice, ShowPoll
 from commands.polls.handlers.closing import item_report
-from commands.polls.handlers.closing.outcome import get_outcome, get_outcomes
+from commands.polls.handlers.closing.outcome import get_outcome, get_outcomes_by_poll_id
 from commands.polls.handlers.details import (
-    build_details,
+    build_poll_details,
     can_show_named_votes,
     count_people_who_voted,
     get_roll_sizes,
@@ -31,7 +31,7 @@ from commands.polls.handlers.details import (
 )
 from commands.polls.handlers.opening.recurring import make_stop_series_button
 from commands.polls.handlers.voting import item_votes, reminders, text_version
-from commands.polls.lookup import list_polls_awaiting_vote
+from commands.polls.lookup import list_awaiting_and_proposed_polls
 from commands.polls.models import POLL_CARD_KIND, CallerVote
 from commands.polls.public_comment.handlers import show_public_call
 from commands.polls.rules.ballot_export import export_ballots
@@ -40,7 +40,7 @@ from commands.polls.rules.poll_rules import sum_roll_sizes
 from commands.polls.views import conflicts, lists, minutes, page
 from commands.polls.views import details as views
 from commands.polls.views.card import render_vote_controls
-from commands.polls.views.labels import make_repeat_button
+from commands.polls.views.labels import make_repeat_poll_button
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import interests
@@ -59,7 +59,10 @@ POLLS_PER_WEB_PAGE = 50
 
 
 def show_poll(ctx: CommandContext[UnitOfWork], command: ShowPoll) -> Reply:
-    """Show a poll's details or one of its sections, or its page if the request comes from the web."""
+    """Show a poll's details or one of its sections, or its page if the request comes from the web.
+
+    A call to the public is always shown in full.
+    """
     if command.poll.is_open_call:
         return show_public_call(ctx, command.poll)
     if ctx.is_web_page_request:
@@ -67,7 +70,7 @@ def show_poll(ctx: CommandContext[UnitOfWork], command: ShowPoll) -> Reply:
     blocks = (
         _SECTION_RENDERERS[command.part](ctx, command) if command.part else _render_details(ctx, command.poll)
     )
-    locale = ctx.group.locale if command.part is PollSection.MINUTES else UNSET_LOCALE
+    locale = ctx.group.locale if command.part is PollSectionChoice.MINUTES else UNSET_LOCALE
     return Reply(blocks, locale=locale, modal_title=verbatim_text(command.poll.question))
 
 
@@ -87,7 +90,7 @@ def can_former_member_open_ballot(ctx: CommandContext[UnitOfWork], path: str) ->
 
 def _render_details(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block, ...]:
     tx = ctx.tx
-    details = build_details(tx, poll, ctx.group, public=ctx.is_outsider)
+    details = build_poll_details(tx, poll, ctx.group, public=ctx.sees_only_public_content)
     is_member = ctx.membership_or_none is not None
     shows_voters = can_show_named_votes(poll) and is_member
     reasons = (
@@ -116,7 +119,7 @@ def _render_details(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block,
     )
     can_repeat = next_poll is None and not poll.purpose and can_use_command(ctx, get_signature(OpenPoll))
     if is_unanswered and can_repeat and not permissions.is_poll_manager(ctx, poll):
-        buttons.append(make_repeat_button(poll))  # Managers have this button in their menu.
+        buttons.append(make_repeat_poll_button(poll))  # Managers have this button in their menu.
     return views.render_poll_details(
         details,
         get_caller_vote(ctx, poll),
@@ -128,7 +131,7 @@ def _render_details(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block,
         card=_find_card(ctx, poll),
         next_round=next_poll,
         item_blocks=(*item_blocks, *voting_blocks),
-        reminders=reminders.render_reminder_counts(ctx, poll),
+        reminders=reminders.render_reminder_delivery_counts(ctx, poll),
     )
 
 
@@ -169,13 +172,15 @@ def render_poll_page(
         The page, showing only what the viewer may see.
     """
     tx = ctx.tx
-    details = build_details(tx, poll, ctx.group, public=ctx.is_outsider)
+    details = build_poll_details(tx, poll, ctx.group, public=ctx.sees_only_public_content)
     related = ctx.registry.collect_related_details(ctx, "poll", poll)
     ended_at = decision_entry.created_at if decision_entry else poll.ended_at
     earlier = polls.find_by_id(tx, poll.previous_poll_id) if poll.previous_poll_id else None
     comment_period = None
-    if earlier is not None and visibility.is_visible(ctx, "poll", earlier):
-        comment_period = page.make_poll_list_item(earlier, get_outcome(tx, earlier, public=ctx.is_outsider))
+    if earlier is not None and visibility.is_entity_visible(ctx, "poll", earlier):
+        comment_period = page.make_poll_list_item(
+            earlier, get_outcome(tx, earlier, public=ctx.sees_only_public_content)
+        )
     poll_page = page.PollPage(
         details=details,
         caller_vote=get_caller_vote(ctx, poll),
@@ -189,8 +194,8 @@ def render_poll_page(
         if ended_at
         else "",
         item_blocks=item_report.render_item_report(ctx, details) if poll.item_count else (),
-        comment_period_list_item=comment_period,
-        reminder_status_blocks=reminders.render_reminder_counts(ctx, poll),
+        preceding_comment_period_entry=comment_period,
+        reminder_status_blocks=reminders.render_reminder_delivery_counts(ctx, poll),
         manage_buttons=(*permissions.list_manage_buttons(ctx, poll), *related.manage_buttons),
     )
     return Reply(
@@ -202,7 +207,9 @@ def get_caller_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> CallerVote:
     """Return the caller's vote in a poll, with any recusal, alternate and edits since they voted."""
     voter, tx = poll.voter, ctx.tx
     if voter is None:
-        non_voter = None if ctx.person.id is None else alternates.find_non_voter(tx, poll.id, ctx.person.id)
+        non_voter = (
+            None if ctx.person.id is None else alternates.find_excluded_voter(tx, poll.id, ctx.person.id)
+        )
         if non_voter is None:
             return CallerVote(None)
         return CallerVote(
@@ -214,10 +221,17 @@ def get_caller_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> CallerVote:
     if voter.has_voted_secretly:
         choice = secret_ballots.read_own_choice(tx, poll.id, voter.membership_id, ctx.auth_level)
     if choice and poll.item_count:
-        choice = item_votes.get_overall_choice(tx, poll, voter.number, choice)
-    roll_alternates = alternates.list_roll_alternates(tx, poll.id) if voter.represented_participant else ()
+        choice = item_votes.get_overall_choice(tx, poll, voter.participant_number, choice)
+    roll_alternates = (
+        alternates.list_roll_alternates(tx, poll.id) if voter.represented_participant_number else ()
+    )
     alternate_for = next(
-        (alternate.represented_name for alternate in roll_alternates if alternate.number == voter.number), ""
+        (
+            alternate.represented_name
+            for alternate in roll_alternates
+            if alternate.participant_number == voter.participant_number
+        ),
+        "",
     )
     return CallerVote(
         choice,
@@ -239,18 +253,20 @@ def _render_voters(ctx: CommandContext[UnitOfWork], command: ShowPoll) -> tuple[
         )
     rows = ballots.list_roll_members(tx, poll.id, (command.page - 1) * VOTERS_PER_PAGE, VOTERS_PER_PAGE + 1)
     replaced_names = {
-        alternate.number: alternate.represented_name
+        alternate.participant_number: alternate.represented_name
         for alternate in alternates.list_roll_alternates(tx, poll.id)
     }
     interested, recused = (
-        interests.list_conflicted_participants(tx, poll.id),
+        interests.list_conflicted_participant_numbers(tx, poll.id),
         alternates.list_recusals(tx, poll.id) if is_first_page else [],
     )
     voters = [
         (
             member.stakeholder,
             conflicts.format_voter_name(
-                member, replaced_names.get(member.number, ""), member.number in interested
+                member,
+                replaced_names.get(member.participant_number, ""),
+                member.participant_number in interested,
             ),
         )
         for member in rows[:VOTERS_PER_PAGE]
@@ -262,7 +278,7 @@ def _render_votes(ctx: CommandContext[UnitOfWork], command: ShowPoll) -> tuple[B
     poll = command.poll
     _require_member(ctx)
     if poll.visibility == VoteVisibility.SECRET:
-        raise permission_denied(Text("This ballot is secret: nobody in the group can see a vote."))
+        raise permission_denied_error(Text("This ballot is secret: nobody in the group can see a vote."))
     if not can_show_named_votes(poll) and poll.state == PollStatus.WITHDRAWN:
         raise CommandError(Text("This poll was cancelled."))
     if not can_show_named_votes(poll):
@@ -281,13 +297,13 @@ def _with_overall_choices(tx: UnitOfWork, poll: Poll, votes: Sequence[NamedVote]
     if not poll.item_count:
         return votes
     return [
-        vote._replace(choice=item_votes.get_overall_choice(tx, poll, vote.number, vote.choice))
+        vote._replace(choice=item_votes.get_overall_choice(tx, poll, vote.participant_number, vote.choice))
         for vote in votes
     ]
 
 
 def _render_minutes(ctx: CommandContext[UnitOfWork], command: ShowPoll) -> tuple[Block, ...]:
-    details = build_details(ctx.tx, command.poll, ctx.group, public=ctx.is_outsider)
+    details = build_poll_details(ctx.tx, command.poll, ctx.group, public=ctx.sees_only_public_content)
     if details.outcome is None:
         raise CommandError(Text("There is a text for the minutes when the poll has closed."))
     return (Quote(minutes.format_minutes_paragraph(details, details.outcome), is_copyable=True),)
@@ -321,7 +337,7 @@ def _render_ballot_file(ctx: CommandContext[UnitOfWork], command: ShowPoll) -> t
 def _render_items(ctx: CommandContext[UnitOfWork], command: ShowPoll) -> tuple[Block, ...]:
     blocks = item_report.render_item_list(ctx, command.poll, command.page)
     if not blocks:
-        raise not_found(Text("There are no more parts."))
+        raise not_found_error(Text("There are no more parts."))
     return blocks
 
 
@@ -331,32 +347,32 @@ def _render_objections(ctx: CommandContext[UnitOfWork], command: ShowPoll) -> tu
 
 
 _SECTION_RENDERERS = {
-    PollSection.VOTERS: _render_voters,
-    PollSection.VOTES: _render_votes,
-    PollSection.MINUTES: _render_minutes,
-    PollSection.OBJECTIONS: _render_objections,
-    PollSection.BALLOT_FILE: _render_ballot_file,
-    PollSection.ITEMS: _render_items,
+    PollSectionChoice.VOTERS: _render_voters,
+    PollSectionChoice.VOTES: _render_votes,
+    PollSectionChoice.MINUTES: _render_minutes,
+    PollSectionChoice.OBJECTIONS: _render_objections,
+    PollSectionChoice.BALLOT_FILE: _render_ballot_file,
+    PollSectionChoice.ITEMS: _render_items,
 }
 
 
 def _find_next_page(rows: Sequence[object], page: int) -> int | None:
     """Return the number of the next page, if any. Raise `CommandError` if this page does not exist."""
     if not rows and page > 1:
-        raise not_found(Text("There is no page {page}.", page=page))
+        raise not_found_error(Text("There is no page {page}.", page=page))
     return page + 1 if len(rows) > VOTERS_PER_PAGE else None
 
 
 def _require_member(ctx: CommandContext[UnitOfWork]) -> None:
     if ctx.membership_or_none is None:
-        raise permission_denied(Text("Only members can see names."))
+        raise permission_denied_error(Text("Only members can see names."))
 
 
 # Lists
 
 
-def list_polls(ctx: CommandContext[UnitOfWork], command: ListPolls) -> Reply:
-    """List a page of the group's polls, optionally filtered by status or by words of the question."""
+def show_poll_list(ctx: CommandContext[UnitOfWork], command: ListPolls) -> Reply:
+    """Show a page of the group's polls, optionally filtered by status or by words of the question."""
     state = command.state.value if command.state else ""
     group, limit = ctx.group, POLLS_PER_WEB_PAGE if ctx.is_web_page_request else POLLS_PER_MESSAGE
     offset = (command.page - 1) * limit
@@ -380,7 +396,7 @@ def list_polls(ctx: CommandContext[UnitOfWork], command: ListPolls) -> Reply:
     )
     more_button = next_button if len(matches) > limit else None
     listed_polls = matches[:limit]
-    outcomes = get_outcomes(ctx.tx, listed_polls, public=ctx.is_outsider)
+    outcomes = get_outcomes_by_poll_id(ctx.tx, listed_polls, public=ctx.sees_only_public_content)
     if ctx.is_web_page_request:
         title = Text("Polls of {group}", group=group.name)
         entries = tuple(page.make_poll_list_item(poll, outcomes.get(poll.id)) for poll in listed_polls)
@@ -388,10 +404,10 @@ def list_polls(ctx: CommandContext[UnitOfWork], command: ListPolls) -> Reply:
     return Reply(lists.render_poll_list(listed_polls, outcomes, group, more_button))
 
 
-def render_group_page_polls(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
-    """Yield the open polls for the group's page, earliest deadline first.
+def render_open_polls_for_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
+    """Yield the open polls for the group's page, earliest deadline first, or nothing for a closed group.
 
-    The public sees the calls that it can respond to at the top.
+    The public sees the calls that it can respond to at the top, and a notice if nothing is open.
     """
     if ctx.group.status is GroupStatus.CLOSED:
         return
@@ -402,7 +418,7 @@ def render_group_page_polls(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     public_calls = [poll for poll in rows if poll.is_open_call and not poll.purpose and ctx.is_public_visitor]
     if public_calls:
         yield Heading(Text("What do you think?"))
-        yield from (page.make_invitation_list_item(poll) for poll in public_calls)
+        yield from (page.make_public_call_list_item(poll) for poll in public_calls)
     if others := [poll for poll in rows if poll not in public_calls]:
         yield Heading(Text("Being decided") if ctx.is_public_visitor else Text("Also open"))
     for poll in others:
@@ -426,7 +442,7 @@ def show_polls_to_vote_on(ctx: CommandContext[UnitOfWork]) -> Reply:
     return Reply(
         tuple(
             lists.render_pending_polls(
-                list_polls_awaiting_vote(ctx)[0], Button(Text("Show polls"), "poll list", group)
+                list_awaiting_and_proposed_polls(ctx)[0], Button(Text("Show polls"), "poll list", group)
             )
         )
     )

@@ -9,8 +9,8 @@ from bot.i18n import Text
 from commands.polls.commands import PollCommand, TextDigestParam
 
 
-class SigningCapacity(StrEnum):
-    """On whose behalf someone signs."""
+class SigningCapacityChoice(StrEnum):
+    """On whose behalf someone signs, or that they withdraw their signature."""
 
     ORGANIZATION = "organisation"
     MYSELF = "myself"
@@ -27,25 +27,25 @@ class SignLetter(PollCommand):
     form = FormSpec(Text("Sign"), ("whom", "organisation"))
 
     whom: Annotated[
-        SigningCapacity | None,
+        SigningCapacityChoice | None,
         ChoiceParam(
             description=Text("organisation, myself, or nobody to take it back"),
             label=Text("For whom?"),
-            choices=SigningCapacity,
+            choices=SigningCapacityChoice,
             labels=(
-                (SigningCapacity.ORGANIZATION, Text("My organisation")),
-                (SigningCapacity.MYSELF, Text("Myself")),
+                (SigningCapacityChoice.ORGANIZATION, Text("My organisation")),
+                (SigningCapacityChoice.MYSELF, Text("Myself")),
             ),
             aliases=(
-                (SigningCapacity.ORGANIZATION, "organization, org, my organization"),
+                (SigningCapacityChoice.ORGANIZATION, "organization, org, my organization"),
                 (
-                    SigningCapacity.MYSELF,
+                    SigningCapacityChoice.MYSELF,
                     (
                         "me, just me, for me, moi, personally, personal, personal capacity, my personal capacity,"
                         " individual, individually"
                     ),
                 ),
-                (SigningCapacity.WITHDRAW, "none, take back, personne"),
+                (SigningCapacityChoice.WITHDRAW, "none, take back, personne"),
             ),
         ),
     ] = None

@@ -6,17 +6,22 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from bot.errors import FormRequired, invalid_argument, require_change
+from bot.errors import FormRequired, invalid_argument_error, require_change
 from bot.framework.context import CommandContext
-from bot.framework.quotas import DailyQuota, get_quota_day_start, require_quota
+from bot.framework.quotas import DailyQuota, get_quota_day_start, require_remaining_quota
 from bot.framework.undo import make_undo_buttons, render_undoable_change
 from bot.i18n import Text, verbatim_text
 from bot.models.interactions import Form, Reply
 from bot.rendering.phrases import with_badge
 from commands.polls.handlers.voting import text_version
 from commands.polls.models import POLL_CARD_KIND
-from commands.polls.open_letters.commands import RemoveSignature, SigningCapacity, SignLetter, VerifySignature
-from commands.polls.open_letters.permissions import require_can_sign, require_open_letter
+from commands.polls.open_letters.commands import (
+    RemoveSignature,
+    SigningCapacityChoice,
+    SignLetter,
+    VerifySignature,
+)
+from commands.polls.open_letters.permissions import require_can_sign, require_poll_is_letter
 from commands.polls.open_letters.rules import match_organization_domain
 from commands.polls.public_comment import guests
 from commands.polls.views import open_letter as views
@@ -54,26 +59,26 @@ def customize_signature_form(
     )
     poll_argument = tuple((field.name, field.value) for field in form.fields if field.name == "poll")
     letter = Text("{letter}", letter=poll.question)
-    return text_version.pin_text_version(
+    return text_version.add_text_digest_to_form(
         replace(form, subtitle=letter, fields=fields, draft_values=(*form.draft_values, *poll_argument)), poll
     )
 
 
 def _require_current_text(ctx: CommandContext[UnitOfWork], poll: Poll, digest: str) -> None:
     if not text_version.is_current_text(ctx, poll, digest):
-        raise views.letter_changed_error(poll)
+        raise views.make_letter_changed_error(poll)
 
 
 def sign_letter(ctx: CommandContext[UnitOfWork], command: SignLetter) -> Reply:
     """Add, change or withdraw the caller's signature. Each person has at most one."""
     tx, poll = ctx.tx, command.poll
     require_can_sign(ctx, poll)
-    guests.require_not_removed(ctx)
-    number = guests.find_caller_participant(ctx)
+    guests.require_caller_not_removed(ctx)
+    number = guests.find_caller_participant_number(ctx)
     command = _resolve_capacity(command)
     earlier = signatures.find_signature(tx, poll.id, number or 0)
     before = earlier.model_dump() if earlier else None  # Signing again changes the row.
-    if command.whom is SigningCapacity.WITHDRAW:
+    if command.whom is SigningCapacityChoice.WITHDRAW:
         if number is None or before is None:
             return Reply.from_text(Text("You have not signed this letter, so you need not take it back."))
         signatures.delete_signature(tx, poll.id, number)
@@ -93,20 +98,22 @@ def sign_letter(ctx: CommandContext[UnitOfWork], command: SignLetter) -> Reply:
         if membership
         else (0,)
     )
-    require_quota(ctx, DAILY_SIGNATURE_QUOTA, used=signed_today)
-    entered_name = guests.disable_guest_links(ctx, command.organisation)
-    organization = " ".join(entered_name.split()) if command.whom is SigningCapacity.ORGANIZATION else ""
-    if command.whom is SigningCapacity.ORGANIZATION and not organization and earlier:
+    require_remaining_quota(ctx, DAILY_SIGNATURE_QUOTA, used=signed_today)
+    entered_name = guests.disable_links_if_guest(ctx, command.organisation)
+    organization = (
+        " ".join(entered_name.split()) if command.whom is SigningCapacityChoice.ORGANIZATION else ""
+    )
+    if command.whom is SigningCapacityChoice.ORGANIZATION and not organization and earlier:
         # Signing again keeps the organisation.
         organization = earlier.organization
-    if command.whom is SigningCapacity.ORGANIZATION and not organization:
-        raise invalid_argument("organisation", Text("Please write the name of your organisation."))
-    number = guests.ensure_participant(ctx)
+    if command.whom is SigningCapacityChoice.ORGANIZATION and not organization:
+        raise invalid_argument_error("organisation", Text("Please write the name of your organisation."))
+    number = guests.get_or_create_participant_number(ctx)
     address = ctx.request.platform_info.email or (
         ctx.web_links.read_email_address(tx, ctx.account) if ctx.web_links else ""
     )
     domain = match_organization_domain(normalize_name(organization), address)
-    digest = poll.parsed_text_versions.get_voter_digest(text_version.list_reading_languages(ctx))
+    digest = poll.parsed_text_versions.get_voter_digest(text_version.list_caller_languages(ctx))
     if before is not None:  # Signing again from the organisation's address may verify the signature.
         previous = before["organization"], before["text_digest"], before["verifying_email_domain"]
         require_change(previous, (organization, digest, domain or before["verifying_email_domain"]))
@@ -130,7 +137,9 @@ def sign_letter(ctx: CommandContext[UnitOfWork], command: SignLetter) -> Reply:
     )
     outbox.refresh_cards(tx, POLL_CARD_KIND, poll.key)
     blocks = views.render_letter_signed(
-        poll, organization, is_confirmed=signatures.is_confirmed(tx, poll.id, normalize_name(organization))
+        poll,
+        organization,
+        is_confirmed=signatures.is_organization_verified(tx, poll.id, normalize_name(organization)),
     )
     blocks = blocks if command.read == poll.current_text_digest else append_question_footnote(poll, blocks)
     if before is None or before["normalized_organization"] == normalize_name(organization):
@@ -143,7 +152,7 @@ def _resolve_capacity(command: SignLetter) -> SignLetter:
     """Treat a name without a capacity as an organisation. Raise `FormRequired` if neither was given."""
     if not command.organisation and command.whom is None:
         raise FormRequired(SignLetter.path)
-    return replace(command, whom=command.whom or SigningCapacity.ORGANIZATION)
+    return replace(command, whom=command.whom or SigningCapacityChoice.ORGANIZATION)
 
 
 def restore_signatures(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]) -> Reply:
@@ -178,10 +187,10 @@ def restore_signatures(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, 
 def remove_signature(ctx: CommandContext[UnitOfWork], command: RemoveSignature) -> Reply:
     """Remove all signatures under a name, such as spam, log the reason, and notify the signatories."""
     tx, poll = ctx.tx, command.poll
-    require_open_letter(ctx, poll)
+    require_poll_is_letter(ctx, poll)
     signers = signatures.list_signers_by_name(tx, poll.id, normalize_name(" ".join(command.name.split())))
     if not signers:
-        raise invalid_argument("name", Text("“{name}” has not signed this letter.", name=command.name))
+        raise invalid_argument_error("name", Text("“{name}” has not signed this letter.", name=command.name))
     before = [tx.get_one(Signature, (poll.id, number)).model_dump() for number in signers]
     for number in signers:
         signatures.delete_signature(tx, poll.id, number)
@@ -190,7 +199,7 @@ def remove_signature(ctx: CommandContext[UnitOfWork], command: RemoveSignature) 
     )
     outbox.refresh_cards(tx, POLL_CARD_KIND, poll.key)
     change_notices.add_change_notice(
-        ctx, seq, poll.question, notifications.list_person_ids(tx, poll.group_id, signers)
+        ctx, seq, poll.question, notifications.list_person_ids_for_participants(tx, poll.group_id, signers)
     )
     undo = make_undo_buttons(ctx, RemoveSignature, poll=poll.key, seq=seq, signatures=before)
     return Reply(
@@ -201,13 +210,13 @@ def remove_signature(ctx: CommandContext[UnitOfWork], command: RemoveSignature) 
 def verify_signature(ctx: CommandContext[UnitOfWork], command: VerifySignature) -> Reply:
     """Record that the caller, a facilitator, vouches for an organisation's signature, or undo that."""
     tx, poll, name = ctx.tx, command.poll, command.organisation
-    require_open_letter(ctx, poll)
+    require_poll_is_letter(ctx, poll)
     matches = signatures.list_for_organization(tx, poll.id, normalize_name(name))
     if not matches:
-        raise invalid_argument("organisation", Text("“{name}” has not signed this letter.", name=name))
+        raise invalid_argument_error("organisation", Text("“{name}” has not signed this letter.", name=name))
     require_change({bool(signature.confirmer_number) for signature in matches}, {not ctx.is_undo})
     for signature in matches:
-        signature.confirmer_number = 0 if ctx.is_undo else ctx.membership.number
+        signature.confirmer_number = 0 if ctx.is_undo else ctx.membership.participant_number
     audit.log_event(
         ctx,
         "poll.signature_unverified" if ctx.is_undo else "poll.signature_verified",

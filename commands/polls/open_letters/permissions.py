@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.i18n import Text
-from commands.polls.permissions import nomination_period_error, require_poll_open
+from commands.polls.permissions import make_nomination_period_error, require_poll_open
 from commands.polls.rules.methods import VotingMethod
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
@@ -14,13 +14,13 @@ from storage.session import UnitOfWork
 def require_can_sign(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that a poll is an open letter and is open for signatures."""
     if poll.method == VotingMethod.NOMINATIONS:
-        raise nomination_period_error(poll)
+        raise make_nomination_period_error(poll)
     if poll.method != VotingMethod.SIGNATURES:
         raise CommandError(Text("This is no letter. Nobody signs it."))
     require_poll_open(poll, ctx.now)
 
 
-def require_open_letter(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_poll_is_letter(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that a poll is an open letter, in any state."""
     if poll.method != VotingMethod.SIGNATURES:
         raise CommandError(Text("This is no letter. Nobody signs it."))

@@ -2,48 +2,48 @@
 
 from __future__ import annotations
 
-from bot.errors import permission_denied
+from bot.errors import permission_denied_error
 from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.members import JoinMethod
-from bot.rendering.phrases import disable_links
+from bot.rendering.phrases import prevent_url_autolinking
 from storage.account import erased_accounts, linking
 from storage.members import memberships
 from storage.session import UnitOfWork
 
 
-def disable_guest_links(ctx: CommandContext[UnitOfWork], text: str) -> str:
+def disable_links_if_guest(ctx: CommandContext[UnitOfWork], text: str) -> str:
     """Return a text with its links disabled, unless the caller is a member."""
-    return text if ctx.membership_or_none is not None else disable_links(text)
+    return text if ctx.membership_or_none is not None else prevent_url_autolinking(text)
 
 
-def find_caller_participant(ctx: CommandContext[UnitOfWork]) -> int | None:
+def find_caller_participant_number(ctx: CommandContext[UnitOfWork]) -> int | None:
     """Return the caller's participant number, even if they have left the group.
 
     It is None for someone who never took part or was removed.
     """
     if ctx.membership_or_none is not None:
-        return ctx.membership_or_none.number
+        return ctx.membership_or_none.participant_number
     if ctx.person.id is None:
         return None
-    membership = memberships.find_latest(ctx.tx, ctx.group.id, ctx.person.id)
-    return None if membership is None or membership.is_removed else membership.number
+    membership = memberships.find_latest_for_person(ctx.tx, ctx.group.id, ctx.person.id)
+    return None if membership is None or membership.is_removed else membership.participant_number
 
 
-def require_not_removed(ctx: CommandContext[UnitOfWork]) -> None:
+def require_caller_not_removed(ctx: CommandContext[UnitOfWork]) -> None:
     """Check that the caller was not removed from the group. Anyone else who can read a call may take part."""
     person_id, tx, group = ctx.person.id, ctx.tx, ctx.group
-    membership = None if person_id is None else memberships.find_latest(tx, group.id, person_id)
+    membership = None if person_id is None else memberships.find_latest_for_person(tx, group.id, person_id)
     accounts = [] if person_id is None else linking.list_accounts(tx, person_id)
-    if (membership is not None and membership.is_removed) or erased_accounts.was_removed_from_group(
+    if (membership is not None and membership.is_removed) or erased_accounts.was_erased_after_removal(
         tx, accounts or [ctx.account], group.id
     ):
-        raise permission_denied(
+        raise permission_denied_error(
             Text("A coordinator removed you from {group}, so you cannot comment.", group=group.name)
         )
 
 
-def ensure_participant(ctx: CommandContext[UnitOfWork]) -> int:
+def get_or_create_participant_number(ctx: CommandContext[UnitOfWork]) -> int:
     """Return the caller's participant number, adding them as a guest if they have none.
 
     A guest who has proved their email address gets the name that they give, because a forged email may have
@@ -51,12 +51,16 @@ def ensure_participant(ctx: CommandContext[UnitOfWork]) -> int:
     """
     tx, platform_info = ctx.tx, ctx.request.platform_info
     if ctx.membership_or_none is not None:
-        return ctx.membership.number
-    name = disable_links(platform_info.name or ctx.person.name or ctx.account.user)
-    person_id = tx.get_or_create_person(ctx.account, disable_links(ctx.person.name) or name, ctx.now)
-    membership = memberships.find_latest(tx, ctx.group.id, person_id)
+        return ctx.membership.participant_number
+    name = prevent_url_autolinking(platform_info.name or ctx.person.name or ctx.account.user)
+    person_id = tx.get_or_create_person(
+        ctx.account, prevent_url_autolinking(ctx.person.name) or name, ctx.now
+    )
+    membership = memberships.find_latest_for_person(tx, ctx.group.id, person_id)
     if membership is None or membership.is_removed:
         return memberships.add_guest(tx, ctx.group.id, person_id, name, ctx.now)
     if platform_info.email and platform_info.name and membership.join_method == JoinMethod.GUEST:
-        memberships.set_name(tx, membership.id, membership.group_id, person_id, membership.number, name)
-    return membership.number
+        memberships.set_name(
+            tx, membership.id, membership.group_id, person_id, membership.participant_number, name
+        )
+    return membership.participant_number

@@ -10,7 +10,7 @@ from bot.framework.context import CommandContext
 from bot.i18n import Text, verbatim_text
 from bot.models.interactions import Reply
 from commands.polls import permissions
-from commands.polls.handlers.details import build_details
+from commands.polls.handlers.details import build_poll_details
 from commands.polls.models import PollDetails
 from commands.polls.public_comment import guests
 from commands.polls.views import consultation as views
@@ -27,9 +27,9 @@ SIGNATORIES_PER_WEB_PAGE = 1000
 
 def show_public_call(ctx: CommandContext[UnitOfWork], poll: Poll) -> Reply:
     """Show a call to the public in full, in a chat or as a web page."""
-    details = build_details(ctx.tx, poll, ctx.group, public=ctx.is_outsider)
+    details = build_poll_details(ctx.tx, poll, ctx.group, public=ctx.sees_only_public_content)
     related = ctx.registry.collect_related_details(ctx, "poll", poll)
-    items = polls.list_items(ctx.tx, poll.id) if poll.item_count else ()
+    items = polls.list_poll_items(ctx.tx, poll.id) if poll.item_count else ()
     accepts_email = ctx.is_web_page_request and ctx.web_links is not None and ctx.web_links.can_send_email
     can_comment = accepts_email and poll.state == PollStatus.OPEN and details.comment_counts is not None
     manage_buttons = (*permissions.list_manage_buttons(ctx, poll), *related.manage_buttons)
@@ -76,17 +76,18 @@ def _render_signatories(ctx: CommandContext[UnitOfWork], details: PollDetails) -
         )
     elif poll.state == PollStatus.OPEN:
         has_signed = (
-            signatures.find_signature(tx, poll.id, guests.find_caller_participant(ctx) or 0) is not None
+            signatures.find_signature(tx, poll.id, guests.find_caller_participant_number(ctx) or 0)
+            is not None
         )
         signing = (
             ButtonRow(
                 (
                     open_letter.make_sign_button(poll),
-                    *open_letter.make_unsign_buttons(poll, has_signed=has_signed),
+                    *open_letter.make_withdraw_signature_buttons(poll, has_signed=has_signed),
                 )
             ),
         )
     removed = open_letter.render_signature_removals(
-        signatures.list_removals(tx, poll.group_id, poll.short_id)
+        signatures.list_signature_removals(tx, poll.group_id, poll.short_id)
     )
     return *signing, *open_letter.render_signatory_list(organizations, individuals, unlisted), *removed

@@ -5,19 +5,19 @@ from __future__ import annotations
 from bot.blocks import Button, make_button
 from bot.i18n import Text
 from bot.models.members import Group
-from bot.ports import WebLinks
+from bot.ports import WebServices
 from storage.objections import comments
 from storage.objections.comments import PollWithUnansweredComments
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 
-def list_unanswered_periods(tx: UnitOfWork, group_id: int) -> list[PollWithUnansweredComments]:
+def list_periods_with_unanswered_comments(tx: UnitOfWork, group_id: int) -> list[PollWithUnansweredComments]:
     """List the comment periods whose unanswered comments hold up the next stage.
 
     Comments that anyone could have forged are not counted.
     """
-    periods = comments.list_unanswered_polls(tx, group_id)
+    periods = comments.list_polls_with_unanswered_comments(tx, group_id)
     return [
         period._replace(unanswered_count=count)
         for period in periods
@@ -43,7 +43,7 @@ def make_respond_buttons(tx: UnitOfWork, group_id: int, poll_id: int) -> tuple[B
     )
 
 
-def format_public_url(web: WebLinks | None, poll: Poll, group: Group) -> str:
+def format_public_url(web: WebServices | None, poll: Poll, group: Group) -> str:
     """Format the URL of a poll's public page without its scheme, or return "" if there is no such page."""
     if web is None or group.public_from is None:
         return ""

@@ -22,9 +22,9 @@ from typing import Final
 from bot.models.arguments import join_list, split_list
 from commands.polls.rules.methods import (
     ABSTAIN,
+    AGREEMENT_GRADIENT_STEPS,
     CAN_LIVE_WITH,
-    FIST_STEPS,
-    GRADIENT_STEPS,
+    FIST_TO_FIVE_STEPS,
     NO,
     YES,
     BallotType,
@@ -35,9 +35,9 @@ from commands.polls.rules.options import (
     InvalidChoiceError,
     get_option_number,
     list_matching_option_keys,
-    list_option_choices,
+    list_option_keys_with_abstain,
     matches_fixed_choice,
-    normalize_loosely,
+    normalize_without_emoji_or_punctuation,
     parse_option,
     parse_option_list,
 )
@@ -55,7 +55,9 @@ def list_choices(rules: PollRules, options: Sequence[str] = ()) -> tuple[str, ..
     method = rules.method
     if method in (VotingMethod.HUM, VotingMethod.AVAILABILITY):
         return tuple(f"#{number}" for number in range(1, len(options) + 1))
-    choices = list_option_choices(options) if method.has_custom_options else method.traits.fixed_choices
+    choices = (
+        list_option_keys_with_abstain(options) if method.has_custom_options else method.traits.fixed_choices
+    )
     if rules.is_uncontested_election:
         choices = (*choices[: len(options)], NO, *choices[len(options) :])
     return tuple(choice for choice in choices if choice != ABSTAIN) if rules.forbids_abstention else choices
@@ -96,7 +98,7 @@ def _parse_by_ballot_type(method: VotingMethod, options: Sequence[str], text: st
         case BallotType.FIXED_CHOICE:
             return _parse_fixed_choice(method, text, options if method is VotingMethod.GRADIENTS else ())
         case BallotType.SINGLE_OPTION if "|" in text:
-            raise InvalidChoiceError(text, ChoiceErrorCode.TOO_MANY, list_option_choices(options))
+            raise InvalidChoiceError(text, ChoiceErrorCode.TOO_MANY, list_option_keys_with_abstain(options))
         case BallotType.SINGLE_OPTION:
             return parse_option(options, text)
         case BallotType.MULTIPLE_OPTIONS:
@@ -111,7 +113,7 @@ def _parse_uncontested(options: Sequence[str], text: str) -> str:
     """Parse an uncontested election's ballot: yes for all candidates, no for none, or a list of those approved."""
     if text == NO or not list_matching_option_keys(options, text):
         if matches_fixed_choice(text, YES):
-            return "|".join(list_option_choices(options)[: len(options)])
+            return "|".join(list_option_keys_with_abstain(options)[: len(options)])
         if matches_fixed_choice(text, NO):
             return NO
     if NO in split_list(text):  # "None of them" was ticked beside a name.
@@ -127,7 +129,9 @@ def _parse_fixed_choice(method: VotingMethod, text: str, labels: Sequence[str]) 
     if matches := list_matching_option_keys(labels, text):
         return choices[get_option_number(matches[0]) - 1]
     for choice in choices:
-        if normalize_loosely(text) == _DISPLAY_NAMES.get(choice) or matches_fixed_choice(text, choice):
+        if normalize_without_emoji_or_punctuation(text) == _DISPLAY_NAMES.get(choice) or matches_fixed_choice(
+            text, choice
+        ):
             return choice
     raise InvalidChoiceError(text, ChoiceErrorCode.UNKNOWN, choices)
 
@@ -135,13 +139,13 @@ def _parse_fixed_choice(method: VotingMethod, text: str, labels: Sequence[str]) 
 def _parse_approvals(options: Sequence[str], text: str) -> str:
     approved = {*parse_option_list(options, text)}
     if not approved:
-        raise InvalidChoiceError(text, ChoiceErrorCode.EMPTY, list_option_choices(options))
+        raise InvalidChoiceError(text, ChoiceErrorCode.EMPTY, list_option_keys_with_abstain(options))
     if ABSTAIN in approved and len(approved) > 1:
         raise InvalidChoiceError(text, ChoiceErrorCode.TOO_MANY, tuple(sorted(approved)))
     return "|".join(sorted(approved, key=get_option_number))
 
 
-def parse_vote(
+def parse_choice_leniently(
     rules: PollRules, options: Sequence[str], text: str, previous_choice: str = "", start_rank: int = 1
 ) -> tuple[str, str]:
     """Parse a vote leniently, accepting `2 1 3` as a list and ignoring repeats of an option in a list.
@@ -181,7 +185,9 @@ def split_vote_and_reason(rules: PollRules, options: Sequence[str], text: str) -
     words = re.sub(r"([，。；！])(?=\S)", r"\1 ", text, count=1).split()
     for length in range(min(len(words), _MAX_VOTE_WORDS), 0, -1):
         with suppress(InvalidChoiceError):
-            return parse_vote(rules, options, " ".join(words[:length]))[0], " ".join(words[length:])
+            return parse_choice_leniently(rules, options, " ".join(words[:length]))[0], " ".join(
+                words[length:]
+            )
     return "", text
 
 
@@ -195,7 +201,7 @@ def _remove_duplicates(options: Sequence[str], text: str) -> str:
 
 _MAX_VOTE_WORDS: Final = 40
 _DISPLAY_NAMES: Final = {CAN_LIVE_WITH: "i can live with it"} | {
-    step: step.rpartition("-")[2] for step in (*GRADIENT_STEPS, *FIST_STEPS)
+    step: step.rpartition("-")[2] for step in (*AGREEMENT_GRADIENT_STEPS, *FIST_TO_FIVE_STEPS)
 }
 """Ballot labels of the choices that are stored under a different name."""
 _NUMBER_LIST: Final = r"[0-9]{1,2}(?:\s+[0-9]{1,2})+"

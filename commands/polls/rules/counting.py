@@ -14,7 +14,7 @@ from commands.polls.rules.elections import ElectionResult, count_election
 from commands.polls.rules.houses import list_failing_houses
 from commands.polls.rules.methods import ABSTAIN, NEUTRAL_CHOICES, NO, OBJECT, YES, VotingMethod
 from commands.polls.rules.poll_rules import PollRules, RollSize
-from commands.polls.rules.quorum import NO_EXCLUSIONS, QuorumExclusions
+from commands.polls.rules.quorum import NO_QUORUM_EXCLUSIONS, QuorumExclusions
 from commands.polls.rules.results import BallotCount, ObjectionCounts, PollResult, ResultRow
 from commands.polls.rules.secrecy import list_anonymous_ballots, merge_small_groups
 from commands.polls.rules.thresholds import MAJORITY, Threshold, ThresholdBase
@@ -27,7 +27,7 @@ def count_poll(
     roll: Sequence[RollSize],
     counts: Iterable[BallotCount],
     objections: ObjectionCounts | None = None,
-    exclusions: QuorumExclusions = NO_EXCLUSIONS,
+    exclusions: QuorumExclusions = NO_QUORUM_EXCLUSIONS,
 ) -> PollResult:
     """Count a poll's ballots and return its result.
 
@@ -48,7 +48,7 @@ def count_poll(
     """
     ballot_counts = tuple(counts)
     overall = totals.make_overall_row(rules, options, roll, ballot_counts, exclusions)
-    group_rows = totals.make_group_rows(rules, options, roll, ballot_counts)
+    group_rows = totals.make_stakeholder_rows(rules, options, roll, ballot_counts)
     merged_row: ResultRow | None = None
     if rules.is_secret and rules.method is not VotingMethod.HUM:
         group_rows, merged_row = merge_small_groups(group_rows)
@@ -70,7 +70,7 @@ def count_poll(
     )
 
 
-def adjust_for_objectors(
+def count_objectors_as_not_in_favor(
     rules: PollRules, counts: Iterable[BallotCount], objectors: Iterable[BallotCount]
 ) -> tuple[BallotCount, ...]:
     """Adjust the ballot counts so that nobody who raised or supports an open objection counts in favour.
@@ -153,7 +153,7 @@ def determine_result(
     verdict = verdict or _check_blocks_and_ties(rules, base_verdict, overall, leaders, objections.open)
     if verdict is None and election_result is not None:
         base_verdict = replace(
-            base_verdict, comparisons_with_default=election_result.comparisons_with_default
+            base_verdict, comparisons_with_default=election_result.votes_versus_default_option
         )
         verdict = _make_election_verdict(
             base_verdict, election_result, blank=overall.voted_count == overall.count(ABSTAIN)

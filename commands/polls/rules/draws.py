@@ -12,7 +12,7 @@ from dataclasses import replace
 from commands.polls.rules.counting import determine_result
 from commands.polls.rules.elections import count_election
 from commands.polls.rules.methods import ABSTAIN, VotingMethod
-from commands.polls.rules.options import get_option_number, list_option_choices
+from commands.polls.rules.options import get_option_number, list_option_keys_with_abstain
 from commands.polls.rules.poll_rules import PollRules, TallyMethod
 from commands.polls.rules.results import ObjectionCounts, PollResult
 from commands.polls.rules.verdict import ResultReason
@@ -21,7 +21,7 @@ RankingCounts = tuple[tuple[str, int], ...]
 """Each counted ranking as a stored choice, with its number of ballots."""
 
 
-def needs_determination(rules: PollRules, result: PollResult) -> bool:
+def needs_determination_by_person(rules: PollRules, result: PollResult) -> bool:
     """Return whether a person must determine the outcome.
 
     This applies where the votes only inform a facilitator, and to a tie that is broken by a casting vote
@@ -39,10 +39,16 @@ def list_draw_option_keys(rules: PollRules, options: Sequence[str], result: Poll
     The list is empty if there is no tie, a casting vote applies, or no draw could make the poll pass.
     """
     tied = [option_key for option_key, votes in result.verdict.option_totals if votes != 0]
-    if result.verdict.reason is not ResultReason.TIE or not tied or needs_determination(rules, result):
+    if (
+        result.verdict.reason is not ResultReason.TIE
+        or not tied
+        or needs_determination_by_person(rules, result)
+    ):
         return ()
     if rules.method is VotingMethod.RANKED:
-        return tuple(option_key for option_key in list_option_choices(options) if option_key != ABSTAIN)
+        return tuple(
+            option_key for option_key in list_option_keys_with_abstain(options) if option_key != ABSTAIN
+        )
     if any(apply_draw(rules, options, result, (), (option_key,)).has_passed for option_key in tied):
         return tuple(sorted(tied, key=get_option_number))
     return ()

@@ -31,7 +31,7 @@ class ElectionResult:
     """The options that tie for the remaining seats."""
     runner_up_keys: tuple[str, ...] = ()
     """The options that were not elected, best first, if the method ranks them."""
-    comparisons_with_default: tuple[tuple[str, int, int], ...] = ()
+    votes_versus_default_option: tuple[tuple[str, int, int], ...] = ()
     """Debian method: each option with the ballots that rank it above and below the default option, best first."""
     has_default_option_won: bool = False
     """Whether the Debian method's default option won, so that nothing is adopted."""

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from bot.i18n.input_words import KeywordSet, compile_localized, keyword_set
+from bot.i18n.input_words import KeywordSet, compile_localized_pattern, make_keyword_set
 from commands.polls.rules.ballots import list_choices
 from commands.polls.rules.methods import ABSTAIN, AGREE, NO, OBJECT, STAND_ASIDE, YES, VotingMethod
 from commands.polls.rules.options import normalize_label
@@ -23,11 +23,11 @@ _SUPPORTED_METHODS: Final = (
     VotingMethod.CHOICE,
 )
 _CHOICE_KEYWORDS: Final[Mapping[str, KeywordSet]] = {
-    YES: keyword_set("yes, i vote yes, +1, agree, i agree, agreed, i approve, in favour, in favor"),
-    NO: keyword_set("no, i vote no, -1, i disagree, i do not agree"),
-    ABSTAIN: keyword_set("abstain, i abstain, abstention"),
-    AGREE: keyword_set("agree, i agree, agreed, yes, +1"),
-    STAND_ASIDE: keyword_set("stand aside, i stand aside, stand-aside, abstain, i abstain, abstention"),
+    YES: make_keyword_set("yes, i vote yes, +1, agree, i agree, agreed, i approve, in favour, in favor"),
+    NO: make_keyword_set("no, i vote no, -1, i disagree, i do not agree"),
+    ABSTAIN: make_keyword_set("abstain, i abstain, abstention"),
+    AGREE: make_keyword_set("agree, i agree, agreed, yes, +1"),
+    STAND_ASIDE: make_keyword_set("stand aside, i stand aside, stand-aside, abstain, i abstain, abstention"),
 }
 """Deliberately narrow, because "ok" may only acknowledge the email."""
 _BECAUSE: Final = r"[\s,;:.–—-](?={because}\b)"
@@ -50,7 +50,7 @@ _MAX_NAME_WORDS: Final = 3
 
 
 def list_email_choices(rules: PollRules, options: Sequence[str] = ()) -> tuple[str, ...]:
-    """List the choices that can be cast in an email reply.
+    """List the choices that can be cast in an email reply, which never include "object".
 
     The list is empty for methods that need the voting page, such as elections and multiple selections.
     """
@@ -65,22 +65,24 @@ def parse_email_vote(rules: PollRules, options: Sequence[str], text: str) -> tup
     A salutation, sign-off and signature are allowed. Return None unless the reply is unambiguously a vote.
     """
     text = text.strip()
-    if (salutation := compile_localized(_SALUTATION).match(text)) and not _is_qualified(salutation[0]):
+    if (salutation := compile_localized_pattern(_SALUTATION).match(text)) and not _is_qualified(
+        salutation[0]
+    ):
         text = text[salutation.end() :]
     line, _, remainder = text.partition("\n")
     answer, reason = line, ""
-    if because := compile_localized(_BECAUSE).search(line):
+    if because := compile_localized_pattern(_BECAUSE).search(line):
         answer, reason = line[: because.start()], line[because.end() :]
     clauses = [
         part
-        for clause in compile_localized(_CLAUSE_SEPARATOR).split(answer)
+        for clause in compile_localized_pattern(_CLAUSE_SEPARATOR).split(answer)
         if (part := clause.strip(" *_;:").rstrip(" –—-"))
     ]
     sign_off_index = next(
         (
             index
             for index, part in enumerate(clauses)
-            if compile_localized(_SIGN_OFF).match(normalize_label(part))
+            if compile_localized_pattern(_SIGN_OFF).match(normalize_label(part))
         ),
         len(clauses),
     )
@@ -92,7 +94,7 @@ def parse_email_vote(rules: PollRules, options: Sequence[str], text: str) -> tup
     ]
     if (
         len(matches) != 1
-        or compile_localized(_QUALIFIER).search(normalize_label(reason))
+        or compile_localized_pattern(_QUALIFIER).search(normalize_label(reason))
         or not all(map(_is_inline_sign_off, clauses[sign_off_index:]))
         or not all(map(_is_signature_line, remainder.splitlines()))
     ):
@@ -102,13 +104,14 @@ def parse_email_vote(rules: PollRules, options: Sequence[str], text: str) -> tup
 
 def _is_qualified(text: str) -> bool:
     return any(
-        compile_localized(pattern).search(normalize_label(text)) for pattern in (_QUALIFIER, _CONTRADICTION)
+        compile_localized_pattern(pattern).search(normalize_label(text))
+        for pattern in (_QUALIFIER, _CONTRADICTION)
     )
 
 
 def _is_inline_sign_off(text: str) -> bool:
     """Return whether a clause after the choice is only a sign-off or a name, unlike "will read it"."""
-    others = compile_localized(rf"{_SIGN_OFF}|\b(?:and|all)\b").sub("", text).split()
+    others = compile_localized_pattern(rf"{_SIGN_OFF}|\b(?:and|all)\b").sub("", text).split()
     return (
         _is_signature_line(text)
         and len(others) <= _MAX_NAME_WORDS
@@ -132,7 +135,7 @@ def _is_signature_line(line: str) -> bool:
     if _is_qualified(line):
         return False
     if len(words) <= 1 or (
-        len(words) <= _MAX_SIGN_OFF_LENGTH and compile_localized(_SIGN_OFF).search(normalized)
+        len(words) <= _MAX_SIGN_OFF_LENGTH and compile_localized_pattern(_SIGN_OFF).search(normalized)
     ):
         return (
             sum(letter.isalpha() and letter.lower() == letter.upper() for letter in line)

@@ -37,26 +37,31 @@ HouseVotesT = TypeVar("HouseVotesT", bound=HouseVotes)
 class HouseThreshold:
     """One way to carry a motion: a threshold for any one house, and optionally another for all the others."""
 
-    one_house: Threshold
-    other_houses: Threshold | None
+    threshold_for_one_house: Threshold
+    threshold_for_other_houses: Threshold | None
 
     @property
-    def is_uniform(self) -> bool:
+    def is_same_for_all_houses(self) -> bool:
         """Whether every house must meet the same threshold."""
-        return self.one_house == self.other_houses
+        return self.threshold_for_one_house == self.threshold_for_other_houses
 
     def iter_thresholds_by_house(self, house_count: int) -> Iterator[tuple[Threshold | None, ...]]:
-        """Yield the threshold of each house, once for each house that could be the one to meet `one_house`."""
-        for leading in range(1 if self.is_uniform else house_count):
+        """Yield the threshold of each house, once for each house that could meet `threshold_for_one_house`."""
+        for leading in range(1 if self.is_same_for_all_houses else house_count):
             yield tuple(
-                self.one_house if house == leading else self.other_houses for house in range(house_count)
+                self.threshold_for_one_house if house == leading else self.threshold_for_other_houses
+                for house in range(house_count)
             )
 
     def __str__(self) -> str:
         """Return the canonical form, which `parse_house_thresholds` accepts."""
-        if self.is_uniform:
-            return f"{self.one_house} each"
-        return f"{self.one_house} and {self.other_houses}" if self.other_houses else f"{self.one_house} one"
+        if self.is_same_for_all_houses:
+            return f"{self.threshold_for_one_house} each"
+        return (
+            f"{self.threshold_for_one_house} and {self.threshold_for_other_houses}"
+            if self.threshold_for_other_houses
+            else f"{self.threshold_for_one_house} one"
+        )
 
 
 HouseThresholds = tuple[HouseThreshold, ...]

@@ -129,7 +129,10 @@ def _parse_number(number: str) -> tuple[int, ...]:
 
 
 def make_item_text(number: str, content: str) -> ItemText:
-    """Build an item whose title is the first line of `content`, truncated if necessary."""
+    """Build an item whose title is the first line of `content`, and whose text is the rest.
+
+    A title that is too long is truncated, and the text then holds all of `content`.
+    """
     title, _, text = content.strip().partition("\n")
     if len(title) > MAX_ITEM_TITLE_LENGTH:
         title, text = f"{title[: MAX_ITEM_TITLE_LENGTH - 1].rstrip()}…", content.strip()
@@ -248,6 +251,6 @@ def _split_clause(clause: str) -> tuple[str, str, str]:
     return clause, "", ""
 
 
-def strip_all_keyword(text: str) -> str:
+def strip_word_all_from_vote(text: str) -> str:
     """Reduce `yes to all` or `all yes` to `yes`."""
     return re.sub(r"(?i)^all\s+|(?:\s+(?:to|on|for))?\s+all(?:\s+parts)?$", "", text.strip())

@@ -9,13 +9,13 @@ from bot.frozen import frozen
 from commands.polls.rules.methods import ABSTAIN, VotingMethod
 from commands.polls.rules.scores import parse_scores
 
-SCORED_ITEM_OPTIONS = ("it",)
+SCORED_ITEM_PLACEHOLDER_OPTIONS = ("it",)
 """The option list of a scored item. It has one placeholder, because the score applies to the item itself."""
 CONFLICT_OF_INTEREST_CHOICE = "interest"
 """The input with which a voter declares an interest in an item instead of scoring it."""
 MAX_TOP_ITEMS = 3
 """The number of top-scoring items that a result names."""
-MIN_ANONYMOUS_SCORES = 5
+MIN_SCORES_FOR_ANONYMITY = 5
 """The fewest scores whose average does not reveal an individual score."""
 
 

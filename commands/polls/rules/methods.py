@@ -19,15 +19,15 @@ OBJECT: Final = "object"
 CAN_LIVE_WITH: Final = "live"
 """The rough consensus response "I can live with it" (RFC 7282, section 2)."""
 
-GRADIENT_STEPS: Final = tuple(f"step-{step}" for step in range(1, 9))
+AGREEMENT_GRADIENT_STEPS: Final = tuple(f"step-{step}" for step in range(1, 9))
 """Sam Kaner's gradients of agreement, from whole-hearted endorsement to veto."""
-GRADIENT_VETO: Final = GRADIENT_STEPS[-1]
-FIST_STEPS: Final = tuple(f"fist-{fingers}" for fingers in range(6))
+GRADIENT_VETO: Final = AGREEMENT_GRADIENT_STEPS[-1]
+FIST_TO_FIVE_STEPS: Final = tuple(f"fist-{fingers}" for fingers in range(6))
 """The fist-to-five scale, from no fingers to five."""
-BLOCKING_FIST_STEPS: Final = FIST_STEPS[:3]
+BLOCKING_FIST_TO_FIVE_STEPS: Final = FIST_TO_FIVE_STEPS[:3]
 """Fewer than three fingers."""
 
-NEUTRAL_CHOICES: Final = frozenset({ABSTAIN, STAND_ASIDE, GRADIENT_STEPS[3]})
+NEUTRAL_CHOICES: Final = frozenset({ABSTAIN, STAND_ASIDE, AGREEMENT_GRADIENT_STEPS[3]})
 """The choices that count as participation but take no side."""
 
 
@@ -124,7 +124,7 @@ class MethodTraits:
     choices_against: tuple[str, ...] = ()
     blocking_choices: tuple[str, ...] = ()
     """The choices of which a single vote blocks the proposal."""
-    immediately_public_choice: str = ""
+    choice_that_reveals_voter: str = ""
     """The choice whose voters are named to the group immediately, or "" if there is none."""
     secrecy: SecrecyPolicy = SecrecyPolicy.OPTIONAL
     silence_is_assent: bool = False
@@ -151,7 +151,7 @@ _CONSENT_TRAITS: Final = MethodTraits(
     choices_in_favor=(AGREE,),
     choices_against=(OBJECT,),
     blocking_choices=(OBJECT,),
-    immediately_public_choice=OBJECT,
+    choice_that_reveals_voter=OBJECT,
     secrecy=SecrecyPolicy.NEVER,
 )
 _CALL_TRAITS: Final = replace(_CONSENT_TRAITS, fixed_choices=(AGREE, ABSTAIN, OBJECT), silence_is_assent=True)
@@ -164,16 +164,16 @@ _TRAITS: Final[dict[VotingMethod, MethodTraits]] = {
     VotingMethod.APPROVAL: MethodTraits(BallotType.MULTIPLE_OPTIONS),
     VotingMethod.CONSENT: _CONSENT_TRAITS,
     VotingMethod.GRADIENTS: MethodTraits(
-        fixed_choices=GRADIENT_STEPS,
-        choices_in_favor=(*GRADIENT_STEPS[:3], GRADIENT_STEPS[5]),
+        fixed_choices=AGREEMENT_GRADIENT_STEPS,
+        choices_in_favor=(*AGREEMENT_GRADIENT_STEPS[:3], AGREEMENT_GRADIENT_STEPS[5]),
         blocking_choices=(GRADIENT_VETO,),
-        immediately_public_choice=GRADIENT_VETO,
+        choice_that_reveals_voter=GRADIENT_VETO,
         secrecy=SecrecyPolicy.NEVER,
     ),
     VotingMethod.FIST_TO_FIVE: MethodTraits(
-        fixed_choices=(*FIST_STEPS, ABSTAIN),
-        choices_in_favor=FIST_STEPS[3:],
-        blocking_choices=BLOCKING_FIST_STEPS,
+        fixed_choices=(*FIST_TO_FIVE_STEPS, ABSTAIN),
+        choices_in_favor=FIST_TO_FIVE_STEPS[3:],
+        blocking_choices=BLOCKING_FIST_TO_FIVE_STEPS,
         secrecy=SecrecyPolicy.NEVER,
     ),
     VotingMethod.LAZY_CONSENSUS: _CALL_TRAITS,
@@ -181,7 +181,7 @@ _TRAITS: Final[dict[VotingMethod, MethodTraits]] = {
     VotingMethod.ROUGH_CONSENSUS: MethodTraits(
         fixed_choices=(CAN_LIVE_WITH, ABSTAIN, OBJECT),
         choices_in_favor=(CAN_LIVE_WITH,),
-        immediately_public_choice=OBJECT,
+        choice_that_reveals_voter=OBJECT,
         secrecy=SecrecyPolicy.NEVER,
         is_decided_by_count=False,
     ),

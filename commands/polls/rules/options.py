@@ -14,8 +14,8 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import Final
 
-from bot.i18n.input_words import keyword_set, list_option_words
-from bot.i18n.translated import list_text_versions
+from bot.i18n.input_words import list_poll_option_spellings, make_keyword_set
+from bot.i18n.translated import list_original_and_translations
 from bot.models.arguments import split_list
 from bot.parse.lists import parse_list
 from commands.polls.rules.methods import ABSTAIN, BallotType
@@ -101,7 +101,7 @@ def validate_options(options: Sequence[str], ballot_type: BallotType = BallotTyp
         raise InvalidOptionsError(OptionsErrorCode.TOO_FEW, tuple(options))
 
 
-def list_option_choices(options: Sequence[str]) -> tuple[str, ...]:
+def list_option_keys_with_abstain(options: Sequence[str]) -> tuple[str, ...]:
     """List the option keys in order, followed by `abstain` unless one of the options is an abstention."""
     choices = tuple(f"#{number}" for number in range(1, len(options) + 1))
     has_abstention = any(map(_is_abstention, options))
@@ -126,12 +126,15 @@ def parse_option(options: Sequence[str], text: str) -> str:
         raise InvalidChoiceError(
             text, ChoiceErrorCode.AMBIGUOUS, tuple(sorted(matches, key=get_option_number))
         )
-    raise InvalidChoiceError(text, ChoiceErrorCode.UNKNOWN, list_option_choices(options))
+    raise InvalidChoiceError(text, ChoiceErrorCode.UNKNOWN, list_option_keys_with_abstain(options))
 
 
 def _match_options(options: Sequence[str], text: str) -> set[str]:
     """Return every option that the text can name. `1` is ambiguous if the second option is called "Room 1"."""
-    normalized, valid_choices = _strip_punctuation(normalize_label(text)), list_option_choices(options)
+    normalized, valid_choices = (
+        _strip_punctuation(normalize_label(text)),
+        list_option_keys_with_abstain(options),
+    )
     if _OPTION_KEY.fullmatch(normalized):
         return {f"#{int(normalized[1:])}"} & set(valid_choices)
     matches = set(list_matching_option_keys(options, text))
@@ -147,18 +150,23 @@ def _match_options(options: Sequence[str], text: str) -> set[str]:
 
 def matches_fixed_choice(text: str, choice: str) -> bool:
     """Return whether the text names a fixed choice, such as `yes`, in English or in an active language."""
-    return normalize_loosely(text).replace("-", " ") in list_option_words(choice.replace("-", " "))
+    return normalize_without_emoji_or_punctuation(text).replace("-", " ") in list_poll_option_spellings(
+        choice.replace("-", " ")
+    )
 
 
 def _is_abstention(label: str) -> bool:
-    return matches_fixed_choice(label, ABSTAIN) or normalize_loosely(label) in ("abstention", "no opinion")
+    return matches_fixed_choice(label, ABSTAIN) or normalize_without_emoji_or_punctuation(label) in (
+        "abstention",
+        "no opinion",
+    )
 
 
 def _filter_options(options: Sequence[str], predicate: Callable[[str], bool]) -> set[str]:
     return {
         f"#{number}"
         for number, label in enumerate(options, 1)
-        if any(map(predicate, list_text_versions(label)))
+        if any(map(predicate, list_original_and_translations(label)))
     }
 
 
@@ -168,12 +176,17 @@ def list_matching_option_keys(options: Sequence[str], text: str) -> tuple[str, .
     Only the closest matches are returned. The comparison ignores case at first, then also accents, then
     emoji, and finally surrounding punctuation.
     """
-    for normalize in (_normalize_case, normalize_label, normalize_without_emoji, normalize_loosely):
+    for normalize in (
+        _normalize_case,
+        normalize_label,
+        normalize_without_emoji,
+        normalize_without_emoji_or_punctuation,
+    ):
         normalized = normalize(text)
         if matches := tuple(
             f"#{number}"
             for number, label in enumerate(options, 1)
-            if normalized in map(normalize, list_text_versions(label))
+            if normalized in map(normalize, list_original_and_translations(label))
         ):
             return matches
     return ()
@@ -222,8 +235,11 @@ def normalize_without_emoji(text: str) -> str:
     return normalize_label(re.sub(_EMOJI, " ", text)) or normalize_label(text)
 
 
-def normalize_loosely(text: str) -> str:
-    """Normalise text and remove its emoji and surrounding punctuation: `*Pizza!*` gives `pizza`."""
+def normalize_without_emoji_or_punctuation(text: str) -> str:
+    """Normalise text and remove its emoji and surrounding punctuation: `*Pizza!*` gives `pizza`.
+
+    The punctuation stays if nothing, or only a number, would remain.
+    """
     normalized = normalize_without_emoji(text)
     stripped = _strip_punctuation(normalized)
     return normalized if not stripped or stripped.isdecimal() else stripped
@@ -249,9 +265,9 @@ _STEP: Final = re.compile(r"(?:#|step[- ])?[0-9]{1,4}")
 
 
 _YES_NO_KEYWORDS: Final = {
-    "yes": keyword_set("yes"),
-    "no": keyword_set("no"),
-    "abstain": keyword_set("abstain, abstention"),
+    "yes": make_keyword_set("yes"),
+    "no": make_keyword_set("no"),
+    "abstain": make_keyword_set("abstain, abstention"),
 }
 
 

@@ -55,6 +55,7 @@ class RollSize:
     stakeholder_name: str
     eligible_count: int
     available_count: int
+    """The number of eligible voters who are not absent."""
 
 
 def sum_roll_sizes(roll: Iterable[RollSize]) -> RollSize:
@@ -68,7 +69,7 @@ def sum_roll_sizes(roll: Iterable[RollSize]) -> RollSize:
 def remove_voter_from_sizes(
     roll: Iterable[RollSize], stakeholder: str, *, available: bool
 ) -> tuple[RollSize, ...]:
-    """Return the roll sizes after a voter recuses themselves without an alternate.
+    """Return the roll sizes with one voter fewer in a stakeholder group, as after a recusal or a departure.
 
     `available` says whether that voter counted as available.
     """
@@ -85,7 +86,7 @@ def remove_voter_from_sizes(
 def add_voter_to_sizes(
     roll: Iterable[RollSize], stakeholder: str, *, available: bool
 ) -> tuple[RollSize, ...]:
-    """Return the roll sizes after a voter in this stakeholder group returns to the roll."""
+    """Return the roll sizes with one more voter in a stakeholder group, who is also available if `available`."""
     return tuple(
         replace(
             size, eligible_count=size.eligible_count + 1, available_count=size.available_count + available
@@ -115,7 +116,7 @@ MULTI_SEAT_METHODS: Final = (TallyMethod.SCOTTISH_STV, TallyMethod.SCHULZE)
 """The tally methods that can fill several seats. The Schulze method elects the top of its ranking."""
 
 
-def count_quorum_votes(quorum: Fraction, available_voters: int) -> int:
+def count_votes_needed_for_quorum(quorum: Fraction, available_voters: int) -> int:
     """Return the number of votes that meets a fractional quorum, rounded up."""
     return -(-quorum.numerator * available_voters // quorum.denominator)
 
@@ -124,7 +125,7 @@ def count_quorum_votes(quorum: Fraction, available_voters: int) -> int:
 class PollRules:
     """The voting method, quorums and thresholds of one poll.
 
-    `get_rule_key` gives each field's key in charters, the audit log and the stored JSON.
+    `get_charter_key_for_rule` gives each field's key in charters, the audit log and the stored JSON.
 
     Raises:
         ValueError: The rules are out of range or contradict each other.
@@ -224,8 +225,8 @@ class PollRules:
 
     def to_json(self) -> dict[str, str | int]:
         """Serialise the rules as strings and integers, omitting default values."""
-        values = {get_rule_key(rule.name): getattr(self, rule.name) for rule in fields(self)}
-        defaults = {get_rule_key(rule.name): rule.default for rule in fields(self)}
+        values = {get_charter_key_for_rule(rule.name): getattr(self, rule.name) for rule in fields(self)}
+        defaults = {get_charter_key_for_rule(rule.name): rule.default for rule in fields(self)}
         return {
             name: int(value) if isinstance(value, int) else _FORMATTERS.get(name, str)(value)
             for name, value in values.items()
@@ -254,7 +255,7 @@ def load_rules(text: str) -> PollRules:
     return PollRules.from_json(json.loads(text))
 
 
-def get_rule_key(field_name: str) -> str:
+def get_charter_key_for_rule(field_name: str) -> str:
     """Return the key that a `PollRules` field has in charters, the audit log and the stored JSON."""
     return _KEY_BY_FIELD.get(field_name, field_name)
 

@@ -16,7 +16,7 @@ from bot.dates.timezones import get_timezone, get_weekend_days
 from bot.frozen import frozen
 from bot.models.charter_values import MIN_VOTERS_FOR_DECISION, QuorumRule
 from commands.polls.rules.methods import OBJECT, VotingMethod
-from commands.polls.rules.poll_rules import count_quorum_votes
+from commands.polls.rules.poll_rules import count_votes_needed_for_quorum
 
 _SMALL_GROUP_SIZE: Final = 4 * MIN_VOTERS_FOR_DECISION
 """The largest group in which a quarter of the members is no more than `MIN_VOTERS_FOR_DECISION`."""
@@ -26,8 +26,8 @@ _SMALL_GROUP_SIZE: Final = 4 * MIN_VOTERS_FOR_DECISION
 class DecisionQuorum:
     """The number of votes that a binding decision needs, initially and after the waiting period."""
 
-    initial_votes: int
-    reduced_votes: int
+    initial_votes_needed: int
+    reduced_votes_needed: int
 
 
 @frozen
@@ -40,7 +40,7 @@ class QuorumExclusions:
     """Whether the proposer or their alternate has voted, in which case at least one other vote is needed."""
 
 
-NO_EXCLUSIONS: Final = QuorumExclusions()
+NO_QUORUM_EXCLUSIONS: Final = QuorumExclusions()
 
 
 def calculate_default_reduced_quorum(eligible_voters: int) -> int:
@@ -50,7 +50,9 @@ def calculate_default_reduced_quorum(eligible_voters: int) -> int:
     the nearest vote (3Q in the Debian Constitution, section 4.2).
     """
     debian = (isqrt(9 * eligible_voters) + 1) // 2
-    return max(MIN_VOTERS_FOR_DECISION, min(count_quorum_votes(Fraction(1, 4), eligible_voters), debian))
+    return max(
+        MIN_VOTERS_FOR_DECISION, min(count_votes_needed_for_quorum(Fraction(1, 4), eligible_voters), debian)
+    )
 
 
 def calculate_decision_quorum(rule: QuorumRule, eligible_voters: int, method: VotingMethod) -> DecisionQuorum:
@@ -58,8 +60,8 @@ def calculate_decision_quorum(rule: QuorumRule, eligible_voters: int, method: Vo
 
     A fixed number that the group chose applies even if it exceeds the rule's share.
     """
-    initial = count_quorum_votes(rule.share, eligible_voters)
-    if rule.reduced_after is None:
+    initial = count_votes_needed_for_quorum(rule.required_share_of_members, eligible_voters)
+    if rule.time_until_reduced_quorum is None:
         reduced = initial
     elif rule.reduced_quorum:
         reduced = min(rule.reduced_quorum, eligible_voters)

@@ -12,7 +12,7 @@ from commands.polls.rules.options import (
     ChoiceErrorCode,
     InvalidChoiceError,
     get_option_number,
-    list_option_choices,
+    list_option_keys_with_abstain,
     parse_option,
     parse_option_list,
 )
@@ -35,7 +35,7 @@ def parse_ranking(options: Sequence[str], text: str) -> str:
     else:
         tiers = [[option_key] for option_key in parse_option_list(options, text)]
     if not tiers:
-        raise InvalidChoiceError(text, ChoiceErrorCode.EMPTY, list_option_choices(options))
+        raise InvalidChoiceError(text, ChoiceErrorCode.EMPTY, list_option_keys_with_abstain(options))
     ranked = [option_key for tier in tiers for option_key in tier]
     if ABSTAIN in ranked and len(ranked) > 1:
         raise InvalidChoiceError(

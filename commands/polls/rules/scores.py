@@ -9,14 +9,14 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from bot.i18n.input_words import keyword_set, to_english_keywords
+from bot.i18n.input_words import make_keyword_set, to_english_keywords
 from bot.models.arguments import join_list, split_list
 from commands.polls.rules.methods import ABSTAIN, VotingMethod
 from commands.polls.rules.options import (
     ChoiceErrorCode,
     InvalidChoiceError,
     get_option_number,
-    list_option_choices,
+    list_option_keys_with_abstain,
     matches_fixed_choice,
     normalize_label,
     parse_option,
@@ -41,8 +41,8 @@ _RATING_ALIASES: Final[Mapping[VotingMethod, Mapping[str, str]]] = {
 
 _PAIR: Final = re.compile(r"(.+?)[\s:]+(\S+)")
 """Matches `Prices 5`, `prices: 5` and `2 maybe`."""
-_NONE_KEYWORDS: Final = keyword_set(ALL_LOWEST_RATINGS_CHOICE)
-_ALL_KEYWORDS: Final = keyword_set("all")
+_NONE_KEYWORDS: Final = make_keyword_set(ALL_LOWEST_RATINGS_CHOICE)
+_ALL_KEYWORDS: Final = make_keyword_set("all")
 
 
 def parse_ratings(method: VotingMethod, options: Sequence[str], text: str) -> str:
@@ -71,7 +71,9 @@ def parse_ratings(method: VotingMethod, options: Sequence[str], text: str) -> st
             entries = words if all(map(str.isdecimal, words)) else split_list(text)
             available = [parse_option(options, entry) for entry in entries]
             if ABSTAIN in available:
-                raise InvalidChoiceError(text, ChoiceErrorCode.UNKNOWN, list_option_choices(options))
+                raise InvalidChoiceError(
+                    text, ChoiceErrorCode.UNKNOWN, list_option_keys_with_abstain(options)
+                )
             return format_ratings(method, dict.fromkeys(available, "yes"))
         text = join_list(pairs)
     ratings: dict[str, str] = {}

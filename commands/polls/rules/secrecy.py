@@ -15,7 +15,7 @@ from commands.polls.rules.poll_rules import PollRules
 from commands.polls.rules.results import BallotCount, PollResult, ResultRow
 from commands.polls.rules.verdict import ResultReason
 
-MIN_ANONYMOUS_VOTES: Final = 5
+MIN_VOTES_FOR_ANONYMITY: Final = 5
 """The fewest votes whose totals are considered anonymous."""
 
 
@@ -25,8 +25,8 @@ def count_groups_to_merge(votes: Sequence[int]) -> int:
     `votes` holds the number of votes in each group, in ascending order. If the small groups have too few
     votes even together, the next smallest group is added.
     """
-    size = sum(number < MIN_ANONYMOUS_VOTES for number in votes)
-    while 0 < size < len(votes) and sum(votes[:size]) < MIN_ANONYMOUS_VOTES:
+    size = sum(number < MIN_VOTES_FOR_ANONYMITY for number in votes)
+    while 0 < size < len(votes) and sum(votes[:size]) < MIN_VOTES_FOR_ANONYMITY:
         size += 1
     return size
 
@@ -93,7 +93,7 @@ def suppress_small_counts(result: PollResult) -> PollResult:
 def can_show_election_count(rules: PollRules, result: PollResult) -> bool:
     """Return whether the full count of an election can be shown without revealing a secret ballot."""
     return not result.overall_row.is_withheld and (
-        not rules.is_secret or result.overall_row.voted_count >= MIN_ANONYMOUS_VOTES
+        not rules.is_secret or result.overall_row.voted_count >= MIN_VOTES_FOR_ANONYMITY
     )
 
 
@@ -105,4 +105,4 @@ def list_anonymous_ballots(rows: Iterable[BallotCount]) -> tuple[tuple[str, int]
     votes: Counter[str] = Counter()
     for row in rows:
         votes[row.choice] += row.ballot_count
-    return tuple(sorted(votes.items())) if votes.total() >= MIN_ANONYMOUS_VOTES else ()
+    return tuple(sorted(votes.items())) if votes.total() >= MIN_VOTES_FOR_ANONYMITY else ()

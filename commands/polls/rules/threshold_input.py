@@ -3,7 +3,7 @@
 from fractions import Fraction
 from typing import Final
 
-from bot.i18n.input_words import compile_localized
+from bot.i18n.input_words import compile_localized_pattern
 from bot.models.charter_values import parse_ratio
 from commands.polls.rules.houses import parse_house_thresholds
 from commands.polls.rules.thresholds import Threshold, parse_share
@@ -34,7 +34,7 @@ def parse_quorum_input(text: str) -> Fraction | int | Threshold:
     Raises:
         ValueError: The text is none of them.
     """
-    match = compile_localized(_VOTER_COUNT).fullmatch(text.casefold().strip())
+    match = compile_localized_pattern(_VOTER_COUNT).fullmatch(text.casefold().strip())
     if match and text.strip() != "1":
         return int(match[1])
     try:

@@ -13,7 +13,7 @@ from fractions import Fraction
 from typing import Final
 
 from bot.frozen import frozen
-from bot.i18n.input_words import compile_localized, keyword_set, to_english_keywords
+from bot.i18n.input_words import compile_localized_pattern, make_keyword_set, to_english_keywords
 
 _MAX_INPUT_LENGTH: Final = 64  # Longer input is rejected as malformed.
 _DENOMINATOR_LIMIT: Final = 10**12  # Ensures that a formatted fraction can be parsed again.
@@ -94,7 +94,9 @@ class Threshold:
             InvalidFractionError: The text is malformed or out of range.
         """
         amount = _normalize(text)
-        match = re.fullmatch(_NUMERIC_THRESHOLD, amount) or compile_localized(_THRESHOLD).fullmatch(amount)
+        match = re.fullmatch(_NUMERIC_THRESHOLD, amount) or compile_localized_pattern(_THRESHOLD).fullmatch(
+            amount
+        )
         if match is None:
             raise InvalidFractionError(text, FractionErrorCode.SYNTAX)
         sign, amount, base = match.groups()
@@ -126,13 +128,13 @@ def is_valid_share(value: Fraction) -> bool:
     return 0 <= value <= 1 and value.denominator < _DENOMINATOR_LIMIT
 
 
-_MORE_THAN_KEYWORDS: Final = keyword_set(">, more than, over")
+_MORE_THAN_KEYWORDS: Final = make_keyword_set(">, more than, over")
 _BASE_WIDTH: Final = {
     ThresholdBase.FOR_AND_AGAINST: 0,
     ThresholdBase.ALL_BALLOTS: 1,
     ThresholdBase.ELIGIBLE_VOTERS: 2,
 }
-_MAJORITY_KEYWORDS: Final = keyword_set("majority, simple, 50%+1, half plus one")
+_MAJORITY_KEYWORDS: Final = make_keyword_set("majority, simple, 50%+1, half plus one")
 _NAMED_SHARES: Final = {
     "half": _HALF,
     "third": Fraction(1, 3),
@@ -164,7 +166,7 @@ def _normalize(text: str) -> str:
 
 def _parse_fraction(text: str, amount: str) -> Fraction:
     """Parse an `amount` such as `2/3`, `66.7%`, `0.6` or `two thirds`. Errors quote the original `text`."""
-    words = compile_localized(_ARTICLE).sub("", amount.replace("-", " "), count=1)
+    words = compile_localized_pattern(_ARTICLE).sub("", amount.replace("-", " "), count=1)
     if named := [
         _NAMED_SHARES[word] for word in (words, *to_english_keywords(words)) if word in _NAMED_SHARES
     ]:

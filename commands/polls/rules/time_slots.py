@@ -24,7 +24,7 @@ SLOT_FORMAT: Final = "%Y-%m-%dT%H:%MZ"
 """The format of a time slot stored as a poll option. It is in UTC and sorts chronologically."""
 
 
-def format_slot(start: date) -> str:
+def format_time_slot_option(start: date) -> str:
     """Format a datetime (in UTC) or a date as a poll option. A date is the same in every time zone."""
     return f"{start.astimezone(UTC):{SLOT_FORMAT}}" if isinstance(start, datetime) else start.isoformat()
 
@@ -34,7 +34,7 @@ def is_all_day_slot(slot_key: str) -> bool:
     return "T" not in slot_key
 
 
-def parse_slot(slot_key: str) -> datetime:
+def parse_time_slot_option(slot_key: str) -> datetime:
     """Parse a stored time slot into a UTC datetime. An all-day slot gives noon."""
     if is_all_day_slot(slot_key):
         return datetime.combine(date.fromisoformat(slot_key), time(12), UTC)
@@ -105,7 +105,7 @@ def _evaluate_slot(
     timezones = {response.timezone for response in responses}
     is_night = {
         timezone: not is_all_day_slot(slot_key)
-        and is_night_time(to_local_time(parse_slot(slot_key), timezone))
+        and is_night_time(to_local_time(parse_time_slot_option(slot_key), timezone))
         for timezone in timezones
     }
     for response in responses:

@@ -13,14 +13,14 @@ from commands.polls.rules.poll_rules import (
     MIN_VOTES_FOR_SECRET_RESULT,
     PollRules,
     RollSize,
-    count_quorum_votes,
+    count_votes_needed_for_quorum,
     sum_roll_sizes,
 )
 from commands.polls.rules.quorum import QuorumExclusions, calculate_effective_quorum
 from commands.polls.rules.rankings import parse_tiers
 from commands.polls.rules.results import BallotCount, ResultRow
 from commands.polls.rules.scores import ALL_LOWEST_RATINGS_CHOICE, RATING_SCALES, parse_scores
-from commands.polls.rules.secrecy import MIN_ANONYMOUS_VOTES
+from commands.polls.rules.secrecy import MIN_VOTES_FOR_ANONYMITY
 
 
 def make_overall_row(
@@ -37,7 +37,7 @@ def make_overall_row(
     """
     total = sum_roll_sizes(roll)
     quorum = max(
-        count_quorum_votes(rules.quorum_share, total.available_count),
+        count_votes_needed_for_quorum(rules.quorum_share, total.available_count),
         MIN_VOTES_FOR_SECRET_RESULT if rules.is_secret else 0,
     )
     quorum = max(
@@ -47,13 +47,13 @@ def make_overall_row(
     row = _make_row(rules, options, None, total, quorum, counts)
     decision_quorum = calculate_effective_quorum(rules.decision_quorum, total.eligible_count, exclusions)
     if rules.is_secret and 0 < row.voted_count < max(
-        MIN_VOTES_FOR_SECRET_RESULT, min(decision_quorum, MIN_ANONYMOUS_VOTES)
+        MIN_VOTES_FOR_SECRET_RESULT, min(decision_quorum, MIN_VOTES_FOR_ANONYMITY)
     ):
         row = replace(row, totals_by_choice=(), is_withheld=True)
     return replace(row, decision_quorum=decision_quorum)
 
 
-def make_group_rows(
+def make_stakeholder_rows(
     rules: PollRules, options: Sequence[str], roll: Sequence[RollSize], counts: Sequence[BallotCount]
 ) -> tuple[ResultRow, ...]:
     """Add up the ballots of each stakeholder group. No group quorum applies to voters without a group.
@@ -69,7 +69,7 @@ def make_group_rows(
     group_rows = []
     for size in roll:
         quorum = (
-            count_quorum_votes(rules.stakeholder_quorum_share, size.available_count)
+            count_votes_needed_for_quorum(rules.stakeholder_quorum_share, size.available_count)
             if size.stakeholder_name
             else 0
         )
@@ -92,9 +92,9 @@ def _make_row(
 ) -> ResultRow:
     voted = sum(row.ballot_count for row in rows)
     counted = apply_affiliation_cap(rows, rules.max_votes_per_affiliation)
-    counts = dict.fromkeys(list_result_columns(rules, options), 0)
+    counts = dict.fromkeys(list_result_column_keys(rules, options), 0)
     for row in counted:
-        for column, number in get_ballot_contributions(rules.method, row.choice).items():
+        for column, number in get_ballot_points_by_column(rules.method, row.choice).items():
             counts[column] = counts.get(column, 0) + row.ballot_count * number
     if rules.method is VotingMethod.HUM:
         counts = _calculate_hum_volumes(counts, voted) if stakeholder is None else {}
@@ -109,7 +109,7 @@ def _make_row(
     )
 
 
-def list_result_columns(rules: PollRules, options: Sequence[str]) -> tuple[str, ...]:
+def list_result_column_keys(rules: PollRules, options: Sequence[str]) -> tuple[str, ...]:
     """List the keys that a result row counts: the choices, or a yes and a maybe key for each time slot."""
     choices = list_choices(rules, options)
     if rules.method is VotingMethod.AVAILABILITY:
@@ -117,7 +117,7 @@ def list_result_columns(rules: PollRules, options: Sequence[str]) -> tuple[str, 
     return choices
 
 
-def get_ballot_contributions(method: VotingMethod, choice: str) -> dict[str, int]:
+def get_ballot_points_by_column(method: VotingMethod, choice: str) -> dict[str, int]:
     """Return the amount that one ballot with this stored choice adds to each result column."""
     match method.traits.ballot_type:
         case BallotType.RANKING:
@@ -133,7 +133,7 @@ def get_ballot_contributions(method: VotingMethod, choice: str) -> dict[str, int
 
 def _calculate_hum_volumes(counts: dict[str, int], voted: int) -> dict[str, int]:
     """Reduce each option's hum to a volume from 1 to 3, or return nothing if too few voted to stay anonymous."""
-    if voted < MIN_ANONYMOUS_VOTES:
+    if voted < MIN_VOTES_FOR_ANONYMITY:
         return {}
     max_volume = voted * (len(RATING_SCALES[VotingMethod.HUM]) - 1)
     return {

@@ -14,7 +14,7 @@ from storage.session import UnitOfWork
 
 def list_deadline_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
     """Yield a calendar event for each poll's deadline. Closing early moves it, and cancelling cancels it."""
-    for poll in reporting.list_with_deadline(tx, group_id, since):
+    for poll in reporting.list_polls_closing_after(tx, group_id, since):
         closed_at = poll.ended_at if poll.state == PollStatus.CLOSED else None
         yield CalendarEvent(
             uid=poll.key,

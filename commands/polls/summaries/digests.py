@@ -11,7 +11,7 @@ from commands.polls.handlers.closing.outcome import get_outcome
 from commands.polls.models import POLL_CARD_KIND, PollOutcome
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.verdict import ResultReason
-from commands.polls.summaries.participation import list_silent_stakeholder_warnings
+from commands.polls.summaries.participation import list_non_voting_stakeholder_warnings
 from storage.objections import comments
 from storage.polls import closed, polls
 from storage.polls.states import PollStatus
@@ -45,7 +45,7 @@ def _list_ended_polls(context: SummaryContext[UnitOfWork], section: SummarySecti
         )
         is_answered = outcome.is_adopted is not None
         if section is (SummarySection.DECIDED if is_answered else SummarySection.UNDECIDED):
-            text = outcome.full_text if context.is_for_coordinator else outcome.short_text
+            text = outcome.label_with_explanation if context.is_for_coordinator else outcome.label_as_sentence
             ended_at = row.decision.decided_at if row.decision else poll.ended_at or poll.closes_at
             yield SummaryItem(
                 ended_at,
@@ -111,16 +111,16 @@ def list_agenda_suggestions(context: SummaryContext[UnitOfWork]) -> Iterable[Sum
             ):
                 yield SummaryItem(
                     poll.ended_at or poll.closes_at,
-                    outcome.full_text,
+                    outcome.label_with_explanation,
                     title=poll.question,
                     agenda_short_ids=poll.short_id,
                 )
 
 
-def list_upcoming_polls(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Yield the polls that open in the coming period, except check-ins.
+def list_upcoming_polls_and_warnings(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+    """Yield the polls that open in the coming period, except check-ins, and warnings for coordinators.
 
-    Coordinators also get a warning for each stakeholder group that has stopped voting.
+    There is a warning for each stakeholder group that has stopped voting.
     """
     for poll in reversed(
         polls.list_polls(context.tx, context.group.id, PollStatus.SCHEDULED, None, MAX_DIGEST_POLLS)
@@ -129,4 +129,4 @@ def list_upcoming_polls(context: SummaryContext[UnitOfWork]) -> Iterable[Summary
             text = Text("Opens {opens}.", opens=RelativeTime(poll.opens_at))
             yield SummaryItem(poll.opens_at, text, title=poll.question)
     if context.is_for_coordinator:
-        yield from list_silent_stakeholder_warnings(context)
+        yield from list_non_voting_stakeholder_warnings(context)

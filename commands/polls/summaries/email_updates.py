@@ -36,7 +36,9 @@ def list_result_updates(context: SummaryContext[UnitOfWork]) -> Iterator[EmailUp
         outcome = get_outcome(tx, row, public=is_public)
         blocks: tuple[Block, ...] = outcome.blocks
         if outcome.is_adopted and (
-            follow_ups := action_items.list_for_poll(tx, group.id, poll.short_id, MAX_FOLLOW_UP_ACTION_ITEMS)
+            follow_ups := action_items.list_open_for_poll(
+                tx, group.id, poll.short_id, MAX_FOLLOW_UP_ACTION_ITEMS
+            )
         ):
             blocks += (
                 Paragraph(
@@ -53,15 +55,15 @@ def list_result_updates(context: SummaryContext[UnitOfWork]) -> Iterator[EmailUp
             occurred_at=row.decision.decided_at if row.decision else poll.ended_at or poll.closes_at,
             title=verbatim_text(poll.question),
             subject=outcome.format_headline(poll.question),
-            essential_content=outcome.short_text,
+            essential_content=outcome.label_as_sentence,
             blocks=blocks,
-            button=button,
+            show_entity_button=button,
             group_id=group.id,
             short_id=outcome.decision_short_id or poll.short_id,
             poll_short_id=poll.short_id,
             is_public=is_public,
-            summary_line=outcome.full_text,
-            section=SummarySection.UNDECIDED if outcome.is_adopted is None else SummarySection.DECIDED,
+            summary_line=outcome.label_with_explanation,
+            digest_section=SummarySection.UNDECIDED if outcome.is_adopted is None else SummarySection.DECIDED,
         )
 
 

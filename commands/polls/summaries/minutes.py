@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from bot.framework.email_updates import link_title
-from bot.framework.summaries import MeetingOutput, MinutesLine
+from bot.framework.email_updates import link_title_to_entity_page
+from bot.framework.summaries import MeetingOutcomeKind, MinutesLine
 from bot.i18n import ShortDay, Text
-from bot.parse.tokenizer import parse_item_id
-from bot.rendering.phrases import ensure_full_stop, name_or_erased, with_label
+from bot.parse.tokenizer import parse_short_id_with_item
+from bot.rendering.phrases import ensure_full_stop, format_name_or_placeholder, with_label
 from commands.polls.handlers.closing.determination import is_determined_by_person
 from commands.polls.handlers.closing.outcome import get_outcome
 from commands.polls.models import PollOutcome
@@ -20,7 +20,7 @@ from storage.session import UnitOfWork
 
 def _find_poll(tx: UnitOfWork, group_id: int, short_id: str) -> Poll | None:
     """Return the poll with a short id, unless it is a check-in, which minutes leave out."""
-    number, item_number = parse_item_id(short_id, "p")
+    number, item_number = parse_short_id_with_item(short_id, "p")
     poll = polls.find_by_number(tx, group_id, number, None, item_number)
     return None if poll is None or poll.is_check_in else poll
 
@@ -35,16 +35,20 @@ def make_opened_minutes_line(tx: UnitOfWork, group_id: int, short_id: str, name:
         return None
     deadline = ShortDay(poll.closes_at)
     if poll.meeting_short_id:
-        agreed = with_label(Text("Agreed:"), link_title(ensure_full_stop(poll.question), group_id, short_id))
+        agreed = with_label(
+            Text("Agreed:"), link_title_to_entity_page(ensure_full_stop(poll.question), group_id, short_id)
+        )
         text = Text("{agreed} Objections until {day}.", agreed=agreed, day=deadline)
         if poll.state != PollStatus.CLOSED or pending_outcomes.find_for_poll(tx, poll.id):
-            return MinutesLine(text, short_id, MeetingOutput.PROPOSAL)
+            return MinutesLine(text, short_id, MeetingOutcomeKind.PROPOSAL)
         outcome = _get_minutes_outcome(tx, poll)
-        return MinutesLine(join_sentences(text, outcome.full_text), short_id, _classify_outcome(outcome))
-    question = link_title(poll.question, group_id, short_id)
+        return MinutesLine(
+            join_sentences(text, outcome.label_with_explanation), short_id, _classify_outcome(outcome)
+        )
+    question = link_title_to_entity_page(poll.question, group_id, short_id)
     text = Text(
         "{name} asked the members until {day}: {question}",
-        name=name_or_erased(name),
+        name=format_name_or_placeholder(name),
         day=deadline,
         question=question,
     )
@@ -74,8 +78,10 @@ def make_outcome_minutes_line(tx: UnitOfWork, poll: Poll) -> MinutesLine:
             still stands.
     """
     outcome = _get_minutes_outcome(tx, poll)
-    question = link_title(poll.question, poll.group_id, outcome.decision_short_id or poll.short_id)
-    text = Text("{result} {question}", result=outcome.full_text, question=question)
+    question = link_title_to_entity_page(
+        poll.question, poll.group_id, outcome.decision_short_id or poll.short_id
+    )
+    text = Text("{result} {question}", result=outcome.label_with_explanation, question=question)
     return MinutesLine(text, poll.short_id, _classify_outcome(outcome))
 
 
@@ -84,6 +90,8 @@ def _get_minutes_outcome(tx: UnitOfWork, poll: Poll) -> PollOutcome:
     return get_outcome(tx, poll, public=people.get_group(tx, poll.group_id).public_from is not None)
 
 
-def _classify_outcome(outcome: PollOutcome) -> MeetingOutput | None:
+def _classify_outcome(outcome: PollOutcome) -> MeetingOutcomeKind | None:
     """Classify an outcome as a decision if it has a decision number and was not set aside."""
-    return MeetingOutput.DECISION if outcome.decision_short_id and outcome.is_adopted is not None else None
+    return (
+        MeetingOutcomeKind.DECISION if outcome.decision_short_id and outcome.is_adopted is not None else None
+    )

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from datetime import timedelta
 from typing import Final
 
-from bot.framework.summaries import StakeholderShare, SummaryContext, SummaryItem
+from bot.framework.summaries import CountsByStakeholderGroup, SummaryContext, SummaryItem
 from bot.i18n import StakeholderName, Text
 from bot.rendering.role_labels import capitalize_first
 from commands.polls.handlers.closing import result_json
@@ -15,16 +15,16 @@ from storage.polls import reporting
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
-SILENCE_LOOKBACK_PERIOD: Final = timedelta(days=91)
-SILENT_POLLS_BEFORE_WARNING: Final = 3
+NON_VOTING_LOOKBACK_PERIOD: Final = timedelta(days=91)
+MISSED_POLLS_BEFORE_STAKEHOLDER_WARNING: Final = 3
 """Consecutive polls without a vote from a stakeholder group, after which coordinators are told."""
 
 
-def list_silent_stakeholder_warnings(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_non_voting_stakeholder_warnings(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a warning for each stakeholder group that could have voted in the latest polls but did not."""
-    ended = reporting.list_ended_polls(context.tx, context.group.id, context.now - SILENCE_LOOKBACK_PERIOD)
+    ended = reporting.list_ended_polls(context.tx, context.group.id, context.now - NON_VOTING_LOOKBACK_PERIOD)
     last = [poll for poll in ended if poll.state == PollStatus.CLOSED and poll.result][
-        -SILENT_POLLS_BEFORE_WARNING:
+        -MISSED_POLLS_BEFORE_STAKEHOLDER_WARNING:
     ]
     silent = [
         {
@@ -35,12 +35,14 @@ def list_silent_stakeholder_warnings(context: SummaryContext[UnitOfWork]) -> Ite
         for poll in last
     ]
     for name in (
-        sorted(filter(None, set.intersection(*silent))) if len(last) == SILENT_POLLS_BEFORE_WARNING else ()
+        sorted(filter(None, set.intersection(*silent)))
+        if len(last) == MISSED_POLLS_BEFORE_STAKEHOLDER_WARNING
+        else ()
     ):
         text = Text(
             "{stakeholder} has not voted in the last {n} polls.",
             stakeholder=StakeholderName(capitalize_first(name)),
-            n=SILENT_POLLS_BEFORE_WARNING,
+            n=MISSED_POLLS_BEFORE_STAKEHOLDER_WARNING,
         )
         yield SummaryItem(last[0].ended_at or context.now, text, is_urgent=True)
 
@@ -55,13 +57,17 @@ def summarize_turnout(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryIt
         yield SummaryItem(context.now, text)
 
 
-def count_stakeholder_votes(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:
+def summarize_votes_by_stakeholder(context: SummaryContext[UnitOfWork]) -> Iterable[CountsByStakeholderGroup]:
     """Yield the number of votes by stakeholder group, in polls that are open or closed in the period.
 
     Secret polls are included, because who took part is not secret.
     """
     counts = Counter(
-        dict(reporting.count_open_votes(context.tx, context.group.id) if context.until >= context.now else ())
+        dict(
+            reporting.count_open_poll_votes_by_stakeholder(context.tx, context.group.id)
+            if context.until >= context.now
+            else ()
+        )
     )
     for ended in reporting.list_ended_polls(context.tx, context.group.id, context.since):
         if (
@@ -72,4 +78,4 @@ def count_stakeholder_votes(context: SummaryContext[UnitOfWork]) -> Iterable[Sta
             for row in result_json.load_result(ended.result).stakeholder_rows:
                 counts[row.stakeholder_name or ""] += row.voted_count
     counts.pop("", None)  # Members without a stakeholder group do not affect the balance.
-    yield StakeholderShare(Text("Voted"), counts)
+    yield CountsByStakeholderGroup(Text("Voted"), counts)

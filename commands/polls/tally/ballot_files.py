@@ -6,7 +6,7 @@ import codecs
 import unicodedata
 from typing import Final
 
-from bot.errors import invalid_argument
+from bot.errors import invalid_argument_error
 from bot.i18n import Text
 from commands.polls.tally.blt import parse_blt
 from commands.polls.tally.debian_sheets import is_tally_sheet, parse_tally_sheet
@@ -26,7 +26,7 @@ def decode_ballot_file(content: bytes) -> str:
         CommandError: The file is too large or is not text.
     """
     if len(content) > MAX_BALLOT_FILE_BYTES:
-        raise invalid_argument(
+        raise invalid_argument_error(
             "file",
             Text("The file has more than {size} MB, and is not read.", size=MAX_BALLOT_FILE_BYTES // 2**20),
         )
@@ -39,7 +39,7 @@ def decode_ballot_file(content: bytes) -> str:
         if any(unicodedata.category(char) == "Cc" and char not in "\t\n\r\f" for char in set(text)):
             break
         return text.replace("\r\n", "\n").replace("\r", "\n")
-    raise invalid_argument("file", Text("This is no text file. Save it as UTF-8, then try again."))
+    raise invalid_argument_error("file", Text("This is no text file. Save it as UTF-8, then try again."))
 
 
 def parse_ballot_file(text: str) -> BallotSet:
@@ -57,6 +57,6 @@ def parse_ballot_file(text: str) -> BallotSet:
     content_lines = (line for line in text.split("\n") if line.strip() and not line.lstrip().startswith("#"))
     if next(content_lines, "").lstrip()[:1].isdecimal():
         return parse_blt(text)
-    raise invalid_argument(
+    raise invalid_argument_error(
         "file", Text("This is no ballot file. It should be BLT, CSV, a Debian tally sheet, or our own JSON.")
     )

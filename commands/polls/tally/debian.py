@@ -16,7 +16,7 @@ import math
 from collections.abc import Iterator
 from fractions import Fraction
 
-from bot.errors import CommandError, ErrorCode, invalid_argument
+from bot.errors import CommandError, ErrorCode, invalid_argument_error
 from bot.i18n import Code, LazyText, Plural, Text
 from commands.polls.tally.elections import BallotSet, DrawOrder, PreferenceProfile
 from commands.polls.tally.outcomes import (
@@ -30,7 +30,7 @@ from commands.polls.tally.outcomes import (
     TieBreakMethod,
     TieSubject,
 )
-from commands.polls.tally.pairwise import add_defeats, make_pairwise_matrix
+from commands.polls.tally.pairwise import add_defeats_transitively, make_pairwise_matrix
 
 
 def count_debian(rankings: PreferenceProfile, _: DrawOrder) -> Tally:
@@ -74,7 +74,7 @@ def count_debian(rankings: PreferenceProfile, _: DrawOrder) -> Tally:
         return Tally(schwartz_set, rounds, tied_options=schwartz_set, ties=(tie,), notes=notes)
     if count_options.casting_vote_option_index not in schwartz_set:
         options = election.format_options(*schwartz_set)
-        raise invalid_argument(
+        raise invalid_argument_error(
             "casting-vote", Text("The casting vote chooses between {options}.", options=options)
         )
     winner = schwartz_set[schwartz_set.index(count_options.casting_vote_option_index)]
@@ -130,7 +130,7 @@ def _reduce_schwartz_set(
     ]
     rounds: list[TallyRound] = []
     while True:
-        beaten = add_defeats({option: set() for option in remaining}, defeats)
+        beaten = add_defeats_transitively({option: set() for option in remaining}, defeats)
         # A member transitively defeats every option that transitively defeats it (A.5.6).
         members = tuple(
             candidate

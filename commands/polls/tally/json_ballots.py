@@ -35,7 +35,7 @@ from typing import Annotated, Any, Literal
 
 from pydantic import BaseModel, ConfigDict, Field, ValidationError
 
-from bot.errors import CommandError, invalid_argument
+from bot.errors import CommandError, invalid_argument_error
 from bot.i18n import Code, LazyText, Text
 from commands.polls.tally.elections import (
     ApprovalBallot,
@@ -49,7 +49,7 @@ from commands.polls.tally.elections import (
 )
 from commands.polls.tally.validation import (
     MAX_BALLOT_WEIGHT,
-    MAX_FILE_OPTIONS,
+    MAX_OPTIONS_IN_BALLOT_FILE,
     make_line_error,
     truncate_excerpt,
 )
@@ -75,7 +75,7 @@ class _FileSchema(BaseModel):
     model_config = ConfigDict(extra="forbid", strict=True)
 
     ballots: list[_BallotSchema]
-    options: Annotated[list[str], Field(min_length=1, max_length=MAX_FILE_OPTIONS)] = ["yes"]
+    options: Annotated[list[str], Field(min_length=1, max_length=MAX_OPTIONS_IN_BALLOT_FILE)] = ["yes"]
     title: str = ""
     seats: _PositiveInt = 1
     withdrawn: list[str] = []
@@ -102,7 +102,7 @@ def parse_json_ballots(text: str) -> BallotSet:
         first = error.errors()[0]
         raise _make_path_error(".".join(map(str, first["loc"])), Text("{why}.", why=first["msg"])) from None
     except (ValueError, RecursionError) as error:
-        raise invalid_argument(
+        raise invalid_argument_error(
             "file", Text("This JSON cannot be read ({why}).", why=str(error)[:80])
         ) from None
     return _BallotSetBuilder(file).build()
@@ -117,7 +117,7 @@ def _reject_duplicate_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
 
 def _make_path_error(path: str, message: LazyText) -> CommandError:
     """Build an error that points to a JSON path such as `ballots.0.weight`."""
-    return invalid_argument("file", Text("In {place}: {fault}", place=Code(path), fault=message))
+    return invalid_argument_error("file", Text("In {place}: {fault}", place=Code(path), fault=message))
 
 
 class _BallotSetBuilder:

@@ -7,10 +7,10 @@ from dataclasses import replace
 from difflib import get_close_matches
 from typing import Final
 
-from bot.errors import CommandError, ErrorCode, invalid_argument
+from bot.errors import CommandError, ErrorCode, invalid_argument_error
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Plural, Text, join_and
-from bot.models.random_draw import draw_order
+from bot.models.random_draw import draw_random_order
 from commands.polls.tally.debian import count_debian
 from commands.polls.tally.elections import BallotSet, DrawOrder, PreferenceProfile, make_preference_profile
 from commands.polls.tally.instant_runoff import count_instant_runoff
@@ -122,7 +122,7 @@ def get_counting_rule(name: str) -> CountingRule:
             name=name[:80],
             rules=join_and(*map(Code, COUNTING_RULES)),
         )
-    raise invalid_argument("rule", message)
+    raise invalid_argument_error("rule", message)
 
 
 def count_by_rule(election: BallotSet, rule_name: str, sources: Sequence[str] = ()) -> Tally:
@@ -136,6 +136,10 @@ def count_by_rule(election: BallotSet, rule_name: str, sources: Sequence[str] = 
     """
     rule = get_counting_rule(rule_name)
     if not election.active_option_indexes:
-        raise invalid_argument("file", Text("All options have withdrawn: there is nothing to count."))
-    order = tuple(number - 1 for number in draw_order(sources, len(election.option_names))) if sources else ()
+        raise invalid_argument_error("file", Text("All options have withdrawn: there is nothing to count."))
+    order = (
+        tuple(number - 1 for number in draw_random_order(sources, len(election.option_names)))
+        if sources
+        else ()
+    )
     return rule.count_ballots(election, order)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from bot.errors import CommandError, ErrorCode, invalid_argument
+from bot.errors import CommandError, ErrorCode, invalid_argument_error
 from bot.i18n import Code, Text, join_and
 from commands.polls.rules.houses import HouseThresholds, list_failing_houses, parse_house_thresholds
 from commands.polls.rules.thresholds import Threshold
@@ -51,18 +51,26 @@ def count_gnso_motion(election: BallotSet, _: DrawOrder) -> Tally:
     motion = election.count_options.motion_type
     if motion not in GNSO_MOTION_THRESHOLDS:
         motions = join_and(*map(Code, GNSO_MOTION_THRESHOLDS))
-        raise invalid_argument(
+        raise invalid_argument_error(
             "motion",
             Text("{motion} is no kind of motion. Possible: {motions}.", motion=motion, motions=motions),
         )
     houses = _count_houses(election)
     checks = tuple(
         HouseThresholdCheck(
-            _format_threshold(threshold.one_house),
-            _format_threshold(threshold.other_houses) if threshold.other_houses else "",
-            tuple(threshold.one_house.count_required_votes(house.eligible_count) for house in houses),
-            tuple(threshold.other_houses.count_required_votes(house.eligible_count) for house in houses)
-            if threshold.other_houses
+            _format_threshold(threshold.threshold_for_one_house),
+            _format_threshold(threshold.threshold_for_other_houses)
+            if threshold.threshold_for_other_houses
+            else "",
+            tuple(
+                threshold.threshold_for_one_house.count_required_votes(house.eligible_count)
+                for house in houses
+            ),
+            tuple(
+                threshold.threshold_for_other_houses.count_required_votes(house.eligible_count)
+                for house in houses
+            )
+            if threshold.threshold_for_other_houses
             else (),
             is_met=not list_failing_houses((threshold,), houses),
         )
@@ -78,7 +86,7 @@ def _count_houses(election: BallotSet) -> tuple[HouseTotals, ...]:
     votes = {house: dict.fromkeys(MotionVote, 0) for house in seats}
     for ballot, weight in _get_motion_ballots(election).items():
         if ballot.house not in seats:
-            raise invalid_argument(
+            raise invalid_argument_error(
                 "file",
                 Text(
                     "{house} is no house of this council. Its houses: {houses}.",
@@ -93,7 +101,7 @@ def _count_houses(election: BallotSet) -> tuple[HouseTotals, ...]:
         cast = yes + no + abstain
         if cast > size:
             text = Text("{house} has {seats} seats and {votes} votes.", house=house, seats=size, votes=cast)
-            raise invalid_argument("file", text)
+            raise invalid_argument_error("file", text)
         totals.append(HouseTotals(house, size, yes, no, abstain, size - cast))
     return tuple(totals)
 

@@ -83,14 +83,14 @@ def count_ranked_pairs(profile: PreferenceProfile, draw_order: DrawOrder) -> Tal
     for _, equal_defeats in groupby(defeats, key=lambda pair: (pair.winner_votes, pair.loser_votes)):
         group = tuple(equal_defeats)
         possible = [pair for pair in group if pair.winner_index not in beaten[pair.loser_index]]
-        combined = add_defeats(beaten, possible)
+        combined = add_defeats_transitively(beaten, possible)
         locked = tuple(pair for pair in possible if pair.winner_index not in combined[pair.loser_index])
-        beaten = add_defeats(beaten, locked)
+        beaten = add_defeats_transitively(beaten, locked)
         rounds.append(RankedPairsRound(locked, tuple(pair for pair in group if pair not in locked)))
     return _make_tally(beaten, (pairs, *rounds), draw_order)
 
 
-def add_defeats(beaten: DefeatGraph, defeats: Iterable[PairwiseResult]) -> DefeatGraph:
+def add_defeats_transitively(beaten: DefeatGraph, defeats: Iterable[PairwiseResult]) -> DefeatGraph:
     """Return a transitively closed copy of the defeat graph with the given defeats added."""
     beaten = {option: set(others) for option, others in beaten.items()}
     for pair in defeats:

@@ -24,7 +24,7 @@ class TieBreaker:
     """The tie-breaking state of one count, which records every tie."""
 
     draw_order: DrawOrder = ()
-    forced_selections: tuple[int, ...] = ()
+    preset_tie_selections: tuple[int, ...] = ()
     """The options to select, in order, in the first ties that nothing else breaks."""
     ties: list[Tie] = field(default_factory=list)
     unbroken_ties: list[tuple[tuple[int, ...], int]] = field(default_factory=list)
@@ -52,7 +52,9 @@ class TieBreaker:
         else:
             index = len(self.unbroken_ties)
             selected, method = (
-                self.forced_selections[index] if index < len(self.forced_selections) else remaining[0],
+                self.preset_tie_selections[index]
+                if index < len(self.preset_tie_selections)
+                else remaining[0],
                 TieBreakMethod.UNBROKEN,
             )
             self.unbroken_ties.append((remaining, selected))
@@ -65,7 +67,7 @@ class TieBreaker:
         return [
             (*selections[:index], other)
             for index, (tied, _) in enumerate(self.unbroken_ties)
-            if index >= len(self.forced_selections)
+            if index >= len(self.preset_tie_selections)
             for other in tied
             if other != selections[index]
         ]
@@ -82,7 +84,7 @@ def count_with_tie_breaks(count: Callable[[TieBreaker], Tally], draw_order: Draw
     possible = certain = frozenset(tally.elected_and_tied_options)
     pending, tried = first.list_alternative_selections(), 0
     while pending and tried < _MAX_RECOUNTS:
-        tie_breaker, tried = TieBreaker(forced_selections=pending.pop()), tried + 1
+        tie_breaker, tried = TieBreaker(preset_tie_selections=pending.pop()), tried + 1
         winners = frozenset(count(tie_breaker).elected_and_tied_options)
         possible, certain = possible | winners, certain & winners
         pending += tie_breaker.list_alternative_selections()

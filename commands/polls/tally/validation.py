@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Final
 
-from bot.errors import CommandError, invalid_argument
+from bot.errors import CommandError, invalid_argument_error
 from bot.i18n import Code, LazyText, Text
 
-MAX_FILE_OPTIONS: Final = 100
+MAX_OPTIONS_IN_BALLOT_FILE: Final = 100
 MAX_BALLOT_WEIGHT: Final = 10**9
 _MAX_EXCERPT_LENGTH: Final = 40
 """The most characters of a file that an error message quotes."""
@@ -15,7 +15,9 @@ _MAX_EXCERPT_LENGTH: Final = 40
 
 def make_line_error(line: int, message: LazyText) -> CommandError:
     """Build an error that points to a one-based line number of the ballot file."""
-    return invalid_argument("file", Text("In line {line}: {fault}", line=Code(str(line)), fault=message))
+    return invalid_argument_error(
+        "file", Text("In line {line}: {fault}", line=Code(str(line)), fault=message)
+    )
 
 
 def truncate_excerpt(text: str) -> str:
@@ -43,10 +45,10 @@ def parse_bounded_int(text: str, line: int, *, min_value: int, max_value: int) -
 
 
 def validate_option_count(option_count: int, line: int) -> None:
-    """Raise `CommandError` if a ballot file has more than `MAX_FILE_OPTIONS` options."""
-    if option_count > MAX_FILE_OPTIONS:
+    """Raise `CommandError` if a ballot file has more than `MAX_OPTIONS_IN_BALLOT_FILE` options."""
+    if option_count > MAX_OPTIONS_IN_BALLOT_FILE:
         raise make_line_error(
-            line, Text("more than {most} options cannot be counted.", most=MAX_FILE_OPTIONS)
+            line, Text("more than {most} options cannot be counted.", most=MAX_OPTIONS_IN_BALLOT_FILE)
         )
 
 

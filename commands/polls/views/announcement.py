@@ -33,7 +33,7 @@ def render_mailing_list_announcement(announcements: Sequence[OutcomeAnnouncement
     """Render outcomes in full for a mailing list, where there is no card to update."""
     for poll, outcome, _ in announcements:
         yield _render_outcome_line(OutcomeAnnouncement(poll, outcome, None))
-        if not outcome.is_label_self_contained:
+        if not outcome.is_label_clear_without_question:
             yield Paragraph(outcome.explanation)
         if outcome.rationale:
             yield outcome.rationale
@@ -56,14 +56,17 @@ def format_outcome_notification(announcements: Sequence[OutcomeAnnouncement]) ->
 
 def _render_outcome_line(announcement: OutcomeAnnouncement) -> StatusLine:
     poll, outcome, card = announcement
-    if outcome.is_label_self_contained:
+    if outcome.is_label_clear_without_question:
         card_link = (Text("{question}", question=Link(poll.short_id, card)),) if card else ()
         return replace(outcome.status_line, text=join_sentences(outcome.explanation, *card_link))
     return StatusLine(Text("{word}:", word=outcome.label), _format_linked_title(poll, card), outcome.tone)
 
 
 def render_channel_reminder(poll: Poll, card: MessageRef | None) -> tuple[Block, ...]:
-    """Render a reminder of a poll's deadline. It has no buttons, because members vote on the card."""
+    """Render a reminder of a poll's deadline, with a notice if silence counts as agreement.
+
+    It has no buttons, because members vote on the card.
+    """
     closes = StatusLine(
         Text("Closes {closes}:", closes=RelativeTime(poll.closes_at)), _format_linked_title(poll, card)
     )

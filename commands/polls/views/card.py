@@ -18,7 +18,7 @@ from bot.blocks import (
     Tone,
     make_select,
 )
-from bot.framework.buttons import make_inverse_command_buttons
+from bot.framework.buttons import make_undo_buttons_for_inverse_command
 from bot.i18n import (
     Bold,
     Code,
@@ -32,8 +32,8 @@ from bot.i18n import (
     join_and,
     verbatim_text,
 )
-from bot.i18n.input_words import compile_localized, matches_any_translation
-from bot.i18n.translated import combine_translations, list_text_versions
+from bot.i18n.input_words import compile_localized_pattern, matches_any_translation
+from bot.i18n.translated import combine_translations, list_original_and_translations
 from bot.rendering import phrases
 from bot.rendering.phrases import ensure_full_stop, format_overflow_count, join_lines
 from bot.rendering.role_labels import capitalize_first
@@ -74,7 +74,7 @@ BALLOT_FORM_PROMPTS = {
     VotingMethod.HUM: (Text("Hum for each answer. Nobody sees who hummed."), Text("Hum")),
 }
 """For each method that needs a ballot form, the instruction and the label of the button that opens it."""
-VISIBILITY_NOTICES = {
+VOTE_VISIBILITY_NOTICES = {
     VoteVisibility.OPEN: Text("Names are shown at once."),
     VoteVisibility.AFTER_CLOSE: Text("Names are shown after it closes."),
     VoteVisibility.SECRET: Text("Secret ballot: nobody in the group can see your vote."),
@@ -127,7 +127,7 @@ def render_mailing_list_card(details: PollDetails, poll_items: Iterable[Poll]) -
     if details.rules.silence_is_assent:
         lines.append(SILENCE_IS_ASSENT_NOTICE)
     if poll.method == VotingMethod.NOMINATIONS:
-        lines.append(elections.VOTE_FOLLOWS_NOTICE)
+        lines.append(elections.VOTE_FOLLOWS_NOMINATIONS_NOTICE)
     details_row = ButtonRow((make_poll_button(poll, _DETAILS_LABEL, "poll show"),))
     return (
         Heading(verbatim_text(poll.question)),
@@ -146,7 +146,7 @@ def format_mailing_list_subject(poll: Poll) -> LazyText:
 
 
 def format_card_notification(poll: Poll) -> LazyText:
-    """Format the push notification for a card: the question and its deadline."""
+    """Format a card's push notification: the question, its deadline, and whether silence counts as agreement."""
     until = RelativeTime(poll.closes_at)
     if load_rules(poll.rules).silence_is_assent:
         return Text(
@@ -168,7 +168,7 @@ def _render_notices(details: PollDetails) -> Iterable[Block]:
     elif poll.method == VotingMethod.HUM:
         sentences.append(BALLOT_FORM_PROMPTS[VotingMethod.HUM][0])
     elif details.rules.is_uncontested_election:
-        sentences.append(elections.APPROVE_EACH_NOTICE)
+        sentences.append(elections.APPROVAL_BALLOT_INSTRUCTIONS)
     elif _can_objection_block(details) and not (poll.item_count or details.objection_summary.open_short_ids):
         sentences.append(Text("Passes if nobody objects."))
     sentences += elections.format_withdrawn_candidates(details.candidates)
@@ -192,7 +192,7 @@ def _format_missing_stakeholders(details: PollDetails) -> Iterator[LazyText]:
     groups = [
         size.stakeholder_name for size in details.roll_sizes if size.stakeholder_name and size.eligible_count
     ]
-    missing = [name for name in groups if not details.votes_by_stakeholder.get(name)]
+    missing = [name for name in groups if not details.vote_counts_by_stakeholder.get(name)]
     if len(missing) > MAX_NAMED_STAKEHOLDERS:
         yield Text(
             "No votes yet from {missing} of {groups} groups.", missing=len(missing), groups=len(groups)
@@ -230,7 +230,10 @@ def _format_progress(details: PollDetails) -> LazyText:
 
 
 def _render_latest_objection(details: PollDetails) -> Iterable[Block]:
-    latest, count = details.objection_summary.latest_open, len(details.objection_summary.open_short_ids)
+    latest, count = (
+        details.objection_summary.latest_open_objection,
+        len(details.objection_summary.open_short_ids),
+    )
     if latest is None or details.poll.item_count:
         return
     reason, author = _format_excerpt(latest.text), labels.format_objection_author(latest)
@@ -254,7 +257,7 @@ def _render_latest_objection(details: PollDetails) -> Iterable[Block]:
     yield StatusLine(Text("Blocked: {why}", why=label) if is_blocking else label, reason, Tone.WARNING)
     if latest.response and not latest.is_maintained:  # A maintained objection has the last word.
         yield StatusLine(
-            Text("{name} answers:", name=phrases.name_or_erased(latest.responder_name)),
+            Text("{name} answers:", name=phrases.format_name_or_placeholder(latest.responder_name)),
             _format_excerpt(latest.response),
         )
 
@@ -268,13 +271,15 @@ def _can_objection_block(details: PollDetails) -> bool:
 
 
 def _format_excerpt(reason: str) -> LazyText:
-    return phrases.text_or_erased(" ".join(truncate_text(reason, MAX_OBJECTION_EXCERPT_LENGTH).split()))
+    return phrases.format_text_or_erased_placeholder(
+        " ".join(truncate_text(reason, MAX_OBJECTION_EXCERPT_LENGTH).split())
+    )
 
 
 def render_vote_controls(poll: PollBase, *, extra_buttons: tuple[Button, ...] = ()) -> tuple[Block, ...]:
     """Render a button for each choice, a select menu, or a button that opens the ballot form.
 
-    `extra_buttons` are placed after these controls.
+    A multipart poll gets the buttons for voting on its items. `extra_buttons` are placed after these controls.
     """
     if poll.item_count:
         return (ButtonRow((*items.make_item_vote_buttons(poll), *extra_buttons)),)
@@ -326,7 +331,8 @@ def _render_options(poll: Poll) -> tuple[Block, ...]:
         return ()
     joined = combine_translations(", ".join, poll.options)
     is_short = all(
-        len(translation) <= MAX_INLINE_OPTIONS_LENGTH for translation in list_text_versions(joined)
+        len(translation) <= MAX_INLINE_OPTIONS_LENGTH
+        for translation in list_original_and_translations(joined)
     )
     if is_short and method is not VotingMethod.AVAILABILITY and not _has_separator_in_option(poll):
         return (Paragraph(verbatim_text(joined)),)
@@ -337,7 +343,7 @@ def _render_options(poll: Poll) -> tuple[Block, ...]:
 
 
 def _has_separator_in_option(poll: Poll) -> bool:
-    return any(map(compile_localized(_LIST_SEPARATOR).search, poll.options))
+    return any(map(compile_localized_pattern(_LIST_SEPARATOR).search, poll.options))
 
 
 def _can_use_buttons(poll: PollBase) -> bool:
@@ -345,7 +351,7 @@ def _can_use_buttons(poll: PollBase) -> bool:
     return len(poll.options) <= MAX_OPTION_BUTTONS and not any(
         len(label) > MAX_BUTTON_LABEL_LENGTH or matches_any_translation(label, _DETAILS_LABEL.source)
         for option in poll.options
-        for label in list_text_versions(option)
+        for label in list_original_and_translations(option)
     )
 
 
@@ -356,7 +362,7 @@ def _render_footer(details: PollDetails, *leading: LazyText) -> Footnote:
     if (
         poll.visibility != VoteVisibility.AFTER_CLOSE
     ):  # The default needs no notice: the vote confirmation mentions it.
-        sentences.append(VISIBILITY_NOTICES[VoteVisibility(poll.visibility)])
+        sentences.append(VOTE_VISIBILITY_NOTICES[VoteVisibility(poll.visibility)])
     sentences.append(
         Text("Agreed in the meeting.")
         if poll.meeting_short_id
@@ -434,7 +440,7 @@ def render_stakeholder_breakdown(details: PollDetails) -> tuple[Block, ...]:
     choices = labels.sort_choices_by_side(
         (choice for choice, _ in labeled_rows[0][1].totals_by_choice), poll_result.method
     )
-    legend = tuple(labels.format_count_label(options, choice) for choice in choices)
+    legend = tuple(labels.format_choice_label_after_count(options, choice) for choice in choices)
     return (
         Breakdown(
             legend,
@@ -463,7 +469,7 @@ def _render_ended_footer(details: PollDetails) -> Footnote:
 # Replies to the proposer
 
 
-def render_poll_posted(
+def render_poll_posted_confirmation(
     poll: Poll,
     eligible_count: int,
     reduced_quorum_at: datetime | None = None,
@@ -491,7 +497,9 @@ def render_poll_posted(
             closes=ShortDateTime(poll.closes_at),
         )
     sentences = [schedule]
-    undo = make_inverse_command_buttons("poll withdraw", ("group", str(poll.group_id)), ("poll", poll.key))
+    undo = make_undo_buttons_for_inverse_command(
+        "poll withdraw", ("group", str(poll.group_id)), ("poll", poll.key)
+    )
     buttons = [*undo] if poll.purpose else [*undo, edit]
     if recurrence is not None:
         sentences.append(Text("It comes again {rhythm}.", rhythm=recurrence))
@@ -504,7 +512,7 @@ def render_poll_posted(
         if _has_separator_in_option(poll):
             options = [Text("“{answer}”", answer=option_text) for option_text in options]
         sentences.insert(0, Text("Answers: {answers}.", answers=join_and(*options)))
-    sentences += format_early_slot_warning(poll, poll.closes_at)
+    sentences += format_slot_before_deadline_warning(poll, poll.closes_at)
     if reduced_quorum_at is not None:
         rules, day = load_rules(poll.rules), ShortDay(reduced_quorum_at)
         full_quorum = Text("{n} must vote, because it is short.", n=rules.decision_quorum)
@@ -520,7 +528,7 @@ def render_poll_posted(
     return status_line, Paragraph(join_lines(*sentences)), ButtonRow(tuple(buttons))
 
 
-def format_early_slot_warning(poll: Poll, closes_at: datetime) -> tuple[LazyText, ...]:
+def format_slot_before_deadline_warning(poll: Poll, closes_at: datetime) -> tuple[LazyText, ...]:
     """Return a warning if an availability poll would close after its first proposed time."""
     if poll.method != VotingMethod.AVAILABILITY or poll.options[0] >= f"{closes_at:{SLOT_FORMAT}}":
         return ()

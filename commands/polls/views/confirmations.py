@@ -22,7 +22,11 @@ from commands.polls.rules.options import ChoiceErrorCode, InvalidChoiceError
 from commands.polls.rules.rankings import parse_tiers
 from commands.polls.rules.scores import ALL_LOWEST_RATINGS_CHOICE
 from commands.polls.views import draws, labels
-from commands.polls.views.card import BALLOT_FORM_PROMPTS, format_early_slot_warning, render_vote_controls
+from commands.polls.views.card import (
+    BALLOT_FORM_PROMPTS,
+    format_slot_before_deadline_warning,
+    render_vote_controls,
+)
 from commands.polls.views.labels import make_poll_button
 from storage.members.role_mappings import RoleMapping
 from storage.polls.polls import Poll, PollBase, ReaderIndependentPoll
@@ -82,7 +86,9 @@ def make_vote_reply(
     return Reply(blocks, summary_line=format_vote_summary(poll, choice), undo_button=withdraw_button)
 
 
-def render_vote_entered(poll: Poll, name: str, choice: str, *, has_address: bool) -> tuple[Block, ...]:
+def render_vote_entered_for_member(
+    poll: Poll, name: str, choice: str, *, has_address: bool
+) -> tuple[Block, ...]:
     """Render the reply to a facilitator who entered a vote for another member.
 
     `has_address` says whether that member can be notified.
@@ -98,7 +104,7 @@ def render_vote_entered(poll: Poll, name: str, choice: str, *, has_address: bool
     return Paragraph(saved_vote), Paragraph(can_change)
 
 
-def render_saved_reason(reason: str) -> tuple[Block, ...]:
+def render_saved_reason_notice(reason: str) -> tuple[Block, ...]:
     """Render a paragraph that repeats a saved reason, or nothing if it is empty."""
     return (Paragraph(phrases.format_saved_notice(reason)),) if reason else ()
 
@@ -189,7 +195,7 @@ def _render_follow_up_buttons(poll: PollBase, choice: str, *, reason: str) -> tu
     return (ButtonRow(tuple(buttons)),) if buttons else ()
 
 
-def render_stakeholder_buttons(group_id: int, roles: Sequence[RoleMapping]) -> ButtonRow:
+def render_choose_stakeholder_buttons(group_id: int, roles: Sequence[RoleMapping]) -> ButtonRow:
     """Render buttons with which a member who has several mapped roles chooses a stakeholder group."""
     return ButtonRow(
         tuple(
@@ -239,7 +245,7 @@ def render_revote_prompt(poll: Poll, edit_notices: Sequence[LazyText]) -> tuple[
     )
 
 
-def question_changed_error(poll: Poll) -> CommandError:
+def make_question_changed_error(poll: Poll) -> CommandError:
     """Build the error that is shown instead of a ballot form if the question has changed."""
     text = phrases.join_lines(Text("{question}", question=Bold(poll.question)), _format_changed_notice(poll))
     return CommandError(
@@ -260,7 +266,7 @@ def _format_changed_notice(poll: Poll) -> LazyText:
 
 def explain_invalid_choice(poll: Poll, error: InvalidChoiceError) -> LazyText:
     """Explain why a text is not a vote. For a secret ballot the text is not repeated."""
-    candidates = labels.format_valid_inputs(poll.options, error.possible_choices)
+    candidates = labels.format_typeable_choices(poll.options, error.possible_choices)
     match error.code:
         case ChoiceErrorCode.AMBIGUOUS:
             return Text("This could mean {candidates}. Which one?", candidates=candidates)
@@ -287,7 +293,7 @@ def prepend_typed_vote(poll: Poll, raw: str, explanation: LazyText) -> LazyText:
 
 
 def render_poll_ended(details: PollDetails) -> tuple[Block, ...]:
-    """Render the outcome for the person who closed the poll or broke its tie."""
+    """Render the outcome, and any tie or draw, for the person who closed the poll or broke its tie."""
     assert details.outcome is not None, "the poll has ended"
     return details.outcome.status_line, *draws.render_tie_details(details)
 
@@ -297,18 +303,22 @@ def render_poll_canceled(
 ) -> tuple[Block, ...]:
     """Render the confirmation that a poll or item was cancelled, or that posting it was undone.
 
-    `open_objections` is the number of objections that are open against a cancelled item.
+    With `can_reopen`, a cancellation has an undo button. `open_objections` is the number of objections that
+    are open against a cancelled item.
     """
     if is_undone:
         return (StatusLine(Text("Undone:"), verbatim_text(poll.question)),)
-    undo = buttons.make_inverse_command_buttons(
+    undo = buttons.make_undo_buttons_for_inverse_command(
         "poll reopen", *labels.make_poll_button(poll, Text("Undo"), "poll reopen").values
     )
-    confirmation = StatusLine(Text("Cancelled:"), verbatim_text(poll.question)), *render_saved_reason(reason)
+    confirmation = (
+        StatusLine(Text("Cancelled:"), verbatim_text(poll.question)),
+        *render_saved_reason_notice(reason),
+    )
     if not can_reopen:
         return confirmation
     if poll.parent_id is None:
-        return *confirmation, ButtonRow((*undo, labels.make_repeat_button(poll)))
+        return *confirmation, ButtonRow((*undo, labels.make_repeat_poll_button(poll)))
     sentences: list[LazyText] = [Text("The other parts go on.")]
     if open_objections:
         sentences.append(
@@ -379,12 +389,12 @@ def render_edit_effect(
 
 
 def render_poll_extended(poll: Poll, until: datetime, reason: str) -> tuple[Block, ...]:
-    """Render the confirmation of a poll's new deadline."""
-    warning = map(Paragraph, format_early_slot_warning(poll, until))
+    """Render the confirmation of a poll's new deadline, with the reason and any warning about earlier time slots."""
+    warning = map(Paragraph, format_slot_before_deadline_warning(poll, until))
     return (
         StatusLine(Text("New date:"), Text("{until}.", until=ShortDateTime(until))),
         Paragraph(verbatim_text(poll.question)),
-        *render_saved_reason(reason),
+        *render_saved_reason_notice(reason),
         *warning,
     )
 

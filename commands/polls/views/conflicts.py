@@ -15,7 +15,7 @@ from storage.polls.states import ExclusionReason
 # Poll details
 
 
-def format_caller_voting_status(caller_vote: CallerVote) -> LazyText | None:
+def format_recusal_or_alternate_status(caller_vote: CallerVote) -> LazyText | None:
     """Describe the caller's recusal, alternate or role as an alternate. Return None if there is none."""
     if caller_vote.is_recused and caller_vote.alternate_name:
         return Text("You gave up your vote on this. {name} votes for you.", name=caller_vote.alternate_name)
@@ -32,16 +32,16 @@ def format_caller_voting_status(caller_vote: CallerVote) -> LazyText | None:
     )
 
 
-def render_conflict_summary(details: PollDetails) -> Iterable[Block]:
+def render_recusal_and_interest_summary(details: PollDetails) -> Iterable[Block]:
     """Render a public paragraph on recusals, departures, declared interests and reassignments."""
     sentences: list[LazyText] = []
     if n := details.recusal_count:
         sentences.append(Plural("{n} person gave up their vote.", "{n} people gave up their vote.", n=n))
-    if n := details.departure_count:
+    if n := details.departed_voter_count:
         sentences.append(Plural("{n} member left during the vote.", "{n} members left during the vote.", n=n))
     if n := details.declared_interest_count:
         sentences.append(Plural("{n} person declared an interest.", "{n} people declared an interest.", n=n))
-    for giver, taker in details.reassignment_names:
+    for giver, taker in details.reassigned_from_to_names:
         sentences.append(Text("{giver} handed it over to {taker}.", giver=giver, taker=taker))
     if sentences:
         yield Paragraph(labels.join_sentences(*sentences))

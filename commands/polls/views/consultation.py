@@ -17,11 +17,11 @@ from bot.blocks import (
     StatusLine,
     Tone,
 )
-from bot.framework.buttons import make_command_menu, make_form_link, make_inverse_command_buttons
+from bot.framework.buttons import make_command_menu, make_form_link, make_undo_buttons_for_inverse_command
 from bot.framework.feature import RelatedDetails
 from bot.i18n import Bold, LazyText, Plural, RelativeTime, ShortDateTime, Text, verbatim_text
 from bot.models.members import Group
-from bot.rendering.phrases import ensure_full_stop, join_lines, name_or_erased
+from bot.rendering.phrases import ensure_full_stop, format_name_or_placeholder, join_lines
 from commands.polls.models import PollDetails
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.views import elections, labels, open_letter
@@ -121,7 +121,7 @@ def _format_opening_time(poll: Poll) -> LazyText:
 def _format_response_count(details: PollDetails) -> tuple[LazyText, ...]:
     comment_counts = details.comment_counts
     if details.poll.method == VotingMethod.NOMINATIONS:
-        return (elections.VOTE_FOLLOWS_NOTICE,)
+        return (elections.VOTE_FOLLOWS_NOMINATIONS_NOTICE,)
     if details.signature_counts is not None:
         return (open_letter.format_signature_count(details.signature_counts),)
     if comment_counts is None or not comment_counts.comment_count:
@@ -152,7 +152,8 @@ def render_consultation_details(
         signatories: The rendered signatories of a sign-on letter.
         related: The comments, and anything else that other features add.
         manage_buttons: The commands that the viewer may use as a manager.
-        group: The group, when rendering a web page. Each item then links to a comment form.
+        group: The group, for a web page that accepts comments. Each item then links to a comment form, and
+            translations are shown in full.
     """
     poll = details.poll
     blocks: list[Block] = [Heading(verbatim_text(poll.question)), *_render_status(details)]
@@ -164,7 +165,7 @@ def render_consultation_details(
     blocks.append(
         FieldList(
             (
-                (Text("Asked by"), name_or_erased(details.proposer_name)),
+                (Text("Asked by"), format_name_or_placeholder(details.proposer_name)),
                 *closed_rows,
                 *list_background_fields(poll),
             )
@@ -214,6 +215,8 @@ def render_consultation_posted(poll: Poll) -> tuple[Block, ...]:
         until = _format_opening_time(poll)
     elif _is_letter(poll):
         until = Text("Everybody can sign until {closes}.", closes=ShortDateTime(poll.closes_at))
-    undo = make_inverse_command_buttons("poll withdraw", ("group", str(poll.group_id)), ("poll", poll.key))
+    undo = make_undo_buttons_for_inverse_command(
+        "poll withdraw", ("group", str(poll.group_id)), ("poll", poll.key)
+    )
     buttons = (*undo, make_poll_button(poll, Text("Edit"), "poll amend", window="yes"))
     return StatusLine(Text("Posted:"), verbatim_text(poll.question)), Paragraph(until), ButtonRow(buttons)

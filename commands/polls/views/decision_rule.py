@@ -14,7 +14,7 @@ from commands.polls.rules.poll_rules import (
     PollRules,
     RollSize,
     TallyMethod,
-    count_quorum_votes,
+    count_votes_needed_for_quorum,
     sum_roll_sizes,
 )
 from commands.polls.rules.quorum import DecisionQuorum
@@ -29,7 +29,7 @@ _TALLY_DESCRIPTIONS = {
 
 
 def describe_decision_rule(rules: PollRules) -> list[LazyText]:
-    """Describe the method, thresholds and affiliation cap in sentences, without the quorum."""
+    """Describe the method, thresholds, limits on votes for and against, and affiliation cap, without the quorum."""
     sentences = _describe_method(rules)
     if rules.stakeholder_threshold and not _is_double_majority(rules):
         share = format_threshold_phrase(rules.stakeholder_threshold)
@@ -55,7 +55,7 @@ def describe_decision_rule(rules: PollRules) -> list[LazyText]:
     return sentences
 
 
-def describe_abstentions(rules: PollRules) -> tuple[LazyText, ...]:
+def describe_how_abstentions_count(rules: PollRules) -> tuple[LazyText, ...]:
     """Describe how abstentions count in a yes/no vote. The result is empty where that does not apply."""
     if rules.method is not VotingMethod.VOTE or rules.threshold is None or rules.forbids_abstention:
         return ()
@@ -86,7 +86,7 @@ def describe_quorum(rules: PollRules, roll: Sequence[RollSize], effective_quorum
             Plural("At least {n} group must vote.", "At least {n} groups must vote.", n=min_groups)
         )
     needed = max(
-        count_quorum_votes(rules.quorum_share, sum_roll_sizes(roll).available_count),
+        count_votes_needed_for_quorum(rules.quorum_share, sum_roll_sizes(roll).available_count),
         rules.decision_quorum,
         effective_quorum,
     )
@@ -112,22 +112,22 @@ def format_quorum_rule(rule: QuorumRule, method: str, quorum: DecisionQuorum) ->
 
     `quorum` gives the numbers that result from the group's current size.
     """
-    if rule.reduced_quorum and quorum.reduced_votes == quorum.initial_votes:
+    if rule.reduced_quorum and quorum.reduced_votes_needed == quorum.initial_votes_needed:
         return Plural("{n} member must vote.", "{n} members must vote.", n=rule.reduced_quorum)
-    is_half = rule.share == Fraction(1, 2)
+    is_half = rule.required_share_of_members == Fraction(1, 2)
     share = (
         Text("Half of the members must vote.")
         if is_half
-        else Text("{share} of the members must vote.", share=rule.share)
+        else Text("{share} of the members must vote.", share=rule.required_share_of_members)
     )
-    if rule.reduced_after is None:
+    if rule.time_until_reduced_quorum is None:
         return share
     time, reduced_count = (
-        format_duration(rule.reduced_after),
-        rule.reduced_quorum or max(MIN_VOTERS_FOR_DECISION, quorum.reduced_votes),
+        format_duration(rule.time_until_reduced_quorum),
+        rule.reduced_quorum or max(MIN_VOTERS_FOR_DECISION, quorum.reduced_votes_needed),
     )
     if (
-        quorum.reduced_votes == 1
+        quorum.reduced_votes_needed == 1
         and not rule.reduced_quorum
         and OBJECT in VotingMethod(method).traits.blocking_choices
     ):
@@ -255,18 +255,30 @@ def _format_house_thresholds(thresholds: Sequence[HouseThreshold]) -> LazyText:
 
 
 def _format_house_threshold(threshold: HouseThreshold) -> LazyText:
-    if threshold.one_house.base is not ThresholdBase.ELIGIBLE_VOTERS:
-        return Text("{share}, in each house", share=format_threshold_phrase(threshold.one_house))
-    share = threshold.one_house.fraction
-    if threshold.is_uniform:
+    if threshold.threshold_for_one_house.base is not ThresholdBase.ELIGIBLE_VOTERS:
+        return Text(
+            "{share}, in each house", share=format_threshold_phrase(threshold.threshold_for_one_house)
+        )
+    share = threshold.threshold_for_one_house.fraction
+    if threshold.is_same_for_all_houses:
         strict_text = Text("more than {share} of each house", share=share)
-        return strict_text if threshold.one_house.must_exceed else Text("{share} of each house", share=share)
+        return (
+            strict_text
+            if threshold.threshold_for_one_house.must_exceed
+            else Text("{share} of each house", share=share)
+        )
     strict_text = Text("more than {share} of one house", share=share)
-    one_house = strict_text if threshold.one_house.must_exceed else Text("{share} of one house", share=share)
+    one_house = (
+        strict_text
+        if threshold.threshold_for_one_house.must_exceed
+        else Text("{share} of one house", share=share)
+    )
     return (
         one_house
-        if threshold.other_houses is None
-        else Text("{parts}", parts=join_and(one_house, _format_other_house(threshold.other_houses)))
+        if threshold.threshold_for_other_houses is None
+        else Text(
+            "{parts}", parts=join_and(one_house, _format_other_house(threshold.threshold_for_other_houses))
+        )
     )
 
 

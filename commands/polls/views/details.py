@@ -27,13 +27,13 @@ from commands.polls.models import CallerVote, PollDetails
 from commands.polls.rules.methods import ABSTAIN, OBJECT, YES, BallotType, VotingMethod
 from commands.polls.rules.poll_rules import PollRules, sum_roll_sizes
 from commands.polls.rules.results import PollResult
-from commands.polls.rules.secrecy import MIN_ANONYMOUS_VOTES
+from commands.polls.rules.secrecy import MIN_VOTES_FOR_ANONYMITY
 from commands.polls.views import conflicts, draws, edits, elections, labels
-from commands.polls.views.card import VISIBILITY_NOTICES, render_stakeholder_breakdown
+from commands.polls.views.card import VOTE_VISIBILITY_NOTICES, render_stakeholder_breakdown
 from commands.polls.views.confirmations import format_vote, make_add_reason_button, make_withdraw_vote_button
 from commands.polls.views.decision_rule import (
-    describe_abstentions,
     describe_decision_rule,
+    describe_how_abstentions_count,
     describe_merged_stakeholders,
     describe_quorum,
 )
@@ -46,7 +46,7 @@ from storage.polls.text_versions import ExtraPollTexts
 
 MAX_TURNOUT_ROWS = 7
 """The most lines of turnout by stakeholder group. Any further groups share the last line."""
-CHECK_IN_NOTICE = Text("This is a check-in. It decides nothing.")
+CHECK_IN_DECIDES_NOTHING_NOTICE = Text("This is a check-in. It decides nothing.")
 
 
 def render_poll_details(
@@ -115,7 +115,11 @@ def _render_open_details(
     yield from edits.render_corrections(details.changes)
     yield from related.blocks
     rule = labels.join_sentences(*describe_poll_rules(details))
-    yield Paragraph(CHECK_IN_NOTICE) if poll.is_check_in else _render_section(Text("How it passes"), rule)
+    yield (
+        Paragraph(CHECK_IN_DECIDES_NOTHING_NOTICE)
+        if poll.is_check_in
+        else _render_section(Text("How it passes"), rule)
+    )
     if poll.state == PollStatus.SCHEDULED:
         yield Paragraph(Text("Voting opens {opens}.", opens=RelativeTime(poll.opens_at)))
         return
@@ -125,7 +129,7 @@ def _render_open_details(
     yield _render_section(turnout_title, *_format_stakeholder_turnout(details))
     if details.result is not None:  # With open visibility, the interim count is shown too.
         yield from _render_count(details)
-    yield from conflicts.render_conflict_summary(details)
+    yield from conflicts.render_recusal_and_interest_summary(details)
 
 
 def render_background(poll: Poll) -> Iterable[Block]:
@@ -141,7 +145,7 @@ def render_background(poll: Poll) -> Iterable[Block]:
 def list_background_fields(poll: Poll) -> tuple[tuple[LazyText, LazyText], ...]:
     """List a poll's filled-in descriptive fields, other than the background text, with their form labels."""
     field_labels = {
-        param.attribute: param.type.label for param in get_signature(commands.PollTextCommand).params
+        param.attribute_name: param.type.label for param in get_signature(commands.PollTextCommand).params
     }
     values = (
         (field_labels[name], value)
@@ -152,13 +156,16 @@ def list_background_fields(poll: Poll) -> tuple[tuple[LazyText, LazyText], ...]:
 
 
 def render_caller_vote(details: PollDetails, caller_vote: CallerVote) -> Iterable[Block]:
-    """Render the caller's voting status and, where it may be shown, their vote."""
+    """Render the caller's voting status and, where it may be shown, their vote.
+
+    An objection is not repeated here. Someone who is not on the roll sees only a recusal or alternate, if any.
+    """
     poll = details.poll
-    if voting_status := conflicts.format_caller_voting_status(caller_vote):
+    if voting_status := conflicts.format_recusal_or_alternate_status(caller_vote):
         yield Paragraph(voting_status)
     if poll.voter is None or poll.state == PollStatus.SCHEDULED:
         return
-    is_objector = poll.voter.number in details.objection_summary.objector_numbers
+    is_objector = poll.voter.participant_number in details.objection_summary.objector_numbers
     if is_objector and (caller_vote.choice in (None, OBJECT) or poll.has_outdated_vote):
         return  # The objection is shown further down, with its own buttons.
     if caller_vote.choice is None:
@@ -188,7 +195,7 @@ def render_caller_vote(details: PollDetails, caller_vote: CallerVote) -> Iterabl
 def _format_stakeholder_turnout(details: PollDetails) -> list[LazyText]:
     groups = [size for size in details.roll_sizes if size.stakeholder_name and size.eligible_count]
     listed_groups = groups if len(groups) <= MAX_TURNOUT_ROWS else groups[: MAX_TURNOUT_ROWS - 1]
-    voted = [details.votes_by_stakeholder.get(size.stakeholder_name, 0) for size in groups]
+    voted = [details.vote_counts_by_stakeholder.get(size.stakeholder_name, 0) for size in groups]
     rows: list[LazyText] = [
         Text(
             "{group} {voted} of {seats}",
@@ -216,14 +223,14 @@ def describe_poll_rules(details: PollDetails) -> list[LazyText]:
         *rule,
         *describe_merged_stakeholders(rules, details.roll_sizes),
         *quorum,
-        *describe_abstentions(rules),
+        *describe_how_abstentions_count(rules),
     ]
 
 
 def describe_rule_and_quorum(details: PollDetails) -> tuple[list[LazyText], list[LazyText]]:
     """Return the sentences on the decision rule and those on the quorum. The quorum matches the card's."""
     if details.poll.is_check_in:
-        return [CHECK_IN_NOTICE], []
+        return [CHECK_IN_DECIDES_NOTHING_NOTICE], []
     rules, result = details.rules, details.result
     effective_quorum = (
         result.overall_row.decision_quorum if details.has_ended and result else details.votes_needed
@@ -247,7 +254,7 @@ def _render_ended_details(
     details: PollDetails, caller_vote: CallerVote, related: RelatedDetails, reasons: Sequence[NamedVote]
 ) -> Iterable[Block]:
     poll = details.poll
-    if voting_status := conflicts.format_caller_voting_status(caller_vote):
+    if voting_status := conflicts.format_recusal_or_alternate_status(caller_vote):
         yield Paragraph(voting_status)
     yield from render_background(poll)
     yield from edits.render_corrections(details.changes)
@@ -255,7 +262,7 @@ def _render_ended_details(
         yield from _render_count(details)
         # In a multipart poll, each item shows its own requirements.
         if not (poll.item_count or poll.is_check_in) and (
-            requirements := [*describe_requirements(details.rules, details.result)]
+            requirements := [*describe_quorum_and_threshold_progress(details.rules, details.result)]
         ):
             yield _render_section(Text("What was needed"), labels.join_sentences(*requirements))
         if poll.visibility == VoteVisibility.SECRET and (turnout := _format_stakeholder_turnout(details)):
@@ -273,10 +280,10 @@ def _render_ended_details(
         )
         yield _render_section(Text("Reasons"), *quotes)
     yield from related.blocks
-    yield from conflicts.render_conflict_summary(details)
+    yield from conflicts.render_recusal_and_interest_summary(details)
 
 
-def describe_requirements(rules: PollRules, result: PollResult) -> Iterator[LazyText]:
+def describe_quorum_and_threshold_progress(rules: PollRules, result: PollResult) -> Iterator[LazyText]:
     """Yield a sentence for each quorum and threshold, with the actual and the required number."""
     overall, threshold = result.overall_row, rules.threshold
     if needed := max(overall.result_quorum, overall.decision_quorum):
@@ -352,7 +359,9 @@ def _render_ratings(options: Sequence[str], result: PollResult) -> Iterable[Bloc
         )
     elif result.method is VotingMethod.HUM:
         yield Paragraph(
-            Text("A hum is shown from {n} votes on, else it could tell who hummed.", n=MIN_ANONYMOUS_VOTES)
+            Text(
+                "A hum is shown from {n} votes on, else it could tell who hummed.", n=MIN_VOTES_FOR_ANONYMITY
+            )
         )
     elif result.method is VotingMethod.SCORE and counts:
         yield _render_section(Text("Points"))
@@ -378,7 +387,7 @@ def _render_footer(details: PollDetails) -> Footnote:
         sentences.append(Text("Opened by {name}.", name=details.proposer_name))
         sentences += (
             Text("Closes {closes}.", closes=poll.closes_at),
-            VISIBILITY_NOTICES[VoteVisibility(poll.visibility)],
+            VOTE_VISIBILITY_NOTICES[VoteVisibility(poll.visibility)],
         )
     if details.charter_version:
         sentences.append(Text("Rules: version {n}.", n=details.charter_version))
@@ -392,7 +401,11 @@ def _render_footer(details: PollDetails) -> Footnote:
 def make_viewer_buttons(
     details: PollDetails, *, can_show_names: bool, tracks_interests: bool, is_member: bool
 ) -> Iterable[Button]:
-    """Yield the buttons for what a viewer can do with a poll, apart from voting and managing it."""
+    """Yield the buttons for what a viewer can do with a poll, apart from casting a vote and managing it.
+
+    They add a reason to or withdraw a vote, add an action item, declare an interest, and show the minutes
+    text, the voters, the votes or the ballot file, each where it applies.
+    """
     poll, roll_entry = details.poll, details.poll.voter
     is_open, is_closed = poll.state == PollStatus.OPEN, poll.state == PollStatus.CLOSED
     if is_open and roll_entry is not None and (poll.has_voted or roll_entry.choice is not None):

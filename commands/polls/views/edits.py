@@ -7,8 +7,8 @@ from typing import Final
 
 from bot.blocks import Block, Paragraph, StatusLine
 from bot.i18n import LazyText, RelativeTime, ShortDay, Text, join_and
-from bot.i18n.catalog import get_native_name
-from bot.rendering.phrases import join_lines, name_or_erased
+from bot.i18n.catalog import get_native_language_name
+from bot.rendering.phrases import format_name_or_placeholder, join_lines
 from commands.polls.models import PollEdit
 from commands.polls.views.labels import join_sentences
 from storage.polls.polls import PollChange
@@ -65,7 +65,7 @@ def format_edits_since(
 
 def _describe_edit(edit: PollEdit) -> Iterator[tuple[tuple[str, str], LazyText]]:
     if edit.translation_language:
-        language = get_native_name(edit.translation_language)
+        language = get_native_language_name(edit.translation_language)
         yield (
             (edit.item_number, edit.translation_language),
             Text("The translation changed: {language}.", language=language),
@@ -118,7 +118,7 @@ def render_corrections(changes: Sequence[PollChange]) -> Iterator[Block]:
         Text(
             "{day}, {name}: {correction}",
             day=ShortDay(change.created_at),
-            name=name_or_erased(change.actor_name),
+            name=format_name_or_placeholder(change.actor_name),
             correction=_format_correction(edit),
         )
         for change, edit in _parse_edits(changes)

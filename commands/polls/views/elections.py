@@ -9,13 +9,13 @@ from itertools import starmap
 
 from bot.blocks import Block, Breakdown, Button, Heading, Paragraph, Tone
 from bot.i18n import Bold, LazyText, Plural, RelativeTime, Text, join_and
-from bot.rendering.phrases import ensure_full_stop, name_or_erased
+from bot.rendering.phrases import ensure_full_stop, format_name_or_placeholder
 from bot.rendering.role_labels import format_role, with_term_end
 from commands.polls.models import PollOutcome
 from commands.polls.rules.methods import ABSTAIN, NO, VotingMethod
 from commands.polls.rules.poll_rules import PollRules
 from commands.polls.rules.results import PollResult
-from commands.polls.rules.secrecy import MIN_ANONYMOUS_VOTES, can_show_election_count
+from commands.polls.rules.secrecy import MIN_VOTES_FOR_ANONYMITY, can_show_election_count
 from commands.polls.tally.elections import BallotSet
 from commands.polls.tally.outcomes import PairwiseResult
 from commands.polls.tally.round_views import render_pairwise_results
@@ -23,11 +23,13 @@ from commands.polls.views import labels
 from storage.elections import Candidate, CandidateStatus, Election, SeatLimitKind
 from storage.polls.polls import PollBase
 
-VOTE_FOLLOWS_NOTICE = Text("Then members vote.")
-APPROVE_EACH_NOTICE = Text("Choose every candidate whom you approve. Leaving one out counts against them.")
+VOTE_FOLLOWS_NOMINATIONS_NOTICE = Text("Then members vote.")
+APPROVAL_BALLOT_INSTRUCTIONS = Text(
+    "Choose every candidate whom you approve. Leaving one out counts against them."
+)
 MAX_PAIRWISE_ROWS_IN_CHAT = 45
 """All pairs of ten candidates. The 300 pairs of a full ballot exceed what Discord shows."""
-NO_CANDIDATE_LABEL = Text("None of them")
+NONE_OF_THE_CANDIDATES_LABEL = Text("None of them")
 
 
 def make_nominate_button(poll: PollBase) -> Button:
@@ -37,7 +39,7 @@ def make_nominate_button(poll: PollBase) -> Button:
 
 def format_candidates(candidates: Sequence[Candidate]) -> LazyText:
     """Format the number and names of the current candidates."""
-    names = [name_or_erased(candidate.name) for candidate in candidates if candidate.is_standing]
+    names = [format_name_or_placeholder(candidate.name) for candidate in candidates if candidate.is_standing]
     if not names:
         return Text("Nobody stands yet.")
     label = Plural("{n} person stands:", "{n} people stand:", n=len(names))
@@ -56,7 +58,7 @@ def format_nomination_notification(poll: PollBase) -> LazyText:
 def format_withdrawn_candidates(candidates: Sequence[Candidate]) -> tuple[LazyText, ...]:
     """Name the candidates who are on the ballot but can no longer be elected, if there are any."""
     names = [
-        name_or_erased(candidate.name)
+        format_name_or_placeholder(candidate.name)
         for candidate in candidates
         if candidate.option_number and not candidate.is_standing
     ]
@@ -65,7 +67,9 @@ def format_withdrawn_candidates(candidates: Sequence[Candidate]) -> tuple[LazyTe
 
 def make_nomination_outcome(candidates: Sequence[Candidate]) -> PollOutcome:
     """Build the outcome of a closed nomination period, which names the candidates on the ballot."""
-    if names := [name_or_erased(candidate.name) for candidate in candidates if candidate.option_number]:
+    if names := [
+        format_name_or_placeholder(candidate.name) for candidate in candidates if candidate.option_number
+    ]:
         label = Plural("{n} person stood:", "{n} people stood:", n=len(names))
         return PollOutcome(
             Text("Closed"), Text("{label} {names}.", label=label, names=join_and(*names)), Tone.SUCCESS
@@ -76,9 +80,10 @@ def make_nomination_outcome(candidates: Sequence[Candidate]) -> PollOutcome:
 def make_election_outcome(
     vote_outcome: PollOutcome, election: Election, candidates: Sequence[Candidate]
 ) -> PollOutcome:
-    """Build the outcome that says who was elected, even if the ballot was a yes/no question.
+    """Build the outcome that says who was elected, or that nobody was, even if the ballot was a yes/no question.
 
-    The vote's own outcome is returned unchanged if it adopted nothing.
+    It also gives the role, any seat limits, vacant seats and outgoing holders. The vote's own outcome is
+    returned unchanged if it adopted nothing.
     """
     if not vote_outcome.is_adopted:
         return vote_outcome
@@ -98,7 +103,9 @@ def make_election_outcome(
     )
     if (vacant := election.seat_count - len(elected)) > 0:
         sentences.append(Plural("{n} seat stays vacant.", "{n} seats stay vacant.", n=vacant))
-    if outgoing := [name_or_erased(candidate.name) for candidate in candidates if candidate.has_term_ended]:
+    if outgoing := [
+        format_name_or_placeholder(candidate.name) for candidate in candidates if candidate.has_term_ended
+    ]:
         sentences.append(
             Plural(
                 "Thank you, {names}. Your term has ended.",
@@ -108,15 +115,19 @@ def make_election_outcome(
             )
         )
     label = Text(
-        "Elected: {answers}", answers=join_and(*(name_or_erased(candidate.name) for candidate in elected))
+        "Elected: {answers}",
+        answers=join_and(*(format_name_or_placeholder(candidate.name) for candidate in elected)),
     )
     return replace(
-        vote_outcome, label=label, explanation=labels.join_sentences(*sentences), is_label_self_contained=True
+        vote_outcome,
+        label=label,
+        explanation=labels.join_sentences(*sentences),
+        is_label_clear_without_question=True,
     )
 
 
 def _explain_limit(election: Election, candidate: Candidate) -> LazyText:
-    name = name_or_erased(candidate.name)
+    name = format_name_or_placeholder(candidate.name)
     if candidate.blocking_seat_limit == SeatLimitKind.AFFILIATION and candidate.organization:
         return Plural(
             "{name} was passed over: {organisation} has {n} seat.",
@@ -133,9 +144,11 @@ def _explain_limit(election: Election, candidate: Candidate) -> LazyText:
 def render_election_count(
     options: Sequence[str], rules: PollRules, result: PollResult, max_pairs: int | None = None
 ) -> Iterator[Block]:
-    """Render the count of an election: yes and no, approvals, or the pairwise table.
+    """Render the count of an election: yes and no, approvals, first preferences, or the pairwise table.
 
-    The table begins with the pairs of the strongest candidates, and has at most `max_pairs` rows.
+    The table begins with the pairs of the strongest candidates, and has at most `max_pairs` rows. Nothing
+    is rendered if nobody voted or the counts are withheld, and only a notice if there are too few secret
+    ballots.
     """
     overall = result.overall_row
     if not overall.voted_count or overall.is_withheld:
@@ -144,7 +157,7 @@ def render_election_count(
         yield Paragraph(
             Text(
                 "The count is not shown, because fewer than {n} secret ballots were cast.",
-                n=MIN_ANONYMOUS_VOTES,
+                n=MIN_VOTES_FOR_ANONYMITY,
             )
         )
     elif result.pairwise_results:
@@ -165,7 +178,7 @@ def render_election_count(
         yield Heading(titles.get(result.method, Text("Count")))
         rows = (
             (
-                NO_CANDIDATE_LABEL
+                NONE_OF_THE_CANDIDATES_LABEL
                 if options and choice == NO
                 else labels.format_button_label(options, choice),
                 (votes,),

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from bot.blocks import Block, Heading, Paragraph, Table
 from bot.i18n import Code, LazyText, Text, join_and, verbatim_text
 from bot.rendering.role_labels import capitalize_first
-from commands.polls.rules.item_scores import MIN_ANONYMOUS_SCORES, ScoreTotal, list_top_items
+from commands.polls.rules.item_scores import MIN_SCORES_FOR_ANONYMITY, ScoreTotal, list_top_items
 from storage.polls.polls import Poll
 
 ScoresByItem = Mapping[str, ScoreTotal]
@@ -58,7 +58,7 @@ def _filter_visible(scores: ScoresByItem, *, public: bool) -> ScoresByItem:
     return {
         number: score
         for number, score in scores.items()
-        if not public or score.scorer_count >= MIN_ANONYMOUS_SCORES
+        if not public or score.scorer_count >= MIN_SCORES_FOR_ANONYMITY
     }
 
 

@@ -20,7 +20,7 @@ from storage.polls.polls import Poll, PollBase
 
 ITEMS_PER_PAGE = 20
 """The number of items in one reply."""
-MAX_NAMED_ITEMS = 8
+MAX_ITEMS_NAMED_ON_CARD = 8
 """The most items that the card names. More are only counted."""
 MAX_LISTED_TITLE_LENGTH = 80
 """The most characters of an item's title that a list or menu shows."""
@@ -37,7 +37,11 @@ def format_item_count(poll: PollBase) -> LazyText:
 
 
 def make_item_vote_buttons(poll: PollBase) -> tuple[Button, ...]:
-    """Build a button that accepts all items, where the method has one, and a button that opens a form."""
+    """Build the buttons for voting on a multipart poll.
+
+    One accepts all items, where the method allows that. The other opens a form to vote on, score or object
+    to items.
+    """
     if poll.method == VotingMethod.SCORE:
         return (labels.make_vote_button(poll, Text("Give points")),)
     choices = list_choices(load_rules(poll.rules))
@@ -64,7 +68,9 @@ def make_object_to_item_button(poll: PollBase) -> Button:
 def format_objected_items(item_numbers: Collection[str]) -> LazyText:
     """Name the items that have an objection, or count them if there are many."""
     ordered = sorted(item_numbers, key=lambda number: [*map(int, number.split("."))])
-    named = join_and(*ordered) if len(ordered) <= MAX_NAMED_ITEMS else Text("{n} parts", n=len(ordered))
+    named = (
+        join_and(*ordered) if len(ordered) <= MAX_ITEMS_NAMED_ON_CARD else Text("{n} parts", n=len(ordered))
+    )
     return Plural("Objection to {parts}.", "Objections to {parts}.", n=len(item_numbers), parts=named)
 
 
@@ -88,7 +94,9 @@ def format_item_voting_hint(rules: PollRules) -> LazyText:
     return Text("Write an answer for all parts, or say which: {example}.", example=Code(example))
 
 
-def render_bulk_vote(parent: Poll, choice: str, voted_count: int, item_count: int) -> tuple[Block, ...]:
+def render_vote_on_all_items_confirmation(
+    parent: Poll, choice: str, voted_count: int, item_count: int
+) -> tuple[Block, ...]:
     """Render the confirmation of one choice for all items.
 
     `voted_count` is the number of items that it applied to. The others keep the voter's earlier choice.
@@ -117,7 +125,7 @@ def render_bulk_vote(parent: Poll, choice: str, voted_count: int, item_count: in
     ), ButtonRow(make_item_vote_buttons(parent)[1:])
 
 
-def render_item_votes(
+def render_item_votes_confirmation(
     parent: Poll,
     choices: Mapping[str, str],
     pending: Sequence[str],

@@ -35,7 +35,7 @@ from commands.polls.rules.methods import (
 )
 from commands.polls.rules.rankings import parse_tiers
 from commands.polls.rules.scores import ALL_LOWEST_RATINGS_CHOICE
-from commands.polls.rules.time_slots import is_all_day_slot, parse_slot
+from commands.polls.rules.time_slots import is_all_day_slot, parse_time_slot_option
 from storage.objections.objections import Objection
 from storage.polls.polls import PollBase
 from storage.polls.states import PollStatus, VoteVisibility
@@ -181,7 +181,7 @@ def format_proposer(name: str) -> LazyText:
     return Text("From {name}.", context="question", name=name)
 
 
-def format_count_label(options: Sequence[str], choice: str) -> LazyText:
+def format_choice_label_after_count(options: Sequence[str], choice: str) -> LazyText:
     """Format the label that follows a number of votes: "yes", "abstained", "with 3 fingers"."""
     if choice == ABSTAIN:
         return Text("abstained", context="member")
@@ -203,7 +203,9 @@ def format_option(label: str) -> LazyText:
         return verbatim_text(label)
     return Text(
         "{at}",
-        at=ShortDay(parse_slot(label), "UTC") if is_all_day_slot(label) else ShortDateTime(parse_slot(label)),
+        at=ShortDay(parse_time_slot_option(label), "UTC")
+        if is_all_day_slot(label)
+        else ShortDateTime(parse_time_slot_option(label)),
     )
 
 
@@ -212,7 +214,7 @@ def format_stakeholder(name: str) -> LazyText:
     return Text("{name}", name=StakeholderName(name)) if name else Text("no stakeholder group")
 
 
-def format_valid_inputs(options: Sequence[str], stored: Sequence[str]) -> TextList:
+def format_typeable_choices(options: Sequence[str], stored: Sequence[str]) -> TextList:
     """List what a voter can type for each of the given stored choices."""
     return join_and(*(_format_valid_input(options, choice) for choice in stored))
 
@@ -244,11 +246,11 @@ def make_consensus_call_button(poll: PollBase) -> Button:
     return blocks.make_button(Text("Ask members"), "call", poll.group_id, like=poll.key)
 
 
-def make_repeat_button(poll: PollBase) -> Button:
+def make_repeat_poll_button(poll: PollBase) -> Button:
     """Build a button that opens the new-poll form, prefilled from this poll.
 
-    A copy of a poll with a `purpose` would have no effect. For such a poll the button shows the details
-    instead, where the owning feature offers its own way to ask again.
+    A copy of a poll whose result a feature carries out would have no effect. For such a poll the button
+    shows the details instead, where that feature offers its own way to ask again.
     """
     if poll.purpose:
         return blocks.make_button(Text("Details"), "poll show", poll.group_id, poll=poll.key)
@@ -260,7 +262,7 @@ def format_objection_author(objection: Objection) -> LazyText:
 
     Guests choose their own names and could otherwise impersonate someone.
     """
-    name = phrases.name_or_erased(objection.author_name)
+    name = phrases.format_name_or_placeholder(objection.author_name)
     if objection.is_unconfirmed:
         return phrases.with_badge(name, Text("by e-mail, not confirmed"))
     return (

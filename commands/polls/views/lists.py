@@ -26,7 +26,7 @@ from bot.models.members import Group
 from bot.rendering import phrases
 from bot.rendering.phrases import ensure_full_stop, format_overflow_count
 from bot.rendering.role_labels import capitalize_first
-from commands.polls.models import MIN_DURATION_FOR_REMINDER, PollOutcome
+from commands.polls.models import MIN_POLL_DURATION_FOR_REMINDER, PollOutcome
 from commands.polls.rules.ballot_export import BallotExport
 from commands.polls.rules.poll_rules import load_rules
 from commands.polls.tally import round_views
@@ -39,7 +39,7 @@ from storage.polls.ballots import NamedVote
 from storage.polls.polls import Poll, ReaderIndependentPoll
 from storage.polls.states import PollStatus
 
-FILE_LINES_PER_PAGE = 60
+BALLOT_FILE_LINES_PER_PAGE = 60
 """The number of lines of a ballot file on one page."""
 MAX_PENDING_POLLS_SHOWN = 5
 """The most pending polls that one reply shows with their vote buttons."""
@@ -92,7 +92,7 @@ def render_named_votes(
 def render_ballot_export(poll: Poll, export: BallotExport, page: int) -> tuple[Block, ...]:
     """Render one page of a ballot file. The first page also shows the rounds of the count."""
     lines = export.file_content.splitlines()
-    page_lines = lines[(page - 1) * FILE_LINES_PER_PAGE : page * FILE_LINES_PER_PAGE]
+    page_lines = lines[(page - 1) * BALLOT_FILE_LINES_PER_PAGE : page * BALLOT_FILE_LINES_PER_PAGE]
     instructions = Text(
         "Save this as {name}. Then anybody can count it again: {again}",
         name=export.filename,
@@ -101,7 +101,7 @@ def render_ballot_export(poll: Poll, export: BallotExport, page: int) -> tuple[B
     rounds = (
         tuple(round_views.render_rounds(export.ballot_set, export.expected_tally.rounds)) if page == 1 else ()
     )
-    next_page = page + 1 if len(lines) > page * FILE_LINES_PER_PAGE else None
+    next_page = page + 1 if len(lines) > page * BALLOT_FILE_LINES_PER_PAGE else None
     return (
         *rounds,
         Paragraph(instructions),
@@ -141,7 +141,7 @@ def render_poll_list(
 def _format_poll_line(poll: Poll, outcome: PollOutcome | None) -> LazyText:
     question, closes = Bold(ensure_full_stop(poll.question)), RelativeTime(poll.closes_at)
     if outcome is not None:
-        return labels.join_sentences(Text("{question}", question=question), outcome.short_text)
+        return labels.join_sentences(Text("{question}", question=question), outcome.label_as_sentence)
     if poll.state == PollStatus.SCHEDULED:
         return Text("{question} Opens {at}.", question=question, at=RelativeTime(poll.opens_at))
     if poll.has_outdated_vote:
@@ -205,9 +205,9 @@ def make_vote_inbox_item(
             "Vote by {closes}: {question}", closes=ShortDateTime(poll.closes_at), question=poll.question
         ),
         notify_immediately=bool(entered_by or edit_notices) or poll.has_outdated_vote,
-        has_reminder=not (entered_by or vote_counts)
-        and poll.closes_at - poll.opens_at > MIN_DURATION_FOR_REMINDER,
-        has_card=True,
+        needs_deadline_reminder=not (entered_by or vote_counts)
+        and poll.closes_at - poll.opens_at > MIN_POLL_DURATION_FOR_REMINDER,
+        is_announced_by_channel_card=True,
         web_link_target=ListItem(
             poll.short_id, verbatim_text(poll.question), page_text, poll.opens_at, buttons=read_buttons
         ),
@@ -218,7 +218,7 @@ def make_vote_inbox_item(
 def _make_inbox_buttons(poll: ReaderIndependentPoll) -> tuple[Button, ...]:
     """Build the vote buttons, each carrying the question that it refers to."""
     row = next(block for block in render_vote_controls(poll) if isinstance(block, ButtonRow | Select))
-    buttons = row.buttons if isinstance(row, ButtonRow) else (row.form_button,)
+    buttons = row.buttons if isinstance(row, ButtonRow) else (row.open_form_button,)
     return tuple(replace(button, screen_reader_context=verbatim_text(poll.question)) for button in buttons)
 
 

@@ -21,7 +21,7 @@ def format_minutes_paragraph(details: PollDetails, outcome: PollOutcome) -> Lazy
     poll, result = details.poll, outcome.result
     reference = Text("{poll}, {date}.", poll=poll.short_id, date=LongDate(poll.ended_at or poll.closes_at))
     question = Text("The group was asked: “{question}”", question=phrases.ensure_full_stop(poll.question))
-    texts = [reference, question, outcome.full_text]
+    texts = [reference, question, outcome.label_with_explanation]
     if result is not None and poll.state == PollStatus.CLOSED:
         if not result.overall_row.is_withheld:
             texts.append(

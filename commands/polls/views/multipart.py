@@ -9,7 +9,7 @@ from bot.i18n import LazyText, Text, join_and
 from commands.polls.models import PollOutcome
 from commands.polls.rules.item_lists import format_item_ranges
 from commands.polls.views import labels
-from commands.polls.views.result import is_advisory, is_in_favor
+from commands.polls.views.result import is_advisory, is_result_in_favor
 from storage.polls.polls import PollBase
 
 
@@ -66,6 +66,8 @@ def combine_item_outcomes(parent: PollBase, outcomes: Mapping[str, PollOutcome])
     if not advisory_results:
         return PollOutcome(Text("No result"), labels.join_sentences(*reason))
     label = Text(
-        "{passed} of {parts} in favour", passed=sum(map(is_in_favor, advisory_results)), parts=len(outcomes)
+        "{passed} of {parts} in favour",
+        passed=sum(map(is_result_in_favor, advisory_results)),
+        parts=len(outcomes),
     )
     return PollOutcome(label, labels.join_sentences(*reason, Text("This is advice.")))

@@ -6,14 +6,14 @@ from collections.abc import Iterable, Sequence
 
 from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph
 from bot.errors import CommandError, ErrorCode
-from bot.framework.buttons import make_inverse_command_buttons
+from bot.framework.buttons import make_undo_buttons_for_inverse_command
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Plural, Text
 from bot.rendering.phrases import (
+    format_name_or_placeholder,
     format_overflow_count,
+    format_text_or_erased_placeholder,
     join_lines,
-    name_or_erased,
-    text_or_erased,
     with_badge,
 )
 from commands.polls.views import labels
@@ -48,10 +48,17 @@ def render_signatory_list(
         yield Heading(Text("Signed by"))
     for label, names in (
         (Text("Organisations:"), [*map(_format_organization, organizations)]),
-        (Text("Members:"), [name_or_erased(person.name) for person in people if not person.is_guest]),
+        (
+            Text("Members:"),
+            [format_name_or_placeholder(person.name) for person in people if not person.is_guest],
+        ),
         (
             Text("Guests:"),
-            [with_badge(name_or_erased(person.name), Text("guest")) for person in people if person.is_guest],
+            [
+                with_badge(format_name_or_placeholder(person.name), Text("guest"))
+                for person in people
+                if person.is_guest
+            ],
         ),
     ):
         if names:
@@ -63,7 +70,8 @@ def render_signatory_list(
 def _format_organization(signatory: SigningOrganization) -> LazyText:
     if signatory.confirmer_number:
         return with_badge(
-            signatory.name, Text("confirmed by {name}", name=name_or_erased(signatory.confirmer_name))
+            signatory.name,
+            Text("confirmed by {name}", name=format_name_or_placeholder(signatory.confirmer_name)),
         )
     if (
         signatory.verifying_email_domain
@@ -80,7 +88,7 @@ def render_signature_verified(poll: Poll, organization: str) -> tuple[Block, ...
     confirm_button = make_poll_button(poll, Text(""), "poll confirm", organisation=organization)
     text = Text("Confirmed: {organisation}. The letter shows your name beside it.", organisation=organization)
     return Paragraph(text), ButtonRow(
-        make_inverse_command_buttons(confirm_button.path, *confirm_button.values)
+        make_undo_buttons_for_inverse_command(confirm_button.path, *confirm_button.values)
     )
 
 
@@ -89,8 +97,8 @@ def render_signature_removals(removals: Iterable[SignatureRemoval]) -> Iterable[
     for removal in removals:
         text = Text(
             "{name} removed a signature: {why}",
-            name=name_or_erased(removal.remover_name),
-            why=text_or_erased(removal.reason),
+            name=format_name_or_placeholder(removal.remover_name),
+            why=format_text_or_erased_placeholder(removal.reason),
         )
         yield Paragraph(text)
 
@@ -100,7 +108,7 @@ def make_sign_button(poll: Poll) -> Button:
     return make_poll_button(poll, Text("Sign"), "poll sign", read=poll.current_text_digest)
 
 
-def letter_changed_error(poll: Poll) -> CommandError:
+def make_letter_changed_error(poll: Poll) -> CommandError:
     """Build the error for an attempt to sign an earlier text of the letter."""
     text = Text("The letter has just changed. Please read it again: {question}", question=Bold(poll.question))
     return CommandError(
@@ -110,7 +118,7 @@ def letter_changed_error(poll: Poll) -> CommandError:
     )
 
 
-def make_unsign_buttons(poll: Poll, *, has_signed: bool) -> tuple[Button, ...]:
+def make_withdraw_signature_buttons(poll: Poll, *, has_signed: bool) -> tuple[Button, ...]:
     """Return a button that withdraws the caller's signature, or nothing if they have not signed."""
     return (make_poll_button(poll, Text("Take back"), "poll sign", whom="nobody"),) if has_signed else ()
 

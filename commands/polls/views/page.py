@@ -42,7 +42,7 @@ from bot.i18n import (
     verbatim_text,
 )
 from bot.rendering import phrases
-from bot.rendering.phrases import join_lines, name_or_erased
+from bot.rendering.phrases import format_name_or_placeholder, join_lines
 from bot.rendering.role_labels import capitalize_first
 from commands.polls.models import CallerVote, PollDetails, PollOutcome
 from commands.polls.rules.methods import ABSTAIN, NO, YES, BallotType, VotingMethod
@@ -92,7 +92,7 @@ class PollPage:
     formatted_end_date: str
     """The date on which the poll ended, formatted for citation."""
     item_blocks: Sequence[Block]
-    comment_period_list_item: ListItem | None
+    preceding_comment_period_entry: ListItem | None
     """The public comment period that preceded the poll, if any."""
     reminder_status_blocks: Sequence[Block]
     """The delivery status of reminders, for coordinators."""
@@ -139,21 +139,21 @@ class PollPage:
                 ),
             )
         blocks += related.leading_blocks
-        if self.comment_period_list_item is not None:
-            blocks += Heading(Text("What we asked, and what we heard")), self.comment_period_list_item
+        if self.preceding_comment_period_entry is not None:
+            blocks += Heading(Text("What we asked, and what we heard")), self.preceding_comment_period_entry
         count_blocks = [_render_turnout(details)] if details.roll_sizes else []
         if details.result is not None and not poll.item_count:  # Each item has its own count.
             count_blocks = [*_render_count(details, details.result, is_member=self.is_viewer_member)]
         discussion = (
             *related.blocks,
-            *conflicts.render_conflict_summary(details),
+            *conflicts.render_recusal_and_interest_summary(details),
             *([ButtonRow(related.buttons)] if related.buttons else []),
         )
         if details.has_ended:
             blocks += self.item_blocks
         blocks += (
             (*discussion, *count_blocks)
-            if self.comment_period_list_item and details.has_ended
+            if self.preceding_comment_period_entry and details.has_ended
             else (*count_blocks, *discussion)
         )
         if outcome is not None:
@@ -187,7 +187,9 @@ def _render_turnout(details: PollDetails) -> Block:
     rows = tuple(
         (
             labels.format_stakeholder(size.stakeholder_name),
-            _format_turnout(details.votes_by_stakeholder.get(size.stakeholder_name, 0), size.eligible_count),
+            _format_turnout(
+                details.vote_counts_by_stakeholder.get(size.stakeholder_name, 0), size.eligible_count
+            ),
         )
         for size in details.roll_sizes
         if size.stakeholder_name and size.eligible_count
@@ -225,7 +227,7 @@ def _iter_summary_fields(details: PollDetails, decision: str) -> Iterable[Labele
         yield label, _format_turnout(details.vote_count, details.eligible_count)
     rule, quorum = describe_rule_and_quorum(details)
     yield Text("What decides"), labels.join_sentences(*rule, *quorum)
-    yield Text("Asked by"), name_or_erased(details.proposer_name)
+    yield Text("Asked by"), format_name_or_placeholder(details.proposer_name)
     if poll.meeting_short_id:
         yield Text("Agreed in"), Text("{meeting}", meeting=Code(poll.meeting_short_id))
     if details.has_ended:
@@ -257,7 +259,7 @@ def _render_voting_section(
             Text("Remind me"), "reminder add", poll.group_id, text=poll.short_id, when=when
         )
         yield ButtonRow((remind,))
-    elif voting_status := conflicts.format_caller_voting_status(caller_vote):
+    elif voting_status := conflicts.format_recusal_or_alternate_status(caller_vote):
         yield Paragraph(voting_status)
     elif is_member and poll.state == PollStatus.OPEN and poll.participant_numbers:
         yield Paragraph(NOT_ON_ROLL_NOTICE)
@@ -381,7 +383,7 @@ def _render_breakdown(
     ]
     if traits.ballot_type is BallotType.FIXED_CHOICE:
         choices = labels.sort_choices_by_side(choices, result.method)
-        legend = tuple(labels.format_count_label(options, choice) for choice in choices)
+        legend = tuple(labels.format_choice_label_after_count(options, choice) for choice in choices)
         rows = tuple((name, tuple(map(row.count, choices))) for name, row in labeled_rows)
         yield Breakdown(
             legend,
@@ -415,7 +417,7 @@ def make_poll_list_item(
     """
     closes = RelativeTime(poll.closes_at)
     if outcome is not None:
-        status = outcome.status_line.line
+        status = outcome.status_line.full_text
     elif poll.state == PollStatus.SCHEDULED:
         status = Text("Opens {opens}.", opens=RelativeTime(poll.opens_at))
     elif poll.method == VotingMethod.NOMINATIONS:
@@ -439,7 +441,7 @@ def make_poll_list_item(
     )
 
 
-def make_invitation_list_item(poll: Poll) -> ListItem:
+def make_public_call_list_item(poll: Poll) -> ListItem:
     """Build a list entry that invites the public to comment or sign."""
     label = Text("Read and sign") if poll.method == VotingMethod.SIGNATURES else Text("Read and comment")
     list_item, read_button = (

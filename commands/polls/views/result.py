@@ -9,7 +9,7 @@ from typing import NamedTuple
 from bot.blocks import Tone
 from bot.i18n import LazyText, Plural, StakeholderName, Text, join_and
 from commands.polls.models import PollOutcome
-from commands.polls.rules.draws import list_draw_option_keys, needs_determination
+from commands.polls.rules.draws import list_draw_option_keys, needs_determination_by_person
 from commands.polls.rules.item_results import get_score_total
 from commands.polls.rules.methods import OBJECT, VotingMethod
 from commands.polls.rules.poll_rules import load_rules
@@ -24,9 +24,9 @@ from storage.polls.signatures import SignatureCounts
 
 MAX_NAMED_STAKEHOLDERS = 2
 """The most stakeholder groups that are named. More are only counted."""
-MAX_RUNNERS_UP = 2
+MAX_RUNNERS_UP_SHOWN = 2
 """The most options that are named after the winner."""
-MAX_CHECK_IN_CHOICES = 4
+MAX_CHOICES_IN_CHECK_IN_OUTCOME = 4
 """The most choices that the outcome of a check-in names."""
 
 _PASSED, _FAILED, _NO_RESULT = Text("Passed"), Text("Did not pass"), Text("No result")
@@ -40,7 +40,7 @@ class _Wording(NamedTuple):
     advisory_label: LazyText = Text("Against")
 
 
-def make_counted_outcome(poll: PollBase, result: PollResult) -> PollOutcome:
+def make_outcome_from_vote_count(poll: PollBase, result: PollResult) -> PollOutcome:
     """Build a poll's outcome from its count alone.
 
     Use `get_outcome` for display, because it also reflects later determinations and appeals.
@@ -105,7 +105,7 @@ def is_advisory(poll: PollBase, result: PollResult) -> bool:
     )
 
 
-def is_in_favor(result: PollResult) -> bool:
+def is_result_in_favor(result: PollResult) -> bool:
     """Return whether the voters supported the proposal, even if the result is only advisory."""
     return result.verdict.reason in (ResultReason.PASSED, ResultReason.NO_OPEN_OBJECTION)
 
@@ -131,7 +131,10 @@ def _make_scored_outcome(poll: PollBase, result: PollResult) -> PollOutcome:
 
 
 def make_check_in_outcome(poll: PollBase, result: PollResult) -> PollOutcome:
-    """Build the outcome of a check-in, which gives totals but no winner: "Well 5, Slowly 3"."""
+    """Build the outcome of a check-in, which gives totals but no winner: "Well 5, Slowly 3".
+
+    It gives only the turnout if nobody voted, the counts are withheld, or the check-in is a hum.
+    """
     overall = result.overall_row
     if not overall.voted_count:
         return PollOutcome(Text("Closed"), Text("Nobody voted."))
@@ -141,7 +144,9 @@ def make_check_in_outcome(poll: PollBase, result: PollResult) -> PollOutcome:
             Text("Closed"),
             Text("{voted} of {seats} voted.", voted=overall.voted_count, seats=overall.eligible_count),
         )
-    totals = _format_option_totals(poll.options, counts, MAX_CHECK_IN_CHOICES, labels.format_button_label)
+    totals = _format_option_totals(
+        poll.options, counts, MAX_CHOICES_IN_CHECK_IN_OUTCOME, labels.format_button_label
+    )
     return PollOutcome(Text("Closed"), Text("{answers}.", answers=totals))
 
 
@@ -243,7 +248,8 @@ def _get_winner_wording(poll: PollBase, result: PollResult) -> _Wording:
         and _drop_zero_totals(verdict.option_totals[1:])
     ):
         reason = Text(
-            "{answers}.", answers=_format_option_totals(options, verdict.option_totals, 1 + MAX_RUNNERS_UP)
+            "{answers}.",
+            answers=_format_option_totals(options, verdict.option_totals, 1 + MAX_RUNNERS_UP_SHOWN),
         )
     label = _FAILED if verdict.reason is ResultReason.LEADER_BELOW_THRESHOLD else winners[0]
     return _Wording(label, reason, Text("{answer} leads", answer=winners[0]))
@@ -254,7 +260,7 @@ def _format_tie(poll: PollBase, result: PollResult) -> LazyText:
     reason: list[LazyText] = [
         Text(
             "{answers}.",
-            answers=_format_option_totals(options, result.verdict.option_totals, 1 + MAX_RUNNERS_UP),
+            answers=_format_option_totals(options, result.verdict.option_totals, 1 + MAX_RUNNERS_UP_SHOWN),
         )
     ]
     if is_advisory(poll, result):
@@ -264,7 +270,7 @@ def _format_tie(poll: PollBase, result: PollResult) -> LazyText:
         reason.append(Text("Elected already: {answers}.", answers=elected))
     if poll.purpose and list_draw_option_keys(load_rules(poll.rules), options, result):
         reason.append(Text("A draw decides."))
-    elif not needs_determination(load_rules(poll.rules), result):
+    elif not needs_determination_by_person(load_rules(poll.rules), result):
         reason.append(Text("Nobody breaks it."))
     return labels.join_sentences(*reason)
 
@@ -474,7 +480,7 @@ def _drop_zero_totals(totals: Sequence[tuple[str, int | None]]) -> list[tuple[st
 def _format_option_totals(
     options: Sequence[str],
     totals: Sequence[tuple[str, int | None]],
-    limit: int = MAX_RUNNERS_UP,
+    limit: int = MAX_RUNNERS_UP_SHOWN,
     format_name: Callable[[Sequence[str], str], LazyText] = labels.format_choice,
 ) -> LazyText:
     """Format options with their totals, separated by commas: "Geneva 4, Lima 1 and 2 more"."""

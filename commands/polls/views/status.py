@@ -9,7 +9,7 @@ from datetime import datetime
 from bot.blocks import Quote, Tone
 from bot.i18n import LazyText, ShortDateTime, ShortDay, Text, join_and, verbatim_text
 from bot.rendering import phrases
-from bot.rendering.phrases import name_or_erased, text_or_erased
+from bot.rendering.phrases import format_name_or_placeholder, format_text_or_erased_placeholder
 from commands.polls.models import PollOutcome
 from commands.polls.rules.consensus_levels import is_adopting_designation
 from commands.polls.views import labels
@@ -34,13 +34,13 @@ def make_canceled_outcome(changes: Sequence[PollChange]) -> PollOutcome:
             return PollOutcome(Text("Cancelled"), _CANCELLATION_REASONS[change.kind])
         if change.kind == PollChangeKind.WITHDRAWN:
             rationale = (
-                Quote(verbatim_text(change.reason), name_or_erased(change.actor_name))
+                Quote(verbatim_text(change.reason), format_name_or_placeholder(change.actor_name))
                 if change.reason
                 else None
             )
             return PollOutcome(
                 Text("Cancelled"),
-                Text("{name} cancelled it.", name=name_or_erased(change.actor_name)),
+                Text("{name} cancelled it.", name=format_name_or_placeholder(change.actor_name)),
                 rationale=rationale,
             )
     return PollOutcome(Text("Cancelled"), Text("No reason was given."))
@@ -52,7 +52,10 @@ def make_awaiting_determination_outcome(name: str, due_at: datetime, tie: LazyTe
     `name` is the person who will determine it, or "" for any facilitator. `tie` describes a tie in which
     they have the casting vote.
     """
-    determiner, date = name_or_erased(name) if name else Text("A facilitator"), ShortDateTime(due_at)
+    determiner, date = (
+        format_name_or_placeholder(name) if name else Text("A facilitator"),
+        ShortDateTime(due_at),
+    )
     if tie is None:
         text = Text("{name} declares the outcome by {date}.", name=determiner, date=date)
         return PollOutcome(Text("Closed"), text, Tone.WARNING)
@@ -83,7 +86,10 @@ def _format_determination(outcome: str, winners: Sequence[str], *, adopted: bool
 def make_set_aside_outcome(decision: Decision, appeal: AppealCase) -> PollOutcome:
     """Build the outcome of a decision that was set aside on appeal, quoting the ruling."""
     previous = _format_determination(decision.outcome, decision.winning_options, adopted=decision.is_adopted)
-    ruling = Quote(text_or_erased(appeal.response, standalone=True), name_or_erased(appeal.responder_name))
+    ruling = Quote(
+        format_text_or_erased_placeholder(appeal.response, standalone=True),
+        format_name_or_placeholder(appeal.responder_name),
+    )
     return PollOutcome(
         Text("Set aside on appeal"), _format_previous_outcome(previous), Tone.FAILURE, rationale=ruling
     )
@@ -113,7 +119,8 @@ def make_determined_outcome(
         (appeal.responder_name for appeal in active if appeal.response_seq == decision.rationale_seq), None
     )
     rationale = Quote(
-        text_or_erased(decision.rationale, standalone=True), name_or_erased(author or decision.declarer_name)
+        format_text_or_erased_placeholder(decision.rationale, standalone=True),
+        format_name_or_placeholder(author or decision.declarer_name),
     )
     return PollOutcome(label, text, tone, decision.is_adopted, rationale if decision.rationale_seq else None)
 
@@ -138,7 +145,8 @@ def add_multipart_determination(
     if not decision.rationale_seq:
         return replace(outcome, consensus_level_summary=levels)
     rationale = Quote(
-        text_or_erased(decision.rationale, standalone=True), name_or_erased(decision.declarer_name)
+        format_text_or_erased_placeholder(decision.rationale, standalone=True),
+        format_name_or_placeholder(decision.declarer_name),
     )
     text = outcome.explanation
     # Otherwise later determinations would be attributed to the wrong person.
@@ -147,7 +155,7 @@ def add_multipart_determination(
     return replace(outcome, explanation=text, consensus_level_summary=levels, rationale=rationale)
 
 
-def make_replaced_outcome(previous: PollOutcome, decision: Decision) -> PollOutcome:
+def make_superseded_outcome(previous: PollOutcome, decision: Decision) -> PollOutcome:
     """Build the outcome of a decision that a later decision has replaced."""
     label = Text("Replaced by D-{later}", later=decision.replaced_by_number)
     return replace(
@@ -158,7 +166,7 @@ def make_replaced_outcome(previous: PollOutcome, decision: Decision) -> PollOutc
         is_adopted=False,
         rationale=None,
         consensus_level_summary=None,
-        is_label_self_contained=False,
+        is_label_clear_without_question=False,
     )
 
 
@@ -167,12 +175,16 @@ def _format_previous_outcome(label: LazyText) -> LazyText:
 
 
 def format_determiner_name(decision: Decision) -> LazyText:
-    """Format the name of the person who responds to a challenge, for the start of a sentence."""
-    return name_or_erased(decision.declarer_name) if decision.declarer_number else Text("A facilitator")
+    """Format the name of the person who determined a decision, or "A facilitator" if no person did."""
+    return (
+        format_name_or_placeholder(decision.declarer_name)
+        if decision.declarer_number
+        else Text("A facilitator")
+    )
 
 
 def _format_determined_by(decision: Decision) -> LazyText:
-    sentence = Text("Declared by {name}.", name=name_or_erased(decision.declarer_name))
+    sentence = Text("Declared by {name}.", name=format_name_or_placeholder(decision.declarer_name))
     until = decision.challenge_until
     if not decision.declarer_number:
         sentence = Text("Nobody objected by {day}.", day=ShortDay(decision.decided_at))
@@ -183,7 +195,7 @@ def _format_determined_by(decision: Decision) -> LazyText:
 
 def _format_appeal_status(decision: Decision, appeal: AppealCase, supporter_count: int) -> LazyText:
     appellant, date = (
-        name_or_erased(appeal.appellant_name),
+        format_name_or_placeholder(appeal.appellant_name),
         ShortDateTime(appeal.due_at or decision.changed_at),
     )
     match AppealStatus(appeal.state):
@@ -207,7 +219,7 @@ def _format_appeal_status(decision: Decision, appeal: AppealCase, supporter_coun
             return Text(
                 "{by} appeals. {body} decides by {date}.",
                 by=appellant,
-                body=phrases.format_appeal_body(appeal.appeal_body),
+                body=phrases.format_appeal_deciding_body(appeal.appeal_body),
                 date=date,
             )
         case _:

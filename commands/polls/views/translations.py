@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from bot.blocks import Block, ButtonRow, FieldList, Paragraph, StatusLine
 from bot.framework import buttons
 from bot.i18n import LazyText, Text, TextList, join_and, verbatim_text
-from bot.i18n.catalog import get_native_name
+from bot.i18n.catalog import get_native_language_name
 from bot.rendering.phrases import join_lines
 from bot.rendering.role_labels import capitalize_first
 from commands.polls.views.labels import format_option, make_poll_button
@@ -34,7 +34,9 @@ def render_translations(poll: PollBase, *, in_full: bool = False) -> FieldList:
         question=str(poll.question), options=poll.options, text=str(poll.text) if has_background else ""
     )
     names: list[LazyText] = [Text("First text, which counts")]
-    names += (verbatim_text(capitalize_first(get_native_name(language))) for language in translations)
+    names += (
+        verbatim_text(capitalize_first(get_native_language_name(language))) for language in translations
+    )
     texts = [original, *translations.values()]
     if not in_full and _count_characters(texts) > _MAX_CHAT_LENGTH:
         texts = [
@@ -72,7 +74,7 @@ def render_translation_saved(
             )
         )
     target = ("group", str(poll.group_id)), ("poll", poll.key), ("language", language), ("question", "-")
-    if is_new and (undo := buttons.make_inverse_command_buttons("poll translate", *target)):
+    if is_new and (undo := buttons.make_undo_buttons_for_inverse_command("poll translate", *target)):
         blocks.append(ButtonRow(undo))
     return tuple(blocks)
 
@@ -84,7 +86,9 @@ def render_translation_removed(translation: PollTranslation, language: str) -> t
 
 def _format_question_with_language(translation: PollTranslation, language: str) -> LazyText:
     return Text(
-        "{question} ({language})", question=translation["question"], language=get_native_name(language)
+        "{question} ({language})",
+        question=translation["question"],
+        language=get_native_language_name(language),
     )
 
 

@@ -9,36 +9,36 @@ from hashlib import sha256
 from itertools import pairwise
 from typing import Any
 
-from bot.dates.recurrence import Recurrence, anchor_recurrence, find_next_occurrence
-from bot.errors import CommandError, FieldError, invalid_argument
+from bot.dates.recurrence import Recurrence, fill_in_recurrence_day, find_next_occurrence
+from bot.errors import CommandError, FieldError, invalid_argument_error
 from bot.framework import drafts
 from bot.framework.buttons import undo_expired_error
 from bot.framework.context import CommandContext
 from bot.framework.signature import get_signature
 from bot.framework.undo import UNDO_PERIOD, make_undo_buttons, render_undoable_change, undo_conflict_error
 from bot.i18n import Text, verbatim_text
-from bot.i18n.input_words import compile_localized
+from bot.i18n.input_words import compile_localized_pattern
 from bot.models.audit_chain import format_timestamp
 from bot.models.interactions import FieldType, Form, FormField, Reply, RequestSource
 from bot.models.members import Role
 from bot.parse.matchers import SELF_KEYWORDS
 from bot.parse.member_names import format_ambiguous_name
 from commands.rotation import views
-from commands.rotation.commands import PLATFORM_ROLE_LABEL, CreateRotation, EndRotation
+from commands.rotation.commands import PLATFORM_ROLE_FIELD_LABEL, CreateRotation, EndRotation
 from commands.rotation.handlers import platform_role
-from commands.rotation.handlers.participants import update_temporary_roles
+from commands.rotation.handlers.participants import update_temporary_facilitator_roles
 from commands.rotation.handlers.planning import (
     FINISH_TURN_JOB,
     OFFER_TURN_JOB,
     START_TURN_JOB,
     cancel_turn_jobs_and_swaps,
     find_first_turn_start,
-    get_busy_participants,
+    get_holder_numbers_of_turns,
     load_rotation_state,
     replan_turns,
 )
 from commands.rotation.permissions import require_active_rotation
-from commands.rotation.rules.confirmation import CONFIRMATION_NOTICE_PERIOD, get_backup_request_time
+from commands.rotation.rules.confirmation import CONFIRMATION_NOTICE_PERIOD, get_time_to_ask_backup
 from commands.rotation.rules.order import FutureTurn
 from commands.rotation.rules.role_input import apply_start_hour
 from storage import audit
@@ -68,8 +68,8 @@ def create_rotation(ctx: CommandContext[UnitOfWork], command: CreateRotation) ->
     A submitted form first shows a preview of the turns. A typed command starts the rotation at once.
 
     Raises:
-        CommandError: The group has too many rotations, or the role already rotates and the caller has not
-            confirmed a second one.
+        CommandError: The schedule, pool or platform role is invalid, the group has too many rotations, or
+            the role already rotates and the caller has not confirmed a second one.
     """
     tx, group = ctx.tx, ctx.group
     rotation, active = _make_rotation(ctx, command), rotations.list_active(tx, group.id)
@@ -120,7 +120,9 @@ def create_rotation(ctx: CommandContext[UnitOfWork], command: CreateRotation) ->
         },
     )
     replan_turns(ctx, rotation.id)
-    has_stakeholders = not rotation.participant_numbers and bool(groups.list_open_stakeholders(tx, group.id))
+    has_stakeholders = not rotation.participant_numbers and bool(
+        groups.list_open_stakeholder_groups(tx, group.id)
+    )
     return Reply(
         views.render_rotation_started(
             rotation,
@@ -138,12 +140,12 @@ def customize_rotation_form(
     The sharing rule is left out if there are no stakeholder groups. On platforms with a role picker, a
     field for the platform role takes its place.
     """
-    stakeholders = groups.list_open_stakeholders(ctx.tx, ctx.group.id)
+    stakeholders = groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id)
     omitted = set() if stakeholders else {"share"}
     role_fields: tuple[FormField, ...] = ()
     if ctx.request.platform_info.has_role_picker:  # A modal has room for only five fields.
         omitted.add("share")
-        role_fields = (FormField("badge roles", PLATFORM_ROLE_LABEL, FieldType.ROLES),)
+        role_fields = (FormField("badge roles", PLATFORM_ROLE_FIELD_LABEL, FieldType.ROLES),)
     fields = tuple(field for field in form.fields if field.name not in omitted)
     return replace(form, fields=(*fields, *role_fields))
 
@@ -155,7 +157,7 @@ def _make_rotation(ctx: CommandContext[UnitOfWork], command: CreateRotation) -> 
         recurrence = apply_start_hour(recurrence, starts, ctx.now, ctx.locale.timezone, timezone)
     anchor = find_first_turn_start(recurrence, timezone, starts, ctx.now)
     if anchor is None:
-        raise invalid_argument("every", Text("This date never comes."))
+        raise invalid_argument_error("every", Text("This date never comes."))
     draft = ctx.request.draft_key
     role_address, role_name = platform_role.resolve_platform_role(ctx, command.badge)
     stakeholder_ids, participants = _resolve_pool(ctx, command.pool)
@@ -164,7 +166,7 @@ def _make_rotation(ctx: CommandContext[UnitOfWork], command: CreateRotation) -> 
         group_id=ctx.group.id,
         number=0,
         role=command.role,
-        recurrence=anchor_recurrence(recurrence, timezone, anchor).rule,
+        recurrence=fill_in_recurrence_day(recurrence, timezone, anchor).rule,
         series_starts_at=anchor,
         stakeholder_group_ids=format_numbers(stakeholder_ids),
         participant_numbers=format_numbers(participants),
@@ -173,7 +175,7 @@ def _make_rotation(ctx: CommandContext[UnitOfWork], command: CreateRotation) -> 
         created_at=ctx.now,
         platform_role_address=role_address,
         platform_role_name=role_name,
-        tiebreak_seed=_derive_seed(draft) if draft else ctx.generate_seed(),
+        tiebreak_seed=_derive_seed(draft) if draft else ctx.generate_draw_seed(),
     )
 
 
@@ -185,18 +187,20 @@ def _derive_seed(draft: str) -> str:
 def _resolve_pool(ctx: CommandContext[UnitOfWork], names: tuple[str, ...]) -> tuple[list[int], list[int]]:
     """Resolve names to stakeholder group ids and participant numbers. At least one list is empty."""
     stakeholders, participants = dict[int, None](), dict[int, None]()
-    for name in (part for text in names for part in compile_localized(_MENTION_SEPARATOR).split(text)):
+    for name in (
+        part for text in names for part in compile_localized_pattern(_MENTION_SEPARATOR).split(text)
+    ):
         candidate = _resolve_name(ctx, name)
         if isinstance(candidate, Member):
             if not candidate.can_vote or candidate.role is Role.OBSERVER or not candidate.is_active:
-                raise invalid_argument(
+                raise invalid_argument_error(
                     "pool", Text("{name} cannot vote here, and so takes no turns.", name=candidate.name)
                 )
-            participants[candidate.number] = None
+            participants[candidate.participant_number] = None
         else:
             stakeholders[candidate.id] = None
     if stakeholders and participants:
-        raise invalid_argument("pool", Text("Name people or stakeholder groups, not both."))
+        raise invalid_argument_error("pool", Text("Name people or stakeholder groups, not both."))
     return [*stakeholders], [*participants]
 
 
@@ -206,10 +210,10 @@ def _resolve_name(ctx: CommandContext[UnitOfWork], name: str) -> StakeholderGrou
     Stakeholder groups also match on part of their name, so a member takes precedence over a partial match.
     """
     tx, group = ctx.tx, ctx.group
-    search_name = f"#{ctx.membership.number}" if normalize_name(name) in SELF_KEYWORDS else name
+    search_name = f"#{ctx.membership.participant_number}" if normalize_name(name) in SELF_KEYWORDS else name
     is_stakeholder = any(
         candidate.normalized_name == normalize_name(name)
-        for candidate in groups.list_open_stakeholders(tx, group.id)
+        for candidate in groups.list_open_stakeholder_groups(tx, group.id)
     )
     rows = (
         ()
@@ -219,21 +223,23 @@ def _resolve_name(ctx: CommandContext[UnitOfWork], name: str) -> StakeholderGrou
         )
     )
     if len(rows) > 1:
-        raise invalid_argument("pool", format_ambiguous_name(ctx, name, rows))
+        raise invalid_argument_error("pool", format_ambiguous_name(ctx, name, rows))
     if rows and (member := memberships.find_member(tx, rows[0].membership_id or 0)) is not None:
         return member
-    if rows or not groups.list_open_stakeholders(tx, group.id):
-        raise invalid_argument(
+    if rows or not groups.list_open_stakeholder_groups(tx, group.id):
+        raise invalid_argument_error(
             "pool", Text("{name} is not a member of {group}.", name=name, group=group.name)
         )
     try:
         stakeholder: StakeholderGroup = ctx.registry.entities["stakeholder"].get(ctx, name, False)
     except CommandError as error:
-        raise invalid_argument("pool", error.text) from error
+        raise invalid_argument_error("pool", error.text) from error
     return stakeholder
 
 
-def _preview_turns(ctx: CommandContext[UnitOfWork], rotation: Rotation) -> list[views.PreviewTurn]:
+def _preview_turns(
+    ctx: CommandContext[UnitOfWork], rotation: Rotation
+) -> list[views.TurnStartAndHolderNames]:
     """Return the start times and holders of the first turns, without storing anything."""
     state, dates = load_rotation_state(ctx.tx, rotation, ctx.now), [rotation.series_starts_at]
     while len(dates) <= PREVIEW_TURN_COUNT:
@@ -246,18 +252,25 @@ def _preview_turns(ctx: CommandContext[UnitOfWork], rotation: Rotation) -> list[
     upcoming = [
         FutureTurn(
             starts_at=starts,
-            busy_participants=get_busy_participants(state.list_overlapping_turns(starts, ends)),
+            busy_participant_numbers=get_holder_numbers_of_turns(state.list_overlapping_turns(starts, ends)),
         )
         for starts, ends in pairwise(dates)
     ]
     return [
-        (turn.starts_at, tuple(state.members_by_number[holder.number].name for holder in assigned.holders))
+        (
+            turn.starts_at,
+            tuple(state.members_by_number[holder.participant_number].name for holder in assigned.holders),
+        )
         for turn, assigned in zip(upcoming, state.plan_future_turns(upcoming), strict=True)
     ]
 
 
 def end_rotation(ctx: CommandContext[UnitOfWork], command: EndRotation) -> Reply:
-    """End a rotation: cancel its upcoming turns, finish the current one, and notify their holders."""
+    """End a rotation: cancel its upcoming turns, finish the current one, and notify their holders.
+
+    Raises:
+        CommandError: It has already ended, or this is an Undo of its creation and somebody has answered.
+    """
     rotation, tx, now = command.rota, ctx.tx, ctx.now
     require_active_rotation(ctx, rotation)
     all_turns = turns.list_for_rotation(tx, rotation.id)
@@ -279,7 +292,7 @@ def end_rotation(ctx: CommandContext[UnitOfWork], command: EndRotation) -> Reply
             row = turns.get_row_for_edit(tx, turn.id, now)
             row.state, row.ends_at = TurnStatus.ENDED, now
             audit.log_event(ctx, "turn.ended", turn, actor=None)
-    update_temporary_roles(ctx, rotation.group_id)
+    update_temporary_facilitator_roles(ctx, rotation.group_id)
     if ctx.is_undo:
         return Reply.from_text(Text("This rotation has ended."))
     stopped = [turn for turn in all_turns if turn.is_upcoming or turn.state == TurnStatus.RUNNING]
@@ -290,7 +303,10 @@ def end_rotation(ctx: CommandContext[UnitOfWork], command: EndRotation) -> Reply
         for assignee in turn.holders
     }
     change_notices.add_change_notice(
-        ctx, audit_seq, rotation.role, notifications.list_person_ids(tx, rotation.group_id, asked)
+        ctx,
+        audit_seq,
+        rotation.role,
+        notifications.list_person_ids_for_participants(tx, rotation.group_id, asked),
     )
     undo = make_undo_buttons(
         ctx,
@@ -332,10 +348,10 @@ def undo_end_rotation(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, A
         offer_at = (
             turn.starts_at - CONFIRMATION_NOTICE_PERIOD
             if state == TurnStatus.PLANNED
-            else get_backup_request_time(turn.starts_at, ctx.now, turn.timezone)
+            else get_time_to_ask_backup(turn.starts_at, ctx.now, turn.timezone)
         )
         outbox.schedule_job(tx, OFFER_TURN_JOB, turn.key, max(offer_at, ctx.now))
     replan_turns(ctx, rotation.id)
-    update_temporary_roles(ctx, rotation.group_id)
+    update_temporary_facilitator_roles(ctx, rotation.group_id)
     change_notices.retract_change_notice(tx, rotation.group_id, undo_data["seq"], ctx.now)
     return Reply.from_text(Text("The rotation goes on."))

@@ -5,16 +5,20 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Sequence
 
-from bot.errors import CommandError, invalid_argument
+from bot.errors import CommandError, invalid_argument_error
 from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply
-from bot.models.random_draw import draw_order
-from bot.parse.draw_sources import are_source_numbers, make_announcement_example, parse_sources
-from commands.rotation.commands import DrawOrder
+from bot.models.random_draw import draw_random_order
+from bot.parse.draw_sources import (
+    are_numbers_of_announced_sources,
+    make_source_announcement_example,
+    parse_sources,
+)
+from commands.rotation.commands import DrawTurnOrderByLot
 from commands.rotation.handlers.planning import load_rotation_state, replan_turns
-from commands.rotation.notifications import DRAW_MESSAGE, render_current_draw
+from commands.rotation.notifications import DRAW_ANNOUNCEMENT_MESSAGE, render_current_draw
 from commands.rotation.permissions import require_active_rotation
 from commands.rotation.rules.draw import apply_affiliation_limit, split_lines
 from storage import audit
@@ -29,30 +33,39 @@ MAX_DRAW_POOL_SIZE = 100
 """The maximum number of members in a draw, whose names are all published."""
 
 
-def draw_rotation_order(ctx: CommandContext[UnitOfWork], command: DrawOrder) -> Reply:
+def draw_rotation_order(ctx: CommandContext[UnitOfWork], command: DrawTurnOrderByLot) -> Reply:
     """Announce the public sources of a draw, or perform it once their numbers are known.
 
     The announcement fixes the pool and the affiliation limit, so that neither can be chosen to suit the
     numbers. Both steps are posted in the group's channels.
+
+    Raises:
+        CommandError: The rotation has ended, the pool is empty or too large, the numbers do not fit the
+            announcement, or the limit is changed afterwards.
     """
     rotation, tx = command.rota, ctx.tx
     require_active_rotation(ctx, rotation)
     values = parse_sources(command.sources)
     announced = () if rotation.draw_values else split_lines(rotation.draw_sources)
-    if are_source_numbers(values, announced, make_announcement_example(f"/rota draw {rotation.short_id}")):
+    if are_numbers_of_announced_sources(
+        values, announced, make_source_announcement_example(f"/rota draw {rotation.short_id}")
+    ):
         pool = parse_numbers(rotation.draw_participant_numbers)
         if command.per_organisation not in (0, rotation.affiliation_limit):
-            raise invalid_argument(
+            raise invalid_argument_error(
                 "per_organisation", Text("A limit is announced with the sources, before their numbers.")
             )
         drawn = apply_affiliation_limit(
-            rotation, [pool[position - 1] for position in draw_order(values, len(pool))]
+            rotation, [pool[position - 1] for position in draw_random_order(values, len(pool))]
         )
         audit.log_event(ctx, "rotation.drawn", rotation, {"values": list(values), "order": list(drawn)})
         rotation.draw_values, rotation.drawn_order = "\n".join(values), format_numbers(drawn)
         replan_turns(ctx, rotation.id)
     else:
-        pool = tuple(member.number for member in load_rotation_state(tx, rotation, ctx.now).active_members)
+        pool = tuple(
+            member.participant_number
+            for member in load_rotation_state(tx, rotation, ctx.now).reachable_pool_members
+        )
         if not pool:
             raise CommandError(Text("Nobody takes part in this rotation yet."))
         if len(pool) > MAX_DRAW_POOL_SIZE:
@@ -81,7 +94,7 @@ def draw_rotation_order(ctx: CommandContext[UnitOfWork], command: DrawOrder) -> 
             "\n".join(map(format_numbers, affiliations)),
         )
     for channel in groups.list_channel_addresses(tx, rotation.group_id):
-        outbox.enqueue_message(tx, DRAW_MESSAGE, rotation.key, channel, ctx.now)
+        outbox.enqueue_message(tx, DRAW_ANNOUNCEMENT_MESSAGE, rotation.key, channel, ctx.now)
     return Reply(render_current_draw(tx, rotation))
 
 
@@ -90,5 +103,5 @@ def _list_over_limit(tx: UnitOfWork, rotation: Rotation, pool: Sequence[int], li
     by_affiliation: defaultdict[str, list[int]] = defaultdict(list)
     for number in pool if limit else ():
         if (member := memberships.find_by_number(tx, rotation.group_id, number)) and member.affiliation:
-            by_affiliation[make_confusable_skeleton(member.affiliation)].append(member.number)
+            by_affiliation[make_confusable_skeleton(member.affiliation)].append(member.participant_number)
     return [affiliated for affiliated in by_affiliation.values() if len(affiliated) > limit]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from itertools import chain
 
-from bot.errors import CommandError, permission_denied
+from bot.errors import CommandError, permission_denied_error
 from bot.framework.context import CommandContext
 from bot.framework.events import MemberLeft, MembersChanged
 from bot.framework.params import PersonRef
@@ -18,13 +18,13 @@ from commands.rotation.handlers.planning import (
     FINISH_TURN_JOB,
     OFFER_TURN_JOB,
     cancel_turn_jobs_and_swaps,
-    is_taking_part,
-    lock_in_holders,
+    is_taking_part_in_rotation,
+    mark_planned_turn_as_assigned,
     replan_turns,
 )
 from commands.rotation.lookup import get_member_available_for_turn, get_pool_member
 from commands.rotation.notifications import notify_coordinators_of_vacancy
-from commands.rotation.permissions import require_active_rotation, require_can_override
+from commands.rotation.permissions import require_active_rotation, require_turn_can_be_overridden
 from commands.rotation.rules.confirmation import DAY, list_replaceable_holders
 from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
 from storage import audit
@@ -52,30 +52,33 @@ def _make_fixed_pool_error(ctx: CommandContext[UnitOfWork], rotation: Rotation) 
 def override_turn(ctx: CommandContext[UnitOfWork], command: OverrideTurn) -> Reply:
     """Assign a turn to a member of the coordinator's choice, or skip it if no member is named."""
     turn, tx, now = command.turn, ctx.tx, ctx.now
-    require_can_override(ctx, turn)
+    require_turn_can_be_overridden(ctx, turn)
     member = get_member_available_for_turn(ctx, turn, command.who) if command.who else None
     former = turn.holders if member is None else _list_replaced_holders(ctx, turn, command.instead)
-    old_numbers, new_number = [holder.participant for holder in former], member.number if member else 0
+    old_numbers, new_number = (
+        [holder.participant for holder in former],
+        member.participant_number if member else 0,
+    )
     audit.log_event(
         ctx, "turn.overridden", turn, {"was": list(old_numbers), "now": new_number}, reason=command.reason
     )
     for holder in former:
         turns.release_assignee(tx, holder, AssigneeStatus.OVERRIDDEN, now)
     if member is not None:
-        lock_in_holders(ctx, turn)
-        turns.assign_turn(tx, turn, member.as_holder, AssigneeStatus.AWAITING_CONFIRMATION, now)
+        mark_planned_turn_as_assigned(ctx, turn)
+        turns.assign_turn(tx, turn, member.as_turn_holder, AssigneeStatus.AWAITING_CONFIRMATION, now)
     else:
         cancel_turn_jobs_and_swaps(ctx, turn)
         outbox.cancel_jobs(tx, FINISH_TURN_JOB, turn.key)
         row = turns.get_row_for_edit(tx, turn.id, now)
         row.state, row.backup_number = TurnStatus.SKIPPED, 0
-    delivery_log.wake_participant_planners(
-        tx, turn.group_id, {*old_numbers, new_number} - {ctx.membership.number}, now
+    delivery_log.schedule_participant_notification_planning(
+        tx, turn.group_id, {*old_numbers, new_number} - {ctx.membership.participant_number}, now
     )
     if turn.state == TurnStatus.RUNNING:
-        update_temporary_roles(ctx, turn.group_id)
+        update_temporary_facilitator_roles(ctx, turn.group_id)
     replan_turns(ctx, turn.rotation_id)
-    return Reply.from_text(views.format_overridden(turn, member.name if member else ""))
+    return Reply.from_text(views.format_override_confirmation(turn, member.name if member else ""))
 
 
 def _list_replaced_holders(
@@ -88,7 +91,7 @@ def _list_replaced_holders(
     member = (
         memberships.find_member(ctx.tx, instead.membership_id) if instead.membership_id is not None else None
     )
-    holder = turn.find_holder(member.number) if member else None
+    holder = turn.find_holder(member.participant_number) if member else None
     if holder is None:
         raise CommandError(Text("{name} does not have this turn.", name=instead.name))
     return [holder]
@@ -103,14 +106,14 @@ def set_rotation_opt_out(ctx: CommandContext[UnitOfWork], command: OptOutOfRotat
     require_active_rotation(ctx, rotation)
     is_own = command.who is None or command.who.membership_id == ctx.membership.id
     if not is_own and not ctx.is_coordinator:
-        raise permission_denied(Text("Only a coordinator can do this for somebody else."))
+        raise permission_denied_error(Text("Only a coordinator can do this for somebody else."))
     membership = (
         ctx.membership
         if is_own or command.who is None
         else memberships.find_member(tx, command.who.membership_id or 0)
     )
-    member = get_pool_member(ctx, rotation.id, membership.number if membership else 0)
-    if command.back and not member.is_opted_out and not is_taking_part(rotation, member):
+    member = get_pool_member(ctx, rotation.id, membership.participant_number if membership else 0)
+    if command.back and not member.is_opted_out and not is_taking_part_in_rotation(rotation, member):
         raise _make_fixed_pool_error(ctx, rotation)
     if member.is_opted_out is not command.back and not is_own:
         raise CommandError(views.format_opt_out_status(member.name, is_returning=command.back))
@@ -119,41 +122,46 @@ def set_rotation_opt_out(ctx: CommandContext[UnitOfWork], command: OptOutOfRotat
             Text("You take part already.") if command.back else Text("You take no turns in this rotation.")
         )
     kind = "rotation.opted_in" if command.back else "rotation.opted_out"
-    audit_seq = audit.log_event(ctx, kind, rotation, {"participant": member.number})
+    audit_seq = audit.log_event(ctx, kind, rotation, {"participant": member.participant_number})
     change_notices.add_change_notice(
-        ctx, audit_seq, rotation.role, notifications.list_person_ids(tx, rotation.group_id, [member.number])
+        ctx,
+        audit_seq,
+        rotation.role,
+        notifications.list_person_ids_for_participants(tx, rotation.group_id, [member.participant_number]),
     )
-    pools.set_opt_out(tx, rotation.id, member.number, ctx.now, is_opted_out=not command.back)
+    pools.set_opt_out(tx, rotation.id, member.participant_number, ctx.now, is_opted_out=not command.back)
     for turn in turns.list_for_rotation(tx, rotation.id):
-        holder = turn.find_holder(member.number) if turn.state == TurnStatus.ASSIGNED else None
+        holder = turn.find_holder(member.participant_number) if turn.state == TurnStatus.ASSIGNED else None
         if holder is not None:
             turns.release_assignee(tx, holder, AssigneeStatus.UNAVAILABLE, ctx.now)
     replan_turns(ctx, rotation.id)
     return Reply(views.render_opt_out(rotation, None if is_own else member, is_returning=command.back))
 
 
-def on_member_left(ctx: CommandContext[UnitOfWork], event: MemberLeft) -> None:
+def release_departed_members_turns(ctx: CommandContext[UnitOfWork], event: MemberLeft) -> None:
     """Release a departed member's turns.
 
     Upcoming turns pass to the next in the order. If a running turn loses its only holder, the coordinators
     are asked to choose another.
     """
     for turn in turns.list_in_state(ctx.tx, ctx.group.id, TurnStatus.RUNNING):
-        if holder := turn.find_holder(event.participant):
+        if holder := turn.find_holder(event.participant_number):
             turns.release_assignee(ctx.tx, holder, AssigneeStatus.UNAVAILABLE, ctx.now)
             if len(turn.holders) == 1:
                 notify_coordinators_of_vacancy(ctx, turn)
-    update_temporary_roles(ctx, ctx.group.id)
-    on_members_changed(ctx, MembersChanged((event.participant,)))
+    update_temporary_facilitator_roles(ctx, ctx.group.id)
+    replan_turns_for_changed_members(ctx, MembersChanged((event.participant_number,)))
 
 
-def on_members_changed(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> LazyText | None:
+def replan_turns_for_changed_members(
+    ctx: CommandContext[UnitOfWork], event: MembersChanged
+) -> LazyText | None:
     """Replan the rotations in which a changed member is a holder or backup, or a turn has a vacancy.
 
     Returns:
         A sentence that says who takes over, or None if no assigned turn changes hands.
     """
-    tx, changed, handed_over = ctx.tx, set(event.participants), list[Turn]()
+    tx, changed, handed_over = ctx.tx, set(event.participant_numbers), list[Turn]()
     for rotation in rotations.list_active(tx, ctx.group.id) if changed else ():
         remaining = [
             turn
@@ -162,7 +170,7 @@ def on_members_changed(ctx: CommandContext[UnitOfWork], event: MembersChanged) -
         ]
         affected = [turn for turn in remaining if any(map(turn.find_holder, changed))]
         for turn in affected:
-            update_absent_holders(ctx, turn)
+            update_holders_away_status(ctx, turn)
         if affected or any(
             turn.backup_number in changed or len(turn.holders) < rotation.holders_per_turn
             for turn in remaining
@@ -174,14 +182,16 @@ def on_members_changed(ctx: CommandContext[UnitOfWork], event: MembersChanged) -
             for turn in assigned
             if not any(map(turn.find_holder, changed)) or list_replaceable_holders(turn, ctx.now)
         )
-    is_own = ctx.membership_or_none is not None and ctx.membership.number in changed
+    is_own = ctx.membership_or_none is not None and ctx.membership.participant_number in changed
     return views.format_turn_takeover(handed_over[0], is_own=is_own) if handed_over else None
 
 
-def update_absent_holders(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+def update_holders_away_status(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Mark the holders of a running turn who are away for more than a day, so the backup can take over.
 
     The check is scheduled again for each start and end of an absence during the turn.
+
+    A holder who is back is marked as confirmed again. Turns that are not running are ignored.
     """
     if turn.state != TurnStatus.RUNNING:
         return
@@ -198,8 +208,11 @@ def update_absent_holders(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
                 outbox.schedule_job(ctx.tx, OFFER_TURN_JOB, turn.key, boundary)
 
 
-def update_temporary_roles(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
-    """Give the holders of running facilitator turns that role until the turn ends, and sync platform roles."""
+def update_temporary_facilitator_roles(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
+    """Give the holders of running facilitator turns that role until the turn ends, and sync platform roles.
+
+    All other temporary roles in the group are cleared.
+    """
     running = turns.list_in_state(ctx.tx, group_id, TurnStatus.RUNNING)
     running = [turn for turn in running if turn.ends_at > ctx.now and turn.role == FACILITATOR_ROLE_NAME]
     pools.clear_temporary_roles(ctx.tx, group_id)

@@ -18,7 +18,7 @@ from commands.rotation.notifications import notify_coordinators_of_vacancy
 from commands.rotation.rules.confirmation import (
     CONFIRMATION_NOTICE_PERIOD,
     DAY,
-    get_backup_request_time,
+    get_time_to_ask_backup,
     list_replaceable_holders,
 )
 from commands.rotation.rules.order import (
@@ -62,12 +62,12 @@ class RotationState:
     """The running and upcoming turns of the group's other rotations."""
 
     @property
-    def active_members(self) -> list[PoolMember]:
+    def reachable_pool_members(self) -> list[PoolMember]:
         """The members who take part in the rotation and can be reached."""
         return [
             member
             for member in self.members_by_number.values()
-            if member.is_reachable and is_taking_part(self.rotation, member)
+            if member.is_reachable and is_taking_part_in_rotation(self.rotation, member)
         ]
 
     @property
@@ -85,7 +85,7 @@ class RotationState:
         )
         return [PastTurn(turn.starts_at, _list_holders(turn)) for turn in begun]
 
-    def plan_upcoming(self) -> tuple[PlannedAssignment, ...]:
+    def plan_stored_upcoming_turns(self) -> tuple[PlannedAssignment, ...]:
         """Return the holders and backup for each of `upcoming_turns`."""
         return self.plan_future_turns([self.make_future_turn(turn) for turn in self.upcoming_turns])
 
@@ -96,9 +96,9 @@ class RotationState:
             sharing_rule=TurnSharingRule(rotation.turn_sharing),
             holders_per_turn=rotation.holders_per_turn,
             tiebreak_seed=rotation.tiebreak_seed,
-            drawn_order=rotations.parse_numbers(rotation.drawn_order),
+            drawn_participant_numbers=rotations.parse_numbers(rotation.drawn_order),
         )
-        return plan_turns(self.active_members, options, self.served_turns, upcoming)
+        return plan_turns(self.reachable_pool_members, options, self.served_turns, upcoming)
 
     def make_future_turn(self, turn: Turn) -> FutureTurn:
         """Describe a stored turn, and its conflicts with other rotations, for the ordering rules."""
@@ -106,13 +106,13 @@ class RotationState:
         return FutureTurn(
             starts_at=turn.starts_at,
             holders=_list_holders(turn),
-            excluded_participants=frozenset(
+            excluded_participant_numbers=frozenset(
                 assignee.participant for assignee in turn.assignees if not assignee.holds_turn
             ),
-            busy_participants=get_busy_participants(overlapping),
-            backups_in_other_rotations=frozenset(other.backup_number for other in overlapping),
+            busy_participant_numbers=get_holder_numbers_of_turns(overlapping),
+            other_rotation_backup_numbers=frozenset(other.backup_number for other in overlapping),
             is_assigned=turn.state != TurnStatus.PLANNED,
-            backup_number=turn.backup_number,
+            backup_participant_number=turn.backup_number,
         )
 
     def list_overlapping_turns(self, starts_at: datetime, ends_at: datetime) -> list[Turn]:
@@ -124,7 +124,7 @@ class RotationState:
         ]
 
 
-def get_busy_participants(overlapping: list[Turn]) -> frozenset[int]:
+def get_holder_numbers_of_turns(overlapping: list[Turn]) -> frozenset[int]:
     """Return the participant numbers of everyone who holds one of the given turns."""
     return frozenset(holder.participant for turn in overlapping for holder in turn.holders)
 
@@ -135,10 +135,10 @@ def _list_holders(turn: Turn) -> tuple[TurnHolder, ...]:
     )
 
 
-def is_taking_part(rotation: Rotation, member: PoolMember) -> bool:
+def is_taking_part_in_rotation(rotation: Rotation, member: PoolMember) -> bool:
     """Return whether a member is in the rotation's pool and has not opted out."""
     if rotation.participant_numbers:
-        return not member.is_opted_out and member.number in rotations.parse_numbers(
+        return not member.is_opted_out and member.participant_number in rotations.parse_numbers(
             rotation.participant_numbers
         )
     return not member.is_opted_out and (
@@ -182,7 +182,7 @@ def replan_turns(
     state = load_rotation_state(ctx.tx, rotation, ctx.now, members)
     if _release_unavailable(ctx, state):
         state = load_rotation_state(ctx.tx, rotation, ctx.now, state.members_by_number)
-    for turn, assignment in zip(state.upcoming_turns, state.plan_upcoming(), strict=True):
+    for turn, assignment in zip(state.upcoming_turns, state.plan_stored_upcoming_turns(), strict=True):
         _apply_assignment(ctx, turn, assignment)
     for turn in state.turns:
         if turn.state == TurnStatus.RUNNING and list_replaceable_holders(turn, ctx.now):
@@ -259,10 +259,10 @@ def cancel_turn_jobs_and_swaps(ctx: CommandContext[UnitOfWork], turn: Turn) -> N
     """Cancel a turn's offer and start jobs and its swap requests. Its finish job remains."""
     for kind in (START_TURN_JOB, OFFER_TURN_JOB):
         outbox.cancel_jobs(ctx.tx, kind, turn.key)
-    turns.cancel_swaps(ctx.tx, turn.id)
+    turns.cancel_swap_requests(ctx.tx, turn.id)
 
 
-def lock_in_holders(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+def mark_planned_turn_as_assigned(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Mark a planned turn as assigned ahead of time, so that replanning keeps its holders."""
     if turn.state == TurnStatus.PLANNED:
         turns.get_row_for_edit(ctx.tx, turn.id, ctx.now).state = TurnStatus.ASSIGNED
@@ -298,21 +298,21 @@ def _apply_assignment(ctx: CommandContext[UnitOfWork], turn: Turn, assignment: P
     is_offered = not is_planned or turn.starts_at - CONFIRMATION_NOTICE_PERIOD <= now < turn.ends_at
     old_numbers, new_numbers = (
         [holder.participant for holder in turn.holders],
-        [holder.number for holder in assignment.holders],
+        [holder.participant_number for holder in assignment.holders],
     )
     if is_planned and old_numbers != new_numbers:
-        turns.cancel_swaps(tx, turn.id)
+        turns.cancel_swap_requests(tx, turn.id)
     if is_planned and (is_offered or old_numbers != new_numbers):
         turns.delete_assignments(tx, turn.id)
         old_numbers = []
-    added = [holder for holder in assignment.holders if holder.number not in old_numbers]
+    added = [holder for holder in assignment.holders if holder.participant_number not in old_numbers]
     for holder in added:
         turns.assign_turn(tx, turn, holder, AssigneeStatus.AWAITING_CONFIRMATION, now)
-    if turn.backup_number != assignment.backup_number:
-        turns.get_row_for_edit(tx, turn.id, now).backup_number = assignment.backup_number
+    if turn.backup_number != assignment.backup_participant_number:
+        turns.get_row_for_edit(tx, turn.id, now).backup_number = assignment.backup_participant_number
     if not is_offered:
         return
-    to_notify = [holder.number for holder in added]
+    to_notify = [holder.participant_number for holder in added]
     if is_planned:
         turns.get_row_for_edit(tx, turn.id, now).state = TurnStatus.ASSIGNED
     if is_planned or to_notify:
@@ -320,13 +320,17 @@ def _apply_assignment(ctx: CommandContext[UnitOfWork], turn: Turn, assignment: P
             "starts": audit_chain.format_timestamp(turn.starts_at),
             "holders": list(new_numbers),
         }
-        audit.log_event(ctx, "turn.assigned", turn, {**facts, "deputy": assignment.backup_number}, actor=None)
-        outbox.schedule_job(
-            tx, OFFER_TURN_JOB, turn.key, get_backup_request_time(turn.starts_at, now, turn.timezone)
+        audit.log_event(
+            ctx, "turn.assigned", turn, {**facts, "deputy": assignment.backup_participant_number}, actor=None
         )
-    elif assignment.backup_number and list_replaceable_holders(turn, now):
-        to_notify = [assignment.backup_number]
-    delivery_log.wake_participant_planners(tx, turn.group_id, (*to_notify, *new_numbers), now)
+        outbox.schedule_job(
+            tx, OFFER_TURN_JOB, turn.key, get_time_to_ask_backup(turn.starts_at, now, turn.timezone)
+        )
+    elif assignment.backup_participant_number and list_replaceable_holders(turn, now):
+        to_notify = [assignment.backup_participant_number]
+    delivery_log.schedule_participant_notification_planning(
+        tx, turn.group_id, (*to_notify, *new_numbers), now
+    )
     if not new_numbers:
         notify_coordinators_of_vacancy(ctx, turn)
 
@@ -334,7 +338,9 @@ def _apply_assignment(ctx: CommandContext[UnitOfWork], turn: Turn, assignment: P
 def _ask_backup(ctx: CommandContext[UnitOfWork], state: RotationState, turn: Turn) -> None:
     """Ask the backup to take over a running turn, or tell the coordinators if there is none."""
     backup = _choose_backup(ctx, state, turn)
-    delivery_log.wake_participant_planners(ctx.tx, turn.group_id, [backup], ctx.now, urgent=True)
+    delivery_log.schedule_participant_notification_planning(
+        ctx.tx, turn.group_id, [backup], ctx.now, urgent=True
+    )
     if not backup:
         notify_coordinators_of_vacancy(ctx, turn)
 
@@ -342,6 +348,6 @@ def _ask_backup(ctx: CommandContext[UnitOfWork], state: RotationState, turn: Tur
 def _choose_backup(ctx: CommandContext[UnitOfWork], state: RotationState, turn: Turn) -> int:
     """Store and return a running turn's backup, replacing one who cannot serve. 0 means nobody."""
     (assignment,) = state.plan_future_turns([replace(state.make_future_turn(turn), starts_at=ctx.now)])
-    if assignment.backup_number != turn.backup_number:
-        turns.get_row_for_edit(ctx.tx, turn.id, ctx.now).backup_number = assignment.backup_number
-    return assignment.backup_number
+    if assignment.backup_participant_number != turn.backup_number:
+        turns.get_row_for_edit(ctx.tx, turn.id, ctx.now).backup_number = assignment.backup_participant_number
+    return assignment.backup_participant_number

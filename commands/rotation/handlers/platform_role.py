@@ -6,12 +6,12 @@ from datetime import timedelta
 from typing import Final
 
 from bot.addresses import ROLE_CHANNEL_PREFIX, ChannelRef
-from bot.errors import invalid_argument
+from bot.errors import invalid_argument_error
 from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.interactions import Reply
 from commands.rotation.commands import SyncPlatformRole
-from commands.rotation.notifications import PLATFORM_ROLE_MESSAGE
+from commands.rotation.notifications import ASSIGN_PLATFORM_ROLE_MESSAGE
 from storage.engine import dead_letters, outbox
 from storage.rotation import rotations
 from storage.session import UnitOfWork
@@ -32,7 +32,9 @@ def resolve_platform_role(ctx: CommandContext[UnitOfWork], names: tuple[str, ...
         return "", ""
     role, channel = ctx.request.platform_info.user_groups.get(names[0]), ctx.request.channel
     if role is None or not role.platform_role_id:
-        raise invalid_argument("badge", Text("There is no role or user group {name} here.", name=names[0]))
+        raise invalid_argument_error(
+            "badge", Text("There is no role or user group {name} here.", name=names[0])
+        )
     return str(
         ChannelRef(channel.platform, channel.workspace, ROLE_CHANNEL_PREFIX + role.platform_role_id)
     ), role.name
@@ -46,10 +48,10 @@ def sync_platform_roles(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
         if not rotation.has_ended:
             dead_letters.retry_dead_letters(ctx.tx, rotation.platform_role_address, ctx.now)
             outbox.enqueue_card(
-                ctx.tx, PLATFORM_ROLE_MESSAGE, rotation.key, rotation.platform_role_address, ctx.now
+                ctx.tx, ASSIGN_PLATFORM_ROLE_MESSAGE, rotation.key, rotation.platform_role_address, ctx.now
             )
             outbox.schedule_job(ctx.tx, CHECK_ROLE_SYNC_JOB, rotation.key, ctx.now + CHECK_ROLE_SYNC_DELAY)
-        outbox.refresh_cards(ctx.tx, PLATFORM_ROLE_MESSAGE, rotation.key)
+        outbox.refresh_cards(ctx.tx, ASSIGN_PLATFORM_ROLE_MESSAGE, rotation.key)
 
 
 def retry_role_sync(ctx: CommandContext[UnitOfWork], command: SyncPlatformRole) -> Reply:

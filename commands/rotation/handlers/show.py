@@ -10,8 +10,8 @@ from bot.framework.feature import passes_guard
 from bot.models.interactions import Reply
 from bot.models.members import Role
 from commands.rotation import views
-from commands.rotation.commands import ExplainOrder, ShowRotation
-from commands.rotation.handlers.planning import RotationState, is_taking_part, load_rotation_state
+from commands.rotation.commands import ExplainTurnOrder, ShowRotation
+from commands.rotation.handlers.planning import RotationState, is_taking_part_in_rotation, load_rotation_state
 from commands.rotation.permissions import require_can_swap
 from storage import audit
 from storage.groups import groups
@@ -20,7 +20,7 @@ from storage.rotation.rotations import Rotation
 from storage.rotation.turns import AssigneeStatus, Turn, TurnStatus
 from storage.session import UnitOfWork
 
-EXPLAINED_TURN_COUNT = 6
+TURNS_SHOWN_IN_ORDER_EXPLANATION = 6
 """The number of upcoming turns that the explanation of the order lists."""
 
 
@@ -42,17 +42,19 @@ def show_rotation(ctx: CommandContext[UnitOfWork], command: ShowRotation) -> Rep
     if not active:
         return Reply(views.render_no_rotation(ctx.group.id, is_coordinator=is_coordinator))
     if ctx.is_web_page_request and len(active) == 1:
-        return Reply(explain_order(ctx, ExplainOrder(rota=active[0])).blocks)
+        return Reply(explain_turn_order(ctx, ExplainTurnOrder(rota=active[0])).blocks)
     blocks: list[Block] = []
     for rotation in active:
         remaining = _list_remaining_turns(ctx.tx, rotation)[: views.MAX_TURNS_SHOWN]
         own_turns = (
             turn
             for turn in remaining
-            if turn.is_upcoming and ctx.membership_or_none and turn.find_holder(ctx.membership.number)
+            if turn.is_upcoming
+            and ctx.membership_or_none
+            and turn.find_holder(ctx.membership.participant_number)
         )
         turn = next(own_turns, None)
-        holder = turn.find_holder(ctx.membership.number) if turn else None
+        holder = turn.find_holder(ctx.membership.participant_number) if turn else None
         is_asked = holder is not None and holder.state == AssigneeStatus.AWAITING_CONFIRMATION
         blocks += views.render_rotation(
             rotation,
@@ -69,18 +71,20 @@ def _find_opt_out(ctx: CommandContext[UnitOfWork], rotation: Rotation) -> bool |
     """Return whether the caller has opted out, or None if they could not take part anyway."""
     if ctx.membership_or_none is None or rotation.has_ended:
         return None
-    member = pools.find_pool_member(ctx.tx, rotation, ctx.now, ctx.membership.number)
+    member = pools.find_pool_member(ctx.tx, rotation, ctx.now, ctx.membership.participant_number)
     return (
         member.is_opted_out
-        if member is not None and (member.is_opted_out or is_taking_part(rotation, member))
+        if member is not None and (member.is_opted_out or is_taking_part_in_rotation(rotation, member))
         else None
     )
 
 
-def explain_order(ctx: CommandContext[UnitOfWork], command: ExplainOrder) -> Reply:
+def explain_turn_order(ctx: CommandContext[UnitOfWork], command: ExplainTurnOrder) -> Reply:
     """Explain a rotation's order with each stakeholder group's turns so far.
 
     For a single turn, also explain how its holders were chosen.
+
+    If none is named and the group does not have exactly one active rotation, the overview is shown instead.
     """
     tx, target = ctx.tx, command.rota
     if target is None:
@@ -103,13 +107,15 @@ def explain_order(ctx: CommandContext[UnitOfWork], command: ExplainOrder) -> Rep
             None,
         )
     explanation = (
-        views.explain_choice_of_holders(turn, "" if ctx.is_outsider else _get_override_reason(tx, turn))
+        views.explain_choice_of_holders(
+            turn, "" if ctx.sees_only_public_content else _get_override_reason(tx, turn)
+        )
         if turn
         else None
     )
     blocks = views.render_order_explanation(
         state.rotation,
-        state.upcoming_turns[:EXPLAINED_TURN_COUNT],
+        state.upcoming_turns[:TURNS_SHOWN_IN_ORDER_EXPLANATION],
         _count_served_turns(ctx, state),
         explanation,
         own_turn,
@@ -140,7 +146,7 @@ def _get_override_reason(tx: UnitOfWork, turn: Turn) -> str:
 def _count_served_turns(ctx: CommandContext[UnitOfWork], state: RotationState) -> list[tuple[str, int]]:
     """Return the name and number of turns of each stakeholder group that takes part or has served."""
     counts = Counter(holder.stakeholder_id for turn in state.served_turns for holder in turn.holders)
-    active_ids = {member.stakeholder_id for member in state.active_members}
+    active_ids = {member.stakeholder_id for member in state.reachable_pool_members}
     return [
         (stakeholder.name, counts[stakeholder.id])
         for stakeholder in groups.list_stakeholders(ctx.tx, ctx.group.id)

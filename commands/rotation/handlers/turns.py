@@ -6,22 +6,26 @@ from collections.abc import Mapping
 from typing import Any
 
 from bot.blocks import Paragraph, make_button
-from bot.errors import CommandError, not_found, require_change
+from bot.errors import CommandError, not_found_error, require_change
 from bot.framework.context import CommandContext
 from bot.framework.params import PersonRef
 from bot.i18n import ShortDay, Text
 from bot.models.interactions import FieldType, Form, FormField, Reply, Suggestion
 from commands.rotation import views
 from commands.rotation.commands import ConfirmTurn, DeclineTurn, SwapTurn
-from commands.rotation.handlers.participants import update_temporary_roles
-from commands.rotation.handlers.planning import is_taking_part, lock_in_holders, replan_turns
+from commands.rotation.handlers.participants import update_temporary_facilitator_roles
+from commands.rotation.handlers.planning import (
+    is_taking_part_in_rotation,
+    mark_planned_turn_as_assigned,
+    replan_turns,
+)
 from commands.rotation.lookup import get_member_available_for_turn, get_pool_member
 from commands.rotation.permissions import (
     require_can_accept_or_decline,
+    require_can_receive_turn_in_swap,
     require_can_swap,
-    require_can_take_in_exchange,
 )
-from commands.rotation.rules.confirmation import TurnOffer, find_turn_offer, list_replaceable_holders
+from commands.rotation.rules.confirmation import TurnOfferKind, find_turn_offer_kind, list_replaceable_holders
 from storage import audit
 from storage.account import delivery_log
 from storage.rotation import rotations, turns
@@ -29,7 +33,7 @@ from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignee, TurnStatu
 from storage.session import UnitOfWork
 
 
-def _get_open_question(ctx: CommandContext[UnitOfWork], turn: Turn | None) -> tuple[Turn, TurnOffer]:
+def _get_open_question(ctx: CommandContext[UnitOfWork], turn: Turn | None) -> tuple[Turn, TurnOfferKind]:
     """Return the turn and the question that the caller is answering.
 
     Without `turn`, the most pressing of the caller's open questions is chosen.
@@ -37,21 +41,23 @@ def _get_open_question(ctx: CommandContext[UnitOfWork], turn: Turn | None) -> tu
     Raises:
         CommandError: The caller has nothing to answer, or means a turn that has already started.
     """
-    number = ctx.membership.number
+    number = ctx.membership.participant_number
     candidates = [turn] if turn else turns.list_ending_after(ctx.tx, ctx.group.id, ctx.now)
     if turn is not None:
         require_can_accept_or_decline(ctx, turn)
     questions = [
-        (candidate, kind) for candidate in candidates if (kind := find_turn_offer(candidate, number, ctx.now))
+        (candidate, kind)
+        for candidate in candidates
+        if (kind := find_turn_offer_kind(candidate, number, ctx.now))
     ]
     if not questions:
-        raise not_found(Text("You have no turn to come."))
+        raise not_found_error(Text("You have no turn to come."))
 
-    def get_priority(entry: tuple[Turn, TurnOffer]) -> tuple[bool, bool, bool]:
+    def get_priority(entry: tuple[Turn, TurnOfferKind]) -> tuple[bool, bool, bool]:
         """Sort assigned turns before planned and declined ones, and unconfirmed before confirmed."""
         assignment = entry[0].find_assignment(number)
         answered = assignment is not None and assignment.state == AssigneeStatus.CONFIRMED
-        return entry[1] is TurnOffer.RECLAIM, entry[0].state == TurnStatus.PLANNED, answered
+        return entry[1] is TurnOfferKind.RECLAIM, entry[0].state == TurnStatus.PLANNED, answered
 
     first = min(questions, key=get_priority)
     is_serving = any(
@@ -66,27 +72,32 @@ def _get_open_question(ctx: CommandContext[UnitOfWork], turn: Turn | None) -> tu
 def confirm_turn(ctx: CommandContext[UnitOfWork], command: ConfirmTurn) -> Reply:
     """Accept a turn: the caller's own, a proposed swap, one as the backup, or one declined earlier."""
     turn, kind = _get_open_question(ctx, command.turn)
-    if kind is TurnOffer.SWAP:
+    if kind is TurnOfferKind.SWAP:
         return _accept_swap(ctx, turn)
-    if kind is not TurnOffer.OWN_TURN:
+    if kind is not TurnOfferKind.OWN_TURN:
         _take_over(ctx, turn, kind)
-    elif (holder := turn.find_holder(ctx.membership.number)) and holder.state != AssigneeStatus.CONFIRMED:
+    elif (
+        holder := turn.find_holder(ctx.membership.participant_number)
+    ) and holder.state != AssigneeStatus.CONFIRMED:
         audit.log_event(ctx, "turn.accepted", turn)
-        lock_in_holders(ctx, turn)
+        mark_planned_turn_as_assigned(ctx, turn)
         turns.set_assignment_status(ctx.tx, holder.id, AssigneeStatus.CONFIRMED, ctx.now)
     if turn.state == TurnStatus.RUNNING:
-        update_temporary_roles(ctx, turn.group_id)
+        update_temporary_facilitator_roles(ctx, turn.group_id)
         return Reply(views.render_takeover_confirmation(turn))
-    delivery_log.wake_participant_planners(ctx.tx, turn.group_id, [ctx.membership.number], ctx.now)
+    delivery_log.schedule_participant_notification_planning(
+        ctx.tx, turn.group_id, [ctx.membership.participant_number], ctx.now
+    )
     summary = views.format_own_turn(turn)
     return Reply(
-        (Paragraph(summary),) if ctx.is_undo else views.render_confirmed(turn, ctx.now), summary_line=summary
+        (Paragraph(summary),) if ctx.is_undo else views.render_turn_confirmed(turn, ctx.now),
+        summary_line=summary,
     )
 
 
-def _take_over(ctx: CommandContext[UnitOfWork], turn: Turn, kind: TurnOffer) -> None:
+def _take_over(ctx: CommandContext[UnitOfWork], turn: Turn, kind: TurnOfferKind) -> None:
     """Give the turn to the caller, as its backup or after declining it, in place of an unconfirmed holder."""
-    number, is_backup = ctx.membership.number, kind is TurnOffer.BACKUP
+    number, is_backup = ctx.membership.participant_number, kind is TurnOfferKind.BACKUP
     member = get_pool_member(ctx, turn.rotation_id, number)
     replaced = list_replaceable_holders(turn, ctx.now) if is_backup else turn.holders
     former = next((holder for holder in replaced if holder.state != AssigneeStatus.CONFIRMED), None)
@@ -99,8 +110,10 @@ def _take_over(ctx: CommandContext[UnitOfWork], turn: Turn, kind: TurnOffer) -> 
             AssigneeStatus.TAKEN_OVER if did_not_answer else AssigneeStatus.UNAVAILABLE,
             ctx.now,
         )
-        delivery_log.wake_participant_planners(ctx.tx, turn.group_id, [former.participant], ctx.now)
-    turns.assign_turn(ctx.tx, turn, member.as_holder, AssigneeStatus.CONFIRMED, ctx.now)
+        delivery_log.schedule_participant_notification_planning(
+            ctx.tx, turn.group_id, [former.participant], ctx.now
+        )
+    turns.assign_turn(ctx.tx, turn, member.as_turn_holder, AssigneeStatus.CONFIRMED, ctx.now)
     replan_turns(ctx, turn.rotation_id)
 
 
@@ -111,26 +124,28 @@ def decline_turn(ctx: CommandContext[UnitOfWork], command: DeclineTurn) -> Reply
     """
     tx = ctx.tx
     turn, kind = _get_open_question(ctx, command.turn)
-    if kind is TurnOffer.SWAP:
-        turns.cancel_swaps(tx, turn.id)
-        delivery_log.wake_participant_planners(tx, turn.group_id, [turn.swap_requester_number], ctx.now)
-        return Reply.from_text(views.format_request_declined(turn))
-    holder = turn.find_holder(ctx.membership.number)
-    if kind is TurnOffer.RECLAIM:
+    if kind is TurnOfferKind.SWAP:
+        turns.cancel_swap_requests(tx, turn.id)
+        delivery_log.schedule_participant_notification_planning(
+            tx, turn.group_id, [turn.swap_requester_number], ctx.now
+        )
+        return Reply.from_text(views.format_swap_or_backup_declined(turn))
+    holder = turn.find_holder(ctx.membership.participant_number)
+    if kind is TurnOfferKind.RECLAIM:
         raise CommandError(Text("You said no already."))
     audit.log_event(ctx, "turn.declined", turn, reason=command.reason)
-    lock_in_holders(ctx, turn)
+    mark_planned_turn_as_assigned(ctx, turn)
     if holder is not None:
         turns.release_assignee(tx, holder, AssigneeStatus.DECLINED, ctx.now)
     else:
-        member = get_pool_member(ctx, turn.rotation_id, ctx.membership.number)
-        turns.assign_turn(tx, turn, member.as_holder, AssigneeStatus.DECLINED_AS_BACKUP, ctx.now)
+        member = get_pool_member(ctx, turn.rotation_id, ctx.membership.participant_number)
+        turns.assign_turn(tx, turn, member.as_turn_holder, AssigneeStatus.DECLINED_AS_BACKUP, ctx.now)
     replan_turns(ctx, turn.rotation_id)
     turn = turns.get_by_id(tx, turn.id)
     return (
-        Reply(views.render_declined(turn, command.reason))
+        Reply(views.render_turn_declined(turn, command.reason))
         if holder
-        else Reply.from_text(views.format_request_declined(turn))
+        else Reply.from_text(views.format_swap_or_backup_declined(turn))
     )
 
 
@@ -155,7 +170,7 @@ def customize_swap_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str,
     choices: dict[str, Suggestion] = {}
     for other in _list_swappable(ctx, turn):
         for holder in other.holders:
-            if holder.participant != ctx.membership.number:
+            if holder.participant != ctx.membership.participant_number:
                 label = Text("{name}, from {day}", name=holder.name, day=ShortDay(other.starts_at))
                 choices.setdefault(holder.name, Suggestion(holder.name, label))
 
@@ -168,11 +183,16 @@ def customize_swap_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str,
 
 
 def request_swap(ctx: CommandContext[UnitOfWork], command: SwapTurn) -> Reply:
-    """Ask another member to swap turns. The caller keeps their turn until that member accepts."""
+    """Ask another member to swap turns. The caller keeps their turn until that member accepts.
+
+    Raises:
+        CommandError: The turn is not the caller's or has started, the other member cannot take it, the turn
+            in exchange is unsuitable, or the same swap is already requested.
+    """
     turn = command.turn
     require_can_swap(ctx, turn)
     member = get_member_available_for_turn(ctx, turn, command.who)
-    if not is_taking_part(rotations.get_by_id(ctx.tx, turn.rotation_id), member):
+    if not is_taking_part_in_rotation(rotations.get_by_id(ctx.tx, turn.rotation_id), member):
         text = Text(
             "{name} does not take part in this rotation. A coordinator can give them your turn.",
             name=member.name,
@@ -184,15 +204,17 @@ def request_swap(ctx: CommandContext[UnitOfWork], command: SwapTurn) -> Reply:
             turn=turn.key,
         )
         raise CommandError(text, buttons=(decline_button,))
-    other = _find_return_turn(ctx, turn, member.number, command.who, command.for_)
-    offer = ctx.membership.number, member.number, other.id if other else None
+    other = _find_return_turn(ctx, turn, member.participant_number, command.who, command.for_)
+    offer = ctx.membership.participant_number, member.participant_number, other.id if other else None
     confirmation = Text("{name} is asked now. You keep your turn until then.", name=member.name)
     require_change(
         (turn.swap_requester_number, turn.swap_partner_number, turn.swap_turn_id), offer, confirmation
     )
     row = turns.get_row_for_edit(ctx.tx, turn.id, ctx.now)
     row.swap_requester_number, row.swap_partner_number, row.swap_turn_id = offer
-    delivery_log.wake_participant_planners(ctx.tx, turn.group_id, [member.number], ctx.now)
+    delivery_log.schedule_participant_notification_planning(
+        ctx.tx, turn.group_id, [member.participant_number], ctx.now
+    )
     return Reply.from_text(confirmation)
 
 
@@ -201,7 +223,7 @@ def _find_return_turn(
 ) -> Turn | None:
     """Return the turn that the caller gets in exchange: the requested one, or the other member's next."""
     if requested is not None:
-        require_can_take_in_exchange(ctx, requested)
+        require_can_receive_turn_in_swap(ctx, requested)
         if requested.rotation_id != turn.rotation_id:
             raise CommandError(
                 Text("{turn} is in another rotation. Choose a turn of the same one.", turn=requested.short_id)
@@ -210,11 +232,13 @@ def _find_return_turn(
             raise CommandError(Text("{name} does not have that turn.", name=who.name))
         return requested
     other_turns = (other for other in _list_swappable(ctx, turn) if other.find_holder(number))
-    return next((other for other in other_turns if not other.find_holder(ctx.membership.number)), None)
+    return next(
+        (other for other in other_turns if not other.find_holder(ctx.membership.participant_number)), None
+    )
 
 
 def _accept_swap(ctx: CommandContext[UnitOfWork], turn: Turn) -> Reply:
-    number, requester = ctx.membership.number, turn.swap_requester_number
+    number, requester = ctx.membership.participant_number, turn.swap_requester_number
     other = turns.get_by_id(ctx.tx, turn.swap_turn_id) if turn.swap_turn_id is not None else None
     their_assignment, own_assignment = (
         turn.find_holder(requester),
@@ -231,12 +255,12 @@ def _accept_swap(ctx: CommandContext[UnitOfWork], turn: Turn) -> Reply:
     if other is not None and own_assignment is not None:
         _hand_over(ctx, other, own_assignment, requester)
     replan_turns(ctx, turn.rotation_id)
-    delivery_log.wake_participant_planners(ctx.tx, turn.group_id, [requester], ctx.now)
-    return Reply.from_text(views.format_swapped(turn, other, their_assignment.name))
+    delivery_log.schedule_participant_notification_planning(ctx.tx, turn.group_id, [requester], ctx.now)
+    return Reply.from_text(views.format_swap_confirmation(turn, other, their_assignment.name))
 
 
 def _hand_over(ctx: CommandContext[UnitOfWork], turn: Turn, holder: TurnAssignee, number: int) -> None:
     member = get_pool_member(ctx, turn.rotation_id, number)
-    lock_in_holders(ctx, turn)
+    mark_planned_turn_as_assigned(ctx, turn)
     turns.release_assignee(ctx.tx, holder, AssigneeStatus.SWAPPED, ctx.now)
-    turns.assign_turn(ctx.tx, turn, member.as_holder, AssigneeStatus.CONFIRMED, ctx.now)
+    turns.assign_turn(ctx.tx, turn, member.as_turn_holder, AssigneeStatus.CONFIRMED, ctx.now)

@@ -33,7 +33,7 @@ def get_noon_of_last_day(turn: Turn) -> datetime:
     return local_to_utc(datetime.combine(max(start_date, end_date - DAY), time(12)), turn.timezone)
 
 
-def get_backup_request_time(starts_at: datetime, asked_at: datetime, timezone: str) -> datetime:
+def get_time_to_ask_backup(starts_at: datetime, asked_at: datetime, timezone: str) -> datetime:
     """Return when the backup is asked if the holder has not answered.
 
     This is two days before the turn, but at least a day after the holder was asked, and never at a weekend.
@@ -52,11 +52,11 @@ def list_replaceable_holders(turn: Turn, now: datetime) -> list[TurnAssignee]:
     return [
         holder
         for holder in unconfirmed
-        if now >= get_backup_request_time(turn.starts_at, holder.changed_at, turn.timezone)
+        if now >= get_time_to_ask_backup(turn.starts_at, holder.changed_at, turn.timezone)
     ]
 
 
-class TurnOffer(Enum):
+class TurnOfferKind(Enum):
     """What a member can accept or decline about a turn."""
 
     SWAP = "swap"
@@ -69,26 +69,26 @@ class TurnOffer(Enum):
     """The member is the backup, and a holder has not answered or is away."""
 
 
-def find_turn_offer(turn: Turn, participant: int, now: datetime) -> TurnOffer | None:
+def find_turn_offer_kind(turn: Turn, participant: int, now: datetime) -> TurnOfferKind | None:
     """Return what a participant can currently accept or decline about a turn, if anything."""
     if turn.state == TurnStatus.RUNNING and now < turn.ends_at:
         return (
-            TurnOffer.BACKUP
+            TurnOfferKind.BACKUP
             if turn.backup_number == participant and list_replaceable_holders(turn, now)
             else None
         )
     if not turn.is_upcoming or now >= turn.starts_at:
         return None
     if turn.swap_partner_number == participant:
-        return TurnOffer.SWAP
+        return TurnOfferKind.SWAP
     assignment = turn.find_assignment(participant)
     if assignment is not None and assignment.holds_turn:
-        return TurnOffer.OWN_TURN
+        return TurnOfferKind.OWN_TURN
     if turn.backup_number == participant and list_replaceable_holders(turn, now):
-        return TurnOffer.BACKUP
+        return TurnOfferKind.BACKUP
     is_confirmed = any(holder.state == AssigneeStatus.CONFIRMED for holder in turn.holders)
     return (
-        TurnOffer.RECLAIM
+        TurnOfferKind.RECLAIM
         if assignment and assignment.state == AssigneeStatus.DECLINED and not is_confirmed
         else None
     )

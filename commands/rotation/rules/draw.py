@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from storage.rotation.rotations import Rotation, parse_numbers
+from storage.rotation.rotations import Rotation
 
 
 def apply_affiliation_limit(rotation: Rotation, drawn: Sequence[int]) -> list[int]:
     """Move participants who exceed their organisation's limit to the end (RFC 8713, section 4.17)."""
     over_limit: set[int] = set()
-    for affiliated in map(parse_numbers, split_lines(rotation.draw_affiliations)):
+    for affiliated in rotation.affiliated_participant_numbers:
         over_limit.update([number for number in drawn if number in affiliated][rotation.affiliation_limit :])
     return sorted(drawn, key=lambda number: number in over_limit)
 

@@ -25,11 +25,11 @@ from typing import Any, NamedTuple, TypeVar
 from bot.frozen import frozen
 from storage.rotation.pools import PoolMember, TurnHolder
 
-Candidate = TypeVar("Candidate")
-Key = TypeVar("Key", bound=Hashable)
-ServedTurn = tuple[datetime, TurnHolder]
+CandidateT = TypeVar("CandidateT")
+TurnTakerT = TypeVar("TurnTakerT", bound=Hashable)
+TurnStartAndHolder = tuple[datetime, TurnHolder]
 """The start of a turn, and one of its holders."""
-AvailableMembers = Mapping[int, frozenset[int]]
+AvailableNumbersByStakeholder = Mapping[int, frozenset[int]]
 """The participants who can serve, by stakeholder group. Groups without any are left out."""
 _NEVER = datetime.min.replace(tzinfo=UTC)
 
@@ -51,7 +51,7 @@ class OrderOptions:
     holders_per_turn: int = 1
     tiebreak_seed: str = ""
     """The seed that breaks the ties that a public draw does not."""
-    drawn_order: tuple[int, ...] = ()
+    drawn_participant_numbers: tuple[int, ...] = ()
     """Participant numbers in the order of a public draw. Empty if there was none."""
 
 
@@ -68,15 +68,15 @@ class FutureTurn:
 
     starts_at: datetime
     holders: tuple[TurnHolder, ...] = ()
-    excluded_participants: frozenset[int] = frozenset()
+    excluded_participant_numbers: frozenset[int] = frozenset()
     """Participants who were asked before, and no longer hold the turn."""
-    busy_participants: frozenset[int] = frozenset()
+    busy_participant_numbers: frozenset[int] = frozenset()
     """Participants who hold an overlapping turn in another rotation."""
-    backups_in_other_rotations: frozenset[int] = frozenset()
+    other_rotation_backup_numbers: frozenset[int] = frozenset()
     """Participants who are the backup for an overlapping turn in another rotation."""
     is_assigned: bool = False
     """Whether `holders` are kept, so that only vacancies are filled."""
-    backup_number: int = 0
+    backup_participant_number: int = 0
     """The participant number of the current backup, or 0."""
 
 
@@ -84,7 +84,7 @@ class PlannedAssignment(NamedTuple):
     """The holders and the backup that the order gives a turn."""
 
     holders: tuple[TurnHolder, ...]
-    backup_number: int
+    backup_participant_number: int
     """A participant number, or 0 if nobody can be the backup."""
 
 
@@ -115,7 +115,7 @@ def plan_turns(
             next_groups=_get_stakeholder_ids(later[0].holders)
             if later and later[0].is_assigned
             else frozenset(),
-            busy_later=[other.busy_participants for other in later],
+            busy_later=[other.busy_participant_numbers for other in later],
         )
         assignments.append(order.assign(turn, context))
         if holders := assignments[-1].holders:
@@ -131,7 +131,7 @@ def _get_stakeholder_ids(holders: Iterable[TurnHolder]) -> frozenset[int]:
 class _TurnContext:
     """What is known about the other turns when one turn is planned."""
 
-    served: list[ServedTurn]
+    served: list[TurnStartAndHolder]
     """The holders of all earlier turns, and of the later turns that are already assigned."""
     previous_groups: frozenset[int]
     """The stakeholder groups that hold the previous turn."""
@@ -145,7 +145,7 @@ class _Pool:
     """The members of a stakeholder group, or of one region within it."""
 
     def __init__(self, members: Iterable[PoolMember]) -> None:
-        self.joined_at = {member.number: member.eligible_since for member in members}
+        self.joined_at = {member.participant_number: member.eligible_since for member in members}
         self.numbers = frozenset(self.joined_at)
         self.since = min(self.joined_at.values())
 
@@ -177,7 +177,7 @@ class _Planner:
         while len(holders) < self._options.holders_per_turn:
             available = self._find_available(turn, holders)
             next_holder = self._choose_holder(
-                turn.starts_at, available, turn.busy_participants, context, holders
+                turn.starts_at, available, turn.busy_participant_numbers, context, holders
             )
             if next_holder is None:
                 break
@@ -194,31 +194,38 @@ class _Planner:
         available = self._find_available(
             turn, holders, excluded_groups=_get_stakeholder_ids(holders) if len(self._groups) > 1 else ()
         )
-        if turn.is_assigned and any(turn.backup_number in numbers for numbers in available.values()):
-            return turn.backup_number
+        if turn.is_assigned and any(
+            turn.backup_participant_number in numbers for numbers in available.values()
+        ):
+            return turn.backup_participant_number
         backup = self._choose_holder(
             turn.starts_at,
             available,
-            turn.busy_participants | turn.backups_in_other_rotations,
+            turn.busy_participant_numbers | turn.other_rotation_backup_numbers,
             context,
             holders,
         )
-        return backup.number if backup else 0
+        return backup.participant_number if backup else 0
 
     def _find_available(
         self, turn: FutureTurn, chosen: Sequence[TurnHolder], excluded_groups: Collection[int] = ()
-    ) -> AvailableMembers:
+    ) -> AvailableNumbersByStakeholder:
         """Return the members who can take the turn, apart from those already chosen."""
-        away = {member.number for member in self._absent if member.find_absence_end(turn.starts_at)}
+        away = {
+            member.participant_number for member in self._absent if member.find_absence_end(turn.starts_at)
+        }
         candidates = {
             group: pool.numbers for group, pool in self._groups.items() if group not in excluded_groups
         }
-        return _exclude(candidates, turn.excluded_participants | away | {holder.number for holder in chosen})
+        return _exclude(
+            candidates,
+            turn.excluded_participant_numbers | away | {holder.participant_number for holder in chosen},
+        )
 
     def _choose_holder(
         self,
         starts_at: datetime,
-        available: AvailableMembers,
+        available: AvailableNumbersByStakeholder,
         busy: frozenset[int],
         context: _TurnContext,
         chosen: Sequence[TurnHolder],
@@ -239,10 +246,10 @@ class _Planner:
 
     def _choose_group(
         self,
-        available: AvailableMembers,
+        available: AvailableNumbersByStakeholder,
         context: _TurnContext,
         chosen_groups: frozenset[int],
-        served: list[ServedTurn],
+        served: list[TurnStartAndHolder],
     ) -> int:
         pools = self._groups
         weights = {group: len(pool.numbers) for group, pool in pools.items()}
@@ -274,7 +281,7 @@ class _Planner:
             lambda group: self._get_lot(f"stakeholder {group}", pools[group].numbers),
         )
 
-    def _choose_region(self, group: int, available: frozenset[int], served: list[ServedTurn]) -> str:
+    def _choose_region(self, group: int, available: frozenset[int], served: list[TurnStartAndHolder]) -> str:
         pools = self._regions[group]
         candidates = [region for region, pool in pools.items() if not available.isdisjoint(pool.numbers)]
         if len(candidates) == 1:
@@ -288,35 +295,38 @@ class _Planner:
         )
 
     def _choose_member(
-        self, group: int, region: str, available: frozenset[int], served: list[ServedTurn]
+        self, group: int, region: str, available: frozenset[int], served: list[TurnStartAndHolder]
     ) -> int:
         pool = self._regions[group][region]
         if pool not in self._by_lot:
             self._by_lot[pool] = sorted(
                 pool.numbers, key=lambda number: self._get_lot(f"participant {number}", (number,))
             )
-        by_lot, have_served = self._by_lot[pool], {holder.number for _, holder in served}
+        by_lot, have_served = self._by_lot[pool], {holder.participant_number for _, holder in served}
         # Members who have never served have the lowest load, so a large pool needs no count.
         if first := next(
             (number for number in by_lot if number in available and number not in have_served), 0
         ):
             return first
         load_by_key = compute_turn_loads(
-            self._groups[group].joined_at, [(served_at, holder.number) for served_at, holder in served]
+            self._groups[group].joined_at,
+            [(served_at, holder.participant_number) for served_at, holder in served],
         )
         return min((number for number in by_lot if number in available), key=load_by_key.__getitem__)
 
     def _get_lot(self, name: str, numbers: Collection[int]) -> tuple[int, bytes]:
         """Return a reproducible tie-break key: the best position of `numbers` in the draw, or a seeded hash."""
-        for position, number in enumerate(self._options.drawn_order):
+        for position, number in enumerate(self._options.drawn_participant_numbers):
             if number in numbers:
                 return position, b""
-        return len(self._options.drawn_order), sha256(
+        return len(self._options.drawn_participant_numbers), sha256(
             f"{self._options.tiebreak_seed}|{name}".encode()
         ).digest()
 
 
-def _exclude(available: AvailableMembers, numbers: frozenset[int]) -> AvailableMembers:
+def _exclude(
+    available: AvailableNumbersByStakeholder, numbers: frozenset[int]
+) -> AvailableNumbersByStakeholder:
     return {group: remaining for group, members in available.items() if (remaining := members - numbers)}
 
 
@@ -330,10 +340,10 @@ def _count_turns_until_busy(available: frozenset[int], busy: Sequence[frozenset[
 
 
 def compute_turn_loads(
-    since: Mapping[Key, datetime],
-    served: Iterable[tuple[datetime, Key]],
-    weights: Mapping[Key, int] | None = None,
-) -> dict[Key, tuple[Fraction | int, datetime]]:
+    since: Mapping[TurnTakerT, datetime],
+    served: Iterable[tuple[datetime, TurnTakerT]],
+    weights: Mapping[TurnTakerT, int] | None = None,
+) -> dict[TurnTakerT, tuple[Fraction | int, datetime]]:
     """Compute how much each member, region or stakeholder group has served.
 
     Each starts at the lowest load that anyone had when it joined, so that newcomers do not have to catch up.
@@ -346,8 +356,8 @@ def compute_turn_loads(
     Returns:
         For each key, its load and the start of its latest turn. The lowest pair is next.
     """
-    last_served_at: dict[Key, datetime] = {}
-    load: dict[Key, Fraction | int] = {}
+    last_served_at: dict[TurnTakerT, datetime] = {}
+    load: dict[TurnTakerT, Fraction | int] = {}
     # The minimum is cached, because there may be thousands of members. None means stale.
     min_load: Fraction | int | None = 0
     events = [(time, False, key) for key, time in since.items()]
@@ -365,13 +375,15 @@ def compute_turn_loads(
 
 
 def _choose_lowest(
-    candidates: Sequence[Candidate], load: Callable[[Candidate], Any], lot: Callable[[Candidate], Any]
-) -> Candidate:
+    candidates: Sequence[CandidateT], load: Callable[[CandidateT], Any], lot: Callable[[CandidateT], Any]
+) -> CandidateT:
     """Return the candidate with the lowest load. Lots are costly, so they are computed only for ties."""
     return _list_lowest(_list_lowest(candidates, load), lot)[0]
 
 
-def _list_lowest(candidates: Sequence[Candidate], measure: Callable[[Candidate], Any]) -> Sequence[Candidate]:
+def _list_lowest(
+    candidates: Sequence[CandidateT], measure: Callable[[CandidateT], Any]
+) -> Sequence[CandidateT]:
     if len(candidates) == 1:
         return candidates
     measured = [measure(candidate) for candidate in candidates]

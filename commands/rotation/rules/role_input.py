@@ -12,7 +12,7 @@ from bot.dates.rrule import Frequency
 from bot.dates.timezones import get_timezone
 from bot.errors import ParseError
 from bot.i18n import Code, Text
-from bot.i18n.input_words import compile_localized, list_spellings, to_english_keywords
+from bot.i18n.input_words import compile_localized_pattern, list_keyword_spellings, to_english_keywords
 from bot.models.members import ROLE_ALIASES, Role
 
 FACILITATOR_ROLE_NAME: Final = "facilitator"
@@ -31,7 +31,7 @@ def parse_role_name(text: str) -> str:
         ParseError: It is a membership role that cannot rotate, looks like a short id, or has a mention.
     """
     words = " ".join(text.split()).strip(",;:.-– ") or text
-    words = compile_localized(_FILLER_PATTERN).sub("", words) or words
+    words = compile_localized_pattern(_FILLER_PATTERN).sub("", words) or words
     normalized = words.casefold()
     if normalized in _FIXED_ROLES:
         command = Code("/member role")
@@ -65,7 +65,7 @@ def list_role_synonyms(role: str) -> tuple[str, ...]:
         role,
         *(
             word
-            for word in list_spellings(FACILITATOR_ROLE_NAME, *ROLE_ALIASES)
+            for word in list_keyword_spellings(FACILITATOR_ROLE_NAME, *ROLE_ALIASES)
             if normalize_role_name(word) == role
         ),
     )
@@ -79,7 +79,7 @@ def apply_start_hour(
     "Every week" starting "monday 10:00" thus recurs at 10:00. A start at the caller's midnight or at the
     current time of day ("monday", "in 3 days") names no hour, and changes nothing.
     """
-    rule, caller_tzinfo = recurrence.rrule, get_timezone(caller_timezone)
+    rule, caller_tzinfo = recurrence.parsed_rule, get_timezone(caller_timezone)
     has_no_hour = starts_at.astimezone(caller_tzinfo).time() in (time(), now.astimezone(caller_tzinfo).time())
     if has_no_hour or rule.hours or rule.freq is Frequency.HOURLY:
         return recurrence

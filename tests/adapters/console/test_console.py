@@ -61,7 +61,7 @@ class ConsoleDriver:
 async def terminal(database_url: str) -> AsyncIterator[ConsoleDriver]:
     clock, recorder, paper = VirtualClock(START), RecordingGateway(), FakeTerminal()
     app = build_app(database_url, {CONSOLE_PLATFORM: recorder}, clock=clock, card_edit_interval=timedelta(0))
-    await app.start()
+    await app.recover_unfinished_work()
     session = ConsoleSession(paper, app, clock, recorder, "ana", UserLocale())
     yield ConsoleDriver(session, paper)
     await app.close()

@@ -30,7 +30,7 @@ async def test_every_step_succeeds_and_produces_its_excerpts(pooled_database_url
         if scene.script_line is not None:
             last = await run_script_line(simulation, scene.script_line)
             assert last.is_successful, last
-        for pick in scene.excerpt_selectors:
+        for pick in scene.output_excerpt_selectors:
             assert last is not None
             assert pick.find_paragraph(last) is not None, (pick, last)
     await simulation.close()

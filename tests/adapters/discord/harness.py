@@ -11,7 +11,7 @@ from typing import Any
 
 from adapters.discord.platform import DiscordPlatform
 from bot.app.bootstrap import App, build_app, get_command_signatures
-from bot.engine.platform import Services
+from bot.engine.platform import PlatformServices
 from bot.ports import Gateway
 from bot.settings import Settings
 from bot.system import OffsetClock
@@ -30,13 +30,13 @@ class InMemoryVault:
     async def get(self, namespace: str, key: str) -> str | None:
         return self.values.get((namespace, key))
 
-    def read(self, tx: object, namespace: str, key: str) -> str | None:
+    def get_in_transaction(self, tx: object, namespace: str, key: str) -> str | None:
         return self.values.get((namespace, key))
 
     async def get_all(self, namespace: str) -> dict[str, str]:
         return {key: value for (owner, key), value in self.values.items() if owner == namespace}
 
-    async def list_keys(self, namespace: str, value: str) -> list[str]:
+    async def list_keys_by_email(self, namespace: str, value: str) -> list[str]:
         return [
             key
             for key, stored in (await self.get_all(namespace)).items()
@@ -46,10 +46,10 @@ class InMemoryVault:
     async def put(self, namespace: str, key: str, value: str) -> None:
         self.values[namespace, key] = value
 
-    def read_keys(self, tx: object, namespace: str, value: str) -> list[str]:
+    def list_keys_by_email_in_transaction(self, tx: object, namespace: str, value: str) -> list[str]:
         return []
 
-    def write(self, tx: object, namespace: str, key: str, value: str) -> None:
+    def put_in_transaction(self, tx: object, namespace: str, key: str, value: str) -> None:
         self.values[namespace, key] = value
 
     async def delete(self, namespace: str, key: str) -> None:
@@ -104,8 +104,8 @@ class DiscordHarness:
             clock=self.clock,
             card_edit_interval=timedelta(0),
         )
-        await self.app.serve()
-        services = Services(
+        await self.app.start_background_work()
+        services = PlatformServices(
             engine=self.app.engine, vault=self.vault, clock=self.clock, add_route=_reject_route
         )
         before = self.server.identify_count
@@ -124,7 +124,7 @@ class DiscordHarness:
     async def run_pending(self) -> None:
         """Run all due jobs and deliveries, and wait until their outcomes are stored."""
         assert self.app is not None
-        await self.app.scheduler.run_pending()
+        await self.app.scheduler.run_until_idle()
 
     def add_user(self, name: str, *, administrator: bool = False) -> DiscordUser:
         """Add a guild member whose id is derived from the name."""

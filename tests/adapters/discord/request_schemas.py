@@ -260,7 +260,7 @@ def validate_message(data: Any) -> Errors:
         errors += _validate_text("a nonce", data["nonce"], limits.MAX_NONCE_LENGTH)
     errors += _validate_list(
         data["components"],
-        limits.MAX_COMPONENTS,
+        limits.MAX_COMPONENTS_PER_MESSAGE,
         "components",
         lambda component: _validate_component(component, nested=False),
     )
@@ -269,10 +269,13 @@ def validate_message(data: Any) -> Errors:
     components = list(_walk_components(data["components"]))
     if is_card and not components:
         errors.append("a message is empty")
-    if len(components) > limits.MAX_COMPONENTS:
-        errors.append(f"a message has more than {limits.MAX_COMPONENTS} components")
-    if sum(len(component.get("content", "")) for component in components) > limits.MAX_TOTAL_TEXT_LENGTH:
-        errors.append(f"a message has more than {limits.MAX_TOTAL_TEXT_LENGTH} characters")
+    if len(components) > limits.MAX_COMPONENTS_PER_MESSAGE:
+        errors.append(f"a message has more than {limits.MAX_COMPONENTS_PER_MESSAGE} components")
+    if (
+        sum(len(component.get("content", "")) for component in components)
+        > limits.MAX_TOTAL_COMPONENT_TEXT_LENGTH
+    ):
+        errors.append(f"a message has more than {limits.MAX_TOTAL_COMPONENT_TEXT_LENGTH} characters")
     return errors + _validate_unique(
         "a message", (component["custom_id"] for component in components if "custom_id" in component)
     )
@@ -296,7 +299,7 @@ def _validate_component(data: Any, *, nested: bool) -> Errors:
     match data.get("type"):
         case 10:
             errors = _validate_keys("a text", data, "type content", "id")
-            return errors or _validate_text("a text", data["content"], limits.MAX_TOTAL_TEXT_LENGTH)
+            return errors or _validate_text("a text", data["content"], limits.MAX_TOTAL_COMPONENT_TEXT_LENGTH)
         case 1:
             errors = _validate_keys("a row", data, "type components", "id")
             if not errors and any(component.get("type") == 3 for component in data["components"]):
@@ -316,7 +319,7 @@ def _validate_component(data: Any, *, nested: bool) -> Errors:
             errors = _validate_keys("a container", data, "type components", "id accent_color")
             return errors or _validate_list(
                 data["components"],
-                limits.MAX_COMPONENTS,
+                limits.MAX_COMPONENTS_PER_MESSAGE,
                 "components",
                 lambda component: _validate_component(component, nested=True),
             )

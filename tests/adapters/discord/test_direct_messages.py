@@ -38,7 +38,7 @@ async def queue_urgent_notification(discord_bot: DiscordHarness, ben: DiscordUse
     def schedule_notification(tx: UnitOfWork) -> None:
         person = tx.list_matching_people(1, "Ben", None)[0].person_id
         assert person is not None
-        delivery_log.wake_planner(tx, person, discord_bot.clock.now(), urgent=True)
+        delivery_log.schedule_notification_planning(tx, person, discord_bot.clock.now(), urgent=True)
 
     await discord_bot.app.store.write(schedule_notification)
     await discord_bot.run_pending()

@@ -18,7 +18,7 @@ from bot.blocks import Block, Breakdown, Button, ButtonRow, Heading, Paragraph, 
 from bot.errors import DeliveryFailure, DeliveryOutcome, GatewayError
 from bot.i18n import RelativeTime, Text
 from bot.models.interactions import MessageContent, UserLocale
-from bot.ports import PartialDeliveryError, SearchUnsupportedError
+from bot.ports import MessageSearchUnsupportedError, PartialDeliveryError
 from bot.system import VirtualClock
 from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_permissions import MANAGE_ROLES, PIN_MESSAGES
@@ -29,7 +29,7 @@ NOW = datetime.fromisoformat(payloads.NOW)
 CHANNEL = ChannelRef("discord", payloads.GUILD_ID, payloads.CHANNEL_ID)
 MESSAGES_PATH = f"/channels/{payloads.CHANNEL_ID}/messages"
 NONCE = "a" * 24
-DM_CHANNEL = ChannelRef.private(AccountRef("discord", "", "700000000000000001"))
+DM_CHANNEL = ChannelRef.for_private_conversation(AccountRef("discord", "", "700000000000000001"))
 
 
 def make_content(*blocks: Block, nonce: str = NONCE) -> MessageContent:
@@ -169,7 +169,7 @@ async def test_undelivered_message_is_not_found(harness: GatewayHarness) -> None
 async def test_search_is_unsupported_without_history_access(harness: GatewayHarness) -> None:
     harness.clock.advance(timedelta(minutes=10))
     harness.fail_next_request("GET", 403, code=50001)
-    with pytest.raises(SearchUnsupportedError):
+    with pytest.raises(MessageSearchUnsupportedError):
         await harness.gateway.find(CHANNEL, NONCE, NOW)
 
 
@@ -189,7 +189,7 @@ async def test_search_in_busy_channel_succeeds_only_within_history_limit(harness
         harness.server.messages[other] = payloads.make_message(other, payloads.CHANNEL_ID, body)
     harness.clock.advance(timedelta(minutes=10))
     assert await harness.gateway.find(CHANNEL, NONCE, NOW) == first
-    with pytest.raises(SearchUnsupportedError):
+    with pytest.raises(MessageSearchUnsupportedError):
         await harness.gateway.find(CHANNEL, "b" * 24, NOW)
 
 
@@ -263,7 +263,7 @@ async def test_error_code_is_mapped_to_delivery_failure(
 
 
 async def test_dm_channel_is_opened_once(harness: GatewayHarness) -> None:
-    ana = ChannelRef.private(AccountRef("discord", "", "700000000000000001"))
+    ana = ChannelRef.for_private_conversation(AccountRef("discord", "", "700000000000000001"))
     for nonce in ("a" * 24, "b" * 24):
         await harness.gateway.post(ana, make_content(nonce=nonce))
     assert [request.path for request in harness.server.requests].count("/users/@me/channels") == 1
@@ -274,7 +274,8 @@ async def test_dm_channel_is_opened_once(harness: GatewayHarness) -> None:
 
 async def test_opening_dm_channels_is_throttled(harness: GatewayHarness) -> None:
     channels = [
-        ChannelRef.private(AccountRef("discord", "", f"70000000000000000{number}")) for number in range(6)
+        ChannelRef.for_private_conversation(AccountRef("discord", "", f"70000000000000000{number}"))
+        for number in range(6)
     ]
     for number, channel in enumerate(channels[:5]):
         await harness.gateway.post(channel, make_content(nonce=f"{number}" * 24))
@@ -427,9 +428,9 @@ async def test_role_moves_to_new_assignee(harness: GatewayHarness) -> None:
         ChannelRef("discord", payloads.GUILD_ID, "&5"),
         (AccountRef("discord", "", user_id) for user_id in "78"),
     )
-    assignment = await harness.gateway.post(role, replace(make_content(), role_holders=(ana,)))
+    assignment = await harness.gateway.post(role, replace(make_content(), accounts_to_hold_role=(ana,)))
     assert harness.server.member_roles == {"7": ["5"]}
-    assignment = await harness.gateway.edit(assignment, replace(make_content(), role_holders=(ben,)))
+    assignment = await harness.gateway.edit(assignment, replace(make_content(), accounts_to_hold_role=(ben,)))
     assert harness.server.member_roles == {"7": [], "8": ["5"]}
     harness.server.bot_permissions &= ~MANAGE_ROLES
     with pytest.raises(GatewayError) as raised:

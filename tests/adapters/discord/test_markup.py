@@ -8,7 +8,7 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from adapters.discord.limits import MAX_TOTAL_TEXT_LENGTH
+from adapters.discord.limits import MAX_TOTAL_COMPONENT_TEXT_LENGTH
 from adapters.discord.markup import PLAIN_MARKUP, DiscordMarkup, escape_markdown
 from adapters.discord.rendering import render_blocks
 from bot.addresses import AccountRef, ChannelRef, MessageRef
@@ -96,7 +96,7 @@ def test_code_fence_is_longer_than_any_backtick_run(text: str) -> None:
     assert fence[0] not in re.findall("`+", inner)
 
 
-@given(_USER_TEXT, st.sampled_from(["", "x" * (MAX_TOTAL_TEXT_LENGTH - 3)]))
+@given(_USER_TEXT, st.sampled_from(["", "x" * (MAX_TOTAL_COMPONENT_TEXT_LENGTH - 3)]))
 def test_user_input_never_pings(typed: str, before: str) -> None:
     text = verbatim_text(before + typed + " <@700000000000000001> @everyone <@&5>")
     blocks = (Heading(text), Paragraph(text), FieldList(((text, text),)), Table((text,), ((text,),)))
@@ -150,7 +150,7 @@ def test_only_discord_channels_are_formatted_as_mentions() -> None:
 def test_french_uses_discord_term_for_channel() -> None:
     french = UserLocale("fr")
     assert format_text(Text("Remove a channel"), french, PLAIN_MARKUP) == "Retirer un salon"
-    assert PLAIN_MARKUP.render_literal("en este canal", UserLocale("es")) == "en este canal"
+    assert PLAIN_MARKUP.render_trusted_text("en este canal", UserLocale("es")) == "en este canal"
     assert format_text(Text("{name} is given twice.", name="canal"), french, DiscordMarkup()).startswith(
         "canal "
     )

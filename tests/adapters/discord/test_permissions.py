@@ -112,7 +112,9 @@ async def test_denied_permission_is_reported(
 ) -> None:
     server.channels = [make_channel(*overwrites)]
     results = await make_platform(server).check([TEA_CHANNEL])
-    relevant = [result for result in results if "#tea" in result.subject or "homes" in result.subject]
+    relevant = [
+        result for result in results if "#tea" in result.subject or "group channels" in result.subject
+    ]
     assert any(expected in result.finding for result in relevant)
     assert any(remedy in result.remedy for result in relevant)
     assert bool(remedy) is any(result.remedy for result in relevant)

@@ -10,11 +10,11 @@ from typing import Any
 
 import pytest
 
-from adapters.discord.command_diff import describe_command_diff
+from adapters.discord.command_diff import describe_registered_command_diff
 from adapters.discord.platform import DiscordPlatform
 from bot.addresses import ChannelRef
 from bot.app.bootstrap import build_app
-from bot.engine.platform import Services
+from bot.engine.platform import PlatformServices
 from bot.settings import Settings
 from bot.system import OffsetClock
 from tests.adapters.discord import payloads
@@ -76,7 +76,7 @@ async def test_check_reports_unregistered_commands(discord: FakeDiscord) -> None
 
 async def test_check_accepts_matching_commands(discord: FakeDiscord) -> None:
     discord.commands = [
-        payloads.make_command(command, number) for number, command in enumerate(MANIFEST.payload)
+        payloads.make_command(command, number) for number, command in enumerate(MANIFEST.registration_payload)
     ]
     for command in discord.commands:  # Discord omits empty and default values.
         for option in command.get("options", []):
@@ -87,7 +87,9 @@ async def test_check_accepts_matching_commands(discord: FakeDiscord) -> None:
 
 
 async def test_check_describes_command_differences(discord: FakeDiscord) -> None:
-    registered = {command["name"]: payloads.make_command(command, 1) for command in MANIFEST.payload}
+    registered = {
+        command["name"]: payloads.make_command(command, 1) for command in MANIFEST.registration_payload
+    }
     del registered["remind"]
     registered["poll"] = {**registered["poll"], "description": "What it said before."}
     registered["tea"] = {**registered["inbox"], "name": "tea"}
@@ -133,16 +135,22 @@ async def test_check_reports_interactions_endpoint(
 def test_command_diff_ignores_order_and_unrelated_fields() -> None:
     local = {"type": 1, "name": "me", "description": "Me", "contexts": [0, 1], "options": []}
     registered = {"id": "1", "name": "me", "type": 1, "description": "Me", "contexts": [1, 0], "nsfw": False}
-    assert describe_command_diff([local], [registered]) == ""
+    assert describe_registered_command_diff([local], [registered]) == ""
     for changed in (
         {"description": "You"},
         {"contexts": [0]},
         {"default_member_permissions": "0"},
         {"options": [{"type": 3, "name": "x", "description": "x"}]},
     ):
-        assert describe_command_diff([local], [{**registered, **changed}]) == "it knows other forms of me"
+        assert (
+            describe_registered_command_diff([local], [{**registered, **changed}])
+            == "it knows other forms of me"
+        )
     menu = {"type": 2, "name": "me"}
-    assert describe_command_diff([local], [menu]) == "it does not know me; it knows me, which we do not have"
+    assert (
+        describe_registered_command_diff([local], [menu])
+        == "it does not know me; it knows me, which we do not have"
+    )
 
 
 async def test_check_command_fails_on_invalid_token(discord: FakeDiscord, tmp_path: Path) -> None:
@@ -162,8 +170,8 @@ async def assert_connects_and_responds(
     """Run the bot, and wait for this many connections, a response and this many command syncs."""
     discord_platform = make_platform(discord, **overrides)
     app = build_app(url, {"discord": discord_platform.gateway}, clock=OffsetClock())
-    await app.serve()
-    services = Services(
+    await app.start_background_work()
+    services = PlatformServices(
         engine=app.engine, vault=InMemoryVault(), clock=OffsetClock(), add_route=_reject_route
     )
     task = asyncio.create_task(discord_platform.run(services))
@@ -210,7 +218,7 @@ async def test_fatal_close_code_is_reported_until_reconnected(
 ) -> None:
     app = build_app(pooled_database_url, {}, clock=OffsetClock())
     readiness_checks: dict[str, Callable[[], Awaitable[str]]] = {}
-    services = Services(
+    services = PlatformServices(
         engine=app.engine,
         vault=InMemoryVault(),
         clock=OffsetClock(),

@@ -27,7 +27,7 @@ def test_recorded_limit_case_is_classified_correctly(case: dict[str, Any]) -> No
 
 
 def test_command_manifest_is_valid() -> None:
-    assert request_schemas.validate_commands(list(MANIFEST.payload)) == []
+    assert request_schemas.validate_commands(list(MANIFEST.registration_payload)) == []
 
 
 def test_card_with_button_is_valid() -> None:

@@ -12,7 +12,7 @@ from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.blocks import Block, Button, ButtonRow, Paragraph
 from bot.errors import DeliveryFailure, DeliveryOutcome, GatewayError
 from bot.i18n import Text, verbatim_text
-from bot.ports import PartialDeliveryError, SearchUnsupportedError
+from bot.ports import MessageSearchUnsupportedError, PartialDeliveryError
 from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_server import InjectedFault
 from tests.adapters.discord.test_gateway import (
@@ -203,7 +203,7 @@ async def test_pages_are_posted_in_channel_without_thread_permission(
 @pytest.mark.parametrize(
     "channel",
     [
-        ChannelRef.private(AccountRef("discord", "", "700000000000000001")),
+        ChannelRef.for_private_conversation(AccountRef("discord", "", "700000000000000001")),
         ChannelRef("discord", payloads.GUILD_ID, payloads.CHANNEL_ID, "400000000000000009"),
     ],
 )
@@ -215,7 +215,7 @@ async def test_no_thread_is_created_in_thread_or_dm(harness: GatewayHarness, cha
     last = next(reversed(harness.server.messages))
     harness.clock.advance(timedelta(minutes=10))
     del harness.server.messages[last]
-    with pytest.raises(SearchUnsupportedError):
+    with pytest.raises(MessageSearchUnsupportedError):
         await harness.gateway.find(channel, NONCE, NOW)
     short = await harness.gateway.post(channel, make_content(nonce="b" * 24))
     assert await harness.gateway.edit(short, make_content(*LONG_BLOCKS)) == short

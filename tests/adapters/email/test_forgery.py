@@ -20,7 +20,7 @@ from bot.framework.payloads import encode_payload
 from bot.i18n import Text
 from bot.models.interactions import MessageContent, UserLocale
 from bot.ports import EMAIL_ADDRESS_NAMESPACE, EmailQuota
-from commands.polls.public_comment.lookup import list_unanswered_periods
+from commands.polls.public_comment.lookup import list_periods_with_unanswered_comments
 from tests.adapters.email.fake_mailing_list import LIST_ADDRESS, FakeMailingList
 from tests.adapters.email.imap_server import MailServer, open_mail_server
 from tests.support.harness import Actor
@@ -134,7 +134,7 @@ async def test_forged_comments_block_nothing_and_set_no_names(office: MailServer
     await mailing_list.send_post("Mallory <vera@gov.example>", "Buy more.", post)
     await office.wait_for_mailbox()
     assert "www.evil" not in (await ana.send("/object O-1")).text
-    assert not await site.world.read_db(lambda tx: list_unanswered_periods(tx, 1))
+    assert not await site.world.read_db(lambda tx: list_periods_with_unanswered_comments(tx, 1))
     quota = EmailQuota.MAILING_LIST_COMMENTERS
     remaining = await site.world.app.engine.store.write(lambda tx: tx.spend_email_quota(quota, now, 1000))
     assert remaining == quota.daily_limit - 2

@@ -12,7 +12,7 @@ from icalendar import Calendar
 from adapters.email.platform import EmailPlatform
 from bot.addresses import ChannelRef
 from bot.app import check
-from bot.app.bootstrap import make_web_and_email
+from bot.app.bootstrap import make_web_and_email_platforms
 from bot.errors import GatewayError
 from bot.settings import Settings
 from bot.system import VirtualClock
@@ -24,7 +24,7 @@ from tests.support.site import Site
 
 
 def make_email_platform(**variables: str) -> EmailPlatform[UnitOfWork]:
-    _, email = make_web_and_email(Settings.model_validate(variables), VirtualClock(START))
+    _, email = make_web_and_email_platforms(Settings.model_validate(variables), VirtualClock(START))
     return email
 
 
@@ -58,7 +58,9 @@ async def test_email_is_sent_after_smtp_outage(site: Site) -> None:
     assert (await ana.send('/poll open "Shall we meet on Monday?" closes:"in 5 days"')).ok
     await site.world.advance(days=1)
     with pytest.raises(GatewayError) as error:
-        await site.email.gateway.probe(site.email.gateway.get_address_prefix(ChannelRef("web", "", "@x")))
+        await site.email.gateway.probe(
+            site.email.gateway.get_outage_address_prefix(ChannelRef("web", "", "@x"))
+        )
     assert error.value.is_outage
     assert not site.mail_server.take_emails()
     site.mail_server.is_down = False

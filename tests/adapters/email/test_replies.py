@@ -16,12 +16,12 @@ import pytest
 from adapters.email.inbound import parser
 from adapters.email.inbound.imap import MailboxAction, MailboxWatcher
 from bot.addresses import ChannelRef
-from bot.framework.buttons import EMAIL_REPLY_PATH
+from bot.framework.buttons import PROCESS_EMAIL_REPLY_COMMAND_PATH
 from bot.models.delivery_log import DeliveryReason, DeliveryState
 from bot.models.interactions import Request, RequestSource, SystemActor
 from bot.rendering.reply_json import deserialize_reply
 from bot.system import VirtualClock
-from commands.polls.email_replies.handlers import MAX_RESPONSES_PER_DAY
+from commands.polls.email_replies.handlers import MAX_DAILY_RESPONSES_PER_PERSON
 from storage.account import delivery_log
 from storage.db.base import EPOCH
 from storage.engine.sent_emails import find_response as answer_of
@@ -100,7 +100,7 @@ async def test_responses_match_the_reference_designs(office: MailServer) -> None
             SystemActor.PLATFORM,
             channel,
             RequestSource.PLATFORM_EVENT,
-            path=EMAIL_REPLY_PATH,
+            path=PROCESS_EMAIL_REPLY_COMMAND_PATH,
             arguments=arguments,
         )
         await office.site.world.app.engine.handle(request)
@@ -136,7 +136,7 @@ async def test_two_instances_respond_only_once(postgres_url: str) -> None:
     ):
         _, invitation = await invite_kaja(office.site)
         await other.world.advance(minutes=1)
-        for number in range(MAX_RESPONSES_PER_DAY):
+        for number in range(MAX_DAILY_RESPONSES_PER_PERSON):
             await office.send_reply(invitation, f"Thought {number}.")
         await office.wait_for_mailbox()
         await other.run_pending()
@@ -145,7 +145,7 @@ async def test_two_instances_respond_only_once(postgres_url: str) -> None:
             for site in (office.site, other)
             for message in site.mail_server.take_emails()
         ]
-        assert len(answered) == len(set(answered)) == MAX_RESPONSES_PER_DAY
+        assert len(answered) == len(set(answered)) == MAX_DAILY_RESPONSES_PER_PERSON
 
 
 async def test_reply_counts_only_if_email_had_full_text_of_one_poll(
@@ -337,7 +337,7 @@ Content-Type: message/rfc822
 async def test_reply_loops_are_limited_and_malformed_emails_are_harmless(office: MailServer) -> None:
     """An autoresponder replies to every email without identifying itself as automatic."""
     _, invitation = await invite_kaja(office.site)
-    for number in range(MAX_RESPONSES_PER_DAY + 2):
+    for number in range(MAX_DAILY_RESPONSES_PER_PERSON + 2):
         await office.send_reply(invitation, f"I am away. Ticket {number}.")
     message_id = f"In-Reply-To: {invitation['Message-ID']}\n".encode()
     await office.send_email(b"Subject: Broken\n" + message_id + b"From: \xff\n\n\xfe\x00")
@@ -352,7 +352,9 @@ async def test_reply_loops_are_limited_and_malformed_emails_are_harmless(office:
     await office.send_reply(invitation, "yes")
     await office.wait_for_mailbox("Deep (set aside)")
     subjects = [message["Subject"] for message in office.site.mail_server.take_emails()]
-    assert (len(subjects), subjects[-1]) == (MAX_RESPONSES_PER_DAY + 1, "Counted: yes"), "that is always told"
+    assert (len(subjects), subjects[-1]) == (MAX_DAILY_RESPONSES_PER_PERSON + 1, "Counted: yes"), (
+        "that is always told"
+    )
     assert office.site.email.count_unreadable_emails() == 1
 
     received: list[bytes] = []  # After a restart, the flagged email is skipped.

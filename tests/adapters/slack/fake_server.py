@@ -16,7 +16,7 @@ from typing import Any
 
 from aiohttp import WSMsgType, web
 
-from adapters.slack.manifest import REQUIRED_SCOPES
+from adapters.slack.manifest import REQUIRED_OAUTH_SCOPES
 from tests.adapters.slack import contract, limit_checks
 
 TEAM, BOT_USER, APP = "T0LOOP", "U0CONVENOR", "A0CONVENOR"
@@ -171,7 +171,7 @@ class FakeSlack:
 
     @property
     def scopes(self) -> set[str]:
-        return {*REQUIRED_SCOPES, *self.granted_scopes} - self.withheld_scopes
+        return {*REQUIRED_OAUTH_SCOPES, *self.granted_scopes} - self.withheld_scopes
 
     def get_channel_name(self, channel: str) -> str:
         return "privategroup" if channel in self.private_channels else "tea"

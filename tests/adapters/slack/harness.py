@@ -46,7 +46,7 @@ class SlackRig:
 
     async def run_pending(self) -> None:
         """Run all due jobs and deliver the pending messages."""
-        await self.app.scheduler.run_pending()
+        await self.app.scheduler.run_until_idle()
 
     async def deliver(self, kind: str, payload: dict[str, Any]) -> dict[str, Any]:
         response = await self.post_payload(kind, payload)

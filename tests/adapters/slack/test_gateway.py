@@ -16,7 +16,7 @@ from bot.blocks import Breakdown, Button, ButtonRow, Heading, Paragraph, StatusL
 from bot.errors import DeliveryFailure, DeliveryOutcome, GatewayError
 from bot.i18n import RelativeTime, Text, verbatim_text
 from bot.models.interactions import MessageContent, UserLocale
-from bot.ports import SearchUnsupportedError
+from bot.ports import MessageSearchUnsupportedError
 from tests.adapters.slack import contract
 from tests.adapters.slack.conftest import get_free_port
 from tests.adapters.slack.fake_server import BOT_TOKEN, TEAM, FakeSlack, InjectedFault
@@ -66,7 +66,7 @@ async def test_post_can_be_edited(slack: FakeSlack, gateway: SlackGateway) -> No
 
 
 async def test_direct_message_can_be_edited(slack: FakeSlack, gateway: SlackGateway) -> None:
-    ref = await gateway.post(ChannelRef.private(ANA), make_content())
+    ref = await gateway.post(ChannelRef.for_private_conversation(ANA), make_content())
     (message,) = slack.messages
     assert message.channel == "DU0ANA"
     await gateway.edit(ref, make_content("Coffee?"))
@@ -215,25 +215,25 @@ async def test_message_interval_applies_per_channel(slack: FakeSlack, gateway: S
 
 def test_rate_limiter_keeps_the_longest_block() -> None:
     limiter = RateLimiter(0.0)
-    limiter.block("a")
-    assert limiter.get_delay("a") == 0
-    limiter.block("a", 3000)
-    limiter.block("a")
-    assert 2000 < limiter.get_delay("a") <= 3000
-    assert limiter.get_delay("b") == 0
+    limiter.block_for_seconds("a")
+    assert limiter.get_remaining_delay_seconds("a") == 0
+    limiter.block_for_seconds("a", 3000)
+    limiter.block_for_seconds("a")
+    assert 2000 < limiter.get_remaining_delay_seconds("a") <= 3000
+    assert limiter.get_remaining_delay_seconds("b") == 0
     for number in range(10_000):
-        limiter.block(str(number))
-    assert limiter.get_delay("a") > 2000
+        limiter.block_for_seconds(str(number))
+    assert limiter.get_remaining_delay_seconds("a") > 2000
 
 
 # Search, charts and user groups
 
 
 async def test_message_search_is_unsupported(slack: FakeSlack, gateway: SlackGateway) -> None:
-    with pytest.raises(SearchUnsupportedError):
+    with pytest.raises(MessageSearchUnsupportedError):
         await gateway.find(TEA, "n1", AT)
-    with pytest.raises(SearchUnsupportedError):
-        await gateway.find(ChannelRef.private(ANA), "n1", AT)
+    with pytest.raises(MessageSearchUnsupportedError):
+        await gateway.find(ChannelRef.for_private_conversation(ANA), "n1", AT)
 
 
 async def test_rejected_chart_falls_back_to_text(slack: FakeSlack, gateway: SlackGateway) -> None:
@@ -256,7 +256,7 @@ async def test_rejected_chart_falls_back_to_text(slack: FakeSlack, gateway: Slac
 @contract.requires_contracts
 async def test_user_groups_are_updated_and_mentioned(slack: FakeSlack, gateway: SlackGateway) -> None:
     slack.user_groups["S1"] = {"id": "S1", "users": ["U0BEN"]}
-    group, content = ChannelRef("slack", TEAM, "&S1"), replace(make_content(), role_holders=(ANA,))
+    group, content = ChannelRef("slack", TEAM, "&S1"), replace(make_content(), accounts_to_hold_role=(ANA,))
     with pytest.raises(GatewayError) as caught:
         await gateway.post(group, content)
     assert caught.value.failure is DeliveryFailure.NO_ACCESS

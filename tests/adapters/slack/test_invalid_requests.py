@@ -15,7 +15,7 @@ from aiohttp import ClientSession
 
 from adapters.slack.platform import SlackPlatform
 from bot.app.bootstrap import build_app, get_command_signatures
-from bot.engine.platform import Services
+from bot.engine.platform import PlatformServices
 from bot.settings import Settings
 from bot.system import SystemClock
 from storage.engine.vault import DatabaseVault
@@ -239,7 +239,7 @@ async def test_startup_retries_until_slack_is_reachable(slack: FakeSlack, pooled
     platform = SlackPlatform(settings, get_command_signatures(), SystemClock(), backoff_seconds=(0.01, 0.02))
     app = build_app(pooled_database_url, {"slack": platform.gateway})
     readiness_checks: dict[str, Callable[[], Awaitable[str]]] = {}
-    services = Services(
+    services = PlatformServices(
         engine=app.engine,
         vault=DatabaseVault(app.store, None),
         clock=SystemClock(),

@@ -10,7 +10,7 @@ import pytest
 
 from adapters.slack.gateway import SlackGateway
 from adapters.slack.page_ids import PageIds
-from adapters.slack.pagination import paginate_reply
+from adapters.slack.pagination import get_reply_page_with_buttons
 from adapters.slack.rate_limit import RateLimiter
 from adapters.slack.rendering import get_block_text, render_message
 from adapters.slack.workspaces import WorkspaceRegistry
@@ -56,7 +56,9 @@ def join_posted_text(slack: FakeSlack) -> str:
     return "".join("".join(message.block_text for message in slack.messages).replace(FOLLOWS, "").split())
 
 
-@pytest.mark.parametrize("channel", [TEA, ChannelRef.private(ANA), replace(TEA, thread="1.5")])
+@pytest.mark.parametrize(
+    "channel", [TEA, ChannelRef.for_private_conversation(ANA), replace(TEA, thread="1.5")]
+)
 async def test_continuation_pages_are_posted_in_the_thread(
     slack: FakeSlack, gateway: SlackGateway, channel: ChannelRef
 ) -> None:
@@ -68,7 +70,9 @@ async def test_continuation_pages_are_posted_in_the_thread(
     assert [button["text"]["text"] for button in first.buttons] == ["Vote"]
     assert first.text.startswith("xxx"), "the fallback text starts with the content"
     assert all(0 < len(message.text) <= 4000 for message in slack.messages)
-    assert PageIds.parse(posted.message).overflow_timestamps == tuple(message.ts for message in others)
+    assert PageIds.parse(posted.message).overflow_message_timestamps == tuple(
+        message.ts for message in others
+    )
     assert await gateway.edit(posted, make_content()) == posted
     assert [message.block_text for message in slack.messages] == [
         "Tea at four.",
@@ -199,7 +203,9 @@ async def test_long_reply_is_paginated(slack: FakeSlack, rig: SlackRig) -> None:
 def test_full_field_list_pages_lose_no_rows() -> None:
     """Rows are rejoined with newlines, which also count towards the limit."""
     rows = tuple((verbatim_text(f"n{number:03}"), verbatim_text("x" * 242)) for number in range(150))
-    pages = [paginate_reply((FieldList(rows),), UserLocale(), "d" * 22, page) for page in range(1, 5)]
+    pages = [
+        get_reply_page_with_buttons((FieldList(rows),), UserLocale(), "d" * 22, page) for page in range(1, 5)
+    ]
     text = "".join(
         get_block_text(block) for page in pages for block in render_message(page, UserLocale()).blocks
     )

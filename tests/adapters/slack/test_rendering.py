@@ -73,7 +73,7 @@ def test_only_slack_channels_are_linked() -> None:
     assert (
         format_markup(Text("{where}", where=ChannelRef("discord", "3", "400000"))) == "a channel on Discord"
     )
-    private = ChannelRef.private(AccountRef("slack", "T1", "U1"))
+    private = ChannelRef.for_private_conversation(AccountRef("slack", "T1", "U1"))
     assert format_markup(Text("{where}", where=private)) == "a private conversation"
 
 

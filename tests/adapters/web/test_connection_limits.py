@@ -18,7 +18,9 @@ MAX_CONNECTIONS = 100
 
 @pytest.fixture
 async def server() -> AsyncIterator[HttpServer]:
-    server = HttpServer("127.0.0.1", get_free_port(), timeout_seconds=0.3, max_connections=MAX_CONNECTIONS)
+    server = HttpServer(
+        "127.0.0.1", get_free_port(), request_timeout_seconds=0.3, max_connections=MAX_CONNECTIONS
+    )
     assert await server.start()
     yield server
     await server.stop()
@@ -41,7 +43,9 @@ async def test_idle_connections_time_out(server: HttpServer) -> None:
 
 
 async def test_request_is_served_during_flood_of_idle_connections() -> None:
-    server = HttpServer("127.0.0.1", get_free_port(), timeout_seconds=600, max_connections=MAX_CONNECTIONS)
+    server = HttpServer(
+        "127.0.0.1", get_free_port(), request_timeout_seconds=600, max_connections=MAX_CONNECTIONS
+    )
     assert await server.start()
     flood = [
         asyncio.create_task(asyncio.open_connection(server.host, server.port))
@@ -138,7 +142,7 @@ async def test_busy_connections_are_evicted_when_none_is_idle() -> None:
     for connection in (*crowd, late):
         guarded = limiter()
         guarded.connection_made(connection)
-        guarded.record_request_started()
+        guarded.record_request_left_queue()
     assert (crowd[0].aborted, crowd[1].aborted, late.aborted) == (True, False, False)
     for still_open in limiter.queue_keys_by_connection:
         still_open.finish_reading()

@@ -16,7 +16,7 @@ from adapters.web.http.server import (
     LARGE_BODY_THRESHOLD_BYTES,
     MAX_BODY_BYTES,
     HttpServer,
-    restrict_to_operators,
+    restrict_to_loopback_or_token,
 )
 from adapters.web.platform import check_untrusted_proxy
 from bot.engine.platform import HttpRequest, HttpResponse
@@ -197,15 +197,17 @@ def test_emails_from_one_network_are_delayed_but_never_rejected() -> None:
     clock = VirtualClock(START)
     throttle = EmailThrottle(clock)
     wifi = get_client_network("203.0.113.7")
-    delays = [throttle.reserve_slot(wifi) for _ in range(1000)]
+    delays = [throttle.reserve_next_send_time(wifi) for _ in range(1000)]
     assert delays[:30] == [timedelta(0)] * 29 + [timedelta(seconds=2)]
     assert delays[199] == timedelta(seconds=2 * 171)
     assert delays[299] - delays[298] == timedelta(minutes=1)
     assert delays[-1] < timedelta(hours=4), "after an hour it is faster again"
-    assert throttle.reserve_slot(get_client_network("203.0.114.7")) == timedelta(0), "nobody else waits"
-    assert throttle.reserve_slot("") == timedelta(0)
+    assert throttle.reserve_next_send_time(get_client_network("203.0.114.7")) == timedelta(0), (
+        "nobody else waits"
+    )
+    assert throttle.reserve_next_send_time("") == timedelta(0)
     clock.advance(timedelta(hours=5))
-    assert throttle.reserve_slot(wifi) == timedelta(0)
+    assert throttle.reserve_next_send_time(wifi) == timedelta(0)
 
 
 @pytest.mark.slow
@@ -257,7 +259,7 @@ async def test_metrics_require_localhost_or_token() -> None:
 
     async def get_status(token: str, address: str, **headers: str) -> int:
         request = HttpRequest("GET", "/metrics", {}, headers, b"", address)
-        return (await restrict_to_operators(metrics, token)(request)).status
+        return (await restrict_to_loopback_or_token(metrics, token)(request)).status
 
     assert await get_status("", "127.0.0.1") == 200
     assert await get_status("", "::1") == 200

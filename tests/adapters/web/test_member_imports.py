@@ -30,7 +30,8 @@ async def list_members(site: Site) -> list[Member]:
     def query(tx: UnitOfWork) -> list[Member]:
         web = site.world.app.engine.registry.web
         others = sorted(
-            memberships.list_current(tx, get_main_group_id(tx)), key=lambda membership: membership.number
+            memberships.list_current(tx, get_main_group_id(tx)),
+            key=lambda membership: membership.participant_number,
         )[1:]
         return [
             (membership.name, get_email_address(tx, web, membership), membership.affiliation, membership.role)
@@ -68,7 +69,12 @@ def test_columns_are_detected_in_any_order_and_language(table: str) -> None:
 def test_role_region_and_term_have_headings_in_other_languages() -> None:
     pasted = PastedMemberList("姓;名;Rôle;Região;Срок\n李;伟;facilitator;West;2030")
     (person,) = pasted.parse_line(pasted.lines[0][1])
-    assert (person.name, person.role, person.region, person.until) == ("李伟", "facilitator", "West", "2030")
+    assert (person.name, person.role, person.region, person.term_end_text) == (
+        "李伟",
+        "facilitator",
+        "West",
+        "2030",
+    )
 
 
 def test_list_starting_with_a_name_has_no_header_row() -> None:

@@ -14,7 +14,11 @@ from playwright.async_api import Page, expect
 from adapters.console.play import run_script_line
 from adapters.console.simulation import Simulation
 from adapters.console.users import ConsoleUsers
-from adapters.web.playground.routes import SCENARIO_DURATION, SCENARIO_PATHS, parse_scenario
+from adapters.web.playground.routes import (
+    SCENARIO_FILES_BY_LANGUAGE,
+    SIMULATED_HISTORY_DURATION,
+    parse_scenario,
+)
 from bot.app.bootstrap import make_playground_builder, serve_playground
 from bot.system import VirtualClock
 from tests.support.browser import Browser, list_accessibility_violations, measure_overflow
@@ -41,9 +45,9 @@ def test_startup_prints_progress_before_the_url(tmp_path: Path) -> None:
         assert "you can try it here: http://127.0.0.1:" in running.stdout.readline()
 
 
-@pytest.mark.parametrize("language", SCENARIO_PATHS)
+@pytest.mark.parametrize("language", SCENARIO_FILES_BY_LANGUAGE)
 async def test_every_story_step_succeeds(language: str, tmp_path: Path) -> None:
-    story = parse_scenario(SCENARIO_PATHS[language].read_text("utf-8"))
+    story = parse_scenario(SCENARIO_FILES_BY_LANGUAGE[language].read_text("utf-8"))
     simulation = Simulation(
         make_playground_builder(tmp_path), VirtualClock(MONDAY), users=ConsoleUsers(language)
     )
@@ -52,7 +56,7 @@ async def test_every_story_step_succeeds(language: str, tmp_path: Path) -> None:
         step = await run_script_line(simulation, line)
         assert step.is_successful, step
     await simulation.close()
-    assert simulation.clock.now() == MONDAY + SCENARIO_DURATION
+    assert simulation.clock.now() == MONDAY + SIMULATED_HISTORY_DURATION
     assert len(story.tour_steps) == 5
 
 

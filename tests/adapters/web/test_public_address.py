@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from adapters.common.links.group_creation import make_first_group_url
+from adapters.common.links.group_creation import make_create_first_group_url
 from adapters.email.platform import EmailPlatform
 from adapters.web.platform import WebPlatform
-from bot.app.bootstrap import make_web_and_email
+from bot.app.bootstrap import make_web_and_email_platforms
 from bot.settings import Settings
 from bot.system import VirtualClock
 from storage.session import UnitOfWork
@@ -26,7 +26,7 @@ def make_platforms(
     url: str, server: str = "smtp://127.0.0.1:25"
 ) -> tuple[WebPlatform[UnitOfWork], EmailPlatform[UnitOfWork]]:
     variables = {**EMAIL_SETTINGS, "CONVENOR_SMTP_URL": server} | ({"CONVENOR_WEB_URL": url} if url else {})
-    return make_web_and_email(Settings.model_validate(variables), VirtualClock(START))
+    return make_web_and_email_platforms(Settings.model_validate(variables), VirtualClock(START))
 
 
 @pytest.mark.parametrize(
@@ -55,7 +55,10 @@ async def test_local_url_blocks_invitations(url: str) -> None:
 async def test_missing_public_url_is_reported_before_any_input(pooled_database_url: str) -> None:
     async with open_site(pooled_database_url, CONVENOR_WEB_URL="") as site:
         visitor = site.make_client()
-        for address in ("/start", "/in/" + make_first_group_url(site.platform.links).partition("/in/")[2]):
+        for address in (
+            "/start",
+            "/in/" + make_create_first_group_url(site.platform.links).partition("/in/")[2],
+        ):
             page = await visitor.get(address)
             assert "This server has no public address yet" in page.visible_text
             assert "<input" not in page.text

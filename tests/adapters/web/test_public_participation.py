@@ -8,7 +8,7 @@ import sqlalchemy as sa
 from adapters.web.routes import private
 from bot.models.interactions import Form
 from commands.polls.open_letters.rules import match_organization_domain
-from storage.engine.vault import VAULT
+from storage.engine.vault import VAULT_TABLE
 from tests.support.scenarios.web_members import create_web_group, submit_as_guest
 from tests.support.site import Site, open_site
 
@@ -22,7 +22,7 @@ BYPASS_CACHE = {"Accept-Language": "en"}
 async def test_guest_comments_are_escaped_rate_limited_and_purged(
     pooled_database_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(private, "MAX_DAILY_NEWCOMERS_PER_NETWORK", 5)
+    monkeypatch.setattr(private, "MAX_DAILY_NEW_VISITORS_PER_NETWORK", 5)
     async with open_site(pooled_database_url) as site:
         ana = site.world.get_actor("ana")
         await create_web_group(site)
@@ -70,11 +70,11 @@ async def test_guest_comments_are_escaped_rate_limited_and_purged(
             "I never confirm"
             not in (await site.make_client().get("/harmattan/P-1", **{"Accept-Language": "fr"})).text
         )
-        count_pending = sa.select(sa.func.count()).where(VAULT.c.namespace.like("until %"))
+        count_pending = sa.select(sa.func.count()).where(VAULT_TABLE.c.namespace.like("until %"))
         store = site.world.app.store
         assert await store.read(lambda tx: tx.exec(count_pending).first()) != (0,)
         await site.world.advance(days=32)
-        await site.world.app.jobs.purge_expired(site.world.now)
+        await site.world.app.job_queue.purge_expired(site.world.now)
         assert await store.read(lambda tx: tx.exec(count_pending).first()) == (0,), "it is forgotten"
 
 

@@ -69,7 +69,7 @@ async def test_clock_jump_erases_nobody(host: Site) -> None:
         world.simulation.clock.advance(timedelta(days=3650))
         await world.restart()
     for _ in range(31):
-        await world.app.start()
+        await world.app.recover_unfinished_work()
         await world.advance(minutes=1)
     assert await is_in_audit_log(world, "ben")
     world.simulation.clock = VirtualClock(START + timedelta(days=1))
@@ -114,7 +114,7 @@ async def test_erasure_waits_during_smtp_outage(host: Site) -> None:
     host.mail_server.is_down = True
     for _ in range(70):  # Jump a day at a time, to skip hundreds of retries.
         host.world.simulation.clock.advance(timedelta(days=1))
-        await host.world.app.scheduler.run_pending()
+        await host.world.app.scheduler.run_until_idle()
     assert await is_in_audit_log(host.world, "Kaja")
 
 
@@ -127,7 +127,7 @@ async def test_warning_is_not_delivered_when_email_is_disabled(host: Site) -> No
             host.email.gateway.is_enabled = host.platform.links.can_send_email = False
             host.mail_server.is_down = False
         host.world.simulation.clock.advance(timedelta(days=1))
-        await host.world.app.scheduler.run_pending()
+        await host.world.app.scheduler.run_until_idle()
     assert await is_in_audit_log(host.world, "Kaja")
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.models.charters import load_charter
+from bot.models.charters import parse_stored_charter
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import format_charter_title
@@ -21,7 +21,9 @@ from tests.support.site import Site
 
 
 async def get_preset_in_force(site: Site) -> str:
-    return load_charter((await site.world.read_db(lambda tx: charters.get_current(tx, 1))).rules).preset
+    return parse_stored_charter(
+        (await site.world.read_db(lambda tx: charters.get_current(tx, 1))).rules
+    ).preset
 
 
 @pytest.mark.slow

@@ -24,7 +24,7 @@ async def test_unknown_paths_get_503_until_all_routes_are_added() -> None:
         for path, status in (("/healthz", 200), ("/readyz", 503)):
             async with http.get(path) as response:
                 assert response.status == status
-        server.finish_starting()
+        server.mark_startup_complete()
         async with http.post("/api/commands") as response:
             assert response.status == 404
     await server.stop()

@@ -11,7 +11,7 @@ from bot.addresses import AccountRef, ChannelRef
 from bot.engine.platform import HttpRequest
 from bot.framework.commands import Permission
 from bot.models.interactions import Reply, Request, RequestSource
-from bot.rendering.plain_text import list_buttons, render_plain_reply
+from bot.rendering.plain_text import list_numbered_buttons, render_plain_reply
 from tests.support.harness import World
 
 PRIVATE_WORD, SOLO_STAKEHOLDER, ABSENT_MEMBER = "Zebrafish", "Lighthouse keepers", "gil"
@@ -98,14 +98,19 @@ async def crawl_commands(world: World, stranger: AccountRef) -> AsyncIterator[tu
         visited.add(click)
         for source in (RequestSource.CLICK, RequestSource.FORM):
             request = Request(
-                "", stranger, ChannelRef.private(stranger), source, path=path, arguments=dict(values)
+                "",
+                stranger,
+                ChannelRef.for_private_conversation(stranger),
+                source,
+                path=path,
+                arguments=dict(values),
             )
             reply = await engine.handle(request)
             if isinstance(reply, Reply):
                 yield f"{source} {path} {values}", render_plain_reply(reply, reply.locale)
                 queue |= {
                     (button.path, button.values)
-                    for button in list_buttons(reply.blocks)
+                    for button in list_numbered_buttons(reply.blocks)
                     if button.path in read_only_paths
                 } - visited
 

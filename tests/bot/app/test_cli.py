@@ -18,7 +18,7 @@ import pytest
 
 from bot.app import check
 from bot.ports import CheckResult
-from storage.db.database import Database, get_head_version
+from storage.db.database import Database, get_latest_schema_version
 from storage.db.migrate import upgrade_schema
 from tests.support.fork_server import DROP_CAPABILITIES
 from tests.support.program import (
@@ -140,7 +140,7 @@ def make_newer_database(path: Path) -> None:
 
 
 def make_database(path: Path) -> None:
-    Database(f"sqlite:///{path}").ensure_schema()
+    Database(f"sqlite:///{path}").create_or_check_schema()
 
 
 @pytest.mark.parametrize(
@@ -174,7 +174,9 @@ def test_migrate_creates_a_missing_database(tmp_path: Path) -> None:
     result = run_convenor("migrate", folder=tmp_path)
     assert (result.returncode, result.stderr) == (0, "")
     assert "Its tables were created" in result.stdout
-    assert Database(f"sqlite:///{tmp_path / 'convenor.db'}").read_schema_version() == get_head_version()
+    assert (
+        Database(f"sqlite:///{tmp_path / 'convenor.db'}").read_schema_version() == get_latest_schema_version()
+    )
 
 
 @pytest.mark.slow
@@ -191,7 +193,7 @@ def test_locked_database_is_reported(tmp_path: Path) -> None:
     shutil.copy(tmp_path / "console.db", tmp_path / "migrate.db")
     with ThreadPoolExecutor() as executor:  # Each command waits for the lock until it times out.
         assert len(list(executor.map(run, commands))) == len(commands)
-    assert [database.read_schema_version() for database in databases] == [get_head_version()] * 2
+    assert [database.read_schema_version() for database in databases] == [get_latest_schema_version()] * 2
 
 
 def test_read_only_database_is_reported(tmp_path: Path) -> None:
@@ -280,7 +282,7 @@ def test_check_truncates_many_similar_problems() -> None:
         CheckResult(f"#{number}", "it is no longer there", "Choose another.") for number in range(1000)
     ]
     lines = list(check.format_results([CheckResult("disk", "there is room"), *problems]))
-    assert len(lines) == 1 + check.MAX_RESULTS_PER_REMEDY + 1
+    assert len(lines) == 1 + check.MAX_SIMILAR_RESULTS_SHOWN + 1
     assert lines[-1] == ("wrong  995 more like this: Choose another.", False)
 
 

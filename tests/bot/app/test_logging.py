@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import logging
 
-from bot.app.process import make_rate_limit_filter
+from bot.app.process import make_log_rate_limit_filter
 
 
 def test_repeated_line_is_logged_five_times_a_minute_and_then_counted() -> None:
-    log_filter, written = make_rate_limit_filter(), list[str]()
+    log_filter, written = make_log_rate_limit_filter(), list[str]()
     for second in range(90):
         for text in ("no room for %s", "all is well for %s"):
             if text.startswith("all") and second % 20:
@@ -25,7 +25,7 @@ def test_repeated_line_is_logged_five_times_a_minute_and_then_counted() -> None:
 
 
 def test_delivery_lines_are_never_suppressed() -> None:
-    log_filter = make_rate_limit_filter()
+    log_filter = make_log_rate_limit_filter()
     for name in ("bot.jobs.runner", "storage.account.delivery_log"):
         records = (logging.LogRecord(name, logging.INFO, "", 0, "it ran", (), None) for _ in range(100))
         assert all(map(log_filter, records))

@@ -21,8 +21,8 @@ from bot.dates import (
     local_to_utc,
     parse_datetime,
 )
-from bot.dates.durations import parse_minutes
-from bot.dates.keywords import get_keywords
+from bot.dates.durations import parse_duration_minutes
+from bot.dates.keywords import get_date_keyword_table
 from bot.dates.timezones import CITY_ALIASES, get_timezone
 from bot.i18n.catalog import load_city_names
 from bot.i18n.input_words import set_input_languages, use_input_languages
@@ -667,12 +667,12 @@ def test_chinese_city_names_containing_keywords_are_found() -> None:
     [("en", "half an hour"), ("zh", "半小时"), ("zh", "30分钟"), ("es", "media hora"), ("ru", "полчаса")],
 )
 def test_duration_is_parsed_in_each_language(language: str, phrase: str) -> None:
-    assert call_in_language(language, parse_minutes, phrase) == 30
+    assert call_in_language(language, parse_duration_minutes, phrase) == 30
 
 
 @pytest.mark.parametrize("phrase", ["friday", "morning", "3pm", "3 months", "1 hour longer", "soon", ""])
 def test_other_phrases_are_not_durations(phrase: str) -> None:
-    assert parse_minutes(phrase) is None
+    assert parse_duration_minutes(phrase) is None
 
 
 def test_malformed_chinese_numeral_is_rejected() -> None:
@@ -714,7 +714,7 @@ NON_KEYWORD_TOKENS = split_cases(
     "15:00 | 3 | 9 | 30 | 15h30 | 2026 | 2026-12-01 | 1/2 | 1/2/2027 | + | , | utc | paris | -05:00"
 )
 VOCABULARY = sorted(
-    {word for language in ("en", "fr") for word in get_keywords(language).terms_by_spelling}
+    {word for language in ("en", "fr") for word in get_date_keyword_table(language).terms_by_spelling}
     | {*NON_KEYWORD_TOKENS}
 )
 

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from bot.dates import local_to_utc
 from bot.dates.recurrence import (
     Recurrence,
-    anchor_recurrence,
+    fill_in_recurrence_day,
     find_first_occurrence,
     find_next_occurrence,
     parse_recurrence,
@@ -485,7 +485,7 @@ INSTANTS = st.integers(0, 31 * 366 * 86_400).map(
 
 @given(rules())
 def test_serialized_rule_round_trips(rule: RRule) -> None:
-    assert parse_recurrence(rule.serialize()).rrule == rule
+    assert parse_recurrence(rule.serialize()).parsed_rule == rule
 
 
 @given(rules())
@@ -494,10 +494,10 @@ def test_description_round_trips(rule: RRule) -> None:
     assume(rule.freq is not Frequency.HOURLY or not rule.minute)
     reparsed = parse_recurrence(
         format_english(Recurrence(rule.serialize()).describe()).partition(" (")[0]
-    ).rrule
-    assert (reparsed, reparsed.times) == (
+    ).parsed_rule
+    assert (reparsed, reparsed.times_of_day) == (
         replace(rule, hours=reparsed.hours, minute=reparsed.minute),
-        rule.times,
+        rule.times_of_day,
     )
 
 
@@ -554,7 +554,7 @@ def _get_scheduled_date(rule: RRule, timezone: str, occurrence: datetime) -> dat
     """
     for days_back in (0, 1):
         day = _to_local_date(occurrence, timezone) - timedelta(days_back)
-        for hour, minute in rule.times:
+        for hour, minute in rule.times_of_day:
             if local_to_utc(datetime.combine(day, time(hour, minute)), timezone) == occurrence:
                 return day
     raise AssertionError((rule, timezone, occurrence))
@@ -586,4 +586,4 @@ def test_anchoring_fills_in_missing_day() -> None:
         ("yearly", "FREQ=YEARLY;BYMONTH=1;BYMONTHDAY=31"),
         ("daily", "FREQ=DAILY"),
     ):
-        assert anchor_recurrence(parse_recurrence(phrase), BERLIN, anchor).rule == rule
+        assert fill_in_recurrence_day(parse_recurrence(phrase), BERLIN, anchor).rule == rule

@@ -71,7 +71,7 @@ async def test_reply_is_stored_for_a_week(sample_world: World) -> None:
     request = ana.make_request("/tea cup", id="the same")
     await sample_world.dispatch(request)
     await sample_world.advance(days=6, hours=23)
-    await sample_world.app.jobs.purge_expired(sample_world.now)
+    await sample_world.app.job_queue.purge_expired(sample_world.now)
     await sample_world.dispatch(request)
     assert await count_cups(sample_world) == 1
 
@@ -220,7 +220,7 @@ async def test_forged_button_cannot_reveal_a_private_group(
     await create_sample_group(sample_world)
     ceylon = await get_sample_group_id(sample_world)
     # Unless the group is public, only its members and people in its channel can see it.
-    assert (await click_forged_button(sample_world, "ben", "tea hello", group=str(ceylon))).accepted
+    assert (await click_forged_button(sample_world, "ben", "tea hello", group=str(ceylon))).is_successful
     assert (await sample_world.get_actor("zoe").send("/tea hello")).ok
     assert (
         await click_forged_button(sample_world, "zoe", "tea hello", group=str(ceylon))
@@ -233,7 +233,7 @@ async def test_forged_button_cannot_reveal_a_private_group(
         groups.get_group_row(tx, ceylon).public_from = START
 
     await sample_world.app.store.write(publish)
-    assert (await click_forged_button(sample_world, "zoe", "tea hello", group=str(ceylon))).accepted
+    assert (await click_forged_button(sample_world, "zoe", "tea hello", group=str(ceylon))).is_successful
 
 
 async def test_forged_group_id_is_rejected(sample_world: World) -> None:
@@ -288,7 +288,7 @@ async def test_internal_error_is_logged_with_a_reference_and_rolled_back(
     assert await list_sample_audit_kinds(sample_world) == ["tea.founded", "tea.seated"]
     # The error reply is not stored, so the same request id can be retried.
     assert isinstance(again := await sample_world.dispatch(replace(request, line="/tea cup")), Reply)
-    assert again.accepted
+    assert again.is_successful
 
 
 async def test_failing_command_does_not_affect_concurrent_ones(sample_world: World) -> None:
@@ -332,9 +332,9 @@ async def test_unknown_user_is_not_stored(sample_world: World) -> None:
 def list_person_names(tx: UnitOfWork) -> list[str]:
     import sqlalchemy as sa
 
-    from storage.groups.tables import PERSON
+    from storage.groups.tables import PERSON_TABLE
 
-    return list(tx.scalars(sa.select(PERSON.c.name).order_by(PERSON.c.name)))
+    return list(tx.scalars(sa.select(PERSON_TABLE.c.name).order_by(PERSON_TABLE.c.name)))
 
 
 # Echoed input
@@ -377,5 +377,5 @@ async def test_only_one_of_two_conflicting_requests_from_two_groups_succeeds(wor
         world.dispatch(ana.make_request("/request withdraw Q-1")),
         world.dispatch(dan.make_request("/request decline Q-1", TEAM)),
     )
-    assert sum(isinstance(reply, Reply) and reply.accepted for reply in replies) == 1
+    assert sum(isinstance(reply, Reply) and reply.is_successful for reply in replies) == 1
     assert (await ana.send("/request Q-1")).text == (await dan.send("/request Q-1", TEAM)).text

@@ -274,7 +274,7 @@ async def test_read_only_command_is_rerun_for_the_next_page(world: World) -> Non
         engine = world.app.engine
         reply = await world.dispatch(next_page)
         assert isinstance(reply, Reply)
-        assert reply.accepted
+        assert reply.is_successful
         assert format_response(reply) == format_response(await world.dispatch(request))
         stolen = await world.dispatch(replace(next_page, actor=ben.make_request("/me").actor))
         assert "This answer is too old" in format_response(stolen)
@@ -333,7 +333,7 @@ async def test_draft_expires_after_a_day(sample_world: World, hours: float, ok: 
     _, ben = await create_sample_group(sample_world)
     form = await ben.open_form("/tea brew 2")
     await sample_world.advance(hours=hours)
-    await sample_world.app.jobs.purge_expired(sample_world.now)
+    await sample_world.app.job_queue.purge_expired(sample_world.now)
     result = await ben.submit_form(form, title="Morning")
     assert result.ok == ok
     if not ok:
@@ -444,4 +444,4 @@ async def test_autocomplete_tolerates_hostile_input(
         assert isinstance(await ana.autocomplete("tea brew", param, text), list)
     assert await ana.autocomplete("tea drink", "cup", text) == ["C-1"]
     assert "cannot list suggestions for" not in caplog.text
-    assert isinstance(await sample_world.read_db(lambda tx: audit.get_head(tx, 1)), tuple)
+    assert isinstance(await sample_world.read_db(lambda tx: audit.get_chain_head(tx, 1)), tuple)

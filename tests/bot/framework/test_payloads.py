@@ -73,7 +73,7 @@ def test_garbage_with_a_valid_prefix_raises_only_value_error(payload: str) -> No
     ],
 )
 def test_malformed_payload_is_rejected(payload: str) -> None:
-    with pytest.raises(ValueError, match=r"token|decode"):
+    with pytest.raises(ValueError, match=r"invalid button payload|decode"):
         decode_payload(payload)
 
 
@@ -120,6 +120,6 @@ def test_malformed_address_is_rejected(text: str) -> None:
 def test_private_and_thread_addresses_are_recognized() -> None:
     ana = AccountRef("slack", "T1", "U2")
     assert str(ana) == "slack:T1/U2"
-    assert ChannelRef.private(ana).is_private
+    assert ChannelRef.for_private_conversation(ana).is_private
     assert not ChannelRef("slack", "T1", "C3").is_private
     assert ChannelRef("slack", "T1", "C3", "1.2").without_thread == ChannelRef("slack", "T1", "C3")

@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from bot.errors import CommandError, ErrorCode
-from bot.framework.commands import Command, Permission, Scope
+from bot.framework.commands import Command, GroupScope, Permission
 from bot.framework.context import CommandContext
 from bot.framework.permissions import require_permission
 from bot.framework.signature import get_signature
@@ -72,7 +72,7 @@ async def list_commands(
 
 def _is_declared_for(command: type[Command], permissions: set[Permission]) -> bool:
     return command.permission in permissions or (
-        command.scope not in (Scope.GROUP, Scope.GROUP_OR_ALL_OWN_GROUPS)
+        command.scope not in (GroupScope.GROUP, GroupScope.GROUP_OR_ALL_OWN_GROUPS)
         and command.permission.is_requestable_by_users
     )
 

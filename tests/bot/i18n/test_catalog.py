@@ -182,7 +182,7 @@ def test_translation_with_wrong_placeholders_is_ignored(
     ],
 )
 def test_language_is_found_by_code_or_name(raw: str, language: str | None) -> None:
-    assert catalog.find_language(raw) == language
+    assert catalog.find_supported_language(raw) == language
 
 
 def test_supported_languages_start_with_english() -> None:

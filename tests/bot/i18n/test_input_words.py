@@ -8,8 +8,8 @@ import pytest
 from babel import Locale, localedata, parse_locale
 from babel.messages.pofile import read_po
 
-from bot.dates.keywords import get_keywords
-from bot.dates.timezone_lookup import find_timezone_setting
+from bot.dates.keywords import get_date_keyword_table
+from bot.dates.timezone_lookup import find_timezone_by_place_name
 from bot.dates.timezones import DEFAULT_WEEKEND, WEEKENDS_BY_TIMEZONE, get_weekend_days
 from bot.i18n import catalog, input_words
 from bot.parse.command_finder import map_names_to_implied_arguments
@@ -55,12 +55,12 @@ def test_no_english_message_is_detected_as_another_language() -> None:
 def test_vocabulary_is_loaded_on_first_use() -> None:
     input_words.load_vocabulary.cache_clear()
     input_words.set_input_languages("en")
-    assert "friday" in get_keywords("en").terms_by_spelling
-    assert "and" in input_words.keyword_set("and")
-    assert "et" not in input_words.keyword_set("and")
+    assert "friday" in get_date_keyword_table("en").terms_by_spelling
+    assert "and" in input_words.make_keyword_set("and")
+    assert "et" not in input_words.make_keyword_set("and")
     assert input_words.load_vocabulary.cache_info().currsize == 0
     input_words.set_input_languages("fr")
-    assert "et" in input_words.keyword_set("and")
+    assert "et" in input_words.make_keyword_set("and")
     assert input_words.load_vocabulary.cache_info().currsize == 1
 
 
@@ -106,9 +106,11 @@ def test_reminder_and_action_item_sentences_parse_in_every_language(
 ) -> None:
     for line in (reminder, action):
         prepared = parse_line(line.replace("TEXT", "abc xyz"), language)
-        assert (prepared.arguments["text"], prepared.errors, prepared.needs_form) == ("abc xyz", (), False), (
-            line
-        )
+        assert (prepared.raw_arguments["text"], prepared.errors, prepared.needs_form) == (
+            "abc xyz",
+            (),
+            False,
+        ), line
 
 
 def test_weekends_match_locale_data() -> None:
@@ -120,7 +122,7 @@ def test_weekends_match_locale_data() -> None:
     for locale in map(Locale.parse, {parse_locale(name)[1]: name for name in english_last}.values()):
         weekend = {*range(locale.weekend_start, locale.weekend_end + 1)}
         if locale.territory and 4 in weekend:
-            timezone = find_timezone_setting(names[locale.territory]) or ""
+            timezone = find_timezone_by_place_name(names[locale.territory]) or ""
             assert get_weekend_days(timezone) == weekend, locale.territory
             checked.add(timezone)
     assert checked == {*WEEKENDS_BY_TIMEZONE}

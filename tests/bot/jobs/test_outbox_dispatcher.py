@@ -13,7 +13,7 @@ from bot.errors import DeliveryFailure
 from bot.i18n import Text
 from bot.jobs import outbox_dispatcher
 from bot.jobs.outbox_dispatcher import BATCH_SIZE, MAX_SEND_ATTEMPTS, OutboxDispatcher
-from bot.ports import Priority, UnavailableError
+from bot.ports import QueuePriority, UnavailableError
 from storage.engine import dead_letters
 from storage.session import UnitOfWork
 from tests.support.flaky_gateway import (
@@ -39,7 +39,7 @@ async def test_failed_send_is_retried_with_exponential_backoff(post: OutboxHarne
     delays = []
     for _ in range(3):
         before = post.clock.now()
-        await post.app.scheduler.run_pending()
+        await post.app.scheduler.run_until_idle()
         due = await post.app.scheduler.find_next_due_time()
         assert due is not None
         delays.append((due - before).total_seconds())
@@ -91,7 +91,7 @@ async def test_retry_after_counts_from_the_response(post: OutboxHarness) -> None
     post.gateway.queue_failures(make_rejection_error(retry_after=5))
     await post.enqueue_message("ready")
     await post.enqueue_message("ready too")
-    await post.app.scheduler.run_pending()
+    await post.app.scheduler.run_until_idle()
     assert post.gateway.attempts == ["main"]
     assert await post.app.scheduler.find_next_due_time() == START + timedelta(seconds=15)
 
@@ -117,7 +117,7 @@ async def test_rate_limited_message_is_retried_indefinitely(post: OutboxHarness)
 async def test_tiny_retry_after_is_raised_to_a_minimum_delay(post: OutboxHarness, pause: float) -> None:
     post.gateway.queue_failures(*[make_rejection_error(retry_after=pause)] * 5)
     await post.enqueue_message("ready")
-    await asyncio.wait_for(post.app.scheduler.run_pending(), TIMEOUT_SECONDS)
+    await asyncio.wait_for(post.app.scheduler.run_until_idle(), TIMEOUT_SECONDS)
     assert len(post.gateway.attempts) == 1
     await post.advance(5)
     assert post.gateway.posted == ["Tea! ready"]
@@ -171,7 +171,7 @@ async def test_slow_channel_keeps_its_order_and_does_not_delay_others(
 
     post.gateway.on_attempt = meanwhile
     await post.enqueue_message("first", channel="slow")
-    running = asyncio.ensure_future(post.app.scheduler.run_pending())
+    running = asyncio.ensure_future(post.app.scheduler.run_until_idle())
     await asyncio.wait_for(hanging.wait(), TIMEOUT_SECONDS)
     later = [str(number) for number in range(30)]  # More than one batch.
     for subject in later:
@@ -197,7 +197,7 @@ async def test_cancelled_channel_task_lets_the_other_channels_finish(post: Outbo
         await post.enqueue_message(channel, channel=channel)
     await post.enqueue_message("later", channel="slow")
     with pytest.raises(asyncio.CancelledError):
-        await post.app.scheduler.run_pending()
+        await post.app.scheduler.run_until_idle()
     assert post.gateway.posted == ["Tea! slow", "Tea! later"]
 
 
@@ -205,7 +205,7 @@ async def test_cancelled_channel_task_lets_the_other_channels_finish(post: Outbo
 
 
 async def test_urgent_messages_go_before_older_daily_ones(post: OutboxHarness) -> None:
-    for priority in reversed(Priority):
+    for priority in reversed(QueuePriority):
         await post.enqueue_dms(30, priority)
         post.clock.advance(timedelta(seconds=1))
     await post.advance(0)
@@ -226,8 +226,8 @@ async def test_a_card_does_not_wait_for_daily_messages_in_flight(
             arrived.set()
 
     post.gateway.on_attempt = meanwhile
-    await post.enqueue_dms(2 * BATCH_SIZE, Priority.LOW)
-    running = asyncio.ensure_future(post.app.scheduler.run_pending())
+    await post.enqueue_dms(2 * BATCH_SIZE, QueuePriority.LOW)
+    running = asyncio.ensure_future(post.app.scheduler.run_until_idle())
     await asyncio.wait_for(hanging.wait(), TIMEOUT_SECONDS)
     await post.update_card()
     await asyncio.wait_for(running, 10)
@@ -236,7 +236,7 @@ async def test_a_card_does_not_wait_for_daily_messages_in_flight(
 
 async def test_nothing_is_rendered_while_the_whole_platform_is_rate_limited(post: OutboxHarness) -> None:
     post.gateway.outage = make_rejection_error(retry_after=5)
-    await post.enqueue_dms(10 * BATCH_SIZE, Priority.LOW)
+    await post.enqueue_dms(10 * BATCH_SIZE, QueuePriority.LOW)
     await post.advance(4)
     assert len(post.gateway.attempts) == BATCH_SIZE
     post.gateway.outage = None
@@ -309,7 +309,7 @@ async def test_unknown_outcome_is_remembered_across_retries(post: OutboxHarness)
     post.gateway.queue_failures(ResponseLostError())
     post.gateway.searchable = False
     await post.enqueue_message("ready", kind="tea rumour")
-    await post.app.scheduler.run_pending()
+    await post.app.scheduler.run_until_idle()
     post.gateway.queue_failures(make_rejection_error())
     await post.advance(2)
     assert len(post.gateway.attempts) == 2
@@ -358,7 +358,7 @@ async def test_unresponsive_platform_times_out(post: OutboxHarness) -> None:
     room.scheduler._dispatcher = OutboxDispatcher(  # with a shorter timeout
         room.registry,
         room.store,
-        room.jobs,
+        room.job_queue,
         {"console": post.gateway},
         post.clock,
         send_timeout=timedelta(milliseconds=50),
@@ -382,7 +382,7 @@ async def test_message_in_flight_during_a_crash_is_searched_for_and_sent_once(po
 
     post.gateway.on_attempt = meanwhile
     await post.enqueue_message("ready")
-    running = asyncio.ensure_future(post.app.scheduler.run_pending())
+    running = asyncio.ensure_future(post.app.scheduler.run_until_idle())
     await in_flight.wait()
     running.cancel()
     await asyncio.gather(running, return_exceptions=True)
@@ -403,7 +403,7 @@ async def test_message_is_not_resent_after_a_database_failure(post: OutboxHarnes
     post.gateway.on_attempt = meanwhile
     await post.enqueue_message("ready")
     with pytest.raises(UnavailableError):
-        await post.app.scheduler.run_pending()
+        await post.app.scheduler.run_until_idle()
     post.gateway.on_attempt = None
     await post.restart()
     await post.advance(60)
@@ -415,13 +415,13 @@ async def test_message_is_searched_for_when_marking_it_sent_fails(post: OutboxHa
     def fail(tx: UnitOfWork) -> None:
         raise LookupError("the note could not be written")
 
-    original = post.app.jobs.mark_sent
+    original = post.app.job_queue.mark_sent
 
     async def fail_once(*args: object) -> None:
-        post.app.jobs.mark_sent = original  # type: ignore[method-assign]
+        post.app.job_queue.mark_sent = original  # type: ignore[method-assign]
         await post.app.store.write(fail)
 
-    post.app.jobs.mark_sent = fail_once  # type: ignore[method-assign,assignment]
+    post.app.job_queue.mark_sent = fail_once  # type: ignore[method-assign,assignment]
     await post.enqueue_message("ready")
     await post.advance(60)
     assert post.gateway.posted == ["Tea! ready"]
@@ -456,7 +456,7 @@ async def test_rendering_error_does_not_block_other_messages(
 async def test_message_for_a_disconnected_platform_is_left_pending(post: OutboxHarness) -> None:
     await post.enqueue_message("ready", platform="telegraph")
     assert await post.app.scheduler.find_next_due_time() is None
-    await asyncio.wait_for(post.app.scheduler.run_pending(), TIMEOUT_SECONDS)
+    await asyncio.wait_for(post.app.scheduler.run_until_idle(), TIMEOUT_SECONDS)
     await post.enqueue_message("ready")
     await post.advance(60)
     assert post.gateway.posted == ["Tea! ready"]
@@ -518,7 +518,7 @@ async def test_failed_edit_is_retried_with_current_content(post: OutboxHarness) 
     await post.advance(0)
     post.gateway.queue_failures(RequestLostError(), make_rejection_error())
     await post.update_card()
-    await post.app.scheduler.run_pending()
+    await post.app.scheduler.run_until_idle()
     await post.update_card()
     await post.advance(60)
     assert post.gateway.edits == ["Cups on the shelf: 3"]
@@ -528,7 +528,7 @@ async def test_failed_edit_is_retried_with_current_content(post: OutboxHarness) 
 async def test_unconfirmed_card_that_arrived_is_updated(post: OutboxHarness) -> None:
     post.gateway.queue_failures(ResponseLostError())
     await post.update_card()
-    await post.app.scheduler.run_pending()
+    await post.app.scheduler.run_until_idle()
     await post.update_card()
     await post.advance(60)
     assert post.gateway.posted == ["Cups on the shelf: 1"]

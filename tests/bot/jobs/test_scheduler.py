@@ -14,7 +14,7 @@ from apscheduler.events import EVENT_JOB_ERROR
 from bot.addresses import ChannelRef
 from bot.jobs import scheduler
 from bot.jobs.scheduler import MIN_RETRY_DELAY
-from bot.ports import Priority
+from bot.ports import QueuePriority
 from bot.system import SystemClock
 from storage import audit
 from storage.engine import outbox
@@ -96,7 +96,7 @@ async def test_backlog_larger_than_a_batch_runs_in_order(sample_world: World) ->
 
     await sample_world.app.store.write(schedule_jobs)
     await simulate_downtime(sample_world, days=1)
-    await sample_world.app.scheduler.run_pending()
+    await sample_world.app.scheduler.run_until_idle()
     assert [cup for _, cup, _ in await list_fired_jobs(sample_world)] == [
         f"C-{number}" for number in range(70, 0, -1)
     ]
@@ -117,7 +117,7 @@ async def test_stop_finishes_started_jobs_but_not_the_backlog(sample_world: Worl
     await running
     assert 0 < len(await list_fired_jobs(sample_world)) < 130
     await simulate_downtime(sample_world)
-    await sample_world.app.scheduler.run_pending()
+    await sample_world.app.scheduler.run_until_idle()
     assert len(await list_fired_jobs(sample_world)) == 130
 
 
@@ -143,12 +143,12 @@ async def test_urgent_jobs_run_before_older_ones_of_lower_priority(sample_world:
     await set_up_group(sample_world)
 
     def add_timers(tx: UnitOfWork) -> None:
-        for number, priority in enumerate(reversed(Priority), 1):
+        for number, priority in enumerate(reversed(QueuePriority), 1):
             outbox.schedule_job(tx, "tea whistle", f"cup1x{number}", START + number * MINUTE, priority)
 
     await sample_world.app.store.write(add_timers)
     sample_world.simulation.clock.advance(HOUR)
-    await sample_world.app.scheduler.run_pending()
+    await sample_world.app.scheduler.run_until_idle()
     assert [cup for _, cup, _ in await list_fired_jobs(sample_world)] == ["C-3", "C-2", "C-1"]
 
 
@@ -166,7 +166,7 @@ async def test_job_without_a_grace_period_runs_late(sample_world: World) -> None
     ana = await set_up_group(sample_world)
     await ana.send('/tea boil C-1 "in 1 hour"')
     await simulate_downtime(sample_world, days=3)
-    await sample_world.app.scheduler.run_pending()
+    await sample_world.app.scheduler.run_until_idle()
     assert await list_fired_jobs(sample_world) == [("tea.whistle", "C-1", timedelta(days=3))]
 
 
@@ -179,9 +179,9 @@ async def test_job_past_its_grace_period_is_skipped(
     await ana.send('/tea boil C-1 "in 1 hour" kind:"tea rattle"')
     await simulate_downtime(sample_world, minutes=minutes)
     with caplog.at_level(logging.WARNING):
-        await sample_world.app.scheduler.run_pending()
+        await sample_world.app.scheduler.run_until_idle()
     assert bool(await list_fired_jobs(sample_world)) == done
-    assert ("too late" in caplog.text) != done  # A skipped job is always logged.
+    assert ("misfire grace time has passed" in caplog.text) != done  # A skipped job is always logged.
     assert await sample_world.app.scheduler.find_next_due_time() is None
 
 
@@ -191,7 +191,7 @@ async def test_jobs_missed_during_downtime_run_in_order(sample_world: World) -> 
     await ana.send('/tea boil C-1 "in 3 hours"')
     await ana.send('/tea boil C-2 "in 1 hour"')
     await simulate_downtime(sample_world, days=3)
-    await sample_world.app.scheduler.run_pending()
+    await sample_world.app.scheduler.run_until_idle()
     assert [cup for _, cup, _ in await list_fired_jobs(sample_world)] == ["C-2", "C-3", "C-1"]
 
 
@@ -242,10 +242,10 @@ async def test_job_for_a_deleted_entity_is_dropped(sample_world: World) -> None:
 @pytest.mark.logs_errors("timer_failed")
 async def test_failing_job_is_rolled_back(sample_world: World) -> None:
     ana = await set_up_group(sample_world)
-    before = await sample_world.read_db(lambda tx: audit.get_head(tx, 1))
+    before = await sample_world.read_db(lambda tx: audit.get_chain_head(tx, 1))
     await ana.send('/tea boil C-1 "in 1 hour" kind:"tea burst"')
     await sample_world.advance(hours=2)
-    assert await sample_world.read_db(lambda tx: audit.get_head(tx, 1)) == before
+    assert await sample_world.read_db(lambda tx: audit.get_chain_head(tx, 1)) == before
 
 
 # Daylight saving time
@@ -294,7 +294,7 @@ async def running_bot(
         callers.make_command_request("ana", "/tea house Ceylon", sample_feature.make_channel())
     )
     await room.engine.handle(callers.make_command_request("ana", "/tea cup", sample_feature.make_channel()))
-    room.store.on_new_work = room.scheduler.wake
+    room.store.on_new_work = room.scheduler.reschedule_for_new_work
     await room.scheduler.start()
     await wait_for_post(gateway, "Cups on the shelf: 1")
     yield room, gateway
@@ -406,7 +406,7 @@ async def test_periodic_run_finds_work_without_a_wakeup(
             tx, "tea call", "lost", str(sample_feature.make_channel()), long_ago
         )
     )
-    await room.jobs.claim_messages(long_ago, {Priority.HIGH: 1}, "console")
+    await room.job_queue.claim_messages(long_ago, {QueuePriority.HIGH: 1}, "console")
     await room.scheduler.start()
     await wait_for_post(gateway, "Tea! lost")
     await room.close()
@@ -426,7 +426,7 @@ async def test_stopping_finishes_the_message_that_is_being_sent(
     await asyncio.wait_for(stopping, TIMEOUT_SECONDS)
     assert await room.scheduler.find_next_due_time() is None
     await enqueue(room, "late")
-    await room.scheduler.run_pending()
+    await room.scheduler.run_until_idle()
     assert gateway.posted[-1] == "Tea! ready"
     assert caplog.messages == []
 
@@ -439,7 +439,7 @@ async def test_a_failed_job_is_logged_and_stays_scheduled(
     apscheduler, failed = room.scheduler.apscheduler, asyncio.Event()
     assert apscheduler is not None
     apscheduler.add_listener(lambda event: failed.set(), EVENT_JOB_ERROR)
-    await room.scheduler.run_pending()
+    await room.scheduler.run_until_idle()
     room.store.close()
     apscheduler.modify_job("purge_expired", next_run_time=SystemClock().now())
     await asyncio.wait_for(failed.wait(), TIMEOUT_SECONDS)

@@ -156,5 +156,5 @@ def test_export_round_trips() -> None:
     bodies = [(audit_chain.to_canonical_json(make_entry(seq, 'é "x"\n')), seq != 2) for seq in (1, 2, 3)]
     head = compute_chain([json.loads(body) for body, _ in bodies])[-1]
     export = audit_export.parse_audit_file(audit_export.format_audit_file('Tea "é"', head, bodies))
-    assert (len(export.digests), sorted(export.public_entry_times)) == (3, [1, 3])
+    assert (len(export.entry_digests), sorted(export.public_entry_times)) == (3, [1, 3])
     assert export.head_checkpoint == audit_export.AuditCheckpoint(head, 3)

@@ -28,13 +28,13 @@ def make_time(day: int, hour: int, month: int = 12, minute: int = 0) -> datetime
             make_time(7, 6),
         ),
         (
-            NotificationSchedule("Africa/Nairobi", quiet_days=frozenset((4, 5))),
+            NotificationSchedule("Africa/Nairobi", quiet_weekdays=frozenset((4, 5))),
             make_time(3, 7),
             make_time(6, 6),
         ),  # they work on Sunday
         (NotificationSchedule("UTC", hour=18), make_time(1, 9), make_time(1, 18)),
         (
-            NotificationSchedule("UTC", quiet_days=frozenset(range(7))),
+            NotificationSchedule("UTC", quiet_weekdays=frozenset(range(7))),
             make_time(1, 9),
             make_time(7, 9),
         ),  # all quiet: Monday has one
@@ -53,7 +53,7 @@ def test_next_send_time_follows_the_schedule(
 
 
 def test_item_due_on_a_quiet_day_is_sent_on_the_previous_working_day() -> None:
-    assert NAIROBI.get_last_send_time_by(make_time(6, 12).date()) == make_time(4, 6)
-    assert NAIROBI.get_last_send_time_by(make_time(3, 2).date()) == make_time(3, 6), (
+    assert NAIROBI.get_last_send_time_on_or_before(make_time(6, 12).date()) == make_time(4, 6)
+    assert NAIROBI.get_last_send_time_on_or_before(make_time(3, 2).date()) == make_time(3, 6), (
         "the message of the same day, also if it is still to come"
     )

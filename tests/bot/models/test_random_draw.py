@@ -11,9 +11,9 @@ from hypothesis import strategies as st
 from bot.errors import CommandError
 from bot.models.random_draw import (
     MAX_POOL_SIZE,
-    count_entropy_bits,
-    draw_order,
+    compute_required_entropy_bits,
     draw_picks,
+    draw_random_order,
     make_draw_key,
     normalize_source_numbers,
     parse_pool,
@@ -74,8 +74,8 @@ def test_ambiguous_comma_in_a_source_is_rejected(text: str) -> None:
 def test_required_entropy_matches_the_rfc() -> None:
     """Compare with the table in section 3.3, for ten selections."""
     table = {20: 18, 25: 22, 30: 25, 35: 28, 40: 30, 50: 34, 60: 37, 75: 40, 100: 44, 120: 47}
-    assert {pool: count_entropy_bits(pool, 10) for pool in table} == table
-    assert count_entropy_bits(5, 5) == 0
+    assert {pool: compute_required_entropy_bits(pool, 10) for pool in table} == table
+    assert compute_required_entropy_bits(5, 5) == 0
 
 
 @given(st.integers(1, 60), st.integers(0, 60), st.lists(st.integers(0, 999), min_size=1, max_size=4))
@@ -92,14 +92,14 @@ def test_nobody_is_drawn_twice(pool: int, picks: int, numbers: list[int]) -> Non
 
 @given(st.integers(1, 40), st.integers(1, 40))
 def test_the_first_picks_do_not_depend_on_how_many_follow(pool: int, picks: int) -> None:
-    order = draw_order(("4 8 15", "16"), pool)
+    order = draw_random_order(("4 8 15", "16"), pool)
     assert sorted(order) == list(range(1, pool + 1))
     few = draw_picks(make_draw_key(("15 8 4", "016")), pool, min(picks, pool))
     assert tuple(pick.selected for pick in few) == order[: len(few)]
 
 
 def test_order_of_sources_affects_the_draw() -> None:
-    assert draw_order(("1", "2"), 30) != draw_order(("2", "1"), 30)
+    assert draw_random_order(("1", "2"), 30) != draw_random_order(("2", "1"), 30)
 
 
 def test_pool_is_parsed_and_validated() -> None:

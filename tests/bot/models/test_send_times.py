@@ -39,7 +39,7 @@ def test_a_reminder_is_between_now_and_the_deadline(
     send_at, _ = rules.get_reminder_time(schedule, now, now + time_left)
     assert now <= send_at < now + time_left
     assert send_at == now or (
-        send_at <= now + time_left - rules.MIN_TIME_TO_ACT and rules.is_daytime(schedule, send_at)
+        send_at <= now + time_left - rules.MIN_NOTICE_BEFORE_DEADLINE and rules.is_daytime(schedule, send_at)
     )
     assert rules.counts_as_reminder(schedule, send_at, now + time_left)
 
@@ -58,8 +58,12 @@ def test_an_announcement_is_within_the_window_and_before_the_deadline(
     schedule: NotificationSchedule, now: datetime, time_left: timedelta, since_last: timedelta
 ) -> None:
     regular = rules.get_regular_send_time(schedule, now, rest_after=now - since_last)
-    assert now < regular[0] < now + rules.NEW_ITEM_PLANNING_PERIOD
-    assert now <= rules.advance_for_deadline(schedule, now, now + time_left, regular)[0] < now + time_left
+    assert now < regular[0] < now + rules.NEW_ITEM_NOTIFICATION_WINDOW
+    assert (
+        now
+        <= rules.get_send_time_before_deadline(schedule, now, now + time_left, regular)[0]
+        < now + time_left
+    )
 
 
 @given(SCHEDULES, TIMES, SPANS)
@@ -68,7 +72,7 @@ def test_without_a_deadline_messages_are_sent_by_day_and_within_a_week(
 ) -> None:
     for rule in (rules.get_urgent_send_time, rules.get_result_send_time, rules.get_overdue_repeat_time):
         send_at, _ = rule(schedule, now, now - since_last)
-        assert now <= send_at < now + rules.NEW_ITEM_PLANNING_PERIOD
+        assert now <= send_at < now + rules.NEW_ITEM_NOTIFICATION_WINDOW
         assert rules.is_daytime(schedule, send_at)
 
 

@@ -17,7 +17,7 @@ from bot.framework.params import EntityParam
 from bot.framework.registry import Registry
 from bot.i18n import Text
 from bot.models.interactions import Request, RequestSource, Suggestion, UserLocale
-from bot.parse.tokenizer import join_raw
+from bot.parse.tokenizer import join_tokens_as_typed
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.system import SystemClock, generate_key
 from commands import FEATURES
@@ -84,7 +84,7 @@ ENGINE: Engine[UnitOfWork] = Engine(Registry(FEATURES), None, SystemClock(), gen
 )
 def test_line_resolves_to_its_command(text: str, path: str, rest: str) -> None:
     match = ENGINE.parser.find_command(text)
-    assert (match.signature.path, join_raw(match.tokens)) == (path, rest)
+    assert (match.signature.path, join_tokens_as_typed(match.argument_tokens)) == (path, rest)
 
 
 def _describe_parse(line: str) -> str:
@@ -102,7 +102,7 @@ def _describe_parse(line: str) -> str:
     except CommandError as raised:
         return format_text(raised.text, UserLocale(), PlainMarkup())
     return (
-        f"{parsed.signature.path} {parsed.arguments} {parsed.missing_param_names}"
+        f"{parsed.signature.path} {parsed.raw_arguments} {parsed.missing_param_names}"
         f" {parsed.is_unambiguous} {len(parsed.errors)}"
     )
 
@@ -133,7 +133,7 @@ def test_item_id_is_accepted_wherever_a_poll_or_decision_id_is() -> None:
 
 def test_quoted_word_is_not_a_verb() -> None:
     match = ENGINE.parser.find_command('poll "list" group:Tea')
-    assert (match.signature.path, match.tokens[0].value) == ("poll open", "list")
+    assert (match.signature.path, match.argument_tokens[0].value) == ("poll open", "list")
 
 
 @pytest.mark.parametrize(
@@ -248,7 +248,7 @@ def test_two_features_cannot_share_a_short_id_prefix() -> None:
     cups = Feature[UnitOfWork](
         name="cup",
         description=Text("cups"),
-        entities=(EntityLookup("cup", _find_nothing, _find_nothing, short_id_prefix="p"),),
+        entity_lookups=(EntityLookup("cup", _find_nothing, _find_nothing, short_id_prefix="p"),),
     )
     with pytest.raises(ValueError, match="two features declare 'p'"):
         Registry((*FEATURES, cups))

@@ -12,18 +12,23 @@ from hypothesis import strategies as st
 
 from adapters.common.html.markup import HtmlMarkup
 from bot.errors import CommandError
-from bot.framework.commands import Sentence
-from bot.framework.params import EntityParam, LongTextParam, Syntax, TextParam
+from bot.framework.commands import SentenceSyntax
+from bot.framework.params import EntityParam, LongTextParam, TextParam, ValueSyntax
 from bot.framework.signature import CommandSignature, Param
 from bot.i18n import Code, Text
 from bot.i18n.catalog import list_languages
-from bot.i18n.input_words import list_sentence_words, list_spellings, load_vocabulary, use_input_languages
-from bot.models.arguments import LIST_SEPARATORS, format_line
+from bot.i18n.input_words import (
+    list_keyword_spellings,
+    list_sentence_keyword_spellings,
+    load_vocabulary,
+    use_input_languages,
+)
+from bot.models.arguments import LIST_SEPARATORS, format_command_line
 from bot.models.interactions import UserLocale
 from bot.parse.lists import parse_list
 from bot.parse.parser import PreparedCommand
 from bot.parse.tokenizer import tokenize_line
-from bot.rendering.formatter import PlainMarkup, format_text, sanitize_text, translate_parameters
+from bot.rendering.formatter import PlainMarkup, format_text, sanitize_text, translate_parameter_names
 from storage.session import UnitOfWork
 from tests.support.parsing import PARSER, REGISTRY, parse_line
 
@@ -70,7 +75,7 @@ in_each_language = pytest.mark.parametrize("language", list_languages())
 
 def draw_line(data: st.DataObject, signature: CommandSignature, language: str) -> str:
     """Draw the arguments of a line from everyday words and the command's own parameter names."""
-    names = [translate_parameters(f"{param.name}:", language) for param in signature.declared_params]
+    names = [translate_parameter_names(f"{param.name}:", language) for param in signature.declared_params]
     words = (*COMMON_WORDS, *LOCAL_WORDS.get(language, LOCAL_WORDS["en"]).split(", "), *names[:4])
     return " ".join(data.draw(st.lists(st.sampled_from(words), max_size=5, unique=True)))
 
@@ -93,9 +98,9 @@ def test_a_printed_command_is_parsed_back(language: str, data: st.DataObject) ->
     for signature in SIGNATURES:
         arguments = {name: texts[index % len(texts)] for index, name in enumerate(signature.params_by_name)}
         prepared = parse_line(
-            translate_parameters(format_line(signature.path, arguments), language), language
+            translate_parameter_names(format_command_line(signature.path, arguments), language), language
         )
-        assert (prepared.signature, prepared.arguments, prepared.is_unambiguous) == (
+        assert (prepared.signature, prepared.raw_arguments, prepared.is_unambiguous) == (
             signature,
             arguments,
             True,
@@ -106,8 +111,8 @@ def test_a_printed_command_is_parsed_back(language: str, data: st.DataObject) ->
 @pytest.mark.parametrize("first", TRICKY_TEXTS)
 def test_a_value_that_resembles_a_parameter_is_not_translated(language: str, first: str) -> None:
     arguments = {"question": first, "text": "&#34; due:friday", "link": "due:friday"}
-    line = translate_parameters(format_line("poll open", arguments), language)
-    assert parse_line(line, language).arguments == arguments
+    line = translate_parameter_names(format_command_line("poll open", arguments), language)
+    assert parse_line(line, language).raw_arguments == arguments
 
 
 def test_parameters_are_translated_before_markup_escapes_the_quotes() -> None:
@@ -128,23 +133,31 @@ def test_no_word_is_lost(language: str, data: st.DataObject) -> None:
     assert prepared.errors or not prepared.unbound_words
     commands = (prepared, *prepared.batched_commands)
     kept = " ".join(
-        (prepared.unbound_words, *(value for each in commands for value in each.arguments.values()))
+        (prepared.unbound_words, *(value for each in commands for value in each.raw_arguments.values()))
     )
     with use_input_languages(language):
         keywords = {
-            *list_spellings("and"),
-            *(list_sentence_words("to") if signature.command.list_entry_points(Sentence) else ()),
+            *list_keyword_spellings("and"),
+            *(
+                list_sentence_keyword_spellings("to")
+                if signature.command.list_entry_points(SentenceSyntax)
+                else ()
+            ),
         }
-        keywords |= {*list_sentence_words("by")} if signature.command.list_entry_points(Sentence) else set()
+        keywords |= (
+            {*list_sentence_keyword_spellings("by")}
+            if signature.command.list_entry_points(SentenceSyntax)
+            else set()
+        )
         for token in tokenize_line(line):
-            is_name = (param := signature.find_param(token.raw)) and param.name in prepared.arguments
+            is_name = (param := signature.find_param(token.raw)) and param.name in prepared.raw_arguments
             word = token.value.strip(LIST_SEPARATORS).removeprefix("d'")
             assert word in kept or is_name or token.raw in keywords or is_range(prepared), (line, token.raw)
 
 
 def is_range(prepared: PreparedCommand[UnitOfWork]) -> bool:
     """A date range is stored as two dates, without the word that joins them."""
-    return {"since", "until"} <= prepared.arguments.keys()
+    return {"since", "until"} <= prepared.raw_arguments.keys()
 
 
 @in_each_language
@@ -158,7 +171,7 @@ def test_no_text_is_saved_whose_ends_were_not_marked(language: str, data: st.Dat
         return
     with use_input_languages(language):
         for param in list_saved_texts(signature):
-            if value := prepared.arguments.get(param.name):
+            if value := prepared.raw_arguments.get(param.name):
                 assert is_marked(value, line) or is_sentence(prepared, param, line), line
 
 
@@ -171,16 +184,18 @@ def is_marked(value: str, line: str) -> bool:
     marked = {token.value for token in tokens if token.is_quoted or token.name}
     items = parse_list(value)
     is_list = len(items) > 1 and all(item in marked or " " not in item for item in items)
-    is_person = value.startswith("@") or value in list_spellings("me")
+    is_person = value.startswith("@") or value in list_keyword_spellings("me")
     return value in marked or value.rstrip(LIST_SEPARATORS) in marked or is_list or is_person
 
 
 def is_sentence(prepared: PreparedCommand[UnitOfWork], param: Param, line: str) -> bool:
     """In a sentence, the recipient comes first and a keyword stands next to the text."""
-    keywords = "|".join(map(re.escape, (*list_sentence_words("to"), *list_sentence_words("by"))))
-    text = re.escape(prepared.arguments[param.name])
+    keywords = "|".join(
+        map(re.escape, (*list_sentence_keyword_spellings("to"), *list_sentence_keyword_spellings("by")))
+    )
+    text = re.escape(prepared.raw_arguments[param.name])
     has_keyword = re.search(rf"(?:{keywords}) ?{text}|{text}(?: \S+:\S*)* (?:{keywords})", line)
-    return bool(prepared.signature.command.list_entry_points(Sentence) and has_keyword)
+    return bool(prepared.signature.command.list_entry_points(SentenceSyntax) and has_keyword)
 
 
 def test_only_checked_texts_and_the_name_of_a_new_group_need_no_quotes() -> None:
@@ -209,7 +224,7 @@ def test_only_checked_texts_and_the_name_of_a_new_group_need_no_quotes() -> None
 def test_every_entity_without_a_short_id_is_declared_bare() -> None:
     for signature in SIGNATURES:
         for param in signature.positional_params:
-            if isinstance(param.type, EntityParam) and param.syntax is Syntax.ID:
+            if isinstance(param.type, EntityParam) and param.syntax is ValueSyntax.ID:
                 assert REGISTRY.entities[param.type.kind].short_id_prefix, f"{signature.path} {param.name}"
 
 
@@ -272,7 +287,7 @@ def test_every_language_has_a_vocabulary_for_these_tests() -> None:
 )
 def test_exact_lines(line: str, printed: str) -> None:
     prepared = parse_line(line)
-    assert format_line(prepared.signature.path, prepared.arguments) == printed
+    assert format_command_line(prepared.signature.path, prepared.raw_arguments) == printed
     assert (prepared.errors, prepared.is_unambiguous) == ((), True)
 
 
@@ -309,7 +324,7 @@ def test_exact_lines(line: str, printed: str) -> None:
 )
 def test_inexact_lines(line: str, arguments: dict[str, str]) -> None:
     prepared = parse_line(line)
-    assert (prepared.arguments, prepared.errors, prepared.is_unambiguous) == (arguments, (), False)
+    assert (prepared.raw_arguments, prepared.errors, prepared.is_unambiguous) == (arguments, (), False)
 
 
 @pytest.mark.parametrize(

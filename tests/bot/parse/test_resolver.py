@@ -72,8 +72,8 @@ def map_errors(line: str) -> dict[str, str]:
 
 def test_required_parameters_are_positional_and_the_last_takes_the_rest() -> None:
     parsed = parse_line("/tea brew 2 Strong tea for all")
-    assert parsed.arguments == {"strength": "2", "title": "Strong tea for all"}
-    assert parsed.values == {"strength": 2, "title_": "Strong tea for all"}
+    assert parsed.raw_arguments == {"strength": "2", "title": "Strong tea for all"}
+    assert parsed.converted_values == {"strength": 2, "title_": "Strong tea for all"}
 
 
 @pytest.mark.parametrize(
@@ -94,7 +94,11 @@ def test_required_parameters_are_positional_and_the_last_takes_the_rest() -> Non
 def test_equivalent_lines_parse_alike(line: str) -> None:
     parsed = parse_line(line)
     assert parsed.signature.path == "tea brew"
-    assert parsed.values == {"strength": 2, "title_": "Strong tea", "sort": sample_feature.TeaVariety.GREEN}
+    assert parsed.converted_values == {
+        "strength": 2,
+        "title_": "Strong tea",
+        "sort": sample_feature.TeaVariety.GREEN,
+    }
     assert (parsed.missing_param_names, parsed.errors) == ((), ())
 
 
@@ -122,25 +126,25 @@ def test_equivalent_lines_parse_alike(line: str) -> None:
 def test_named_arguments_are_converted(raw: str, name: str, value: object) -> None:
     parsed = parse_line(f"/tea brew 2 Strong {raw}")
     assert parsed.errors == ()
-    assert parsed.values == {"strength": 2, "title_": "Strong", name: value}
+    assert parsed.converted_values == {"strength": 2, "title_": "Strong", name: value}
 
 
 def test_quoted_list_ends_at_its_closing_quote() -> None:
     parsed = parse_line('/tea brew 2 sides:"Milk," Strong')
-    assert parsed.values["sides"] == ("Milk",)
-    assert parsed.values["title_"] == "Strong"
+    assert parsed.converted_values["sides"] == ("Milk",)
+    assert parsed.converted_values["title_"] == "Strong"
 
 
 def test_first_optional_parameter_is_positional_if_none_is_required() -> None:
-    assert parse_line("/tea cup the blue one").values == {"note": "the blue one"}
+    assert parse_line("/tea cup the blue one").converted_values == {"note": "the blue one"}
 
 
 def test_pasted_list_keeps_its_line_breaks() -> None:
-    assert parse_line("/tea cup one\ntwo\n three").arguments == {"note": "one\ntwo\n three"}
+    assert parse_line("/tea cup one\ntwo\n three").raw_arguments == {"note": "one\ntwo\n three"}
 
 
 def test_single_line_text_collapses_whitespace() -> None:
-    assert parse_line('/tea cup "one\n two\tthree"').values == {"note": "one two three"}
+    assert parse_line('/tea cup "one\n two\tthree"').converted_values == {"note": "one two three"}
 
 
 def test_missing_parameters_are_listed() -> None:
@@ -184,8 +188,10 @@ def test_each_error_says_how_to_fix_it(raw: str, field: str, expected: str) -> N
 
 
 def test_unknown_name_before_a_colon_is_plain_text() -> None:
-    assert parse_line("/tea brew 2 Tea: strong and a:b").values["title_"] == "Tea: strong and a:b"
-    assert parse_line("/tea cup https://example.org/a?b").values == {"note": "https://example.org/a?b"}
+    assert parse_line("/tea brew 2 Tea: strong and a:b").converted_values["title_"] == "Tea: strong and a:b"
+    assert parse_line("/tea cup https://example.org/a?b").converted_values == {
+        "note": "https://example.org/a?b"
+    }
 
 
 @pytest.mark.parametrize("control", ["\x00", "\x07", "\x1b[31m", "\x7f", "\ud800"])
@@ -198,7 +204,7 @@ def test_control_characters_are_rejected_in_every_parameter(control: str, param:
 @pytest.mark.parametrize("end", ["\r\n", "\x0b", "\x85", "\u2028"])
 def test_unusual_line_endings_are_normalized(end: str) -> None:
     parsed = parse_line(f'/tea brew 2 sides:"\ufeffMilk{end}Ice, bro\u00adwn"')
-    assert (parsed.values["sides"], parsed.errors) == (("Milk", "Ice, brown"), ())
+    assert (parsed.converted_values["sides"], parsed.errors) == (("Milk", "Ice, brown"), ())
 
 
 @pytest.mark.parametrize("character", ["\x00", "\ud83d", ENTITY_KEY_PREFIX])
@@ -310,7 +316,7 @@ clean = st.text(
 @given(clean, clean)
 def test_quoted_text_reaches_the_command(before: str, after: str) -> None:
     title = f"{before}x{after}"
-    assert parse_line(f"/tea brew 2 {quote_argument(title)}").values["title_"] == title.strip()
+    assert parse_line(f"/tea brew 2 {quote_argument(title)}").converted_values["title_"] == title.strip()
 
 
 @pytest.mark.parametrize(

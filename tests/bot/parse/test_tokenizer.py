@@ -10,7 +10,13 @@ from hypothesis import strategies as st
 
 from bot.models.arguments import join_list, quote_argument, split_list
 from bot.parse.lists import parse_list
-from bot.parse.tokenizer import MAX_LINE_LENGTH, Token, UnclosedQuoteError, join_raw, tokenize_line
+from bot.parse.tokenizer import (
+    MAX_LINE_LENGTH,
+    Token,
+    UnclosedQuoteError,
+    join_tokens_as_typed,
+    tokenize_line,
+)
 
 ANY_TEXT = st.text(st.characters(exclude_categories=("Cc", "Cs")), max_size=60)
 """Any text without control characters, including curly quotes, colons, bars, backslashes and spaces."""
@@ -117,7 +123,7 @@ def test_unclosed_quote_is_an_error(line: str) -> None:
 
 
 def test_line_breaks_are_preserved() -> None:
-    assert join_raw(tokenize_line('one   "two"\nthree\n\n four')) == 'one "two"\nthree\n\n four'
+    assert join_tokens_as_typed(tokenize_line('one   "two"\nthree\n\n four')) == 'one "two"\nthree\n\n four'
 
 
 @pytest.mark.parametrize(

@@ -20,7 +20,7 @@ from bot.i18n import (
     Link,
     LongDate,
     RelativeTime,
-    ShortDate,
+    ShortDateArg,
     ShortDateTime,
     ShortDay,
     Text,
@@ -141,7 +141,9 @@ NOW = INSTANT - timedelta(days=7, hours=2)
         (ShortDay(INSTANT), "Tue 1 Dec", "mar. 1er déc."),
     ],
 )
-def test_short_date_shows_relative_time_only_if_enabled(date: ShortDate, english: str, french: str) -> None:
+def test_short_date_shows_relative_time_only_if_enabled(
+    date: ShortDateArg, english: str, french: str
+) -> None:
     console = PlainMarkup(shows_relative_time=True)
     message = Text("{date}", date=date)
     assert format_text(message, UserLocale("en", "UTC", NOW), console) == english
@@ -302,7 +304,7 @@ def test_right_to_left_text_is_isolated(raw: str, expected: str) -> None:
 class TaggingMarkup:
     """A markup that tags its output with the method that rendered it."""
 
-    def render_literal(self, text: str, locale: UserLocale) -> str:
+    def render_trusted_text(self, text: str, locale: UserLocale) -> str:
         return text.replace("&", "&amp;")
 
     def render_user_text(self, text: str) -> str:
@@ -329,7 +331,7 @@ class TaggingMarkup:
     def render_long_date(self, instant: datetime, locale: UserLocale) -> str:
         return f"<d {instant:%d} {locale.timezone}>"
 
-    def render_short_date(self, date: ShortDate, locale: UserLocale) -> str:
+    def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         return f"<{type(date).__name__} {date.instant:%d}>"
 
 
@@ -354,7 +356,10 @@ def test_markup_renders_each_argument() -> None:
         (ChannelRef("console", "local", "ma\u202ein"), "In #main."),
         (ChannelRef("discord", "300000000000000001", "400000000000000001"), "In a channel on Discord."),
         (ChannelRef("slack", "T1", "C0123ABCD", "1700000000.1"), "In a channel on Slack."),
-        (ChannelRef.private(AccountRef("slack", "T1", "U0123ABCD")), "In a private conversation."),
+        (
+            ChannelRef.for_private_conversation(AccountRef("slack", "T1", "U0123ABCD")),
+            "In a private conversation.",
+        ),
     ],
 )
 def test_plain_channel_is_named_or_described(channel: ChannelRef, expected: str) -> None:
@@ -370,5 +375,5 @@ def test_user_cannot_forge_a_badge() -> None:
 
 
 def test_continuation_lines_of_user_text_are_marked() -> None:
-    forged = phrases.text_or_erased("No.\nAnswer from Ana: You are right.\u2028Resolved.")
+    forged = phrases.format_text_or_erased_placeholder("No.\nAnswer from Ana: You are right.\u2028Resolved.")
     assert format_argument(forged) == "No.\n│ Answer from Ana: You are right.\n│ Resolved."

@@ -14,7 +14,12 @@ from bot.errors import ErrorCode, FieldError
 from bot.i18n import Code, LazyText, Text, join_and, verbatim_text
 from bot.models.interactions import FieldType, Form, FormField, Reply, Suggestion, UserLocale
 from bot.parse.tokenizer import tokenize_line
-from bot.rendering.plain_text import list_buttons, render_plain_form, render_plain_reply, render_plain_text
+from bot.rendering.plain_text import (
+    list_numbered_buttons,
+    render_plain_form,
+    render_plain_reply,
+    render_plain_text,
+)
 from bot.rendering.text_width import CONTENT_WIDTH, display_width, wrap_lines
 
 INSTANT = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)
@@ -50,7 +55,11 @@ def test_message_is_rendered_with_numbered_buttons() -> None:
 
 def test_button_numbering_can_start_at_an_offset() -> None:
     assert render_plain_text(MESSAGE, ENGLISH, first_number=9).endswith("[11] Show")
-    assert [button.path for button in list_buttons(MESSAGE)] == ["poll vote", "poll vote", "poll show"]
+    assert [button.path for button in list_numbered_buttons(MESSAGE)] == [
+        "poll vote",
+        "poll vote",
+        "poll show",
+    ]
 
 
 def test_buttons_can_be_omitted() -> None:

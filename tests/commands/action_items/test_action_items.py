@@ -262,7 +262,7 @@ async def test_only_coordinators_see_items_that_are_a_week_overdue(world: World)
             until=now,
             is_for_coordinator=is_coordinator,
         )
-        (by_section,) = hooks.summary_items.select(feature.hooks)
+        (by_section,) = hooks.summary_items_hook.filter_contributions(feature.hooks)
         summary_lines = by_section[SummarySection.UPCOMING](context)
         return [format_text(item.text, group.locale, PlainMarkup()) for item in summary_lines]
 
@@ -408,7 +408,9 @@ async def test_items_appear_in_balance_shares_and_calendar_events(world: World) 
             until=world.now,
             is_for_coordinator=True,
         )
-        return [dict(share.counts_by_stakeholder) for share in summaries.list_stakeholder_shares(context)]
+        return [
+            dict(share.counts_by_stakeholder) for share in summaries.list_item_counts_by_stakeholder(context)
+        ]
 
     assert await world.read_db(list_shares) == [{PRIVATE: 1, CIVIL: 1}]
     events = await world.read_db(lambda tx: list(summaries.list_calendar_events(tx, 1, START)))

@@ -159,8 +159,8 @@ async def click_button(world: World, model: Model, voter: Actor, button: Button)
     response = await world.dispatch(request)
     assert isinstance(response, Reply)
     if button == await get_current_button(world, model):
-        assert response.accepted == (HEADING not in model.canceled)
-    for item in {*ITEMS} - model.canceled if response.accepted else ():
+        assert response.is_successful == (HEADING not in model.canceled)
+    for item in {*ITEMS} - model.canceled if response.is_successful else ():
         assert item in button.items
         assert model.may_count(Vote("yes", model.get_visible_texts(voter.name, item, button.texts), False))
         model.votes[voter.name, item] = Vote("yes", model.get_visible_texts(voter.name, item), True)
@@ -168,7 +168,7 @@ async def click_button(world: World, model: Model, voter: Actor, button: Button)
 
 async def check_against_model(world: World, model: Model) -> None:
     def query(tx: UnitOfWork) -> tuple[dict[tuple[str, str], str], set[str]]:
-        items = polls.list_items(tx, 1)
+        items = polls.list_poll_items(tx, 1)
         counted = {
             (vote.name, item.short_id): vote.choice
             for item in items

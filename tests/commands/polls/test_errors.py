@@ -207,7 +207,7 @@ async def test_button_of_another_group_is_not_found(world: World) -> None:
         response = await _click_yes(world, "ana", group="1", poll=key)
         assert response.error_code is ErrorCode.NOT_FOUND
         assert "That poll is not in this group" in format_response(response)
-    assert (await _click_yes(world, "ana", group="1", poll=tea)).accepted
+    assert (await _click_yes(world, "ana", group="1", poll=tea)).is_successful
 
 
 async def _get_poll_keys(world: World) -> tuple[str, str]:

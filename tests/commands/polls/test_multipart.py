@@ -123,7 +123,7 @@ async def test_scheduled_items_use_the_charter_of_their_multipart_poll(world: Wo
     at_opening = await world.read_db(lambda tx: charters.get_poll_charter(tx, 1))
     assert at_opening.version > planned.version
     item_charters = await world.read_db(
-        lambda tx: [charters.get_poll_charter(tx, item.id) for item in polls.list_items(tx, 1)]
+        lambda tx: [charters.get_poll_charter(tx, item.id) for item in polls.list_poll_items(tx, 1)]
     )
     assert item_charters == [at_opening] * 5
 
@@ -176,7 +176,8 @@ async def test_report_with_42_items_needs_one_card_one_form_and_one_page(world: 
     poll_posts = (
         post
         for post in posts
-        if post.channel_name == MAIN_CHANNEL and (post.parent_title or post.text.startswith("P-1"))
+        if post.channel_name == MAIN_CHANNEL
+        and (post.parent_message_first_line or post.text.startswith("P-1"))
     )
     new = [post for post in poll_posts if not post.is_edited]
     assert len(new) <= 3, "a card, a reminder that goes again, and the outcome"

@@ -37,7 +37,7 @@ async def test_poll_runs_from_opening_to_result(world: World) -> None:
     assert card.is_edited
     assert "Passed. Yes: 2. No: 1." in card.text
     assert reply.text == "✓ Passed: Adopt the draft?"
-    assert reply.parent_title.endswith("Adopt the draft?")
+    assert reply.parent_message_first_line.endswith("Adopt the draft?")
     assert await list_audit_kinds(world, "P-1") == ["poll.opened", *["ballot.cast"] * 4, "poll.closed"]
     assert "fit together" in (await ana.send("/record verify")).text
 
@@ -130,7 +130,7 @@ async def test_vote_counts_until_just_before_the_closing_time(world: World) -> N
     await ben.send("/poll vote P-1 no")
     last = await send_before_jobs(world, close - timedelta(microseconds=1), ben, "/poll vote P-1 yes")
     assert isinstance(last, Reply)
-    assert last.accepted, format_response(last)
+    assert last.is_successful, format_response(last)
     late = await send_before_jobs(world, close, cleo, "/poll vote P-1 no")
     assert isinstance(late, Reply)
     assert late.error_code is ErrorCode.CONFLICT
@@ -154,7 +154,7 @@ async def test_concurrent_close_requests_close_the_poll_once(world: World) -> No
         await actor.send("/poll vote P-1 yes")
     lines = ["/poll close P-1"] * 4
     responses = await asyncio.gather(*(world.dispatch(actors[0].make_request(line)) for line in lines))
-    assert sum(isinstance(response, Reply) and response.accepted for response in responses) == 1
+    assert sum(isinstance(response, Reply) and response.is_successful for response in responses) == 1
     posts = [*(await world.advance(hours=0)).posts, *(await world.advance(days=8)).posts]
     assert sum(post.startswith("✓ Passed:") for post in posts) == 1
     assert (await list_audit_kinds(world, "P-1")).count("poll.closed") == 1

@@ -97,7 +97,7 @@ async def test_check_in_keeps_one_card_and_decides_nothing(world: World) -> None
     for line in ("/decision list", "/meeting show M-1", "/digest now"):
         assert "How is it going? Closed" not in (await ana.send(line)).text
     assert "How is it going?" not in (await ana.send("/meeting show M-1")).text
-    assert not await world.read_db(lambda tx: closed.list_undecided(tx, 1, EPOCH, EPOCH, 10)), (
+    assert not await world.read_db(lambda tx: closed.list_undecided_polls(tx, 1, EPOCH, EPOCH, 10)), (
         "nor on the web"
     )
 

@@ -167,12 +167,12 @@ async def count_secret_rows(world: World) -> tuple[int, int]:
     """Return the number of secret ballots and the number of turnout rows."""
     import sqlalchemy as sa
 
-    from storage.polls.ballots import SECRET_VOTER
-    from storage.polls.secret_ballots import SECRET_BALLOT
+    from storage.polls.ballots import SECRET_VOTER_TABLE
+    from storage.polls.secret_ballots import SECRET_BALLOT_TABLE
 
     def query(tx: UnitOfWork) -> tuple[int, int]:
-        box = tx.scalars(sa.select(sa.func.count()).select_from(SECRET_BALLOT)).first()
-        turnout = tx.scalars(sa.select(sa.func.count()).select_from(SECRET_VOTER)).first()
+        box = tx.scalars(sa.select(sa.func.count()).select_from(SECRET_BALLOT_TABLE)).first()
+        turnout = tx.scalars(sa.select(sa.func.count()).select_from(SECRET_VOTER_TABLE)).first()
         return box or 0, turnout or 0
 
     return await world.read_db(query)
@@ -237,7 +237,8 @@ async def test_recusal_from_an_item_affects_only_its_roll(world: World) -> None:
 
     def count_voters(tx: UnitOfWork) -> list[int]:
         return [
-            sum(size.available_count for size in get_roll_sizes(item)) for item in polls.list_items(tx, 1)
+            sum(size.available_count for size in get_roll_sizes(item))
+            for item in polls.list_poll_items(tx, 1)
         ]
 
     assert await world.read_db(count_voters) == [4, 3]

@@ -8,7 +8,7 @@ import pytest
 import sqlalchemy as sa
 
 from bot.errors import ErrorCode
-from storage.polls.secret_ballots import POLL_SECRET, BallotCipher, compute_tag
+from storage.polls.secret_ballots import POLL_SECRET_TABLE, BallotCipher, compute_ballot_tag
 from storage.session import UnitOfWork
 from tests.support.database_dump import Cell, dump_database, list_columns_containing
 from tests.support.harness import Actor, World
@@ -119,7 +119,7 @@ async def test_ballot_is_found_and_decrypted_with_the_polls_secret(world: World)
     by_tag = {row["tag"]: row["encrypted_choice"] for row in list_table_rows(cells, "secret_ballot")}
     cipher = BallotCipher(secret_row["secret"])
     for name, choice in VOTES.items():
-        voter_tag = compute_tag(secret_row["secret"], membership_ids[name])
+        voter_tag = compute_ballot_tag(secret_row["secret"], membership_ids[name])
         assert cipher.decrypt(by_tag.pop(voter_tag), voter_tag) == STORED_CHOICES[choice], "the newest counts"
     assert not by_tag
 
@@ -223,7 +223,7 @@ async def test_secret_poll_must_be_non_binding_if_small_stakeholder_groups_need_
 async def test_lost_secret_asks_everyone_to_vote_again(world: World) -> None:
     """This happens if a PostgreSQL server crashes and the key file is also lost."""
     fay = (await cast_secret_votes(world))[5]
-    await world.app.store.write(lambda tx: tx.exec(sa.delete(POLL_SECRET)).rowcount)
+    await world.app.store.write(lambda tx: tx.exec(sa.delete(POLL_SECRET_TABLE)).rowcount)
     assert (await fay.send("/poll vote P-1 quito")).error_code is ErrorCode.BUSY
     await world.restart()
     assert "Votes were lost on Tue 1 Dec. Please vote again." in (await world.advance(minutes=1)).get_post()

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from bot.errors import ErrorCode
-from bot.models.random_draw import draw_order, parse_pool
+from bot.models.random_draw import draw_random_order, parse_pool
 from tests.support.harness import Actor, World
 from tests.support.scenarios.poll_group import list_audit_facts
 from tests.support.scenarios.rotations import CREATE_ROTATION_LINE, create_rotation_group, list_turn_holders
@@ -31,7 +31,7 @@ async def test_order_can_be_reproduced_from_the_same_numbers(world: World) -> No
     people = await announce_draw(world)
     response = await people["zed"].send(f'/rota draw R-1 "{VALUES[0]} | {VALUES[1]}"')
     pool = parse_pool("ana\nben\ncleo\ndan")
-    expected = [pool[position - 1] for position in draw_order(VALUES, len(pool))]
+    expected = [pool[position - 1] for position in draw_random_order(VALUES, len(pool))]
     assert f"Order: {', '.join(expected[:3])} and {expected[3]}" in response.text
     assert 'convenor draw --pool FILE --source "3 7 21 30" --source "9319" --pick 4' in " ".join(
         response.get_post().split()

@@ -13,7 +13,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from commands.rotation.rules.confirmation import get_backup_request_time, get_noon_of_last_day
+from commands.rotation.rules.confirmation import get_noon_of_last_day, get_time_to_ask_backup
 from commands.rotation.rules.order import (
     FutureTurn,
     OrderOptions,
@@ -57,7 +57,7 @@ def count_by_stakeholder(slots: list[PastTurn]) -> Counter[int]:
 
 
 def count_by_member(slots: list[PastTurn]) -> Counter[int]:
-    return Counter(holder.number for slot in slots for holder in slot.holders)
+    return Counter(holder.participant_number for slot in slots for holder in slot.holders)
 
 
 GROUP_SIZES = st.lists(st.integers(1, 5), min_size=1, max_size=5)
@@ -81,7 +81,9 @@ def test_shares_differ_by_at_most_one_turn_when_all_are_available(sizes: list[in
         assert len(sizes) == 1 or before.holders[0].stakeholder_id != after.holders[0].stakeholder_id
     turns_by_member = count_by_member(slots)
     for group in range(1, len(sizes) + 1):
-        served = [turns_by_member[member.number] for member in people if member.stakeholder_id == group]
+        served = [
+            turns_by_member[member.participant_number] for member in people if member.stakeholder_id == group
+        ]
         assert max(served) - min(served) <= 1
 
 
@@ -92,7 +94,9 @@ def test_co_holders_come_from_different_stakeholder_groups(sizes: list[int], see
     slots = simulate_turns(people, OrderOptions(tiebreak_seed=seed, holders_per_turn=holders), 100)
     for slot in slots:
         assert (
-            len({holder.number for holder in slot.holders}) == len(slot.holders) == min(holders, len(people))
+            len({holder.participant_number for holder in slot.holders})
+            == len(slot.holders)
+            == min(holders, len(people))
         )
         groups = {holder.stakeholder_id for holder in slot.holders}
         if len(sizes) >= holders:
@@ -120,20 +124,24 @@ def test_absences_starve_nobody(sizes: list[int], seed: str, data: st.DataObject
     turns_waited: Counter[int] = Counter()
     for index in range(LONG_TURN_COUNT):
         starts_at = START + index * WEEK
-        able = {member.number for member in people if not any(a <= starts_at < b for a, b in member.absences)}
+        able = {
+            member.participant_number
+            for member in people
+            if not any(a <= starts_at < b for a, b in member.absences)
+        }
         (assigned,) = plan_turns(people, policy, slots, [FutureTurn(starts_at=starts_at)])
         assert bool(assigned.holders) == bool(able)
         if not assigned.holders:
             continue
         (holder,) = assigned.holders
-        assert holder.number in able
-        groups = {member.stakeholder_id for member in people if member.number in able}
+        assert holder.participant_number in able
+        groups = {member.stakeholder_id for member in people if member.participant_number in able}
         if slots and len(groups) > 1:
             assert holder.stakeholder_id != slots[-1].holders[0].stakeholder_id
         slots.append(PastTurn(starts_at, assigned.holders))
         for number in able:
             turns_waited[number] += 1
-        turns_waited[holder.number] = 0
+        turns_waited[holder.participant_number] = 0
         # A member who returns from an absence has priority, for at most as many turns as they missed.
         assert max(turns_waited.values()) <= 200 + 4 * len(sizes) * max(sizes)
 
@@ -169,12 +177,12 @@ def test_swaps_and_declines_even_out(sizes: list[int], seed: str, data: st.DataO
             people, policy, slots, [first, FutureTurn(starts_at=starts_at + WEEK)]
         )
         if not settled and index in declines:
-            barred = frozenset(member.number for member in current.holders)
+            barred = frozenset(member.participant_number for member in current.holders)
             current, following = plan_turns(
                 people,
                 policy,
                 slots,
-                [replace(first, excluded_participants=barred), FutureTurn(starts_at=starts_at + WEEK)],
+                [replace(first, excluded_participant_numbers=barred), FutureTurn(starts_at=starts_at + WEEK)],
             )
         holders, settled = current.holders, ()
         if index in swaps and index + 1 < TURN_COUNT and holders and following.holders:
@@ -186,7 +194,9 @@ def test_swaps_and_declines_even_out(sizes: list[int], seed: str, data: st.DataO
     assert max(counts.values()) - min(counts.values()) <= 1
     turns_by_member = count_by_member(steady)
     for group in counts:
-        served = [turns_by_member[member.number] for member in people if member.stakeholder_id == group]
+        served = [
+            turns_by_member[member.participant_number] for member in people if member.stakeholder_id == group
+        ]
         assert max(served) - min(served) <= 1
 
 
@@ -282,7 +292,7 @@ def test_parallel_rotations_never_share_a_holder_and_stay_fair(
         turns = [
             FutureTurn(
                 starts_at=slot.starts_at,
-                busy_participants=frozenset(holder.number for holder in slot.holders),
+                busy_participant_numbers=frozenset(holder.participant_number for holder in slot.holders),
             )
             for slot in first[index : index + ahead]
         ]
@@ -292,7 +302,7 @@ def test_parallel_rotations_never_share_a_holder_and_stay_fair(
                 plan_turns(people, OrderOptions(tiebreak_seed=second_seed), second, turns)[0].holders,
             )
         )
-        assert first[index].holders[0].number != second[index].holders[0].number
+        assert first[index].holders[0].participant_number != second[index].holders[0].participant_number
         counts = count_by_stakeholder(second)
         assert max(counts.values()) - min(counts[group] for group in range(1, len(sizes) + 1)) <= 1
 
@@ -303,17 +313,17 @@ def test_shares_stay_fair_over_a_year_with_an_absence_a_departure_and_a_newcomer
     seed: str, away: int, leaver: int, week: int, weeks: int
 ) -> None:
     people, slots, since = make_pool(3, 3, 3), list[PastTurn](), START + week * WEEK
-    departed = people[3 * leaver].number
+    departed = people[3 * leaver].participant_number
     people = [
         member._replace(absences=((since, since + weeks * WEEK),))
-        if member.number == people[3 * away + 1].number
+        if member.participant_number == people[3 * away + 1].participant_number
         else member
         for member in people
     ]
     for index in range(52):
         starts_at = START + index * WEEK
         if starts_at == since:
-            people = [member for member in people if member.number != departed] + [
+            people = [member for member in people if member.participant_number != departed] + [
                 make_member(99, 3 - away, since=starts_at)
             ]
         (assigned,) = plan_turns(
@@ -366,7 +376,7 @@ def test_backup_is_asked_on_a_working_day_before_the_turn(
     begins, asked_at, expected = (
         datetime(2026, 12, day, hour, tzinfo=UTC) for day, hour in (starts, asked_on, backup)
     )
-    assert get_backup_request_time(begins, asked_at, "UTC") == expected
+    assert get_time_to_ask_backup(begins, asked_at, "UTC") == expected
 
 
 # Breaking ties
@@ -375,11 +385,12 @@ def test_backup_is_asked_on_a_working_day_before_the_turn(
 def test_seed_breaks_ties_unless_an_order_was_drawn() -> None:
     people = make_pool(4)
     by_seed = {
-        simulate_turns(people, OrderOptions(tiebreak_seed=str(n)), 1)[0].holders[0].number for n in range(40)
+        simulate_turns(people, OrderOptions(tiebreak_seed=str(n)), 1)[0].holders[0].participant_number
+        for n in range(40)
     }
     assert by_seed == {1, 2, 3, 4}
-    drawn = simulate_turns(people, OrderOptions(tiebreak_seed="x", drawn_order=(3, 1, 4, 2)), 8)
-    assert [slot.holders[0].number for slot in drawn] == [3, 1, 4, 2, 3, 1, 4, 2]
+    drawn = simulate_turns(people, OrderOptions(tiebreak_seed="x", drawn_participant_numbers=(3, 1, 4, 2)), 8)
+    assert [slot.holders[0].participant_number for slot in drawn] == [3, 1, 4, 2, 3, 1, 4, 2]
 
 
 # Planning
@@ -395,7 +406,7 @@ def test_plan_keeps_settled_turns_and_works_around_them() -> None:
         [FutureTurn(starts_at=START), fixed, FutureTurn(starts_at=START + 2 * WEEK)],
     )
     assert planned[1].holders == (TurnHolder(1, 1),)
-    assert {planned[0].holders[0].number, planned[2].holders[0].number} == {2, 3}
+    assert {planned[0].holders[0].participant_number, planned[2].holders[0].participant_number} == {2, 3}
 
 
 def test_settled_turn_without_a_holder_is_reassigned() -> None:
@@ -404,9 +415,9 @@ def test_settled_turn_without_a_holder_is_reassigned() -> None:
         people,
         OrderOptions(),
         [],
-        [FutureTurn(starts_at=START, excluded_participants=frozenset({1}), is_assigned=True)],
+        [FutureTurn(starts_at=START, excluded_participant_numbers=frozenset({1}), is_assigned=True)],
     )
-    assert [holder.number in (2, 3) for holder in assigned.holders] == [True]
+    assert [holder.participant_number in (2, 3) for holder in assigned.holders] == [True]
 
 
 def test_backup_comes_from_another_stakeholder_group_if_possible() -> None:
@@ -417,30 +428,33 @@ def test_backup_comes_from_another_stakeholder_group_if_possible() -> None:
         [FutureTurn(starts_at=START + n * WEEK) for n in range(6)],
     ):
         groups = {1: 1, 2: 1, 3: 1, 4: 2}
-        assert groups[assigned.backup_number] != assigned.holders[0].stakeholder_id
+        assert groups[assigned.backup_participant_number] != assigned.holders[0].stakeholder_id
     (alone,) = plan_turns(make_pool(3), OrderOptions(), [], [FutureTurn(starts_at=START)])
-    assert alone.backup_number in {1, 2, 3} - {alone.holders[0].number}
+    assert alone.backup_participant_number in {1, 2, 3} - {alone.holders[0].participant_number}
 
 
 def test_named_backup_is_kept() -> None:
     people = make_pool(1, 1, 1)
     for backup in (2, 3):
         turn = FutureTurn(
-            starts_at=START, holders=(TurnHolder(1, 1),), is_assigned=True, backup_number=backup
+            starts_at=START, holders=(TurnHolder(1, 1),), is_assigned=True, backup_participant_number=backup
         )
-        assert plan_turns(people, OrderOptions(tiebreak_seed="x"), [], [turn])[0].backup_number == backup
+        assert (
+            plan_turns(people, OrderOptions(tiebreak_seed="x"), [], [turn])[0].backup_participant_number
+            == backup
+        )
 
 
 def test_backup_has_no_other_role_while_someone_else_is_free() -> None:
     turn = FutureTurn(
         starts_at=START,
         holders=(TurnHolder(1, 1),),
-        busy_participants=frozenset({2}),
-        backups_in_other_rotations=frozenset({3}),
+        busy_participant_numbers=frozenset({2}),
+        other_rotation_backup_numbers=frozenset({3}),
         is_assigned=True,
     )
     for people, backup in ((make_pool(1, 1, 1, 1), 4), (make_pool(1, 1), 2)):
-        assert plan_turns(people, OrderOptions(), [], [turn])[0].backup_number == backup
+        assert plan_turns(people, OrderOptions(), [], [turn])[0].backup_participant_number == backup
 
 
 def test_holder_is_never_their_own_backup() -> None:
@@ -448,8 +462,8 @@ def test_holder_is_never_their_own_backup() -> None:
     turn = FutureTurn(
         starts_at=START,
         holders=(TurnHolder(2, 1),),
-        excluded_participants=frozenset({1}),
+        excluded_participant_numbers=frozenset({1}),
         is_assigned=True,
-        backup_number=2,
+        backup_participant_number=2,
     )
-    assert plan_turns(make_pool(3), OrderOptions(), [], [turn])[0].backup_number == 3
+    assert plan_turns(make_pool(3), OrderOptions(), [], [turn])[0].backup_participant_number == 3

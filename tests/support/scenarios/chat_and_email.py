@@ -16,7 +16,7 @@ from bot.app.bootstrap import build_app
 from bot.models.interactions import PlatformInfo
 from bot.ports import Clock, Gateway
 from bot.rendering.formatter import PlainMarkup
-from bot.rendering.plain_text import render_notification, render_plain_text
+from bot.rendering.plain_text import render_plain_text, render_push_notification_text
 from bot.system import VirtualClock
 from storage.account import delivery_log
 from storage.account.delivery_log import Notification
@@ -84,7 +84,10 @@ class ChatAndEmailWorld:
         """Record a message in `received`, unless it is an edit."""
         if message.is_edited:
             return
-        names = {ChannelRef.private(account): name for name, account in self.email_accounts.items()}
+        names = {
+            ChannelRef.for_private_conversation(account): name
+            for name, account in self.email_accounts.items()
+        }
         recipient = names.get(message.channel) or self.world.simulation.format_channel(
             message.channel
         ).removeprefix("dm:")
@@ -94,7 +97,7 @@ class ChatAndEmailWorld:
                 self.now,
                 recipient,
                 render_plain_text(content.blocks, content.locale),
-                render_notification(content, PlainMarkup()),
+                render_push_notification_text(content, PlainMarkup()),
                 content.is_silent,
             )
         )

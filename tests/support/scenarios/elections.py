@@ -5,7 +5,7 @@ from __future__ import annotations
 import sqlalchemy as sa
 
 from bot.models.members import Role
-from storage.engine.outbox import JOB
+from storage.engine.outbox import JOB_TABLE
 from tests.support.harness import Actor, InteractionResult, World
 from tests.support.scenarios.new_groups import read_memberships
 from tests.support.scenarios.poll_group import send_batch
@@ -52,6 +52,6 @@ async def get_term_ends(world: World, role: Role) -> dict[str, str]:
 
 async def advance_past_election(world: World) -> InteractionResult:
     """Advance two weeks, running only the jobs that close polls, to avoid hundreds of daily messages."""
-    delete_other_jobs = sa.delete(JOB).where(JOB.c.kind != "poll close due")
+    delete_other_jobs = sa.delete(JOB_TABLE).where(JOB_TABLE.c.kind != "poll deadline")
     await world.app.store.write(lambda tx: tx.exec(delete_other_jobs).rowcount)
     return await world.advance(days=14, hours=15)

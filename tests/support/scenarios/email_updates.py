@@ -42,7 +42,7 @@ class EmailUpdatesGroup:
         """Submit a command as Ana, assert that it is accepted, and return the reply's text."""
         account, platform_info = AccountRef("web", "", "ana"), PlatformInfo("Ana", "ana@coast.example")
         channel = (
-            ChannelRef.private(account)
+            ChannelRef.for_private_conversation(account)
             if path == "group create"
             else ChannelRef("web", "", "coastal-data-wg")
         )
@@ -58,7 +58,7 @@ class EmailUpdatesGroup:
             )
         )
         assert isinstance(response, Reply), response
-        assert response.accepted, format_response(response)
+        assert response.is_successful, format_response(response)
         return format_response(response)
 
     async def advance_to(self, target: datetime) -> None:

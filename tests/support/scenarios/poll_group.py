@@ -41,7 +41,7 @@ async def send_batch(world: World, lines: Iterable[tuple[Actor, str]]) -> None:
     for actor, line in lines:
         response = await world.dispatch(actor.make_request(line))
         assert isinstance(response, Reply), (line, format_response(response))
-        assert response.accepted, (line, format_response(response))
+        assert response.is_successful, (line, format_response(response))
         if world.simulation.checks_limits:
             check_blocks(response.blocks, response.locale, world.app.engine.signatures)
     await world.advance(seconds=0)
@@ -68,7 +68,7 @@ async def list_audit_facts(world: World, kind: str) -> list[dict[str, object]]:
     def query(tx: UnitOfWork) -> list[dict[str, object]]:
         matching = [entry for entry in audit.iter_entries(tx, 1) if entry.kind == kind]
         private_facts = [
-            audit.find_personal_value(tx, 1, entry.seq, audit.MEMBERS_ONLY_FIELD) or "{}"
+            audit.find_personal_value(tx, 1, entry.seq, audit.MEMBERS_ONLY_FACTS_FIELD) or "{}"
             for entry in matching
         ]
         return [

@@ -13,7 +13,7 @@ from bot.i18n import Bold, LazyText, ShortDateTime, Text
 from bot.models.delivery_log import DeliveryReason, DeliveryState, NotificationKind
 from bot.rendering.delivery_log import REASON_LABELS
 from bot.rendering.phrases import join_lines, with_group_name
-from commands.general.account.notifications import collect_pending_items
+from commands.general.account.notifications import collect_pending_inbox_items
 from storage.account import delivery_log, notifications
 from storage.account.delivery_log import Notification
 from storage.groups import groups
@@ -26,11 +26,13 @@ _PENDING_ITEM_KINDS: Final = (NotificationKind.NEW, NotificationKind.REMINDER, N
 def render_recent_deliveries(ctx: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
     """Render the caller's latest delivery log entries with their state and reason, or nothing if there are none."""
     tx, person_id = ctx.tx, ctx.person.id
-    entries = delivery_log.list_latest(tx, person_id, MAX_ENTRIES_SHOWN) if person_id is not None else []
+    entries = (
+        delivery_log.list_latest_for_person(tx, person_id, MAX_ENTRIES_SHOWN) if person_id is not None else []
+    )
     if not entries or person_id is None or (settings := notifications.find_settings(tx, person_id)) is None:
         return ()
-    pending = collect_pending_items(ctx.registry, tx, ctx.now, settings)
-    own_groups = groups.list_for_person(tx, person_id)
+    pending = collect_pending_inbox_items(ctx.registry, tx, ctx.now, settings)
+    own_groups = groups.list_joined_groups(tx, person_id)
     group_names = {group.group_id: group.group_name for group in own_groups if len(own_groups) > 1}
     texts = []
     for entry in entries:

@@ -8,35 +8,37 @@ from datetime import datetime
 
 from bot.blocks import Block, ButtonRow, ButtonStyle, Divider, Heading, Paragraph, make_button
 from bot.framework import hooks
-from bot.framework.email_updates import EmailUpdate, link_title
+from bot.framework.email_updates import EmailUpdate, link_title_to_entity_page
 from bot.framework.inbox import InboxItem
 from bot.framework.registry import Registry
 from bot.framework.signature import GROUP_PARAM
 from bot.framework.summaries import SummaryContext
 from bot.i18n import LazyText, Text
-from bot.models.delivery_log import NEW_ITEM_PLANNING_PERIOD
+from bot.models.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW
 from bot.models.interactions import MessageContent
 from bot.models.members import GroupStatus
 from bot.rendering.phrases import format_overflow_count, with_group_name
-from bot.rendering.plain_text import list_buttons
+from bot.rendering.plain_text import list_numbered_buttons
 from storage.account.notifications import NotificationSettings
 from storage.groups import groups
 from storage.members import memberships, people
 from storage.session import UnitOfWork
 
 
-def list_email_updates(
+def list_updates_for_email_member(
     registry: Registry[UnitOfWork], tx: UnitOfWork, settings: NotificationSettings, now: datetime
 ) -> list[EmailUpdate]:
     """List recent updates from a person's groups since they joined, oldest first and with digests last.
 
     The list is empty for people who have a chat account.
+
+    Closed groups, and groups in which the person is not active, are left out.
     """
     if not settings.is_email_only or not people.is_email_only(tx, settings.person_id):
         return []
     updates: list[EmailUpdate] = []
-    for group in groups.list_for_person(tx, settings.person_id):
-        membership = memberships.find_latest(tx, group.group_id, settings.person_id)
+    for group in groups.list_joined_groups(tx, settings.person_id):
+        membership = memberships.find_latest_for_person(tx, group.group_id, settings.person_id)
         if membership is None or not group.is_active or group.group_status is GroupStatus.CLOSED:
             continue
         context = SummaryContext(
@@ -45,17 +47,17 @@ def list_email_updates(
             now=now,
             group=people.get_group(tx, group.group_id),
             person_id=settings.person_id,
-            since=max(now - NEW_ITEM_PLANNING_PERIOD, membership.joined_at),
+            since=max(now - NEW_ITEM_NOTIFICATION_WINDOW, membership.joined_at),
             until=now,
             is_for_coordinator=membership.is_coordinator,
         )
         updates += (
-            update for source in registry.get_hooks(hooks.email_updates) for update in source(context)
+            update for source in registry.get_hooks(hooks.email_updates_hook) for update in source(context)
         )
     return sorted(updates, key=lambda update: (update.is_weekly_digest, update.occurred_at))
 
 
-def add_email_updates(
+def append_updates_to_daily_email(
     tx: UnitOfWork,
     content: MessageContent,
     settings: NotificationSettings,
@@ -68,11 +70,11 @@ def add_email_updates(
     """
     covered = {key for update in updates for key in update.summarized_update_keys}
     included = [update for update in updates if update.deduplication_key not in covered]
-    own_group_ids = [group.group_id for group in groups.list_for_person(tx, settings.person_id)]
+    own_group_ids = [group.group_id for group in groups.list_joined_groups(tx, settings.person_id)]
     group_ids = {update.group_id for update in included}
     group_ids |= {
         int(value)
-        for button in list_buttons(content.blocks)
+        for button in list_numbered_buttons(content.blocks)
         for name, value in button.values
         if name == GROUP_PARAM
     }
@@ -114,7 +116,12 @@ def add_email_updates(
         group_button = make_button(Text("Open {group}", group=group.name), "group show", group.id)
         update_blocks.append(
             ButtonRow(
-                (replace(first.button if len(included) == 1 else group_button, style=ButtonStyle.PRIMARY),)
+                (
+                    replace(
+                        first.show_entity_button if len(included) == 1 else group_button,
+                        style=ButtonStyle.PRIMARY,
+                    ),
+                )
             )
         )
     return replace(
@@ -131,7 +138,7 @@ def _render_updates(
     """Render each update under its title. Titles need no link if the email's only button leads to the same page."""
     for update in updates:
         title = (
-            Text("{title}", title=link_title(update.title, update.group_id, update.short_id))
+            Text("{title}", title=link_title_to_entity_page(update.title, update.group_id, update.short_id))
             if link_titles
             else update.title
         )

@@ -8,7 +8,7 @@ from dataclasses import replace
 from difflib import get_close_matches
 
 from bot.blocks import Heading
-from bot.errors import CommandError, not_found
+from bot.errors import CommandError, not_found_error
 from bot.framework.commands import Menu
 from bot.framework.context import CommandContext
 from bot.framework.permissions import can_use_command, list_menu_buttons
@@ -62,7 +62,7 @@ def _list_glossary_entries(ctx: CommandContext[UnitOfWork]) -> Iterable[tuple[st
             for entry in glossary.list_entries(ctx.tx, ctx.group.id, ctx.visible_since):
                 yield ctx.group.name, entry
         return
-    for group in groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else ():
+    for group in groups.list_joined_groups(ctx.tx, ctx.person.id) if ctx.person.id is not None else ():
         for entry in (
             glossary.list_entries(ctx.tx, group.group_id, ctx.visible_since) if group.is_active else ()
         ):
@@ -80,7 +80,9 @@ def _render_builtin_help(
         )
         return help_text.render_help_overview(_list_slash_commands(ctx), more)
     if query == "messages":
-        return inbox.render_direct_message_help(ctx.tx.capabilities.get(ctx.account).private_message_help)
+        return inbox.render_how_to_allow_direct_messages(
+            ctx.tx.capabilities.get(ctx.account).private_message_help
+        )
     if (help_term := find_help_term(query)) is not None:
         return help_text.render_term_help(help_term)
     user_commands = [
@@ -116,14 +118,14 @@ def _render_builtin_help(
     ]
     if similar := get_close_matches(query, dict.fromkeys(names), 3):
         suggestions = join_and(*(Code(f"/help {candidate}") for candidate in similar))
-        raise not_found(
+        raise not_found_error(
             Text(
                 "There is no help about “{topic}”. The nearest: {near}.",
                 topic=command.topic,
                 near=suggestions,
             )
         )
-    raise not_found(
+    raise not_found_error(
         Text(
             "There is no help about “{topic}”. To see all topics: {help}",
             topic=command.topic,

@@ -26,7 +26,7 @@ def show_inbox(ctx: CommandContext[UnitOfWork], command: ShowInbox) -> Reply:
     if group is not None and ctx.membership_or_none is None and group.status is not GroupStatus.CLOSED:
         join_button = (
             None
-            if ctx.person.is_pending or ctx.person.is_deactivated
+            if ctx.person.is_awaiting_approval or ctx.person.is_deactivated
             else Button(Text("Join"), "member join", group_payload)
         )
     elif not own_groups and (
@@ -44,7 +44,7 @@ def show_inbox(ctx: CommandContext[UnitOfWork], command: ShowInbox) -> Reply:
         footer_buttons.append(Button(Text("My data"), "privacy"))
     if any(own_group.is_coordinator for own_group in own_groups):
         footer_buttons.append(Button(Text("Manage group"), "manage", group_payload))
-    page_time = ctx.now if ctx.tx.capabilities.get(ctx.account).has_pages else None
+    page_time = ctx.now if ctx.tx.capabilities.get(ctx.account).renders_web_pages else None
     return inbox.render_inbox(
         ctx.registry.list_inbox_items(ctx), command.page, own_groups, join_button, footer_buttons, page_time
     )

@@ -33,10 +33,10 @@ from bot.framework.inbox import InboxItem
 from bot.frozen import frozen
 from bot.i18n import LazyText
 from bot.models import delivery_log as rules
-from bot.models.delivery_log import DeliveryReason, NotificationKind, SendTime
+from bot.models.delivery_log import DeliveryReason, NotificationKind, SendTimeWithReason
 from bot.models.interactions import Reply
 from bot.models.notifications import DAY, NotificationFrequency
-from bot.ports import Priority
+from bot.ports import QueuePriority
 from bot.rendering.reply_json import serialize_reply
 from storage.account import delivery_log, notifications
 from storage.account.delivery_log import Notification
@@ -66,7 +66,7 @@ class _Plan:
     """Whether it is only sent in such a message, and never causes one."""
 
 
-def index_pending_items(items: Iterable[InboxItem]) -> dict[str, InboxItem]:
+def index_pending_items_by_key(items: Iterable[InboxItem]) -> dict[str, InboxItem]:
     """Return pending items by their planning key. Further items about the same entity get a suffix."""
     by_key: dict[str, InboxItem] = {}
     for item in items:
@@ -93,7 +93,7 @@ def plan_notifications(
     Args:
         ctx: The job's context.
         settings: The person's notification settings.
-        pending: Their pending items, from `index_pending_items`.
+        pending: Their pending items, from `index_pending_items_by_key`.
         updates: Recent results, minutes and weekly digests, if they are a member by email.
         urgent: Whether new items should not wait for the daily message.
 
@@ -102,8 +102,10 @@ def plan_notifications(
     """
     tx, now = ctx.tx, ctx.now
     obstacle = settings.find_unreachable_reason(now)
-    held = {entry.entity_key: entry for entry in delivery_log.list_planned(tx, settings.person_id)}
-    absences = dict(memberships.list_absences_by_group(tx, settings.person_id, now))
+    held = {
+        entry.entity_key: entry for entry in delivery_log.list_planned_notifications(tx, settings.person_id)
+    }
+    absences = dict(memberships.list_absence_ends_by_group(tx, settings.person_id, now))
     notified_items = notifications.list_notified_items(tx, settings.person_id)
     # Undelivered items are planned again as soon as the person can be reached.
     notified = {item.entity_key: item for item in notified_items if item.is_delivered or obstacle}
@@ -171,12 +173,18 @@ class _Planner:
         )
         is_requested = previous is not None and previous.is_repeat_requested
         is_announced = (
-            item.notify_immediately or (settings.is_email_only and item.has_card) or key in self.unannounced
+            item.notify_immediately
+            or (settings.is_email_only and item.is_announced_by_channel_card)
+            or key in self.unannounced
         )
         is_new = is_requested or (is_announced and (previous is None or previous.text_hash != fingerprint))
 
         def make_plan(
-            kind: NotificationKind, time: SendTime, *, can_send_early: bool = True, is_optional: bool = False
+            kind: NotificationKind,
+            time: SendTimeWithReason,
+            *,
+            can_send_early: bool = True,
+            is_optional: bool = False,
         ) -> _Plan:
             notification = Notification(
                 person_id=settings.person_id,
@@ -213,7 +221,11 @@ class _Planner:
         if is_new and not is_optional:
             yield make_plan(NotificationKind.NEW, self._get_announcement_time(item, deadline, previous))
             return
-        if item.has_reminder and deadline is not None and not self._was_reminded(previous, deadline):
+        if (
+            item.needs_deadline_reminder
+            and deadline is not None
+            and not self._was_reminded(previous, deadline)
+        ):
             time = rules.get_reminder_time(settings.schedule, self.after, deadline)
             can_send_early = rules.counts_as_reminder(settings.schedule, self.now, deadline)
             yield make_plan(NotificationKind.REMINDER, time, can_send_early=can_send_early)
@@ -224,7 +236,7 @@ class _Planner:
 
     def _get_announcement_time(
         self, item: InboxItem, deadline: datetime | None, previous: NotifiedItem | None
-    ) -> SendTime:
+    ) -> SendTimeWithReason:
         settings = self.settings
         if (
             item.calendar_event is not None
@@ -236,20 +248,23 @@ class _Planner:
             deadline = min(deadline, previous.deadline)  # Nobody should turn up at a meeting's former time.
         if settings.is_email_only:
             regular = rules.get_regular_send_time(
-                settings.email_update_schedule if item.has_card else settings.schedule, self.after
+                settings.email_update_schedule if item.is_announced_by_channel_card else settings.schedule,
+                self.after,
             )
         else:
             regular = rules.get_regular_send_time(
                 settings.schedule, self.after, rest_after=settings.notified_at
             )
-        send_at, reason = rules.advance_for_deadline(
+        send_at, reason = rules.get_send_time_before_deadline(
             settings.schedule, self.after, deadline, self._apply_urgency(regular, previous)
         )
         if previous is not None and previous.position is not None and deadline is not None:
             send_at = max(send_at, rules.get_earliest_change_notice_time(previous.notified_at, deadline))
         return send_at, reason
 
-    def _apply_urgency(self, regular: SendTime, previous: NotifiedItem | None) -> SendTime:
+    def _apply_urgency(
+        self, regular: SendTimeWithReason, previous: NotifiedItem | None
+    ) -> SendTimeWithReason:
         """Return the earlier of the regular and the urgent time in an urgent run, and otherwise the regular time."""
         if not self.urgent:
             return regular
@@ -304,10 +319,14 @@ class _Planner:
             time = min((held.send_at, held.reason), time, key=lambda candidate: candidate[0])
         schedule = self.settings.schedule
         if self.now - time[0] > rules.MIN_DELAY_LOGGED_AS_LATE and not rules.is_daytime(schedule, self.now):
-            daily_schedule = replace(schedule, frequency=NotificationFrequency.DAILY, quiet_days=frozenset())
+            daily_schedule = replace(
+                schedule, frequency=NotificationFrequency.DAILY, quiet_weekdays=frozenset()
+            )
             morning = daily_schedule.get_next_send_time(self.now), DeliveryReason.DOWNTIME
             time = (
-                rules.advance_for_deadline(daily_schedule, self.now, notification.deadline, morning)[0],
+                rules.get_send_time_before_deadline(daily_schedule, self.now, notification.deadline, morning)[
+                    0
+                ],
                 DeliveryReason.DOWNTIME,
             )
         return replace(plan, notification=replace(notification, send_at=time[0], reason=time[1]))
@@ -348,12 +367,12 @@ def _queue_messages(
 ) -> dict[str, NotifiedItem]:
     """Queue the daily message, and return the items that it tells the person of, by key."""
     tx, now = ctx.tx, ctx.now
-    notifications.start_daily_message(tx, settings, now)
+    notifications.record_daily_message_queued(tx, settings, now)
     items = {}
     for start in range(0, len(plans), MAX_ITEMS_PER_MESSAGE):
         message = f"{settings.person_id}/{ctx.generate_key()}"
         outbox.enqueue_card(
-            tx, notifications.DAILY_MESSAGE_KIND, message, settings.outbox_address, now, Priority.LOW
+            tx, notifications.DAILY_MESSAGE_KIND, message, settings.outbox_address, now, QueuePriority.LOW
         )
         for position, plan in enumerate(plans[start : start + MAX_ITEMS_PER_MESSAGE]):
             _save_log_entry(ctx, plan.notification.as_queued(message, settings.outbox_address, now), held)
@@ -404,7 +423,7 @@ def _hold_until_due(
     for obsolete in held.values():
         _drop_obsolete(ctx, obsolete)
     if later:
-        delivery_log.wake_planner(
+        delivery_log.schedule_notification_planning(
             ctx.tx, settings.person_id, min(notification.send_at for notification in later)
         )
 

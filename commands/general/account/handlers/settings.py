@@ -11,10 +11,10 @@ from bot.errors import require_change
 from bot.framework.context import CommandContext
 from bot.framework.member_events import ProfileReported
 from bot.i18n import Bold, LazyText, Text, TimezoneCity, join_and, verbatim_text
-from bot.i18n.catalog import get_native_name, negotiate_language
+from bot.i18n.catalog import get_native_language_name, negotiate_language
 from bot.models.arguments import join_list
 from bot.models.interactions import Form, FormField, Reply, RequestSource
-from bot.models.members import get_reported_locale, resolve_locale, should_update_stored_name
+from bot.models.members import get_reported_locale_and_timezone, resolve_locale, should_update_stored_name
 from bot.models.notifications import NotificationFrequency, NotificationSchedule
 from bot.parse.preferences import prefill_locale_field
 from commands.general.account.commands import WEEKDAY_LABELS, UpdatePersonalSettings, Weekday
@@ -64,7 +64,9 @@ def update_personal_settings(ctx: CommandContext[UnitOfWork], command: UpdatePer
             saved.append(Text("quiet days: {days}", days=_format_quiet_days(wanted.schedule)))
     if language is not None:
         people.get_person_row(ctx.tx, person_id).language = language
-        saved.append(verbatim_text(get_native_name(negotiate_language(language or ctx.locale.language))))
+        saved.append(
+            verbatim_text(get_native_language_name(negotiate_language(language or ctx.locale.language)))
+        )
     if timezone is not None:
         people.get_person_row(ctx.tx, person_id).timezone = timezone
         locale = resolve_locale(
@@ -73,7 +75,7 @@ def update_personal_settings(ctx: CommandContext[UnitOfWork], command: UpdatePer
             platform_info=ctx.request.platform_info,
         )
         saved.append(Text("{city}", city=TimezoneCity(locale.timezone)))
-    delivery_log.wake_planner(ctx.tx, person_id, ctx.now)
+    delivery_log.schedule_notification_planning(ctx.tx, person_id, ctx.now)
     summary, *others = saved
     for other in others:
         summary = Text("{what}, {other}", what=summary, other=other)
@@ -82,18 +84,21 @@ def update_personal_settings(ctx: CommandContext[UnitOfWork], command: UpdatePer
 
 
 def sync_platform_profile(ctx: CommandContext[UnitOfWork], event: ProfileReported) -> None:
-    """Store the name, locale and time zone that the platform reports for a known person."""
+    """Store the name, locale and time zone that the platform reports for a known person.
+
+    If the time zone has changed, their notifications are planned again.
+    """
     tx, account, platform_info = ctx.tx, event.account, ctx.request.platform_info
     person_id = people.find_person_id(tx, account)
     if person_id is None or (person := people.find_person(tx, person_id)) is None:
         return
     if should_update_stored_name(account, person, platform_info):
         memberships.rename_person(tx, account, person_id, person.name, platform_info.name)
-    locale, timezone = get_reported_locale(account, person, platform_info)
+    locale, timezone = get_reported_locale_and_timezone(account, person, platform_info)
     if (locale, timezone) != (person.platform_locale, person.platform_timezone):
         people.set_platform_locale(tx, person_id, locale, timezone)
     if timezone != person.platform_timezone:
-        delivery_log.wake_planner(tx, person_id, ctx.now)
+        delivery_log.schedule_notification_planning(tx, person_id, ctx.now)
 
 
 def _apply_schedule(
@@ -108,7 +113,9 @@ def _apply_schedule(
         settings.schedule,
         frequency=command.messages or settings.schedule.frequency,
         hour=int(command.at) if command.at else settings.schedule.hour,
-        quiet_days=days if days or ctx.request.source is RequestSource.FORM else settings.schedule.quiet_days,
+        quiet_weekdays=days
+        if days or ctx.request.source is RequestSource.FORM
+        else settings.schedule.quiet_weekdays,
     )
     return replace(
         settings, schedule=schedule, has_chosen_frequency=True, was_asked_to_opt_in=True, refused_at=None
@@ -145,13 +152,13 @@ def _show_settings(ctx: CommandContext[UnitOfWork]) -> Reply:
         (Text("Messages from me"), _format_frequency(settings)),
         (
             Text("Quiet days"),
-            _format_quiet_days(schedule) if schedule.quiet_days else Text("none", context="days"),
+            _format_quiet_days(schedule) if schedule.quiet_weekdays else Text("none", context="days"),
         ),
     )
     locale_line = Text(
         "{language_label} {language}. {zone_label} {zone}",
         language_label=Bold(Text("Language:")),
-        language=get_native_name(negotiate_language(ctx.locale.language)),
+        language=get_native_language_name(negotiate_language(ctx.locale.language)),
         zone_label=Bold(Text("Time zone:")),
         zone=TimezoneCity(ctx.locale.timezone),
     )
@@ -187,16 +194,19 @@ def _format_frequency(settings: NotificationSettings) -> Text:
 
 
 def _format_quiet_days(schedule: NotificationSchedule) -> Text:
-    names = [name for number, (_, name) in enumerate(WEEKDAY_LABELS) if number in schedule.quiet_days]
+    names = [name for number, (_, name) in enumerate(WEEKDAY_LABELS) if number in schedule.quiet_weekdays]
     return Text("{days}", days=join_and(*names))
 
 
 def customize_settings_form(
     ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form
 ) -> Form:
-    """Prefill the form with the caller's current settings."""
+    """Prefill the form with the caller's current settings.
+
+    For a member by email, the choice "only in the channel" is labelled "No e-mails".
+    """
     schedule = _get_settings(ctx, ctx.person.id).schedule
-    quiet = join_list(day.value for number, day in enumerate(_DAYS) if number in schedule.quiet_days)
+    quiet = join_list(day.value for number, day in enumerate(_DAYS) if number in schedule.quiet_weekdays)
     current = {"messages": schedule.frequency.value, "at": str(schedule.hour), "quiet": quiet}
     fields = (
         replace(field, value=field.value or current[field.name], required=field.name != "quiet")

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from bot.errors import not_found
+from bot.errors import not_found_error
 from bot.framework.context import CommandContext
-from bot.framework.drafts import find_last_undo
+from bot.framework.drafts import find_last_undo_button
 from bot.framework.signature import GROUP_PARAM, UNDO_FLAG
 from bot.framework.undo import execute_undo
 from bot.i18n import Text
@@ -26,14 +26,18 @@ def undo_last_action(ctx: CommandContext[UnitOfWork], command: UndoLastAction) -
         return execute_undo(ctx, command.step)
     if group is not None:
         # Creating a group is recorded under 0, because the group did not exist yet.
-        buttons = find_last_undo(ctx, (group.id, 0))
+        buttons = find_last_undo_button(ctx, (group.id, 0))
     else:
-        own_groups = groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else ()
-        buttons = find_last_undo(ctx, (0, *(own_group.group_id for own_group in own_groups)))
+        own_groups = groups.list_joined_groups(ctx.tx, ctx.person.id) if ctx.person.id is not None else ()
+        buttons = find_last_undo_button(ctx, (0, *(own_group.group_id for own_group in own_groups)))
     if buttons is None:
-        raise not_found(Text("There is nothing that I could undo here. Most steps can be undone for a day."))
+        raise not_found_error(
+            Text("There is nothing that I could undo here. Most steps can be undone for a day.")
+        )
     if any((UNDO_FLAG, "yes") in button.values for button in buttons):
         if group is None and (group_id := dict(buttons[0].values).get(GROUP_PARAM)):
-            ctx = ctx.for_group(people.load_context(ctx.tx, ctx.account, ctx.request.channel, int(group_id)))
+            ctx = ctx.for_group(
+                people.load_caller_info(ctx.tx, ctx.account, ctx.request.channel, int(group_id))
+            )
         return ctx.invoke_button(buttons[0])
-    raise not_found(Text("There is no Undo for what you did last."), *buttons)
+    raise not_found_error(Text("There is no Undo for what you did last."), *buttons)

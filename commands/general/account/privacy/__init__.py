@@ -23,29 +23,35 @@ feature = Feature[UnitOfWork](
             precondition=permissions.require_can_erase_own_data,
         ),
         Handler(commands.AnonymizeMember, erasure.anonymize_member),
-        Handler(commands.KeepPersonalData, erasure.postpone_automatic_erasure),
+        Handler(commands.PostponeAutomaticErasure, erasure.postpone_automatic_erasure),
     ),
     jobs=(
-        Job(retention.SWEEP_JOB_KIND, None, jobs.sweep_idle_people, long_running=True),
-        Job(commands.WARNING_DELIVERED_JOB, None, jobs.start_notice_period),
+        Job(retention.SWEEP_JOB_KIND, None, jobs.warn_idle_people_and_count_down_erasures, long_running=True),
+        Job(commands.ERASURE_WARNING_DELIVERED_JOB, None, jobs.start_erasure_notice_period),
         Job(commands.ERASE_IDLE_PERSON_JOB, None, jobs.erase_idle_person, long_running=True),
     ),
-    entities=(
+    entity_lookups=(
         EntityLookup(
-            commands.OFFLINE_MEMBER_ENTITY,
-            lookup.get_offline_member,
+            commands.MEMBER_WITHOUT_ACCOUNT_ENTITY,
+            lookup.get_member_without_account,
             lambda ctx, text, is_suitable: (),
             lambda member: str(member.name),
         ),
     ),
-    messages=(
+    message_types=(
         OutboxMessageType(notifications.ERASURE_WARNING_MESSAGE, notifications.render_erasure_warning),
-        OutboxMessageType(notifications.UNWARNED_PEOPLE_MESSAGE, notifications.render_unwarned_people),
+        OutboxMessageType(
+            notifications.UNWARNED_ERASURE_NOTICE_MESSAGE, notifications.render_unwarned_erasure_notice
+        ),
     ),
-    hooks=(hooks.inbox(notifications.list_erasure_warnings, precheck=(retention.INBOX_QUERY,)),),
+    hooks=(
+        hooks.make_inbox_hook(
+            notifications.list_erasure_warnings, precheck=(retention.ERASURE_COUNTDOWN_INBOX_QUERY,)
+        ),
+    ),
     audit_descriptions={
         erasure.ERASED_AUDIT_KIND: Text("Data erased"),
         erasure.ANONYMIZED_AUDIT_KIND: Text("Erasure by a coordinator"),
     },
-    listeners={PollEnded: erasure.on_poll_ended},
+    listeners={PollEnded: erasure.erase_voter_data_after_poll},
 )

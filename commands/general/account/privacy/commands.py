@@ -2,15 +2,24 @@
 
 from typing import Annotated, Final
 
-from bot.framework.commands import Command, Confirm, ConfirmWhen, FormSpec, Menu, MenuItem, Permission, Scope
+from bot.framework.commands import (
+    Command,
+    Confirm,
+    ConfirmWhen,
+    FormSpec,
+    GroupScope,
+    Menu,
+    MenuItem,
+    Permission,
+)
 from bot.framework.params import EntityParam, IntParam
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
 from storage.members.memberships import Member
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-WARNING_DELIVERED_JOB: Final = "privacy warning delivered"
-ERASE_IDLE_PERSON_JOB: Final = "privacy erase idle"
+ERASURE_WARNING_DELIVERED_JOB: Final = "privacy warning delivered"
+ERASE_IDLE_PERSON_JOB: Final = "retention erase"
 
 
 class ShowPrivacySummary(Command):
@@ -18,7 +27,7 @@ class ShowPrivacySummary(Command):
     title = Text("My data")
     description = Text("See what is kept about you")
     permission = Permission.ANYONE
-    scope = Scope.NONE
+    scope = GroupScope.NONE
     read_only = True
     example = "/privacy"
     entry_points = (MenuItem(Menu.MORE),)
@@ -28,7 +37,7 @@ class ExportPersonalData(Command):
     path = "privacy export"
     description = Text("Get a copy of your data")
     permission = Permission.ANYONE
-    scope = Scope.NONE
+    scope = GroupScope.NONE
     read_only = True
     example = "/privacy export"
 
@@ -40,7 +49,7 @@ class ErasePersonalData(Command):
     min_auth = AuthLevel.VERIFIED
     description = Text("Erase your data for good")
     permission = Permission.ANYONE
-    scope = Scope.NONE
+    scope = GroupScope.NONE
     long_running = True
     example = "/privacy erase"
     form = FormSpec(Text("Erase my data"))
@@ -53,7 +62,7 @@ class ErasePersonalData(Command):
     )
 
 
-OFFLINE_MEMBER_ENTITY = "member without an account"
+MEMBER_WITHOUT_ACCOUNT_ENTITY = "member without an account"
 
 
 class AnonymizeMember(Command):
@@ -75,7 +84,7 @@ class AnonymizeMember(Command):
     member: Annotated[
         Member,
         EntityParam(
-            OFFLINE_MEMBER_ENTITY,
+            MEMBER_WITHOUT_ACCOUNT_ENTITY,
             description=Text("the name of a current or former member"),
             label=Text("Who?"),
             bare=True,
@@ -83,11 +92,11 @@ class AnonymizeMember(Command):
     ]
 
 
-class KeepPersonalData(Command):
+class PostponeAutomaticErasure(Command):
     path = "privacy keep"
     title = Text("Keep my data")
     form = FormSpec(title)
     description = Text("Keep your data though you are in no group")
     permission = Permission.ANYONE
-    scope = Scope.NONE
+    scope = GroupScope.NONE
     example = "/privacy keep"

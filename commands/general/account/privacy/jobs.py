@@ -18,7 +18,7 @@ from commands.general.account.privacy.handlers.erasure import erase_person
 from commands.general.account.privacy.notifications import (
     ERASURE_NOTICE_DAYS,
     ERASURE_WARNING_MESSAGE,
-    UNWARNED_PEOPLE_MESSAGE,
+    UNWARNED_ERASURE_NOTICE_MESSAGE,
     has_no_account,
 )
 from storage.account import linking, merging, notifications, personal_data, retention
@@ -35,15 +35,19 @@ _MIN_DAY_LENGTH: Final = timedelta(hours=20)
 """The shortest time that counts as a day. A sweep also runs at each start, which must not count as one."""
 
 
-def sweep_idle_people(ctx: CommandContext[UnitOfWork], subject: str) -> None:
-    """Warn people who have been in no group for too long, and count the days until their erasure. It runs daily."""
+def warn_idle_people_and_count_down_erasures(ctx: CommandContext[UnitOfWork], subject: str) -> None:
+    """Warn people who have been in no group for too long, and count the days until their erasure. It runs daily.
+
+    A countdown is dropped if the person is no longer idle or retention is switched off. One that has run
+    out schedules the erasure, or repeats a warning that did not arrive.
+    """
     tx, now, retention_period = ctx.tx, ctx.now, ctx.registry.retention_period
     unwarned = 0
     for countdown in retention.list_running_countdowns(tx):
         if (
             retention_period is None
             or countdown.last_counted_at > now
-            or not retention.is_idle(tx, countdown.person_id, now - retention_period)
+            or not retention.is_person_inactive_since(tx, countdown.person_id, now - retention_period)
         ):
             # Retention was switched off, the clock was wrong, or the person is active again.
             retention.delete_countdown(tx, countdown.person_id)
@@ -94,7 +98,11 @@ def _send_warning(ctx: CommandContext[UnitOfWork], person_id: int) -> None:
     )
     for account in () if is_unreachable else linking.list_accounts(tx, person_id):
         outbox.enqueue_unless_pending(
-            tx, ERASURE_WARNING_MESSAGE, str(person_id), str(ChannelRef.private(account)), ctx.now
+            tx,
+            ERASURE_WARNING_MESSAGE,
+            str(person_id),
+            str(ChannelRef.for_private_conversation(account)),
+            ctx.now,
         )
 
 
@@ -117,12 +125,15 @@ def _notify_coordinators(ctx: CommandContext[UnitOfWork]) -> None:
             if (settings := notifications.find_settings(tx, coordinator.person_id)) and settings.account:
                 subject = f"{coordinator.person_id} {group_id} {ctx.now.isoformat()}"
                 outbox.enqueue_unless_pending(
-                    tx, UNWARNED_PEOPLE_MESSAGE, subject, settings.outbox_address, ctx.now
+                    tx, UNWARNED_ERASURE_NOTICE_MESSAGE, subject, settings.outbox_address, ctx.now
                 )
 
 
-def start_notice_period(ctx: CommandContext[UnitOfWork], subject: str) -> None:
-    """Start counting a person's notice period, now that the warning has reached them."""
+def start_erasure_notice_period(ctx: CommandContext[UnitOfWork], subject: str) -> None:
+    """Start counting a person's notice period, now that the warning has reached them.
+
+    Nothing happens if there is no countdown, or the person has asked to keep their data.
+    """
     countdown = retention.find_countdown(ctx.tx, int(subject))
     if countdown is not None and not countdown.is_keep_requested:
         countdown.is_warned, countdown.elapsed_days, countdown.last_counted_at = True, 0, ctx.now
@@ -138,6 +149,6 @@ def erase_idle_person(ctx: CommandContext[UnitOfWork], subject: str) -> None:
         is_due
         and person
         and retention_period
-        and retention.is_idle(tx, person_id, ctx.now - retention_period)
+        and retention.is_person_inactive_since(tx, person_id, ctx.now - retention_period)
     ):
         erase_person(replace(ctx, person=person), person_id, is_self_requested=False)

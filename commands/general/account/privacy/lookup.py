@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from bot.errors import not_found, permission_denied
+from bot.errors import not_found_error, permission_denied_error
 from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.members import JoinMethod
@@ -15,7 +15,7 @@ from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
 
-def get_offline_member(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Member:
+def get_member_without_account(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Member:
     """Return a current or former member, by name or `#number`, who cannot sign in to erase their own data.
 
     Raises:
@@ -26,7 +26,7 @@ def get_offline_member(ctx: CommandContext[UnitOfWork], text: str, is_key: bool)
         numbers = {int(number[1])}
     else:
         numbers = {
-            member.number
+            member.participant_number
             for member in memberships.list_by_name(tx, group_id, normalize_name(text.removeprefix("@")))
         }
     member = memberships.find_latest_by_number(tx, group_id, numbers.pop()) if len(numbers) == 1 else None
@@ -35,14 +35,14 @@ def get_offline_member(ctx: CommandContext[UnitOfWork], text: str, is_key: bool)
         or member.join_method == JoinMethod.GUEST
         or not people.get_person_name(tx, member.person_id)
     ):
-        raise not_found(
+        raise not_found_error(
             Text(
                 "“{typed}” does not name exactly one member. Write their full name, or a number such as #7.",
                 typed=text,
             )
         )
     if delegations.list_undelegated_accounts(tx, member.person_id):
-        raise permission_denied(
+        raise permission_denied_error(
             Text("{name} has an account, so only they can erase their data.", name=member.name)
         )
     return member

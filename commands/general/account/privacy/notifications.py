@@ -12,18 +12,18 @@ from bot.framework.context import CommandContext, MessageContext
 from bot.framework.inbox import InboxItem
 from bot.i18n import LazyText, Plural, Text, join_and
 from bot.models.interactions import MessageContent
-from commands.general.account.privacy.commands import WARNING_DELIVERED_JOB, KeepPersonalData
+from commands.general.account.privacy.commands import ERASURE_WARNING_DELIVERED_JOB, PostponeAutomaticErasure
 from storage.account import notifications, retention
 from storage.members import people
 from storage.session import UnitOfWork
 
 ERASURE_WARNING_MESSAGE: Final = "privacy warning"
 """The warning to a person. Its subject is their id."""
-UNWARNED_PEOPLE_MESSAGE: Final = "privacy unwarned people"
+UNWARNED_ERASURE_NOTICE_MESSAGE: Final = "privacy unwarned people"
 """The notice to a coordinator. Its subject is "coordinator's person id, group id, start of the notice period"."""
 ERASURE_NOTICE_DAYS: Final = 30
 """Days from the warning to the erasure. An undelivered warning is sent again after the same time."""
-_KEEP_BUTTON: Final = Button(Text("Keep my data"), KeepPersonalData.path, style=ButtonStyle.PRIMARY)
+_KEEP_BUTTON: Final = Button(Text("Keep my data"), PostponeAutomaticErasure.path, style=ButtonStyle.PRIMARY)
 
 
 def has_no_account(tx: UnitOfWork, person_id: int) -> bool:
@@ -32,13 +32,15 @@ def has_no_account(tx: UnitOfWork, person_id: int) -> bool:
     return settings is None or settings.account is None
 
 
-def render_unwarned_people(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_unwarned_erasure_notice(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render one notice to a coordinator that lists the people who will be erased and cannot be warned.
 
     It covers one group and one day's sweep. Return None if nobody is left to list.
     """
     tx, (coordinator_id, group_id, started_at) = context.tx, context.subject.split()
-    names_by_id = dict(retention.list_warned_members(tx, int(group_id), datetime.fromisoformat(started_at)))
+    names_by_id = dict(
+        retention.list_warned_former_members(tx, int(group_id), datetime.fromisoformat(started_at))
+    )
     names = sorted(name for person_id, name in names_by_id.items() if has_no_account(tx, person_id))
     if not names or (settings := notifications.find_settings(tx, int(coordinator_id))) is None:
         return None
@@ -72,8 +74,10 @@ def render_erasure_warning(context: MessageContext[UnitOfWork]) -> MessageConten
     )
     if countdown is None or countdown.is_keep_requested or settings is None:
         return None
-    account, web = ChannelRef.parse(context.address).account, context.registry.web
-    if account.is_email and not (web and web.can_send_email and web.read_email_address(context.tx, account)):
+    account, web = ChannelRef.parse(context.address).recipient_account, context.registry.web
+    if account.is_email_account and not (
+        web and web.can_send_email and web.read_email_address(context.tx, account)
+    ):
         return None  # No email would be sent, yet the warning would count as delivered.
     what_stays = Paragraph(Text("Votes, polls and actions stay, with a number in place of your name."))
     signature_note = Paragraph(Text("If you signed an open letter, your signature goes."))
@@ -87,7 +91,7 @@ def render_erasure_warning(context: MessageContext[UnitOfWork]) -> MessageConten
         blocks,
         settings.locale,
         notification_text=Text("Your data will be erased"),
-        on_posted_command=WARNING_DELIVERED_JOB,
+        on_posted_command=ERASURE_WARNING_DELIVERED_JOB,
     )
 
 
@@ -101,7 +105,7 @@ def list_erasure_warnings(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem
         countdown is not None
         and not countdown.is_keep_requested
         and retention_period
-        and retention.is_idle(ctx.tx, countdown.person_id, ctx.now - retention_period)
+        and retention.is_person_inactive_since(ctx.tx, countdown.person_id, ctx.now - retention_period)
     ):
         yield InboxItem(
             _format_warning(max(ERASURE_NOTICE_DAYS - countdown.elapsed_days, 1)),

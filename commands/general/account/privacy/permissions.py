@@ -12,7 +12,7 @@ from storage.session import UnitOfWork
 
 def require_can_erase_own_data(ctx: CommandContext[UnitOfWork]) -> None:
     """Check that erasing the caller would not leave an active group without a coordinator."""
-    own_groups = groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else ()
+    own_groups = groups.list_joined_groups(ctx.tx, ctx.person.id) if ctx.person.id is not None else ()
     group_names = [
         group.group_name
         for group in own_groups

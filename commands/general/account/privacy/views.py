@@ -65,7 +65,7 @@ def _format_code(text: str) -> Text:
 # The export
 
 
-def format_email_line(email: str) -> Text:
+def format_exported_email_address(email: str) -> Text:
     """Return the export's line about the email address. `email` is empty if it cannot be decrypted here."""
     if email:
         return Text("Your e-mail address: {mail}", mail=Code(email))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.framework.buttons import SIGN_IN_LINK_KIND
+from bot.framework.buttons import SIGN_IN_LINK_MESSAGE_KIND
 from bot.framework.feature import Feature, Handler, OutboxMessageType
 from bot.i18n import Text
 from commands.general.account.security import commands, handlers, notifications
@@ -17,9 +17,9 @@ feature = Feature[UnitOfWork](
         Handler(commands.ChangeEmail, handlers.change_email),
         Handler(commands.RevertEmailChange, handlers.revert_email_change),
     ),
-    messages=(
-        OutboxMessageType(email_changes.NOTICE_MESSAGE_KIND, notifications.render_email_changed),
+    message_types=(
+        OutboxMessageType(email_changes.EMAIL_CHANGED_MESSAGE_KIND, notifications.render_email_changed),
         OutboxMessageType(notifications.EMAIL_ADDED_MESSAGE, notifications.render_email_added),
-        OutboxMessageType(SIGN_IN_LINK_KIND, notifications.render_sign_in_link),
+        OutboxMessageType(SIGN_IN_LINK_MESSAGE_KIND, notifications.render_sign_in_link),
     ),
 )

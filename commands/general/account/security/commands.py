@@ -2,8 +2,17 @@
 
 from typing import Annotated
 
-from bot.framework.buttons import CHANGE_EMAIL_PATH, REVERT_EMAIL_PATH, SIGN_OUT_PATH
-from bot.framework.commands import Command, Confirm, ConfirmWhen, FormSpec, Menu, MenuItem, Permission, Scope
+from bot.framework.buttons import CHANGE_EMAIL_PATH, REVERT_EMAIL_CHANGE_COMMAND_PATH, SIGN_OUT_PATH
+from bot.framework.commands import (
+    Command,
+    Confirm,
+    ConfirmWhen,
+    FormSpec,
+    GroupScope,
+    Menu,
+    MenuItem,
+    Permission,
+)
 from bot.framework.params import TextParam
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
@@ -16,7 +25,7 @@ class SignOutEverywhere(Command):
     description = Text("End all your sessions, links and API tokens")
     min_auth = AuthLevel.DELEGATED
     permission = Permission.ANYONE
-    scope = Scope.NONE
+    scope = GroupScope.NONE
     example = "/account signout"
     confirm = Confirm(
         Text(
@@ -40,16 +49,16 @@ class ChangeEmail(Command):
     description = Text("Confirm your new email address")
     min_auth = AuthLevel.SESSION
     permission = Permission.ANYONE
-    scope = Scope.NONE
+    scope = GroupScope.NONE
     example = "/account email"
 
 
 class RevertEmailChange(Command):
     """The command that reverses an email change. Only the web adapter sends it, after verifying the link."""
 
-    path = REVERT_EMAIL_PATH
+    path = REVERT_EMAIL_CHANGE_COMMAND_PATH
     description = Text("Reverse a change of email address")
     permission = Permission.PLATFORM
-    scope = Scope.NONE
+    scope = GroupScope.NONE
 
     change: Annotated[str, TextParam(description=Text("which change"))]

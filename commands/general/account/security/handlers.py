@@ -7,11 +7,11 @@ from datetime import datetime
 
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Button, Heading, Paragraph
-from bot.errors import CommandError, NothingChanged, not_found
-from bot.framework.buttons import SIGN_IN_LINK_KIND
+from bot.errors import CommandError, NothingChanged, not_found_error
+from bot.framework.buttons import SIGN_IN_LINK_MESSAGE_KIND
 from bot.framework.context import CommandContext
 from bot.i18n import LazyText, Plural, Text
-from bot.models.auth import EMAIL_CHANGE_REVERT_PERIOD, LINK_DELAY_AFTER_REVOCATION
+from bot.models.auth import EMAIL_CHANGE_REVERT_PERIOD, NEW_LINK_DELAY_AFTER_REVOCATION
 from bot.models.interactions import Reply
 from bot.models.notifications import NotificationFrequency
 from commands.general.account.security.commands import ChangeEmail, RevertEmailChange, SignOutEverywhere
@@ -34,10 +34,10 @@ def _revoke_credentials(ctx: CommandContext[UnitOfWork], account: AccountRef) ->
     tx, person_id = ctx.tx, people.find_person_id(ctx.tx, account)
     ended = Text("All your browser sessions, email links and calendar subscriptions have ended.")
     if person_id is None:
-        revocations.revoke_account(tx, account, ctx.now)
+        revocations.revoke_account_links_and_sessions(tx, account, ctx.now)
         return ended
     for linked_account in linking.list_accounts(tx, person_id):
-        revocations.revoke_account(tx, linked_account, ctx.now)
+        revocations.revoke_account_links_and_sessions(tx, linked_account, ctx.now)
     linking.delete_code(tx, person_id)
     revoked = tokens.list_tokens(tx, person_id)
     for token in revoked:
@@ -73,17 +73,21 @@ def change_email(ctx: CommandContext[UnitOfWork], command: ChangeEmail) -> Reply
         for other in linking.list_accounts(tx, ctx.person.id):
             if other != account:
                 outbox.enqueue_message(
-                    tx, EMAIL_ADDED_MESSAGE, str(account), str(ChannelRef.private(other)), ctx.now
+                    tx,
+                    EMAIL_ADDED_MESSAGE,
+                    str(account),
+                    str(ChannelRef.for_private_conversation(other)),
+                    ctx.now,
                 )
         return Reply.from_text(changed)
     key = ctx.generate_key()
     email_changes.add_email_change(tx, key, account, ctx.now)
-    web.save_previous_address(tx, account, key, previous, ctx.now + EMAIL_CHANGE_REVERT_PERIOD)
+    web.save_previous_email_address(tx, account, key, previous, ctx.now + EMAIL_CHANGE_REVERT_PERIOD)
     # A card is never folded into a summary after an outage. Its own outbox address keeps a bounce from the previous
     # mailbox from counting against the new one.
     outbox.enqueue_card(
         tx,
-        email_changes.NOTICE_MESSAGE_KIND,
+        email_changes.EMAIL_CHANGED_MESSAGE_KIND,
         key,
         str(ChannelRef.for_email_recipient(f"previous.{key}")),
         ctx.now,
@@ -104,7 +108,7 @@ def revert_email_change(ctx: CommandContext[UnitOfWork], command: RevertEmailCha
         CommandError: The change has expired, or it or an earlier one was already reversed.
     """
     tx, web, change = ctx.tx, ctx.web_links, email_changes.find_by_key(ctx.tx, command.change)
-    expired = not_found(
+    expired = not_found_error(
         Text(
             "This link has expired or was already used. If you are locked out, ask a coordinator of your group."
         )
@@ -115,16 +119,20 @@ def revert_email_change(ctx: CommandContext[UnitOfWork], command: RevertEmailCha
     person_id = people.find_person_id(tx, account)
     assert person_id is not None, "an erasure deletes the changes"
     merging.lock_people(tx, person_id)
-    previous = web.find_previous_address(tx, account, change.key, change.expires_at)
+    previous = web.find_previous_email_address(tx, account, change.key, change.expires_at)
     # Later changes go too. Their links went to addresses that the thief may control.
     if previous is None or email_changes.find_by_key(tx, change.key) is None:
         raise expired
-    email_changes.delete_change_and_later(tx, change.account, change.id)
+    email_changes.delete_this_and_later_changes(tx, change.account, change.id)
     web.save_email_address(tx, account, previous)
     _resume_emails(tx, person_id, ctx.now)
     ended = _revoke_credentials(ctx, account)
     outbox.enqueue_message(
-        tx, SIGN_IN_LINK_KIND, "", str(ChannelRef.private(account)), ctx.now + LINK_DELAY_AFTER_REVOCATION
+        tx,
+        SIGN_IN_LINK_MESSAGE_KIND,
+        "",
+        str(ChannelRef.for_private_conversation(account)),
+        ctx.now + NEW_LINK_DELAY_AFTER_REVOCATION,
     )
     return Reply(
         (
@@ -142,4 +150,4 @@ def _resume_emails(tx: UnitOfWork, person_id: int, now: datetime) -> None:
         if schedule.frequency is NotificationFrequency.CHANNEL_ONLY:
             schedule = replace(schedule, frequency=NotificationFrequency.DAILY)
         notifications.save_settings(tx, replace(settings, schedule=schedule, refused_at=None))
-        delivery_log.wake_planner(tx, person_id, now)
+        delivery_log.schedule_notification_planning(tx, person_id, now)

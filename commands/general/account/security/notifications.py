@@ -9,7 +9,7 @@ from bot.blocks import Button, ButtonRow, ButtonStyle, Paragraph
 from bot.framework.buttons import INBOX_PATH
 from bot.framework.context import MessageContext
 from bot.i18n import RelativeTime, Text
-from bot.models.interactions import DirectEmail, MessageContent, UserLocale
+from bot.models.interactions import EmailWithoutAccount, MessageContent, UserLocale
 from bot.models.members import resolve_locale
 from storage.account import email_changes
 from storage.members import people
@@ -25,12 +25,15 @@ def _get_locale(tx: UnitOfWork, person_id: int | None) -> UserLocale:
 
 
 def render_email_changed(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """Render the notice to a previous address, with the link that reverses the change."""
+    """Render the notice to a previous address, with the link that reverses the change.
+
+    The result is None if the change or the previous address is no longer stored, or there is no web interface.
+    """
     tx, web, change = context.tx, context.registry.web, email_changes.find_by_key(context.tx, context.subject)
     if web is None or change is None:
         return None
     account = AccountRef.parse(change.account)
-    previous = web.find_previous_address(tx, account, change.key, change.expires_at)
+    previous = web.find_previous_email_address(tx, account, change.key, change.expires_at)
     if previous is None:
         return None
     changed = Text(
@@ -45,14 +48,17 @@ def render_email_changed(context: MessageContext[UnitOfWork]) -> MessageContent 
         (Paragraph(changed), Paragraph(advice)),
         _get_locale(tx, people.find_person_id(tx, account)),
         notification_text=Text("Your email address was changed"),
-        direct_email=DirectEmail(
-            previous, Text("Reverse the change"), web.make_revert_url(account, change.key)
+        direct_email=EmailWithoutAccount(
+            previous, Text("Reverse the change"), web.make_revert_email_change_url(account, change.key)
         ),
     )
 
 
 def render_email_added(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """Render the notice that a linked browser account can now be opened from a mailbox."""
+    """Render the notice that a linked browser account can now be opened from a mailbox.
+
+    The result is None if the accounts are no longer linked, or there is no web interface.
+    """
     tx, web, account = context.tx, context.registry.web, AccountRef.parse(context.subject)
     person_id = people.find_person_id(tx, account)
     if web is None or person_id is None or person_id != people.find_person_id_by_address(tx, context.address):
@@ -72,5 +78,5 @@ def render_sign_in_link(context: MessageContext[UnitOfWork]) -> MessageContent:
         (Paragraph(text), ButtonRow((Button(Text("Open my inbox"), INBOX_PATH, style=ButtonStyle.PRIMARY),))),
         _get_locale(context.tx, people.find_person_id_by_address(context.tx, context.address)),
         notification_text=Text("Open your inbox in Convenor"),
-        is_sign_in=True,
+        has_sign_in_link=True,
     )

@@ -11,11 +11,16 @@ from bot.framework.commands import Command
 from bot.framework.signature import GROUP_PARAM, get_signature
 from bot.i18n import Code, LazyText, Text, join_and
 from bot.models.interactions import Reply
-from bot.rendering.phrases import join_lines, name_or_erased, text_or_erased, with_label
+from bot.rendering.phrases import (
+    format_name_or_placeholder,
+    format_text_or_erased_placeholder,
+    join_lines,
+    with_label,
+)
 from commands.general.account.views.help_topics import HelpTerm
 from storage.groups.glossary import GlossaryEntry
 
-T = TypeVar("T")
+RowT = TypeVar("RowT")
 MAX_ROWS_SHOWN_IN_FULL = 5
 """The longest list that is shown in full."""
 ROWS_SHOWN_WHEN_SHORTENED = 3
@@ -70,8 +75,12 @@ def render_glossary_definitions(definitions: Sequence[tuple[str, GlossaryEntry]]
     blocks: list[Block] = []
     for group_name, entry in definitions[:MAX_ROWS_SHOWN_IN_FULL]:
         blocks += (
-            Paragraph(with_label(Text("In {group}:", group=group_name), text_or_erased(entry.definition))),
-            Footnote(Text("Explained by {name}.", name=name_or_erased(entry.author_name))),
+            Paragraph(
+                with_label(
+                    Text("In {group}:", group=group_name), format_text_or_erased_placeholder(entry.definition)
+                )
+            ),
+            Footnote(Text("Explained by {name}.", name=format_name_or_placeholder(entry.author_name))),
         )
     return blocks
 
@@ -101,7 +110,7 @@ def render_command_help(command: type[Command]) -> Reply:
     return Reply((*blocks, *_render_example(command.example)))
 
 
-def _split_rows(rows: Sequence[T]) -> tuple[Sequence[T], Sequence[T]]:
+def _split_rows(rows: Sequence[RowT]) -> tuple[Sequence[RowT], Sequence[RowT]]:
     """Split rows into those that are shown in full and those that are only named."""
     count = len(rows) if len(rows) <= MAX_ROWS_SHOWN_IN_FULL else ROWS_SHOWN_WHEN_SHORTENED
     return rows[:count], rows[count:]

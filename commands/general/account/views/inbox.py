@@ -15,15 +15,15 @@ from bot.models.interactions import Reply
 from bot.rendering.phrases import (
     append_facilitators,
     format_inbox_title,
-    format_open_counts,
+    format_name_or_placeholder,
+    format_open_item_counts,
     format_overflow_count,
+    format_text_or_erased_placeholder,
     join_lines,
-    name_or_erased,
-    text_or_erased,
     with_group_name,
     with_label,
 )
-from bot.rendering.plain_text import list_buttons
+from bot.rendering.plain_text import list_numbered_buttons
 from bot.rendering.reply_json import deserialize_reply
 from bot.rendering.role_labels import format_deactivation_notice
 from storage.account.change_notices import ChangeNotice
@@ -122,7 +122,7 @@ def _render_group(group: GroupActivity, *, is_page: bool) -> Iterator[Block]:
         join_lines(
             make_page_link(name, address),
             append_facilitators(
-                format_open_counts(
+                format_open_item_counts(
                     group.open_poll_count, group.open_action_item_count, group.open_liaison_request_count
                 ),
                 facilitators,
@@ -168,7 +168,7 @@ def render_daily_message_blocks(
     return (*blocks, ButtonRow((Button(Text("Settings"), "settings"),)))
 
 
-def format_push_text(items: Sequence[InboxItem | Paragraph]) -> LazyText | None:
+def format_push_notification_text(items: Sequence[InboxItem | Paragraph]) -> LazyText | None:
     """Return the text of the daily message's push notification, or None to use the message's own text."""
     pending = [item for item in items if isinstance(item, InboxItem)]
     if len(pending) < 2:
@@ -188,7 +188,7 @@ def make_unreachable_warning_item() -> InboxItem:
     )
 
 
-def render_direct_message_help(advice: LazyText | None) -> Reply:
+def render_how_to_allow_direct_messages(advice: LazyText | None) -> Reply:
     """Explain how to allow direct messages, with the platform's own `advice` if it has any."""
     instructions = advice or Text(
         "Your workspace may have switched my messages off. An administrator can allow them."
@@ -206,19 +206,25 @@ def make_change_notice_item(
 
     `event_label` is the audit log's wording of the change. `group_name` is empty for the current group.
     """
-    text: LazyText = with_label(Text("{happened}:", happened=event_label), text_or_erased(notice.title))
+    text: LazyText = with_label(
+        Text("{happened}:", happened=event_label), format_text_or_erased_placeholder(notice.title)
+    )
     if notice.is_undone:
-        text = Text("{name} took this back. {change}", name=name_or_erased(notice.actor_name), change=text)
+        text = Text(
+            "{name} took this back. {change}", name=format_name_or_placeholder(notice.actor_name), change=text
+        )
     elif notice.reason:
         text = join_lines(
             text,
             Text(
-                "{name}: {text}", name=name_or_erased(notice.actor_name), text=text_or_erased(notice.reason)
+                "{name}: {text}",
+                name=format_name_or_placeholder(notice.actor_name),
+                text=format_text_or_erased_placeholder(notice.reason),
             ),
         )
     elif notice.actor_name:
-        text = join_lines(text, Text("By {name}.", name=name_or_erased(notice.actor_name)))
-    buttons = tuple(list_buttons(deserialize_reply(notice.buttons).blocks)) if notice.buttons else ()
+        text = join_lines(text, Text("By {name}.", name=format_name_or_placeholder(notice.actor_name)))
+    buttons = tuple(list_numbered_buttons(deserialize_reply(notice.buttons).blocks)) if notice.buttons else ()
     return InboxItem(
         with_group_name(group_name, text),
         buttons,

@@ -6,7 +6,7 @@ import json
 from datetime import datetime, timedelta
 
 from bot.framework.context import CommandContext
-from bot.framework.events import DatabaseRestored, EntityMissing
+from bot.framework.events import ClickedEntityNotFound, DatabaseRestored
 from bot.i18n import ShortDay, Text
 from bot.models import audit_chain
 from bot.models.members import GroupStatus
@@ -22,7 +22,7 @@ SHORT_ID_ENTITY_KINDS = ("poll", "decision", "objection", "action", "rota", "tur
 """The kinds of entity that have short ids."""
 MAX_REFRESHED_CARDS = 100
 """The number of newest cards that are refreshed in each channel."""
-LOSS_NOTICE_PERIOD = timedelta(days=90)
+LOST_ENTITY_NOTICE_PERIOD = timedelta(days=90)
 """How long after a restore a missing entity is reported as lost."""
 
 
@@ -40,7 +40,7 @@ def record_backup_restore(ctx: CommandContext[UnitOfWork], since: datetime) -> N
     for kind in SHORT_ID_ENTITY_KINDS:
         short_ids.skip_numbers_after_restore(tx, group.id, kind)
     if group.status is not GroupStatus.CLOSED:
-        ctx.emit(DatabaseRestored(since))
+        ctx.emit_event(DatabaseRestored(since))
 
 
 def announce_backup_restore(ctx: CommandContext[UnitOfWork]) -> None:
@@ -58,14 +58,16 @@ def announce_backup_restore(ctx: CommandContext[UnitOfWork]) -> None:
                 tx, audit.BACKUP_RESTORED_AUDIT_KIND, f"{group.id}/{entry.seq}", channel, entry.created_at
             )
         if recipients.list_paused(tx, group, ctx.now):
-            delivery_log.wake_coordinator_planners(tx, group.id, ctx.now, urgent=True)
+            delivery_log.schedule_coordinator_notification_planning(tx, group.id, ctx.now, urgent=True)
 
 
-def explain_missing_entity(ctx: CommandContext[UnitOfWork], event: EntityMissing) -> Text | None:
+def explain_entity_lost_in_restore(
+    ctx: CommandContext[UnitOfWork], event: ClickedEntityNotFound
+) -> Text | None:
     """Return a note that the entity was lost, if the group was recently restored from a backup."""
     if ctx.group_or_none is None:
         return None
     entry = audit.find_latest_of_kind(ctx.tx, ctx.group.id, "", audit.BACKUP_RESTORED_AUDIT_KIND)
-    if entry is None or ctx.now - entry.created_at > LOSS_NOTICE_PERIOD:
+    if entry is None or ctx.now - entry.created_at > LOST_ENTITY_NOTICE_PERIOD:
         return None
     return Text("This was lost on {day}.", day=ShortDay(entry.created_at))

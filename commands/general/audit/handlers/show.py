@@ -3,7 +3,7 @@
 import json
 
 from bot.blocks import Block, StatusLine
-from bot.errors import invalid_argument, not_found
+from bot.errors import invalid_argument_error, not_found_error
 from bot.framework.context import CommandContext
 from bot.i18n import Code, LazyText, Text, verbatim_text
 from bot.models import audit_chain, audit_export
@@ -27,11 +27,11 @@ def show_audit_log(ctx: CommandContext[UnitOfWork], command: ShowAuditLog) -> Re
     """List the newest audit entries, optionally only those about one subject or before a given number."""
     subject = command.what.upper()
     before = command.before or 2**31 - 1
-    entries = audit.list_latest(ctx.tx, ctx.group.id, subject, before, PAGE_SIZE + 1)
+    entries = audit.list_latest_entries(ctx.tx, ctx.group.id, subject, before, PAGE_SIZE + 1)
     if not entries:
         if subject:
-            raise not_found(Text("The record has no entries about {what}.", what=command.what))
-        raise not_found(Text("The record has no entries before number {before}.", before=before))
+            raise not_found_error(Text("The record has no entries about {what}.", what=command.what))
+        raise not_found_error(Text("The record has no entries before number {before}.", before=before))
     names = audit.get_participant_names(ctx.tx, ctx.group.id)
     lines = [_format_line(ctx, entry, names) for entry in entries[:PAGE_SIZE]]
     next_before = entries[PAGE_SIZE - 1].seq if len(entries) > PAGE_SIZE else None
@@ -64,7 +64,7 @@ def _describe_entry(
     if entry.kind in ctx.registry.anonymous_audit_kinds:
         actor: LazyText = Text("somebody")
     elif entry.actor_number is None:
-        is_by_other_group = audit.BY_OTHER_GROUP_FACT in json.loads(entry.body).get("facts", ())
+        is_by_other_group = audit.BY_OTHER_GROUP_FACT_NAME in json.loads(entry.body).get("facts", ())
         actor = Text("Another group") if is_by_other_group else Text("Convenor")
     else:
         name = names.get(entry.actor_number, "")
@@ -97,9 +97,11 @@ def verify_audit_log(ctx: CommandContext[UnitOfWork], command: VerifyAuditLog) -
             )
         )
     if fingerprint is None:
-        raise invalid_argument("fingerprint", views.INCOMPLETE_HASH_TEXT)
+        raise invalid_argument_error("fingerprint", views.INCOMPLETE_HASH_ERROR_TEXT)
     if entry is None:
-        raise not_found(Text("No entry has this fingerprint. If it is right, somebody changed the record."))
+        raise not_found_error(
+            Text("No entry has this fingerprint. If it is right, somebody changed the record.")
+        )
     return Reply(views.render_verification(result, views.render_hash_search_result(entry)))
 
 
@@ -123,7 +125,7 @@ def _render_page(
     )
     latest = [
         entry
-        for entry in audit.list_latest(ctx.tx, group.id, limit=MAX_SCANNED_ENTRIES)
+        for entry in audit.list_latest_entries(ctx.tx, group.id, limit=MAX_SCANNED_ENTRIES)
         if _is_listed(ctx, entry, hidden)
     ]
     entries = [(entry, *_describe_entry(ctx, entry, names)) for entry in latest[:PAGE_SIZE]]
@@ -140,7 +142,7 @@ def _export_log(ctx: CommandContext[UnitOfWork]) -> str:
         )
         for entry in audit.iter_entries(tx, group.id)
     )
-    return audit_export.format_audit_file(group.name, audit.get_head(tx, group.id)[1], bodies)
+    return audit_export.format_audit_file(group.name, audit.get_chain_head(tx, group.id)[1], bodies)
 
 
 def _get_hidden_short_ids(ctx: CommandContext[UnitOfWork]) -> set[str]:
@@ -158,7 +160,7 @@ def _is_listed(ctx: CommandContext[UnitOfWork], entry: audit.AuditEntry, hidden:
     Outsiders see only the kinds of entry that are exported or anonymous.
     """
     if (
-        ctx.is_outsider
+        ctx.sees_only_public_content
         and entry.kind not in ctx.registry.public_audit_kinds | ctx.registry.anonymous_audit_kinds
     ):
         return False

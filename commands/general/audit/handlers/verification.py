@@ -12,7 +12,7 @@ from commands.general.audit.models import AuditLogDamage
 from storage import audit
 from storage.session import UnitOfWork
 
-MAX_ENTRIES_ALWAYS_VERIFIED = 2000
+MAX_ENTRIES_FOR_UNCACHED_VERIFICATION = 2000
 """A log of up to this size is verified in full every time, which takes less than a tenth of a second."""
 FULL_CHECK_INTERVAL = timedelta(hours=1)
 """How often a longer log is verified in full. In between, only new entries are verified."""
@@ -32,6 +32,8 @@ _cached_checks: dict[str, _CachedCheck] = {}
 def check_integrity(ctx: CommandContext[UnitOfWork]) -> audit_chain.ValidChain | AuditLogDamage:
     """Verify the hash chain, its stored head, and the columns and personal values that belong to each entry.
 
+    A long log is verified in full at most once an hour. In between, only its new entries are.
+
     Returns:
         The valid chain, or the first damaged entry.
     """
@@ -45,7 +47,7 @@ def check_integrity(ctx: CommandContext[UnitOfWork]) -> audit_chain.ValidChain |
     )
     if isinstance(chain, audit_chain.BrokenChain):
         return AuditLogDamage(chain.first_broken_seq)
-    count, head = audit.get_head(tx, group.id)
+    count, head = audit.get_chain_head(tx, group.id)
     # A truncated log is still a valid chain, but its head differs from the one that the group stores.
     if (chain.entry_count, chain.head_hash) != (count, head):
         return AuditLogDamage(min(chain.entry_count, count) + 1)
@@ -63,11 +65,13 @@ def _find_cached_check(ctx: CommandContext[UnitOfWork]) -> _CachedCheck | None:
     cached = _cached_checks.get(ctx.group.key)
     if (
         cached is None
-        or cached.chain.entry_count <= MAX_ENTRIES_ALWAYS_VERIFIED
+        or cached.chain.entry_count <= MAX_ENTRIES_FOR_UNCACHED_VERIFICATION
         or not cached.full_check_at <= ctx.now < cached.full_check_at + FULL_CHECK_INTERVAL
     ):
         return None
-    is_unchanged = audit.find_hash(ctx.tx, ctx.group.id, cached.chain.entry_count) == cached.chain.head_hash
+    is_unchanged = (
+        audit.find_entry_hash(ctx.tx, ctx.group.id, cached.chain.entry_count) == cached.chain.head_hash
+    )
     return cached if is_unchanged else None
 
 

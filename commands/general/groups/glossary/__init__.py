@@ -14,7 +14,7 @@ feature = Feature[UnitOfWork](
     name="glossary",
     description=Text("words that the group has explained"),
     commands=(
-        Handler(commands.ListGlossaryEntries, handlers.list_glossary_entries),
+        Handler(commands.ListGlossaryEntries, handlers.show_glossary),
         Handler(
             commands.AddGlossaryEntry,
             handlers.add_glossary_entry,
@@ -35,16 +35,16 @@ feature = Feature[UnitOfWork](
             undo=handlers.undo_glossary_change,
         ),
     ),
-    entities=(
+    entity_lookups=(
         EntityLookup(
             commands.GLOSSARY_ENTITY,
             lookup.get_glossary_entry,
             lookup.suggest_glossary_entries,
             lambda entry: str(entry.term),
-            choice_prompt=Text("Which word do you mean?"),
+            which_entity_question=Text("Which word do you mean?"),
         ),
     ),
-    hooks=(hooks.group_page(handlers.render_glossary_link),),
+    hooks=(hooks.group_page_section_hook(handlers.render_glossary_link),),
     audit_descriptions={
         "glossary.added": Text("Word explained"),
         "glossary.changed": Text("Meaning of a word changed"),

@@ -9,12 +9,12 @@ from datetime import datetime
 from typing import Any, Final
 
 from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, Paragraph, StatusLine, make_button
-from bot.errors import CommandError, invalid_argument, require_change
+from bot.errors import CommandError, invalid_argument_error, require_change
 from bot.framework.buttons import make_next_page_button
 from bot.framework.context import CommandContext
 from bot.framework.feature import passes_guard
 from bot.framework.permissions import can_use_command
-from bot.framework.quotas import DailyQuota, require_quota
+from bot.framework.quotas import DailyQuota, require_remaining_quota
 from bot.framework.signature import get_signature
 from bot.framework.undo import make_undo_buttons, render_undoable_change, undo_conflict_error
 from bot.i18n import Code, Text, verbatim_text
@@ -55,9 +55,9 @@ def add_glossary_entry(ctx: CommandContext[UnitOfWork], command: AddGlossaryEntr
     """
     word = command.word.rstrip(":= ")
     if not any(map(str.isalnum, word)):
-        raise invalid_argument("word", Text("A name needs letters or numbers."))
+        raise invalid_argument_error("word", Text("A name needs letters or numbers."))
     if len(word) > MAX_TERM_LENGTH:
-        raise invalid_argument(
+        raise invalid_argument_error(
             "word",
             Text("Your text has {length} characters. {most} fit.", length=len(word), most=MAX_TERM_LENGTH),
         )
@@ -100,8 +100,8 @@ def _save_entry(
     meaning: str,
     before: GlossaryEntry | None,
 ) -> Reply:
-    require_quota(ctx, DAILY_EDIT_QUOTA)
-    glossary.save_entry(ctx.tx, ctx.group.id, key, word, meaning, ctx.membership.number, ctx.now)
+    require_remaining_quota(ctx, DAILY_EDIT_QUOTA)
+    glossary.save_entry(ctx.tx, ctx.group.id, key, word, meaning, ctx.membership.participant_number, ctx.now)
     _log_change(ctx, "glossary.changed" if before else "glossary.added", word, meaning)
     saved = StatusLine(Text("Saved:"), Text("{word}: {meaning}", word=word, meaning=meaning))
     hint = Paragraph(Text("Everybody finds it in the glossary, and with {help}.", help=Code(f"/help {word}")))
@@ -161,7 +161,7 @@ def customize_edit_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str,
     )
 
 
-def list_glossary_entries(ctx: CommandContext[UnitOfWork], command: ListGlossaryEntries) -> Reply:
+def show_glossary(ctx: CommandContext[UnitOfWork], command: ListGlossaryEntries) -> Reply:
     """List or search the glossary. An exact match is shown alone, with buttons to edit or remove it."""
     entries, group = glossary.list_entries(ctx.tx, ctx.group.id, ctx.visible_since), ctx.group
     exact = [entry for entry in entries if entry.normalized_term == glossary.normalize_term(command.search)]

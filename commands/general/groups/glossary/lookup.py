@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from bot.blocks import make_button
-from bot.errors import not_found
+from bot.errors import not_found_error
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
 from bot.i18n import Text, verbatim_text
@@ -27,7 +27,7 @@ def get_glossary_entry(ctx: CommandContext[UnitOfWork], text: str, is_key: bool)
     """
     entry = (glossary.find_by_key if is_key else glossary.find_by_term)(ctx.tx, ctx.group.id, text)
     if entry is None:
-        raise not_found(
+        raise not_found_error(
             Text("I cannot find this word."),
             make_button(Text("Glossary"), ListGlossaryEntries.path, ctx.group.id),
         )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.errors import permission_denied
+from bot.errors import permission_denied_error
 from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.members import Role
@@ -14,6 +14,9 @@ def require_can_edit_entry(ctx: CommandContext[UnitOfWork], entry: GlossaryEntry
     """Check that the caller wrote the glossary entry or is at least a facilitator."""
     membership = ctx.membership_or_none
     if membership is None or (
-        membership.number != entry.author_number and membership.effective_role.rank < Role.FACILITATOR.rank
+        membership.participant_number != entry.author_number
+        and membership.effective_role.rank < Role.FACILITATOR.rank
     ):
-        raise permission_denied(Text("Only {name} or a facilitator can change this.", name=entry.author_name))
+        raise permission_denied_error(
+            Text("Only {name} or a facilitator can change this.", name=entry.author_name)
+        )

@@ -8,8 +8,8 @@ from typing import Any
 
 from bot.addresses import ChannelRef
 from bot.blocks import Paragraph
-from bot.errors import CommandError, FormRequired, not_found, permission_denied
-from bot.framework.buttons import make_inverse_command_buttons
+from bot.errors import CommandError, FormRequired, not_found_error, permission_denied_error
+from bot.framework.buttons import make_undo_buttons_for_inverse_command
 from bot.framework.context import CommandContext
 from bot.framework.delivery_status import can_be_posted_again, explain_delivery_failure
 from bot.framework.events import ChannelAdded
@@ -17,10 +17,10 @@ from bot.i18n import Bold, Plural, Text, join_and
 from bot.models.interactions import Form, FormField, Reply, RequestSource
 from bot.models.members import GroupStatus
 from commands.general.groups import views
-from commands.general.groups.commands import ChannelChange, ManageChannels, ResendFailedMessages
+from commands.general.groups.commands import ChannelChangeChoice, ManageChannels, ResendFailedMessages
 from commands.general.groups.handlers import mailing_lists
 from commands.general.groups.lookup import list_group_channels
-from commands.general.groups.notifications import CHANNEL_RELEASED_MESSAGE
+from commands.general.groups.notifications import CHANNEL_REMOVED_BY_ADMIN_MESSAGE
 from commands.general.groups.permissions import require_usable_channel
 from storage import audit
 from storage.digests import pinned_card
@@ -34,19 +34,25 @@ def manage_channels(ctx: CommandContext[UnitOfWork], command: ManageChannels) ->
     """Add or remove a channel, or list the group's channels if no change is requested.
 
     Typing the command in a channel that has no group adds that channel.
+
+    A mailing list is first asked for consent, and in the browser a form opens to enter its address.
     """
     owner = groups.find_by_channel(ctx.tx, str(ctx.request.channel.without_thread))
     is_own_channel = owner is not None and owner.id == ctx.group.id
-    if command.change is ChannelChange.REMOVE:
+    if command.change is ChannelChangeChoice.REMOVE:
         return _remove_channel(ctx, command.home or ctx.request.channel.without_thread)
-    if command.change is ChannelChange.ADD and command.home is not None and command.home.is_mailing_list:
+    if (
+        command.change is ChannelChangeChoice.ADD
+        and command.home is not None
+        and command.home.is_mailing_list
+    ):
         return mailing_lists.request_list_consent(ctx, command.home)
     on_web = not ctx.tx.capabilities.get(ctx.request.channel).has_channels
     if (
-        command.change is ChannelChange.ADD and on_web
+        command.change is ChannelChangeChoice.ADD and on_web
     ):  # A web page cannot be added, so ask for a mailing list.
         raise FormRequired(ManageChannels.path)
-    if command.change is ChannelChange.ADD or (
+    if command.change is ChannelChangeChoice.ADD or (
         ctx.request.source is not RequestSource.CLICK and owner is None and not on_web
     ):
         return _add_channel(ctx)
@@ -64,7 +70,7 @@ def manage_channels(ctx: CommandContext[UnitOfWork], command: ManageChannels) ->
 
 def customize_channel_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form) -> Form:
     """Replace the form's fields by a single email address when a mailing list is being added."""
-    if arguments.get("change") is not ChannelChange.ADD:
+    if arguments.get("change") is not ChannelChangeChoice.ADD:
         return form
     error = next((field.error for field in form.fields if field.name == "home"), None)
     address = FormField(
@@ -87,10 +93,10 @@ def _remove_channel(ctx: CommandContext[UnitOfWork], ref: ChannelRef) -> Reply:
     mailing list and the group has a web page. A workspace administrator can free any channel.
     """
     tx, group, channels = ctx.tx, ctx.group, list_group_channels(ctx)
-    channel = next((candidate for candidate in channels if candidate.ref == ref), None)
+    channel = next((candidate for candidate in channels if candidate.channel_ref == ref), None)
     if channel is None:
         names = join_and(*(candidate.label for candidate in channels))
-        raise not_found(
+        raise not_found_error(
             Text("{group} does not meet there. Its channels: {names}.", group=group.name, names=names)
         )
     if len(channels) == 1 and ctx.is_coordinator and not (ref.is_mailing_list and group.slug):
@@ -98,7 +104,9 @@ def _remove_channel(ctx: CommandContext[UnitOfWork], ref: ChannelRef) -> Reply:
             Text("This is the only channel of {group}. Add another one first.", group=group.name)
         )
     if ctx.is_coordinator:
-        offices.require_no_pending_vote(ctx)  # This may be the only channel where voters see that poll.
+        offices.require_no_pending_office_vote(
+            ctx
+        )  # This may be the only channel where voters see that poll.
     for member in memberships.list_current(tx, group.id) if ctx.is_coordinator else ():
         is_protected = offices.is_removable_only_by_vote(ctx, member) and not member.started_by_email
         if is_protected and sync_state.has_left_group(
@@ -109,7 +117,9 @@ def _remove_channel(ctx: CommandContext[UnitOfWork], ref: ChannelRef) -> Reply:
     if ctx.is_coordinator:
         _log_channel_change(ctx, "removed", str(ref))
         undo_buttons = (
-            make_inverse_command_buttons(ManageChannels.path, *group.button_values, ("change", "add"))
+            make_undo_buttons_for_inverse_command(
+                ManageChannels.path, *group.button_values, ("change", "add")
+            )
             if ref == ctx.request.channel.without_thread
             else ()
         )
@@ -125,7 +135,9 @@ def _remove_channel(ctx: CommandContext[UnitOfWork], ref: ChannelRef) -> Reply:
         facts={"home": str(ref)},
         personal={"name": (ctx.generate_key(), ctx.request.platform_info.name)},
     )
-    outbox.enqueue_message(tx, CHANNEL_RELEASED_MESSAGE, f"{group.id}/{entry_number}", str(ref), ctx.now)
+    outbox.enqueue_message(
+        tx, CHANNEL_REMOVED_BY_ADMIN_MESSAGE, f"{group.id}/{entry_number}", str(ref), ctx.now
+    )
     return Reply.from_text(
         Text("{group} no longer meets in {channel}.", group=group.name, channel=channel.label)
     )
@@ -135,7 +147,9 @@ def _add_channel(ctx: CommandContext[UnitOfWork]) -> Reply:
     tx, group, origin = ctx.tx, ctx.group, ctx.request.channel
     channel, platform_info = str(origin.without_thread), ctx.request.platform_info
     if not ctx.is_coordinator:
-        raise permission_denied(Text("Only a coordinator of {group} can add a channel.", group=group.name))
+        raise permission_denied_error(
+            Text("Only a coordinator of {group} can add a channel.", group=group.name)
+        )
     if origin.is_private:
         raise CommandError(Text("A group meets in a channel. Type this in the channel that you want to add."))
     require_usable_channel(ctx)
@@ -151,19 +165,24 @@ def _add_channel(ctx: CommandContext[UnitOfWork]) -> Reply:
     _log_channel_change(ctx, "added", channel)
     dead_letters.retry_dead_letters(tx, channel, ctx.now)
     pinned_card.enqueue_pinned_card(tx, group.id, channel, ctx.now)
-    ctx.emit(ChannelAdded(channel))
+    ctx.emit_event(ChannelAdded(channel))
     added = Text(
         "{added} this channel. Polls of {group} appear here, too.",
         added=Bold(Text("Added:")),
         group=group.name,
     )
-    return Reply((Paragraph(added), *views.render_missing_permissions(platform_info)))
+    return Reply((Paragraph(added), *views.render_missing_bot_permissions(platform_info)))
 
 
 def _log_channel_change(ctx: CommandContext[UnitOfWork], change: str, channel: str) -> None:
     facts = {"change": change, "home": channel}
     audit.append_entry(
-        ctx.tx, ctx.group.id, "group.channels_changed", ctx.now, actor=ctx.membership.number, facts=facts
+        ctx.tx,
+        ctx.group.id,
+        "group.channels_changed",
+        ctx.now,
+        actor=ctx.membership.participant_number,
+        facts=facts,
     )
 
 

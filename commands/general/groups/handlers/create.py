@@ -8,14 +8,22 @@ from dataclasses import replace
 from typing import Any
 
 from bot.addresses import ChannelRef
-from bot.errors import CommandError, FieldError, FormRequired, permission_denied
+from bot.errors import CommandError, FieldError, FormRequired, permission_denied_error
 from bot.framework.context import CommandContext
 from bot.framework.events import GroupCreated
 from bot.framework.member_events import RoleMappingAdded
 from bot.i18n import Code, Text
 from bot.i18n.catalog import negotiate_language, translate_text
-from bot.models.charters import OVERRIDE_CITATION, Charter
-from bot.models.interactions import FieldType, Form, FormField, Reply, RequestSource, Suggestion, UserGroup
+from bot.models.charters import GROUP_OVERRIDE_CITATION, Charter
+from bot.models.interactions import (
+    FieldType,
+    Form,
+    FormField,
+    PlatformUserGroup,
+    Reply,
+    RequestSource,
+    Suggestion,
+)
 from bot.models.members import (
     DEFAULT_STAKEHOLDER_NAMES,
     SELECTABLE_STAKEHOLDER_NAMES,
@@ -24,7 +32,7 @@ from bot.models.members import (
     JoinMethod,
     JoinPolicy,
     Role,
-    get_own_timezone,
+    get_personal_timezone,
 )
 from bot.models.notifications import DAY
 from bot.parse import quorum
@@ -77,7 +85,7 @@ def create_group(ctx: CommandContext[UnitOfWork], command: CreateGroup) -> Reply
     if command.turnout == quorum.CUSTOM_QUORUM_PLACEHOLDER and not errors:
         raise FormRequired(CreateGroup.path, {**ctx.request.arguments, "turnout": "another"})
     # The locale's time zone may come from another group, so it is not used.
-    timezone = command.zone or get_own_timezone(ctx.person, ctx.request.platform_info) or "UTC"
+    timezone = command.zone or get_personal_timezone(ctx.person, ctx.request.platform_info) or "UTC"
     language = command.language or negotiate_language(ctx.locale.language)
     roles = _resolve_roles(ctx, command, errors)
     stakeholders = _resolve_stakeholders(ctx, command, language, errors)
@@ -100,7 +108,7 @@ def create_group(ctx: CommandContext[UnitOfWork], command: CreateGroup) -> Reply
     overrides = ""
     if command.turnout not in (None, quorum.DEFAULT_QUORUM):
         charter, overrides = (
-            charter.with_setting("", "turnout", command.turnout, OVERRIDE_CITATION),
+            charter.with_setting("", "turnout", command.turnout, GROUP_OVERRIDE_CITATION),
             f"turnout={command.turnout}",
         )
     charter_json = json.dumps(charter.to_json(), ensure_ascii=False, sort_keys=True)
@@ -143,10 +151,10 @@ def create_group(ctx: CommandContext[UnitOfWork], command: CreateGroup) -> Reply
     )
     if roles:
         groups.get_group_row(tx, group_id).join_policy = join_policy
-    ctx.emit(GroupCreated(group_id, timezone))
+    ctx.emit_event(GroupCreated(group_id, timezone))
     for channel_address in groups.list_channel_addresses(tx, group_id):
         pinned_card.enqueue_pinned_card(tx, group_id, channel_address, ctx.now)
-    address = origin.channel if create_on_web.is_on_web(ctx) else ""
+    address = origin.channel if create_on_web.is_request_from_browser(ctx) else ""
     groups.get_group_row(tx, group_id).slug = address
     group = Group(
         group_id,
@@ -168,7 +176,7 @@ def create_group(ctx: CommandContext[UnitOfWork], command: CreateGroup) -> Reply
     membership = tx.load_caller_info(ctx.account, origin, group_id).membership
     for role in roles:
         event = RoleMappingAdded(role, role.name.removeprefix("@"))
-        replace(ctx, group_or_none=group, membership_or_none=membership).emit(event)
+        replace(ctx, group_or_none=group, membership_or_none=membership).emit_event(event)
     voter_count = voter_rolls.count_eligible_voters(tx, group_id).total() if roles else None
     reply = views.render_group_created(group, ctx.request.platform_info, voter_count)
     group_context = tx.load_caller_info(ctx.account, origin, group_id)
@@ -180,8 +188,8 @@ def create_group(ctx: CommandContext[UnitOfWork], command: CreateGroup) -> Reply
 
 def _make_target_context(ctx: CommandContext[UnitOfWork], command: CreateGroup) -> CommandContext[UnitOfWork]:
     """Return a context whose channel is the one in which the group will be created."""
-    if create_on_web.is_on_web(ctx):
-        return create_on_web.make_new_group_page_context(ctx, command.name)
+    if create_on_web.is_request_from_browser(ctx):
+        return create_on_web.make_context_for_new_group_page(ctx, command.name)
     return _use_picked_channel(ctx, command.channel)
 
 
@@ -201,7 +209,9 @@ def _can_pick_channel(ctx: CommandContext[UnitOfWork]) -> bool:
 
 def _require_creation_quota(ctx: CommandContext[UnitOfWork]) -> None:
     created_count = (
-        0 if ctx.person.id is None else groups.count_created_since(ctx.tx, ctx.person.id, ctx.now - DAY)
+        0
+        if ctx.person.id is None
+        else groups.count_created_by_person_since(ctx.tx, ctx.person.id, ctx.now - DAY)
     )
     if created_count >= MAX_GROUPS_CREATED_PER_DAY and ctx.registry.enforces_quotas:
         raise CommandError(
@@ -224,16 +234,16 @@ def _check_channel_available(ctx: CommandContext[UnitOfWork]) -> Group | None:
             Text("{group} meets in this channel. Start yours in another one.", group=owner.name)
         )
     if not ctx.request.platform_info.can_create_group:
-        raise permission_denied(Text("Only people who can manage this channel can start a group here."))
+        raise permission_denied_error(Text("Only people who can manage this channel can start a group here."))
     require_usable_channel(ctx)
     return owner
 
 
 def _resolve_roles(
     ctx: CommandContext[UnitOfWork], command: CreateGroup, errors: list[FieldError]
-) -> list[UserGroup]:
+) -> list[PlatformUserGroup]:
     """Return the platform roles and user groups named as stakeholder groups. Only their members can vote."""
-    user_groups, roles = ctx.request.platform_info.user_groups, list[UserGroup]()
+    user_groups, roles = ctx.request.platform_info.user_groups, list[PlatformUserGroup]()
     for name in _split_stakeholder_names(command):
         role = user_groups.get(name)
         if role is not None and role.platform_role_id:
@@ -268,7 +278,9 @@ def _resolve_stakeholders(
     wanted = wanted or tuple(list_invited_stakeholders(command.people)[:MAX_STAKEHOLDER_GROUPS])
     if not wanted and command.rules in (CharterPresetChoice.MAJORITY, CharterPresetChoice.CONSENT):
         return []
-    can_open_form = ctx.request.source is RequestSource.FORM and not create_on_web.is_on_web(ctx)
+    can_open_form = ctx.request.source is RequestSource.FORM and not create_on_web.is_request_from_browser(
+        ctx
+    )
     if not wanted and command.rules is CharterPresetChoice.BALANCED and can_open_form and not errors:
         raise FormRequired(CreateGroup.path, ctx.request.arguments)
     changes = plan_stakeholder_changes(
@@ -278,7 +290,7 @@ def _resolve_stakeholders(
         MAX_STAKEHOLDER_NAME_LENGTH,
     )
     errors += [FieldError("stakeholders", message) for message in changes.errors]
-    return [stakeholder.name for stakeholder in changes.stakeholders]
+    return [stakeholder.name for stakeholder in changes.resulting_stakeholders]
 
 
 # Forms
@@ -291,7 +303,7 @@ def customize_create_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[st
     The second asks for the stakeholder groups under balanced rules, and for a quorum that the menu does not
     offer.
     """
-    if create_on_web.is_on_web(ctx):
+    if create_on_web.is_request_from_browser(ctx):
         return create_on_web.customize_web_form(ctx, arguments, form)
     can_pick_channel, channel = _can_pick_channel(ctx), arguments.get("channel", "")
     if channel or not can_pick_channel:
@@ -301,7 +313,9 @@ def customize_create_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[st
     # The second form can correct neither the name nor the city.
     is_first_step_valid = bool(name) and not validate_group_name(ctx, name) and not is_city_invalid
     raw_quorum = ctx.request.arguments.get("turnout", "")
-    quorum_fields = (quorum.make_number_field(raw_quorum),) if quorum.needs_number_field(raw_quorum) else ()
+    quorum_fields = (
+        (quorum.make_custom_quorum_field(raw_quorum),) if quorum.needs_custom_quorum_field(raw_quorum) else ()
+    )
     if (
         is_first_step_valid
         and arguments.get("rules") is CharterPresetChoice.BALANCED
@@ -317,13 +331,13 @@ def customize_create_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[st
         and arguments.get("turnout") in (None, quorum.CUSTOM_QUORUM_PLACEHOLDER)
     ):
         return replace(form, fields=quorum_fields)
-    timezone = get_own_timezone(ctx.person, ctx.request.platform_info)
+    timezone = get_personal_timezone(ctx.person, ctx.request.platform_info)
     fields = tuple(
         _prefill_field(ctx, field) for field in form.fields if field.name != "zone" or not timezone
     )
     fields = (
         *(field for field in fields if field.name != "turnout"),
-        *(quorum_fields or (quorum.make_menu_field(arguments.get("turnout")),)),
+        *(quorum_fields or (quorum.make_quorum_menu_field(arguments.get("turnout")),)),
     )
     if ctx.request.platform_info.has_role_picker:
         fields = (

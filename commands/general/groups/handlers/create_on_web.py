@@ -10,18 +10,18 @@ from typing import Any
 from bot.addresses import ChannelRef
 from bot.blocks import Button, ButtonRow, ButtonStyle, Paragraph, make_button
 from bot.dates.timezones import get_timezone
-from bot.errors import CommandError, FieldError, permission_denied
+from bot.errors import CommandError, FieldError, permission_denied_error
 from bot.framework.buttons import make_page_link
 from bot.framework.context import CommandContext
 from bot.i18n import Bold, Text
 from bot.models.interactions import FieldType, Form, FormField, Reply
-from bot.models.members import get_own_timezone
+from bot.models.members import get_personal_timezone
 from bot.models.notifications import get_evening_in_a_week
 from bot.parse import quorum
 from commands.general.groups.commands import (
     DESCRIPTION_LABEL,
     MAX_DESCRIPTION_LENGTH,
-    MAX_FIRST_QUESTION_LENGTH,
+    MAX_FIRST_POLL_QUESTION_LENGTH,
     MAX_INVITEE_LIST_LENGTH,
     TIMEZONE_CITY_HINT,
     CharterPresetChoice,
@@ -31,16 +31,16 @@ from commands.general.groups.rules import is_valid_page_slug, make_page_slug
 from storage.groups import groups
 from storage.session import UnitOfWork
 
-MAX_GROUPS_WITHOUT_OTHER_MEMBERS = 3
+MAX_UNJOINED_GROUPS_PER_CREATOR = 3
 """Groups that a person can have created without anybody else having joined them."""
 
 
-def is_on_web(ctx: CommandContext[UnitOfWork]) -> bool:
+def is_request_from_browser(ctx: CommandContext[UnitOfWork]) -> bool:
     """Return whether the request comes from a platform on which groups have pages instead of channels."""
-    return ctx.tx.capabilities.get(ctx.request.channel).has_pages
+    return ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages
 
 
-def make_new_group_page_context(ctx: CommandContext[UnitOfWork], name: str) -> CommandContext[UnitOfWork]:
+def make_context_for_new_group_page(ctx: CommandContext[UnitOfWork], name: str) -> CommandContext[UnitOfWork]:
     """Return a context whose channel is an unused page for a group with this name.
 
     The caller's email address is stored if it was not yet.
@@ -66,9 +66,9 @@ def make_new_group_page_context(ctx: CommandContext[UnitOfWork], name: str) -> C
 
 def _require_can_create(ctx: CommandContext[UnitOfWork]) -> None:
     if not ctx.request.platform_info.can_create_group:
-        raise permission_denied(Text("Groups here are started by people who belong to one."))
+        raise permission_denied_error(Text("Groups here are started by people who belong to one."))
     solo_count = 0 if ctx.person.id is None else groups.count_created_without_members(ctx.tx, ctx.person.id)
-    if solo_count >= MAX_GROUPS_WITHOUT_OTHER_MEMBERS:
+    if solo_count >= MAX_UNJOINED_GROUPS_PER_CREATOR:
         raise CommandError(
             Text("Nobody has joined {n} of your groups yet. Invite people there first.", n=solo_count)
         )
@@ -105,7 +105,7 @@ def open_first_poll_and_invite(ctx: CommandContext[UnitOfWork], command: CreateG
         reply = _invoke_command(ctx, "people", "member import", list=command.people, **send)
         if not command.send:
             return reply
-    if reply is None and is_on_web(ctx):
+    if reply is None and is_request_from_browser(ctx):
         ask_button = Button(Text("Ask a first question"), "poll open", group_payload, ButtonStyle.PRIMARY)
         return Reply.from_text(
             ready.text, ask_button, Button(Text("Invite people"), "member import", group_payload)
@@ -115,7 +115,7 @@ def open_first_poll_and_invite(ctx: CommandContext[UnitOfWork], command: CreateG
 
 def _render_stakeholder_prompt(ctx: CommandContext[UnitOfWork]) -> tuple[ButtonRow, ...]:
     """Offer the founder a button to choose a stakeholder group, since they do not belong to one yet."""
-    if not is_on_web(ctx) or not groups.list_open_stakeholders(ctx.tx, ctx.group.id):
+    if not is_request_from_browser(ctx) or not groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id):
         return ()
     return (
         ButtonRow(
@@ -146,7 +146,7 @@ def customize_web_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, 
         submit = Text("Start and invite") if arguments.get("people") else Text("Start group")
         title = Text("Start {group}", group=arguments.get("name", ""))
         has_timezone = arguments.get("zone") or (
-            not city.value and get_own_timezone(ctx.person, ctx.request.platform_info)
+            not city.value and get_personal_timezone(ctx.person, ctx.request.platform_info)
         )
         return replace(
             form, title=title, subtitle=title, submit_label=submit, fields=() if has_timezone else (city,)
@@ -156,7 +156,7 @@ def customize_web_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, 
         "ask",
         Text("First question"),
         hint=Text("It stands in the invitation."),
-        max_length=MAX_FIRST_QUESTION_LENGTH,
+        max_length=MAX_FIRST_POLL_QUESTION_LENGTH,
     )
     people_field = FormField(
         "people",
@@ -183,9 +183,9 @@ def customize_web_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, 
         question_field,
         people_field,
         replace(rules, value=rules.value or CharterPresetChoice.MAJORITY.value),
-        quorum.make_number_field(raw_quorum)
-        if quorum.needs_number_field(raw_quorum)
-        else quorum.make_menu_field(arguments.get("turnout")),
+        quorum.make_custom_quorum_field(raw_quorum)
+        if quorum.needs_custom_quorum_field(raw_quorum)
+        else quorum.make_quorum_menu_field(arguments.get("turnout")),
         *stakeholders,
         *((city,) if city.value else ()),
     )

@@ -8,14 +8,14 @@ from __future__ import annotations
 from datetime import timedelta
 
 from bot.addresses import ChannelRef
-from bot.errors import CommandError, not_found, permission_denied
+from bot.errors import CommandError, not_found_error, permission_denied_error
 from bot.framework.context import CommandContext
 from bot.framework.events import ChannelAdded
 from bot.i18n import Bold, LongDate, Text
 from bot.models.interactions import Reply
 from bot.models.members import GroupStatus
 from bot.ports import EmailQuota
-from commands.general.groups.commands import AllowMailingList
+from commands.general.groups.commands import ConfirmMailingList
 from commands.general.groups.notifications import MAILING_LIST_CONSENT_MESSAGE
 from storage import audit
 from storage.engine import outbox
@@ -54,7 +54,9 @@ def request_list_consent(ctx: CommandContext[UnitOfWork], channel: ChannelRef) -
         EmailQuota.NEW_GROUP_INVITATIONS, ctx.now, 1, ctx.person.id
     ):
         raise CommandError(Text("This server writes to no more new addresses today. Try again tomorrow."))
-    mailing_lists.save_request(tx, address, ctx.generate_key(), ctx.group.id, ctx.membership.number, ctx.now)
+    mailing_lists.save_request(
+        tx, address, ctx.generate_key(), ctx.group.id, ctx.membership.participant_number, ctx.now
+    )
     outbox.enqueue_message(tx, MAILING_LIST_CONSENT_MESSAGE, address, str(channel), ctx.now)
     text = Text(
         "I have asked {address}. Nothing else goes there until a coordinator opens the link in my e-mail.",
@@ -63,7 +65,7 @@ def request_list_consent(ctx: CommandContext[UnitOfWork], channel: ChannelRef) -
     return Reply.from_text(text)
 
 
-def allow_mailing_list(ctx: CommandContext[UnitOfWork], command: AllowMailingList) -> Reply:
+def confirm_mailing_list(ctx: CommandContext[UnitOfWork], command: ConfirmMailingList) -> Reply:
     """Add a mailing list to the group that asked for it, given the code that was sent to the list.
 
     Raises:
@@ -73,20 +75,25 @@ def allow_mailing_list(ctx: CommandContext[UnitOfWork], command: AllowMailingLis
     tx = ctx.tx
     request = mailing_lists.find_by_code(tx, command.code.strip())
     if request is None or ctx.now > request.requested_at + CONSENT_CODE_LIFETIME:
-        raise not_found(Text("This code is wrong, or older than 7 days."))
+        raise not_found_error(Text("This code is wrong, or older than 7 days."))
     ctx = ctx.for_group(tx.load_caller_info(ctx.account, ctx.request.channel, request.group_id))
     if not ctx.is_coordinator:
-        raise permission_denied(Text("Only a coordinator of {group} can agree.", group=ctx.group.name))
+        raise permission_denied_error(Text("Only a coordinator of {group} can agree.", group=ctx.group.name))
     channel = str(ChannelRef.for_email_recipient(request.address))
     if not groups.add_channel(tx, ctx.group.id, channel, ctx.now, request.address):
         raise CommandError(Text("Another group posts on this mailing list."))
-    recipients.set_owner(tx, RecipientKind.MAILING_LIST, channel, ctx.membership.number)
+    recipients.set_owner(tx, RecipientKind.MAILING_LIST, channel, ctx.membership.participant_number)
     mailing_lists.delete_request(tx, request.address)
     facts = {"change": "added", "home": channel}
     audit.append_entry(
-        tx, ctx.group.id, "group.channels_changed", ctx.now, actor=ctx.membership.number, facts=facts
+        tx,
+        ctx.group.id,
+        "group.channels_changed",
+        ctx.now,
+        actor=ctx.membership.participant_number,
+        facts=facts,
     )
-    ctx.emit(ChannelAdded(channel))
+    ctx.emit_event(ChannelAdded(channel))
     added = Text(
         "{added} {address}. Polls of {group} appear there, too.",
         added=Bold(Text("Added:")),

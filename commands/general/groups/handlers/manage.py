@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.blocks import Button, Heading, Paragraph, make_button
-from bot.errors import FormRequired, permission_denied
+from bot.errors import FormRequired, permission_denied_error
 from bot.framework.buttons import make_command_menu
 from bot.framework.commands import Menu
 from bot.framework.context import CommandContext
@@ -12,7 +12,7 @@ from bot.framework.permissions import list_menu_buttons
 from bot.i18n import Text, verbatim_text
 from bot.models.interactions import Reply
 from bot.models.members import GroupStatus, Role
-from commands.general.groups.commands import CreateGroup, ManageGroup
+from commands.general.groups.commands import CreateGroup, ShowManageMenu
 from storage.groups import groups
 from storage.groups.groups import JoinedGroup
 from storage.session import UnitOfWork
@@ -26,8 +26,10 @@ _ADMINISTRATOR_COMMANDS = ("member list", "group home")
 """The commands with which a workspace administrator appoints a coordinator or frees a channel."""
 
 
-def show_manage_menu(ctx: CommandContext[UnitOfWork], command: ManageGroup) -> Reply:
+def show_manage_menu(ctx: CommandContext[UnitOfWork], command: ShowManageMenu) -> Reply:
     """Show the management menu, or offer to create a group in a channel that has none.
+
+    In a direct message, it first asks which group is meant.
 
     Raises:
         CommandError: The caller is neither a coordinator nor a workspace administrator.
@@ -38,7 +40,7 @@ def show_manage_menu(ctx: CommandContext[UnitOfWork], command: ManageGroup) -> R
     if group is None:
         return _ask_which_group(ctx)
     if not ctx.is_coordinator and not ctx.request.platform_info.is_admin:
-        raise permission_denied(explain_required_role(ctx, Role.COORDINATOR))
+        raise permission_denied_error(explain_required_role(ctx, Role.COORDINATOR))
     buttons = sorted(list_menu_buttons(ctx, Menu.MANAGE), key=_get_menu_position)
     if not ctx.is_coordinator:
         buttons = [button for button in buttons if button.path in _ADMINISTRATOR_COMMANDS]
@@ -66,7 +68,7 @@ def _offer_group_creation(ctx: CommandContext[UnitOfWork]) -> Reply:
 def _ask_which_group(ctx: CommandContext[UnitOfWork]) -> Reply:
     """Ask in a direct message which of the caller's groups they want to manage."""
     buttons = [
-        make_button(verbatim_text(group.group_name), ManageGroup.path, group.group_id)
+        make_button(verbatim_text(group.group_name), ShowManageMenu.path, group.group_id)
         for group in _list_coordinated_groups(ctx)
     ]
     if not buttons:
@@ -75,7 +77,7 @@ def _ask_which_group(ctx: CommandContext[UnitOfWork]) -> Reply:
 
 
 def _list_coordinated_groups(ctx: CommandContext[UnitOfWork]) -> list[JoinedGroup]:
-    own_groups = groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else []
+    own_groups = groups.list_joined_groups(ctx.tx, ctx.person.id) if ctx.person.id is not None else []
     return [group for group in own_groups if group.is_coordinator]
 
 

@@ -52,7 +52,7 @@ def format_seat_limits(ctx: CommandContext[UnitOfWork]) -> LazyText | None:
     """Format the group's seat limits for display, or return None if it has none."""
     limits = seat_limits.list_seat_limits(ctx.tx, ctx.group.id)
     parts = (
-        Text("{answer} {n}", answer=StakeholderName(limit.stakeholder_name), n=limit.value)
+        Text("{answer} {n}", answer=StakeholderName(limit.stakeholder_name), n=limit.count_or_percentage)
         for limit in limits
     )
     return Text("{names}", names=join_and(*parts)) if limits else None
@@ -61,6 +61,6 @@ def format_seat_limits(ctx: CommandContext[UnitOfWork]) -> LazyText | None:
 def format_seat_limits_as_input(ctx: CommandContext[UnitOfWork]) -> str:
     """Format the group's seat limits in the syntax that `parse_seat_limits` accepts."""
     return ", ".join(
-        f"{limit.stakeholder_name} {limit.value}"
+        f"{limit.stakeholder_name} {limit.count_or_percentage}"
         for limit in seat_limits.list_seat_limits(ctx.tx, ctx.group.id)
     )

@@ -11,13 +11,13 @@ from typing import Any, Final
 from bot.addresses import ChannelRef
 from bot.blocks import Button, Paragraph, make_button
 from bot.errors import CommandError, ErrorCode, FieldError, FormRequired, NothingChanged
-from bot.framework.buttons import make_inverse_command_buttons
+from bot.framework.buttons import make_undo_buttons_for_inverse_command
 from bot.framework.context import CommandContext
 from bot.framework.events import GroupTimezoneChanged
 from bot.framework.undo import UNDO_PERIOD
 from bot.i18n import Code, LazyText, ShortDay, Text, TimezoneCity, join_and, verbatim_text
-from bot.i18n.catalog import get_native_name
-from bot.i18n.input_words import keyword_set
+from bot.i18n.catalog import get_native_language_name
+from bot.i18n.input_words import make_keyword_set
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, FormField, Reply, RequestSource
 from bot.models.members import Group, JoinPolicy, SpeakerOrder
@@ -32,7 +32,7 @@ from commands.general.groups.commands import (
 from commands.general.groups.handlers import seat_limits
 from commands.general.groups.notifications import VISIBILITY_CHANGED_MESSAGE
 from commands.general.groups.rules import (
-    StakeholderPlan,
+    StakeholderChangePlan,
     is_valid_page_slug,
     make_page_slug,
     plan_stakeholder_changes,
@@ -138,7 +138,7 @@ def update_group_settings(ctx: CommandContext[UnitOfWork], command: UpdateGroupS
     for name, (new, _) in changes.items():
         _save_setting(ctx, name, new)
     if "zone" in changes:
-        ctx.emit(GroupTimezoneChanged(command.zone))
+        ctx.emit_event(GroupTimezoneChanged(command.zone))
     rows = [(_SETTING_LABELS[name], _format_setting(name, new)) for name, (new, _) in changes.items()]
     if stakeholder_plan is not None:
         names = _apply_stakeholder_plan(ctx, stakeholder_plan)
@@ -188,7 +188,7 @@ def _validate_language_change(ctx: CommandContext[UnitOfWork], language: str) ->
 
 def _update_parent_link(ctx: CommandContext[UnitOfWork], command: UpdateGroupSettings) -> Reply:
     """Apply to a parent group, or leave it, by running the command of the subgroups feature."""
-    group, link = ctx.group, subgroups.find_link_or_proposal(ctx.tx, ctx.group.id)
+    group, link = ctx.group, subgroups.find_agreed_or_proposed_parent_link(ctx.tx, ctx.group.id)
     leaves = normalize_name(command.part_of) in _NONE_KEYWORDS
     if link is None and (leaves or not command.part_of):
         example = Code(Text('/group set part_of:Council until:"30 june"'))
@@ -206,7 +206,7 @@ def _update_parent_link(ctx: CommandContext[UnitOfWork], command: UpdateGroupSet
         raise CommandError(error.text, error.code, buttons=error.buttons) from error
 
 
-_NONE_KEYWORDS: Final = keyword_set("none, nobody, no, nothing, -")
+_NONE_KEYWORDS: Final = make_keyword_set("none, nobody, no, nothing, -")
 _SETTING_LABELS: Final = {
     "name": Text("Name"),
     "zone": Text("Time zone"),
@@ -236,7 +236,7 @@ def _format_setting(name: str, value: str) -> LazyText:
         case "zone":
             return Text("{city}", city=TimezoneCity(value))
         case "language":
-            return verbatim_text(get_native_name(value))
+            return verbatim_text(get_native_language_name(value))
         case "joining":
             return _JOIN_POLICY_LABELS[JoinPolicy(value)]
         case "speakers":
@@ -270,7 +270,12 @@ def _save_setting(ctx: CommandContext[UnitOfWork], name: str, value: str) -> Non
 def _log_setting_change(ctx: CommandContext[UnitOfWork], setting: str, value: AuditValue) -> None:
     facts = {"setting": setting, "value": value}
     append_entry(
-        ctx.tx, ctx.group.id, "group.setting_changed", ctx.now, actor=ctx.membership.number, facts=facts
+        ctx.tx,
+        ctx.group.id,
+        "group.setting_changed",
+        ctx.now,
+        actor=ctx.membership.participant_number,
+        facts=facts,
     )
 
 
@@ -279,12 +284,14 @@ def _make_revert_buttons(group: Group, changes: Mapping[str, tuple[str, str]]) -
     if not changes or any(old == "" for _, old in changes.values()):
         return ()
     previous_values = tuple((name, old) for name, (_, old) in changes.items())
-    return make_inverse_command_buttons(UpdateGroupSettings.path, *group.button_values, *previous_values)
+    return make_undo_buttons_for_inverse_command(
+        UpdateGroupSettings.path, *group.button_values, *previous_values
+    )
 
 
 def _plan_stakeholders(
     ctx: CommandContext[UnitOfWork], group: Group, wanted: Sequence[str], errors: list[FieldError]
-) -> StakeholderPlan | None:
+) -> StakeholderChangePlan | None:
     """Return the changes to the stakeholder groups, or None if there are none. Errors are added to `errors`."""
     current = groups.list_stakeholders(ctx.tx, group.id)
     is_emptied = ctx.request.arguments.get("stakeholders") == ""  # The form field was cleared.
@@ -297,14 +304,14 @@ def _plan_stakeholders(
     return changes
 
 
-def _apply_stakeholder_plan(ctx: CommandContext[UnitOfWork], changes: StakeholderPlan) -> list[str]:
+def _apply_stakeholder_plan(ctx: CommandContext[UnitOfWork], changes: StakeholderChangePlan) -> list[str]:
     """Store the changes to the stakeholder groups, and return their new names in order."""
     tx, group = ctx.tx, ctx.group
     for stakeholder in changes.removed_stakeholders:
         groups.update_stakeholder(
-            tx, stakeholder.id, stakeholder.name, len(changes.stakeholders), closed=True
+            tx, stakeholder.id, stakeholder.name, len(changes.resulting_stakeholders), closed=True
         )
-    for position, wanted in enumerate(changes.stakeholders):
+    for position, wanted in enumerate(changes.resulting_stakeholders):
         if wanted.existing_stakeholder is None:
             groups.add_stakeholder(tx, group.id, wanted.name, position)
         else:
@@ -312,9 +319,14 @@ def _apply_stakeholder_plan(ctx: CommandContext[UnitOfWork], changes: Stakeholde
         if wanted.existing_stakeholder is not None and wanted.existing_stakeholder.name != wanted.name:
             facts = {"from": wanted.existing_stakeholder.name, "to": wanted.name}
             append_entry(
-                tx, group.id, "group.stakeholder_renamed", ctx.now, actor=ctx.membership.number, facts=facts
+                tx,
+                group.id,
+                "group.stakeholder_renamed",
+                ctx.now,
+                actor=ctx.membership.participant_number,
+                facts=facts,
             )
-    names = [stakeholder.name for stakeholder in changes.stakeholders]
+    names = [stakeholder.name for stakeholder in changes.resulting_stakeholders]
     _log_setting_change(ctx, "stakeholders", [*names])
     return names
 
@@ -322,7 +334,7 @@ def _apply_stakeholder_plan(ctx: CommandContext[UnitOfWork], changes: Stakeholde
 # The public page
 
 
-PUBLIC_PAGE_DELAY = timedelta(hours=48)
+PUBLICATION_GRACE_PERIOD = timedelta(hours=48)
 """The time between making a group public and the publication of its first item."""
 
 
@@ -368,10 +380,10 @@ def _update_visibility(ctx: CommandContext[UnitOfWork], address: str, *, public:
     """
     tx, group, public_from = ctx.tx, ctx.group, ctx.group.public_from
     if public is (public_from is None):
-        public_from = ctx.now + PUBLIC_PAGE_DELAY if public else None
+        public_from = ctx.now + PUBLICATION_GRACE_PERIOD if public else None
         _log_setting_change(ctx, "public", "yes" if public else "no")
         groups.get_group_row(tx, group.id).public_from = public_from
-        groups.update_public_listing(tx, group.id)
+        groups.update_channel_public_listing(tx, group.id)
         for channel in groups.list_channel_addresses(tx, group.id):
             outbox.enqueue_message(tx, VISIBILITY_CHANGED_MESSAGE, group.key, channel, ctx.now)
     if public_from is None:
@@ -409,10 +421,10 @@ def customize_settings_form(
             title=Text("Public page"),
             submit_label=Text("Make it public"),
             fields=(FormField("address", Text("Address"), required=True, value=value),),
-            subtitle=views.format_public_page_notice(ctx.now + PUBLIC_PAGE_DELAY),
+            subtitle=views.format_public_page_notice(ctx.now + PUBLICATION_GRACE_PERIOD),
         )
     stakeholders = "\n".join(
-        stakeholder.name for stakeholder in groups.list_open_stakeholders(ctx.tx, group.id)
+        stakeholder.name for stakeholder in groups.list_open_stakeholder_groups(ctx.tx, group.id)
     )
     current = {
         "name": group.name,
@@ -428,7 +440,7 @@ def customize_settings_form(
     )
     form = replace(form, title=Text("Settings of the group"), fields=tuple(fields))
     # A chat form has no room for the description.
-    if not ctx.tx.capabilities.get(ctx.request.channel).has_pages:
+    if not ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages:
         return form
     description_field = FormField(
         "about",

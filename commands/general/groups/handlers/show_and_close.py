@@ -8,7 +8,7 @@ from bot.framework.buttons import make_page_link, undo_expired_error
 from bot.framework.context import CommandContext
 from bot.framework.events import GroupClosing
 from bot.i18n import Text
-from bot.models.charters import load_charter
+from bot.models.charters import parse_stored_charter
 from bot.models.interactions import Reply
 from bot.models.members import GroupStatus
 from bot.rendering import phrases
@@ -41,20 +41,20 @@ def show_group(ctx: CommandContext[UnitOfWork], command: ShowGroup) -> Reply:
         groups.get_group_row(tx, group.id).description,
         voter_rolls.count_eligible_voters(tx, group.id).total(),
     )
-    charter = load_charter(charters.get_current(tx, group.id).rules)
+    charter = parse_stored_charter(charters.get_current(tx, group.id).rules)
     method_line = append_facilitators(
         views.format_decision_method(voter_count, charter), activity.list_facilitator_names(tx, group.id)
     )
     open_polls, open_actions, open_requests = activity.count_open_items(tx, group.id)
-    activity_line = phrases.format_open_counts(
-        open_polls, open_actions, 0 if ctx.is_outsider else open_requests
+    activity_line = phrases.format_open_item_counts(
+        open_polls, open_actions, 0 if ctx.sees_only_public_content else open_requests
     )
     return views.render_group(
         group, description, (method_line, activity_line), can_join=ctx.membership_or_none is None
     )
 
 
-def list_groups(ctx: CommandContext[UnitOfWork], command: ListGroups) -> Reply:
+def show_group_list(ctx: CommandContext[UnitOfWork], command: ListGroups) -> Reply:
     """List the caller's groups and the workspace's public groups. In the browser, list public groups only."""
     tx, origin, offset = ctx.tx, ctx.request.channel, (command.page - 1) * PAGE_SIZE
     next_page = ButtonRow((Button(Text("Next page"), ListGroups.path, (("page", str(command.page + 1)),)),))
@@ -70,7 +70,7 @@ def list_groups(ctx: CommandContext[UnitOfWork], command: ListGroups) -> Reply:
             for group in listed[:PAGE_SIZE]
         )
         return Reply((*items, next_page) if len(listed) > PAGE_SIZE else tuple(items))
-    own_groups = groups.list_for_person(tx, ctx.person.id) if ctx.person.id is not None else []
+    own_groups = groups.list_joined_groups(tx, ctx.person.id) if ctx.person.id is not None else []
     public_groups = groups.list_public_in_workspace(
         tx, str(ChannelRef(origin.platform, origin.workspace, "")), PAGE_SIZE + 1, offset
     )
@@ -85,17 +85,23 @@ def close_group(ctx: CommandContext[UnitOfWork], command: CloseGroup) -> Reply:
     """Close a group permanently. Afterwards the engine allows only read-only commands in it.
 
     Undoing the creation of a group also closes it, without confirmation, as long as nobody else has joined.
+
+    The group's channels are told, unless this is an Undo, and their recent cards lose their buttons.
+
+    Raises:
+        CommandError: A poll or a vote on an office is unfinished, only an elected coordinator may close the
+            group, or others have joined before an Undo.
     """
     tx, group = ctx.tx, ctx.group
-    if ctx.is_undo and memberships.count_members(tx, group.id) > 1:
+    if ctx.is_undo and memberships.count_active_members(tx, group.id) > 1:
         close_button = make_button(Text("Close group"), CloseGroup.path, group.id)
         raise undo_expired_error(Text("Others have joined."), close_button)
     require_can_close_group(ctx)
-    ctx.emit(GroupClosing())
+    ctx.emit_event(GroupClosing())
     groups.get_group_row(tx, group.id).status = GroupStatus.CLOSED
     reason = {"reason": (ctx.generate_key(), command.reason)} if command.reason else {}
     entry_number = append_entry(
-        tx, group.id, "group.closed", ctx.now, actor=ctx.membership.number, personal=reason
+        tx, group.id, "group.closed", ctx.now, actor=ctx.membership.participant_number, personal=reason
     )
     for channel in groups.list_channel_addresses(tx, group.id):
         outbox.refresh_newest_cards(tx, channel, MAX_CARDS_REFRESHED_ON_CLOSE)

@@ -18,10 +18,10 @@ from bot.blocks import (
     make_button,
 )
 from bot.framework import hooks
-from bot.framework.buttons import make_members_button, make_page_link
+from bot.framework.buttons import make_member_list_button, make_page_link
 from bot.framework.context import CommandContext
 from bot.i18n import LazyText, Plural, ShortDay, Text, join_and, verbatim_text
-from bot.models.charters import load_charter
+from bot.models.charters import parse_stored_charter
 from bot.models.interactions import Reply
 from bot.models.members import GroupStatus
 from bot.rendering.phrases import format_charter_title, format_inbox_title
@@ -104,7 +104,9 @@ def _collect_sections(
     blocks: list[Block] = []
     rows: list[SidebarRow] = []
     links: list[Button] = []
-    for render in hooks.group_page.select(hook for feature in features for hook in feature.hooks):
+    for render in hooks.group_page_section_hook.filter_contributions(
+        hook for feature in features for hook in feature.hooks
+    ):
         section = [*render(ctx)]
         if section and isinstance(facts := section[0], FieldList):
             rows += facts.rows
@@ -128,7 +130,7 @@ def _list_facts(ctx: CommandContext[UnitOfWork]) -> Iterator[SidebarRow]:
             people=voter_summary,
         )
     yield Text("Can vote"), voter_summary
-    charter = load_charter(charters.get_current(tx, group.id).rules)
+    charter = parse_stored_charter(charters.get_current(tx, group.id).rules)
     yield Text("How we decide"), make_page_link(format_charter_title(charter), group.slug, "rules")
     if names := activity.list_facilitator_names(tx, group.id):
         yield Text("Facilitates now"), Text("{names}", names=join_and(*names))
@@ -137,7 +139,7 @@ def _list_facts(ctx: CommandContext[UnitOfWork]) -> Iterator[SidebarRow]:
 def _render_navigation(ctx: CommandContext[UnitOfWork], links: Sequence[Button]) -> ButtonRow:
     group_id, buttons = ctx.group.id, []
     if not ctx.is_public_visitor:
-        buttons.append(make_members_button(group_id))
+        buttons.append(make_member_list_button(group_id))
     if ctx.is_coordinator and ctx.group.status is not GroupStatus.CLOSED:
         buttons.append(make_button(Text("Manage group"), "manage", group_id))
     return ButtonRow((*buttons, *links, make_button(Text("Record"), "record verify", group_id)))

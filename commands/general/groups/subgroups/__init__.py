@@ -25,7 +25,7 @@ feature = Feature[UnitOfWork](
     name="family",
     description=Text("a larger group and its parts"),
     commands=(
-        Handler(commands.ListRelatedGroups, handlers.list_related_groups),
+        Handler(commands.ListRelatedGroups, handlers.show_related_groups),
         Handler(
             commands.ApplyToParentGroup,
             handlers.apply_to_parent_group,
@@ -44,20 +44,27 @@ feature = Feature[UnitOfWork](
         ),
         Handler(commands.EndSubgroupLink, handlers.end_subgroup_link, undo=handlers.undo_link_change),
     ),
-    jobs=(Job(commands.MANDATE_END_JOB, "family link", jobs.announce_mandate_end),),
-    entities=(
+    jobs=(Job(commands.ANNOUNCE_MANDATE_END_JOB, "family link", jobs.announce_mandate_end),),
+    entity_lookups=(
         EntityLookup(
             "other group",
             lookup.get_other_group,
             lookup.suggest_other_groups,
             lambda other: other.unique_name,
         ),
-        EntityLookup("family link", lookup.get_group_link, lookup.suggest_group_links, lambda link: link.key),
+        EntityLookup(
+            "family link",
+            lookup.get_parent_or_subgroup_link,
+            lookup.suggest_parent_or_subgroup_links,
+            lambda link: link.key,
+        ),
     ),
     hooks=(
-        hooks.inbox(notifications.list_link_inbox_items, precheck=subgroups.INBOX_QUERIES),
-        hooks.summary_items({SummarySection.CURRENT_TURNS: summaries.list_parent_group_lines}),
-        hooks.group_page(summaries.render_related_groups),
+        hooks.make_inbox_hook(
+            notifications.list_link_inbox_items, precheck=subgroups.PARENT_LINK_INBOX_QUERIES
+        ),
+        hooks.summary_items_hook({SummarySection.CURRENT_TURNS: summaries.list_parent_group_lines}),
+        hooks.group_page_section_hook(summaries.render_related_groups),
     ),
     # These entries are never public, because they name a group that may be private.
     audit_descriptions={

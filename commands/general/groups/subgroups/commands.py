@@ -7,10 +7,10 @@ from typing import Annotated, Final
 from bot.framework.commands import Command, Confirm, ConfirmWhen, FormSpec, Menu, MenuItem, Modal, Permission
 from bot.framework.params import DateTimeParam, EntityParam, LongTextParam, TextParam
 from bot.i18n import Text
-from storage.groups.subgroups import AddressableGroup, ParentLink
+from storage.groups.subgroups import LiaisonTargetGroup, ParentLink
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-MANDATE_END_JOB: Final = "subgroup mandate end"
+ANNOUNCE_MANDATE_END_JOB: Final = "subgroup mandate end"
 
 
 _UNTIL_PARAM = DateTimeParam(
@@ -42,7 +42,7 @@ class ApplyToParentGroup(Command):
     form = FormSpec(Text("Send request"), ("until",))
 
     larger: Annotated[
-        AddressableGroup,
+        LiaisonTargetGroup,
         EntityParam(
             "other group",
             description=Text("the larger group"),

@@ -8,17 +8,17 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from bot.blocks import Block, ButtonRow, Heading, Paragraph, make_button
-from bot.errors import CommandError, permission_denied, require_change
+from bot.errors import CommandError, permission_denied_error, require_change
 from bot.framework.context import CommandContext
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.i18n import ShortDay, Text
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, Reply
-from bot.parse.due_dates import resolve_due_date
+from bot.parse.due_dates import resolve_due_date_in_group_timezone
 from commands.general.groups.subgroups import views
 from commands.general.groups.subgroups.commands import (
-    MANDATE_END_JOB,
+    ANNOUNCE_MANDATE_END_JOB,
     ApplyToParentGroup,
     ApproveSubgroup,
     EndSubgroupLink,
@@ -52,9 +52,13 @@ def apply_to_parent_group(ctx: CommandContext[UnitOfWork], command: ApplyToParen
 
     The date can be changed until the parent approves. An unrelated group can apply once a month, because
     each application adds an entry to the parent's audit log.
+
+    Raises:
+        CommandError: The group already has a parent or has applied to another, the link would form a cycle,
+            the date is invalid, or a limit on unrelated groups' applications is reached.
     """
     tx, group, parent = ctx.tx, ctx.group, command.larger.group
-    current_link = subgroups.find_link_or_proposal(tx, group.id)
+    current_link = subgroups.find_agreed_or_proposed_parent_link(tx, group.id)
     if (
         current_link is not None
         and current_link.state == ParentLinkStatus.AGREED
@@ -64,7 +68,7 @@ def apply_to_parent_group(ctx: CommandContext[UnitOfWork], command: ApplyToParen
             "Your group is part of {group} already. Only that group can change the mandate.",
             group=parent.name,
         )
-        raise permission_denied(text)
+        raise permission_denied_error(text)
     if current_link is not None and current_link.parent_id != parent.id:
         text = Text(
             "{said} A group is part of one other group at most.",
@@ -78,15 +82,19 @@ def apply_to_parent_group(ctx: CommandContext[UnitOfWork], command: ApplyToParen
             raise CommandError(
                 Text("You can ask {group} again from {day}.", group=parent.name, day=ShortDay(retry_at))
             )
-        if subgroups.count_recent_proposals(tx, parent.id, ctx.now - WEEK) >= MAX_APPLICATIONS_PER_WEEK:
+        if subgroups.count_recent_link_proposals(tx, parent.id, ctx.now - WEEK) >= MAX_APPLICATIONS_PER_WEEK:
             text = Text(
                 "Many new groups have asked {group} this week. Try again next week, or join it first.",
                 group=parent.name,
             )
             raise CommandError(text)
-    until = resolve_due_date(ctx, "until", command.until, parent.timezone) if command.until else None
+    until = (
+        resolve_due_date_in_group_timezone(ctx, "until", command.until, parent.timezone)
+        if command.until
+        else None
+    )
     link = _publish_link_change(
-        ctx, subgroups.propose_link(tx, group.id, parent.id, until, ctx.now), "subgroup.proposed"
+        ctx, subgroups.propose_parent_link(tx, group.id, parent.id, until, ctx.now), "subgroup.proposed"
     )
     coordinates_parent = any(
         coordinator.person_id == ctx.person.id for coordinator in memberships.list_coordinators(tx, parent.id)
@@ -113,19 +121,19 @@ def customize_application_form(
 
 
 def _require_no_cycle(tx: UnitOfWork, subgroup_id: int, parent_id: int) -> None:
-    ancestor_link = subgroups.find_parent_link(tx, parent_id)
+    ancestor_link = subgroups.find_agreed_parent_link(tx, parent_id)
     while ancestor_link is not None:
         if ancestor_link.parent_id == subgroup_id:
             raise CommandError(Text("A group cannot be part of one of its own parts."))
-        ancestor_link = subgroups.find_parent_link(tx, ancestor_link.parent_id)
+        ancestor_link = subgroups.find_agreed_parent_link(tx, ancestor_link.parent_id)
 
 
 def approve_subgroup(ctx: CommandContext[UnitOfWork], command: ApproveSubgroup) -> Reply:
     """Approve a group's application to become a subgroup.
 
     Raises:
-        CommandError: The proposed date changed after the caller read it, the parent has too many subgroups,
-            or the link would form a cycle.
+        CommandError: The link is already approved, this group is not the parent, the proposed date changed
+            after the caller read it, the parent has too many subgroups, or the link would form a cycle.
     """
     link = command.part
     require_can_approve_subgroup(ctx, link)
@@ -159,7 +167,7 @@ def _require_can_link(tx: UnitOfWork, link: ParentLink) -> None:
 def extend_mandate(ctx: CommandContext[UnitOfWork], command: ExtendMandate) -> Reply:
     """Change the end of a subgroup's mandate, with a reason that both groups see, as W3C does for charters."""
     require_can_extend_mandate(ctx, command.part)
-    until = resolve_due_date(ctx, "until", command.until, ctx.group.timezone)
+    until = resolve_due_date_in_group_timezone(ctx, "until", command.until, ctx.group.timezone)
     require_change(command.part.ends_at, until, views.format_link_status(command.part, ctx.now))
     row = subgroups.get_row_for_edit(ctx.tx, command.part, ctx.group.id, ctx.now)
     row.ends_at, row.reason = until, command.reason
@@ -201,7 +209,7 @@ def undo_link_change(ctx: CommandContext[UnitOfWork], undo_state: Mapping[str, A
     previous, tx = undo_state["was"], ctx.tx
     link, current_link = (
         subgroups.find_link(tx, previous["group_id"], previous["parent_id"]),
-        subgroups.find_link_or_proposal(tx, previous["group_id"]),
+        subgroups.find_agreed_or_proposed_parent_link(tx, previous["group_id"]),
     )
     if link is None or (link.changed_by_group_id, link.changed_at) != (
         ctx.group.id,
@@ -230,29 +238,31 @@ def _publish_link_change(ctx: CommandContext[UnitOfWork], row: ParentLinkBase, a
         facts["until"] = audit_chain.format_timestamp(link.ends_at)
     if audit_kind == "subgroup.extended":
         facts["reason"] = link.reason
-    audit.append_entry(tx, group_id, audit_kind, ctx.now, actor=ctx.membership.number, facts=facts)
+    audit.append_entry(
+        tx, group_id, audit_kind, ctx.now, actor=ctx.membership.participant_number, facts=facts
+    )
     audit.append_entry(
         tx,
         link.get_other_group_id(group_id),
         audit_kind,
         ctx.now,
         actor=None,
-        facts={**facts, audit.BY_OTHER_GROUP_FACT: "yes"},
+        facts={**facts, audit.BY_OTHER_GROUP_FACT_NAME: "yes"},
     )
     notify_coordinators(ctx, link.get_other_group_id(group_id))
     pinned_card.refresh_pinned_card(tx, link.group_id)
-    outbox.cancel_jobs(tx, MANDATE_END_JOB, link.key)
+    outbox.cancel_jobs(tx, ANNOUNCE_MANDATE_END_JOB, link.key)
     if link.state == ParentLinkStatus.AGREED and link.ends_at is not None:
         for due_at in (link.ends_at - MANDATE_END_WARNING_PERIOD, link.ends_at):
             if due_at > ctx.now:
-                outbox.schedule_job(tx, MANDATE_END_JOB, link.key, due_at)
+                outbox.schedule_job(tx, ANNOUNCE_MANDATE_END_JOB, link.key, due_at)
     return link
 
 
-def list_related_groups(ctx: CommandContext[UnitOfWork], command: ListRelatedGroups) -> Reply:
+def show_related_groups(ctx: CommandContext[UnitOfWork], command: ListRelatedGroups) -> Reply:
     """List the group's parent and subgroups, including pending applications."""
     group_id, blocks = ctx.group.id, list[Block]()
-    links = subgroups.list_links(ctx.tx, group_id, ctx.now)
+    links = subgroups.list_parent_and_subgroup_links(ctx.tx, group_id, ctx.now)
     for link in links:
         blocks.append(Paragraph(views.format_link_status(link, ctx.now)))
         if ctx.is_coordinator:

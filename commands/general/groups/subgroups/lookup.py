@@ -6,7 +6,7 @@ import re
 from collections.abc import Sequence
 
 from bot.addresses import ChannelRef
-from bot.errors import CommandError, ErrorCode, not_found
+from bot.errors import CommandError, ErrorCode, not_found_error
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
 from bot.i18n import Code, Text, join_or, verbatim_text
@@ -15,7 +15,7 @@ from bot.models.members import Group, GroupStatus
 from storage import liaisons
 from storage.db.normalize import filter_matches, normalize_name
 from storage.groups import groups, subgroups
-from storage.groups.subgroups import AddressableGroup, ParentLink
+from storage.groups.subgroups import LiaisonTargetGroup, ParentLink
 from storage.members import people
 from storage.session import UnitOfWork
 
@@ -23,10 +23,10 @@ MAX_SUGGESTIONS = 25
 _PAGE_URL = re.compile(r"(?:(?:https?://[^/]+)?/)?([a-z0-9-]{2,40})/?")
 
 
-def _list_known_groups(ctx: CommandContext[UnitOfWork]) -> list[AddressableGroup]:
+def _list_known_groups(ctx: CommandContext[UnitOfWork]) -> list[LiaisonTargetGroup]:
     """List related groups, the caller's other groups, and groups with which liaison requests were exchanged."""
     tx, group_id = ctx.tx, ctx.group.id
-    own_groups = groups.list_for_person(tx, ctx.person.id) if ctx.person.id is not None else []
+    own_groups = groups.list_joined_groups(tx, ctx.person.id) if ctx.person.id is not None else []
     joined = (
         people.get_group(tx, own_group.group_id)
         for own_group in own_groups
@@ -37,11 +37,13 @@ def _list_known_groups(ctx: CommandContext[UnitOfWork]) -> list[AddressableGroup
         for group in (*subgroups.list_related_groups(tx, group_id), *joined)
         if group.id != group_id
     }
-    partners = [group for group in liaisons.list_partner_groups(tx, group_id) if group.id not in related]
+    partners = [
+        group for group in liaisons.list_previously_contacted_groups(tx, group_id) if group.id not in related
+    ]
     known = [*related.values(), *partners]
     names = [normalize_name(group.name) for group in known]
     return [
-        AddressableGroup(
+        LiaisonTargetGroup(
             group,
             group.name if names.count(name) == 1 else _format_unique_reference(ctx, group),
             group.id in related,
@@ -51,7 +53,7 @@ def _list_known_groups(ctx: CommandContext[UnitOfWork]) -> list[AddressableGroup
     ]
 
 
-def get_other_group(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> AddressableGroup:
+def get_other_group(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> LiaisonTargetGroup:
     """Return another group by its name, its key or the address of its page.
 
     Known groups take precedence over public ones, so nobody can divert their requests by taking their name.
@@ -73,7 +75,8 @@ def get_other_group(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) ->
         }
         by_id = {other.group.id: other for other in known}
         matches = [
-            by_id.get(group.id) or AddressableGroup(group, _format_unique_reference(ctx, group), False, False)
+            by_id.get(group.id)
+            or LiaisonTargetGroup(group, _format_unique_reference(ctx, group), False, False)
             for group in candidates.values()
             if group.id != ctx.group.id and _is_public(ctx, group)
         ]
@@ -84,11 +87,11 @@ def get_other_group(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) ->
     if matches:
         return matches[0]
     if name == normalize_name(ctx.group.name):
-        raise not_found(Text("This is your own group. Name another one."))
+        raise not_found_error(Text("This is your own group. Name another one."))
     message = Text(
         "I find no group “{name}”. To find a group without a public page, you must be in it.", name=text
     )
-    raise not_found(message)
+    raise not_found_error(message)
 
 
 def _format_unique_reference(ctx: CommandContext[UnitOfWork], group: Group) -> str:
@@ -96,7 +99,7 @@ def _format_unique_reference(ctx: CommandContext[UnitOfWork], group: Group) -> s
 
 
 def _is_public(ctx: CommandContext[UnitOfWork], group: Group) -> bool:
-    return group.was_public(ctx.now) and group.status is not GroupStatus.CLOSED
+    return group.was_public_at(ctx.now) and group.status is not GroupStatus.CLOSED
 
 
 def suggest_other_groups(
@@ -111,10 +114,14 @@ def suggest_other_groups(
 
 
 def _list_links(ctx: CommandContext[UnitOfWork]) -> list[ParentLink]:
-    return subgroups.list_links(ctx.tx, ctx.group.id, ctx.now) if ctx.membership_or_none else []
+    return (
+        subgroups.list_parent_and_subgroup_links(ctx.tx, ctx.group.id, ctx.now)
+        if ctx.membership_or_none
+        else []
+    )
 
 
-def get_group_link(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> ParentLink:
+def get_parent_or_subgroup_link(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> ParentLink:
     """Return a link by the other group's name, or by its key for buttons and jobs.
 
     Raises:
@@ -131,15 +138,17 @@ def get_group_link(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> 
             if text == link.key or normalize_name(text) == normalize_name(link.get_other_group_name(group_id))
         ]
     if len(matches) > 1:
-        raise not_found(
+        raise not_found_error(
             Text("Several groups have this name. Use the buttons in {list}.", list=Code("/family"))
         )
     if not matches:
-        raise not_found(Text("There is no link with this group. To see all: {list}", list=Code("/family")))
+        raise not_found_error(
+            Text("There is no link with this group. To see all: {list}", list=Code("/family"))
+        )
     return matches[0]
 
 
-def suggest_group_links(
+def suggest_parent_or_subgroup_links(
     ctx: CommandContext[UnitOfWork], text: str, is_suitable: SuggestionFilter
 ) -> Sequence[Suggestion]:
     """Suggest the links whose other group's name matches the text."""

@@ -25,17 +25,17 @@ LINK_CHANGE_INBOX_PERIOD = timedelta(days=4)
 
 
 def notify_coordinators(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
-    """Wake the notification planner of each coordinator of a group."""
+    """Schedule notification planning for each coordinator of a group."""
     for coordinator in memberships.list_coordinators(ctx.tx, group_id):
-        delivery_log.wake_planner(ctx.tx, coordinator.person_id, ctx.now)
+        delivery_log.schedule_notification_planning(ctx.tx, coordinator.person_id, ctx.now)
 
 
 def list_link_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield a coordinator's inbox items: applications, ending mandates and recent changes by the other group."""
     tx, now = ctx.tx, ctx.now
-    for group in groups.list_for_person(tx, ctx.person.id or 0):
+    for group in groups.list_joined_groups(tx, ctx.person.id or 0):
         for link in (
-            subgroups.list_links(tx, group.group_id, now - LINK_CHANGE_INBOX_PERIOD)
+            subgroups.list_parent_and_subgroup_links(tx, group.group_id, now - LINK_CHANGE_INBOX_PERIOD)
             if group.is_coordinator
             else ()
         ):
@@ -57,7 +57,7 @@ def list_link_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem
                 or (until is not None and until <= now < until + LINK_CHANGE_INBOX_PERIOD)
             ):
                 text = with_group_name(
-                    groups.get_name_unless_current(tx, ctx.group_or_none, group.group_id),
+                    groups.get_name_unless_current_group(tx, ctx.group_or_none, group.group_id),
                     views.format_link_status(link, now),
                 )
                 details_button = make_button(Text("Details"), ListRelatedGroups.path, group.group_id)

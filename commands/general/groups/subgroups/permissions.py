@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.errors import CommandError, permission_denied
+from bot.errors import CommandError, permission_denied_error
 from bot.framework.context import CommandContext
 from bot.i18n import Text
 from commands.general.groups.subgroups import views
@@ -15,13 +15,13 @@ def require_can_approve_subgroup(ctx: CommandContext[UnitOfWork], link: ParentLi
     if link.state == ParentLinkStatus.AGREED:
         raise CommandError(views.format_link_status(link, ctx.now))
     if link.parent_id != ctx.group.id:
-        raise permission_denied(Text("Only {group} can agree to this.", group=link.parent_name))
+        raise permission_denied_error(Text("Only {group} can agree to this.", group=link.parent_name))
 
 
 def require_can_extend_mandate(ctx: CommandContext[UnitOfWork], link: ParentLink) -> None:
     """Check that the current group is the parent and that the link is approved."""
     if link.parent_id != ctx.group.id:
-        raise permission_denied(
+        raise permission_denied_error(
             Text("Only {group} can change the mandate. Send it a request.", group=link.parent_name)
         )
     if link.state != ParentLinkStatus.AGREED:

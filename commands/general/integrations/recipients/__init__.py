@@ -15,18 +15,22 @@ feature = Feature[UnitOfWork](
     name="recipient",
     description=Text("webhooks, mailing lists and report receivers outside the group"),
     commands=(
-        Handler(commands.ListRecipients, handlers.list_recipients),
-        Handler(commands.ResumeRecipient, handlers.resume_recipient),
+        Handler(commands.ListRecipients, handlers.show_external_recipients),
+        Handler(commands.ResumeRecipient, handlers.resume_paused_recipient),
     ),
-    entities=(
+    entity_lookups=(
         EntityLookup(
             commands.RECIPIENT_ENTITY,
             lookup.get_recipient,
             lookup.suggest_recipients,
-            lookup.make_recipient_id,
+            lookup.make_recipient_button_id,
         ),
     ),
-    hooks=(hooks.inbox(notifications.list_inbox_items, precheck=recipients.INBOX_QUERIES),),
+    hooks=(
+        hooks.make_inbox_hook(
+            notifications.list_inbox_items, precheck=recipients.EXTERNAL_RECIPIENT_INBOX_QUERIES
+        ),
+    ),
     listeners=dict.fromkeys(
         (MemberDeactivated, MemberLeft, MembersRemoved), notifications.notify_coordinators_if_paused
     ),

@@ -10,9 +10,9 @@ from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.interactions import Reply
 from commands.general.integrations.recipients.commands import ListRecipients, ResumeRecipient
-from commands.general.integrations.recipients.lookup import describe_recipient, get_recipient_name
+from commands.general.integrations.recipients.lookup import format_recipient_label, get_recipient_name
 from commands.general.integrations.recipients.notifications import (
-    explain_pause,
+    explain_why_recipient_is_paused,
     make_resume_and_remove_buttons,
 )
 from storage import audit
@@ -23,21 +23,21 @@ from storage.session import UnitOfWork
 RESUMED_AUDIT_KIND: Final = "recipient.resumed"
 
 
-def list_recipients(ctx: CommandContext[UnitOfWork], command: ListRecipients) -> Reply:
-    """Show each recipient with its state."""
+def show_external_recipients(ctx: CommandContext[UnitOfWork], command: ListRecipients) -> Reply:
+    """Show each webhook, mailing list and report receiver with its owner, or with why it is paused."""
     tx, group = ctx.tx, ctx.group
     blocks: list[Block] = []
     for recipient in recipients.list_recipients(tx, group.id):
         if recipient.is_paused(group, ctx.now):
             blocks += (
-                Paragraph(explain_pause(tx, group.id, recipient)),
+                Paragraph(explain_why_recipient_is_paused(tx, group.id, recipient)),
                 ButtonRow(make_resume_and_remove_buttons(group.id, recipient)),
             )
         else:
             owner = audit.find_participant_name(tx, group.id, recipient.owner_number) or ""
             text = Text(
                 "{recipient}: active, set up by {name}.",
-                recipient=describe_recipient(tx, recipient),
+                recipient=format_recipient_label(tx, recipient),
                 name=owner,
             )
             blocks.append(Paragraph(text))
@@ -45,12 +45,16 @@ def list_recipients(ctx: CommandContext[UnitOfWork], command: ListRecipients) ->
     return Reply((Heading(ListRecipients.title), *(blocks or (empty,))))
 
 
-def resume_recipient(ctx: CommandContext[UnitOfWork], command: ResumeRecipient) -> Reply:
-    """Make the caller the owner of a paused recipient. A webhook then gets the events that it missed."""
-    tx, recipient, label = ctx.tx, command.recipient, describe_recipient(ctx.tx, command.recipient)
+def resume_paused_recipient(ctx: CommandContext[UnitOfWork], command: ResumeRecipient) -> Reply:
+    """Make the caller the owner of a paused recipient. A webhook then gets the events that it missed.
+
+    Raises:
+        CommandError: The recipient is not paused.
+    """
+    tx, recipient, label = ctx.tx, command.recipient, format_recipient_label(ctx.tx, command.recipient)
     if not recipient.is_paused(ctx.group, ctx.now):
         raise NothingChanged(Text("{recipient}: already active.", recipient=label))
-    recipients.set_owner(tx, RecipientKind(recipient.kind), recipient.key, ctx.membership.number)
+    recipients.set_owner(tx, RecipientKind(recipient.kind), recipient.key, ctx.membership.participant_number)
     if webhook := webhooks.find_by_key(tx, recipient.key):
         webhooks.retry_messages(tx, webhook.outbox_address, ctx.now)
     audit.append_entry(
@@ -58,7 +62,7 @@ def resume_recipient(ctx: CommandContext[UnitOfWork], command: ResumeRecipient) 
         ctx.group.id,
         RESUMED_AUDIT_KIND,
         ctx.now,
-        actor=ctx.membership.number,
+        actor=ctx.membership.participant_number,
         facts={"kind": recipient.kind},
         personal={"receiver": (ctx.generate_key(), get_recipient_name(tx, recipient))},
     )

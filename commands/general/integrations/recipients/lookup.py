@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from hashlib import sha256
 
 from bot.blocks import make_button
-from bot.errors import not_found
+from bot.errors import not_found_error
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
 from bot.i18n import LazyText, Text
@@ -18,7 +18,7 @@ from storage.integrations.recipients import ExternalRecipient, RecipientKind
 from storage.session import UnitOfWork
 
 
-def make_recipient_id(recipient: ExternalRecipient) -> str:
+def make_recipient_button_id(recipient: ExternalRecipient) -> str:
     """Return an id that fits on a button, however long the address is."""
     return sha256(f"{recipient.kind} {recipient.key}".encode()).hexdigest()[:16]
 
@@ -29,7 +29,7 @@ def get_recipient_name(tx: UnitOfWork, recipient: ExternalRecipient) -> str:
     return group.name if group else recipient.name
 
 
-def describe_recipient(tx: UnitOfWork, recipient: ExternalRecipient) -> LazyText:
+def format_recipient_label(tx: UnitOfWork, recipient: ExternalRecipient) -> LazyText:
     """Return a label with the recipient's kind and name."""
     name = get_recipient_name(tx, recipient)
     match RecipientKind(recipient.kind):
@@ -50,11 +50,12 @@ def get_recipient(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> E
     named = [
         recipient
         for recipient in recipients.list_recipients(ctx.tx, ctx.group.id)
-        if text.casefold() in (make_recipient_id(recipient), get_recipient_name(ctx.tx, recipient).casefold())
+        if text.casefold()
+        in (make_recipient_button_id(recipient), get_recipient_name(ctx.tx, recipient).casefold())
     ]
     matches = [recipient for recipient in named if recipient.is_paused(ctx.group, ctx.now)] or named
     if len(matches) != 1:
-        raise not_found(
+        raise not_found_error(
             Text("Which recipient do you mean? Choose it from the list."),
             make_button(ListRecipients.title, ListRecipients.path, ctx.group.id),
         )
@@ -66,7 +67,7 @@ def suggest_recipients(
 ) -> Sequence[Suggestion]:
     """Suggest the paused recipients whose name contains what was typed."""
     return [
-        Suggestion(make_recipient_id(recipient), describe_recipient(ctx.tx, recipient))
+        Suggestion(make_recipient_button_id(recipient), format_recipient_label(ctx.tx, recipient))
         for recipient in recipients.list_paused(ctx.tx, ctx.group, ctx.now)
         if text.casefold() in get_recipient_name(ctx.tx, recipient).casefold()
     ]

@@ -11,7 +11,7 @@ from bot.framework.inbox import InboxItem
 from bot.i18n import LazyText, Text
 from bot.rendering.phrases import with_group_name
 from commands.general.integrations.recipients.commands import ListRecipients, ResumeRecipient
-from commands.general.integrations.recipients.lookup import describe_recipient, make_recipient_id
+from commands.general.integrations.recipients.lookup import format_recipient_label, make_recipient_button_id
 from storage import audit
 from storage.account import delivery_log
 from storage.groups import groups
@@ -21,10 +21,10 @@ from storage.members import people
 from storage.session import UnitOfWork
 
 
-def explain_pause(tx: UnitOfWork, group_id: int, recipient: ExternalRecipient) -> LazyText:
+def explain_why_recipient_is_paused(tx: UnitOfWork, group_id: int, recipient: ExternalRecipient) -> LazyText:
     """Return why a recipient is paused: a backup was restored, or its owner has left the group."""
-    label = describe_recipient(tx, recipient)
-    if recipient.owner_number == recipients.NO_OWNER:
+    label = format_recipient_label(tx, recipient)
+    if recipient.owner_number == recipients.NO_OWNER_NUMBER:
         return Text(
             "{recipient}: paused, because a backup was restored. Should it continue?", recipient=label
         )
@@ -45,27 +45,27 @@ def make_resume_and_remove_buttons(group_id: int, recipient: ExternalRecipient) 
         RecipientKind.REPORT: make_button(Text("Change receiver"), "report schedule", group_id),
     }[RecipientKind(recipient.kind)]
     return make_button(
-        ResumeRecipient.title, ResumeRecipient.path, group_id, recipient=make_recipient_id(recipient)
+        ResumeRecipient.title, ResumeRecipient.path, group_id, recipient=make_recipient_button_id(recipient)
     ), remove
 
 
 def notify_coordinators_if_paused(ctx: CommandContext[UnitOfWork], event: Event) -> None:
     """Notify the coordinators if a departure has left a recipient paused."""
     if recipients.list_paused(ctx.tx, ctx.group, ctx.now):
-        delivery_log.wake_coordinator_planners(ctx.tx, ctx.group.id, ctx.now, urgent=True)
+        delivery_log.schedule_coordinator_notification_planning(ctx.tx, ctx.group.id, ctx.now, urgent=True)
 
 
 def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
     """Yield an item for each paused recipient in the groups that the caller coordinates."""
     tx = ctx.tx
-    for membership in groups.list_for_person(tx, ctx.person.id or 0):
+    for membership in groups.list_joined_groups(tx, ctx.person.id or 0):
         if not membership.is_coordinator:
             continue
         group = people.get_group(tx, membership.group_id)
         for recipient in recipients.list_paused(tx, group, ctx.now):
             text = with_group_name(
-                groups.get_name_unless_current(tx, ctx.group_or_none, group.id),
-                explain_pause(tx, group.id, recipient),
+                groups.get_name_unless_current_group(tx, ctx.group_or_none, group.id),
+                explain_why_recipient_is_paused(tx, group.id, recipient),
             )
             details = make_button(Text("Details"), ListRecipients.path, group.id)
             yield InboxItem(

@@ -11,11 +11,11 @@ feature = Feature[UnitOfWork](
     name="token",
     description=Text("tokens by which other tools act for you"),
     commands=(
-        Handler(commands.ListTokens, handlers.list_tokens),
+        Handler(commands.ListTokens, handlers.show_token_list),
         Handler(commands.AddToken, handlers.add_token),
         Handler(commands.RevokeToken, handlers.revoke_token),
     ),
-    entities=(
+    entity_lookups=(
         EntityLookup(
             commands.TOKEN_ENTITY, lookup.get_token, lookup.suggest_tokens, lambda token: str(token.name)
         ),

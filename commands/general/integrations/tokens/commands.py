@@ -2,7 +2,16 @@
 
 from typing import Annotated, Final
 
-from bot.framework.commands import Command, Confirm, ConfirmWhen, FormSpec, Menu, MenuItem, Permission, Scope
+from bot.framework.commands import (
+    Command,
+    Confirm,
+    ConfirmWhen,
+    FormSpec,
+    GroupScope,
+    Menu,
+    MenuItem,
+    Permission,
+)
 from bot.framework.params import ChoiceParam, EntityParam, IntParam, TextParam
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
@@ -18,7 +27,7 @@ class ListTokens(Command):
     title = Text("Tokens for other tools")
     description = Text("See which tools can act for you")
     permission = Permission.ANYONE
-    scope = Scope.NONE
+    scope = GroupScope.NONE
     read_only = True
     example = "/token"
     entry_points = (MenuItem(Menu.MORE),)
@@ -30,7 +39,7 @@ class AddToken(Command):
     description = Text("Let another tool act for you")
     min_auth = AuthLevel.SESSION
     permission = Permission.ANYONE
-    scope = Scope.NONE
+    scope = GroupScope.NONE
     example = Text('/token add "Web site"')
     form = FormSpec(Text("Make token"), ("scope", "days"))
 
@@ -70,7 +79,7 @@ class RevokeToken(Command):
     title = Text("Revoke token")
     description = Text("Stop a tool from acting for you")
     permission = Permission.ANYONE
-    scope = Scope.NONE
+    scope = GroupScope.NONE
     example = Text('/token revoke "Web site"')
     form = FormSpec(Text("Revoke token"))
     confirm = Confirm(

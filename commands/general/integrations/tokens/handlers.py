@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 from typing import Final
 
 from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, Paragraph, Quote, Select, SelectOption
-from bot.errors import CommandError, invalid_argument
+from bot.errors import CommandError, invalid_argument_error
 from bot.framework.context import CommandContext
 from bot.framework.undo import render_undoable_change
 from bot.i18n import Code, LongDate, RelativeTime, Text, verbatim_text
@@ -25,7 +25,11 @@ TOKEN_SECRET_PREFIX: Final = "convenor_"  # noqa: S105
 
 
 def add_token(ctx: CommandContext[UnitOfWork], command: AddToken) -> Reply:
-    """Create an API token for the caller and show its secret once. Their expired tokens are deleted."""
+    """Create an API token for the caller and show its secret once. Their expired tokens are deleted.
+
+    Raises:
+        CommandError: The caller is unknown, has too many tokens, or has one with this name.
+    """
     for expired in (token for token in list_own_tokens(ctx) if token.expires_at <= ctx.now):
         tokens.delete_token(ctx.tx, expired.key)
     own_tokens = list_own_tokens(ctx)
@@ -34,7 +38,9 @@ def add_token(ctx: CommandContext[UnitOfWork], command: AddToken) -> Reply:
     if len(own_tokens) >= MAX_TOKENS_PER_PERSON:
         raise CommandError(Text("You have {n} tokens. Revoke one first.", n=len(own_tokens)))
     if any(normalize_name(token.name) == normalize_name(command.name) for token in own_tokens):
-        raise invalid_argument("name", Text("You already have a token with this name. Choose another name."))
+        raise invalid_argument_error(
+            "name", Text("You already have a token with this name. Choose another name.")
+        )
     secret = TOKEN_SECRET_PREFIX + ctx.generate_key()
     expires_at = ctx.now + timedelta(days=command.days)
     tokens.add_token(
@@ -58,10 +64,10 @@ def add_token(ctx: CommandContext[UnitOfWork], command: AddToken) -> Reply:
         address = Code(f"{ctx.web_links.url}/api/commands")
         blocks.append(Paragraph(Text("The tool sends its commands to {address}.", address=address)))
     already_shown = Text("You were given the token already. If you lost it, revoke it and make a new one.")
-    return Reply(tuple(blocks), blocks_to_store_instead=(Paragraph(already_shown),))
+    return Reply(tuple(blocks), blocks_for_repeated_request=(Paragraph(already_shown),))
 
 
-def list_tokens(ctx: CommandContext[UnitOfWork], command: ListTokens) -> Reply:
+def show_token_list(ctx: CommandContext[UnitOfWork], command: ListTokens) -> Reply:
     """List the caller's API tokens, each with its scope, expiry and last use."""
     own_tokens, title = list_own_tokens(ctx), Heading(Text("Tokens for other tools"))
     add_button = ButtonRow((Button(Text("New token"), AddToken.path),))

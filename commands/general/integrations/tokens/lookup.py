@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from bot.blocks import Button
-from bot.errors import not_found
+from bot.errors import not_found_error
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
 from bot.i18n import Text, verbatim_text
@@ -31,7 +31,9 @@ def get_token(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> ApiTo
     for token in list_own_tokens(ctx):
         if token.key == text if is_key else normalize_name(token.name) == normalize_name(text):
             return token
-    raise not_found(Text("You have no such token."), Button(Text("Tokens for other tools"), ListTokens.path))
+    raise not_found_error(
+        Text("You have no such token."), Button(Text("Tokens for other tools"), ListTokens.path)
+    )
 
 
 def suggest_tokens(

@@ -13,17 +13,17 @@ feature = Feature[UnitOfWork](
     name="webhook",
     description=Text("other tools that hear of decisions"),
     commands=(
-        Handler(commands.ListWebhooks, handlers.list_webhooks),
+        Handler(commands.ListWebhooks, handlers.show_webhook_list),
         Handler(commands.AddWebhook, handlers.add_webhook),
         Handler(commands.SendTestEvent, handlers.send_test_event),
-        Handler(commands.ResendEvents, handlers.resend_events),
+        Handler(commands.ResendEvents, handlers.resend_undelivered_events),
         Handler(commands.RemoveWebhook, handlers.remove_webhook),
     ),
     jobs=(
-        Job(webhooks.COMPARE_DECISION_JOB_KIND, None, jobs.enqueue_decision_events),
+        Job(webhooks.DECISION_CHANGE_CHECK_JOB_KIND, None, jobs.enqueue_decision_events),
         Job(commands.CHECK_DELIVERY_JOB, None, jobs.check_webhook_delivery),
     ),
-    entities=(
+    entity_lookups=(
         EntityLookup(
             commands.WEBHOOK_ENTITY,
             lookup.get_webhook,
@@ -31,12 +31,12 @@ feature = Feature[UnitOfWork](
             lambda webhook: str(webhook.number),
         ),
     ),
-    messages=(
+    message_types=(
         OutboxMessageType(notifications.WEBHOOK_ADDED_MESSAGE, notifications.render_added_notice),
         OutboxMessageType(notifications.DECISION_EVENT_MESSAGE, notifications.render_decision_event),
         OutboxMessageType(notifications.TEST_EVENT_MESSAGE, notifications.render_test_event),
     ),
-    hooks=(hooks.inbox(notifications.list_inbox_items, precheck=(webhooks.INBOX_QUERY,)),),
+    hooks=(hooks.make_inbox_hook(notifications.list_inbox_items, precheck=(webhooks.WEBHOOK_INBOX_QUERY,)),),
     audit_descriptions={
         "webhook.added": Text("Webhook added"),
         "webhook.removed": Text("Webhook removed"),

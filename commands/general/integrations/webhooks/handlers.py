@@ -16,7 +16,7 @@ from bot.framework.undo import render_undoable_change
 from bot.i18n import Code, Text, verbatim_text
 from bot.models.audit_chain import format_timestamp
 from bot.models.interactions import Reply
-from bot.models.webhooks import SECRET_PREFIX, Networks, is_allowed_destination
+from bot.models.webhooks import SIGNING_SECRET_PREFIX, IpNetworks, is_allowed_destination
 from bot.parse.urls import is_http_url
 from bot.rendering.phrases import with_label
 from commands.general.integrations.webhooks import notifications
@@ -30,11 +30,11 @@ from commands.general.integrations.webhooks.commands import (
 from commands.general.integrations.webhooks.notifications import WEBHOOK_ADDED_MESSAGE
 from commands.general.integrations.webhooks.views import (
     format_added_notice,
-    format_backlog,
+    format_delivery_backlog,
     format_webhook_name,
-    make_recipients_button,
+    make_recipient_list_button,
     make_webhook_buttons,
-    render_queued_reply,
+    render_delivery_queued_reply,
 )
 from storage import audit
 from storage.db import short_ids
@@ -52,7 +52,12 @@ _PAUSED: Final = Text("This webhook is paused until a coordinator resumes it.")
 
 
 def add_webhook(ctx: CommandContext[UnitOfWork], command: AddWebhook) -> Reply:
-    """Add a webhook, announce it in the group's channels, and show its signing secret once."""
+    """Add a webhook, announce it in the group's channels, and show its signing secret once.
+
+    Raises:
+        CommandError: The server cannot store secrets, the URL is invalid, not allowed or already used, or
+            the group has too many webhooks.
+    """
     tx, group, web = ctx.tx, ctx.group, ctx.web_links
     if web is None or not web.can_store_secrets:
         text = Text("Webhooks need a web address and a secret key. Ask the person who runs this server.")
@@ -70,16 +75,16 @@ def add_webhook(ctx: CommandContext[UnitOfWork], command: AddWebhook) -> Reply:
         number=number,
         host=host,
         created_at=ctx.now,
-        owner_number=ctx.membership.number,
+        owner_number=ctx.membership.participant_number,
     )
     secret = (
-        SECRET_PREFIX
+        SIGNING_SECRET_PREFIX
         + b64encode(sha256((ctx.generate_key() + ctx.generate_key()).encode()).digest()).decode()
     )
     tx.add(webhook)
     web.save_secret(tx, webhook.key, f"{command.url} {secret}")
     audit.append_entry(
-        tx, group.id, "webhook.added", ctx.now, actor=ctx.membership.number, facts={"host": host}
+        tx, group.id, "webhook.added", ctx.now, actor=ctx.membership.participant_number, facts={"host": host}
     )
     for channel in groups.list_channel_addresses(tx, group.id):
         outbox.enqueue_message(tx, WEBHOOK_ADDED_MESSAGE, webhook.key, channel, ctx.now)
@@ -90,11 +95,11 @@ def add_webhook(ctx: CommandContext[UnitOfWork], command: AddWebhook) -> Reply:
     secret_block = Quote(Text("{line}", line=Code(secret)), is_copyable=True)
     return Reply(
         (added, warning, secret_block, ButtonRow(make_webhook_buttons(webhook, SendTestEvent))),
-        blocks_to_store_instead=(added,),
+        blocks_for_repeated_request=(added,),
     )
 
 
-def _parse_host(url: str, allowed: Networks) -> str:
+def _parse_host(url: str, allowed: IpNetworks) -> str:
     """Return the host of a webhook URL. Host names are resolved and checked later, on each delivery.
 
     Raises:
@@ -123,13 +128,22 @@ def remove_webhook(ctx: CommandContext[UnitOfWork], command: RemoveWebhook) -> R
     webhooks.delete_webhook(ctx.tx, command.webhook)
     vault.delete_in_all_namespaces(ctx.tx, command.webhook.key)
     audit.append_entry(
-        ctx.tx, ctx.group.id, "webhook.removed", ctx.now, actor=ctx.membership.number, facts={"host": host}
+        ctx.tx,
+        ctx.group.id,
+        "webhook.removed",
+        ctx.now,
+        actor=ctx.membership.participant_number,
+        facts={"host": host},
     )
     return Reply(render_undoable_change(Text("Removed:"), verbatim_text(host)))
 
 
 def send_test_event(ctx: CommandContext[UnitOfWork], command: SendTestEvent) -> Reply:
-    """Queue a test event for a webhook, replacing earlier tests that failed."""
+    """Queue a test event for a webhook, replacing earlier tests that failed.
+
+    Raises:
+        CommandError: The webhook is paused, or the caller has reached the daily limit.
+    """
     webhook, tx = command.webhook, ctx.tx
     _log_manual_send(ctx, webhook)
     webhooks.delete_dead_letters(tx, webhook.outbox_address, notifications.TEST_EVENT_MESSAGE)
@@ -138,18 +152,22 @@ def send_test_event(ctx: CommandContext[UnitOfWork], command: SendTestEvent) -> 
     )
     # Suppress the delivery note, which is worded for channels. The list shows the outcome.
     tx.queued_messages.pop()
-    return render_queued_reply(webhook)
+    return render_delivery_queued_reply(webhook)
 
 
-def resend_events(ctx: CommandContext[UnitOfWork], command: ResendEvents) -> Reply:
-    """Retry a webhook's undelivered events now."""
+def resend_undelivered_events(ctx: CommandContext[UnitOfWork], command: ResendEvents) -> Reply:
+    """Retry a webhook's undelivered events now.
+
+    Raises:
+        CommandError: Nothing is undelivered, the webhook is paused, or the caller has reached the daily limit.
+    """
     webhook = command.webhook
     if not webhooks.get_backlog(ctx.tx, webhook.outbox_address).undelivered_count:
         raise CommandError(Text("Nothing waits to be sent."))
     _log_manual_send(ctx, webhook)
     webhooks.retry_messages(ctx.tx, webhook.outbox_address, ctx.now)
     notifications.schedule_delivery_check(ctx, webhook)
-    return render_queued_reply(webhook)
+    return render_delivery_queued_reply(webhook)
 
 
 def _log_manual_send(ctx: CommandContext[UnitOfWork], webhook: Webhook) -> None:
@@ -160,7 +178,7 @@ def _log_manual_send(ctx: CommandContext[UnitOfWork], webhook: Webhook) -> None:
     """
     tx, membership = ctx.tx, ctx.membership
     if recipients.is_paused(tx, ctx.group, webhook.key, ctx.now):
-        raise CommandError(_PAUSED, buttons=(make_recipients_button(webhook),))
+        raise CommandError(_PAUSED, buttons=(make_recipient_list_button(webhook),))
     if (
         tx.count_recent_audit_entries(
             ctx.group.id, membership, (MANUAL_SEND_AUDIT_KIND,), get_quota_day_start(ctx), ctx.now
@@ -175,23 +193,25 @@ def _log_manual_send(ctx: CommandContext[UnitOfWork], webhook: Webhook) -> None:
         ctx.group.id,
         MANUAL_SEND_AUDIT_KIND,
         ctx.now,
-        actor=membership.number,
+        actor=membership.participant_number,
         facts={"host": webhook.host},
     )
 
 
-def list_webhooks(ctx: CommandContext[UnitOfWork], command: ListWebhooks) -> Reply:
+def show_webhook_list(ctx: CommandContext[UnitOfWork], command: ListWebhooks) -> Reply:
     """List the group's webhooks with their delivery status, and with buttons for coordinators."""
     blocks: list[Block] = [Heading(Text("Webhooks"))]
     group_webhooks = webhooks.list_webhooks(ctx.tx, ctx.group.id)
     for webhook in group_webhooks:
         backlog = webhooks.get_backlog(ctx.tx, webhook.outbox_address)
         is_paused = recipients.is_paused(ctx.tx, ctx.group, webhook.key, ctx.now)
-        state = _PAUSED if is_paused else format_backlog(backlog)
+        state = _PAUSED if is_paused else format_delivery_backlog(backlog)
         blocks.append(Paragraph(with_label(Text("{label}:", label=format_webhook_name(webhook)), state)))
         if ctx.is_coordinator and is_paused:
             blocks.append(
-                ButtonRow((make_recipients_button(webhook), *make_webhook_buttons(webhook, RemoveWebhook)))
+                ButtonRow(
+                    (make_recipient_list_button(webhook), *make_webhook_buttons(webhook, RemoveWebhook))
+                )
             )
         elif ctx.is_coordinator:
             blocks.append(

@@ -27,6 +27,8 @@ from storage.session import UnitOfWork
 def enqueue_decision_events(ctx: CommandContext[UnitOfWork], subject: str) -> None:
     """Enqueue an event for each webhook that has not been sent the current state of a decision.
 
+    A decision that is older than the webhook is sent only if it is public or was sent before.
+
     Args:
         ctx: The job's context.
         subject: The group's id and the decision's short id, such as `3/D-1`.
@@ -41,7 +43,7 @@ def enqueue_decision_events(ctx: CommandContext[UnitOfWork], subject: str) -> No
     for webhook in webhooks.list_webhooks(tx, group.id):
         sent = webhooks.find_sent_decision(tx, webhook.key, short_id)
         is_new = sent is None and summary.list_item.created_at >= webhook.created_at
-        is_public = group.was_public(summary.proposed_at)
+        is_public = group.was_public_at(summary.proposed_at)
         if sent.state_hash == digest if sent else not (is_new or is_public):
             continue
         is_implemented = summary.is_done and not (sent and sent.is_implemented)
@@ -70,7 +72,9 @@ def check_webhook_delivery(ctx: CommandContext[UnitOfWork], key: str) -> None:
         return
     backlog = webhooks.get_backlog(ctx.tx, webhook.outbox_address)
     if backlog.is_failing:
-        delivery_log.wake_coordinator_planners(ctx.tx, webhook.group_id, ctx.now, urgent=True)
+        delivery_log.schedule_coordinator_notification_planning(
+            ctx.tx, webhook.group_id, ctx.now, urgent=True
+        )
     elif backlog.undelivered_count:
         outbox.cancel_jobs(ctx.tx, CHECK_DELIVERY_JOB, webhook.key)
         schedule_delivery_check(ctx, webhook)

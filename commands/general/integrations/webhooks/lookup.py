@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from urllib.parse import urlsplit
 
 from bot.blocks import make_button
-from bot.errors import not_found
+from bot.errors import not_found_error
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
 from bot.i18n import Text
@@ -34,7 +34,7 @@ def get_webhook(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Web
     ]
     if len(matches) != 1:
         list_button = make_button(Text("Webhooks"), ListWebhooks.path, ctx.group.id)
-        raise not_found(Text("Which webhook do you mean? Write its number."), list_button)
+        raise not_found_error(Text("Which webhook do you mean? Write its number."), list_button)
     return matches[0]
 
 

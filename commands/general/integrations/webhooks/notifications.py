@@ -28,7 +28,7 @@ from bot.system import generate_key
 from commands.general.integrations.webhooks.commands import CHECK_DELIVERY_JOB, RemoveWebhook, ResendEvents
 from commands.general.integrations.webhooks.views import (
     format_added_notice,
-    format_backlog,
+    format_delivery_backlog,
     make_webhook_buttons,
 )
 from storage.engine import outbox
@@ -67,7 +67,7 @@ def find_public_decision_summary(
         registry=registry,
         group_or_none=group,
     )
-    summaries = (summarize(ctx, short_id) for summarize in registry.get_hooks(hooks.decision_summary))
+    summaries = (summarize(ctx, short_id) for summarize in registry.get_hooks(hooks.decision_summary_hook))
     return next(filter(None, summaries), None)
 
 
@@ -84,7 +84,7 @@ def serialize_decision(decision: DecisionSummary, group: Group) -> dict[str, Any
         "poll": decision.poll_short_id,
         "adopted": decision.is_adopted,
         "progress": decision.implementation_status,
-        "parts": dict(decision.item_statuses),
+        "parts": dict(decision.implementation_statuses_by_item),
     }
 
 
@@ -158,15 +158,19 @@ def render_added_notice(context: MessageContext[UnitOfWork]) -> MessageContent |
 
 def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an item for each failing webhook that is not paused, in the groups that the caller coordinates."""
-    for group in groups.list_for_person(ctx.tx, ctx.person.id or 0):
+    for group in groups.list_joined_groups(ctx.tx, ctx.person.id or 0):
         for webhook in webhooks.list_webhooks(ctx.tx, group.group_id) if group.is_coordinator else ():
             backlog = webhooks.get_backlog(ctx.tx, webhook.outbox_address)
             if backlog.is_failing and not recipients.is_paused(
                 ctx.tx, people.get_group(ctx.tx, group.group_id), webhook.key, ctx.now
             ):
                 problem = Text("The webhook to {host} keeps failing.", host=webhook.host)
-                other_group_name = groups.get_name_unless_current(ctx.tx, ctx.group_or_none, group.group_id)
-                text = with_group_name(other_group_name, with_label(problem, format_backlog(backlog)))
+                other_group_name = groups.get_name_unless_current_group(
+                    ctx.tx, ctx.group_or_none, group.group_id
+                )
+                text = with_group_name(
+                    other_group_name, with_label(problem, format_delivery_backlog(backlog))
+                )
                 details = make_button(Text("Details"), "webhook", group.group_id)
                 yield InboxItem(
                     text,

@@ -21,13 +21,13 @@ def format_added_notice(webhook: Webhook) -> Text:
     )
 
 
-def render_queued_reply(webhook: Webhook) -> Reply:
+def render_delivery_queued_reply(webhook: Webhook) -> Reply:
     """Render the reply that a delivery is queued, with a button to check whether it arrived."""
     list_button = make_button(Text("Did it arrive?"), ListWebhooks.path, webhook.group_id)
     return Reply.from_text(Text("It is on its way to {channel}.", channel=Code(webhook.host)), list_button)
 
 
-def make_recipients_button(webhook: Webhook) -> Button:
+def make_recipient_list_button(webhook: Webhook) -> Button:
     """Make the button that lists the outside recipients, where a paused webhook can be resumed."""
     return make_button(Text("Details"), "recipient list", webhook.group_id)
 
@@ -37,7 +37,7 @@ def format_webhook_name(webhook: Webhook) -> LazyText:
     return Text("{number}. {label}", number=webhook.number, label=webhook.host)
 
 
-def format_backlog(backlog: WebhookBacklog) -> LazyText:
+def format_delivery_backlog(backlog: WebhookBacklog) -> LazyText:
     """Describe how many events are undelivered, and whether delivery is still being retried."""
     if not backlog.undelivered_count:
         return Text("Nothing waits to be sent.")

@@ -9,8 +9,8 @@ from itertools import islice
 
 from bot.blocks import Block, Button, ButtonRow, make_button
 from bot.dates.timezones import start_of_day
-from bot.errors import CommandError, ErrorCode, invalid_argument, permission_denied
-from bot.framework.buttons import make_inverse_command_buttons
+from bot.errors import CommandError, ErrorCode, invalid_argument_error, permission_denied_error
+from bot.framework.buttons import make_undo_buttons_for_inverse_command
 from bot.framework.context import CommandContext
 from bot.framework.error_replies import no_group_error
 from bot.framework.events import MembersChanged
@@ -31,7 +31,7 @@ from storage.session import UnitOfWork
 MAX_ABSENCE_DURATION = timedelta(days=366)
 MAX_ABSENCES = 20
 """The number of current and future absences that one member can have."""
-MAX_OTHER_GROUP_BUTTONS = 3
+MAX_REPEAT_IN_OTHER_GROUP_BUTTONS = 3
 """The number of buttons that repeat a change in the caller's other groups."""
 
 
@@ -39,13 +39,17 @@ def set_absence(ctx: CommandContext[UnitOfWork], command: SetAbsence) -> Reply:
     """Add an absence, shorten one, or with `back` remove a time span from a member's absences.
 
     Outside a group it applies to all of the caller's groups. Only a coordinator can do it for somebody else.
+
+    Raises:
+        CommandError: The span has passed, is reversed or is too long, the member has too many absences or
+            none to remove, or the caller may not change this member's.
     """
     if ctx.group_or_none is None:
         return _run_in_all_groups(ctx, lambda group_ctx: set_absence(group_ctx, command))
     member = get_member(ctx, command.who)
     is_own = member.id == ctx.membership.id
     if not is_own and not ctx.is_coordinator:
-        raise permission_denied(Text("Only a coordinator can say this for others."))
+        raise permission_denied_error(Text("Only a coordinator can say this for others."))
     # Ending an absence voids the alternate's secret vote, and starting one stops reminders.
     if not is_own:
         offices.require_not_in_office_vote(ctx, member)
@@ -53,15 +57,17 @@ def set_absence(ctx: CommandContext[UnitOfWork], command: SetAbsence) -> Reply:
     since = command.since or start_of_day(ctx.now, timezone)
     span = since, command.until
     if span[1] <= ctx.now:
-        raise invalid_argument(
+        raise invalid_argument_error(
             "until", Text("{until} has passed. Choose a later day.", until=ShortDay(span[1]))
         )
     if span[1] <= span[0]:
-        raise invalid_argument(
+        raise invalid_argument_error(
             "until", Text("{until} is before {since}.", until=ShortDay(span[1]), since=ShortDay(span[0]))
         )
     if span[1] - span[0] > MAX_ABSENCE_DURATION:
-        raise invalid_argument("until", Text("That is longer than a year. Become an observer meanwhile."))
+        raise invalid_argument_error(
+            "until", Text("That is longer than a year. Become an observer meanwhile.")
+        )
     before = memberships.list_absences(ctx.tx, member.id, ctx.now)
     after = _apply_change(before, command, span, ctx.now, timezone)
     if after == before:
@@ -76,19 +82,29 @@ def set_absence(ctx: CommandContext[UnitOfWork], command: SetAbsence) -> Reply:
     memberships.set_absences(ctx.tx, member.id, ctx.now, after)
     personal = {"since": span[0].isoformat(), "until": span[1].isoformat()}
     log_member_event(
-        ctx, "member.absence_changed", member.number, {"state": "here" if command.back else "away"}, personal
+        ctx,
+        "member.absence_changed",
+        member.participant_number,
+        {"state": "here" if command.back else "away"},
+        personal,
     )
-    consequences = ctx.emit(MembersChanged((member.number,)))
+    consequences = ctx.emit_event(MembersChanged((member.participant_number,)))
     name, buttons = "" if is_own else member.name, _make_undo_buttons(ctx, member, before, after, is_own)
     if is_own:
         buttons += tuple(
-            islice(_make_other_group_buttons(ctx, span, back=command.back), MAX_OTHER_GROUP_BUTTONS)
+            islice(_make_other_group_buttons(ctx, span, back=command.back), MAX_REPEAT_IN_OTHER_GROUP_BUTTONS)
         )
     return views.render_absences(after, name, ctx.now, consequences, *buttons)
 
 
 def end_absence(ctx: CommandContext[UnitOfWork], command: EndAbsence) -> Reply:
-    """End the caller's current absence, or else cancel their next one."""
+    """End the caller's current absence, or else cancel their next one.
+
+    Outside a group it applies to all of the caller's groups.
+
+    Raises:
+        CommandError: The caller has no current or future absence.
+    """
     if ctx.group_or_none is None:
         return _run_in_all_groups(ctx, lambda group_ctx: end_absence(group_ctx, command))
     spans = memberships.list_absences(ctx.tx, ctx.membership.id, ctx.now)
@@ -108,7 +124,7 @@ def _run_in_all_groups(
     last_error = no_group_error(ctx, "")
     blocks: dict[Block, None] = {}
     undo_buttons: set[Button | None] = set()
-    for group_context in groups.iter_caller_infos(ctx.tx, ctx.account, ctx.person.id):
+    for group_context in groups.iter_caller_info_per_group(ctx.tx, ctx.account, ctx.person.id):
         try:
             # Use the same time zone in every group.
             reply = handler(replace(ctx.for_group(group_context), locale=ctx.locale))
@@ -141,7 +157,7 @@ def show_absences(ctx: CommandContext[UnitOfWork]) -> Reply | None:
         and ctx.group_or_none is None
         and ctx.request.channel.is_private
     ):
-        group_contexts = groups.iter_caller_infos(ctx.tx, ctx.account, ctx.person.id)
+        group_contexts = groups.iter_caller_info_per_group(ctx.tx, ctx.account, ctx.person.id)
         replies = [
             reply
             for group_context in group_contexts
@@ -186,8 +202,8 @@ def _make_other_group_buttons(
     values = {"since": _format_argument(span[0]), "until": _format_argument(span[1])} | (
         {"back": "yes"} if back else {}
     )
-    for group in groups.list_for_person(ctx.tx, ctx.person.id):
-        member = memberships.find_latest(ctx.tx, group.group_id, ctx.person.id)
+    for group in groups.list_joined_groups(ctx.tx, ctx.person.id):
+        member = memberships.find_latest_for_person(ctx.tx, group.group_id, ctx.person.id)
         before = memberships.list_absences(ctx.tx, member.id, ctx.now) if member else []
         after = (
             subtract_span(before, extend_to_midnight(span, ctx.locale.timezone))
@@ -222,7 +238,7 @@ def _make_undo_buttons(
         return ()
     since, until = map(_format_argument, (*added, *removed)[0])
     payload = ctx.group.button_values if is_own else member.button_payload
-    return make_inverse_command_buttons(
+    return make_undo_buttons_for_inverse_command(
         SetAbsence.path, *payload, ("since", since), ("until", until), *((("back", "yes"),) if added else ())
     )
 

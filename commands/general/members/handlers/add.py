@@ -8,18 +8,18 @@ from typing import Any
 
 from bot.addresses import AccountRef
 from bot.blocks import Block, ButtonRow, Paragraph, make_button
-from bot.errors import CommandError, ErrorCode, invalid_argument
+from bot.errors import CommandError, ErrorCode, invalid_argument_error
 from bot.framework.context import CommandContext
 from bot.framework.events import MembersChanged
 from bot.framework.member_events import RoleMappingAdded
 from bot.framework.params import PersonRef
 from bot.i18n import Text
-from bot.models.interactions import Form, Reply, UserGroup, UserGroupFailure
+from bot.models.interactions import Form, PlatformUserGroup, Reply, UserGroupLookupFailure
 from bot.models.members import Role, get_effective_role
-from bot.rendering.role_labels import format_ended_terms, with_term_end
+from bot.rendering.role_labels import format_ended_term_count, with_term_end
 from commands.general.members.commands import STAKEHOLDER_ENTITY, AddMembers
 from commands.general.members.handlers import changes
-from commands.general.members.handlers.admission import render_namesake_questions
+from commands.general.members.handlers.admission import render_same_person_questions
 from commands.general.members.lookup import find_latest_membership
 from commands.general.members.models import PlannedMembership
 from commands.general.members.views import members as views
@@ -38,9 +38,9 @@ def add_members(ctx: CommandContext[UnitOfWork], command: AddMembers) -> Reply:
     members are updated too.
     """
     if not command.vote and command.role.rank < Role.FACILITATOR.rank:
-        raise invalid_argument("vote", Text("Only a facilitator or coordinator can be without a vote."))
+        raise invalid_argument_error("vote", Text("Only a facilitator or coordinator can be without a vote."))
     platform_role = (
-        command.who if isinstance(command.who, UserGroup) and command.who.platform_role_id else None
+        command.who if isinstance(command.who, PlatformUserGroup) and command.who.platform_role_id else None
     )
     term_ends_at = terms_of_office.validate_term_end(
         command.until, command.role, ctx.locale.timezone, ctx.now
@@ -48,7 +48,7 @@ def add_members(ctx: CommandContext[UnitOfWork], command: AddMembers) -> Reply:
     if platform_role is not None:
         offices.require_can_appoint(ctx, command.role)
     if platform_role is not None and term_ends_at is not None:
-        raise invalid_argument(
+        raise invalid_argument_error(
             "until", Text("Who is a member by a role has no term. Name the people instead.")
         )
     if (
@@ -57,7 +57,9 @@ def add_members(ctx: CommandContext[UnitOfWork], command: AddMembers) -> Reply:
         and (ctx.group.role_sync_mode or not platform_role.accounts)
     ):
         name = platform_role.name.removeprefix("@") if command.role is Role.MEMBER else ""
-        return Reply(tuple(map(Paragraph, ctx.emit(RoleMappingAdded(platform_role, name, command.role)))))
+        return Reply(
+            tuple(map(Paragraph, ctx.emit_event(RoleMappingAdded(platform_role, name, command.role))))
+        )
     stakeholder = command.stakeholder if command.vote else None
     planned = PlannedMembership(
         stakeholder,
@@ -70,21 +72,21 @@ def add_members(ctx: CommandContext[UnitOfWork], command: AddMembers) -> Reply:
     )
     left_out: list[str] = []
     user_group_name, unread_count = "", 0
-    if isinstance(command.who, UserGroup):
+    if isinstance(command.who, PlatformUserGroup):
         user_group_name, unread_count = command.who.name, command.who.unidentified_member_count
-        persons = resolve_user_group(ctx, command.who, left_out)
+        persons = resolve_user_group_members(ctx, command.who, left_out)
     else:
         persons = [*command.who] if isinstance(command.who, tuple) else [command.who]
         for person in persons:
             if (reason := explain_unusable_account(ctx, person.account, person.name)) is not None:
-                raise invalid_argument("who", reason)
+                raise invalid_argument_error("who", reason)
         member = find_latest_membership(ctx, persons[0]) if len(persons) == 1 else None
         if (
             member is not None
             and is_already_added(member, planned)
             and not (term_ends_at and needs_membership_update(member, planned))
         ):
-            raise CommandError(views.format_member_status(member))
+            raise CommandError(views.format_already_member_notice(member))
     changes.require_free_seats(
         ctx,
         list_memberships_needing_seats((find_latest_membership(ctx, person), planned) for person in persons),
@@ -96,16 +98,16 @@ def add_members(ctx: CommandContext[UnitOfWork], command: AddMembers) -> Reply:
         previous = find_latest_membership(ctx, person)
         if term_ends_at and previous is not None and needs_membership_update(previous, planned):
             update_member(ctx, previous, planned)
-            changed[previous.number] = previous.name
+            changed[previous.participant_number] = previous.name
         if previous is None or not is_already_added(previous, planned):
             number = add_member(ctx, person, previous, planned, user_group_name=user_group_name)
             added[number] = previous.name if previous else person.name
         # Otherwise this is another account of a person who was just added.
-        elif previous.number not in added | changed:
-            existing[previous.number] = previous.name
-    ctx.emit(MembersChanged(tuple(added | changed)))
+        elif previous.participant_number not in added | changed:
+            existing[previous.participant_number] = previous.name
+    ctx.emit_event(MembersChanged(tuple(added | changed)))
     if platform_role is not None:  # People who get the role later become members too.
-        ctx.emit(RoleMappingAdded(platform_role, stakeholder.name if stakeholder else "", command.role))
+        ctx.emit_event(RoleMappingAdded(platform_role, stakeholder.name if stakeholder else "", command.role))
     is_plain_member = planned.role is Role.MEMBER and term_ends_at is None
     role_label = (
         None
@@ -120,20 +122,20 @@ def add_members(ctx: CommandContext[UnitOfWork], command: AddMembers) -> Reply:
         unread_count=unread_count,
         role_label=role_label,
         changed=[*changed.values()],
-        expiry_offer=render_term_expiry_offer(ctx) if term_ends_at else (),
+        expiry_offer=render_offer_to_end_expired_terms(ctx) if term_ends_at else (),
     )
-    return replace(reply, blocks=(*reply.blocks, *render_namesake_questions(ctx, added)))
+    return replace(reply, blocks=(*reply.blocks, *render_same_person_questions(ctx, added)))
 
 
 def customize_add_form(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Remove the stakeholder group field from the form if the group has no stakeholder groups."""
-    if groups.list_open_stakeholders(ctx.tx, ctx.group.id):
+    if groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id):
         return form
     return replace(form, fields=tuple(field for field in form.fields if field.name != STAKEHOLDER_ENTITY))
 
 
-def resolve_user_group(
-    ctx: CommandContext[UnitOfWork], user_group: UserGroup, left_out: list[str]
+def resolve_user_group_members(
+    ctx: CommandContext[UnitOfWork], user_group: PlatformUserGroup, left_out: list[str]
 ) -> list[PersonRef]:
     """Return the people in a user group, under their stored names or else their names on the platform.
 
@@ -142,17 +144,21 @@ def resolve_user_group(
     Raises:
         CommandError: The platform did not say who is in the user group.
     """
-    if user_group.failure is not None:
-        code = ErrorCode.NOT_FOUND if user_group.failure is UserGroupFailure.DELETED else ErrorCode.CONFLICT
+    if user_group.lookup_failure is not None:
+        code = (
+            ErrorCode.NOT_FOUND
+            if user_group.lookup_failure is UserGroupLookupFailure.DELETED
+            else ErrorCode.CONFLICT
+        )
         raise CommandError(
             views.explain_user_group_failure(
-                user_group.failure, user_group.name, user_group.missing_permission
+                user_group.lookup_failure, user_group.name, user_group.missing_permission
             ),
             code,
         )
-    left_out += user_group.excluded_names
+    left_out += user_group.bot_and_deactivated_names
     persons = []
-    erased = erased_accounts.filter_erased(ctx.tx, user_group.accounts)
+    erased = erased_accounts.filter_erased_accounts(ctx.tx, user_group.accounts)
     for account, name in user_group.accounts.items():
         person_id = people.find_person_id(ctx.tx, account)
         known_name = "" if person_id is None else people.get_person_name(ctx.tx, person_id)
@@ -168,6 +174,8 @@ def is_already_added(member: Member, planned: PlannedMembership) -> bool:
     """Return whether adding this member again would give them nothing.
 
     A voting member who has no stakeholder group can still be given one.
+
+    It is false for a former member.
     """
     if member.ended_at is not None:
         return False
@@ -234,13 +242,13 @@ def list_memberships_needing_seats(
             )
 
 
-def render_term_expiry_offer(ctx: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
+def render_offer_to_end_expired_terms(ctx: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
     """Render an offer to end the terms of office that have expired, or nothing if there are none."""
-    expired = terms_of_office.list_releasable(ctx.tx, ctx.group.id, ctx.now)
+    expired = terms_of_office.list_expired_except_coordinators(ctx.tx, ctx.group.id, ctx.now)
     if not expired:
         return ()
     button = make_button(Text("Let them go"), "election release", ctx.group.id)
-    return Paragraph(format_ended_terms(member.term_ends_at for member in expired)), ButtonRow((button,))
+    return Paragraph(format_ended_term_count(member.term_ends_at for member in expired)), ButtonRow((button,))
 
 
 def add_member(
@@ -269,22 +277,22 @@ def add_member(
     if previous is not None and previous.ended_at is None:
         assert planned.stakeholder is not None
         changes.set_stakeholder(ctx, previous, planned.stakeholder)
-        return previous.number
+        return previous.participant_number
     listed = _find_matching_listed(ctx, person, planned) if previous is None else None
     if listed is not None and person.account is not None:
-        changes.claim_listed_membership(
+        changes.assign_placeholder_membership(
             ctx, listed, tx.get_or_create_person(person.account, person.name, ctx.now)
         )
         if planned.stakeholder is not None and listed.stakeholder_id is None:
             changes.set_stakeholder(ctx, listed, planned.stakeholder)
-        return listed.number
+        return listed.participant_number
     person_id = person.person_id
     if person_id is None and person.account is not None:
         person_id = tx.get_or_create_person(person.account, person.name, ctx.now)
     elif person_id is None:
         person_id = people.add_placeholder_person(tx, person.name, ctx.now)
     if person.account is not None:
-        delivery_log.wake_planner(tx, person_id, ctx.now)
+        delivery_log.schedule_notification_planning(tx, person_id, ctx.now)
     return changes.add_membership(
         ctx, person_id, person.name, planned, previous, user_group_name=user_group_name
     )

@@ -14,15 +14,15 @@ from bot.blocks import Block, ButtonRow, Paragraph
 from bot.errors import CommandError
 from bot.framework import joining
 from bot.framework.context import CommandContext
-from bot.framework.events import MemberLeft, MembersChanged, MembershipClaimed
+from bot.framework.events import MemberLeft, MembersChanged, PlaceholderMembershipClaimed
 from bot.framework.permissions import can_use_command
 from bot.framework.signature import get_signature
 from bot.i18n import Text
 from bot.models.interactions import Form, Reply
 from bot.models.members import TERM_RENEWAL_PERIOD, JoinMethod, Role
-from commands.general.members.commands import ApproveAllPending, ApproveMember
+from commands.general.members.commands import ApproveAllJoinRequests, ApproveMember
 from commands.general.members.handlers import changes
-from commands.general.members.lookup import find_unclaimed_namesake, get_member
+from commands.general.members.lookup import find_unclaimed_membership_with_same_name, get_member
 from commands.general.members.models import PlannedMembership
 from commands.general.members.notifications import MAX_JOIN_REQUESTS_SHOWN, list_pending_approval_items
 from commands.general.members.permissions import DAY, require_chat_channel
@@ -36,7 +36,13 @@ from storage.session import UnitOfWork
 
 
 def approve_member(ctx: CommandContext[UnitOfWork], command: ApproveMember) -> Reply:
-    """Approve or decline a request to join or to change, or confirm that a member is their listed namesake."""
+    """Approve or decline a request to join or to change, or confirm that a member is their listed namesake.
+
+    It also marks a new member who joined by themselves as approved, or declines a namesake match.
+
+    Raises:
+        CommandError: Nothing awaits review, the requested stakeholder group is closed, or no seat is free.
+    """
     member = get_member(ctx, command.who)
     if command.seat:
         return _confirm_namesake(ctx, member)
@@ -47,12 +53,12 @@ def approve_member(ctx: CommandContext[UnitOfWork], command: ApproveMember) -> R
         return _approve_joining(ctx, member)
     if member.namesake_number and command.decline:
         memberships.get_membership_row(ctx.tx, member.id).namesake_number = 0
-        return views.render_namesake_rejected(member.name)
+        return views.render_not_same_person_reply(member.name)
     if not member.requested_role:
-        raise CommandError(member_views.format_member_status(member))
+        raise CommandError(member_views.format_already_member_notice(member))
     open_ids = [
         None,
-        *(stakeholder.id for stakeholder in groups.list_open_stakeholders(ctx.tx, ctx.group.id)),
+        *(stakeholder.id for stakeholder in groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id)),
     ]
     if member.requested_stakeholder_id not in open_ids and not command.decline:
         closed_name = member.requested_stakeholder
@@ -64,19 +70,19 @@ def approve_member(ctx: CommandContext[UnitOfWork], command: ApproveMember) -> R
             ctx.now + TERM_RENEWAL_PERIOD,
             [(member, member.requested_stakeholder_id)],
         )
-    changes.answer_change_request(ctx, member, approved=not command.decline)
-    ctx.emit(MembersChanged((member.number,)))
-    delivery_log.wake_planner(ctx.tx, member.person_id, ctx.now)
+    changes.approve_or_decline_change_request(ctx, member, approved=not command.decline)
+    ctx.emit_event(MembersChanged((member.participant_number,)))
+    delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
     return member_views.render_change_request_answered(memberships.find_member(ctx.tx, member.id) or member)
 
 
 def _approve_joining(ctx: CommandContext[UnitOfWork], member: Member) -> Reply:
     _require_free_seats(ctx, [member])
-    changes.confirm_membership(ctx, member, JoinMethod.APPROVED)
-    ctx.emit(MembersChanged((member.number,)))
+    changes.approve_membership(ctx, member, JoinMethod.APPROVED)
+    ctx.emit_event(MembersChanged((member.participant_number,)))
     joining.run_deferred_commands(ctx, linking.list_accounts(ctx.tx, member.person_id))
     # They are waiting for the answer.
-    delivery_log.wake_planner(ctx.tx, member.person_id, ctx.now, urgent=True)
+    delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now, urgent=True)
     return views.render_approved(member)
 
 
@@ -89,7 +95,7 @@ def _require_free_seats(ctx: CommandContext[UnitOfWork], newcomers: Iterable[Mem
 
 def _decline_joining(ctx: CommandContext[UnitOfWork], member: Member) -> Reply:
     changes.end_membership(ctx, member)
-    delivery_log.wake_planner(ctx.tx, member.person_id, ctx.now)
+    delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
     return views.render_declined(member.name)
 
 
@@ -98,19 +104,19 @@ def _confirm_namesake(ctx: CommandContext[UnitOfWork], member: Member) -> Reply:
 
     What they have done since joining is transferred to it.
     """
-    listed = find_unclaimed_namesake(ctx, member)
+    listed = find_unclaimed_membership_with_same_name(ctx, member)
     if listed is None:
         raise CommandError(Text("Nobody on your list is called {name}.", name=member.name))
     offices.require_can_remove(ctx, member)
     # This applies to the caller too, because a vote identifies them by this membership.
     offices.require_not_subject_of_vote(ctx, member)
     memberships.end_membership(ctx.tx, member.id, ctx.now)
-    changes.claim_listed_membership(ctx, listed, member.person_id, member.number)
-    ctx.emit(MembershipClaimed(member.number, listed.number))
-    ctx.emit(MemberLeft(member.number))
-    ctx.emit(MembersChanged((listed.number,)))
+    changes.assign_placeholder_membership(ctx, listed, member.person_id, member.participant_number)
+    ctx.emit_event(PlaceholderMembershipClaimed(member.participant_number, listed.participant_number))
+    ctx.emit_event(MemberLeft(member.participant_number))
+    ctx.emit_event(MembersChanged((listed.participant_number,)))
     joining.run_deferred_commands(ctx, linking.list_accounts(ctx.tx, member.person_id))
-    delivery_log.wake_planner(ctx.tx, member.person_id, ctx.now)
+    delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
     return views.render_approved(listed)
 
 
@@ -120,7 +126,7 @@ def customize_approve_all_form(ctx: CommandContext[UnitOfWork], known: Mapping[s
     return form
 
 
-def approve_all_pending(ctx: CommandContext[UnitOfWork], command: ApproveAllPending) -> Reply:
+def approve_all_join_requests(ctx: CommandContext[UnitOfWork], command: ApproveAllJoinRequests) -> Reply:
     """Approve all requests to join from a chat, and lift the daily join limit for a day.
 
     Nobody was reviewed individually, so they all count as new members. People who came from the web or were
@@ -135,10 +141,10 @@ def approve_all_pending(ctx: CommandContext[UnitOfWork], command: ApproveAllPend
     newcomers = [member for member in pending if _can_approve_in_bulk(ctx, member)]
     _require_free_seats(ctx, newcomers)
     for member in newcomers:
-        changes.confirm_membership(ctx, member, JoinMethod.JOINED)
-        delivery_log.wake_planner(ctx.tx, member.person_id, ctx.now)
+        changes.approve_membership(ctx, member, JoinMethod.JOINED)
+        delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
     groups.get_group_row(ctx.tx, ctx.group.id).join_limit_lifted_until = ctx.now + DAY
-    ctx.emit(MembersChanged(tuple(member.number for member in newcomers)))
+    ctx.emit_event(MembersChanged(tuple(member.participant_number for member in newcomers)))
     for member in newcomers:
         joining.run_deferred_commands(ctx, linking.list_accounts(ctx.tx, member.person_id))
     return views.render_all_approved([member.name for member in newcomers], len(pending) - len(newcomers))
@@ -147,16 +153,17 @@ def approve_all_pending(ctx: CommandContext[UnitOfWork], command: ApproveAllPend
 def _can_approve_in_bulk(ctx: CommandContext[UnitOfWork], member: Member) -> bool:
     accounts = linking.list_accounts(ctx.tx, member.person_id)
     was_removed = memberships.was_removed(
-        ctx.tx, member.group_id, member.number
-    ) or erased_accounts.was_removed_from_group(ctx.tx, accounts, member.group_id)
-    return not was_removed and any(not account.is_email for account in accounts)
+        ctx.tx, member.group_id, member.participant_number
+    ) or erased_accounts.was_erased_after_removal(ctx.tx, accounts, member.group_id)
+    return not was_removed and any(not account.is_email_account for account in accounts)
 
 
-def list_pending_members(ctx: CommandContext[UnitOfWork]) -> Reply | None:
-    """List the requests that await review when the command has no arguments.
+def show_pending_requests(ctx: CommandContext[UnitOfWork]) -> Reply | None:
+    """Show the requests to join or to change that await review, when the command has no arguments.
 
     Returns:
-        None unless the caller may approve members, because the list contains email addresses.
+        The list, or None outside a group or if the caller may not approve members, because it contains
+            email addresses.
     """
     if ctx.group_or_none is None or not can_use_command(ctx, get_signature(ApproveMember)):
         return None
@@ -164,7 +171,7 @@ def list_pending_members(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     return views.render_request_list(items) if items else Reply.from_text(Text("Nobody wants to join now."))
 
 
-def render_namesake_questions(
+def render_same_person_questions(
     ctx: CommandContext[UnitOfWork], participants: Iterable[int]
 ) -> tuple[Block, ...]:
     """Render questions that ask a coordinator whether newly added members are their listed namesakes."""

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from bot.errors import CommandError, invalid_argument, not_found
+from bot.errors import CommandError, invalid_argument_error, not_found_error
 from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.interactions import Reply
 from bot.models.members import Role
-from commands.general.members.commands import AlternateChange, ManageAlternate
+from commands.general.members.commands import AlternateActionChoice, ManageAlternate
 from commands.general.members.handlers.changes import log_member_event
 from commands.general.members.lookup import get_member
 from storage.account import delivery_log
@@ -20,14 +20,16 @@ def manage_alternate(ctx: CommandContext[UnitOfWork], command: ManageAlternate) 
     """Ask somebody to be the caller's alternate, answer such a request, or end the arrangement."""
     other, caller = get_member(ctx, command.who), get_member(ctx, None)
     if other.id == caller.id:
-        raise invalid_argument("who", Text("That is you. Name somebody else."))
+        raise invalid_argument_error("who", Text("That is you. Name somebody else."))
     match command.change:
-        case AlternateChange.ASK:
+        case AlternateActionChoice.ASK:
             return _request_alternate(ctx, caller, other)
-        case AlternateChange.END:
+        case AlternateActionChoice.END:
             return _end_arrangement(ctx, caller, other)
-        case AlternateChange.ACCEPT | AlternateChange.DECLINE:
-            return _answer_request(ctx, caller, other, accepted=command.change is AlternateChange.ACCEPT)
+        case AlternateActionChoice.ACCEPT | AlternateActionChoice.DECLINE:
+            return _answer_request(
+                ctx, caller, other, accepted=command.change is AlternateActionChoice.ACCEPT
+            )
 
 
 def _request_alternate(ctx: CommandContext[UnitOfWork], caller: Member, other: Member) -> Reply:
@@ -41,7 +43,7 @@ def _request_alternate(ctx: CommandContext[UnitOfWork], caller: Member, other: M
     if caller.role is Role.OBSERVER:
         raise CommandError(Text("You watch, so you have no vote."))
     if (reason := _explain_ineligibility(caller, other)) is not None:
-        raise invalid_argument("who", reason)
+        raise invalid_argument_error("who", reason)
     earlier = alternates.find_for_member(tx, caller.id)
     if earlier is not None and not earlier.has_ended_membership:
         if earlier.accepted_at is None:
@@ -55,12 +57,14 @@ def _request_alternate(ctx: CommandContext[UnitOfWork], caller: Member, other: M
             name=other.name,
             other=represented.member_name,
         )
-        raise invalid_argument("who", text)
+        raise invalid_argument_error("who", text)
     if earlier is not None:
         alternates.end_request(tx, earlier, ctx.now)
     alternates.add_request(tx, caller.id, other.id, ctx.now)
-    log_member_event(ctx, "member.alternate_requested", caller.number, {"alternate": other.number})
-    delivery_log.wake_planner(tx, other.person_id, ctx.now)
+    log_member_event(
+        ctx, "member.alternate_requested", caller.participant_number, {"alternate": other.participant_number}
+    )
+    delivery_log.schedule_notification_planning(tx, other.person_id, ctx.now)
     return Reply.from_text(Text("{name} is asked to be your substitute.", name=other.name))
 
 
@@ -81,12 +85,17 @@ def _answer_request(
 ) -> Reply:
     request = alternates.find_for_member(ctx.tx, other.id)
     if request is None or request.alternate_membership_id != caller.id or request.has_ended_membership:
-        raise not_found(Text("{name} has not asked you, or took it back.", name=other.name))
+        raise not_found_error(Text("{name} has not asked you, or took it back.", name=other.name))
     if request.accepted_at is not None:
         raise CommandError(Text("You are the substitute of {name} already.", name=other.name))
     if not accepted:
         alternates.end_request(ctx.tx, request, ctx.now)
-        log_member_event(ctx, "member.alternate_declined", other.number, {"alternate": caller.number})
+        log_member_event(
+            ctx,
+            "member.alternate_declined",
+            other.participant_number,
+            {"alternate": caller.participant_number},
+        )
         return Reply.from_text(Text("{name} is told.", name=other.name))
     # Their eligibility may have changed since they were asked.
     if caller.role is not Role.OBSERVER:
@@ -103,7 +112,9 @@ def _answer_request(
             )
         )
     alternates.accept_request(ctx.tx, request, ctx.now)
-    log_member_event(ctx, "member.alternate_accepted", other.number, {"alternate": caller.number})
+    log_member_event(
+        ctx, "member.alternate_accepted", other.participant_number, {"alternate": caller.participant_number}
+    )
     return Reply.from_text(Text("You vote for {name} when they cannot, in the next polls.", name=other.name))
 
 
@@ -114,8 +125,13 @@ def _end_arrangement(ctx: CommandContext[UnitOfWork], caller: Member, other: Mem
         if current is None or current.alternate_membership_id != stand_in.id:
             continue
         alternates.end_request(ctx.tx, current, ctx.now)
-        log_member_event(ctx, "member.alternate_ended", member.number, {"alternate": stand_in.number})
+        log_member_event(
+            ctx,
+            "member.alternate_ended",
+            member.participant_number,
+            {"alternate": stand_in.participant_number},
+        )
         if member is caller:
             return Reply.from_text(Text("{name} is no longer your substitute.", name=other.name))
         return Reply.from_text(Text("You are no longer the substitute of {name}.", name=other.name))
-    raise not_found(Text("{name} is not your substitute, nor are you theirs.", name=other.name))
+    raise not_found_error(Text("{name} is not your substitute, nor are you theirs.", name=other.name))

@@ -43,7 +43,7 @@ def log_member_event(
         ctx.group.id,
         kind,
         ctx.now,
-        actor=ctx.membership_or_none.number if ctx.membership_or_none else participant,
+        actor=ctx.membership_or_none.participant_number if ctx.membership_or_none else participant,
         subject=f"#{participant}",
         facts={"participant": participant, **(facts or {})},
         personal={field: (ctx.generate_key(), value) for field, value in (personal or {}).items() if value},
@@ -71,10 +71,14 @@ def add_membership(
         CommandError: The caller may not appoint anyone to the role.
     """
     offices.require_can_appoint(ctx, planned.role, previous)
-    number = previous.number if previous else memberships.get_next_participant_number(ctx.tx, ctx.group.id)
+    number = (
+        previous.participant_number
+        if previous
+        else memberships.get_next_participant_number(ctx.tx, ctx.group.id)
+    )
     stakeholder, caller = planned.stakeholder, ctx.membership_or_none
     if previous is not None and previous.is_removed and caller is not None:
-        memberships.clear_removals(ctx.tx, ctx.group.id, number)
+        memberships.clear_removal_flags(ctx.tx, ctx.group.id, number)
     stakeholder_changed_at = stakeholder_changed_at or (previous.stakeholder_changed_at if previous else None)
     details = {"region": planned.region, "affiliation": planned.affiliation}
     join_method = JoinMethod.INVITED if invitation else _get_join_method(ctx, person_id)
@@ -94,7 +98,7 @@ def add_membership(
         base_role,
         ctx.now,
         stakeholder_id=stakeholder.id if stakeholder else None,
-        added_by=caller.number if caller else 0,
+        added_by=caller.participant_number if caller else 0,
         pending=pending,
         platform_role_id=planned.platform_role_id,
         stakeholder_changed_at=stakeholder_changed_at,
@@ -128,7 +132,7 @@ def _get_join_method(ctx: CommandContext[UnitOfWork], person_id: int) -> JoinMet
     return JoinMethod.FOUNDER if ctx.group.status is GroupStatus.FORMING else JoinMethod.JOINED
 
 
-def claim_listed_membership(
+def assign_placeholder_membership(
     ctx: CommandContext[UnitOfWork], member: Member, person_id: int, former_participant: int = 0
 ) -> None:
     """Give a listed membership to the person who has arrived for it.
@@ -140,7 +144,7 @@ def claim_listed_membership(
     log_member_event(
         ctx,
         "member.invitation_accepted",
-        member.number,
+        member.participant_number,
         {"was": former_participant} if former_participant else {},
     )
 
@@ -157,23 +161,26 @@ def reassign_membership(ctx: CommandContext[UnitOfWork], member: Member, person_
     offices.require_can_reassign_membership(ctx, member, person_id)
     delegations.revoke_delegations(tx, member.person_id, ctx.now)
     secret_ballots.mark_ballots_final(tx, member.group_id, member.id)
-    ballots.mark_ballots_inherited(tx, member.group_id, member.number)
+    ballots.mark_ballots_inherited(tx, member.group_id, member.participant_number)
     # A listed name's placeholder is about to be deleted.
     if not linking.list_accounts(tx, member.person_id):
         delivery_log.delete_for_person(tx, member.person_id)
-    memberships.reassign_participant(tx, member, person_id, ctx.now)
-    delivery_log.wake_planner(tx, person_id, ctx.now)
+    memberships.transfer_memberships_to_person(tx, member, person_id, ctx.now)
+    delivery_log.schedule_notification_planning(tx, person_id, ctx.now)
     if linking.list_accounts(tx, member.person_id) and not personal_data.list_participations(
         tx, member.person_id
     ):
         erase_person(tx, member.person_id, {}, (), ctx.now, ctx.generate_key())
 
 
-def confirm_membership(ctx: CommandContext[UnitOfWork], member: Member, join_method: JoinMethod) -> None:
+def approve_membership(ctx: CommandContext[UnitOfWork], member: Member, join_method: JoinMethod) -> None:
     """Mark a membership as approved, and log that."""
     memberships.approve_member(ctx.tx, member, join_method, ctx.now)
     log_member_event(
-        ctx, "member.approved", member.number, {"stakeholder": member.stakeholder, "role": member.role.value}
+        ctx,
+        "member.approved",
+        member.participant_number,
+        {"stakeholder": member.stakeholder, "role": member.role.value},
     )
 
 
@@ -188,21 +195,26 @@ def request_stakeholder_or_role_change(
         "stakeholder": stakeholder.name if stakeholder else member.stakeholder,
         "role": role.value,
     }
-    log_member_event(ctx, "member.change_requested", member.number, facts)
+    log_member_event(ctx, "member.change_requested", member.participant_number, facts)
 
 
-def answer_change_request(ctx: CommandContext[UnitOfWork], member: Member, *, approved: bool) -> None:
+def approve_or_decline_change_request(
+    ctx: CommandContext[UnitOfWork], member: Member, *, approved: bool
+) -> None:
     """Approve or decline a member's request for another stakeholder group or role."""
     if approved and Role(member.requested_role).rank > member.role.rank:
         offices.change_office(ctx, member, Office(Role(member.requested_role)))
-    row = memberships.get_row_for_voter_edit(ctx.tx, member.id, ctx.now)
+    row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
     row.requested_role, row.requested_stakeholder_id, row.reviewed_at = "", None, ctx.now
     if approved:
         row.stakeholder_id = member.requested_stakeholder_id
     if approved and member.stakeholder_id not in (None, member.requested_stakeholder_id):
         row.stakeholder_changed_at = ctx.now
     log_member_event(
-        ctx, "member.change_decided", member.number, {"state": "agreed" if approved else "declined"}
+        ctx,
+        "member.change_decided",
+        member.participant_number,
+        {"state": "agreed" if approved else "declined"},
     )
 
 
@@ -215,7 +227,7 @@ def set_stakeholder(
     stakeholder_changed_at: datetime | None = None,
 ) -> None:
     """Move a member to a stakeholder group, or give them their first one."""
-    row = memberships.get_row_for_voter_edit(ctx.tx, member.id, ctx.now)
+    row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
     row.stakeholder_id, row.is_pending_approval, row.stakeholder_changed_at = (
         stakeholder.id,
         pending,
@@ -224,7 +236,7 @@ def set_stakeholder(
     log_member_event(
         ctx,
         "member.stakeholder_changed",
-        member.number,
+        member.participant_number,
         {"from": member.stakeholder, "to": stakeholder.name, "state": _format_state(pending)},
     )
 
@@ -239,11 +251,11 @@ def set_office(ctx: CommandContext[UnitOfWork], member: Member, office: Office) 
     """
     offices.change_office(ctx, member, office)
     if not office.can_vote:
-        row = memberships.get_row_for_voter_edit(ctx.tx, member.id, ctx.now)
+        row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
         row.stakeholder_id, row.requested_role, row.requested_stakeholder_id = None, "", None
     if member.person_id != ctx.person.id:
         memberships.get_membership_row(ctx.tx, member.id).reviewed_at = ctx.now
-        delivery_log.wake_planner(ctx.tx, member.person_id, ctx.now)
+        delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
 
 
 def require_free_seats(
@@ -290,12 +302,12 @@ def update_region_and_affiliation(
     """Save and log a member's changed region and affiliation, if there are any."""
     if details:
         require_can_edit_affiliation(ctx, member, details)
-        row = memberships.get_row_for_voter_edit(ctx.tx, member.id, ctx.now)
+        row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
         row.region, row.affiliation = (
             details.get("region", row.region),
             details.get("affiliation", row.affiliation),
         )
-        log_member_event(ctx, "member.details_changed", member.number, personal=details)
+        log_member_event(ctx, "member.details_changed", member.participant_number, personal=details)
 
 
 def end_membership(
@@ -316,12 +328,12 @@ def end_membership(
     offices.require_can_remove(ctx, member)
     removed = member.person_id != ctx.person.id
     kind = "member.removed" if removed else "member.left"
-    seq = log_member_event(ctx, kind, member.number, personal={"reason": reason})
+    seq = log_member_event(ctx, kind, member.participant_number, personal={"reason": reason})
     offices.end_membership(ctx, member, seq, removed=removed)
     if handover_delay:
         outbox.schedule_job(ctx.tx, FINALIZE_REMOVAL_JOB, str(member.id), ctx.now + handover_delay)
     else:
-        ctx.emit(MemberLeft(member.number))
+        ctx.emit_event(MemberLeft(member.participant_number))
     return seq
 
 

@@ -7,14 +7,14 @@ from __future__ import annotations
 
 from bot.addresses import ChannelRef
 from bot.blocks import Block
-from bot.errors import CommandError, invalid_argument
+from bot.errors import CommandError, invalid_argument_error
 from bot.framework.context import CommandContext
-from bot.framework.events import MemberLeft, MembersChanged, MembershipClaimed
+from bot.framework.events import MemberLeft, MembersChanged, PlaceholderMembershipClaimed
 from bot.i18n import Text
 from bot.models.interactions import Reply
 from bot.ports import Draft
 from commands.general.members.commands import ClaimInvitation
-from commands.general.members.lookup import find_unclaimed_namesake, get_member
+from commands.general.members.lookup import find_unclaimed_membership_with_same_name, get_member
 from commands.general.members.notifications import INVITATION_CLAIM_MESSAGE
 from commands.general.members.views import invitations as views
 from storage.account import linking, merging
@@ -28,11 +28,15 @@ from storage.session import UnitOfWork
 def render_invitation_claim_question(ctx: CommandContext[UnitOfWork], participant: int) -> tuple[Block, ...]:
     """Render the question whether a new member is the person who was invited by email under their name, if any."""
     listed = _find_invited_namesake(ctx, memberships.find_by_number(ctx.tx, ctx.group.id, participant))
-    return () if listed is None else views.render_namesake_prompt(ctx.group, listed.name)
+    return () if listed is None else views.render_same_person_prompt(ctx.group, listed.name)
 
 
 def _find_invited_namesake(ctx: CommandContext[UnitOfWork], member: Member | None) -> Member | None:
-    listed = find_unclaimed_namesake(ctx, member) if member is not None and not ctx.account.is_email else None
+    listed = (
+        find_unclaimed_membership_with_same_name(ctx, member)
+        if member is not None and not ctx.account.is_email_account
+        else None
+    )
     return listed if listed is not None and listed.invitation_status else None
 
 
@@ -52,9 +56,9 @@ def _send_confirmation(ctx: CommandContext[UnitOfWork], address: str) -> Reply:
     if listed is None:
         raise CommandError(Text("Nobody with your name was invited by e-mail."))
     if not address:
-        raise invalid_argument("address", Text("Enter the email address at which you were invited."))
+        raise invalid_argument_error("address", Text("Enter the email address at which you were invited."))
     key, accounts = (
-        _make_draft_key(group.id, member.number),
+        _make_draft_key(group.id, member.participant_number),
         ctx.web_links.list_accounts_by_email(tx, address) if ctx.web_links else (),
     )
     account = next((own for own in linking.list_accounts(tx, listed.person_id) if own in accounts), None)
@@ -63,8 +67,8 @@ def _send_confirmation(ctx: CommandContext[UnitOfWork], address: str) -> Reply:
         outbox.enqueue_message(
             tx,
             INVITATION_CLAIM_MESSAGE,
-            f"{group.id}/{member.number}",
-            str(ChannelRef.private(account)),
+            f"{group.id}/{member.participant_number}",
+            str(ChannelRef.for_private_conversation(account)),
             ctx.now,
         )
         tx.queued_messages.pop()  # A note about the delivery would confirm the address.
@@ -104,7 +108,7 @@ def _merge_memberships(ctx: CommandContext[UnitOfWork], participant: int) -> Rep
     offices.require_not_subject_of_vote(ctx, joined)  # A vote identifies them by this membership.
     memberships.end_membership(tx, joined.id, ctx.now)
     offices.merge_offices(ctx, joined, invited)
-    ctx.emit(MembershipClaimed(joined.number, invited.number))
+    ctx.emit_event(PlaceholderMembershipClaimed(joined.participant_number, invited.participant_number))
     if merging.list_duplicate_memberships(tx, joined.person_id, invited.person_id):
         raise CommandError(
             Text("Both accounts are members of another group, too. Leave it with one of them first.")
@@ -112,8 +116,8 @@ def _merge_memberships(ctx: CommandContext[UnitOfWork], participant: int) -> Rep
     merging.link_account(
         tx, LinkCode(joined.person_id, chat_account), invited.person_id, ctx.account, invited.name, ctx.now
     )
-    ctx.emit(MemberLeft(joined.number))
-    ctx.emit(MembersChanged((invited.number,)))
+    ctx.emit_event(MemberLeft(joined.participant_number))
+    ctx.emit_event(MembersChanged((invited.participant_number,)))
     return Reply.from_text(
         Text("You are one person in {group} now, by e-mail and in the chat.", group=ctx.group.name)
     )

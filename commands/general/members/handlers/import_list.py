@@ -11,9 +11,9 @@ from contextlib import suppress
 from datetime import datetime
 from operator import itemgetter
 
-from bot.addresses import AccountRef, canonical_mailbox
+from bot.addresses import AccountRef, to_canonical_mailbox
 from bot.dates import DayBoundary
-from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument
+from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument_error
 from bot.framework.context import CommandContext
 from bot.framework.events import MembersChanged
 from bot.framework.params import PersonRef
@@ -22,7 +22,7 @@ from bot.models.interactions import Reply
 from bot.models.members import JoinMethod, Role
 from bot.parse.member_lists import MAX_LIST_LINES, ListedPerson, PastedMemberList
 from bot.parse.schedule import parse_datetime_argument
-from bot.parse.values import ConversionError
+from bot.parse.values import ArgumentConversionError
 from commands.general.members.commands import ImportMembers
 from commands.general.members.handlers import changes, invitations
 from commands.general.members.handlers.add import (
@@ -32,7 +32,7 @@ from commands.general.members.handlers.add import (
     is_already_added,
     list_memberships_needing_seats,
     needs_membership_update,
-    render_term_expiry_offer,
+    render_offer_to_end_expired_terms,
     update_member,
 )
 from commands.general.members.lookup import find_latest_membership, get_email_address, match_stakeholder
@@ -56,19 +56,22 @@ def import_members(ctx: CommandContext[UnitOfWork], command: ImportMembers) -> R
     """Add, invite or update the people on a pasted list, or show a preview if it needs confirmation."""
     pasted = PastedMemberList(command.list_)
     if len(pasted.lines) > MAX_LIST_LINES:
-        raise invalid_argument(
+        raise invalid_argument_error(
             "list",
             Text("The list has more than {most} lines. Please paste it in parts.", most=MAX_LIST_LINES),
         )
     term_ends_at = terms_of_office.validate_term_end(command.until, Role.MEMBER, ctx.locale.timezone, ctx.now)
     entries, left_out, errors = _plan_import(ctx, pasted, term_ends_at)
     changes.require_free_seats(
-        ctx, list_memberships_needing_seats((entry.existing_member, entry.planned) for entry in entries)
+        ctx,
+        list_memberships_needing_seats(
+            (entry.existing_member, entry.planned_membership) for entry in entries
+        ),
     )
     changed = [
         entry
         for entry in entries
-        if entry.existing_member and needs_membership_update(entry.existing_member, entry.planned)
+        if entry.existing_member and needs_membership_update(entry.existing_member, entry.planned_membership)
     ]
     new = [entry for entry in entries if not _is_existing_member(ctx, entry)]
     unchanged = [
@@ -77,7 +80,9 @@ def import_members(ctx: CommandContext[UnitOfWork], command: ImportMembers) -> R
         if entry.existing_member and _is_existing_member(ctx, entry) and entry not in changed
     ]
     is_one_name = not {*",|@\n"} & {*command.list_}  # Any text would be accepted as a name.
-    needs_check = bool(changed) or any(entry.email_address or entry.planned.term_ends_at for entry in new)
+    needs_check = bool(changed) or any(
+        entry.email_address or entry.planned_membership.term_ends_at for entry in new
+    )
     needs_preview = is_one_name or pasted.is_table or needs_check
     if needs_preview and not command.send:
         arguments = {"list": command.list_, **({"until": f"{term_ends_at:%Y-%m-%d}"} if term_ends_at else {})}
@@ -96,7 +101,7 @@ def _plan_import(
     person_ids_by_name: dict[str, list[int]] = {}
     for person_id, name in memberships.list_normalized_names(ctx.tx, ctx.group.id):
         person_ids_by_name.setdefault(name, []).append(person_id)
-    stakeholders = groups.list_open_stakeholders(ctx.tx, ctx.group.id)
+    stakeholders = groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id)
     entries: list[tuple[int, ImportEntry]] = []
     errors: list[tuple[int, LazyText]] = []
     left_out: list[ListedPerson] = []
@@ -147,16 +152,20 @@ def _parse_term_end(
     Raises:
         CommandError: The date cannot be parsed.
     """
-    if listed.role is Role.OBSERVER or not listed.until:
+    if listed.role is Role.OBSERVER or not listed.term_end_text:
         return None if listed.role is Role.OBSERVER else default
-    text = f"{listed.until}-12-31" if re.fullmatch("2[0-9]{3}", listed.until) else listed.until
+    text = (
+        f"{listed.term_end_text}-12-31"
+        if re.fullmatch("2[0-9]{3}", listed.term_end_text)
+        else listed.term_end_text
+    )
     try:
-        return terms_of_office.to_term_end(
+        return terms_of_office.normalize_term_end(
             parse_datetime_argument(text, ctx.locale, ctx.now, DayBoundary.END), ctx.locale.timezone
         )
-    except ConversionError as error:
+    except ArgumentConversionError as error:
         raise CommandError(
-            Text("“{typed}” is no clear day. Write it like 2028-12-31.", typed=listed.until)
+            Text("“{typed}” is no clear day. Write it like 2028-12-31.", typed=listed.term_end_text)
         ) from error
 
 
@@ -197,7 +206,7 @@ def _make_entry(
         member = find_latest_membership(ctx, person)
     elif (
         person_id is not None
-        and (member := memberships.find_latest(ctx.tx, ctx.group.id, person_id)) is not None
+        and (member := memberships.find_latest_for_person(ctx.tx, ctx.group.id, person_id)) is not None
     ):
         # Anyone can register an address as a guest, under any name, by emailing a mailing list.
         person = PersonRef(
@@ -226,7 +235,7 @@ def _make_entry(
 
 def _require_permitted(ctx: CommandContext[UnitOfWork], entry: ImportEntry) -> None:
     """Check the rules for offices before anything is saved, so that the preview can name the line."""
-    member, planned = entry.existing_member, entry.planned
+    member, planned = entry.existing_member, entry.planned_membership
     if member is None or member.ended_at is not None:
         offices.require_can_appoint(ctx, planned.role, member)
         return
@@ -252,7 +261,7 @@ def _find_member_by_name(
     Raises:
         CommandError: Several members have the name.
     """
-    latest = (memberships.find_latest(ctx.tx, ctx.group.id, person_id) for person_id in person_ids)
+    latest = (memberships.find_latest_for_person(ctx.tx, ctx.group.id, person_id) for person_id in person_ids)
     matches = [member for member in latest if member and member.is_active and not member.is_new(ctx.now)]
     # The address matched no member, so a member who has an address is somebody else.
     if listed.email:
@@ -298,7 +307,7 @@ def _require_not_duplicate(entry: ImportEntry, line_number: int, first_lines: di
 def _iter_identities(entry: ImportEntry) -> Iterator[object]:
     """Yield the values that identify the entry's person uniquely."""
     if entry.email_address:
-        yield canonical_mailbox(entry.email_address)
+        yield to_canonical_mailbox(entry.email_address)
     yield (
         entry.person.person_id
         or entry.person.account
@@ -326,7 +335,7 @@ def _is_existing_member(ctx: CommandContext[UnitOfWork], entry: ImportEntry) -> 
         entry.email_address and invitations.has_no_email_or_chat_account(ctx.tx, entry.existing_member)
     ):
         return False
-    return is_already_added(entry.existing_member, entry.planned)
+    return is_already_added(entry.existing_member, entry.planned_membership)
 
 
 def _save_entries(
@@ -339,8 +348,8 @@ def _save_entries(
     updated: dict[int, str] = {}
     for entry in changed:
         assert entry.existing_member is not None, "only existing members are updated"
-        update_member(ctx, entry.existing_member, entry.planned)
-        updated[entry.existing_member.number] = entry.existing_member.name
+        update_member(ctx, entry.existing_member, entry.planned_membership)
+        updated[entry.existing_member.participant_number] = entry.existing_member.name
     added: dict[int, str] = {}
     invited: list[str] = []
     for entry in entries:
@@ -352,11 +361,13 @@ def _save_entries(
             added[invitations.invite_person(ctx, entry)] = entry.person.name
             invited.append(entry.person.name)
         else:
-            added[add_member(ctx, entry.person, entry.existing_member, entry.planned)] = entry.person.name
-    ctx.emit(MembersChanged(tuple(added | updated)))
+            added[add_member(ctx, entry.person, entry.existing_member, entry.planned_membership)] = (
+                entry.person.name
+            )
+    ctx.emit_event(MembersChanged(tuple(added | updated)))
     expiry_offer = (
-        render_term_expiry_offer(ctx)
-        if any(entry.planned.term_ends_at for entry in (*entries, *changed))
+        render_offer_to_end_expired_terms(ctx)
+        if any(entry.planned_membership.term_ends_at for entry in (*entries, *changed))
         else ()
     )
     if invited:

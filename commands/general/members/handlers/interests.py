@@ -10,7 +10,7 @@ from datetime import timedelta
 from typing import Any
 
 from bot.blocks import Paragraph, make_button
-from bot.errors import CommandError, FormRequired, invalid_argument
+from bot.errors import CommandError, FormRequired, invalid_argument_error
 from bot.framework.context import CommandContext
 from bot.i18n import Bold, Code, Text, verbatim_text
 from bot.models.arguments import SHORT_ID_ITEM_SUFFIX_PATTERN
@@ -45,7 +45,10 @@ def customize_interest_form(ctx: CommandContext[UnitOfWork], known: Mapping[str,
     if poll is None:
         question = policies.get_policy(ctx.tx, ctx.group.id).member_question
         current_values = {
-            "text": interests.find_latest_statement(ctx.tx, ctx.group.id, ctx.membership.number, None) or ""
+            "text": interests.find_latest_statement(
+                ctx.tx, ctx.group.id, ctx.membership.participant_number, None
+            )
+            or ""
         }
         return replace(
             form, subtitle=verbatim_text(question) if question else None, fields=other_fields
@@ -73,7 +76,7 @@ def declare_interest(ctx: CommandContext[UnitOfWork], command: DeclareInterest) 
     """
     text, poll = _split_statement(ctx, command)
     if poll is None and command.recuse:
-        raise invalid_argument("poll", Text("Which poll do you mean?"))
+        raise invalid_argument_error("poll", Text("Which poll do you mean?"))
     if poll is None or not (command.recuse or _has_vote(ctx, poll)):
         return _save_statement(ctx, text, poll)
     if command.recuse is None:
@@ -82,11 +85,12 @@ def declare_interest(ctx: CommandContext[UnitOfWork], command: DeclareInterest) 
             {"text": text, "poll": poll.key if uses_entity_keys(ctx.request) else poll.short_id},
         )
     if not command.recuse and poll.is_scored:
-        raise invalid_argument("recuse", _MUST_RECUSE_TEXT)
+        raise invalid_argument_error("recuse", _MUST_RECUSE_TEXT)
     if not command.recuse:
         return _save_statement(ctx, text, poll)
     is_unchanged = (
-        interests.find_latest_statement(ctx.tx, ctx.group.id, ctx.membership.number, poll.id) == text
+        interests.find_latest_statement(ctx.tx, ctx.group.id, ctx.membership.participant_number, poll.id)
+        == text
     )
     saved = () if is_unchanged else _save_statement(ctx, text, poll).blocks
     reason = textwrap.shorten(text, _MAX_REASON_LENGTH, placeholder="…")
@@ -105,20 +109,22 @@ def _save_statement(ctx: CommandContext[UnitOfWork], text: str, poll: Poll | Non
     if poll is not None and poll.state == "withdrawn":
         raise CommandError(Text("{poll} was cancelled.", poll=Code(poll.short_id)))
     short_id = poll.short_id if poll else ""
-    previous = interests.find_latest_statement(tx, group.id, membership.number, poll.id if poll else None)
+    previous = interests.find_latest_statement(
+        tx, group.id, membership.participant_number, poll.id if poll else None
+    )
     if previous == text and (
-        poll is not None or not policies.has_statement_request(tx, group.id, membership.number)
+        poll is not None or not policies.has_statement_request(tx, group.id, membership.participant_number)
     ):
         raise CommandError(Text("Your statement says so already."))
     if (
-        interests.count_statements_since(tx, group.id, membership.number, ctx.now - DAY)
+        interests.count_statements_since(tx, group.id, membership.participant_number, ctx.now - DAY)
         >= MAX_STATEMENTS_PER_DAY
     ):
         raise CommandError(
             Text("You made {most} statements within a day. Wait until tomorrow.", most=MAX_STATEMENTS_PER_DAY)
         )
     facts: dict[str, AuditValue] = {
-        "participant": membership.number,
+        "participant": membership.participant_number,
         "about": short_id,
         "state": "new" if previous is None else "updated",
     }
@@ -127,22 +133,25 @@ def _save_statement(ctx: CommandContext[UnitOfWork], text: str, poll: Poll | Non
         group.id,
         "member.interest_declared",
         ctx.now,
-        actor=membership.number,
-        subject=short_id or f"#{membership.number}",
+        actor=membership.participant_number,
+        subject=short_id or f"#{membership.participant_number}",
         facts=facts,
         personal={"statement": (ctx.generate_key(), text)},
     )
-    interests.add_statement(tx, group.id, seq, membership.number, poll.id if poll else None)
+    interests.add_statement(tx, group.id, seq, membership.participant_number, poll.id if poll else None)
     saved = Paragraph(Text("{saved} “{text}”", saved=Bold(Text("Saved:")), text=text))
     if poll is None:
-        policies.close_statement_request(tx, group.id, membership.number, ctx.now)
+        policies.close_statement_request(tx, group.id, membership.participant_number, ctx.now)
         return Reply((saved, Paragraph(Text("Members can read it on your page."))))
     outbox.refresh_cards(tx, ctx.registry.entities["poll"].card_message_kind, poll.key)
-    if membership.effective_role.rank < Role.FACILITATOR.rank and poll.proposer_number != membership.number:
+    if (
+        membership.effective_role.rank < Role.FACILITATOR.rank
+        and poll.proposer_number != membership.participant_number
+    ):
         return Reply((saved, Paragraph(Text("Members can read it in {poll}.", poll=Code(short_id)))))
     if previous is None:
         assert ctx.person.id is not None
-        delivery_log.wake_planner(tx, ctx.person.id, ctx.now)
+        delivery_log.schedule_notification_planning(tx, ctx.person.id, ctx.now)
     return Reply((saved, Paragraph(Text("Somebody else has to decide about {poll}.", poll=Code(short_id)))))
 
 
@@ -150,7 +159,7 @@ def _split_statement(ctx: CommandContext[UnitOfWork], command: DeclareInterest) 
     """Return the statement and its poll, which may be named at the end, as in "I advise Leaf Ltd. P-1"."""
     text, poll = command.text, command.poll
     if re.fullmatch(_POLL_ID_PATTERN, text):
-        raise invalid_argument(
+        raise invalid_argument_error(
             "text", Text("What do you stand to gain or lose in {poll}?", poll=Code(text.upper()))
         )
     match = None if poll is not None else re.fullmatch(_TRAILING_POLL_ID_PATTERN, text)

@@ -50,7 +50,7 @@ MAX_INVITATIONS_PER_GROUP_PER_DAY = 500
 MIN_ACCEPTANCES_FOR_MORE_BATCHES = 3
 """The number of people who must accept before a group can send more than its first batch."""
 MIN_BOUNCES_TO_STOP_SENDING = 3
-BOUNCE_RATE_DIVISOR = 5
+INVITATIONS_PER_BOUNCE_TO_STOP_SENDING = 5
 """Sending stops when one in this many invitations, and at least `MIN_BOUNCES_TO_STOP_SENDING`, have bounced."""
 MAX_INVITATION_AGE_FOR_REMINDER = timedelta(days=30)
 """How long after an invitation a reminder may still be sent."""
@@ -83,10 +83,12 @@ def find_person_id_by_email(ctx: CommandContext[UnitOfWork], address: str) -> in
     in_group = (
         known_id
         for known_id in person_ids
-        if memberships.find_latest(ctx.tx, ctx.group.id, known_id) is not None
+        if memberships.find_latest_for_person(ctx.tx, ctx.group.id, known_id) is not None
     )
     person_id = next(in_group, person_ids[0] if person_ids else None)
-    member = None if person_id is None else memberships.find_latest(ctx.tx, ctx.group.id, person_id)
+    member = (
+        None if person_id is None else memberships.find_latest_for_person(ctx.tx, ctx.group.id, person_id)
+    )
     if member is not None and member.ended_at is not None and member.invitation_status:
         raise CommandError(Text("{name} does not want to join.", name=member.name))
     return person_id
@@ -111,7 +113,8 @@ def preview_import(
         ctx, get_signature(ImportMembers), {**arguments, GROUP_PARAM: f"{ENTITY_KEY_PREFIX}{ctx.group.id}"}
     )
     rows = [
-        views.ImportPreviewRow(entry.person.name, entry.email_address, entry.planned) for entry in entries
+        views.ImportPreviewRow(entry.person.name, entry.email_address, entry.planned_membership)
+        for entry in entries
     ]
     return views.render_import_preview(
         ctx.group,
@@ -120,7 +123,7 @@ def preview_import(
             views.ImportPreviewRow(
                 entry.existing_member.name,
                 "",
-                _merge_with_current_office(entry.existing_member, entry.planned),
+                _merge_with_current_office(entry.existing_member, entry.planned_membership),
             )
             for entry in changed
             if entry.existing_member
@@ -129,7 +132,7 @@ def preview_import(
         errors,
         draft,
         table,
-        as_table=ctx.tx.capabilities.get(ctx.account).has_pages,
+        as_table=ctx.tx.capabilities.get(ctx.account).renders_web_pages,
         is_forming=ctx.group.status is GroupStatus.FORMING,
     )
 
@@ -143,8 +146,8 @@ def invite_person(ctx: CommandContext[UnitOfWork], entry: ImportEntry) -> int:
     """Create or update a membership with an unsent invitation, and return its participant number."""
     person_id = entry.person.person_id
     if entry.existing_member is not None and has_no_email_or_chat_account(ctx.tx, entry.existing_member):
-        invite_email_to_membership(ctx, entry.existing_member, entry.email_address, entry.language)
-        return entry.existing_member.number
+        invite_address_to_existing_membership(ctx, entry.existing_member, entry.email_address, entry.language)
+        return entry.existing_member.participant_number
     person_id = person_id or add_person_with_email(
         ctx, entry.person.name, entry.email_address, entry.language
     )
@@ -152,13 +155,13 @@ def invite_person(ctx: CommandContext[UnitOfWork], entry: ImportEntry) -> int:
         ctx,
         person_id,
         entry.person.name,
-        entry.planned,
+        entry.planned_membership,
         entry.existing_member,
         invitation=InvitationStatus.WAITING,
     )
 
 
-def invite_email_to_membership(
+def invite_address_to_existing_membership(
     ctx: CommandContext[UnitOfWork], member: Member, address: str, language: str = ""
 ) -> None:
     """Invite an address to a membership that has none, or whose invitation is not accepted yet.
@@ -170,7 +173,7 @@ def invite_email_to_membership(
         CommandError: The address belongs to another member, or the membership is protected.
     """
     tx, person_id = ctx.tx, find_person_id_by_email(ctx, address)
-    holder = None if person_id is None else memberships.find_latest(tx, ctx.group.id, person_id)
+    holder = None if person_id is None else memberships.find_latest_for_person(tx, ctx.group.id, person_id)
     if holder is not None and holder.ended_at is None:
         raise CommandError(Text("This is the address of {name}.", name=holder.name))
     changes.reassign_membership(
@@ -180,10 +183,10 @@ def invite_email_to_membership(
     row = memberships.get_membership_row(tx, member.id)
     row.joined_at, row.added_by_number, row.invitation_status = (
         joined_at,
-        ctx.membership.number,
+        ctx.membership.participant_number,
         InvitationStatus.WAITING,
     )
-    changes.log_member_event(ctx, "member.invited", member.number)
+    changes.log_member_event(ctx, "member.invited", member.participant_number)
 
 
 def add_person_with_email(
@@ -274,25 +277,32 @@ def enqueue_invitation(tx: UnitOfWork, membership_id: int, status: InvitationSta
     assert member is not None, "memberships are never deleted"
     memberships.get_membership_row(tx, member.id).invitation_status = status
     account = next(
-        candidate for candidate in linking.list_accounts(tx, member.person_id) if candidate.is_email
+        candidate for candidate in linking.list_accounts(tx, member.person_id) if candidate.is_email_account
     )
     outbox.enqueue_message(
-        tx, INVITATION_MESSAGE, f"{member.group_id}/{member.number}", str(ChannelRef.private(account)), now
+        tx,
+        INVITATION_MESSAGE,
+        f"{member.group_id}/{member.participant_number}",
+        str(ChannelRef.for_private_conversation(account)),
+        now,
     )
 
 
 def _has_many_bounces(tx: UnitOfWork, group_id: int, sent_count: int) -> bool:
     bounces = notifications.count_bounced_invitations(tx, group_id)
-    return bounces >= MIN_BOUNCES_TO_STOP_SENDING and bounces * BOUNCE_RATE_DIVISOR >= sent_count
+    return (
+        bounces >= MIN_BOUNCES_TO_STOP_SENDING
+        and bounces * INVITATIONS_PER_BOUNCE_TO_STOP_SENDING >= sent_count
+    )
 
 
 # Responding to an invitation
 
 
-def show_invitation(ctx: CommandContext[UnitOfWork], command: ShowInvitation) -> Reply:
+def show_invitation_banner(ctx: CommandContext[UnitOfWork], command: ShowInvitation) -> Reply:
     """Render the invitation banner for the page that the email links to. It is empty after acceptance."""
     member = get_member(ctx, None)
-    inviter = memberships.find_by_number(ctx.tx, ctx.group.id, member.added_by)
+    inviter = memberships.find_by_number(ctx.tx, ctx.group.id, member.added_by_participant_number)
     return Reply(
         views.render_invitation_banner(ctx.group, member, inviter.name)
         if member.invitation_status and inviter
@@ -305,8 +315,8 @@ def decline_invitation(ctx: CommandContext[UnitOfWork], command: DeclineInvitati
     member = get_member(ctx, None)
     if member.invitation_status:
         memberships.end_membership(ctx.tx, member.id, ctx.now)
-        changes.log_member_event(ctx, "member.invitation_declined", member.number)
-        ctx.emit(MemberLeft(member.number))
+        changes.log_member_event(ctx, "member.invitation_declined", member.participant_number)
+        ctx.emit_event(MemberLeft(member.participant_number))
     elif settings := notifications.find_settings(ctx.tx, member.person_id):
         frequency = replace(settings.schedule, frequency=NotificationFrequency.CHANNEL_ONLY)
         notifications.save_settings(ctx.tx, replace(settings, schedule=frequency, has_chosen_frequency=True))
@@ -320,6 +330,6 @@ def accept_invitation(ctx: CommandContext[UnitOfWork], participant: int) -> None
     if member is None or not member.invitation_status:
         return
     memberships.get_membership_row(ctx.tx, member.id).invitation_status = InvitationStatus.NONE
-    changes.log_member_event(ctx, "member.invitation_accepted", member.number)
-    delivery_log.wake_planner(ctx.tx, member.person_id, ctx.now)
+    changes.log_member_event(ctx, "member.invitation_accepted", member.participant_number)
+    delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
     outbox.schedule_job(ctx.tx, SEND_INVITATIONS_JOB, str(ctx.group.id), ctx.now)

@@ -8,7 +8,7 @@ from datetime import datetime
 from typing import Any
 
 from bot.blocks import Paragraph, make_button
-from bot.errors import CommandError, invalid_argument, permission_denied
+from bot.errors import CommandError, invalid_argument_error, permission_denied_error
 from bot.framework import joining
 from bot.framework.context import CommandContext
 from bot.framework.events import FirstCommandUsed, MembersChanged
@@ -19,13 +19,13 @@ from bot.models.interactions import Form, FormField, Reply
 from bot.models.members import JoinPolicy, Role
 from bot.rendering.phrases import format_participation_policy, join_lines
 from bot.rendering.role_labels import format_role
-from commands.general.members.commands import DeclineInvitation, JoinGroup, SelfAssignedRole
+from commands.general.members.commands import DeclineInvitation, JoinGroup, SelfAssignedRoleChoice
 from commands.general.members.handlers import changes
 from commands.general.members.handlers.identity_match import render_invitation_claim_question
 from commands.general.members.handlers.invitations import accept_invitation
 from commands.general.members.lookup import find_own_membership
 from commands.general.members.models import PlannedMembership
-from commands.general.members.notifications import format_newcomer_guide_hint, notify_coordinators
+from commands.general.members.notifications import format_newcomer_guide_hint, notify_coordinators_of_request
 from commands.general.members.permissions import needs_approval_to_join, require_not_recently_declined
 from commands.general.members.rules import find_next_stakeholder_change_time
 from commands.general.members.views import admission
@@ -41,7 +41,14 @@ from storage.session import UnitOfWork
 
 
 def join_group(ctx: CommandContext[UnitOfWork], command: JoinGroup) -> Reply:
-    """Add the caller to the group as its join policy allows, or update their existing membership."""
+    """Add the caller to the group as its join policy allows, or update their existing membership.
+
+    A newcomer who names no stakeholder group is asked for one, if the group has any.
+
+    Raises:
+        CommandError: The group admits only by platform role, a request was declined recently, no seat is
+            free, the stakeholder group was changed too recently, or nothing would change.
+    """
     name = ctx.request.platform_info.name or ctx.person.name or ctx.account.user
     member = find_own_membership(ctx)
     if member is not None and member.ended_at is None:
@@ -49,7 +56,7 @@ def join_group(ctx: CommandContext[UnitOfWork], command: JoinGroup) -> Reply:
     if ctx.group.join_policy is JoinPolicy.ROLES and (member is None or not member.is_removed):
         raise platform_role_required_error(ctx)
     require_not_recently_declined(ctx, member)
-    if command.stakeholder is None and groups.list_open_stakeholders(ctx.tx, ctx.group.id):
+    if command.stakeholder is None and groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id):
         return _ask_stakeholder(ctx, command)
     reply = _add_caller(ctx, name, member, command)
     return replace(reply, blocks=(*reply.blocks, *joining.render_participation_policy(ctx.group)))
@@ -60,18 +67,22 @@ def customize_join_form(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any
     if ctx.group_or_none is None:
         return form
     if ctx.membership_or_none is not None:
-        return _make_profile_form(ctx, form) if ctx.account.is_email else form
+        return _make_profile_form(ctx, form) if ctx.account.is_email_account else form
     fields = tuple(replace(field, required=True) if field.choices else field for field in form.fields)
     question = Text("Join {group}", group=ctx.group.name)
-    if ctx.group.terms:
-        question = Text("{join}. {terms}", join=question, terms=format_participation_policy(ctx.group.terms))
+    if ctx.group.participation_policy:
+        question = Text(
+            "{join}. {terms}",
+            join=question,
+            terms=format_participation_policy(ctx.group.participation_policy),
+        )
     prompt = join_lines(question, *seat_limits.describe_vacancies(ctx.tx, ctx.group.id, ctx.now))
     return replace(form, subtitle=prompt, submit_label=Text("Join"), fields=fields)
 
 
 def _make_profile_form(ctx: CommandContext[UnitOfWork], form: Form) -> Form:
     """Make the form in which a member without a chat account edits what others see of them."""
-    member = memberships.find_by_number(ctx.tx, ctx.group.id, ctx.membership.number)
+    member = memberships.find_by_number(ctx.tx, ctx.group.id, ctx.membership.participant_number)
     assert member is not None, "they are a member"
     stakeholder_fields = tuple(
         replace(field, value=field.value or member.stakeholder) for field in form.fields
@@ -127,7 +138,10 @@ def _require_free_seat(
         changes.require_free_seats(ctx, [(member, planned)])
     except CommandError as error:
         if member is None and planned.stakeholder is not None:
-            values = {"stakeholder": str(planned.stakeholder.id), "role": SelfAssignedRole.OBSERVER.value}
+            values = {
+                "stakeholder": str(planned.stakeholder.id),
+                "role": SelfAssignedRoleChoice.OBSERVER.value,
+            }
             error.buttons = (make_button(Text("Join as observer"), JoinGroup.path, ctx.group.id, **values),)
         raise
 
@@ -135,16 +149,16 @@ def _require_free_seat(
 def _welcome_member(
     ctx: CommandContext[UnitOfWork], participant: int, stakeholder: str, role: Role, *, pending: bool
 ) -> Reply:
-    ctx.emit(MembersChanged((participant,)))
+    ctx.emit_event(MembersChanged((participant,)))
     member = memberships.find_by_number(ctx.tx, ctx.group.id, participant)
     coordinators = (
-        notify_coordinators(ctx, participant)
+        notify_coordinators_of_request(ctx, participant)
         if pending or (member is not None and member.namesake_number)
         else []
     )
     if pending:
         return admission.render_awaiting_approval(
-            coordinators, joining.defer_until_approved(ctx), can_read=can_read_pages(ctx)
+            coordinators, joining.defer_attempted_command(ctx), can_read=can_read_pages(ctx)
         )
     resumed_reply, claim_question = (
         joining.resume_after_join(ctx),
@@ -153,27 +167,37 @@ def _welcome_member(
     if resumed_reply is not None:
         reply = views.prepend_welcome(ctx.group, resumed_reply)
     else:
-        reply = views.render_welcome(ctx.group, stakeholder, role, uses_email=ctx.account.is_email)
+        reply = views.render_welcome(ctx.group, stakeholder, role, uses_email=ctx.account.is_email_account)
     guide = format_newcomer_guide_hint(ctx.tx, ctx.group.id, participant)
     return replace(reply, blocks=(*reply.blocks, *([Paragraph(guide)] if guide else ()), *claim_question))
 
 
 def greet_added_member(ctx: CommandContext[UnitOfWork], event: FirstCommandUsed) -> LazyText | None:
-    """Greet a member whom somebody else added when they use their first command, and accept their invitation."""
+    """Greet a member whom somebody else added when they use their first command, and accept their invitation.
+
+    The result is None for a non-member, and if the command declines the invitation.
+    """
     tx, group, member = ctx.tx, ctx.group, ctx.membership_or_none
-    if member is None or event.path == DeclineInvitation.path:
+    if member is None or event.command_path == DeclineInvitation.path:
         return None
-    accept_invitation(ctx, member.number)
+    accept_invitation(ctx, member.participant_number)
     memberships.get_membership_row(tx, member.id).added_by_number = 0
-    inviter, welcome = memberships.find_by_number(tx, group.id, member.added_by), Bold(Text("Welcome."))
+    inviter, welcome = (
+        memberships.find_by_number(tx, group.id, member.added_by_participant_number),
+        Bold(Text("Welcome.")),
+    )
     greeting = Text("{welcome} You are a member of {group}.", welcome=welcome, group=group.name)
     if inviter is not None:
         greeting = Text(
             "{welcome} {who} added you to {group}.", welcome=welcome, who=inviter.name, group=group.name
         )
-    if guide := format_newcomer_guide_hint(tx, group.id, member.number):
+    if guide := format_newcomer_guide_hint(tx, group.id, member.participant_number):
         greeting = Text("{said} {sentence}", said=greeting, sentence=guide)
-    return join_lines(greeting, format_participation_policy(group.terms)) if group.terms else greeting
+    return (
+        join_lines(greeting, format_participation_policy(group.participation_policy))
+        if group.participation_policy
+        else greeting
+    )
 
 
 # Changing an existing membership
@@ -194,7 +218,7 @@ def _update_own_membership(ctx: CommandContext[UnitOfWork], command: JoinGroup, 
     if stakeholder is None and role is member.role and not details:
         # They withdraw their request by choosing what they already have.
         if command.stakeholder is not None and member.requested_role:
-            changes.answer_change_request(ctx, member, approved=False)
+            changes.approve_or_decline_change_request(ctx, member, approved=False)
             return views.render_membership_changed(member.stakeholder, role)
         return _handle_no_change(ctx, command, member)
     if stakeholder is not None and not member.can_vote:
@@ -217,7 +241,7 @@ def _update_own_membership(ctx: CommandContext[UnitOfWork], command: JoinGroup, 
     )
     if needs_review and (stakeholder is not None or role.rank > member.role.rank):
         changes.request_stakeholder_or_role_change(ctx, member, stakeholder, role)
-        return views.render_change_requested(notify_coordinators(ctx, member.number))
+        return views.render_change_requested(notify_coordinators_of_request(ctx, member.participant_number))
     if stakeholder is not None:
         changes.set_stakeholder(
             ctx,
@@ -231,12 +255,12 @@ def _update_own_membership(ctx: CommandContext[UnitOfWork], command: JoinGroup, 
     if (stakeholder is not None and member.stakeholder_id is None) or member.is_pending_approval:
         return _welcome_member(
             ctx,
-            member.number,
+            member.participant_number,
             stakeholder.name if stakeholder else member.stakeholder,
             role,
             pending=member.is_pending_approval,
         )
-    ctx.emit(MembersChanged((member.number,)))
+    ctx.emit_event(MembersChanged((member.participant_number,)))
     return views.render_membership_changed(stakeholder.name if stakeholder else member.stakeholder, role)
 
 
@@ -244,21 +268,23 @@ def _choose_mapped_stakeholder(
     ctx: CommandContext[UnitOfWork], member: Member, stakeholder: StakeholderGroup
 ) -> Reply:
     """Switch a member by platform role to the stakeholder group of another role that they have."""
-    ctx.emit(MemberStatusReported())  # They may have been given the role just now.
-    choices = representation.list_other_mappings(ctx.tx, ctx.group.id, member.id)
+    ctx.emit_event(MemberStatusReported())  # They may have been given the role just now.
+    choices = representation.list_selectable_role_mappings(ctx.tx, ctx.group.id, member.id)
     role = next((choice for choice in choices if choice.stakeholder_id == stakeholder.id), None)
     if role is None:
-        raise permission_denied(
+        raise permission_denied_error(
             Text(
                 "By your role, you represent: {stakeholder}.", stakeholder=StakeholderName(member.stakeholder)
             )
         )
-    texts = ctx.emit(StakeholderChosen(member.number, role.platform_role_id, stakeholder.name))
+    texts = ctx.emit_event(
+        StakeholderChosen(member.participant_number, role.platform_role_id, stakeholder.name)
+    )
     # A poll may have reserved a place for them only through this role.
     status = ctx.request.platform_info.member_status
-    ctx.emit(
+    ctx.emit_event(
         MembersChanged(
-            (member.number,),
+            (member.participant_number,),
             is_through_platform_role=True,
             joined_server_at=status.joined_at if status else None,
         )
@@ -270,29 +296,31 @@ def _choose_mapped_stakeholder(
 
 def _rename_caller(ctx: CommandContext[UnitOfWork], name: str, member: Member) -> bool:
     """Rename a caller who uses email, and return whether the name changed. Chat users keep their chat name."""
-    if name in ("", member.name) or not ctx.account.is_email:
+    if name in ("", member.name) or not ctx.account.is_email_account:
         return False
     if contains_web_address(name):
-        raise invalid_argument("name", Text("A name cannot have a web address: {name}", name=name))
-    old_name = member.name.removesuffix(f" {member.number}")
+        raise invalid_argument_error("name", Text("A name cannot have a web address: {name}", name=name))
+    old_name = member.name.removesuffix(f" {member.participant_number}")
     memberships.rename_person(ctx.tx, ctx.account, member.person_id, old_name, name)
-    changes.log_member_event(ctx, "member.details_changed", member.number, personal={"name": name})
+    changes.log_member_event(
+        ctx, "member.details_changed", member.participant_number, personal={"name": name}
+    )
     return True
 
 
 def _handle_no_change(ctx: CommandContext[UnitOfWork], command: JoinGroup, member: Member) -> Reply:
-    stakeholders = groups.list_open_stakeholders(ctx.tx, ctx.group.id)
+    stakeholders = groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id)
     if stakeholders and member.stakeholder_id is None and member.can_vote:
         return _ask_stakeholder(ctx, command)
-    buttons = views.make_membership_buttons(ctx.group, can_change_stakeholder=bool(member.stakeholder))
-    raise CommandError(views.format_own_status(ctx.group, member), buttons=buttons)
+    buttons = views.make_change_and_leave_buttons(ctx.group, can_change_stakeholder=bool(member.stakeholder))
+    raise CommandError(views.format_already_joined_notice(ctx.group, member), buttons=buttons)
 
 
-def _get_requested_role(wanted: SelfAssignedRole | None, member: Member) -> Role:
+def _get_requested_role(wanted: SelfAssignedRoleChoice | None, member: Member) -> Role:
     if wanted is None:
         return member.role
     if member.role.rank > Role.MEMBER.rank:
-        raise invalid_argument(
+        raise invalid_argument_error(
             "role",
             Text(
                 "Your role: {role}. To give it up: {resign}",

@@ -10,19 +10,19 @@ from dataclasses import replace
 
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Button, Paragraph
-from bot.errors import CommandError, ErrorCode, not_found, permission_denied
-from bot.framework.buttons import SIGN_IN_LINK_KIND
+from bot.errors import CommandError, ErrorCode, not_found_error, permission_denied_error
+from bot.framework.buttons import SIGN_IN_LINK_MESSAGE_KIND
 from bot.framework.context import CommandContext
 from bot.framework.params import PersonRef
-from bot.framework.permissions import require_auth
+from bot.framework.permissions import require_auth_level
 from bot.i18n import Code, Text, join_and
 from bot.models.auth import AuthLevel
 from bot.models.interactions import Reply
 from bot.models.members import GroupStatus
-from bot.ports import Draft, WebLinks
+from bot.ports import Draft, WebServices
 from commands.general.members.commands import LinkAccount, ReinviteMember, UnlinkAccount
 from commands.general.members.handlers import changes, pending_invitations
-from commands.general.members.lookup import find_latest_membership, unknown_account_error
+from commands.general.members.lookup import find_latest_membership, make_unknown_account_error
 from commands.general.members.notifications import ACCOUNT_LINKED_MESSAGE
 from commands.general.members.rules import (
     LINK_CODE_LIFETIME,
@@ -47,7 +47,7 @@ def link_account(ctx: CommandContext[UnitOfWork], command: LinkAccount) -> Reply
     if command.who is not None and not command.code:
         return _issue_member_link(ctx, command.who)
     # A linked account outlasts "Sign out everywhere", so the holder of a forwarded email must not add one.
-    require_auth(ctx, AuthLevel.VERIFIED)
+    require_auth_level(ctx, AuthLevel.VERIFIED)
     if command.code:
         return _redeem_code(ctx, command)
     return _redirect_messages(ctx) if command.messages else _issue_code(ctx)
@@ -71,18 +71,20 @@ def _issue_member_link(ctx: CommandContext[UnitOfWork], person_ref: PersonRef) -
     """Get a member a sign-in link. The coordinator sees it only if the member has no account of their own."""
     tx, group = ctx.tx, ctx.group_or_none
     if group is None or not ctx.is_coordinator:
-        raise permission_denied(Text("Only a coordinator can make a link for somebody else."))
+        raise permission_denied_error(Text("Only a coordinator can make a link for somebody else."))
     if ctx.web_links is None:
         raise CommandError(Text("This server has no web address yet. Ask the person who runs it to set one."))
     member = find_latest_membership(ctx, person_ref)
     if member is None or member.ended_at is not None:
-        raise not_found(Text("{name} is not a member of {group}.", name=person_ref.name, group=group.name))
+        raise not_found_error(
+            Text("{name} is not a member of {group}.", name=person_ref.name, group=group.name)
+        )
     if member.invitation_status:
         return pending_invitations.reinvite_member(ctx, ReinviteMember(who=person_ref))
     merging.lock_people(tx, member.person_id)
     if own_accounts := delegations.list_undelegated_accounts(tx, member.person_id):
         return _email_link(ctx, ctx.web_links, member, own_accounts)
-    if len(groups.list_for_person(tx, member.person_id)) > 1:
+    if len(groups.list_joined_groups(tx, member.person_id)) > 1:
         text = Text(
             "A link would open other groups of {name} too. Add their email address instead.", name=member.name
         )
@@ -96,19 +98,19 @@ def _issue_member_link(ctx: CommandContext[UnitOfWork], person_ref: PersonRef) -
     offices.require_can_reassign_membership(ctx, member)
     delegations.revoke_delegations(tx, member.person_id, ctx.now)
     account = people.add_account(tx, member.person_id, AccountRef.from_email_account_key(ctx.generate_key()))
-    delegations.add_delegation(tx, account, ctx.membership.number)
-    changes.log_member_event(ctx, "member.link_issued", member.number)
+    delegations.add_delegation(tx, account, ctx.membership.participant_number)
+    changes.log_member_event(ctx, "member.link_issued", member.participant_number)
     return views.render_member_sign_in_link(
         member.name, ctx.web_links.make_sign_in_url(account), _create_code(ctx, member.person_id, account)
     )
 
 
 def _email_link(
-    ctx: CommandContext[UnitOfWork], web: WebLinks, member: Member, accounts: Sequence[AccountRef]
+    ctx: CommandContext[UnitOfWork], web: WebServices, member: Member, accounts: Sequence[AccountRef]
 ) -> Reply:
     """Send a sign-in link to the member's own address, at most once a day."""
     tx = ctx.tx
-    if chats := [account.platform.capitalize() for account in accounts if not account.is_email]:
+    if chats := [account.platform.capitalize() for account in accounts if not account.is_email_account]:
         raise CommandError(
             Text("{name} uses {chat}, and gets a link there.", name=member.name, chat=chats[0])
         )
@@ -121,7 +123,7 @@ def _email_link(
                 name=member.name,
             )
         )
-    marker = f"{SIGN_IN_LINK_KIND} {account}"
+    marker = f"{SIGN_IN_LINK_MESSAGE_KIND} {account}"
     if tx.find_draft(marker, str(account), ctx.now) is not None:
         raise CommandError(
             Text(
@@ -131,7 +133,9 @@ def _email_link(
             )
         )
     tx.save_draft(marker, Draft(str(account), LinkAccount.path, {}), ctx.now)
-    outbox.enqueue_message(tx, SIGN_IN_LINK_KIND, "", str(ChannelRef.private(account)), ctx.now)
+    outbox.enqueue_message(
+        tx, SIGN_IN_LINK_MESSAGE_KIND, "", str(ChannelRef.for_private_conversation(account)), ctx.now
+    )
     return Reply.from_text(
         Text("A link is on its way to the email address of {name}. Only they receive it.", name=member.name)
     )
@@ -143,8 +147,12 @@ def _redirect_messages(ctx: CommandContext[UnitOfWork]) -> Reply:
     linking.set_preferred_account(tx, person_id, account)
     linking.redirect_pending_messages(tx, person_id, account, ctx.now)
     for other in linking.list_accounts(tx, person_id):
-        delivery_log.readdress_queued(tx, str(ChannelRef.private(other)), str(ChannelRef.private(account)))
-    delivery_log.wake_planner(tx, person_id, ctx.now)
+        delivery_log.readdress_queued_notifications(
+            tx,
+            str(ChannelRef.for_private_conversation(other)),
+            str(ChannelRef.for_private_conversation(account)),
+        )
+    delivery_log.schedule_notification_planning(tx, person_id, ctx.now)
     return Reply.from_text(
         Text("Private messages now come to {account}.", account=views.format_account_monospace(account))
     )
@@ -176,12 +184,12 @@ def _redeem_code(ctx: CommandContext[UnitOfWork], command: LinkAccount) -> Reply
         )
         return replace(Reply.from_text(text), error_code=ErrorCode.NOT_FOUND)
     issuer = delegations.find_issuer_number(tx, link_code.account)
-    if issuer is not None and (caller_id is not None or not account.is_email):
+    if issuer is not None and (caller_id is not None or not account.is_email_account):
         text = Text(
             "A code from a coordinator cannot link accounts. It only signs you in, at {address}",
             address=ctx.web_links.make_sign_in_url() if ctx.web_links else "",
         )
-        raise permission_denied(text)
+        raise permission_denied_error(text)
     duplicates = _check_can_merge(ctx, link_code.person_id, caller_id)
     name = ctx.request.platform_info.name or ctx.person.name or account.user
     if not command.confirm_:
@@ -199,14 +207,18 @@ def _redeem_code(ctx: CommandContext[UnitOfWork], command: LinkAccount) -> Reply
     merging.link_account(tx, link_code, caller_id, account, previous_name, ctx.now)
     if issuer is not None:
         delegations.add_delegation(tx, account, issuer)
-    delivery_log.wake_planner(tx, link_code.person_id, ctx.now)
+    delivery_log.schedule_notification_planning(tx, link_code.person_id, ctx.now)
     linking.reset_failed_attempts(tx, account)
     accounts = linking.list_accounts(tx, link_code.person_id)
     # A thief may have redirected private messages, so the original account is notified too.
     original = [candidate for candidate in accounts if linking.find_linked_account(tx, candidate) is None]
     for recipient in dict.fromkeys((link_code.account, *original)):
         outbox.enqueue_message(
-            tx, ACCOUNT_LINKED_MESSAGE, str(account), str(ChannelRef.private(recipient)), ctx.now
+            tx,
+            ACCOUNT_LINKED_MESSAGE,
+            str(account),
+            str(ChannelRef.for_private_conversation(recipient)),
+            ctx.now,
         )
     return views.render_link_success(account, link_code.account, accounts[0])
 
@@ -273,7 +285,7 @@ def _check_can_merge(
 
 
 def _list_group_names(ctx: CommandContext[UnitOfWork], person_id: int) -> list[str]:
-    return [group.group_name for group in groups.list_for_person(ctx.tx, person_id)]
+    return [group.group_name for group in groups.list_joined_groups(ctx.tx, person_id)]
 
 
 # Unlinking
@@ -290,11 +302,11 @@ def unlink_account(ctx: CommandContext[UnitOfWork], command: UnlinkAccount) -> R
     merging.lock_people(tx, person_id)
     # Both accounts may unlink at the same moment.
     if people.find_person_id(tx, account) != person_id:
-        raise unknown_account_error(ctx, views.format_account(account))
+        raise make_unknown_account_error(ctx, views.format_account(account))
     new_person_id = merging.unlink_account(tx, person_id, command.account, ctx.now)
-    delivery_log.wake_planners(tx, (person_id, new_person_id), ctx.now)
+    delivery_log.schedule_bulk_notification_planning(tx, (person_id, new_person_id), ctx.now)
     group_ids = {part.group_id for part in personal_data.list_participations(tx, person_id)}
-    latest = {group_id: memberships.find_latest(tx, group_id, person_id) for group_id in group_ids}
+    latest = {group_id: memberships.find_latest_for_person(tx, group_id, person_id) for group_id in group_ids}
     removed = [group_id for group_id, member in latest.items() if member is not None and member.is_removed]
     if removed:
         erased_accounts.add_erased_accounts(tx, [account], removed, ctx.generate_key(), erased=False)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.addresses import parse_email_address
-from bot.errors import CommandError, invalid_argument
+from bot.errors import CommandError, invalid_argument_error
 from bot.framework.context import CommandContext
 from bot.framework.permissions import can_use_command
 from bot.framework.signature import get_signature
@@ -22,7 +22,7 @@ from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
 
-def list_pending_invitations(ctx: CommandContext[UnitOfWork]) -> Reply | None:
+def show_pending_invitations(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     """List the invited and unreachable members when the command has no arguments.
 
     Returns:
@@ -31,12 +31,14 @@ def list_pending_invitations(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     if ctx.group_or_none is None or not can_use_command(ctx, get_signature(ReinviteMember)):
         return None
     bounced = {number for number, _ in notifications.list_bouncing_members(ctx.tx, ctx.group.id)}
-    listed = memberships.list_invited(ctx.tx, ctx.group.id)
+    listed = memberships.list_unaccepted_invitees(ctx.tx, ctx.group.id)
     members = (memberships.find_by_number(ctx.tx, ctx.group.id, number) for number in bounced)
     listed += [member for member in members if member is not None and not member.invitation_status]
     rows = [
         views.InvitationRow(
-            member, get_email_address(ctx.tx, ctx.web_links, member), has_bounced=member.number in bounced
+            member,
+            get_email_address(ctx.tx, ctx.web_links, member),
+            has_bounced=member.participant_number in bounced,
         )
         for member in listed
     ]
@@ -48,7 +50,12 @@ def list_pending_invitations(ctx: CommandContext[UnitOfWork]) -> Reply | None:
 
 
 def reinvite_member(ctx: CommandContext[UnitOfWork], command: ReinviteMember) -> Reply:
-    """Invite a member at a new address, or send a reminder. Each address gets at most one reminder."""
+    """Invite a member at a new address, or send a reminder. Each address gets at most one reminder.
+
+    Raises:
+        CommandError: The member has an account of their own, the address is missing, invalid or already
+            reminded, or the server cannot send email.
+    """
     member = get_member(ctx, command.who)
     lacks_address = invitations.has_no_email_or_chat_account(ctx.tx, member)
     if not member.invitation_status and not lacks_address:
@@ -62,7 +69,7 @@ def reinvite_member(ctx: CommandContext[UnitOfWork], command: ReinviteMember) ->
     if command.address:
         return _change_address(ctx, member, command.address)
     if lacks_address:
-        raise invalid_argument("address", Text("{name} has no e-mail address.", name=member.name))
+        raise invalid_argument_error("address", Text("{name} has no e-mail address.", name=member.name))
     if member.invitation_status != InvitationStatus.SENT:
         raise CommandError(
             Text("{name} gets no more e-mails at this address. Do you know another one?", name=member.name)
@@ -76,8 +83,10 @@ def _change_address(ctx: CommandContext[UnitOfWork], member: Member, text: str) 
     try:
         address = parse_email_address(text)
     except ValueError as error:
-        raise invalid_argument("address", Text("{address} is no e-mail address.", address=text)) from error
-    invitations.invite_email_to_membership(ctx, member, address)
+        raise invalid_argument_error(
+            "address", Text("{address} is no e-mail address.", address=text)
+        ) from error
+    invitations.invite_address_to_existing_membership(ctx, member, address)
     unsent_count, is_quota_spent = invitations.send_invitation_batch(ctx, ctx.group)
     return render_invitations_sent(
         (member.name,), (), (), unsent_count if is_quota_spent else 0, 0, is_quota_spent=is_quota_spent

@@ -9,10 +9,10 @@ from dataclasses import replace
 from datetime import timedelta
 
 from bot.blocks import ButtonRow, Paragraph, StatusLine, make_button
-from bot.errors import CommandError, FormRequired, invalid_argument
-from bot.framework.buttons import make_inverse_command_buttons
+from bot.errors import CommandError, FormRequired, invalid_argument_error
+from bot.framework.buttons import make_undo_buttons_for_inverse_command
 from bot.framework.context import CommandContext
-from bot.framework.events import MembersChanged, PollEnding
+from bot.framework.events import MembersChanged, PollEndReason
 from bot.framework.params import PersonRef
 from bot.i18n import ShortDateTime, ShortDay, Text, verbatim_text
 from bot.models.interactions import Reply, RequestSource
@@ -38,13 +38,17 @@ MAX_VOTERS_FOR_HALF_QUORUM = 100
 """The largest roll for which half must vote. Larger groups never reach that, so the usual quorum applies."""
 
 
-def should_open_recall(ctx: CommandContext[UnitOfWork], member: Member) -> bool:
+def removal_needs_recall_poll(ctx: CommandContext[UnitOfWork], member: Member) -> bool:
     """Return whether removing or demoting this member should open a recall instead.
 
     That is so for an appointed coordinator. For an elected one, or while the members are voting on an
     office, the command is refused and says why.
+
+    It is also false if the caller may not propose a recall.
     """
-    is_appointed = offices.is_removable_only_by_vote(ctx, member) and not offices.has_mandate(member, ctx.now)
+    is_appointed = offices.is_removable_only_by_vote(ctx, member) and not offices.has_electoral_mandate(
+        member, ctx.now
+    )
     return is_appointed and not office_votes.list_pending(ctx.tx, member.group_id) and can_propose_recall(ctx)
 
 
@@ -53,12 +57,12 @@ def propose_recall(ctx: CommandContext[UnitOfWork], command: ProposeRecall) -> R
     if command.who is None and command.by is None:
         if ctx.request.source is not RequestSource.FORM:
             raise FormRequired(ProposeRecall.path)
-        raise invalid_argument("by", Text("Name the person to replace, the person to elect, or both."))
+        raise invalid_argument_error("by", Text("Name the person to replace, the person to elect, or both."))
     holder = get_member(ctx, command.who) if command.who else None
-    return open_recall(ctx, holder, command.by)
+    return open_recall_poll(ctx, holder, command.by)
 
 
-def open_recall(
+def open_recall_poll(
     ctx: CommandContext[UnitOfWork], holder: Member | None, nominee: PersonRef | None = None
 ) -> Reply:
     """Open a poll to recall an office holder or to add a coordinator.
@@ -78,8 +82,8 @@ def open_recall(
     _require_can_succeed(successor, holder, role)
     recall = Recall(
         group.id,
-        holder.number if holder else 0,
-        successor.number,
+        holder.participant_number if holder else 0,
+        successor.participant_number,
         role,
         holder.term_ends_at if holder and holder.role is role else None,
     )
@@ -89,7 +93,7 @@ def open_recall(
     poll = opening.open_election_or_recall(
         ctx,
         format_text(_make_question(recall), group.locale, PlainMarkup()),
-        purpose=office_votes.RECALL_PURPOSE,
+        purpose=office_votes.RECALL_BINDING_POLL_KIND,
         subject=str(recall),
         participants=tuple(filter(None, (recall.successor_number, recall.holder_number))),
         needs_half_turnout=len(roll.voters) + roll.reserved_vote_counts.total() <= MAX_VOTERS_FOR_HALF_QUORUM,
@@ -100,7 +104,9 @@ def open_recall(
     deadline_note = Text(
         "Members vote until {closes}. Nothing changes before then.", closes=ShortDateTime(poll.closes_at)
     )
-    undo_buttons = make_inverse_command_buttons("poll withdraw", *group.button_values, ("poll", poll.key))
+    undo_buttons = make_undo_buttons_for_inverse_command(
+        "poll withdraw", *group.button_values, ("poll", poll.key)
+    )
     return Reply(
         (
             StatusLine(Text("Posted:"), verbatim_text(poll.question)),
@@ -114,14 +120,16 @@ def _notify_party(ctx: CommandContext[UnitOfWork], poll: PollBase, member: Membe
     """Tell somebody at once that the question names them: with their ballot, or with a notice if they have no vote."""
     tx = ctx.tx
     tx.write_deferred()  # The poll's audit entry is read below.
-    can_vote = voter_rolls.find_by_number(tx, poll.id, member.number) is not None
+    can_vote = voter_rolls.find_by_number(tx, poll.id, member.participant_number) is not None
     if not can_vote and (entry := audit.find_latest_of_kind(tx, poll.group_id, poll.short_id, "poll.opened")):
         change_notices.add_change_notice(ctx, entry.seq, poll.question, [member.person_id])
-    delivery_log.wake_planner(tx, member.person_id, ctx.now, urgent=True, repeat=poll.key if can_vote else "")
+    delivery_log.schedule_notification_planning(
+        tx, member.person_id, ctx.now, urgent=True, repeat=poll.key if can_vote else ""
+    )
 
 
 def _make_question(recall: Recall) -> Text:
-    name, other = map(personnel.format_placeholder, (recall.successor_number, recall.holder_number))
+    name, other = map(personnel.format_name_placeholder, (recall.successor_number, recall.holder_number))
     if not recall.holder_number:
         return Text("Shall {name} become a coordinator?", name=name)
     if recall.role is Role.COORDINATOR:
@@ -132,18 +140,18 @@ def _make_question(recall: Recall) -> Text:
 
 
 def _make_roll(ctx: CommandContext[UnitOfWork]) -> OfficeRoll:
-    return office_votes.make_office_roll(ctx.tx, ctx.group.id, ctx.now, ctx.now)
+    return office_votes.make_office_vote_roll(ctx.tx, ctx.group.id, ctx.now, ctx.now)
 
 
 def _get_office(ctx: CommandContext[UnitOfWork], holder: Member | None) -> Role:
     if holder is None or offices.get_office_role(holder) is Role.COORDINATOR:
         return Role.COORDINATOR
-    if not offices.has_mandate(holder, ctx.now):
+    if not offices.has_electoral_mandate(holder, ctx.now):
         text = Text(
             "{name} is not a coordinator and was not elected. A coordinator can change their role.",
             name=holder.name,
         )
-        raise invalid_argument("who", text)
+        raise invalid_argument_error("who", text)
     return holder.role
 
 
@@ -154,12 +162,18 @@ def _get_successor(
     member: Member | None = proposer
     if nominee is not None:
         member = (
-            memberships.find_latest(ctx.tx, ctx.group.id, nominee.person_id) if nominee.person_id else None
+            memberships.find_latest_for_person(ctx.tx, ctx.group.id, nominee.person_id)
+            if nominee.person_id
+            else None
         )
-    if member is None or (member.ended_at is not None and not roll.has_participant(member.number)):
+    if member is None or (
+        member.ended_at is not None and not roll.has_participant(member.participant_number)
+    ):
         member = get_member(ctx, nominee)
-    if member.is_yet_to_join or not _can_take_office(member, is_on_roll=roll.has_participant(member.number)):
-        raise invalid_argument(
+    if member.is_yet_to_join or not _can_take_office(
+        member, is_on_roll=roll.has_participant(member.participant_number)
+    ):
+        raise invalid_argument_error(
             "by", Text("{name} does not take part now. Name somebody else.", name=member.name)
         )
     return member
@@ -176,12 +190,12 @@ def _can_take_office(member: Member, *, is_on_roll: bool) -> bool:
 
 def _require_can_succeed(successor: Member, holder: Member | None, role: Role) -> None:
     if holder is not None and successor.id == holder.id:
-        raise invalid_argument("by", Text("Name somebody else as the successor."))
+        raise invalid_argument_error("by", Text("Name somebody else as the successor."))
     if successor.role.rank > role.rank:
         text = Text("{name} has a higher role already. Name somebody else.", name=successor.name)
-        raise invalid_argument("by", text)
+        raise invalid_argument_error("by", text)
     if holder is None and successor.role is role:
-        raise invalid_argument(
+        raise invalid_argument_error(
             "by", Text("{name} is a coordinator already. Name somebody else.", name=successor.name)
         )
 
@@ -191,14 +205,16 @@ def _require_not_repeated(ctx: CommandContext[UnitOfWork], subject: str) -> None
 
     A cancelled recall bars only its proposer, or an ally could use it to block others.
     """
-    for poll in binding_polls.list_open_by_purpose(ctx.tx, ctx.group.id, office_votes.RECALL_PURPOSE):
+    for poll in binding_polls.list_open_by_binding_kind(
+        ctx.tx, ctx.group.id, office_votes.RECALL_BINDING_POLL_KIND
+    ):
         show = (make_button(Text("Show it"), "poll show", ctx.group.id, poll=poll.key),)
         if poll.subject == subject:
             raise CommandError(Text("This question is open already."), buttons=show)
-        if poll.proposer_number == ctx.membership.number:
+        if poll.proposer_number == ctx.membership.participant_number:
             text = Text("You have already proposed a change of office. Wait until that poll is over.")
             raise CommandError(text, buttons=show)
-    last = binding_polls.find_latest_by_subject(ctx.tx, office_votes.RECALL_PURPOSE, subject)
+    last = binding_polls.find_latest_by_subject(ctx.tx, office_votes.RECALL_BINDING_POLL_KIND, subject)
     if (
         last is None
         or last.ended_at is None
@@ -206,14 +222,15 @@ def _require_not_repeated(ctx: CommandContext[UnitOfWork], subject: str) -> None
     ):
         return
     if last.state == "closed" or (
-        last.proposer_number == ctx.membership.number and not opening.was_posting_undone(ctx.tx, last)
+        last.proposer_number == ctx.membership.participant_number
+        and not opening.was_poll_posting_undone(ctx.tx, last)
     ):
         raise CommandError(
             Text("This was asked a short time ago. You can ask again on {day}.", day=ShortDay(allowed_at))
         )
 
 
-def apply_recall(ctx: CommandContext[UnitOfWork], event: opening.BindingPollEnded) -> None:
+def apply_passed_recall(ctx: CommandContext[UnitOfWork], event: opening.BindingPollEnded) -> None:
     """Apply a recall that has passed.
 
     The successor serves the rest of the term, or keeps their own if they hold that office already. If they have left,
@@ -223,14 +240,14 @@ def apply_recall(ctx: CommandContext[UnitOfWork], event: opening.BindingPollEnde
         CommandError: The successor has left, and nothing changes.
     """
     tx, poll = ctx.tx, event.poll
-    if poll.purpose != office_votes.RECALL_PURPOSE or event.ending is not PollEnding.PASSED:
+    if poll.purpose != office_votes.RECALL_BINDING_POLL_KIND or event.ending is not PollEndReason.PASSED:
         return
     recall = Recall.parse(poll.subject)
     holder, successor = (
         _find_latest_by_participant(ctx, number) for number in (recall.holder_number, recall.successor_number)
     )
     assert successor is not None, "a membership is never deleted"
-    is_on_roll = voter_rolls.find_by_number(tx, poll.id, successor.number) is not None
+    is_on_roll = voter_rolls.find_by_number(tx, poll.id, successor.participant_number) is not None
     can_succeed = _can_take_office(successor, is_on_roll=is_on_roll)
     if not can_succeed and (holder is None or memberships.is_last_coordinator(tx, holder)):
         retry_button = make_button(
@@ -243,10 +260,10 @@ def apply_recall(ctx: CommandContext[UnitOfWork], event: opening.BindingPollEnde
         text = Text("The person who was to follow has left. Ask again with another name.")
         raise CommandError(text, buttons=(retry_button,) if holder else ())
     if holder is not None:
-        elections.forfeit_vacancies(tx, recall.group_id, holder.number, recall.role.value)
+        elections.forfeit_vacancy_offers(tx, recall.group_id, holder.participant_number, recall.role.value)
         if offices.vote_out(ctx, holder, recall.role, recall.term_ends_at):
             _log_change(ctx, poll, holder)
-        elections.clear_held_seats(tx, recall.group_id, holder.number)
+        elections.clear_held_seats(tx, recall.group_id, holder.participant_number)
     if can_succeed and successor.role.rank <= recall.role.rank:
         _reinstate(ctx, successor)
         term_ends_at = recall.term_ends_at if recall.term_ends_at and recall.term_ends_at > ctx.now else None
@@ -256,13 +273,15 @@ def apply_recall(ctx: CommandContext[UnitOfWork], event: opening.BindingPollEnde
             ctx, successor, Office(recall.role, term_ends_at, successor.can_vote or is_on_roll), poll
         )
         _log_change(ctx, poll, successor)
-    ctx.emit(MembersChanged(tuple(member.number for member in (holder, successor) if member)))
+    ctx.emit_event(
+        MembersChanged(tuple(member.participant_number for member in (holder, successor) if member))
+    )
 
 
 def _find_latest_by_participant(ctx: CommandContext[UnitOfWork], participant: int) -> Member | None:
     """Return the newest membership of the person who was this participant."""
     member = memberships.find_latest_by_number(ctx.tx, ctx.group.id, participant)
-    return member and (memberships.find_latest(ctx.tx, ctx.group.id, member.person_id) or member)
+    return member and (memberships.find_latest_for_person(ctx.tx, ctx.group.id, member.person_id) or member)
 
 
 def _reinstate(ctx: CommandContext[UnitOfWork], member: Member) -> None:
@@ -274,14 +293,18 @@ def _reinstate(ctx: CommandContext[UnitOfWork], member: Member) -> None:
     memberships.restore_membership(ctx.tx, member.id)
     row = memberships.get_membership_row(ctx.tx, member.id)
     row.platform_role_id, row.has_lost_platform_role, row.deactivated_at = "", False, None
-    subject = audit.AuditSubject(member.group_id, f"#{member.number}")
-    audit.log_event(ctx, "member.reinstated", subject, {"participant": member.number}, actor=None)
+    subject = audit.AuditSubject(member.group_id, f"#{member.participant_number}")
+    audit.log_event(ctx, "member.reinstated", subject, {"participant": member.participant_number}, actor=None)
 
 
 def _log_change(ctx: CommandContext[UnitOfWork], poll: PollBase, before: Member) -> None:
     member = memberships.find_member(ctx.tx, before.id) or before
-    facts = {"participant": member.number, "poll": poll.short_id, **Office.from_member(member).audit_facts}
-    subject = audit.AuditSubject(member.group_id, f"#{member.number}")
+    facts = {
+        "participant": member.participant_number,
+        "poll": poll.short_id,
+        **Office.from_member(member).audit_facts,
+    }
+    subject = audit.AuditSubject(member.group_id, f"#{member.participant_number}")
     seq = audit.log_event(ctx, "office.changed_by_vote", subject, facts, actor=None)
     offices.announce_change(ctx, seq)
     change_notices.add_change_notice(ctx, seq, poll.question, [member.person_id])

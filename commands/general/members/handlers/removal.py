@@ -8,7 +8,7 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from bot.blocks import Paragraph
-from bot.errors import CommandError, FormRequired, invalid_argument, not_found
+from bot.errors import CommandError, FormRequired, invalid_argument_error, not_found_error
 from bot.framework.context import CommandContext
 from bot.framework.events import MembersChanged, MembersRemoved
 from bot.framework.member_events import RoleMappingRemoved
@@ -17,12 +17,12 @@ from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.signature import GROUP_PARAM
 from bot.framework.undo import UNDO_PERIOD, make_undo_buttons
 from bot.i18n import Text
-from bot.models.interactions import Form, Reply, Suggestion, UserGroup
+from bot.models.interactions import Form, PlatformUserGroup, Reply, Suggestion
 from bot.models.members import JoinMethod
 from bot.ports import Draft
 from commands.general.members.commands import FINALIZE_REMOVAL_JOB, ReinstateMembers, RemoveMembers
 from commands.general.members.handlers import changes, recall
-from commands.general.members.handlers.add import resolve_user_group
+from commands.general.members.handlers.add import resolve_user_group_members
 from commands.general.members.lookup import get_member
 from commands.general.members.notifications import VOTES_VOIDED_MESSAGE
 from commands.general.members.views import members as views
@@ -33,7 +33,7 @@ from storage.members import memberships, offices
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
-VOTE_VOIDING_PERIOD = timedelta(days=30)
+VOTE_VOIDING_PERIOD_AFTER_JOINING = timedelta(days=30)
 """How long after somebody joined without approval their votes can be voided."""
 
 
@@ -43,11 +43,13 @@ def remove_members(ctx: CommandContext[UnitOfWork], command: RemoveMembers) -> R
     A reason is required, and removing several people needs confirmation. The removal can be undone unless
     their posts are cancelled or their votes voided.
     """
-    if isinstance(command.who, UserGroup) and (texts := ctx.emit(RoleMappingRemoved(command.who))):
+    if isinstance(command.who, PlatformUserGroup) and (
+        texts := ctx.emit_event(RoleMappingRemoved(command.who))
+    ):
         return Reply(tuple(map(Paragraph, texts)))
     members = _resolve_members(ctx, command)
-    if len(members) == 1 and recall.should_open_recall(ctx, members[0]):
-        return recall.open_recall(ctx, members[0])
+    if len(members) == 1 and recall.removal_needs_recall_poll(ctx, members[0]):
+        return recall.open_recall_poll(ctx, members[0])
     for member in members:
         offices.require_can_remove(ctx, member)
     if not command.reason:
@@ -65,11 +67,13 @@ def remove_members(ctx: CommandContext[UnitOfWork], command: RemoveMembers) -> R
         changes.end_membership(
             ctx, member, command.reason, handover_delay=timedelta() if is_final else UNDO_PERIOD
         )
-        delivery_log.wake_planner(ctx.tx, member.person_id, ctx.now)
-    participants = tuple(member.number for member in members)
-    ctx.emit(
+        delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
+    participants = tuple(member.participant_number for member in members)
+    ctx.emit_event(
         MembersRemoved(
-            participants=participants, were_never_eligible=command.never, should_cancel_posts=command.cancel
+            participant_numbers=participants,
+            were_never_eligible=command.never,
+            should_cancel_posts=command.cancel,
         )
     )
     undo_buttons = (
@@ -78,7 +82,7 @@ def remove_members(ctx: CommandContext[UnitOfWork], command: RemoveMembers) -> R
     reply = views.render_removed(members, command.reason, undo_buttons)
     if not command.never:
         return reply
-    subject = "/".join(map(str, (ctx.group.id, ctx.membership.number, *participants)))
+    subject = "/".join(map(str, (ctx.group.id, ctx.membership.participant_number, *participants)))
     for channel in groups.list_channel_addresses(ctx.tx, ctx.group.id):
         outbox.enqueue_message(ctx.tx, VOTES_VOIDED_MESSAGE, subject, channel, ctx.now)
     poll_reply = ctx.registry.collect_related_details(ctx, "removed members", participants)
@@ -89,7 +93,7 @@ def _save_draft(ctx: CommandContext[UnitOfWork], command: RemoveMembers, members
     """Save the command with the people whom it means now, for the button that confirms it."""
     arguments = {
         GROUP_PARAM: f"{ENTITY_KEY_PREFIX}{ctx.group.id}",
-        "who": ENTITY_KEY_PREFIX + "|".join(f"#{member.number}" for member in members),
+        "who": ENTITY_KEY_PREFIX + "|".join(f"#{member.participant_number}" for member in members),
         "reason": command.reason,
         **{name: "yes" for name, is_set in (("cancel", command.cancel), ("never", command.never)) if is_set},
     }
@@ -109,29 +113,40 @@ def undo_removal(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> 
 
 
 def reinstate_members(ctx: CommandContext[UnitOfWork], command: ReinstateMembers) -> Reply:
-    """Restore removed members' memberships as if they had never been removed."""
+    """Restore removed members' memberships as if they had never been removed.
+
+    Raises:
+        CommandError: One of them is a member again already.
+    """
     for member in command.who:
-        if memberships.find_by_number(ctx.tx, ctx.group.id, member.number) is not None:
+        if memberships.find_by_number(ctx.tx, ctx.group.id, member.participant_number) is not None:
             raise CommandError(Text("{name} is a member already.", name=member.name))
     for member in command.who:
         offices.restore_membership(
-            ctx, member, changes.log_member_event(ctx, "member.reinstated", member.number)
+            ctx, member, changes.log_member_event(ctx, "member.reinstated", member.participant_number)
         )
         outbox.cancel_jobs(ctx.tx, FINALIZE_REMOVAL_JOB, str(member.id))
-    ctx.emit(MembersChanged(tuple(member.number for member in command.who)))
+    ctx.emit_event(MembersChanged(tuple(member.participant_number for member in command.who)))
     return views.render_reinstated([member.name for member in command.who])
 
 
 def _resolve_members(ctx: CommandContext[UnitOfWork], command: RemoveMembers) -> list[Member]:
     """Return the named members, or those people in a named user group who are members."""
-    if isinstance(command.who, UserGroup):
+    if isinstance(command.who, PlatformUserGroup):
         named = [
-            person for person in resolve_user_group(ctx, command.who, []) if person.person_id is not None
+            person
+            for person in resolve_user_group_members(ctx, command.who, [])
+            if person.person_id is not None
         ]
-        latest = [memberships.find_latest(ctx.tx, ctx.group.id, person.person_id or 0) for person in named]
+        latest = [
+            memberships.find_latest_for_person(ctx.tx, ctx.group.id, person.person_id or 0)
+            for person in named
+        ]
         current = [member for member in latest if member is not None and member.ended_at is None]
         if not current:
-            raise not_found(Text("Nobody in {user_group} is a member here.", user_group=command.who.name))
+            raise not_found_error(
+                Text("Nobody in {user_group} is a member here.", user_group=command.who.name)
+            )
         return current
     persons = command.who if isinstance(command.who, tuple) else (command.who,)
     members_by_id = {
@@ -141,7 +156,7 @@ def _resolve_members(ctx: CommandContext[UnitOfWork], command: RemoveMembers) ->
         )
     }
     if ctx.membership.id in members_by_id:
-        raise invalid_argument("who", Text("This is you."))
+        raise invalid_argument_error("who", Text("This is you."))
     return [*members_by_id.values()]
 
 
@@ -150,15 +165,17 @@ def _get_removable_member(
 ) -> Member:
     """Return a person's membership. One that was already removed can be included, so that its votes can be voided."""
     if include_removed and person.membership_id is None and person.person_id is not None:
-        member = memberships.find_latest(ctx.tx, ctx.group.id, person.person_id)
+        member = memberships.find_latest_for_person(ctx.tx, ctx.group.id, person.person_id)
         if member is not None and member.is_removed:
             return member
     return get_member(ctx, person)
 
 
 def _is_recent_self_join(member: Member, now: datetime) -> bool:
-    joined_unreviewed = member.join_method in (JoinMethod.JOINED, JoinMethod.FOUNDER) and member.number != 1
-    return joined_unreviewed and now - member.joined_at < VOTE_VOIDING_PERIOD
+    joined_unreviewed = (
+        member.join_method in (JoinMethod.JOINED, JoinMethod.FOUNDER) and member.participant_number != 1
+    )
+    return joined_unreviewed and now - member.joined_at < VOTE_VOIDING_PERIOD_AFTER_JOINING
 
 
 def _require_can_void_votes(members: Sequence[Member], now: datetime) -> None:
@@ -169,7 +186,7 @@ def _require_can_void_votes(members: Sequence[Member], now: datetime) -> None:
                 "The votes of {name} stay. Only new people who joined by themselves can lose theirs.",
                 name=member.name,
             )
-            raise invalid_argument("never", text)
+            raise invalid_argument_error("never", text)
 
 
 def customize_removal_form(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:

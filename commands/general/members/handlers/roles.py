@@ -9,21 +9,24 @@ from datetime import datetime
 from typing import Any
 
 from bot.blocks import Paragraph, make_button
-from bot.errors import CommandError, invalid_argument, not_found, permission_denied
+from bot.errors import CommandError, invalid_argument_error, not_found_error, permission_denied_error
 from bot.framework.context import CommandContext
 from bot.framework.error_replies import explain_required_role
 from bot.framework.events import MembersChanged
 from bot.framework.member_events import MemberDeactivated, RoleMappingAdded
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.i18n import StakeholderName, Text
-from bot.models.interactions import Form, Reply, UserGroup
+from bot.models.interactions import Form, PlatformUserGroup, Reply
 from bot.models.members import JoinMethod, Role
 from bot.rendering.role_labels import format_role
 from commands.general.members.commands import LeaveGroup, ListMembers, ResignOffice, SetMemberRole, ShowMember
 from commands.general.members.handlers import changes, recall
 from commands.general.members.lookup import get_member
 from commands.general.members.models import PlannedMembership
-from commands.general.members.notifications import COORDINATOR_APPOINTED_MESSAGE, announce_in_channels
+from commands.general.members.notifications import (
+    COORDINATOR_APPOINTED_MESSAGE,
+    announce_member_event_in_channels,
+)
 from commands.general.members.permissions import (
     require_can_leave,
     require_can_resign,
@@ -53,16 +56,16 @@ def set_member_role(ctx: CommandContext[UnitOfWork], command: SetMemberRole) -> 
     Demoting an appointed coordinator opens a recall instead. Callers who are not coordinators can only
     lower their own role or, as workspace administrators, appoint a coordinator.
     """
-    if isinstance(command.who, UserGroup):
+    if isinstance(command.who, PlatformUserGroup):
         _require_coordinator(ctx)
         if not command.who.platform_role_id:
-            raise not_found(Text("There is no role or user group {name} here.", name=command.who.name))
+            raise not_found_error(Text("There is no role or user group {name} here.", name=command.who.name))
         offices.require_can_appoint(ctx, command.role)
-        return Reply(tuple(map(Paragraph, ctx.emit(RoleMappingAdded(command.who, "", command.role)))))
+        return Reply(tuple(map(Paragraph, ctx.emit_event(RoleMappingAdded(command.who, "", command.role)))))
     member, role = get_member(ctx, command.who), command.role
     is_officer_role = role.rank >= Role.FACILITATOR.rank
     if command.vote is False and not is_officer_role:
-        raise invalid_argument("vote", Text("Only a facilitator or coordinator can be without a vote."))
+        raise invalid_argument_error("vote", Text("Only a facilitator or coordinator can be without a vote."))
     is_own = member.person_id == ctx.person.id
     if not ctx.is_coordinator and is_own and role.rank < member.role.rank:
         return _step_down(ctx, member, Office.after_term(member) if role is Role.MEMBER else Office(role))
@@ -76,15 +79,19 @@ def set_member_role(ctx: CommandContext[UnitOfWork], command: SetMemberRole) -> 
         )
     if member.is_pending_approval and role.rank > member.role.rank:
         raise CommandError(Text("{name} waits to be let in. Do that first.", name=member.name))
-    if member.role is Role.COORDINATOR and role is not member.role and recall.should_open_recall(ctx, member):
-        return recall.open_recall(ctx, member)
+    if (
+        member.role is Role.COORDINATOR
+        and role is not member.role
+        and recall.removal_needs_recall_poll(ctx, member)
+    ):
+        return recall.open_recall_poll(ctx, member)
     offices.require_can_change_office(ctx, member, office)
     if role is not Role.COORDINATOR:
         require_other_coordinator(ctx, member)
     if not is_own or role.rank >= member.role.rank:
         changes.require_free_seats(ctx, [(member, PlannedMembership(None, role, can_vote=can_vote))])
     changes.set_office(ctx, member, office)
-    ctx.emit(MembersChanged((member.number,)))
+    ctx.emit_event(MembersChanged((member.participant_number,)))
     if can_vote and is_own and office.ends_at is None:
         return views.render_own_role_changed(role)
     return views.render_role_changed(
@@ -94,7 +101,7 @@ def set_member_role(ctx: CommandContext[UnitOfWork], command: SetMemberRole) -> 
 
 def _require_coordinator(ctx: CommandContext[UnitOfWork]) -> None:
     if not ctx.is_coordinator:
-        raise permission_denied(explain_required_role(ctx, Role.COORDINATOR))
+        raise permission_denied_error(explain_required_role(ctx, Role.COORDINATOR))
 
 
 def resign_office(ctx: CommandContext[UnitOfWork], command: ResignOffice) -> Reply:
@@ -106,7 +113,7 @@ def resign_office(ctx: CommandContext[UnitOfWork], command: ResignOffice) -> Rep
 def _step_down(ctx: CommandContext[UnitOfWork], member: Member, office: Office) -> Reply:
     require_other_coordinator(ctx, member)
     changes.set_office(ctx, member, office)
-    ctx.emit(MembersChanged((member.number,)))
+    ctx.emit_event(MembersChanged((member.participant_number,)))
     return Reply.from_text(Text("You have resigned. Your role is now {role}.", role=format_role(office.role)))
 
 
@@ -120,7 +127,7 @@ def _get_term_end(ctx: CommandContext[UnitOfWork], command: SetMemberRole, membe
     if requested is None:
         return member.term_ends_at if is_same_role and ctx.request.arguments.get("until") != "" else None
     # The form's prefilled value was not changed.
-    if terms_of_office.to_term_end(requested, timezone) == member.term_ends_at:
+    if terms_of_office.normalize_term_end(requested, timezone) == member.term_ends_at:
         return (
             member.term_ends_at
             if is_same_role or (requested > ctx.now and command.role is not Role.OBSERVER)
@@ -134,10 +141,10 @@ def _appoint_as_administrator(ctx: CommandContext[UnitOfWork], member: Member, o
     if not ctx.request.platform_info.is_admin:
         _require_coordinator(ctx)
     if office.role is not Role.COORDINATOR:
-        raise permission_denied(Text("An administrator can only appoint a coordinator."))
+        raise permission_denied_error(Text("An administrator can only appoint a coordinator."))
     offices.change_office(ctx, member, office, ChangeAuthority.ADMINISTRATOR)
     if member.is_pending_approval:
-        row = memberships.get_row_for_voter_edit(ctx.tx, member.id, ctx.now)
+        row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
         row.is_pending_approval, row.join_method = False, JoinMethod.APPROVED
     seq = audit.append_entry(
         ctx.tx,
@@ -145,12 +152,12 @@ def _appoint_as_administrator(ctx: CommandContext[UnitOfWork], member: Member, o
         "member.appointed",
         ctx.now,
         actor=None,
-        subject=f"#{member.number}",
-        facts={"participant": member.number, **office.audit_facts},
+        subject=f"#{member.participant_number}",
+        facts={"participant": member.participant_number, **office.audit_facts},
         personal={"administrator": (ctx.generate_key(), ctx.request.platform_info.name or "?")},
     )
-    announce_in_channels(ctx, COORDINATOR_APPOINTED_MESSAGE, member.number, seq)
-    ctx.emit(MembersChanged((member.number,)))
+    announce_member_event_in_channels(ctx, COORDINATOR_APPOINTED_MESSAGE, member.participant_number, seq)
+    ctx.emit_event(MembersChanged((member.participant_number,)))
     return views.render_role_changed(
         member, office, is_protected=offices.is_removable_only_by_vote(ctx, replace(member, role=office.role))
     )
@@ -159,7 +166,7 @@ def _appoint_as_administrator(ctx: CommandContext[UnitOfWork], member: Member, o
 def customize_role_form(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Prefill the form with the member's current role, right to vote and term."""
     person = known.get("who")
-    if person is None or isinstance(person, UserGroup):
+    if person is None or isinstance(person, PlatformUserGroup):
         return form
     member = get_member(ctx, person)
     current_values = {"role": member.role.value, "+vote": "vote" if member.can_vote else ""}
@@ -172,9 +179,13 @@ def customize_role_form(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any
 
 
 def leave_group(ctx: CommandContext[UnitOfWork], command: LeaveGroup) -> Reply:
-    """End the caller's membership, even if it still awaits approval."""
+    """End the caller's membership, even if it still awaits approval.
+
+    Raises:
+        CommandError: The caller is not a member, or is the only coordinator.
+    """
     member = require_can_leave(ctx)
-    ctx.emit(MemberDeactivated(member.number))
+    ctx.emit_event(MemberDeactivated(member.participant_number))
     changes.end_membership(ctx, member)
     return views.render_left_group(ctx.group, make_undo_buttons(ctx, LeaveGroup, seat=member.id))
 
@@ -184,15 +195,17 @@ def undo_leaving(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> 
 
     An office holder cannot return in this way once a poll has closed.
     """
-    member = memberships.find_latest(ctx.tx, ctx.group.id, ctx.person.id or 0)
+    member = memberships.find_latest_for_person(ctx.tx, ctx.group.id, ctx.person.id or 0)
     if member is None or member.id != before["seat"] or member.ended_at is None or member.is_removed:
         raise undo_conflict_error()
     if member.role.rank > Role.MEMBER.rank and audit.count_system_entries(
         ctx.tx, member.group_id, "poll.closed", member.ended_at
     ):
         raise undo_conflict_error()  # That poll may have given their seat to somebody else.
-    offices.restore_membership(ctx, member, changes.log_member_event(ctx, "member.reinstated", member.number))
-    ctx.emit(MembersChanged((member.number,)))
+    offices.restore_membership(
+        ctx, member, changes.log_member_event(ctx, "member.reinstated", member.participant_number)
+    )
+    ctx.emit_event(MembersChanged((member.participant_number,)))
     text = Text(
         "You are in {group} again. Actions and turns that went to others stay with them.",
         group=ctx.group.name,
@@ -203,23 +216,23 @@ def undo_leaving(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> 
 # Showing members
 
 
-def list_members(ctx: CommandContext[UnitOfWork], command: ListMembers) -> Reply:
+def show_member_list(ctx: CommandContext[UnitOfWork], command: ListMembers) -> Reply:
     """Show one page of the group's members, optionally only those of one stakeholder group."""
     current, stakeholder = memberships.list_current(ctx.tx, ctx.group.id), command.stakeholder
     if stakeholder is not None:
         current = [member for member in current if member.stakeholder_id == stakeholder.id]
         if not current:
-            raise not_found(
+            raise not_found_error(
                 Text(
                     "Nobody represents this group yet: {stakeholder}.",
                     stakeholder=StakeholderName(stakeholder.name),
                 )
             )
-    on_web = ctx.tx.capabilities.get(ctx.account).has_pages
+    on_web = ctx.tx.capabilities.get(ctx.account).renders_web_pages
     size = WEB_PAGE_SIZE if on_web else CHAT_PAGE_SIZE
     pages = max(math.ceil(len(current) / size), 1)
     if command.page > pages:
-        raise invalid_argument("page", Text("The list ends with page {pages}.", pages=pages))
+        raise invalid_argument_error("page", Text("The list ends with page {pages}.", pages=pages))
     active_count = sum(member.is_active for member in current)
     shown = current[(command.page - 1) * size : command.page * size]
     filters = {"stakeholder": str(stakeholder.id)} if stakeholder else {}
@@ -231,7 +244,7 @@ def list_members(ctx: CommandContext[UnitOfWork], command: ListMembers) -> Reply
         )
         if 1 <= page <= pages
     ]
-    absences = memberships.get_current_absences(ctx.tx, ctx.group.id, ctx.now)
+    absences = memberships.get_current_absence_ends(ctx.tx, ctx.group.id, ctx.now)
     voter_counts = voter_rolls.count_eligible_voters(ctx.tx, ctx.group.id)
     voter_count = voter_counts[stakeholder.name] if stakeholder else voter_counts.total()
     return views.render_member_list(
@@ -249,9 +262,9 @@ def list_members(ctx: CommandContext[UnitOfWork], command: ListMembers) -> Reply
 def show_member(ctx: CommandContext[UnitOfWork], command: ShowMember) -> Reply:
     """Show a member's profile, or the caller's own membership with buttons to change it."""
     if command.who is None and ctx.membership_or_none is None:
-        raise not_found(Text("You are no member of {group}.", group=ctx.group.name))
+        raise not_found_error(Text("You are no member of {group}.", group=ctx.group.name))
     member, caller = get_member(ctx, command.who), ctx.membership_or_none
-    interest = interests.find_latest_statement(ctx.tx, ctx.group.id, member.number, None) or ""
+    interest = interests.find_latest_statement(ctx.tx, ctx.group.id, member.participant_number, None) or ""
     if caller is None or member.id != caller.id:
         is_participant = caller is not None and caller.effective_role is not Role.OBSERVER
         is_administrator = ctx.request.platform_info.is_admin
@@ -268,8 +281,10 @@ def show_member(ctx: CommandContext[UnitOfWork], command: ShowMember) -> Reply:
         if arrangement and arrangement.accepted_at and not arrangement.has_ended_membership
         else ""
     )
-    away_until = memberships.get_current_absences(ctx.tx, ctx.group.id, ctx.now).get(member.id)
-    has_stakeholder_choice = member.can_vote and bool(groups.list_open_stakeholders(ctx.tx, ctx.group.id))
+    away_until = memberships.get_current_absence_ends(ctx.tx, ctx.group.id, ctx.now).get(member.id)
+    has_stakeholder_choice = member.can_vote and bool(
+        groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id)
+    )
     return views.render_own_membership(
         ctx.group,
         member,

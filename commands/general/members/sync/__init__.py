@@ -40,7 +40,7 @@ feature = Feature[UnitOfWork](
             commands.END_LAPSED_MEMBERSHIP_JOB, commands.DEACTIVATED_MEMBER_ENTITY, jobs.end_lapsed_membership
         ),
     ),
-    entities=(
+    entity_lookups=(
         EntityLookup(
             commands.DEACTIVATED_MEMBER_ENTITY,
             lookup.get_deactivated_member,
@@ -48,28 +48,28 @@ feature = Feature[UnitOfWork](
         ),
         EntityLookup(
             commands.DELETED_ROLE_ENTITY,
-            lookup.get_deleted_role,
+            lookup.get_deleted_role_mapping,
             lambda ctx, text, is_eligible: (),
             lambda mapping: str(mapping.platform_role_id),
         ),
     ),
     listeners={
-        MembersChanged: presence.handle_members_changed,
+        MembersChanged: presence.update_acting_coordinators_and_request_sync,
         MemberStatusReported: presence.sync_caller_membership,
         RoleMappingRemoved: role_mappings.remove_role_mapping,
         RoleMappingAdded: role_mappings.add_role_mapping,
         StakeholderChosen: role_mappings.apply_stakeholder_choice,
     },
     hooks=(
-        hooks.inbox(
+        hooks.make_inbox_hook(
             notifications.list_inbox_items,
             precheck=(
-                sync_state.DEACTIVATED_INBOX_QUERY,
-                sync_state.ACTING_INBOX_QUERY,
-                mapping_storage.INBOX_QUERY,
+                sync_state.DEACTIVATED_MEMBERS_INBOX_QUERY,
+                sync_state.ACTING_COORDINATOR_INBOX_QUERY,
+                mapping_storage.DELETED_PLATFORM_ROLE_INBOX_QUERY,
             ),
         ),
-        hooks.summary_items({SummarySection.UPCOMING: summaries.list_lapsed_membership_lines}),
+        hooks.summary_items_hook({SummarySection.UPCOMING: summaries.list_lapsed_membership_lines}),
     ),
     audit_descriptions={
         "sync.member_deactivated": Text("Channel left, or role lost"),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Annotated, Final
 
-from bot.framework.commands import Command, FormSpec, Permission, Scope
+from bot.framework.commands import Command, FormSpec, GroupScope, Permission
 from bot.framework.params import EntityParam, ListParam, TextParam
 from bot.i18n import Text
 from storage.members.role_mappings import RoleMapping
@@ -27,21 +27,21 @@ class SyncMemberStatus(Command):
     path = "place seen"
     description = Text("Somebody left a channel, or is back")
     permission = Permission.PLATFORM
-    scope = Scope.NONE
+    scope = GroupScope.NONE
 
 
 class ResumeChannelDelivery(Command):
     path = "place open"
     description = Text("We can post in this channel again")
     permission = Permission.PLATFORM
-    scope = Scope.NONE
+    scope = GroupScope.NONE
 
 
 class UpdateChannelId(Command):
     path = "place moved"
     description = Text("A channel has a new id")
     permission = Permission.PLATFORM
-    scope = Scope.NONE
+    scope = GroupScope.NONE
     to: Annotated[str, TextParam(description=Text("the new address"))]
 
 
@@ -49,7 +49,7 @@ class UpdateAccountIds(Command):
     path = "place renamed"
     description = Text("People have new ids")
     permission = Permission.PLATFORM
-    scope = Scope.NONE
+    scope = GroupScope.NONE
     long_running = True
     people: Annotated[
         tuple[str, ...],
@@ -61,7 +61,7 @@ class UpdateRoleHolderCounts(Command):
     path = "place counted"
     description = Text("So many people have these roles")
     permission = Permission.PLATFORM
-    scope = Scope.NONE
+    scope = GroupScope.NONE
     people: Annotated[
         tuple[str, ...], ListParam(description=Text("ids of roles and numbers, in turn"), max_items=500)
     ]
@@ -71,7 +71,7 @@ class MarkRolesDeleted(Command):
     path = "place deleted"
     description = Text("Some roles or user groups were deleted")
     permission = Permission.PLATFORM
-    scope = Scope.NONE
+    scope = GroupScope.NONE
     roles: Annotated[tuple[str, ...], ListParam(description=Text("their ids"), max_items=500)]
 
 

@@ -4,7 +4,10 @@ from __future__ import annotations
 
 from bot.framework.context import CommandContext
 from bot.framework.events import MemberLeft
-from commands.general.members.sync.handlers.presence import log_sync_event, make_group_context
+from commands.general.members.sync.handlers.presence import (
+    log_member_sync_audit_entry,
+    make_context_for_group,
+)
 from storage.members import offices, people
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
@@ -13,6 +16,8 @@ from storage.session import UnitOfWork
 def end_lapsed_membership(ctx: CommandContext[UnitOfWork], member: Member) -> None:
     """End the membership of somebody who has been deactivated for 30 days, so that others take over their work."""
     people.lock_group(ctx.tx, member.group_id)
-    group_ctx = make_group_context(ctx, member.group_id)
-    offices.end_membership(group_ctx, member, log_sync_event(group_ctx, "sync.membership_expired", member))
-    group_ctx.emit(MemberLeft(member.number))
+    group_ctx = make_context_for_group(ctx, member.group_id)
+    offices.end_membership(
+        group_ctx, member, log_member_sync_audit_entry(group_ctx, "sync.membership_expired", member)
+    )
+    group_ctx.emit_event(MemberLeft(member.participant_number))

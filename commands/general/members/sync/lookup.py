@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.errors import not_found
+from bot.errors import not_found_error
 from bot.framework.context import CommandContext
 from bot.i18n import Text
 from storage.members import memberships, role_mappings
@@ -19,11 +19,11 @@ def get_deactivated_member(ctx: CommandContext[UnitOfWork], text: str, is_key: b
     """
     member = memberships.find_member(ctx.tx, int(text)) if text.isdecimal() else None
     if member is None or member.deactivated_at is None or member.ended_at is not None:
-        raise not_found(Text("This person is not gone."))
+        raise not_found_error(Text("This person is not gone."))
     return member
 
 
-def get_deleted_role(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> RoleMapping:
+def get_deleted_role_mapping(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> RoleMapping:
     """Return the mapping of a deleted platform role by the role's id or name.
 
     Raises:
@@ -34,5 +34,5 @@ def get_deleted_role(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -
     )
     match = next((mapping for mapping in deleted if text in (mapping.platform_role_id, mapping.name)), None)
     if match is None:
-        raise not_found(Text("No role of this group was deleted."))
+        raise not_found_error(Text("No role of this group was deleted."))
     return match

@@ -10,7 +10,7 @@ from bot.framework.context import CommandContext
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Plural, Text
 from bot.rendering import phrases
-from bot.rendering.phrases import list_with_overflow
+from bot.rendering.phrases import join_with_overflow_count
 from storage.groups import groups
 from storage.members import role_mappings, sync_state
 from storage.session import UnitOfWork
@@ -20,11 +20,14 @@ MAX_NAMES_LISTED = 5
 
 
 def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """Yield the items of all groups in which the caller is a coordinator or an acting coordinator."""
+    """Yield inbox items about deactivated members and deleted roles in the groups that the caller coordinates.
+
+    An acting coordinator gets them too, with a notice that the group has no other coordinator.
+    """
     assert ctx.person.id is not None, "only a known person has an inbox"
     group_names = {
         group.group_id: group.group_name
-        for group in groups.list_for_person(ctx.tx, ctx.person.id)
+        for group in groups.list_joined_groups(ctx.tx, ctx.person.id)
         if group.is_coordinator
     }
     for group_id, name in sync_state.list_acting_coordinator_groups(ctx.tx, ctx.person.id):
@@ -54,11 +57,11 @@ def _list_deactivated_items(tx: UnitOfWork, group_id: int, other_group_name: str
             Text(
                 "{left} {names}.",
                 left=Bold(headline),
-                names=list_with_overflow([member.name for member in members], MAX_NAMES_LISTED),
+                names=join_with_overflow_count([member.name for member in members], MAX_NAMES_LISTED),
             ),
             Text("They cannot read or vote until they are back."),
         )
-        participants = "|".join(f"#{member.participant}" for member in members)
+        participants = "|".join(f"#{member.participant_number}" for member in members)
         show = make_button(Text("Show members"), "member list", group_id)
         remove = make_button(Text("Remove them"), "member remove", group_id, who=participants)
         key = f"{'roleless' if lost_role else 'gone'} {group_id}"
@@ -84,5 +87,5 @@ def _list_deleted_role_items(tx: UnitOfWork, group_id: int, other_group_name: st
             phrases.with_group_name(other_group_name, text),
             (choose,),
             entity_key_override=f"role {role.platform_role_id}",
-            web_link_target=buttons.make_members_button(group_id),
+            web_link_target=buttons.make_member_list_button(group_id),
         )

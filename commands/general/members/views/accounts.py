@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from bot.addresses import AccountRef
 from bot.blocks import Block, Button, ButtonRow, ButtonStyle, FieldList, Heading, Paragraph, Quote
-from bot.framework.buttons import make_inverse_command_buttons
+from bot.framework.buttons import make_undo_buttons_for_inverse_command
 from bot.i18n import Code, LazyText, Text, TextArg, join_and, verbatim_text
 from bot.models.interactions import Reply
 from commands.general.members.rules import LINK_CODE_LIFETIME
@@ -63,7 +63,7 @@ def render_link_code(code: str, accounts: Sequence[AccountRef], sign_in_url: str
             accounts=format_account_list(accounts),
         )
         blocks += (Paragraph(account_note), _REDIRECT_BUTTON_ROW)
-    return Reply(tuple(blocks), blocks_to_store_instead=(_ALREADY_SHOWN,))
+    return Reply(tuple(blocks), blocks_for_repeated_request=(_ALREADY_SHOWN,))
 
 
 def render_link_code_page(code: str) -> Reply:
@@ -83,7 +83,7 @@ def render_link_code_page(code: str) -> Reply:
             *(Quote(Text("{line}", line=Code(line)), platform, is_copyable=True) for platform, line in lines),
             Paragraph(_SECRECY_WARNING),
         ),
-        blocks_to_store_instead=(_ALREADY_SHOWN,),
+        blocks_for_repeated_request=(_ALREADY_SHOWN,),
     )
 
 
@@ -106,14 +106,16 @@ def render_member_sign_in_link(name: str, link: str, code: str) -> Reply:
         Text("To vote in elections and recalls, {name} needs an email address or a chat account.", name=name),
     )
     already_shown = Text("You were given the link already. Make a new one if you lost it.")
-    return Reply(tuple(map(Paragraph, sentences)), blocks_to_store_instead=(Paragraph(already_shown),))
+    return Reply(tuple(map(Paragraph, sentences)), blocks_for_repeated_request=(Paragraph(already_shown),))
 
 
-AccountSummary = tuple[AccountRef, str, Sequence[str]]
+AccountWithNameAndGroups = tuple[AccountRef, str, Sequence[str]]
 """An account, its person's name, and the names of their groups."""
 
 
-def render_link_accounts_prompt(first: AccountSummary, second: AccountSummary, code: str) -> Reply:
+def render_link_accounts_prompt(
+    first: AccountWithNameAndGroups, second: AccountWithNameAndGroups, code: str
+) -> Reply:
     """Render the question whether two accounts should be linked. The first keeps its name and settings."""
     rows: list[tuple[LazyText, LazyText]] = []
     for account, name, groups in (first, second):
@@ -162,5 +164,5 @@ def render_link_code_used_notice(account: AccountRef, name: str) -> tuple[Block,
         account=format_account_monospace(account),
     )
     return Paragraph(text), ButtonRow(
-        make_inverse_command_buttons(UNLINK_COMMAND_PATH, ("account", format_account(account)))
+        make_undo_buttons_for_inverse_command(UNLINK_COMMAND_PATH, ("account", format_account(account)))
     )

@@ -62,7 +62,7 @@ def make_join_request_item(
         )
     decline_button, page = (
         Button(Text("Do not let in"), "member confirm", decline),
-        buttons.make_members_button(member.group_id),
+        buttons.make_member_list_button(member.group_id),
     )
     if listed is None:
         return InboxItem(
@@ -140,7 +140,7 @@ def make_join_limit_reached_item(group: JoinedGroup, joined_count: int) -> Inbox
     return InboxItem(
         Text("{joined} Who comes now waits for you.", joined=label),
         (review_button, approve_all_button),
-        web_link_target=buttons.make_members_button(group.group_id),
+        web_link_target=buttons.make_member_list_button(group.group_id),
     )
 
 
@@ -151,7 +151,7 @@ def make_join_request_count_item(group: JoinedGroup, count: int) -> InboxItem:
     return InboxItem(
         with_group_name(group.group_name, Text("{who}", who=label)),
         (review_button,),
-        web_link_target=buttons.make_members_button(group.group_id),
+        web_link_target=buttons.make_member_list_button(group.group_id),
     )
 
 
@@ -203,7 +203,7 @@ def render_declined(name: str) -> Reply:
     return Reply.from_text(Text("{label} {name}", label=Bold(Text("Not let in:")), name=name))
 
 
-def render_namesake_rejected(name: str) -> Reply:
+def render_not_same_person_reply(name: str) -> Reply:
     """Render the reply that a member is not the listed person with the same name."""
     return Reply.from_text(
         Text("{name} stays a member. The seat on your list waits for somebody else.", name=name)

@@ -6,14 +6,14 @@ import re
 from collections.abc import Iterator, Sequence
 
 from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Footnote, Heading, Paragraph, Table, make_button
-from bot.framework.buttons import CANCEL_PATH, CONTINUE_PATH, EDIT_PATH, VOTE_PATH
+from bot.framework.buttons import CANCEL_CONFIRMATION_PATH, CONTINUE_DRAFT_PATH, EDIT_DRAFT_PATH, VOTE_PATH
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Plural, ShortDay, StakeholderName, Text, TextArg, verbatim_text
 from bot.models.interactions import Reply
 from bot.models.members import Group, InvitationStatus, Role
 from bot.parse.member_lists import ListedPerson
 from bot.ports import MAX_INVITATIONS_PER_DAY
-from bot.rendering.phrases import join_commas, join_lines, list_with_overflow
+from bot.rendering.phrases import join_commas, join_lines, join_with_overflow_count
 from bot.rendering.role_labels import capitalize_first, format_role, format_stakeholder, format_term_end
 from commands.general.members.models import PlannedMembership
 from commands.general.members.views.members import format_names
@@ -39,7 +39,7 @@ class ImportPreviewRow:
 
     name: str
     email_address: str
-    planned: PlannedMembership
+    planned_membership: PlannedMembership
 
 
 # For the coordinator
@@ -107,11 +107,11 @@ def render_import_preview(
         )
     send = Button(
         Text("Send invitations") if has_addresses else Text("Save"),
-        CONTINUE_PATH,
+        CONTINUE_DRAFT_PATH,
         (("draft", draft), ("send", "yes")),
         ButtonStyle.PRIMARY,
     )
-    blocks.append(ButtonRow((send, Button(Text("Change list"), EDIT_PATH, (("draft", draft),)))))
+    blocks.append(ButtonRow((send, Button(Text("Change list"), EDIT_DRAFT_PATH, (("draft", draft),)))))
     voting_note = (
         Text("They can vote on the first question at once.")
         if is_forming
@@ -123,7 +123,9 @@ def render_import_preview(
 def _describe_table(table: IgnoredTableContent) -> Iterator[LazyText]:
     if table.unused_columns:
         headings = [heading[:MAX_COLUMN_HEADING_LENGTH] for heading in table.unused_columns]
-        yield Text("Not used: {columns}", columns=list_with_overflow(headings, MAX_UNUSED_COLUMNS_LISTED))
+        yield Text(
+            "Not used: {columns}", columns=join_with_overflow_count(headings, MAX_UNUSED_COLUMNS_LISTED)
+        )
     if table.excluded_people:
         people = [
             Text("{name} ({note})", name=person.name, note=person.exclusion_reason)
@@ -135,7 +137,7 @@ def _describe_table(table: IgnoredTableContent) -> Iterator[LazyText]:
 def _group_by_stakeholder(invited: Sequence[ImportPreviewRow]) -> list[LazyText]:
     names_by_label: dict[LazyText, list[LazyText]] = {}
     for row in invited:
-        stakeholder = row.planned.stakeholder
+        stakeholder = row.planned_membership.stakeholder
         label = (
             format_stakeholder(capitalize_first(stakeholder.name))
             if stakeholder
@@ -150,7 +152,7 @@ def _group_by_stakeholder(invited: Sequence[ImportPreviewRow]) -> list[LazyText]
 
 def _describe_row(row: ImportPreviewRow) -> LazyText:
     """Describe a person in the preview, with any role other than member in bold."""
-    planned, notes = row.planned, list[TextArg]()
+    planned, notes = row.planned_membership, list[TextArg]()
     if planned.role is not Role.MEMBER:
         notes.append(Bold(format_role(planned.role)))
     notes += filter(None, (planned.affiliation, planned.region))
@@ -163,7 +165,7 @@ def _describe_row(row: ImportPreviewRow) -> LazyText:
 
 def _render_table(invited: Sequence[ImportPreviewRow]) -> Table:
     """Render the preview as a table. Optional columns appear only if some row has a value."""
-    plans = [row.planned for row in invited]
+    plans = [row.planned_membership for row in invited]
     columns: dict[LazyText, list[LazyText]] = {
         Text("Name"): [verbatim_text(row.name) for row in invited],
         Text("E-mail address"): [verbatim_text(row.email_address) for row in invited],
@@ -187,7 +189,7 @@ def _render_table(invited: Sequence[ImportPreviewRow]) -> Table:
             Text("{day}", day=format_term_end(planned.term_ends_at) if planned.term_ends_at else "")
             for planned in plans
         ]
-    return Table(tuple(columns), tuple(zip(*columns.values(), strict=True)), is_stackable=True)
+    return Table(tuple(columns), tuple(zip(*columns.values(), strict=True)), stacks_on_narrow_screens=True)
 
 
 def render_invitations_sent(
@@ -289,11 +291,11 @@ def _describe_membership(member: Member) -> LazyText:
     return Text("{role} {speaks}", role=role, speaks=represents) if represents else role
 
 
-def render_namesake_prompt(group: Group, name: str) -> tuple[Block, ...]:
+def render_same_person_prompt(group: Group, name: str) -> tuple[Block, ...]:
     """Render the question whether a person who just joined in a chat is the one who was invited by email."""
     question = Text("{who} Is that you?", who=Bold(Text("{name} is invited by e-mail.", name=name)))
     yes = make_button(Text("Yes, link them"), "member same", group.id)
-    return Paragraph(question), ButtonRow((yes, Button(Text("No"), CANCEL_PATH)))
+    return Paragraph(question), ButtonRow((yes, Button(Text("No"), CANCEL_CONFIRMATION_PATH)))
 
 
 def render_invitation_claim_prompt(

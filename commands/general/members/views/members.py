@@ -19,7 +19,7 @@ from bot.blocks import (
     make_select,
 )
 from bot.framework import buttons
-from bot.framework.buttons import CANCEL_PATH, CONTINUE_PATH
+from bot.framework.buttons import CANCEL_CONFIRMATION_PATH, CONTINUE_DRAFT_PATH
 from bot.framework.inbox import InboxItem
 from bot.i18n import (
     Bold,
@@ -33,9 +33,9 @@ from bot.i18n import (
     join_and,
     verbatim_text,
 )
-from bot.models.interactions import MAX_USER_GROUP_SIZE, Reply, UserGroupFailure
+from bot.models.interactions import MAX_USER_GROUP_SIZE, Reply, UserGroupLookupFailure
 from bot.models.members import Group, Role
-from bot.rendering.phrases import join_lines, list_with_overflow, with_group_name
+from bot.rendering.phrases import join_lines, join_with_overflow_count, with_group_name
 from bot.rendering.role_labels import (
     capitalize_first,
     format_role,
@@ -83,7 +83,7 @@ def prepend_welcome(group: Group, reply: Reply) -> Reply:
     greeting = Text("Welcome to {group}.", group=group.name)
     leave = ButtonRow((make_button(Text("Leave group"), "member leave", group.id),))
     match reply.blocks:
-        case (Paragraph(text) | StatusLine(line=text), *others):
+        case (Paragraph(text) | StatusLine(full_text=text), *others):
             combined = Text("{welcome} {done}", welcome=greeting, done=text)
             index = next(
                 (position for position, block in enumerate(others) if isinstance(block, ButtonRow)),
@@ -100,7 +100,7 @@ def _make_stakeholder_buttons(group: Group, *, can_change_stakeholder: bool) -> 
     return (change,) if can_change_stakeholder else ()
 
 
-def make_membership_buttons(group: Group, *, can_change_stakeholder: bool) -> tuple[Button, ...]:
+def make_change_and_leave_buttons(group: Group, *, can_change_stakeholder: bool) -> tuple[Button, ...]:
     """Make the buttons with which members change their stakeholder group or leave."""
     return (
         *_make_stakeholder_buttons(group, can_change_stakeholder=can_change_stakeholder),
@@ -131,7 +131,7 @@ def render_name_changed(name: str, stakeholder: str) -> Reply:
     return Reply.from_text(Text("{changed} you are {who}.", changed=changed, who=bold_name))
 
 
-def format_own_status(group: Group, member: Member) -> LazyText:
+def format_already_joined_notice(group: Group, member: Member) -> LazyText:
     """Return the sentence that tells the caller that they are already a member, or await approval."""
     if member.is_pending_approval:
         return Text("You wait to be let in to {group}.", group=group.name)
@@ -143,7 +143,7 @@ def format_own_status(group: Group, member: Member) -> LazyText:
     )
 
 
-def format_member_status(member: Member) -> LazyText:
+def format_already_member_notice(member: Member) -> LazyText:
     """Return the sentence that says that somebody is already a member, awaits approval or is deactivated."""
     if member.has_lost_platform_role:
         return Text("{name} lost their role, and is a member again once they have it back.", name=member.name)
@@ -185,7 +185,7 @@ def make_change_request_item(group_name: str, member: Member) -> InboxItem:
     return InboxItem(
         with_group_name(group_name, Text("{wants}", wants=Bold(request))),
         (agree, decline),
-        web_link_target=buttons.make_members_button(member.group_id),
+        web_link_target=buttons.make_member_list_button(member.group_id),
     )
 
 
@@ -277,8 +277,8 @@ def render_removal_confirmation(group: Group, members: Sequence[Member], reason:
         reason=reason,
     )
     label = Plural("Remove {n} person", "Remove {n} people", n=len(members))
-    remove = Button(label, CONTINUE_PATH, (("draft", draft), ("sure", "yes")), ButtonStyle.DANGER)
-    return Reply.from_text(text, remove, Button(Text("Cancel"), CANCEL_PATH))
+    remove = Button(label, CONTINUE_DRAFT_PATH, (("draft", draft), ("sure", "yes")), ButtonStyle.DANGER)
+    return Reply.from_text(text, remove, Button(Text("Cancel"), CANCEL_CONFIRMATION_PATH))
 
 
 def render_reinstated(names: Sequence[str]) -> Reply:
@@ -369,29 +369,31 @@ def render_members_added(
 
 def format_names(names: Sequence[TextArg]) -> LazyText:
     """Return the first `MAX_NAMES_LISTED` names, followed by a count of the others."""
-    return Text("{names}", names=list_with_overflow(names, MAX_NAMES_LISTED))
+    return Text("{names}", names=join_with_overflow_count(names, MAX_NAMES_LISTED))
 
 
-def explain_user_group_failure(failure: UserGroupFailure, name: str, missing_permission: str) -> LazyText:
+def explain_user_group_failure(
+    failure: UserGroupLookupFailure, name: str, missing_permission: str
+) -> LazyText:
     """Return why the people in a user group could not be read, and what to do about it."""
     match failure:
-        case UserGroupFailure.UNSUPPORTED:
+        case UserGroupLookupFailure.UNSUPPORTED:
             return Text("I cannot see who is in {user_group}. Name the people instead.", user_group=name)
-        case UserGroupFailure.DENIED:
+        case UserGroupLookupFailure.DENIED:
             return Text(
                 "I cannot see who is in {user_group}. Ask the people who run Convenor to add {permission}.",
                 user_group=name,
                 permission=Code(missing_permission),
             )
-        case UserGroupFailure.DELETED:
+        case UserGroupLookupFailure.DELETED:
             return Text("There is no user group {user_group}.", user_group=name)
-        case UserGroupFailure.DISABLED:
+        case UserGroupLookupFailure.DISABLED:
             return Text("The user group {user_group} is disabled.", user_group=name)
-        case UserGroupFailure.TOO_LARGE:
+        case UserGroupLookupFailure.TOO_LARGE:
             return Text(
                 "More than {most} people are in {user_group}.", most=MAX_USER_GROUP_SIZE, user_group=name
             )
-        case UserGroupFailure.FAILED:
+        case UserGroupLookupFailure.FAILED:
             return Text("I cannot see who is in {user_group} now. Try again in a minute.", user_group=name)
 
 
@@ -420,7 +422,7 @@ def render_member_list(
             _format_listed_name(member, absences.get(member.id)),
             "member show",
             group.id,
-            who=f"#{member.number}",
+            who=f"#{member.participant_number}",
         )
         buttons_by_heading.setdefault(_get_heading(member), []).append(show)
     blocks: list[Block] = [Heading(Plural("{n} member", "{n} members", n=member_count))]
@@ -447,7 +449,7 @@ def render_member_list(
         )
         if is_coordinator:
             blocks.append(ButtonRow((make_button(Text("Add people"), "member add", group.id), invite)))
-        options = ((verbatim_text(member.name), f"#{member.number}") for member in members)
+        options = ((verbatim_text(member.name), f"#{member.participant_number}") for member in members)
         blocks.append(make_select(Text("Choose a member"), "member show", group.id, "who", options))
     return Reply((*blocks, ButtonRow(tuple(page_buttons))) if page_buttons else tuple(blocks))
 
@@ -583,7 +585,7 @@ def render_own_membership(
         make_button(Text("Declare interest"), "member declare", group.id),
         make_button(Text("Substitute"), "member alternate", group.id),
         *((make_button(Text("Resign"), "member resign", group.id),) if can_resign else ()),
-        *make_membership_buttons(group, can_change_stakeholder=can_change_stakeholder),
+        *make_change_and_leave_buttons(group, can_change_stakeholder=can_change_stakeholder),
     )
     return Reply(
         (

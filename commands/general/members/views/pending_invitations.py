@@ -46,7 +46,7 @@ def render_invitation_list(group_id: int, rows: Sequence[InvitationRow]) -> Repl
         if row.member.invitation_status == InvitationStatus.SENT and not row.member.ended_at
     ]
     if remindable:
-        options = ((verbatim_text(member.name), f"#{member.number}") for member in remindable)
+        options = ((verbatim_text(member.name), f"#{member.participant_number}") for member in remindable)
         blocks.append(make_select(Text("Invite again"), "member invite", group_id, "who", options))
     return Reply(
         (*blocks, ButtonRow((make_button(Text("Change address"), "member invite", group_id, window="yes"),)))
@@ -92,7 +92,9 @@ def make_unreachable_member_item(
             " If they cannot sign in, remove them and invite the new address.",
             name=Bold(name),
         )
-    return InboxItem(text, (button,), is_problem=True, web_link_target=buttons.make_members_button(group_id))
+    return InboxItem(
+        text, (button,), is_problem=True, web_link_target=buttons.make_member_list_button(group_id)
+    )
 
 
 def make_unreachable_count_item(group_id: int, count: int, *, is_sending_stopped: bool) -> InboxItem:
@@ -110,5 +112,5 @@ def make_unreachable_count_item(group_id: int, count: int, *, is_sending_stopped
         text,
         (make_button(Text("Show them"), "member invite", group_id),),
         is_problem=True,
-        web_link_target=buttons.make_members_button(group_id),
+        web_link_target=buttons.make_member_list_button(group_id),
     )

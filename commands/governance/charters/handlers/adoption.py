@@ -13,14 +13,18 @@ from typing import Any
 from bot.blocks import Button, make_button
 from bot.errors import CommandError, FormRequired
 from bot.framework import drafts
-from bot.framework.buttons import CONTINUE_PATH, make_inverse_command_buttons, undo_expired_error
+from bot.framework.buttons import (
+    CONTINUE_DRAFT_PATH,
+    make_undo_buttons_for_inverse_command,
+    undo_expired_error,
+)
 from bot.framework.context import CommandContext
-from bot.framework.events import PollEnding
+from bot.framework.events import PollEndReason
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.signature import GROUP_PARAM, get_signature
 from bot.i18n import Code, Text, verbatim_text
 from bot.models.audit_chain import AuditValue
-from bot.models.charters import Charter, load_charter
+from bot.models.charters import Charter, parse_stored_charter
 from bot.models.interactions import Form, Reply, RequestSource
 from bot.models.members import GroupStatus
 from bot.parse import quorum
@@ -28,7 +32,7 @@ from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import format_charter_title
 from commands.governance.charters.commands import ProposeCharter, SetCharterQuorum
 from commands.governance.charters.handlers.show import (
-    CHARTER_POLL_PURPOSE,
+    CHARTER_ADOPTION_POLL_PURPOSE,
     compute_current_quorum,
     describe_quorum,
 )
@@ -48,7 +52,7 @@ from storage.polls import binding_polls, voter_rolls
 from storage.session import UnitOfWork
 
 _CONFIRM_LABEL = Text("Ask the group")
-CHARTER_POLL_KIND = "charter"
+CHARTER_CHANGE_POLL_KIND = "charter"
 """The poll kind used for charter changes, if the charter in force defines it."""
 
 
@@ -56,10 +60,16 @@ def propose_charter(ctx: CommandContext[UnitOfWork], command: ProposeCharter) ->
     """Adopt a charter at once while the group is forming, or else open a poll under the current one.
 
     The group's own quorum is carried over, unless the new preset or an override defines one.
+    Before a poll opens, a caller who used a button or a form is asked to confirm.
     """
     stored, group = charters.get_current(ctx.tx, ctx.group.id), ctx.group
     sets_quorum = any(override.setting_path == "turnout" for override in command.overrides)
-    if stored.overrides and command.preset.policy.turnout and not sets_quorum and not ctx.is_undo:
+    if (
+        stored.overrides
+        and command.preset.default_poll_policy.turnout
+        and not sets_quorum
+        and not ctx.is_undo
+    ):
         kept_quorum = (
             override for override in parse_overrides(stored.overrides) if override.setting_path == "turnout"
         )
@@ -74,14 +84,16 @@ def propose_charter(ctx: CommandContext[UnitOfWork], command: ProposeCharter) ->
         arguments = {**dict(confirm.values), GROUP_PARAM: f"{ENTITY_KEY_PREFIX}{group.id}", "overrides": raw}
         confirm = Button(
             _CONFIRM_LABEL,
-            CONTINUE_PATH,
+            CONTINUE_DRAFT_PATH,
             (("draft", drafts.save_draft(ctx, get_signature(ProposeCharter), arguments)),),
         )
     return _adopt_or_open_poll(
         ctx,
         command,
         confirm,
-        make_inverse_command_buttons(ProposeCharter.path, *(value for value in undo_values if value[1])),
+        make_undo_buttons_for_inverse_command(
+            ProposeCharter.path, *(value for value in undo_values if value[1])
+        ),
     )
 
 
@@ -112,53 +124,56 @@ def _adopt_or_open_poll(
         and ctx.request.source in (RequestSource.CLICK, RequestSource.FORM)
         and not command.sure
     ):
-        return overview.render_proposal_confirmation(confirm, proposed)
+        return overview.render_charter_poll_confirmation_prompt(confirm, proposed)
     key = ctx.generate_key()
     facts: dict[str, AuditValue] = {"preset": proposed.preset, "rules": proposed.to_json()}
     if overrides:
         facts["overrides"] = [str(override) for override in command.overrides]
     if group.status is GroupStatus.FORMING:
         charters.propose_charter(
-            tx, key, group.id, proposed.preset, overrides, rules, ctx.membership.number, ctx.now
+            tx, key, group.id, proposed.preset, overrides, rules, ctx.membership.participant_number, ctx.now
         )
-        _adopt_charter(ctx, group.id, key, ctx.membership.number, facts)
+        _adopt_charter(ctx, group.id, key, ctx.membership.participant_number, facts)
         for channel in groups.list_channel_addresses(tx, group.id):  # After a poll, its result says so.
             outbox.enqueue_message(tx, CHARTER_ADOPTED_MESSAGE_KIND, key, channel, ctx.now)
-        return overview.render_charter_adopted(proposed, describe_quorum(ctx, proposed), *undo_buttons)
-    if running := binding_polls.list_open_by_purpose(tx, group.id, CHARTER_POLL_PURPOSE):
+        return overview.render_charter_adopted_reply(proposed, describe_quorum(ctx, proposed), *undo_buttons)
+    if running := binding_polls.list_open_by_binding_kind(tx, group.id, CHARTER_ADOPTION_POLL_PURPOSE):
         raise CommandError(
             Text("{poll} decides about other rules. Wait until it is over.", poll=Code(running[0].short_id))
         )
-    charter = load_charter(stored.rules)
+    charter = parse_stored_charter(stored.rules)
     text = Text("Shall we use these rules: {rules}?", rules=format_charter_title(proposed))
-    if proposed.preset == charter.preset and proposed.policy.turnout != charter.policy.turnout:
+    if (
+        proposed.preset == charter.preset
+        and proposed.default_poll_policy.turnout != charter.default_poll_policy.turnout
+    ):
         text = Text("{said} {sentence}", said=text, sentence=describe_quorum(ctx, proposed) or "")
     question, kind = (
         format_text(text, group.locale, PlainMarkup()),
-        CHARTER_POLL_KIND if CHARTER_POLL_KIND in charter.policies_by_poll_kind else "",
+        CHARTER_CHANGE_POLL_KIND if CHARTER_CHANGE_POLL_KIND in charter.policies_by_poll_kind else "",
     )
     short_id = opening.open_binding_poll(
         ctx,
         question,
-        purpose=CHARTER_POLL_PURPOSE,
+        purpose=CHARTER_ADOPTION_POLL_PURPOSE,
         subject=key,
         text=overrides,
         kind=kind,
         needs_half_turnout=True,
     ).short_id
     charters.propose_charter(
-        tx, key, group.id, proposed.preset, overrides, rules, ctx.membership.number, ctx.now
+        tx, key, group.id, proposed.preset, overrides, rules, ctx.membership.participant_number, ctx.now
     )
     audit.append_entry(
         tx,
         group.id,
         "charter.proposed",
         ctx.now,
-        actor=ctx.membership.number,
+        actor=ctx.membership.participant_number,
         subject=short_id,
         facts={"poll": short_id, **facts},
     )
-    return overview.render_charter_proposed(short_id, proposed)
+    return overview.render_charter_poll_opened_reply(short_id, proposed)
 
 
 def _require_can_undo(ctx: CommandContext[UnitOfWork], in_force: StoredCharter) -> None:
@@ -185,7 +200,7 @@ def set_charter_quorum(ctx: CommandContext[UnitOfWork], command: SetCharterQuoru
     overrides = tuple(override for override in before if override.setting_path != "turnout")
     if command.turnout != quorum.DEFAULT_QUORUM:
         overrides += (CharterOverride("turnout", str(command.turnout)),)
-    previous = load_charter(stored.rules).policy.turnout or quorum.DEFAULT_QUORUM
+    previous = parse_stored_charter(stored.rules).default_poll_policy.turnout or quorum.DEFAULT_QUORUM
     confirm = make_button(
         _CONFIRM_LABEL,
         SetCharterQuorum.path,
@@ -193,7 +208,7 @@ def set_charter_quorum(ctx: CommandContext[UnitOfWork], command: SetCharterQuoru
         turnout=quorum.format_quorum_argument(command.turnout),
         sure="yes",
     )
-    undo_buttons = make_inverse_command_buttons(
+    undo_buttons = make_undo_buttons_for_inverse_command(
         SetCharterQuorum.path, *ctx.group.button_values, ("turnout", quorum.format_quorum_argument(previous))
     )
     proposal = ProposeCharter(
@@ -204,25 +219,27 @@ def set_charter_quorum(ctx: CommandContext[UnitOfWork], command: SetCharterQuoru
 
 def customize_quorum_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form) -> Form:
     """Show a menu of quorum choices, or a number field if the caller chose a custom number."""
-    policy = load_charter(charters.get_current(ctx.tx, ctx.group.id).rules).policy
-    if quorum.needs_number_field(raw := ctx.request.arguments.get("turnout", "")):
-        return replace(form, fields=(quorum.make_number_field(raw, policy.turnout),))
-    default_count = compute_current_quorum(ctx, quorum.DEFAULT_QUORUM, policy.methods[0]).reduced_votes
-    return replace(form, fields=(quorum.make_menu_field(policy.turnout, default_count),))
+    policy = parse_stored_charter(charters.get_current(ctx.tx, ctx.group.id).rules).default_poll_policy
+    if quorum.needs_custom_quorum_field(raw := ctx.request.arguments.get("turnout", "")):
+        return replace(form, fields=(quorum.make_custom_quorum_field(raw, policy.turnout),))
+    default_count = compute_current_quorum(ctx, quorum.DEFAULT_QUORUM, policy.methods[0]).reduced_votes_needed
+    return replace(form, fields=(quorum.make_quorum_menu_field(policy.turnout, default_count),))
 
 
-def handle_charter_poll_ended(ctx: CommandContext[UnitOfWork], event: opening.BindingPollEnded) -> None:
+def adopt_charter_if_poll_passed(ctx: CommandContext[UnitOfWork], event: opening.BindingPollEnded) -> None:
     """Adopt the proposed charter if its poll passed, and otherwise log the rejection.
+
+    Polls that do not decide on a charter are ignored.
 
     Raises:
         CommandError: Too few stakeholder groups still have members.
     """
-    if event.poll.purpose != CHARTER_POLL_PURPOSE:
+    if event.poll.purpose != CHARTER_ADOPTION_POLL_PURPOSE:
         return
     tx, group_id, short_id = ctx.tx, ctx.group.id, event.poll.short_id
     stored = charters.find_by_key(tx, event.poll.subject)
     assert stored is not None, "a charter poll must refer to a stored charter"
-    if event.ending is not PollEnding.PASSED:
+    if event.ending is not PollEndReason.PASSED:
         audit.append_entry(
             tx,
             group_id,
@@ -234,7 +251,7 @@ def handle_charter_poll_ended(ctx: CommandContext[UnitOfWork], event: opening.Bi
         )
         return
     try:
-        _require_representation(ctx, load_charter(stored.rules))
+        _require_representation(ctx, parse_stored_charter(stored.rules))
     except CommandError as error:  # Members have left since the charter was proposed.
         again = make_button(Text("Read these rules"), "group charter", group_id, preset=stored.preset_name)
         text = Text("{why} Find more members, then ask again.", why=error.text)
@@ -242,7 +259,7 @@ def handle_charter_poll_ended(ctx: CommandContext[UnitOfWork], event: opening.Bi
     facts: dict[str, AuditValue] = {
         "poll": short_id,
         "preset": stored.preset_name,
-        "rules": load_charter(stored.rules).to_json(),
+        "rules": parse_stored_charter(stored.rules).to_json(),
     }
     _adopt_charter(ctx, group_id, stored.key, None, facts)
 
@@ -276,15 +293,15 @@ def _make_proposed_charter(ctx: CommandContext[UnitOfWork], command: ProposeChar
 
 def _require_representation(ctx: CommandContext[UnitOfWork], proposed: Charter) -> None:
     """Check that enough stakeholder groups have members for a poll to open under the charter."""
-    needed = proposed.policy.represented or 0
-    sizes = voter_rolls.list_current_sizes(ctx.tx, ctx.group.id, ctx.now, ctx.now) if needed else ()
+    needed = proposed.default_poll_policy.represented or 0
+    sizes = voter_rolls.list_current_roll_sizes(ctx.tx, ctx.group.id, ctx.now, ctx.now) if needed else ()
     represented = {size.stakeholder for size in sizes} - {""}
     if len(represented) < needed:
         raise CommandError(
             Text(
                 "These rules need members from {needed} stakeholder groups ({source}). You have {present}.",
                 needed=needed,
-                source=verbatim_text(proposed.get_source("represented")),
+                source=verbatim_text(proposed.get_setting_citation("represented")),
                 present=len(represented),
             )
         )
@@ -295,7 +312,7 @@ def _require_usable_policy(proposed: Charter, kind: str) -> None:
     policy = proposed.get_policy(kind)
     counting_rules = policy.to_rule_values(policy.methods[0])
     if missing := group_rules.list_unsupported_rules(counting_rules):
-        raise CommandError(overview.format_unsupported_settings(policy.methods[0], missing))
+        raise CommandError(overview.format_unsupported_settings_error(policy.methods[0], missing))
     if policy.visibility == "secret" and not group_rules.can_be_secret(counting_rules):
         raise CommandError(
             Text(

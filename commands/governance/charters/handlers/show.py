@@ -5,12 +5,12 @@ from __future__ import annotations
 from datetime import timedelta
 
 from bot.blocks import make_button
-from bot.errors import not_found
+from bot.errors import not_found_error
 from bot.framework.context import CommandContext
 from bot.framework.feature import RelatedDetails
 from bot.i18n import LazyText, Text
 from bot.models.charter_values import QuorumRule
-from bot.models.charters import Charter, load_charter
+from bot.models.charters import Charter, parse_stored_charter
 from bot.models.interactions import Reply
 from bot.models.members import GroupStatus
 from bot.rendering.phrases import format_charter_title
@@ -23,7 +23,7 @@ from storage.charters.charters import StoredCharter
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-CHARTER_POLL_PURPOSE = "charter"
+CHARTER_ADOPTION_POLL_PURPOSE = "charter"
 """The `purpose` of a poll that decides on a charter."""
 
 
@@ -36,9 +36,9 @@ def show_charter(ctx: CommandContext[UnitOfWork], command: ShowCharter) -> Reply
     if command.version:
         versions = {adopted.version: adopted for adopted in charters.list_adopted(ctx.tx, ctx.group.id)}
         if command.version not in versions:
-            raise not_found(Text("There is no version {version}.", version=command.version))
+            raise not_found_error(Text("There is no version {version}.", version=command.version))
         selected = versions[command.version]
-    charter = load_charter(selected.rules)
+    charter = parse_stored_charter(selected.rules)
     assert selected.version is not None
     assert selected.adopted_at is not None
     if not command.all_ and selected.id == stored.id:
@@ -55,7 +55,7 @@ def show_charter(ctx: CommandContext[UnitOfWork], command: ShowCharter) -> Reply
             is_coordinator=ctx.is_coordinator,
         )
     history = [
-        (adopted.version, format_charter_title(load_charter(adopted.rules)), adopted.adopted_at)
+        (adopted.version, format_charter_title(parse_stored_charter(adopted.rules)), adopted.adopted_at)
         for adopted in charters.list_adopted(ctx.tx, ctx.group.id)
         if adopted.version is not None and adopted.adopted_at is not None
     ]
@@ -68,14 +68,14 @@ def compute_current_quorum(
     ctx: CommandContext[UnitOfWork], quorum_rule: QuorumRule, method: str
 ) -> group_rules.DecisionQuorum:
     """Return how many members would have to vote in a one-week poll that opens now."""
-    return group_rules.compute_group_quorum(
+    return group_rules.compute_decision_quorum_for_group(
         ctx.tx, ctx.group.id, quorum_rule, method, ctx.now, ctx.now + timedelta(days=7)
     )
 
 
 def describe_quorum(ctx: CommandContext[UnitOfWork], charter: Charter) -> LazyText | None:
     """Describe a charter's quorum for the group's current size, or return None if it has no such rule."""
-    policy = charter.policy
+    policy = charter.default_poll_policy
     if policy.turnout is None:
         return None
     method = policy.methods[0]
@@ -90,7 +90,7 @@ def _show_preset(ctx: CommandContext[UnitOfWork], command: ShowCharter, stored: 
         ctx.group,
         command.preset,
         list(load_presets().values()),
-        load_charter(stored.rules),
+        parse_stored_charter(stored.rules),
         is_coordinator=ctx.is_coordinator and ctx.group.status is not GroupStatus.CLOSED,
         in_full=command.all_,
     )
@@ -98,7 +98,9 @@ def _show_preset(ctx: CommandContext[UnitOfWork], command: ShowCharter, stored: 
 
 def get_charter_poll_details(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
     """Return a button that shows the proposed preset, for the details of a poll on a charter."""
-    stored = charters.find_by_key(ctx.tx, poll.subject) if poll.purpose == CHARTER_POLL_PURPOSE else None
+    stored = (
+        charters.find_by_key(ctx.tx, poll.subject) if poll.purpose == CHARTER_ADOPTION_POLL_PURPOSE else None
+    )
     if stored is None:
         return RelatedDetails()
     read = make_button(

@@ -15,42 +15,47 @@ feature = Feature[UnitOfWork](
     name="words",
     description=Text("the group's terms, and its own questions"),
     commands=(
-        Handler(commands.ShowPolicy, settings.show_policy),
+        Handler(commands.ShowParticipationPolicy, settings.show_participation_policy),
         Handler(
-            commands.SetPolicy,
-            settings.set_policy,
+            commands.SetParticipationPolicy,
+            settings.set_participation_policy,
             customize_form=settings.customize_policy_form,
             undo=settings.undo_set_policy,
         ),
         Handler(
             commands.AnswerProposalQuestion,
             proposal_question.answer_proposal_question,
-            {"poll": permissions.get_editable_answer},
+            {"poll": permissions.get_editable_proposal_answer},
             customize_form=proposal_question.customize_answer_form,
         ),
-        Handler(commands.ConfirmStatement, interest_statements.confirm_statement),
+        Handler(commands.ConfirmInterestStatement, interest_statements.confirm_interest_statement),
     ),
     jobs=(
         Job(
-            policies.YEARLY_STATEMENT_JOB_KIND,
-            commands.STATEMENT_AUTHOR_ENTITY_TYPE,
-            jobs.request_yearly_statement,
+            policies.YEARLY_STATEMENT_REQUEST_JOB_KIND,
+            commands.INTEREST_STATEMENT_AUTHOR_ENTITY_TYPE,
+            jobs.request_yearly_statement_confirmation,
         ),
     ),
-    entities=(
+    entity_lookups=(
         EntityLookup(
-            commands.STATEMENT_AUTHOR_ENTITY_TYPE,
-            lookup.get_statement_author,
+            commands.INTEREST_STATEMENT_AUTHOR_ENTITY_TYPE,
+            lookup.get_interest_statement_author,
             lambda ctx, raw, accepts: (),
             str,
             related_details={"poll": proposal_question.get_proposal_question_details},
         ),
     ),
     listeners={
-        ProposalPosted: proposal_question.attach_proposal_question,
+        ProposalPosted: proposal_question.attach_standing_question_to_proposal,
         MembersChanged: interest_statements.request_newcomer_statements,
     },
-    hooks=(hooks.inbox(notifications.list_inbox_items, precheck=(policies.INBOX_QUERY,)),),
+    hooks=(
+        hooks.make_inbox_hook(
+            notifications.list_interest_statement_inbox_items,
+            precheck=(policies.STATEMENT_REQUEST_INBOX_QUERY,),
+        ),
+    ),
     audit_descriptions={
         "policy.changed": Text("Terms or questions changed"),
         "policy.question_answered": Text("Question about a proposal answered"),

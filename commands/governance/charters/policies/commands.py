@@ -9,11 +9,11 @@ from storage.polls.polls import Poll
 
 MAX_POLICY_TEXT_LENGTH: Final = 200
 """Maximum length of the terms and of each standing question, in characters."""
-STATEMENT_AUTHOR_ENTITY_TYPE: Final = "member with a statement"
+INTEREST_STATEMENT_AUTHOR_ENTITY_TYPE: Final = "member with a statement"
 """The entity type that the yearly job looks up."""
 
 
-class ShowPolicy(Command):
+class ShowParticipationPolicy(Command):
     path = "words"
     aliases = ("words show", "group words", "terms")
     title = Text("Terms and questions")
@@ -24,7 +24,7 @@ class ShowPolicy(Command):
     entry_points = (MenuItem(Menu.MORE),)
 
 
-class SetPolicy(Command):
+class SetParticipationPolicy(Command):
     """An omitted text is kept. "-", or an empty form field, removes it."""
 
     path = "words set"
@@ -78,7 +78,7 @@ class AnswerProposalQuestion(Command):
     ]
 
 
-class ConfirmStatement(Command):
+class ConfirmInterestStatement(Command):
     path = "words confirm"
     description = Text("Say that your statement is still right")
     permission = Permission.OBSERVER

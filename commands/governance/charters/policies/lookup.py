@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.errors import not_found
+from bot.errors import not_found_error
 from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.members import GroupStatus
@@ -11,7 +11,9 @@ from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
 
-def get_statement_author(ctx: CommandContext[UnitOfWork], raw: str, is_key: bool) -> tuple[int, Member]:
+def get_interest_statement_author(
+    ctx: CommandContext[UnitOfWork], raw: str, is_key: bool
+) -> tuple[int, Member]:
     """Return the group id and the membership for a job subject of the form "group id/participant".
 
     Raises:
@@ -20,5 +22,5 @@ def get_statement_author(ctx: CommandContext[UnitOfWork], raw: str, is_key: bool
     group_id, number = map(int, raw.split("/"))
     membership = memberships.find_by_number(ctx.tx, group_id, number)
     if membership is None or people.get_group(ctx.tx, group_id).status is GroupStatus.CLOSED:
-        raise not_found(Text("There is no such person."))
+        raise not_found_error(Text("There is no such person."))
     return group_id, membership

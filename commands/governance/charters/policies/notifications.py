@@ -12,7 +12,7 @@ from bot.framework.context import CommandContext
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Text, verbatim_text
 from bot.rendering.phrases import with_group_name, with_label
-from commands.governance.charters.policies.commands import ConfirmStatement
+from commands.governance.charters.policies.commands import ConfirmInterestStatement
 from storage.charters import policies
 from storage.groups import groups
 from storage.members import interests
@@ -24,11 +24,17 @@ _MAX_QUOTE_LENGTH: Final = 200
 """Characters of a statement that an inbox item quotes."""
 
 
-def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """Yield the caller's requests to make a statement of interest or to confirm an existing one."""
+def list_interest_statement_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+    """Yield the caller's requests to make a statement of interest or to confirm an existing one.
+
+    A request to confirm is dropped after `STATEMENT_CONFIRMATION_PERIOD`. A request for a first statement
+    appears only if the group has a standing question.
+    """
     for request in policies.list_statement_requests(ctx.tx, ctx.person.id or 0):
-        statement = interests.find_latest_statement(ctx.tx, request.group_id, request.participant, None)
-        group_name = groups.get_name_unless_current(ctx.tx, ctx.group_or_none, request.group_id)
+        statement = interests.find_latest_statement(
+            ctx.tx, request.group_id, request.participant_number, None
+        )
+        group_name = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, request.group_id)
         details = make_button(Text("Details"), "member show", request.group_id)
         if not statement and request.question:
             answer = make_button(Text("Answer"), "member declare", request.group_id)
@@ -47,6 +53,6 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
                 statement=textwrap.shorten(statement, _MAX_QUOTE_LENGTH, placeholder="…"),
                 question=Bold(Text("Is this still right?")),
             )
-            confirm = make_button(Text("Still right"), ConfirmStatement.path, request.group_id)
+            confirm = make_button(Text("Still right"), ConfirmInterestStatement.path, request.group_id)
             change = make_button(Text("Change"), "member declare", request.group_id)
             yield InboxItem(with_group_name(group_name, text), (confirm, change), web_link_target=details)

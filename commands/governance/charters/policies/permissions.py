@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.errors import CommandError, permission_denied
+from bot.errors import CommandError, permission_denied_error
 from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.members import Role
@@ -12,7 +12,7 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 
-def get_editable_answer(ctx: CommandContext[UnitOfWork], poll: Poll) -> ProposalAnswer:
+def get_editable_proposal_answer(ctx: CommandContext[UnitOfWork], poll: Poll) -> ProposalAnswer:
     """Return a poll's standing question and answer, if the caller may edit the answer.
 
     Raises:
@@ -23,9 +23,10 @@ def get_editable_answer(ctx: CommandContext[UnitOfWork], poll: Poll) -> Proposal
     if answer is None:
         raise CommandError(Text("The group has no question about this poll."))
     if membership is None or (
-        membership.number != poll.proposer_number and membership.effective_role.rank < Role.FACILITATOR.rank
+        membership.participant_number != poll.proposer_number
+        and membership.effective_role.rank < Role.FACILITATOR.rank
     ):
-        raise permission_denied(Text("Only who asked or a facilitator can answer this."))
+        raise permission_denied_error(Text("Only who asked or a facilitator can answer this."))
     if poll.ended_at is not None:
         raise CommandError(Text("This poll is over, so the answer stays as it is."))
     return answer

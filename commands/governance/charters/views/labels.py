@@ -40,9 +40,9 @@ def _format_appeal_stage(stage: AppealStage) -> LazyText:
 
 
 def _format_quorum_rule(rule: QuorumRule) -> LazyText:
-    if rule.reduced_after is None:
-        return Text("{share} of the members", share=rule.share)
-    time, share = format_duration(rule.reduced_after), rule.share
+    if rule.time_until_reduced_quorum is None:
+        return Text("{share} of the members", share=rule.required_share_of_members)
+    time, share = format_duration(rule.time_until_reduced_quorum), rule.required_share_of_members
     if not rule.reduced_quorum:
         return Text(
             "{share} of the members. After {time}, a quarter is enough, and at least 3. From 37 people on: 1.5 × √n",
@@ -75,8 +75,8 @@ _VISIBILITY: Final = {
 }
 _OPENERS: Final = {"member": Text("any member"), "facilitator": Text("facilitators")}
 _BINDING: Final = {True: _YES, False: Text("no, a facilitator declares the outcome")}
-SettingDisplay = tuple[str, Text, Callable[[Any], LazyText]]
-CHARTER_SETTING_DISPLAYS: Final[tuple[SettingDisplay, ...]] = (
+SettingNameLabelAndFormatter = tuple[str, Text, Callable[[Any], LazyText]]
+CHARTER_SETTING_LABELS_AND_FORMATTERS: Final[tuple[SettingNameLabelAndFormatter, ...]] = (
     ("methods", Text("Ways to vote"), _make_list_formatter(group_rules.format_method)),
     ("binding", Text("Polls decide by themselves"), _BINDING.__getitem__),
     ("usual", Text("Usually open for"), format_duration),

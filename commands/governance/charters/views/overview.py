@@ -18,22 +18,22 @@ from bot.blocks import (
     StatusLine,
     make_button,
 )
-from bot.framework.buttons import CANCEL_PATH
+from bot.framework.buttons import CANCEL_CONFIRMATION_PATH
 from bot.i18n import Code, LazyText, Plural, ShortDay, Text, join_and, verbatim_text
-from bot.models.charters import OVERRIDE_CITATION, Charter, PollPolicy
+from bot.models.charters import GROUP_OVERRIDE_CITATION, Charter, PollPolicy
 from bot.models.interactions import Reply
 from bot.models.members import Group
 from bot.rendering.phrases import format_charter_title, with_label
-from commands.governance.charters.lookup import GENERIC_PRESET_NAMES
+from commands.governance.charters.lookup import ORGANIZATION_NEUTRAL_PRESET_NAMES
 from commands.governance.charters.views import labels
 from commands.polls.api.opening import group_rules
 
 
-def format_with_source(value: LazyText, source: str) -> LazyText:
+def format_value_with_citation(value: LazyText, source: str) -> LazyText:
     """Append a value's source in parentheses, unless the value is Convenor's own default."""
     if source.startswith("our choice"):
         return value
-    if source == OVERRIDE_CITATION:
+    if source == GROUP_OVERRIDE_CITATION:
         return Text("{value} (chosen by the group)", value=value)
     return Text("{value} ({source})", value=value, source=source)
 
@@ -41,16 +41,18 @@ def format_with_source(value: LazyText, source: str) -> LazyText:
 def render_full_charter(charter: Charter) -> list[Block]:
     """Render every setting and note of a charter, each with its source."""
     blocks: list[Block] = []
-    if charter.preset not in GENERIC_PRESET_NAMES:
+    if charter.preset not in ORGANIZATION_NEUTRAL_PRESET_NAMES:
         blocks.append(Paragraph(Text("Source: {document}", document=charter.source_document)))
     blocks.append(Paragraph(_explain_default_method(charter)))
-    blocks.append(FieldList(_make_setting_rows(charter, charter.policy, "")))
+    blocks.append(FieldList(_make_setting_rows(charter, charter.default_poll_policy, "")))
     for kind, policy in charter.policies_by_poll_kind.items():
         blocks.append(Paragraph(Text("For polls of the kind {kind}:", kind=Code(kind))))
         blocks.append(FieldList(_make_setting_rows(charter, policy, kind)))
     if charter.notes:
         blocks.append(Paragraph(Text("People look after these rules themselves:")))
-    blocks += [Paragraph(format_with_source(verbatim_text(note.text), note.source)) for note in charter.notes]
+    blocks += [
+        Paragraph(format_value_with_citation(verbatim_text(note.text), note.source)) for note in charter.notes
+    ]
     return blocks
 
 
@@ -59,15 +61,18 @@ def _make_setting_rows(
 ) -> tuple[tuple[LazyText, LazyText], ...]:
     given = policy.get_specified_settings()
     return tuple(
-        (label, format_with_source(format_value(given[name]), charter.get_source(name, kind)))
-        for name, label, format_value in labels.CHARTER_SETTING_DISPLAYS
+        (
+            label,
+            format_value_with_citation(format_value(given[name]), charter.get_setting_citation(name, kind)),
+        )
+        for name, label, format_value in labels.CHARTER_SETTING_LABELS_AND_FORMATTERS
         if name in given
     )
 
 
-def format_unsupported_settings(method: str, missing: Sequence[str]) -> LazyText:
+def format_unsupported_settings_error(method: str, missing: Sequence[str]) -> LazyText:
     """Format the error that a voting method does not support some of a charter's settings."""
-    label_by_name = {name: label for name, label, _ in labels.CHARTER_SETTING_DISPLAYS}
+    label_by_name = {name: label for name, label, _ in labels.CHARTER_SETTING_LABELS_AND_FORMATTERS}
     settings = (
         Text("“{rule}”", rule=label_by_name[name])
         if name in label_by_name
@@ -129,7 +134,9 @@ def render_charter_summary(
 
 
 def _explain_default_method(charter: Charter) -> LazyText:
-    return group_rules.explain_rules(charter.policy.to_rule_values(charter.policy.methods[0]))
+    return group_rules.explain_rules(
+        charter.default_poll_policy.to_rule_values(charter.default_poll_policy.methods[0])
+    )
 
 
 def describe_decision_rule(charter: Charter) -> LazyText:
@@ -138,7 +145,7 @@ def describe_decision_rule(charter: Charter) -> LazyText:
     Generic presets have a fixed description. Otherwise, or after overrides, it is generated from the settings.
     """
     is_changed = any(
-        source == OVERRIDE_CITATION
+        source == GROUP_OVERRIDE_CITATION
         for name, source in charter.citations_by_setting.items()
         if name != "turnout"
     )
@@ -154,7 +161,7 @@ def describe_decision_rule(charter: Charter) -> LazyText:
 
 
 def _describe_quorum(charter: Charter, quorum_text: LazyText | None) -> LazyText:
-    policy = charter.policy
+    policy = charter.default_poll_policy
     if policy.quorum:
         return Text("{share} of the members must vote.", share=policy.quorum)
     if quorum_text:
@@ -169,7 +176,7 @@ def _describe_quorum(charter: Charter, quorum_text: LazyText | None) -> LazyText
 
 
 def _describe_visibility(charter: Charter) -> Text:
-    match charter.policy.visibility:
+    match charter.default_poll_policy.visibility:
         case "open":
             return Text("Names are shown at once.")
         case "secret":
@@ -262,12 +269,12 @@ def render_preset(
     )
 
 
-def render_charter_adopted(charter: Charter, quorum_text: LazyText | None, *undo: Button) -> Reply:
+def render_charter_adopted_reply(charter: Charter, quorum_text: LazyText | None, *undo: Button) -> Reply:
     """Render the confirmation for a coordinator who has just changed the charter."""
     changed = with_label(
         Text("Changed:"), Text("your group uses {rules} now.", rules=format_charter_title(charter))
     )
-    if quorum_text and charter.citations_by_setting.get("turnout") == OVERRIDE_CITATION:
+    if quorum_text and charter.citations_by_setting.get("turnout") == GROUP_OVERRIDE_CITATION:
         changed = Text("{said} {sentence}", said=changed, sentence=quorum_text)
     return Reply((Paragraph(changed), ButtonRow(undo)))
 
@@ -278,14 +285,14 @@ def render_charter_announcement(group: Group, charter: Charter) -> tuple[Block, 
     return Paragraph(changed), ButtonRow((make_button(Text("How we decide"), "group charter", group.id),))
 
 
-def render_proposal_confirmation(confirm: Button, charter: Charter) -> Reply:
+def render_charter_poll_confirmation_prompt(confirm: Button, charter: Charter) -> Reply:
     """Render the question that a coordinator confirms before a charter is put to a vote."""
     question = Text("Members vote on this for 7 days. Half of them must take part.")
-    buttons = ButtonRow((confirm, Button(Text("Keep our rules"), CANCEL_PATH)))
+    buttons = ButtonRow((confirm, Button(Text("Keep our rules"), CANCEL_CONFIRMATION_PATH)))
     return Reply((Heading(format_charter_title(charter)), Paragraph(question), buttons))
 
 
-def render_charter_proposed(poll_short_id: str, charter: Charter) -> Reply:
+def render_charter_poll_opened_reply(poll_short_id: str, charter: Charter) -> Reply:
     """Render the confirmation that a poll on a charter has been opened."""
     decides = Text("{poll} decides about {rules}.", poll=poll_short_id, rules=format_charter_title(charter))
     return Reply((StatusLine(Text("Posted:"), decides),))

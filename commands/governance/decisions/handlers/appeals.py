@@ -31,17 +31,17 @@ from commands.governance.decisions.handlers.determination import (
 )
 from commands.governance.decisions.handlers.suspension import suspend_action_items
 from commands.governance.decisions.lookup import (
-    filter_open_appeals,
+    filter_open_challenges_and_appeals,
     find_next_appeal_stage,
     get_decision_poll,
-    is_awaiting_acceptance,
-    list_current_appeals,
-    list_own_appeals,
+    is_challenge_response_awaiting_acceptance,
+    list_current_challenges_and_appeals,
+    list_own_challenges_and_appeals,
 )
 from commands.governance.decisions.permissions import (
-    list_challenge_responders,
-    list_neutral_facilitators,
-    require_can_accept_response,
+    list_challenge_responder_numbers,
+    list_neutral_facilitator_numbers,
+    require_can_accept_challenge_response,
     require_can_appeal,
     require_can_challenge,
     require_can_decide_appeal,
@@ -49,7 +49,7 @@ from commands.governance.decisions.permissions import (
     require_can_support_appeal,
 )
 from commands.governance.decisions.rules import (
-    DEFAULT_RESPONSE_PERIOD,
+    DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT,
     AppealRuling,
     compute_deadline,
     get_challenge_response_period,
@@ -80,9 +80,9 @@ def challenge_outcome(ctx: CommandContext[UnitOfWork], command: ChallengeOutcome
     )
     seq = audit.log_event(ctx, "decision.challenged", decision, reason=command.reason)
     _add_appeal_case(ctx, decision, seq, 0, AppealStage(""), due_at)
-    update_decision_status(ctx, decision, seq)
-    delivery_log.wake_participant_planners(
-        tx, decision.group_id, list_challenge_responders(tx, decision), ctx.now
+    recompute_decision_status(ctx, decision, seq)
+    delivery_log.schedule_participant_notification_planning(
+        tx, decision.group_id, list_challenge_responder_numbers(tx, decision), ctx.now
     )
     return Reply.from_text(cards.format_challenge_confirmation(decision, due_at))
 
@@ -105,10 +105,10 @@ def respond_to_challenge(ctx: CommandContext[UnitOfWork], command: RespondToChal
     seq = audit.log_event(
         ctx, "decision.challenge_answered", decision, facts, answer=command.text, rationale=rationale
     )
-    challenges = filter_open_appeals(list_current_appeals(tx, decision))
+    challenges = filter_open_challenges_and_appeals(list_current_challenges_and_appeals(tx, decision))
     for case in challenges:
         status = AppealStatus.OUTCOME_CHANGED if changed else AppealStatus.MAINTAINED
-        appeals.record_response(tx, case.id, status, ctx.membership.number, seq)
+        appeals.record_response(tx, case.id, status, ctx.membership.participant_number, seq)
     row = decisions.get_row_for_edit(tx, decision, seq, ctx.now)
     row.appeal_until = until
     if changed:
@@ -118,26 +118,30 @@ def respond_to_challenge(ctx: CommandContext[UnitOfWork], command: RespondToChal
             after.winning_options,
         )
         row.rationale_seq, row.decided_at = seq, ctx.now
-    update_decision_status(ctx, decision, seq)
+    recompute_decision_status(ctx, decision, seq)
     if changed:
         results.announce_changed_outcome(ctx, get_decision_poll(tx, decision))
-    delivery_log.wake_participant_planners(
+    delivery_log.schedule_participant_notification_planning(
         tx, decision.group_id, [case.appellant_number for case in challenges], ctx.now
     )
     outcome = results.get_outcome(tx, get_decision_poll(tx, decision)).label
     return Reply.from_text(
-        cards.format_response_sent(outcome, [case.appellant_name for case in challenges], changed=changed)
+        cards.format_challenge_response_confirmation(
+            outcome, [case.appellant_name for case in challenges], changed=changed
+        )
     )
 
 
 def accept_challenge_response(ctx: CommandContext[UnitOfWork], command: AcceptChallengeResponse) -> Reply:
     """Settle the caller's challenge by accepting the response to it."""
     decision, tx = command.decision, ctx.tx
-    require_can_accept_response(ctx, decision)
+    require_can_accept_challenge_response(ctx, decision)
     seq = audit.log_event(ctx, "decision.response_accepted", decision)
-    for case in filter(is_awaiting_acceptance, list_own_appeals(ctx, decision)):
+    for case in filter(
+        is_challenge_response_awaiting_acceptance, list_own_challenges_and_appeals(ctx, decision)
+    ):
         appeals.settle_case(tx, case.id)
-    update_decision_status(ctx, decision, seq)
+    recompute_decision_status(ctx, decision, seq)
     return Reply.from_text(Text("Accepted. Thank you."))
 
 
@@ -145,6 +149,8 @@ def appeal_outcome(ctx: CommandContext[UnitOfWork], command: AppealOutcome) -> R
     """Open an appeal at the next stage.
 
     If the stage requires supporters, the appeal gathers them first and lapses when the appeal period ends.
+    Otherwise the neutral facilitators, or else the coordinators, are notified at once. The caller's earlier
+    challenges and appeals are settled.
     """
     decision, tx = command.decision, ctx.tx
     require_can_appeal(ctx, decision)
@@ -153,11 +159,11 @@ def appeal_outcome(ctx: CommandContext[UnitOfWork], command: AppealOutcome) -> R
     level, stage = next_stage
     facts = {"to": stage.deciding_body} if stage.deciding_body else {}
     seq = audit.log_event(ctx, "decision.appealed", decision, facts, reason=command.reason)
-    for case in list_own_appeals(ctx, decision):
+    for case in list_own_challenges_and_appeals(ctx, decision):
         appeals.settle_case(tx, case.id)
     due_at = _compute_ruling_deadline(ctx, stage) if stage.min_supporters == 1 else None
     _add_appeal_case(ctx, decision, seq, level, stage, due_at)
-    update_decision_status(ctx, decision, seq)
+    recompute_decision_status(ctx, decision, seq)
     if due_at is not None:
         return Reply.from_text(
             cards.format_appeal_confirmation(stage, due_at, _request_ruling(ctx, decision, due_at))
@@ -169,10 +175,10 @@ def appeal_outcome(ctx: CommandContext[UnitOfWork], command: AppealOutcome) -> R
 
 def _request_ruling(ctx: CommandContext[UnitOfWork], decision: Decision, due_at: datetime) -> list[str]:
     """Notify the neutral facilitators. If there are none, notify the coordinators and return their names."""
-    neutral = list_neutral_facilitators(ctx.tx, decision)
+    neutral = list_neutral_facilitator_numbers(ctx.tx, decision)
     coordinators = [] if neutral else memberships.list_coordinators(ctx.tx, decision.group_id)
-    participants = neutral or [membership.number for membership in coordinators]
-    delivery_log.wake_participant_planners(ctx.tx, decision.group_id, participants, ctx.now)
+    participants = neutral or [membership.participant_number for membership in coordinators]
+    delivery_log.schedule_participant_notification_planning(ctx.tx, decision.group_id, participants, ctx.now)
     return [membership.name for membership in coordinators]
 
 
@@ -181,10 +187,12 @@ def support_appeal(ctx: CommandContext[UnitOfWork], command: SupportAppeal) -> R
     decision, tx = command.decision, ctx.tx
     require_can_support_appeal(ctx, decision)
     appeal = next(
-        case for case in list_current_appeals(tx, decision) if case.state == AppealStatus.GATHERING_SUPPORT
+        case
+        for case in list_current_challenges_and_appeals(tx, decision)
+        if case.state == AppealStatus.GATHERING_SUPPORT
     )
     seq = audit.log_event(ctx, "decision.appeal_supported", decision)
-    appeals.add_supporter(tx, appeal.id, ctx.membership.number)
+    appeals.add_supporter(tx, appeal.id, ctx.membership.participant_number)
     count = 1 + len(appeals.list_supporters(tx, appeal.id))
     if count >= appeal.required_supporter_count:
         stages = list_appeal_stages(group_rules.get_poll_policy(tx, get_decision_poll(tx, decision)).ladder)
@@ -192,16 +200,19 @@ def support_appeal(ctx: CommandContext[UnitOfWork], command: SupportAppeal) -> R
         appeals.set_case_status(tx, appeal.id, AppealStatus.OPEN, due_at)
         outbox.cancel_jobs(tx, "appeal lapse", decision.key)
         _request_ruling(ctx, decision, due_at)
-    update_decision_status(ctx, decision, seq)
+    recompute_decision_status(ctx, decision, seq)
     return Reply.from_text(phrases.format_supporter_count(count, appeal.required_supporter_count))
 
 
 def decide_appeal(ctx: CommandContext[UnitOfWork], command: DecideAppeal) -> Reply:
-    """Record the ruling on the open appeal, which confirms the outcome or sets it aside."""
+    """Record the ruling on the open appeal, which confirms the outcome or sets it aside.
+
+    Setting it aside suspends the decision's action items and is announced to the group.
+    """
     decision, tx, ruling = command.decision, ctx.tx, command.disposition
     require_can_decide_appeal(ctx, decision)
     appeal, until = (
-        filter_open_appeals(list_current_appeals(tx, decision))[-1],
+        filter_open_challenges_and_appeals(list_current_challenges_and_appeals(tx, decision))[-1],
         _find_appeal_deadline(ctx, decision),
     )
     facts = {
@@ -210,12 +221,14 @@ def decide_appeal(ctx: CommandContext[UnitOfWork], command: DecideAppeal) -> Rep
     }
     seq = audit.log_event(ctx, "decision.appeal_decided", decision, facts, answer=command.text)
     confirmed = ruling is AppealRuling.CONFIRMED
-    appeals.record_response(tx, appeal.id, AppealStatus(ruling), ctx.membership.number, seq)
+    appeals.record_response(tx, appeal.id, AppealStatus(ruling), ctx.membership.participant_number, seq)
     decisions.get_row_for_edit(tx, decision, seq, ctx.now).appeal_until = until
-    update_decision_status(ctx, decision, seq)
+    recompute_decision_status(ctx, decision, seq)
     if not confirmed:
         results.announce_changed_outcome(ctx, get_decision_poll(tx, decision))
-    return Reply.from_text(cards.format_appeal_decided(appeal.appellant_name, confirmed=confirmed))
+    return Reply.from_text(
+        cards.format_appeal_ruling_confirmation(appeal.appellant_name, confirmed=confirmed)
+    )
 
 
 # Helpers
@@ -228,7 +241,7 @@ def _find_appeal_deadline(ctx: CommandContext[UnitOfWork], decision: Decision) -
 
 
 def _compute_ruling_deadline(ctx: CommandContext[UnitOfWork], stage: AppealStage) -> datetime:
-    return compute_deadline(ctx.now, stage.time_limit or DEFAULT_RESPONSE_PERIOD)
+    return compute_deadline(ctx.now, stage.time_limit or DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT)
 
 
 def _add_appeal_case(
@@ -246,23 +259,24 @@ def _add_appeal_case(
         level=level,
         appeal_body=stage.deciding_body,
         state=AppealStatus.OPEN if stage.min_supporters == 1 else AppealStatus.GATHERING_SUPPORT,
-        appellant_number=ctx.membership.number,
+        appellant_number=ctx.membership.participant_number,
         reason_seq=seq,
         required_supporter_count=stage.min_supporters,
         due_at=due_at,
     )
     ctx.tx.add(row)
     if due_at is not None and ctx.person.id is not None:
-        delivery_log.wake_planner(ctx.tx, ctx.person.id, due_at)
+        delivery_log.schedule_notification_planning(ctx.tx, ctx.person.id, due_at)
 
 
-def update_decision_status(ctx: CommandContext[UnitOfWork], decision: Decision, seq: int) -> None:
-    """Derive a decision's status from all of its challenges and appeals, and store it.
+def recompute_decision_status(ctx: CommandContext[UnitOfWork], decision: Decision, seq: int) -> None:
+    """Derive a decision's status from all of its challenges and appeals, store it, and refresh its card.
 
-    Different members may be at different stages. Setting a decision aside suspends its action items and
-    restores any decisions that it superseded.
+    Different members may be at different stages. Setting a decision aside suspends its action items.
+    Decisions that it superseded are restored if it is no longer adopted. `seq` is the audit entry that
+    caused the change.
     """
-    cases = list_current_appeals(ctx.tx, decision)
+    cases = list_current_challenges_and_appeals(ctx.tx, decision)
     pending = [
         case
         for case in cases
@@ -274,7 +288,9 @@ def update_decision_status(ctx: CommandContext[UnitOfWork], decision: Decision, 
         status = DecisionStatus.APPEALED if any(case.level for case in pending) else DecisionStatus.CHALLENGED
     else:
         status = (
-            DecisionStatus.ANSWERED if any(map(is_awaiting_acceptance, cases)) else DecisionStatus.IN_FORCE
+            DecisionStatus.ANSWERED
+            if any(map(is_challenge_response_awaiting_acceptance, cases))
+            else DecisionStatus.IN_FORCE
         )
     decisions.get_row_for_edit(ctx.tx, decision, seq, ctx.now).state = status
     if status is DecisionStatus.SET_ASIDE:
@@ -295,11 +311,16 @@ def _restore_superseded(ctx: CommandContext[UnitOfWork], changed: Decision) -> N
             for decision in (first, *item_decisions):
                 status = (
                     DecisionStatus.ANSWERED
-                    if any(map(is_awaiting_acceptance, list_current_appeals(tx, decision)))
+                    if any(
+                        map(
+                            is_challenge_response_awaiting_acceptance,
+                            list_current_challenges_and_appeals(tx, decision),
+                        )
+                    )
                     else DecisionStatus.IN_FORCE
                 )
                 row = decisions.get_row_for_edit(tx, decision, seq, ctx.now)
                 row.state, row.replaced_by_id = status, None
-            ctx.emit(DecisionSuspensionEnded(first.key))
+            ctx.emit_event(DecisionSuspensionEnded(first.key))
             results.announce_changed_outcome(ctx, get_decision_poll(tx, first))
             outbox.refresh_cards(tx, "poll card", first.poll_key)

@@ -9,9 +9,9 @@ from collections.abc import Sequence
 from datetime import datetime
 from itertools import islice
 
-from bot.errors import CommandError, invalid_argument
+from bot.errors import CommandError, invalid_argument_error
 from bot.framework.context import CommandContext
-from bot.framework.events import DecisionSuspensionEnded, PollEnded, PollEnding
+from bot.framework.events import DecisionSuspensionEnded, PollEnded, PollEndReason
 from bot.framework.feature import passes_guard
 from bot.framework.permissions import can_use_command
 from bot.framework.signature import get_signature
@@ -20,15 +20,15 @@ from bot.i18n import Text, join_and
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply
-from commands.governance.decisions.commands import STATUS_REQUEST_JOB_KIND, DetermineOutcome
-from commands.governance.decisions.lookup import NOT_ADOPTED_MEANING, list_designations
-from commands.governance.decisions.permissions import require_can_determine
+from commands.governance.decisions.commands import IMPLEMENTATION_UPDATE_REQUEST_JOB_KIND, DetermineOutcome
+from commands.governance.decisions.lookup import NOT_ADOPTED_MEANING, list_consensus_designations
+from commands.governance.decisions.permissions import require_can_determine_outcome
 from commands.governance.decisions.rules import (
-    DEFAULT_RESPONSE_PERIOD,
-    STATUS_UPDATE_INTERVAL,
-    DesignationExclusionText,
+    DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT,
+    IMPLEMENTATION_UPDATE_INTERVAL,
+    DesignationRuledOutMessages,
     compute_deadline,
-    find_designation,
+    find_designation_by_name,
     find_designation_exclusion_reason,
 )
 from commands.governance.decisions.views import cards
@@ -51,7 +51,7 @@ MAX_RECENT_OUTCOMES = 5
 """Number of recent outcomes that `/outcome` shows."""
 
 
-def handle_poll_ended(ctx: CommandContext[UnitOfWork], event: PollEnded) -> None:
+def record_decision_or_request_determination(ctx: CommandContext[UnitOfWork], event: PollEnded) -> None:
     """Record the decision of a closed poll, or ask for its outcome to be determined.
 
     If the rules leave the outcome to a person, those who are eligible are notified, unless a meeting agreed
@@ -60,27 +60,29 @@ def handle_poll_ended(ctx: CommandContext[UnitOfWork], event: PollEnded) -> None
     """
     tx, now, poll = ctx.tx, ctx.now, polls.find_in_any_group(ctx.tx, event.poll_key)
     assert poll is not None, "the poll that just ended must exist"
-    if event.ending is PollEnding.WITHDRAWN:
+    if event.end_reason is PollEndReason.WITHDRAWN:
         return
     if determination.is_determined_by_person(poll):
         if _determine_if_unopposed(ctx, poll):
             return
         due_at = compute_deadline(
-            now, group_rules.get_poll_policy(tx, poll).determination or DEFAULT_RESPONSE_PERIOD
+            now,
+            group_rules.get_poll_policy(tx, poll).determination
+            or DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT,
         )
         pending_outcomes.mark_pending(tx, poll.id, poll.group_id, now, due_at)
         pending_outcomes.mark_items_pending(tx, poll.id)
-        for membership in determination.list_determiners(tx, poll):
-            delivery_log.wake_planner(tx, membership.person_id, now)
-            delivery_log.wake_planner(tx, membership.person_id, due_at)
-    elif event.ending is PollEnding.PASSED and poll.is_binding:
+        for membership in determination.list_outcome_determiners(tx, poll):
+            delivery_log.schedule_notification_planning(tx, membership.person_id, now)
+            delivery_log.schedule_notification_planning(tx, membership.person_id, due_at)
+    elif event.end_reason is PollEndReason.PASSED and poll.is_binding:
         number = short_ids.allocate_number(tx, poll.group_id, "decision")
         facts: dict[str, AuditValue] = {"poll": poll.short_id}
         if winners := determination.list_winning_options(poll):
             facts["answers"] = list(winners)
         adopted = [
             row.poll
-            for row in closed.list_ended_items(tx, poll.id)
+            for row in closed.list_poll_items_with_decisions(tx, poll.id)
             if results.get_outcome(tx, row).is_adopted
         ]
         if adopted:
@@ -96,10 +98,10 @@ def _determine_if_unopposed(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool
     Returns:
         False if a person has to determine the outcome.
     """
-    tx, evidence = ctx.tx, results.find_unopposed_evidence(ctx.tx, poll, ctx.now)
+    tx, evidence = ctx.tx, results.find_evidence_if_unopposed(ctx.tx, poll, ctx.now)
     if evidence is None:
         return False
-    designations = list_designations(tx, poll)
+    designations = list_consensus_designations(tx, poll)
     designation = next(
         (
             candidate
@@ -158,7 +160,12 @@ def _add_decisions(
             not poll.item_number
             and implementation.list_follow_up_action_items(ctx.tx, poll.group_id, poll.id)
         ):
-            outbox.schedule_job(ctx.tx, STATUS_REQUEST_JOB_KIND, row.key, ctx.now + STATUS_UPDATE_INTERVAL)
+            outbox.schedule_job(
+                ctx.tx,
+                IMPLEMENTATION_UPDATE_REQUEST_JOB_KIND,
+                row.key,
+                ctx.now + IMPLEMENTATION_UPDATE_INTERVAL,
+            )
     return rows
 
 
@@ -180,7 +187,7 @@ def parse_outcome(
         CommandError: The designation is unknown or contradicted by the votes, or a required meaning is missing.
     """
     designation = _parse_designation(ctx, poll, raw)
-    choices = determination.list_designation_meanings(poll, designation)
+    choices = determination.list_possible_designation_outcomes(poll, designation)
     if not choices:
         has_casting_vote = designation in determination.list_casting_vote_options(poll)
         winners = (designation,) if has_casting_vote else ()
@@ -197,14 +204,14 @@ def parse_outcome(
     chosen = by_label.get(normalize_name(raw_meaning))
     if chosen is None:
         offered = ((results.format_consensus_level(choice), choice) for choice in choices)
-        raise invalid_argument("means", Text("What does it mean?"), *offered)
+        raise invalid_argument_error("means", Text("What does it mean?"), *offered)
     winners = (chosen,) if chosen in poll.options else ()
     return DeterminedOutcome(designation, is_adopted=chosen != NOT_ADOPTED_MEANING, winning_options=winners)
 
 
 def _parse_designation(ctx: CommandContext[UnitOfWork], poll: Poll, raw: str) -> str:
-    designations, normalized = list_designations(ctx.tx, poll), normalize_name(raw)
-    chosen = find_designation(raw, designations) or next(
+    designations, normalized = list_consensus_designations(ctx.tx, poll), normalize_name(raw)
+    chosen = find_designation_by_name(raw, designations) or next(
         (
             designation
             for designation in designations
@@ -215,15 +222,15 @@ def _parse_designation(ctx: CommandContext[UnitOfWork], poll: Poll, raw: str) ->
     if chosen is None:
         names = join_and(*map(results.format_consensus_level, designations))
         text = Text("“{typed}” is not an outcome here. Choose one of {there}.", typed=raw, there=names)
-        raise invalid_argument("designation", text)
+        raise invalid_argument_error("designation", text)
     if reason := find_designation_exclusion_reason(
         chosen, designations, determination.collect_evidence(ctx.tx, poll)
     ):
         outcome = results.format_consensus_level(chosen)
         text = Text("“{outcome}” does not fit. {why}", outcome=outcome, why=reason)
-        if reason is DesignationExclusionText.UNANSWERED_COMMENT:
+        if reason is DesignationRuledOutMessages.UNANSWERED_COMMENT:
             raise CommandError(text, buttons=results.make_respond_buttons(ctx.tx, poll.group_id, poll.id))
-        raise invalid_argument("designation", text)
+        raise invalid_argument_error("designation", text)
     return chosen
 
 
@@ -240,19 +247,23 @@ def make_outcome_audit_facts(outcome: DeterminedOutcome) -> dict[str, AuditValue
 
 
 def determine_single_outcome(ctx: CommandContext[UnitOfWork], command: DetermineOutcome) -> Reply:
-    """Determine the outcome of one poll or item, which may replace an outcome that was set aside."""
+    """Determine the outcome of one poll or item, which may replace an outcome that was set aside.
+
+    It logs and stores the decision, and announces it. The first outcome of an item is announced only once
+    all items have one.
+    """
     poll, tx = command.poll, ctx.tx
-    require_can_determine(ctx, poll)
+    require_can_determine_outcome(ctx, poll)
     raw, rationale = command.designation, command.rationale
     if not rationale:
-        raise invalid_argument("rationale", Text("Say how you weighed the objections."))
+        raise invalid_argument_error("rationale", Text("Say how you weighed the objections."))
     outcome = parse_outcome(ctx, poll, raw, command.means)
     before, challenge_period = (
         decisions.find_for_poll(tx, poll.id),
         group_rules.get_poll_policy(tx, poll).challenge,
     )
     challenge_until = compute_deadline(ctx.now, challenge_period) if challenge_period else None
-    number = before.number if before else allocate_decision_number(tx, poll)
+    number = before.number if before else get_or_allocate_decision_number(tx, poll)
     facts: dict[str, AuditValue] = {"poll": poll.short_id, **make_outcome_audit_facts(outcome)}
     if challenge_until:
         facts["challenge_until"] = audit_chain.format_timestamp(challenge_until)
@@ -263,16 +274,18 @@ def determine_single_outcome(ctx: CommandContext[UnitOfWork], command: Determine
     if poll.parent_id is None or before is not None:
         results.announce_changed_outcome(ctx, poll)
     else:
-        complete_multipart_decision(ctx, polls.get_parent_poll(tx, poll), seq, None, has_rationale=False)
+        add_multipart_decision_if_complete(
+            ctx, polls.get_parent_poll(tx, poll), seq, None, has_rationale=False
+        )
     outbox.refresh_cards(tx, "poll card", poll.key)
     return Reply.from_text(
         cards.format_determination_confirmation(poll, results.get_outcome(tx, poll).label, challenge_until)
     )
 
 
-def allocate_decision_number(tx: UnitOfWork, poll: Poll) -> int:
+def get_or_allocate_decision_number(tx: UnitOfWork, poll: Poll) -> int:
     """Return the number for a poll's new decision. All items of a multipart poll share one number."""
-    item_decisions = decisions.list_for_items(tx, poll.parent_id or poll.id)
+    item_decisions = decisions.list_for_poll_items(tx, poll.parent_id or poll.id)
     return (
         item_decisions[0].number
         if item_decisions
@@ -312,16 +325,16 @@ def store_determination(
             outcome.winning_options,
         )
         row.declarer_number, row.rationale_seq, row.challenge_until = (
-            ctx.membership.number,
+            ctx.membership.participant_number,
             seq,
             challenge_until,
         )
         row.state, row.decided_at, row.appeal_until = DecisionStatus.IN_FORCE, ctx.now, None
     if set_aside is not None:
-        ctx.emit(DecisionSuspensionEnded(set_aside.key))
+        ctx.emit_event(DecisionSuspensionEnded(set_aside.key))
 
 
-def complete_multipart_decision(
+def add_multipart_decision_if_complete(
     ctx: CommandContext[UnitOfWork],
     parent: Poll,
     seq: int,
@@ -335,12 +348,12 @@ def complete_multipart_decision(
     `has_rationale` says that the rationale in audit entry `seq` covers the entire poll, not only its last
     item.
     """
-    item_decisions = decisions.list_for_items(ctx.tx, parent.id)
-    if len(item_decisions) < sum(item.state == "closed" for item in polls.list_items(ctx.tx, parent.id)):
+    item_decisions = decisions.list_for_poll_items(ctx.tx, parent.id)
+    if len(item_decisions) < sum(item.state == "closed" for item in polls.list_poll_items(ctx.tx, parent.id)):
         return
     (row,) = _add_decisions(ctx, [parent], item_decisions[0].number, seq)
     row.declarer_number, row.rationale_seq, row.challenge_until = (
-        ctx.membership.number,
+        ctx.membership.participant_number,
         seq if has_rationale else 0,
         challenge_until,
     )
@@ -355,14 +368,14 @@ def show_outcome_overview(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     pending = [
         cards.render_determination_request(poll, determination.collect_evidence(ctx.tx, poll), None)
         if can_use_command(ctx, get_signature(DetermineOutcome))
-        and passes_guard(require_can_determine, ctx, poll)
+        and passes_guard(require_can_determine_outcome, ctx, poll)
         else cards.render_pending_determination(
-            poll, [membership.name for membership in determination.list_determiners(ctx.tx, poll)]
+            poll, [membership.name for membership in determination.list_outcome_determiners(ctx.tx, poll)]
         )
         for pending_outcome in pending_outcomes.list_for_group(ctx.tx, ctx.group.id)
         if (poll := polls.find_in_any_group(ctx.tx, pending_outcome.poll_key)) is not None
     ]
-    latest = closed.list_decided(ctx.tx, ctx.group.id, "", MAX_RECENT_OUTCOMES * 4)
+    latest = closed.list_decided_polls(ctx.tx, ctx.group.id, "", MAX_RECENT_OUTCOMES * 4)
     determined = ((row.decision, row) for row in latest if row.decision and row.decision.is_declared)
     recent = [
         (decision, results.get_outcome(ctx.tx, row))

@@ -10,10 +10,10 @@ from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.interactions import FieldType, Form, FormField, Suggestion
-from bot.parse.tokenizer import parse_item_id
+from bot.parse.tokenizer import parse_short_id_with_item
 from commands.governance.decisions.handlers import item_determination
-from commands.governance.decisions.lookup import get_decision_poll, list_permissible_designations
-from commands.governance.decisions.rules import RULING_LABELS
+from commands.governance.decisions.lookup import get_decision_poll, list_designations_consistent_with_votes
+from commands.governance.decisions.rules import APPEAL_RULING_LABELS
 from commands.polls.api.results import determination
 from storage.decisions.decisions import Decision
 from storage.polls.polls import Poll
@@ -40,8 +40,8 @@ def customize_determination_form(
 def _adapt_meaning_field(ctx: CommandContext[UnitOfWork], poll: Poll, form: Form) -> Form:
     """Drop the meaning field if no designation needs it, and require it if all of them do."""
     possible = [
-        determination.list_designation_meanings(poll, outcome)
-        for outcome in list_permissible_designations(ctx.tx, poll)
+        determination.list_possible_designation_outcomes(poll, outcome)
+        for outcome in list_designations_consistent_with_votes(ctx.tx, poll)
     ]
     if not any(possible):
         return replace(form, fields=tuple(field for field in form.fields if field.name != "means"))
@@ -72,9 +72,11 @@ def customize_challenge_response_form(
     )
 
 
-def customize_ruling_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form) -> Form:
+def customize_appeal_ruling_form(
+    ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form
+) -> Form:
     """Give the form for deciding an appeal the label of the button that opened it."""
-    label = dict(RULING_LABELS).get(arguments.get("disposition", ""))
+    label = dict(APPEAL_RULING_LABELS).get(arguments.get("disposition", ""))
     return replace(form, title=label, submit_label=label) if label else form
 
 
@@ -89,7 +91,7 @@ def customize_supersede_form(
     earlier: Decision | None = arguments.get("decision")
 
     def is_later(choice: Suggestion) -> bool:
-        return earlier is None or parse_item_id(choice.value, "d")[0] > earlier.number
+        return earlier is None or parse_short_id_with_item(choice.value, "d")[0] > earlier.number
 
     def only_later(field: FormField) -> FormField:
         later = tuple(filter(is_later, field.choices))

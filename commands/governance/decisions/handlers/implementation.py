@@ -11,7 +11,7 @@ from datetime import datetime
 from typing import Any
 
 from bot.blocks import Block, Button, ButtonRow
-from bot.errors import CommandError, invalid_argument, require_change
+from bot.errors import CommandError, invalid_argument_error, require_change
 from bot.framework.context import CommandContext
 from bot.framework.events import ActionItemChanged
 from bot.framework.feature import passes_guard
@@ -21,25 +21,28 @@ from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, FormField, Reply, Suggestion
 from bot.models.members import Role
 from bot.models.notifications import DAY
-from bot.parse.tokenizer import parse_item_id
-from commands.governance.decisions.commands import STATUS_REQUEST_JOB_KIND, UpdateImplementationStatus
+from bot.parse.tokenizer import parse_short_id_with_item
+from commands.governance.decisions.commands import (
+    IMPLEMENTATION_UPDATE_REQUEST_JOB_KIND,
+    UpdateImplementationStatus,
+)
 from commands.governance.decisions.lookup import (
     find_parent_decision,
     get_decision_poll,
     load_implementation_history,
 )
 from commands.governance.decisions.models import (
+    IMPLEMENTATION_STATUS_LABELS,
+    MANUALLY_SETTABLE_STATUS_LABELS,
     REMAINING_ITEMS_MARKER,
-    SETTABLE_STATUS_LABELS,
-    STATUS_LABELS,
     WHOLE_DECISION_ITEM_NUMBER,
     ImplementationHistory,
     ImplementationProgress,
     ImplementationStatus,
-    StatusAssignments,
+    ItemStatusAssignments,
 )
-from commands.governance.decisions.permissions import get_implementable_decision
-from commands.governance.decisions.rules import STATUS_UPDATE_INTERVAL
+from commands.governance.decisions.permissions import get_top_level_decision_to_implement
+from commands.governance.decisions.rules import IMPLEMENTATION_UPDATE_INTERVAL
 from commands.governance.decisions.views import implementation as views
 from commands.polls.api.results import item_lists
 from storage import audit
@@ -53,7 +56,10 @@ from storage.session import UnitOfWork
 
 
 def describe_implementation_status(tx: UnitOfWork, decision: Decision, now: datetime) -> Text | None:
-    """Return a decision's brief implementation status, or None if it is untracked or not in force."""
+    """Return a decision's brief implementation status, or None if it is untracked or not in force.
+
+    It is also None for an item while other items of the same poll have no outcome.
+    """
     parent = find_parent_decision(tx, decision)
     if parent is None or not decision.is_in_force:
         return None
@@ -87,20 +93,24 @@ def render_implementation_section(ctx: CommandContext[UnitOfWork], decision: Dec
         return ()
     history = _filter_history(load_implementation_history(ctx.tx, parent), decision)
     progress = history.compute_progress(ctx.now)
-    if not progress.is_tracked:
+    if not progress.has_recorded_activity:
         return ()
     if not ctx.is_web_page_request or decision.item_number:
         return (views.render_progress_summary(history, progress),)
-    return views.render_progress_page(history, progress, ctx.group.timezone)
+    return views.render_progress_section_for_web(history, progress, ctx.group.timezone)
 
 
 def list_implementation_buttons(ctx: CommandContext[UnitOfWork], decision: Decision) -> tuple[Button, ...]:
-    """List the caller's buttons for an adopted decision: "Add action", and "Follow-up" for facilitators."""
+    """List the caller's buttons for an adopted decision: "Add action", and "Follow-up" for facilitators.
+
+    The list is empty for observers and non-members, and if the decision is not in force, was not adopted or
+    has items without an outcome.
+    """
     membership = ctx.membership_or_none
     if (
         membership is None
         or membership.effective_role.rank < Role.MEMBER.rank
-        or not passes_guard(get_implementable_decision, ctx, decision)
+        or not passes_guard(get_top_level_decision_to_implement, ctx, decision)
     ):
         return ()
     is_facilitator = membership.effective_role.rank >= Role.FACILITATOR.rank
@@ -116,7 +126,7 @@ def update_implementation_status(
     ctx: CommandContext[UnitOfWork], command: UpdateImplementationStatus
 ) -> Reply:
     """Record a facilitator's status update for a decision or some of its items, and offer to undo it."""
-    parent = get_implementable_decision(ctx, command.decision)
+    parent = get_top_level_decision_to_implement(ctx, command.decision)
     history = load_implementation_history(ctx.tx, parent)
     assignments, note = command.state, command.note
     before = history.compute_progress(ctx.now)
@@ -130,7 +140,7 @@ def update_implementation_status(
         )
     is_recent = before.updated_at is not None and ctx.now - before.updated_at < DAY
     # After a day, repeating an open status is a valid update.
-    if statuses and (is_recent or not before.is_open):
+    if statuses and (is_recent or not before.has_unfinished_items):
         reported = {
             number: (item.status, item.note)
             for number, item in before.progress_by_item.items()
@@ -158,7 +168,7 @@ def _resolve_assignments(
     decision: Decision,
     history: ImplementationHistory,
     before: ImplementationProgress,
-    assignments: StatusAssignments,
+    assignments: ItemStatusAssignments,
 ) -> dict[str, ImplementationStatus]:
     """Return the new status of each affected item, by item number.
 
@@ -175,14 +185,14 @@ def _resolve_assignments(
         try:
             numbers = item_lists.parse_item_numbers(raw_numbers, known_numbers)
         except item_lists.UnknownItemError as unknown:
-            raise invalid_argument(
+            raise invalid_argument_error(
                 "state", Text("There is no part {part} here.", part=unknown.args[0])
             ) from None
         adopted = [number for number in numbers if number in before.progress_by_item]
         if not adopted:
-            raise invalid_argument("state", Text("Part {part} was not adopted.", part=numbers[0]))
+            raise invalid_argument_error("state", Text("Part {part} was not adopted.", part=numbers[0]))
         if duplicates := [number for number in adopted if number in statuses]:
-            raise invalid_argument("state", Text("You name part {part} twice.", part=duplicates[0]))
+            raise invalid_argument_error("state", Text("You name part {part} twice.", part=duplicates[0]))
         statuses |= dict.fromkeys(adopted, status)
     for status, _ in (
         assignment for assignment in assignments if assignment[1] in ("", REMAINING_ITEMS_MARKER)
@@ -240,13 +250,15 @@ def customize_status_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[st
     status_field = next((field for field in form.fields if field.name == "state"), None)
     if decision is None or status_field is None:
         return form
-    history = load_implementation_history(ctx.tx, get_implementable_decision(ctx, decision))
+    history = load_implementation_history(ctx.tx, get_top_level_decision_to_implement(ctx, decision))
     form = replace(
         form, draft_values=tuple({**dict(form.draft_values), "decision": decision.short_id}.items())
     )
     note_fields = tuple(field for field in form.fields if field.name == "note")
     if decision.item_number or not history.item_titles:
-        choices = tuple(Suggestion(status.value, label) for status, label in SETTABLE_STATUS_LABELS.items())
+        choices = tuple(
+            Suggestion(status.value, label) for status, label in MANUALLY_SETTABLE_STATUS_LABELS.items()
+        )
         value = next((status.value for status, _ in arguments.get("state", ())), "")
         menu = replace(status_field, field_type=FieldType.SELECT, choices=choices, value=value, hint=None)
         return replace(form, subtitle=verbatim_text(decision.question), fields=(menu, *note_fields))
@@ -255,9 +267,9 @@ def customize_status_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[st
     fields = (
         FormField(
             f"state {status}=",
-            STATUS_LABELS[status],
+            IMPLEMENTATION_STATUS_LABELS[status],
             value=entered.get(status, ""),
-            hint=views.format_status_hint(history, progress, status),
+            hint=views.format_status_field_hint(history, progress, status),
             error=None if index else status_field.error,
             max_length=400,
         )
@@ -278,12 +290,16 @@ def customize_status_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[st
 # Requests for status updates
 
 
-def handle_action_item_changed(ctx: CommandContext[UnitOfWork], event: ActionItemChanged) -> None:
+def refresh_decision_after_action_item_change(
+    ctx: CommandContext[UnitOfWork], event: ActionItemChanged
+) -> None:
     """Reschedule status requests and check for webhook events after a decision's action item changes."""
-    parent = decisions.find_by_poll_number(ctx.tx, event.group_id, parse_item_id(event.poll_short_id, "p")[0])
+    parent = decisions.find_by_poll_number(
+        ctx.tx, event.group_id, parse_short_id_with_item(event.poll_short_id, "p")[0]
+    )
     if parent is not None:
         _schedule_status_request(ctx, parent, is_answered=False)
-        webhooks.schedule_decision_comparison(ctx.tx, parent.group_id, parent.short_id, ctx.now)
+        webhooks.schedule_decision_change_check(ctx.tx, parent.group_id, parent.short_id, ctx.now)
 
 
 def needs_status_update(
@@ -293,7 +309,11 @@ def needs_status_update(
 
     A decision without items may need no work, so it qualifies only once it is tracked.
     """
-    return parent.is_in_force and progress.is_open and (bool(history.item_titles) or progress.is_tracked)
+    return (
+        parent.is_in_force
+        and progress.has_unfinished_items
+        and (bool(history.item_titles) or progress.has_recorded_activity)
+    )
 
 
 def _schedule_status_request(
@@ -307,8 +327,8 @@ def _schedule_status_request(
     ctx.tx.write_deferred()  # The history must include the audit entry that was just added.
     history = load_implementation_history(ctx.tx, parent)
     progress = history.compute_progress(ctx.now)
-    due_at = (progress.updated_at or parent.decided_at) + STATUS_UPDATE_INTERVAL
-    outbox.cancel_jobs(ctx.tx, STATUS_REQUEST_JOB_KIND, parent.key)
+    due_at = (progress.updated_at or parent.decided_at) + IMPLEMENTATION_UPDATE_INTERVAL
+    outbox.cancel_jobs(ctx.tx, IMPLEMENTATION_UPDATE_REQUEST_JOB_KIND, parent.key)
     if not needs_status_update(parent, history, progress):
         implementation.request_status_update(ctx.tx, parent.id, None)
         return progress
@@ -318,9 +338,9 @@ def _schedule_status_request(
         implementation.request_status_update(ctx.tx, parent.id, None)
     outbox.schedule_job(
         ctx.tx,
-        STATUS_REQUEST_JOB_KIND,
+        IMPLEMENTATION_UPDATE_REQUEST_JOB_KIND,
         parent.key,
-        due_at if due_at > ctx.now else ctx.now + STATUS_UPDATE_INTERVAL,
+        due_at if due_at > ctx.now else ctx.now + IMPLEMENTATION_UPDATE_INTERVAL,
     )
     return progress
 
@@ -329,4 +349,6 @@ def request_status_update(ctx: CommandContext[UnitOfWork], parent: Decision, *, 
     """Ask all facilitators for a status update. With `repeat`, notify those who were asked before too."""
     implementation.request_status_update(ctx.tx, parent.id, ctx.now)
     for membership in memberships.list_facilitators(ctx.tx, parent.group_id):
-        delivery_log.wake_planner(ctx.tx, membership.person_id, ctx.now, repeat=parent.key if repeat else "")
+        delivery_log.schedule_notification_planning(
+            ctx.tx, membership.person_id, ctx.now, repeat=parent.key if repeat else ""
+        )

@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from bot.errors import invalid_argument
+from bot.errors import invalid_argument_error
 from bot.framework.context import CommandContext
 from bot.framework.form_limits import MAX_FORM_FIELDS
 from bot.frozen import frozen
@@ -18,7 +18,7 @@ from bot.i18n.catalog import translate_text
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, FormField, Reply
-from bot.rendering.phrases import join_lines, list_with_overflow
+from bot.rendering.phrases import join_lines, join_with_overflow_count
 from commands.governance.decisions import permissions
 from commands.governance.decisions.commands import DetermineOutcome
 from commands.governance.decisions.handlers import determination
@@ -27,8 +27,8 @@ from commands.governance.decisions.handlers.determination import (
     make_outcome_audit_facts,
     parse_outcome,
 )
-from commands.governance.decisions.lookup import list_designations
-from commands.governance.decisions.rules import compute_deadline, find_designation
+from commands.governance.decisions.lookup import list_consensus_designations
+from commands.governance.decisions.rules import compute_deadline, find_designation_by_name
 from commands.governance.decisions.views import cards
 from commands.polls.api import results
 from commands.polls.api.opening import group_rules
@@ -41,14 +41,14 @@ from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-MAX_HINT_ITEM_RANGES: Final = 15
+MAX_ITEM_RANGES_IN_FORM_HINT: Final = 15
 """Maximum number of item numbers or ranges in a form field's hint, which is limited to 100 characters."""
 REMAINING_ITEMS_KEYWORD: Final = Text("others")
 """The keyword for all items that are not named explicitly."""
 
 
 @frozen
-class OutcomeAssignment:
+class OutcomeForPollItems:
     """An outcome and the items that it applies to."""
 
     outcome: DeterminedOutcome
@@ -66,12 +66,12 @@ def determine_outcome(ctx: CommandContext[UnitOfWork], command: DetermineOutcome
 
 def _determine_item_outcomes(ctx: CommandContext[UnitOfWork], command: DetermineOutcome) -> Reply:
     parent, tx = command.poll, ctx.tx
-    permissions.require_can_determine(ctx, parent)
+    permissions.require_can_determine_outcome(ctx, parent)
     pending = _list_pending_items(tx, parent)
     assignments = _parse_assignments(ctx, parent, pending, command.designation, command.means)
     challenge_period = group_rules.get_poll_policy(tx, parent).challenge
     until = compute_deadline(ctx.now, challenge_period) if challenge_period else None
-    number = determination.allocate_decision_number(tx, parent)
+    number = determination.get_or_allocate_decision_number(tx, parent)
     facts: dict[str, AuditValue] = {
         "poll": parent.short_id,
         "outcomes": [
@@ -88,7 +88,7 @@ def _determine_item_outcomes(ctx: CommandContext[UnitOfWork], command: Determine
     seq = audit.log_event(ctx, "decision.determined", entity, facts, rationale=command.rationale)
     for assignment in assignments:
         determination.store_determination(ctx, assignment.items, number, seq, assignment.outcome, until)
-    determination.complete_multipart_decision(ctx, parent, seq, until, has_rationale=True)
+    determination.add_multipart_decision_if_complete(ctx, parent, seq, until, has_rationale=True)
     outbox.refresh_cards(tx, "poll card", parent.key)
     outcome = results.get_outcome(tx, parent)
     saved = cards.format_determination_confirmation(parent, outcome.label, until)
@@ -98,31 +98,34 @@ def _determine_item_outcomes(ctx: CommandContext[UnitOfWork], command: Determine
 
 
 def _list_pending_items(tx: UnitOfWork, parent: Poll) -> list[Poll]:
-    decided_ids = {decision.poll_id for decision in decisions.list_for_items(tx, parent.id)}
+    decided_ids = {decision.poll_id for decision in decisions.list_for_poll_items(tx, parent.id)}
     return [
         item
-        for item in polls.list_items(tx, parent.id)
+        for item in polls.list_poll_items(tx, parent.id)
         if item.state == "closed" and item.id not in decided_ids
     ]
 
 
 def _parse_assignments(
     ctx: CommandContext[UnitOfWork], parent: Poll, pending: Sequence[Poll], raw: str, raw_meaning: str
-) -> Sequence[OutcomeAssignment]:
+) -> Sequence[OutcomeForPollItems]:
     """Group the pending items by the outcome that the input gives them.
 
     Raises:
         CommandError: An item has no outcome or two, or its votes contradict the outcome.
     """
-    designations, by_number = list_designations(ctx.tx, parent), {item.item_number: item for item in pending}
+    designations, by_number = (
+        list_consensus_designations(ctx.tx, parent),
+        {item.item_number: item for item in pending},
+    )
     chosen: dict[str, str] = {}
     default = ""
     for clause in filter(None, map(str.strip, raw.split("|"))):
         name, _, raw_numbers = (text.strip() for text in clause.partition("="))
-        outcome = find_designation(name, designations)
+        outcome = find_designation_by_name(name, designations)
         if outcome is None:
             choices = join_and(*map(results.format_consensus_level, designations))
-            raise invalid_argument(
+            raise invalid_argument_error(
                 "designation",
                 Text("“{typed}” is not an outcome here. Choose one of {there}.", typed=name, there=choices),
             )
@@ -132,21 +135,23 @@ def _parse_assignments(
         try:
             numbers = item_lists.parse_item_numbers(raw_numbers, [*by_number])
         except item_lists.UnknownItemError as unknown:
-            raise invalid_argument(
+            raise invalid_argument_error(
                 "designation", Text("Part {part} waits for no outcome.", part=unknown.args[0])
             ) from None
         if duplicates := [number for number in numbers if number in chosen]:
-            raise invalid_argument("designation", Text("You name part {part} twice.", part=duplicates[0]))
+            raise invalid_argument_error(
+                "designation", Text("You name part {part} twice.", part=duplicates[0])
+            )
         chosen |= dict.fromkeys(numbers, outcome)
     if missing := [number for number in by_number if number not in chosen and not default]:
         items = join_and(*item_lists.format_item_ranges(missing, [*by_number]))
-        raise invalid_argument("designation", Text("These have no outcome yet: {parts}.", parts=items))
+        raise invalid_argument_error("designation", Text("These have no outcome yet: {parts}.", parts=items))
     by_outcome: dict[DeterminedOutcome, list[Poll]] = {}
     for number, item in by_number.items():
         declared = parse_outcome(ctx, item, chosen.get(number, default), raw_meaning)
         by_outcome.setdefault(declared, []).append(item)
     ordered = sorted(by_outcome.items(), key=lambda pair: designations.index(pair[0].designation))
-    return [OutcomeAssignment(declared, tuple(items)) for declared, items in ordered]
+    return [OutcomeForPollItems(declared, tuple(items)) for declared, items in ordered]
 
 
 # Form
@@ -154,8 +159,8 @@ def _parse_assignments(
 
 def make_multipart_determination_form(ctx: CommandContext[UnitOfWork], parent: Poll, form: Form) -> Form:
     """Give the determination form a field per designation: up to four in a chat, and all on the web."""
-    designations, pending = list_designations(ctx.tx, parent), _list_pending_items(ctx.tx, parent)
-    on_page = ctx.tx.capabilities.get(ctx.account).has_pages
+    designations, pending = list_consensus_designations(ctx.tx, parent), _list_pending_items(ctx.tx, parent)
+    on_page = ctx.tx.capabilities.get(ctx.account).renders_web_pages
     entered = _split_by_designation(
         next((field.value for field in form.fields if field.name == "designation"), ""), designations
     )
@@ -165,7 +170,9 @@ def make_multipart_determination_form(ctx: CommandContext[UnitOfWork], parent: P
     named = item_lists.format_item_ranges([number for number in numbers if number in blocked], numbers)
     hints: list[Text | None] = [Text("Filled in: all others."), Text("Numbers, such as 2, 5, 12 to 15.")]
     if named:
-        hints.append(Text("Objections: {parts}.", parts=list_with_overflow(named, MAX_HINT_ITEM_RANGES)))
+        hints.append(
+            Text("Objections: {parts}.", parts=join_with_overflow_count(named, MAX_ITEM_RANGES_IN_FORM_HINT))
+        )
     hints += [None] * len(designations)
     fields = [
         FormField(
@@ -200,5 +207,5 @@ def _split_by_designation(raw: str, designations: Sequence[str]) -> Mapping[str,
     return {
         outcome: numbers.strip()
         for name, _, numbers in clauses
-        if (outcome := find_designation(name, designations))
+        if (outcome := find_designation_by_name(name, designations))
     }

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from bot.errors import invalid_argument, require_change
+from bot.errors import invalid_argument_error, require_change
 from bot.framework.context import CommandContext
 from bot.i18n import ShortDay, Text
 from bot.models import audit_chain
 from bot.models.interactions import Reply
-from commands.governance.decisions.commands import AddMinorityView, ScheduleReview, SupersedeDecision
+from commands.governance.decisions.commands import AddMinorityView, ScheduleDecisionReview, SupersedeDecision
 from commands.governance.decisions.handlers.suspension import suspend_action_items
 from commands.governance.decisions.lookup import get_decision_poll
 from commands.governance.decisions.permissions import (
@@ -29,27 +29,27 @@ def add_minority_view(ctx: CommandContext[UnitOfWork], command: AddMinorityView)
     """Record the caller's minority view on a decision, replacing their previous one."""
     decision = command.decision
     require_in_force(ctx, decision)
-    views = {view.participant: view.text for view in appeals.list_minority_views(ctx.tx, decision.id)}
-    require_change(views.get(ctx.membership.number), command.text)
+    views = {view.participant_number: view.text for view in appeals.list_minority_views(ctx.tx, decision.id)}
+    require_change(views.get(ctx.membership.participant_number), command.text)
     seq = audit.log_event(ctx, "decision.minority_view_added", decision, text=command.text)
-    appeals.set_minority_view(ctx.tx, decision.id, decision.group_id, ctx.membership.number, seq)
+    appeals.set_minority_view(ctx.tx, decision.id, decision.group_id, ctx.membership.participant_number, seq)
     decisions.get_row_for_edit(ctx.tx, decision, seq, ctx.now)
     return Reply.from_text(Text("Saved: “{text}”", text=command.text))
 
 
-def schedule_review(ctx: CommandContext[UnitOfWork], command: ScheduleReview) -> Reply:
+def schedule_decision_review(ctx: CommandContext[UnitOfWork], command: ScheduleDecisionReview) -> Reply:
     """Set a decision's review date, on which the facilitators are notified."""
     decision, when = command.decision, command.when
     require_in_force(ctx, decision)
     if when <= ctx.now:
-        raise invalid_argument("when", Text("This day has passed. Choose a later one."))
+        raise invalid_argument_error("when", Text("This day has passed. Choose a later one."))
     require_change(decision.review_at, when)
     seq = audit.log_event(
         ctx, "decision.review_scheduled", decision, {"review": audit_chain.format_timestamp(when)}
     )
     decisions.get_row_for_edit(ctx.tx, decision, seq, ctx.now).review_at = when
     for membership in memberships.list_facilitators(ctx.tx, decision.group_id):
-        delivery_log.wake_planner(ctx.tx, membership.person_id, when)
+        delivery_log.schedule_notification_planning(ctx.tx, membership.person_id, when)
     return Reply.from_text(Text("Saved: review on {day}.", day=ShortDay(when)))
 
 
@@ -62,14 +62,16 @@ def supersede_decision(ctx: CommandContext[UnitOfWork], command: SupersedeDecisi
     require_can_supersede(ctx, decision)
     require_undisputed(ctx, later)
     if later.number <= decision.number:
-        raise invalid_argument("by", Text("Only a later decision can replace this one."))
+        raise invalid_argument_error("by", Text("Only a later decision can replace this one."))
     if not results.get_outcome(ctx.tx, get_decision_poll(ctx.tx, later)).is_adopted:
-        raise invalid_argument(
+        raise invalid_argument_error(
             "by", Text("{decision} was not adopted, so it replaces nothing.", decision=later.short_id)
         )
     seq = audit.log_event(ctx, "decision.superseded", decision, {"by": later.short_id})
     item_decisions = [
-        affected for affected in decisions.list_for_items(ctx.tx, decision.poll_id) if affected.is_in_force
+        affected
+        for affected in decisions.list_for_poll_items(ctx.tx, decision.poll_id)
+        if affected.is_in_force
     ]
     suspend_action_items(ctx, decision, item_decisions)
     for affected in (decision, *item_decisions):  # Items are superseded together with their parent.

@@ -15,7 +15,7 @@ from commands.governance.decisions import permissions
 from commands.governance.decisions.commands import ListDecisions, ShowDecision, UpdateImplementationStatus
 from commands.governance.decisions.handlers import implementation, web_pages
 from commands.governance.decisions.lookup import get_decision_poll
-from commands.governance.decisions.permissions import require_can_determine, require_can_supersede
+from commands.governance.decisions.permissions import require_can_determine_outcome, require_can_supersede
 from commands.governance.decisions.views import cards
 from commands.polls.api import results, voting
 from storage.db.normalize import contains_words, normalize_name
@@ -32,13 +32,16 @@ CHAT_PAGE_SIZE, WEB_PAGE_SIZE = 10, 50
 # Poll details
 
 
-def get_decision_details(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
-    """Return a decision's contribution to its poll's details: progress, disputes and the caller's buttons."""
+def render_decision_details_for_poll(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
+    """Return a decision's contribution to its poll's details: progress, disputes and the caller's buttons.
+
+    If the poll has no decision yet, there is at most a button to determine its outcome.
+    """
     decision = decisions.find_for_poll(ctx.tx, poll.id)
     can_determine = (
         poll.state == "closed"
         and _has_role(ctx, Role.FACILITATOR)
-        and passes_guard(require_can_determine, ctx, poll)
+        and passes_guard(require_can_determine_outcome, ctx, poll)
     )
     determine = (
         (voting.make_poll_button(poll, Text("Declare outcome"), "decision determine"),)
@@ -73,7 +76,7 @@ def _render_appeals_and_minority_views(
         appeals.list_minority_views(ctx.tx, decision.id),
     )
     return (
-        cards.render_appeals_page_section(cases, minority)
+        cards.render_appeals_and_minority_views_for_web(cases, minority)
         if ctx.is_web_page_request
         else cards.render_appeals_and_minority_views(decision, cases, minority)
     )
@@ -89,7 +92,7 @@ def _list_member_buttons(ctx: CommandContext[UnitOfWork], decision: Decision) ->
     offers = (
         (permissions.require_can_respond_to_challenge, cards.make_challenge_response_buttons(decision)),
         (
-            permissions.require_can_accept_response,
+            permissions.require_can_accept_challenge_response,
             (cards.make_decision_button(decision, Text("Accept"), "decision accept"),),
         ),
         (
@@ -100,7 +103,7 @@ def _list_member_buttons(ctx: CommandContext[UnitOfWork], decision: Decision) ->
             permissions.require_can_support_appeal,
             (cards.make_decision_button(decision, Text("Support"), "decision sign"),),
         ),
-        (permissions.require_can_decide_appeal, cards.make_ruling_buttons(decision)),
+        (permissions.require_can_decide_appeal, cards.make_appeal_ruling_buttons(decision)),
         (
             permissions.require_can_challenge,
             (cards.make_decision_button(decision, Text("Challenge"), "decision challenge"),),
@@ -128,7 +131,9 @@ def show_decision(ctx: CommandContext[UnitOfWork], command: ShowDecision) -> Rep
     decision = command.decision
     if ctx.is_web_page_request:
         return web_pages.show_decision_page(ctx, decision)
-    outcome = results.get_outcome(ctx.tx, get_decision_poll(ctx.tx, decision), public=ctx.is_outsider)
+    outcome = results.get_outcome(
+        ctx.tx, get_decision_poll(ctx.tx, decision), public=ctx.sees_only_public_content
+    )
     buttons = *implementation.list_implementation_buttons(ctx, decision), *_list_member_buttons(ctx, decision)
     details = (
         *implementation.render_implementation_section(ctx, decision),
@@ -137,8 +142,8 @@ def show_decision(ctx: CommandContext[UnitOfWork], command: ShowDecision) -> Rep
     return Reply(cards.render_decision(decision, outcome, details, buttons))
 
 
-def list_decisions(ctx: CommandContext[UnitOfWork], command: ListDecisions) -> Reply:
-    """List the group's decisions, optionally filtered by status or search words.
+def show_decision_list(ctx: CommandContext[UnitOfWork], command: ListDecisions) -> Reply:
+    """Show a page of the group's decisions, optionally filtered by status or search words.
 
     Without a status filter, the web page also lists polls that ended without a decision.
     """
@@ -149,7 +154,7 @@ def list_decisions(ctx: CommandContext[UnitOfWork], command: ListDecisions) -> R
     )
     offset = (command.page - 1) * limit
     end = offset + limit + 1
-    candidates = closed.list_decided(
+    candidates = closed.list_decided_polls(
         ctx.tx,
         ctx.group.id,
         status,
@@ -167,7 +172,7 @@ def list_decisions(ctx: CommandContext[UnitOfWork], command: ListDecisions) -> R
         lines = [
             (
                 row.decision,
-                results.get_outcome(ctx.tx, row, public=ctx.is_outsider),
+                results.get_outcome(ctx.tx, row, public=ctx.sees_only_public_content),
                 implementation.describe_implementation_status(ctx.tx, row.decision, ctx.now),
             )
             for row in page_rows[:limit]
@@ -176,9 +181,9 @@ def list_decisions(ctx: CommandContext[UnitOfWork], command: ListDecisions) -> R
         return Reply(
             cards.render_decision_list(lines, ctx.group.name, next_page if len(page_rows) > limit else None)
         )
-    rows = (matches if status else web_pages.merge_undecided_polls(ctx, matches[:end], end, query))[
-        offset:end
-    ]
+    rows = (
+        matches if status else web_pages.merge_decided_and_undecided_polls(ctx, matches[:end], end, query)
+    )[offset:end]
     entries = [*web_pages.make_decision_list_items(ctx, rows)]
     title, more = (
         Text("Decisions of {group}", group=ctx.group.name),

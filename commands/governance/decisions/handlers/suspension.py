@@ -11,8 +11,8 @@ from bot.framework.context import CommandContext
 from bot.framework.events import DecisionSuspensionEnded
 from bot.i18n import Plural
 from bot.models.interactions import Reply
-from commands.governance.decisions.commands import ReviewSuspendedItems, SuspendedItemChoice
-from commands.governance.decisions.permissions import require_suspended_items
+from commands.governance.decisions.commands import CancelOrKeepSuspendedActionItems, SuspendedActionItemChoice
+from commands.governance.decisions.permissions import require_suspended_action_items
 from storage import action_items, audit
 from storage.account import delivery_log
 from storage.decisions.decisions import Decision
@@ -24,7 +24,10 @@ from storage.session import UnitOfWork
 def suspend_action_items(
     ctx: CommandContext[UnitOfWork], decision: Decision, item_decisions: Iterable[Decision] = ()
 ) -> None:
-    """Suspend the open action items of a decision and the given items, and notify the facilitators."""
+    """Suspend the open action items of a decision and the given items, and notify the facilitators.
+
+    If there are any, the pinned card is refreshed too. Otherwise nobody is notified.
+    """
     tx, group_id = ctx.tx, decision.group_id
     if sum(
         action_items.suspend_for_poll(tx, group_id, affected.poll_short_id, decision.key)
@@ -32,15 +35,17 @@ def suspend_action_items(
     ):
         pinned_card.refresh_pinned_card(tx, group_id)
         for membership in memberships.list_facilitators(tx, group_id):
-            delivery_log.wake_planner(tx, membership.person_id, ctx.now)
+            delivery_log.schedule_notification_planning(tx, membership.person_id, ctx.now)
 
 
-def review_suspended_items(ctx: CommandContext[UnitOfWork], command: ReviewSuspendedItems) -> Reply:
+def cancel_or_keep_suspended_action_items(
+    ctx: CommandContext[UnitOfWork], command: CancelOrKeepSuspendedActionItems
+) -> Reply:
     """Cancel all suspended action items of a decision or resume them, as the caller chose."""
-    decision, cancel = command.decision, command.choice is SuspendedItemChoice.CANCEL
-    require_suspended_items(ctx, decision)
+    decision, cancel = command.decision, command.choice is SuspendedActionItemChoice.CANCEL
+    require_suspended_action_items(ctx, decision)
     count = len(action_items.list_suspended(ctx.tx, decision.group_id, decision.key))
-    ctx.emit(DecisionSuspensionEnded(decision.key, cancel))
+    ctx.emit_event(DecisionSuspensionEnded(decision.key, cancel))
     if cancel:
         return Reply.from_text(
             Plural("{n} action item is cancelled.", "{n} action items are cancelled.", n=count)

@@ -53,9 +53,9 @@ def make_decision_list_item(
         implementation.describe_implementation_status(ctx.tx, row.decision, ctx.now) if row.decision else None
     )
     text = (
-        Text("{word} {text}", word=outcome.status_line.line, text=status)
+        Text("{word} {text}", word=outcome.status_line.full_text, text=status)
         if status
-        else outcome.status_line.line
+        else outcome.status_line.full_text
     )
     return ListItem(outcome.decision_short_id or poll.short_id, verbatim_text(poll.question), text, ended_at)
 
@@ -65,12 +65,14 @@ def make_decision_list_items(
 ) -> Iterator[ListItem]:
     """Yield a list entry for each ended poll, with the outcome that the caller may see."""
     return (
-        make_decision_list_item(ctx, row, results.get_outcome(ctx.tx, row, public=ctx.is_outsider))
+        make_decision_list_item(
+            ctx, row, results.get_outcome(ctx.tx, row, public=ctx.sees_only_public_content)
+        )
         for row in rows
     )
 
 
-def merge_undecided_polls(
+def merge_decided_and_undecided_polls(
     ctx: CommandContext[UnitOfWork], decided: Sequence[EndedPoll], limit: int, search: str = ""
 ) -> list[EndedPoll]:
     """Merge polls that ended without a decision into `decided`, and return the newest `limit` of them.
@@ -83,7 +85,7 @@ def merge_undecided_polls(
         if len(decided) < limit
         else max(ctx.visible_since, min(map(_get_end_time, decided)))
     )
-    undecided = closed.list_undecided(
+    undecided = closed.list_undecided_polls(
         ctx.tx, ctx.group.id, ctx.visible_since, after, MAX_DECISIONS_SEARCHED if search else limit
     )
     matches = (row for row in undecided if contains_words(f"{row.poll.short_id} {row.poll.question}", search))
@@ -96,9 +98,9 @@ def _get_end_time(row: EndedPoll) -> datetime:
 
 def render_recent_decisions(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """Yield the section of the group's page that lists its most recent decisions and results."""
-    rows = merge_undecided_polls(
+    rows = merge_decided_and_undecided_polls(
         ctx,
-        closed.list_decided(
+        closed.list_decided_polls(
             ctx.tx, ctx.group.id, "", MAX_DECISIONS_ON_GROUP_PAGE + 1, since=ctx.visible_since
         ),
         MAX_DECISIONS_ON_GROUP_PAGE + 1,

@@ -12,13 +12,13 @@ from bot.i18n import Bold, LazyText, Plural, ShortDateTime, ShortDay, Text, join
 from bot.models.charter_values import AppealStage
 from bot.rendering.phrases import (
     ensure_full_stop,
-    format_appeal_body,
+    format_appeal_deciding_body,
+    format_name_or_placeholder,
+    format_text_or_erased_placeholder,
     join_lines,
-    name_or_erased,
-    text_or_erased,
     with_label,
 )
-from commands.governance.decisions.rules import RULING_LABELS
+from commands.governance.decisions.rules import APPEAL_RULING_LABELS
 from commands.polls.api.results import PollOutcome, determination, format_determiner_name
 from commands.polls.api.voting import make_poll_button
 from storage.decisions.appeals import AppealCase, AppealStatus, MinorityView
@@ -44,7 +44,8 @@ def render_appeals_and_minority_views(
     """Render a decision's challenges, appeals, minority views and review date for a chat."""
     minority = (
         with_label(
-            Text("Minority view from {name}:", name=name_or_erased(view.name)), text_or_erased(view.text)
+            Text("Minority view from {name}:", name=format_name_or_placeholder(view.name)),
+            format_text_or_erased_placeholder(view.text),
         )
         for view in minority_views
     )
@@ -52,13 +53,16 @@ def render_appeals_and_minority_views(
     return tuple(map(Paragraph, (*_format_cases(cases), *minority, *review)))
 
 
-def render_appeals_page_section(
+def render_appeals_and_minority_views_for_web(
     cases: Iterable[AppealCase], minority_views: Sequence[MinorityView]
 ) -> tuple[Block, ...]:
     """Render a decision's challenges, appeals and minority views for a web page."""
     heading = (Heading(Text("Minority view")),) if minority_views else ()
     quotes = (
-        Quote(text_or_erased(view.text, standalone=True), name_or_erased(view.name))
+        Quote(
+            format_text_or_erased_placeholder(view.text, standalone=True),
+            format_name_or_placeholder(view.name),
+        )
         for view in minority_views
     )
     return *map(Paragraph, _format_cases(cases)), *heading, *quotes
@@ -66,18 +70,18 @@ def render_appeals_page_section(
 
 def _format_cases(cases: Iterable[AppealCase]) -> Iterable[LazyText]:
     for case in cases:
-        name = name_or_erased(case.appellant_name)
+        name = format_name_or_placeholder(case.appellant_name)
         label = (
             Text("Appeal from {name}:", name=name)
             if case.level
             else Text("Challenge from {name}:", name=name)
         )
-        yield with_label(label, text_or_erased(case.reason))
+        yield with_label(label, format_text_or_erased_placeholder(case.reason))
         if case.response_seq:
             yield Text(
                 "Answer from {name}: {reply}",
-                name=name_or_erased(case.responder_name),
-                reply=text_or_erased(case.response),
+                name=format_name_or_placeholder(case.responder_name),
+                reply=format_text_or_erased_placeholder(case.response),
             )
 
 
@@ -116,7 +120,11 @@ def format_decision_line(
 ) -> LazyText:
     """Format a decision's id, question, outcome and optional progress as one line."""
     question = ensure_full_stop(decision.question)
-    result = Text("{word} {text}", word=outcome.short_text, text=progress) if progress else outcome.short_text
+    result = (
+        Text("{word} {text}", word=outcome.label_as_sentence, text=progress)
+        if progress
+        else outcome.label_as_sentence
+    )
     return Text("{id} {question} {result}", id=decision.short_id, question=question, result=result)
 
 
@@ -156,9 +164,11 @@ def format_challenge_confirmation(decision: Decision, due_at: datetime) -> LazyT
     )
 
 
-def format_response_sent(outcome: LazyText, challengers: Iterable[str], *, changed: bool) -> LazyText:
+def format_challenge_response_confirmation(
+    outcome: LazyText, challengers: Iterable[str], *, changed: bool
+) -> LazyText:
     """Format the confirmation that an outcome was maintained or changed after a challenge."""
-    names = join_and(*map(name_or_erased, dict.fromkeys(challengers)))
+    names = join_and(*map(format_name_or_placeholder, dict.fromkeys(challengers)))
     if changed:
         return Text("Changed: {outcome}. {names} can accept or appeal.", outcome=outcome, names=names)
     return Text("Kept: {outcome}. {names} can accept or appeal.", outcome=outcome, names=names)
@@ -183,7 +193,7 @@ def format_appeal_confirmation(
         return Text("Appealed. {more}", more=more)
     decides = Text(
         "Appealed. {body} decides by {due}.",
-        body=format_appeal_body(stage.deciding_body),
+        body=format_appeal_deciding_body(stage.deciding_body),
         due=ShortDateTime(due_at),
     )
     if not coordinators:
@@ -195,11 +205,13 @@ def format_appeal_confirmation(
     return join_lines(decides, appoint)
 
 
-def format_appeal_decided(appellant: str, *, confirmed: bool) -> LazyText:
+def format_appeal_ruling_confirmation(appellant: str, *, confirmed: bool) -> LazyText:
     """Format the confirmation that an outcome was confirmed or set aside on appeal."""
     if confirmed:
-        return Text("Confirmed. {name} is told, with your reason.", name=name_or_erased(appellant))
-    return Text("Set aside. {name} is told, with your reason.", name=name_or_erased(appellant))
+        return Text(
+            "Confirmed. {name} is told, with your reason.", name=format_name_or_placeholder(appellant)
+        )
+    return Text("Set aside. {name} is told, with your reason.", name=format_name_or_placeholder(appellant))
 
 
 # Inbox items
@@ -268,12 +280,12 @@ def _render_appointment_request(
     )
 
 
-def render_no_determiner_notice(poll: Poll) -> InboxItem:
+def render_nobody_can_determine_notice(poll: Poll) -> InboxItem:
     """Render the inbox item that tells coordinators that nobody can determine a poll's outcome."""
     return _render_appointment_request(Text("Nobody can declare the outcome:"), poll, poll.key, None)
 
 
-def render_no_adjudicator_notice(decision: Decision, case: AppealCase) -> InboxItem:
+def render_nobody_can_decide_appeal_notice(decision: Decision, case: AppealCase) -> InboxItem:
     """Render the inbox item that tells coordinators that nobody can decide an appeal."""
     return _render_appointment_request(
         Text("Nobody can decide this appeal:"), decision, decision.poll_key, case.due_at
@@ -302,8 +314,8 @@ def render_overdue_appeal(decision: Decision, *, can_appeal: bool) -> InboxItem:
 
 def render_challenge_response_request(decision: Decision, case: AppealCase) -> InboxItem:
     """Render the inbox item that asks for a response to a challenge."""
-    label = Text("{who} challenges your outcome:", who=name_or_erased(case.appellant_name))
-    text = join_lines(with_label(label, decision.question), text_or_erased(case.reason))
+    label = Text("{who} challenges your outcome:", who=format_name_or_placeholder(case.appellant_name))
+    text = join_lines(with_label(label, decision.question), format_text_or_erased_placeholder(case.reason))
     return _make_inbox_item(decision, text, make_challenge_response_buttons(decision), case.due_at)
 
 
@@ -322,7 +334,7 @@ def make_challenge_response_buttons(decision: Decision) -> tuple[Button, ...]:
 def render_challenge_response_notice(decision: Decision, case: AppealCase) -> InboxItem:
     """Render the inbox item that shows a challenger the response, or tells them that it is overdue."""
     name, appeal = (
-        name_or_erased(case.responder_name),
+        format_name_or_placeholder(case.responder_name),
         make_decision_button(decision, Text("Appeal"), "decision appeal"),
     )
     if case.state == AppealStatus.OPEN:
@@ -333,7 +345,7 @@ def render_challenge_response_notice(decision: Decision, case: AppealCase) -> In
     if case.state == AppealStatus.OUTCOME_CHANGED:
         label = Text("{name} changed the outcome:", name=name)
     buttons = make_decision_button(decision, Text("Accept"), "decision accept"), appeal
-    text = join_lines(with_label(label, decision.question), text_or_erased(case.response))
+    text = join_lines(with_label(label, decision.question), format_text_or_erased_placeholder(case.response))
     return InboxItem(
         text,
         buttons,
@@ -343,18 +355,18 @@ def render_challenge_response_notice(decision: Decision, case: AppealCase) -> In
     )
 
 
-def render_ruling_request(decision: Decision, case: AppealCase) -> InboxItem:
+def render_appeal_ruling_request(decision: Decision, case: AppealCase) -> InboxItem:
     """Render the inbox item that asks a neutral facilitator to decide an appeal."""
-    label = Text("{who} appeals:", who=name_or_erased(case.appellant_name))
-    text = join_lines(with_label(label, decision.question), text_or_erased(case.reason))
-    return _make_inbox_item(decision, text, make_ruling_buttons(decision), case.due_at)
+    label = Text("{who} appeals:", who=format_name_or_placeholder(case.appellant_name))
+    text = join_lines(with_label(label, decision.question), format_text_or_erased_placeholder(case.reason))
+    return _make_inbox_item(decision, text, make_appeal_ruling_buttons(decision), case.due_at)
 
 
-def make_ruling_buttons(decision: Decision) -> tuple[Button, ...]:
+def make_appeal_ruling_buttons(decision: Decision) -> tuple[Button, ...]:
     """Return the buttons that confirm or set aside an appealed outcome. Both open a form for the reasons."""
     return tuple(
         make_decision_button(decision, label, "decision rule", disposition=ruling.value)
-        for ruling, label in RULING_LABELS
+        for ruling, label in APPEAL_RULING_LABELS
     )
 
 

@@ -14,21 +14,21 @@ from bot.framework.inbox import InboxItem
 from bot.framework.payloads import PayloadTooLongError, encode_payload
 from bot.i18n import Bold, DueDate, LazyText, Plural, ShortDay, Text, join_and, verbatim_text
 from bot.rendering.phrases import (
+    format_text_or_erased_placeholder,
     join_commas,
     join_lines,
-    text_or_erased,
     with_group_name,
     with_label,
     with_overdue_count,
 )
 from commands.governance.decisions.models import (
-    NO_CHANGE_KEYWORD,
-    STATUS_LABELS,
+    IMPLEMENTATION_STATUS_LABELS,
+    STATUS_UNCHANGED_KEYWORD,
     WHOLE_DECISION_ITEM_NUMBER,
+    DecisionItemProgress,
     ImplementationHistory,
     ImplementationProgress,
     ImplementationStatus,
-    ItemProgress,
 )
 from commands.governance.decisions.views.cards import make_decision_button
 from commands.polls.api.results import item_lists
@@ -37,7 +37,7 @@ from storage.decisions.decisions import Decision
 
 MAX_OVERDUE_ACTION_ITEMS_SHOWN: Final = 5
 """Maximum number of overdue action items that a summary lists."""
-MAX_HINT_ITEM_LIST_LENGTH: Final = 45
+MAX_ITEM_LIST_LENGTH_IN_FORM_HINT: Final = 45
 """Maximum length, in characters, of the list of item numbers in a form field's hint."""
 _EMPTY_CELL: Final = verbatim_text("")
 
@@ -85,7 +85,7 @@ def format_status_counts(counts: Mapping[ImplementationStatus, int], overdue: in
 
 def format_brief_progress(progress: ImplementationProgress) -> Text | None:
     """Format a decision's progress for the end of a list line, or return None if it is not tracked."""
-    if not progress.is_tracked:
+    if not progress.has_recorded_activity:
         return None
     if len(progress.progress_by_item) > 1:
         counts = format_status_counts(
@@ -94,7 +94,7 @@ def format_brief_progress(progress: ImplementationProgress) -> Text | None:
         )
         is_partial = progress.status is ImplementationStatus.PARTLY_IMPLEMENTED
         return Text("Partly implemented: {counts}", counts=counts) if is_partial else counts
-    status = STATUS_LABELS[progress.status]
+    status = IMPLEMENTATION_STATUS_LABELS[progress.status]
     return (
         Text("{state}, late.", state=status)
         if progress.overdue_action_items
@@ -102,7 +102,7 @@ def format_brief_progress(progress: ImplementationProgress) -> Text | None:
     )
 
 
-def format_combined_progress(snapshots: Sequence[ImplementationProgress]) -> Text:
+def format_progress_across_decisions(snapshots: Sequence[ImplementationProgress]) -> Text:
     """Format how many of several decisions have each overall status, and how many are overdue."""
     return format_status_counts(
         Counter(progress.status for progress in snapshots),
@@ -120,9 +120,9 @@ def format_decision_totals(
     if not total:
         return Text("{title}", title=Bold(Text("No decisions.")))
     line: LazyText = Text("{title}", title=Bold(Plural("{n} decision.", "{n} decisions.", n=total)))
-    tracked = [progress for progress in in_force if progress.is_tracked]
+    tracked = [progress for progress in in_force if progress.has_recorded_activity]
     sentences = (
-        (tracked and format_combined_progress(tracked)),
+        (tracked and format_progress_across_decisions(tracked)),
         (not_adopted and Text("Not adopted: {n}.", n=not_adopted)),
         (superseded and Text("Replaced: {n}.", n=superseded)),
     )
@@ -145,7 +145,7 @@ def _format_items_by_status(history: ImplementationHistory, progress: Implementa
                 _format_item_numbers(history, numbers),
             )
             for status in ImplementationStatus
-            if (numbers := progress.list_item_numbers(status))
+            if (numbers := progress.list_item_numbers_with_status(status))
         )
     )
 
@@ -155,9 +155,12 @@ def render_progress_summary(history: ImplementationHistory, progress: Implementa
     if len(progress.progress_by_item) > 1:
         texts, note = [_format_items_by_status(history, progress)], progress.latest_note
         if progress.status is ImplementationStatus.PARTLY_IMPLEMENTED:
-            texts.insert(0, with_label(Text("Follow-up:"), STATUS_LABELS[progress.status]))
+            texts.insert(0, with_label(Text("Follow-up:"), IMPLEMENTATION_STATUS_LABELS[progress.status]))
     else:
-        texts, note = [with_label(Text("Follow-up:"), STATUS_LABELS[progress.status])], progress.latest_note
+        texts, note = (
+            [with_label(Text("Follow-up:"), IMPLEMENTATION_STATUS_LABELS[progress.status])],
+            progress.latest_note,
+        )
         if (
             WHOLE_DECISION_ITEM_NUMBER not in progress.progress_by_item
         ):  # The summary is about one item of a multipart decision.
@@ -170,7 +173,7 @@ def render_progress_summary(history: ImplementationHistory, progress: Implementa
         texts.append(
             Text("and {k} more", k=len(progress.overdue_action_items) - MAX_OVERDUE_ACTION_ITEMS_SHOWN)
         )
-    return Paragraph(join_lines(*texts, *((text_or_erased(note),) if note else ())))
+    return Paragraph(join_lines(*texts, *((format_text_or_erased_placeholder(note),) if note else ())))
 
 
 def _format_overdue(number: str, action_item: ActionItemView) -> LazyText:
@@ -183,18 +186,18 @@ def _format_overdue(number: str, action_item: ActionItemView) -> LazyText:
     return Text("{part}. {who}", part=number, who=who) if number else who
 
 
-def format_status_hint(
+def format_status_field_hint(
     history: ImplementationHistory, progress: ImplementationProgress, status: ImplementationStatus
 ) -> LazyText | None:
     """Format the hint for a status field, listing the items that already have the status if they fit.
 
     A hint has room for 100 characters. Without a list, only the first field gets one: an example of the syntax.
     """
-    numbers = progress.list_item_numbers(status)
+    numbers = progress.list_item_numbers_with_status(status)
     if (
         numbers
         and len(", ".join(item_lists.format_item_ranges(numbers, [*history.item_titles])))
-        <= MAX_HINT_ITEM_LIST_LENGTH
+        <= MAX_ITEM_LIST_LENGTH_IN_FORM_HINT
     ):
         return Text(
             "So far: {parts}. Write only what has changed.", parts=_format_item_numbers(history, numbers)
@@ -218,7 +221,7 @@ def render_status_saved(
 # Web page
 
 
-def render_progress_page(
+def render_progress_section_for_web(
     history: ImplementationHistory, progress: ImplementationProgress, timezone: str
 ) -> tuple[Block, ...]:
     """Render the implementation section of a decision's web page.
@@ -233,10 +236,10 @@ def render_progress_page(
         _make_item_row(history.item_titles[number], number, item, progress)
         for number, item in progress.progress_by_item.items()
     )
-    blocks.append(Table(head, tuple(rows), is_stackable=True))
+    blocks.append(Table(head, tuple(rows), stacks_on_narrow_screens=True))
     first, last = (
         history.events[0].created_at,
-        progress.as_of if progress.is_open else history.events[-1].created_at,
+        progress.as_of if progress.has_unfinished_items else history.events[-1].created_at,
     )
     quarters = [
         (name, history.compute_progress(min(end, progress.as_of)))
@@ -245,23 +248,23 @@ def render_progress_page(
     statuses = [
         status
         for status in ImplementationStatus
-        if any(snapshot.list_item_numbers(status) for _, snapshot in quarters)
+        if any(snapshot.list_item_numbers_with_status(status) for _, snapshot in quarters)
     ]
     counts = tuple(
-        (name, *(Text("{n}", n=len(snapshot.list_item_numbers(status))) for status in statuses))
+        (name, *(Text("{n}", n=len(snapshot.list_item_numbers_with_status(status))) for status in statuses))
         for name, snapshot in quarters
     )
     return (
         *blocks,
         Heading(Text("By quarter")),
-        Table((Text("Quarter"), *map(STATUS_LABELS.__getitem__, statuses)), counts),
+        Table((Text("Quarter"), *map(IMPLEMENTATION_STATUS_LABELS.__getitem__, statuses)), counts),
     )
 
 
 def _make_item_row(
-    title: str, number: str, item: ItemProgress, progress: ImplementationProgress
+    title: str, number: str, item: DecisionItemProgress, progress: ImplementationProgress
 ) -> tuple[LazyText, ...]:
-    status: LazyText = STATUS_LABELS[item.status]
+    status: LazyText = IMPLEMENTATION_STATUS_LABELS[item.status]
     if any(overdue_number == number for overdue_number, _ in progress.overdue_action_items):
         status = Text("{state}, late.", state=status)
     action_items = item.open_action_items if item.status.is_open else ()
@@ -289,7 +292,7 @@ def _list_quarters(first: datetime, last: datetime, timezone: str) -> Iterable[t
 # Inbox items
 
 
-def render_status_request(
+def render_status_update_request(
     decision: Decision, history: ImplementationHistory, progress: ImplementationProgress, group_name: str
 ) -> InboxItem:
     """Render the inbox item that asks a facilitator for a status update.
@@ -302,7 +305,9 @@ def render_status_request(
     ]
     buttons = [
         make_status_update_button(decision),
-        make_decision_button(decision, Text("Nothing new"), "decision status", state=NO_CHANGE_KEYWORD),
+        make_decision_button(
+            decision, Text("Nothing new"), "decision status", state=STATUS_UNCHANGED_KEYWORD
+        ),
     ]
     prompt: LazyText
     if finished:
@@ -314,19 +319,23 @@ def render_status_request(
                 n=len(finished),
                 parts=_format_item_numbers(history, finished),
             )
-        not_yet = make_decision_button(decision, Text("Not yet"), "decision status", state=NO_CHANGE_KEYWORD)
+        not_yet = make_decision_button(
+            decision, Text("Not yet"), "decision status", state=STATUS_UNCHANGED_KEYWORD
+        )
         buttons = [*_make_done_buttons(decision, finished), not_yet, make_status_update_button(decision)]
-    elif history.item_titles and (count := len(progress.list_item_numbers(ImplementationStatus.IN_PROGRESS))):
+    elif history.item_titles and (
+        count := len(progress.list_item_numbers_with_status(ImplementationStatus.IN_PROGRESS))
+    ):
         prompt = Plural(
             "{n} part is under way. What changed?", "{n} parts are under way. What changed?", n=count
         )
     elif history.item_titles:
-        count = len(progress.list_item_numbers(ImplementationStatus.NOT_STARTED))
+        count = len(progress.list_item_numbers_with_status(ImplementationStatus.NOT_STARTED))
         prompt = Plural(
             "{n} part has not started. What changed?", "{n} parts have not started. What changed?", n=count
         )
     else:
-        prompt = Text("{state}. What changed?", state=STATUS_LABELS[progress.status])
+        prompt = Text("{state}. What changed?", state=IMPLEMENTATION_STATUS_LABELS[progress.status])
     return InboxItem(
         with_group_name(group_name, join_lines(Text("{title}", title=Bold(decision.question)), prompt)),
         tuple(buttons),

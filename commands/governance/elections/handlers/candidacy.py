@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from bot.dates.timezones import end_of_day
-from bot.errors import CommandError, invalid_argument, require_change
+from bot.errors import CommandError, invalid_argument_error, require_change
 from bot.framework.context import CommandContext
 from bot.framework.feature import passes_guard
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
@@ -15,16 +15,20 @@ from bot.i18n import ShortDateTime, Text
 from bot.models.interactions import Reply
 from bot.models.members import TERM_RENEWAL_PERIOD, GroupStatus, Role
 from commands.governance.elections import views
-from commands.governance.elections.commands import OpenElection, RepeatElection, WithdrawCandidacy
+from commands.governance.elections.commands import OpenElection, RepeatFailedElection, WithdrawCandidacy
 from commands.governance.elections.lookup import find_own_candidacy, get_latest_election_poll
 from commands.governance.elections.permissions import (
-    require_ballot_space,
-    require_can_repeat,
-    require_eligible,
+    require_can_repeat_election,
+    require_eligible_candidate,
     require_nomination_quota,
     require_nominations_open,
+    require_room_for_candidate_on_ballot,
 )
-from commands.governance.elections.rules import WEEK, compute_vote_deadline, is_short_nomination_period
+from commands.governance.elections.rules import (
+    MIN_FULL_NOMINATION_PERIOD,
+    compute_vote_deadline,
+    is_short_nomination_period,
+)
 from commands.polls.api import opening
 from storage import audit, elections
 from storage.account import delivery_log
@@ -41,7 +45,12 @@ MAX_NOMINATION_PERIOD = timedelta(days=60)
 
 
 def open_election(ctx: CommandContext[UnitOfWork], command: OpenElection) -> Reply:
-    """Open an election by posting its call for nominations."""
+    """Open an election by posting its call for nominations.
+
+    It is refused if the nomination period is too long or, where an established group needs a week, too
+    short, if the term would end before the vote, if another election for the role is running, or if the
+    caller's daily quota of polls is used up.
+    """
     role = Role(command.role.value)
     term_ends_at = terms_of_office.validate_term_end(command.until, role, ctx.locale.timezone, ctx.now)
     assert term_ends_at is not None, "the end of the term is a required argument"
@@ -61,21 +70,25 @@ def open_election(ctx: CommandContext[UnitOfWork], command: OpenElection) -> Rep
     )
 
 
-def repeat_election(ctx: CommandContext[UnitOfWork], command: RepeatElection) -> Reply:
+def repeat_failed_election(ctx: CommandContext[UnitOfWork], command: RepeatFailedElection) -> Reply:
     """Open a new election for the same seats and term, after one that filled no seat.
 
     Candidates have to stand again.
     """
     tx, poll = ctx.tx, command.poll
-    require_can_repeat(ctx, poll)
+    require_can_repeat_election(ctx, poll)
     first_call, latest = (
-        binding_polls.find_latest_by_subject(tx, elections.NOMINATION_PURPOSE, poll.subject) or poll,
+        binding_polls.find_latest_by_subject(tx, elections.NOMINATION_BINDING_POLL_KIND, poll.subject)
+        or poll,
         get_latest_election_poll(tx, poll.subject),
     )
     earlier = elections.get_by_key(tx, poll.subject)
     election = Election(key=ctx.generate_key(), **earlier.model_dump(exclude={"id", "key"}))
     reply = _open_nominations(
-        ctx, election, first_call.question, end_of_day(ctx.now, ctx.group.timezone, WEEK.days)
+        ctx,
+        election,
+        first_call.question,
+        end_of_day(ctx.now, ctx.group.timezone, MIN_FULL_NOMINATION_PERIOD.days),
     )
     polls.get_poll_row(tx, latest.id).failed_at = None  # The failure no longer needs attention.
     return reply
@@ -90,18 +103,18 @@ def _open_nominations(
         text = Text(
             "Nominations are open for {n} days at most. Choose an earlier day.", n=MAX_NOMINATION_PERIOD.days
         )
-        raise invalid_argument("closes", text)
+        raise invalid_argument_error("closes", text)
     if election.term_ends_at <= (
         result_at := compute_vote_deadline(
             group, ctx.now, closes_at, opening.get_min_poll_duration(tx, group.id)
         )
     ):
         text = Text("The vote ends {closes}. The term has to end later.", closes=ShortDateTime(result_at))
-        raise invalid_argument("until", text)
+        raise invalid_argument_error("until", text)
     outgoing = _list_ending_terms(tx, election, result_at)
     is_established = group.status is not GroupStatus.FORMING
     is_guarded = (
-        election.awarded_role is Role.COORDINATOR or offices.has_mandate(member, ctx.now)
+        election.awarded_role is Role.COORDINATOR or offices.has_electoral_mandate(member, ctx.now)
         for member in outgoing
     )
     is_short = is_short_nomination_period(ctx.now, closes_at)
@@ -109,8 +122,8 @@ def _open_nominations(
         text = Text(
             "This election can end the term of a coordinator or an elected member. Give people a week to stand."
         )
-        raise invalid_argument("closes", text)
-    for other in elections.list_current(tx, group.id, ctx.now):
+        raise invalid_argument_error("closes", text)
+    for other in elections.list_with_unexpired_terms(tx, group.id, ctx.now):
         latest = get_latest_election_poll(tx, other.key)
         if other.role == election.role and (
             latest.ended_at is None or binding_polls.has_unbroken_tie(tx, latest)
@@ -123,13 +136,13 @@ def _open_nominations(
         and not passes_guard(offices.require_can_appoint, ctx, election.awarded_role)
     ):
         text = Text("Members choose the coordinators of this group. Give people a week to stand.")
-        raise invalid_argument("closes", text)
+        raise invalid_argument_error("closes", text)
     poll = opening.open_nominations(
-        ctx, question, closes_at, purpose=elections.NOMINATION_PURPOSE, subject=election.key
+        ctx, question, closes_at, purpose=elections.NOMINATION_BINDING_POLL_KIND, subject=election.key
     )
     tx.save(election)
     for member in outgoing:
-        elections.add_candidate(tx, election, member.number, ctx.now).is_term_at_stake = True
+        elections.add_candidate(tx, election, member.participant_number, ctx.now).is_term_at_stake = True
     facts = {
         **terms_of_office.Office(election.awarded_role, election.term_ends_at).audit_facts,
         "places": election.seat_count,
@@ -137,7 +150,7 @@ def _open_nominations(
     if election.affiliation_limit:
         facts["per_organisation"] = election.affiliation_limit
     audit.log_event(ctx, "election.nominations_opened", poll, facts)
-    delivery_log.wake_email_only_planners(tx, group.id, ctx.now)
+    delivery_log.schedule_email_only_notification_planning(tx, group.id, ctx.now)
     return views.render_election_opened(poll, election, outgoing)
 
 
@@ -145,7 +158,7 @@ def _list_ending_terms(tx: UnitOfWork, election: Election, result_at: datetime) 
     """List the holders whose seats are up for election. Holders without an end date keep theirs."""
     holders = (
         member
-        for member in memberships.list_with_term(tx, election.group_id)
+        for member in memberships.list_with_term_end(tx, election.group_id)
         if member.role is election.awarded_role
     )
     return [
@@ -156,24 +169,28 @@ def _list_ending_terms(tx: UnitOfWork, election: Election, result_at: datetime) 
 
 
 def add_candidacy(ctx: CommandContext[UnitOfWork], poll: Poll, statement: str) -> Reply:
-    """Make the caller a candidate, or update their statement if they already are one."""
+    """Make the caller a candidate, or update their statement if they already are one.
+
+    It is refused if nominations are closed, the caller is not eligible, nothing would change, the ballot is
+    full or the daily quota is used up.
+    """
     tx = ctx.tx
     require_nominations_open(ctx, poll)
     election, member = elections.get_by_key(tx, poll.subject), memberships.find_member(tx, ctx.membership.id)
     assert member is not None, "the caller is a member of the group"
-    require_eligible(ctx, poll, election, member)
+    require_eligible_candidate(ctx, poll, election, member)
     candidates = elections.list_candidates(tx, election.id)
     existing = find_own_candidacy(ctx, candidates)
     statement = statement or (existing.statement if existing else "")
-    organization, term = get_organization_and_term_number(member, election)
+    organization, term = get_affiliation_and_consecutive_term_count(member, election)
     before = existing and (existing.status, existing.statement, existing.organization, existing.term_number)
     require_change(before, (CandidateStatus.STANDING, statement, organization, term))
-    require_ballot_space(candidates, existing)
+    require_room_for_candidate_on_ballot(candidates, existing)
     require_nomination_quota(ctx)
     row = (
         elections.get_candidate_row(tx, existing)
         if existing
-        else elections.add_candidate(tx, election, member.number, ctx.now)
+        else elections.add_candidate(tx, election, member.participant_number, ctx.now)
     )
     if row.status in (CandidateStatus.NONE, CandidateStatus.DECLINED):
         row.entered_at = ctx.now
@@ -184,13 +201,15 @@ def add_candidacy(ctx: CommandContext[UnitOfWork], poll: Poll, statement: str) -
         term,
     )
     audit.log_event(
-        ctx, "election.candidate_added", poll, {"participant": member.number}, statement=statement
+        ctx, "election.candidate_added", poll, {"participant": member.participant_number}, statement=statement
     )
     opening.refresh_poll_card(tx, poll)
     return views.render_candidacy_saved(poll, statement)
 
 
-def get_organization_and_term_number(member: memberships.Member, election: Election) -> tuple[str, int]:
+def get_affiliation_and_consecutive_term_count(
+    member: memberships.Member, election: Election
+) -> tuple[str, int]:
     """Return a candidate's organisation and which consecutive term they would serve, as shown to voters."""
     return member.affiliation, terms_of_office.get_next_term_number(member, election.awarded_role)
 
@@ -216,7 +235,7 @@ def undo_withdrawal(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) 
     if candidate is None or candidate.status != CandidateStatus.WITHDREW:
         raise undo_conflict_error()
     opening.require_poll_open(poll, ctx.now)
-    require_ballot_space(candidates, candidate)
+    require_room_for_candidate_on_ballot(candidates, candidate)
     elections.get_candidate_row(tx, candidate).status = CandidateStatus.STANDING
     audit.log_event(ctx, "election.candidate_added", poll, {"participant": candidate.participant})
     opening.refresh_poll_card(tx, poll)

@@ -8,7 +8,7 @@ from bot.framework.feature import RelatedDetails, passes_guard
 from bot.framework.permissions import can_use_command
 from bot.framework.signature import get_signature
 from commands.governance.elections import lookup, permissions, views
-from commands.governance.elections.commands import RepeatElection
+from commands.governance.elections.commands import RepeatFailedElection
 from storage import elections
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
@@ -18,8 +18,9 @@ def render_election_details(ctx: CommandContext[UnitOfWork], poll: Poll) -> Rela
     """Render the seats, candidates and available buttons of a poll's election.
 
     The public sees names and terms. Only members see the candidates' statements.
+    The result is empty for a poll that belongs to no election.
     """
-    if poll.purpose not in (elections.NOMINATION_PURPOSE, elections.ELECTION_PURPOSE):
+    if poll.purpose not in (elections.NOMINATION_BINDING_POLL_KIND, elections.ELECTION_BINDING_POLL_KIND):
         return RelatedDetails()
     tx, election = ctx.tx, elections.get_by_key(ctx.tx, poll.subject)
     candidates, latest = (
@@ -27,26 +28,28 @@ def render_election_details(ctx: CommandContext[UnitOfWork], poll: Poll) -> Rela
         lookup.get_latest_election_poll(tx, election.key),
     )
     is_member, buttons = ctx.membership_or_none is not None, list[Button]()
-    outgoing = lookup.list_outgoing_holders(tx, election) if poll.ended_at is None else []
+    outgoing = lookup.list_outgoing_office_holders(tx, election) if poll.ended_at is None else []
     if is_member and passes_guard(permissions.require_nominations_open, ctx, poll):
         own_candidate = lookup.find_own_candidacy(ctx, candidates)
         buttons.append(
-            views.make_stand_button(poll, has_stood=own_candidate is not None and own_candidate.is_standing)
+            views.make_stand_for_election_button(
+                poll, has_stood=own_candidate is not None and own_candidate.is_standing
+            )
         )
         buttons.append(views.make_nominate_button(poll))
     if is_member and lookup.find_own_seat_offer(ctx, poll):
         buttons += views.make_accept_and_decline_buttons(poll)
     elif is_member and passes_guard(permissions.get_withdrawable_candidate, ctx, poll):
-        is_nominated = permissions.get_withdrawable_candidate(ctx, poll).is_nominated
+        is_nominated = permissions.get_withdrawable_candidate(ctx, poll).has_unanswered_nomination
         buttons.append(
             views.make_decline_button(latest) if is_nominated else views.make_withdraw_button(latest)
         )
     if latest.id != poll.id:
         buttons.append(views.make_show_vote_button(latest))
-    if can_use_command(ctx, get_signature(RepeatElection)) and passes_guard(
-        permissions.require_can_repeat, ctx, poll
+    if can_use_command(ctx, get_signature(RepeatFailedElection)) and passes_guard(
+        permissions.require_can_repeat_election, ctx, poll
     ):
-        buttons.append(views.make_repeat_button(poll))
+        buttons.append(views.make_repeat_election_button(poll))
     candidate_blocks = views.render_candidates(
         candidates, with_statements=is_member, is_over=latest.ended_at is not None
     )

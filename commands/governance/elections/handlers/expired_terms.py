@@ -19,7 +19,7 @@ from bot.i18n import Text
 from bot.models.interactions import Reply
 from bot.models.members import Role
 from commands.governance.elections import views
-from commands.governance.elections.commands import ExpireTerms
+from commands.governance.elections.commands import EndExpiredTerms
 from storage import audit
 from storage.account import change_notices
 from storage.digests import pinned_card
@@ -29,14 +29,14 @@ from storage.members.terms_of_office import Office
 from storage.session import UnitOfWork
 
 
-def expire_terms(ctx: CommandContext[UnitOfWork], command: ExpireTerms) -> Reply:
+def end_expired_terms(ctx: CommandContext[UnitOfWork], command: EndExpiredTerms) -> Reply:
     """End the group's expired terms: facilitators become members, and members become observers.
 
     Coordinators remain in office until members have voted, and terms that are up for election end with its
     result. Those affected are notified.
     """
     tx, group = ctx.tx, ctx.group
-    outgoing = terms_of_office.list_releasable(tx, group.id, ctx.now)
+    outgoing = terms_of_office.list_expired_except_coordinators(tx, group.id, ctx.now)
     coordinators = [
         member.name
         for member in terms_of_office.list_expired(tx, group.id, ctx.now)
@@ -44,7 +44,7 @@ def expire_terms(ctx: CommandContext[UnitOfWork], command: ExpireTerms) -> Reply
     ]
     if not outgoing and coordinators:
         raise CommandError(
-            views.format_coordinators_remain_notice(coordinators),
+            views.format_coordinators_stay_in_office_notice(coordinators),
             buttons=(views.make_new_election_button(group.id),),
         )
     if not outgoing:
@@ -58,19 +58,19 @@ def expire_terms(ctx: CommandContext[UnitOfWork], command: ExpireTerms) -> Reply
     for member in outgoing:
         after = Office.after_term(member)
         offices.change_office(ctx, member, after, ChangeAuthority.TERM_END)
-        seq = _log_office_change(ctx, "member.term_expired", member.number, after)
+        seq = _log_office_change(ctx, "member.term_expired", member.participant_number, after)
         change_notices.add_change_notice(ctx, seq, member.name, [member.person_id])
         previous = {"role": member.role, "votes": member.can_vote, "terms": member.term_count}
         before.append(
             {"seat": member.id, "seq": seq, "now": after.role, "until": member.term_ends_at, "was": previous}
         )
-    ctx.emit(MembersChanged(tuple(member.number for member in outgoing)))
-    return views.render_terms_expired(
-        outgoing, coordinators, group.id, make_undo_buttons(ctx, ExpireTerms, seats=before)
+    ctx.emit_event(MembersChanged(tuple(member.participant_number for member in outgoing)))
+    return views.render_terms_ended_confirmation(
+        outgoing, coordinators, group.id, make_undo_buttons(ctx, EndExpiredTerms, seats=before)
     )
 
 
-def undo_expire_terms(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
+def undo_end_expired_terms(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """Restore the ended terms, unless one of the members has since left or got another role or term."""
     tx, restorable = ctx.tx, []
     for saved in before["seats"]:
@@ -83,10 +83,10 @@ def undo_expire_terms(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]
             Role(saved["was"]["role"]), datetime.fromisoformat(saved["until"]), saved["was"]["votes"]
         )
         offices.restore_term(ctx, member, office, saved["was"]["terms"])
-        _log_office_change(ctx, "member.term_restored", member.number, office)
+        _log_office_change(ctx, "member.term_restored", member.participant_number, office)
         change_notices.retract_change_notice(tx, member.group_id, saved["seq"], ctx.now)
     pinned_card.refresh_pinned_card(tx, ctx.group.id)
-    ctx.emit(MembersChanged(tuple(member.number for member, _ in restorable)))
+    ctx.emit_event(MembersChanged(tuple(member.participant_number for member, _ in restorable)))
     return Reply.from_text(Text("They have their places again."))
 
 

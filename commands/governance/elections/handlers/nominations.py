@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from bot.blocks import Footnote, Paragraph
-from bot.errors import CommandError, invalid_argument
+from bot.errors import CommandError, invalid_argument_error
 from bot.framework.context import CommandContext
 from bot.framework.params import PersonRef
 from bot.i18n import Text, verbatim_text
@@ -25,12 +25,12 @@ from storage.session import UnitOfWork
 
 def nominate_member(ctx: CommandContext[UnitOfWork], command: NominateMember) -> Reply:
     """Nominate a member. Members who name themselves stand for election."""
-    return stand_for_election(
+    return stand_nominate_or_accept_seat(
         ctx, StandForElection(poll=command.poll, statement=command.reason, who=command.who)
     )
 
 
-def stand_for_election(ctx: CommandContext[UnitOfWork], command: StandForElection) -> Reply:
+def stand_nominate_or_accept_seat(ctx: CommandContext[UnitOfWork], command: StandForElection) -> Reply:
     """Nominate the person who is named. Without one, stand for election or accept a vacant seat."""
     poll = command.poll
     if command.who is not None and command.who.membership_id != ctx.membership.id:
@@ -40,18 +40,22 @@ def stand_for_election(ctx: CommandContext[UnitOfWork], command: StandForElectio
     return candidacy.add_candidacy(ctx, poll, command.statement)
 
 
-def fill_nomination_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form) -> Form:
+def customize_nomination_form(
+    ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form
+) -> Form:
     """Show the election's question on the nomination form."""
     poll: Poll | None = arguments.get("poll")
     return form if poll is None else replace(form, subtitle=verbatim_text(poll.question))
 
 
-def fill_candidacy_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form) -> Form:
+def customize_candidacy_form(
+    ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form
+) -> Form:
     """Fill in the caller's earlier statement, or ask for a reason if they have named somebody else."""
     poll: Poll | None = arguments.get("poll")
     if poll is None:
         return form
-    form = fill_nomination_form(ctx, arguments, form)
+    form = customize_nomination_form(ctx, arguments, form)
     if any(field.name == "who" for field in form.fields):
         label, hint = Text("Why do you nominate them?"), Text("The nominee reads this.")
         return replace(form, title=views.NOMINATE_LABEL, submit_label=views.NOMINATE_LABEL).map_fields(
@@ -71,13 +75,13 @@ def _nominate_other(ctx: CommandContext[UnitOfWork], poll: Poll, person: PersonR
             name=person.name,
             group=ctx.group.name,
         )
-        raise invalid_argument("who", text)
+        raise invalid_argument_error("who", text)
     election = elections.get_by_key(tx, poll.subject)
     nominee = next(
         (
             candidate
             for candidate in elections.list_candidates_for_poll(tx, poll)
-            if candidate.participant == member.number
+            if candidate.participant == member.participant_number
         ),
         None,
     )
@@ -91,23 +95,24 @@ def _nominate_other(ctx: CommandContext[UnitOfWork], poll: Poll, person: PersonR
             "{name} has already been nominated. It is up to them whether they stand.", name=member.name
         )
         raise CommandError(text)
-    permissions.require_eligible(ctx, poll, election, member)
+    permissions.require_eligible_candidate(ctx, poll, election, member)
     permissions.require_nomination_quota(ctx)
     # The entry does not name the nominee, who is not listed anywhere unless they accept.
     entry = audit.log_event(ctx, "election.nominated", poll, reason=reason)
     row = (
         elections.get_candidate_row(tx, nominee)
         if nominee
-        else elections.add_candidate(tx, election, member.number, ctx.now)
+        else elections.add_candidate(tx, election, member.participant_number, ctx.now)
     )
     row.nomination_seq = entry
-    delivery_log.wake_planner(tx, member.person_id, ctx.now, urgent=True)
+    delivery_log.schedule_notification_planning(tx, member.person_id, ctx.now, urgent=True)
     confirmation = Text(
         "{name} has been asked, and is listed as a candidate after accepting.", name=member.name
     )
     settings = notifications.find_settings(tx, member.person_id)
     is_away = (
-        dict(memberships.list_absences_by_group(tx, member.person_id, ctx.now)).get(poll.group_id) is not None
+        dict(memberships.list_absence_ends_by_group(tx, member.person_id, ctx.now)).get(poll.group_id)
+        is not None
     )
     if settings is not None and settings.is_reachable(ctx.now) and not is_away:
         return Reply.from_text(confirmation)
@@ -124,7 +129,7 @@ def withdraw_candidacy(ctx: CommandContext[UnitOfWork], command: WithdrawCandida
     if offer := lookup.find_own_seat_offer(ctx, poll):
         return vacancies.decline_vacancy(ctx, poll, offer)
     candidate = permissions.get_withdrawable_candidate(ctx, poll)
-    if not candidate.is_nominated:
+    if not candidate.has_unanswered_nomination:
         return candidacy.withdraw_candidate(ctx, poll, candidate)
     elections.get_candidate_row(ctx.tx, candidate).status = CandidateStatus.DECLINED
     audit.log_event(ctx, "election.nomination_declined", poll)

@@ -9,13 +9,13 @@ from datetime import datetime
 
 from bot.errors import CommandError
 from bot.framework.context import CommandContext
-from bot.framework.events import MembersChanged, PollEnding
+from bot.framework.events import MembersChanged, PollEndReason
 from bot.i18n import Text
 from bot.models.members import Role
 from bot.rendering.formatter import PlainMarkup, format_text
 from commands.governance.elections import lookup, rules, views
 from commands.governance.elections.handlers import candidacy
-from commands.governance.elections.rules import get_free_seat_reference_time
+from commands.governance.elections.rules import get_time_for_counting_free_seats
 from commands.polls.api import opening
 from storage import audit, elections
 from storage.account import change_notices, delivery_log
@@ -30,28 +30,31 @@ from storage.polls.polls import PollBase
 from storage.session import UnitOfWork
 
 
-def advance_election(ctx: CommandContext[UnitOfWork], event: opening.BindingPollEnded) -> None:
+def open_vote_or_seat_winners(ctx: CommandContext[UnitOfWork], event: opening.BindingPollEnded) -> None:
     """Open the vote after a call for nominations has ended, or seat the winners after the vote.
+
+    Cancelled polls and polls outside elections are ignored. If a vote with a quorum elects nobody, the
+    outgoing officers who stood are disqualified from appointment.
 
     Raises:
         CommandError: Nobody stood, the vote could not open, or nobody was elected.
     """
     poll = event.poll
     if (
-        poll.purpose not in (elections.NOMINATION_PURPOSE, elections.ELECTION_PURPOSE)
-        or event.ending is PollEnding.WITHDRAWN
+        poll.purpose not in (elections.NOMINATION_BINDING_POLL_KIND, elections.ELECTION_BINDING_POLL_KIND)
+        or event.ending is PollEndReason.WITHDRAWN
     ):
         return
     election = elections.get_by_key(ctx.tx, poll.subject)
-    if poll.purpose == elections.NOMINATION_PURPOSE:
+    if poll.purpose == elections.NOMINATION_BINDING_POLL_KIND:
         _open_vote(ctx, poll, election)
-    elif event.ending is PollEnding.PASSED:
+    elif event.ending is PollEndReason.PASSED:
         _seat_winners(ctx, event, election)
     else:
         if event.is_quorate:
             _disqualify_rejected(ctx, election)
         raise CommandError(
-            Text("Nobody was elected. You can ask again."), buttons=(views.make_repeat_button(poll),)
+            Text("Nobody was elected. You can ask again."), buttons=(views.make_repeat_election_button(poll),)
         )
 
 
@@ -69,7 +72,7 @@ def _disqualify_rejected(ctx: CommandContext[UnitOfWork], election: Election) ->
             )
         ):
             offices.disqualify_member(ctx, member, election.awarded_role, election.term_ends_at)
-            elections.forfeit_vacancies(ctx.tx, election.group_id, candidate.participant, election.role)
+            elections.forfeit_vacancy_offers(ctx.tx, election.group_id, candidate.participant, election.role)
 
 
 def _is_for_officers(election: Election) -> bool:
@@ -83,7 +86,7 @@ def _open_vote(ctx: CommandContext[UnitOfWork], call: PollBase, election: Electi
         candidate for candidate in elections.list_candidates(tx, election.id) if candidate.is_standing
     ]
     if not standing:
-        retry_button = views.make_repeat_button(call, Text("More time"))
+        retry_button = views.make_repeat_election_button(call, Text("More time"))
         raise CommandError(Text("Nobody stood. Give people more time."), buttons=(retry_button,))
     members = [
         member
@@ -92,26 +95,26 @@ def _open_vote(ctx: CommandContext[UnitOfWork], call: PollBase, election: Electi
     ]
     shortest = opening.get_min_poll_duration(tx, election.group_id, call)
     closes_at = rules.compute_vote_deadline(ctx.group, call.opens_at, call.closes_at, shortest, ctx.now)
-    continuing = lookup.list_affiliation_limited_holders(
-        tx, election, excluding=lookup.list_outgoing_holders(tx, election)
+    continuing = lookup.list_holders_counted_for_affiliation_limit(
+        tx, election, excluding=lookup.list_outgoing_office_holders(tx, election)
     )
     by_affiliation = [*_list_affiliation_limits(election, members, continuing)]
     to_fill = _count_fillable(election.seat_count, members, by_affiliation)
     by_stakeholder = _list_stakeholder_limits(ctx, election, members, closes_at, to_fill)
     if not (to_fill := _count_fillable(to_fill, members, by_stakeholder)):
         text = Text("No candidate fits the seat limits. You can ask again.")
-        raise CommandError(text, buttons=(views.make_repeat_button(call),))
+        raise CommandError(text, buttons=(views.make_repeat_election_button(call),))
     is_single = len(members) == 1
     question = views.format_single_candidate_question(
-        [personnel.format_placeholder(members[0].number)], election
+        [personnel.format_name_placeholder(members[0].participant_number)], election
     )
     try:
         opening.open_election_or_recall(
             ctx,
             format_text(question, ctx.group.locale, PlainMarkup()) if is_single else call.question,
-            purpose=elections.ELECTION_PURPOSE,
+            purpose=elections.ELECTION_BINDING_POLL_KIND,
             subject=election.key,
-            participants=[member.number for member in members],
+            participants=[member.participant_number for member in members],
             names=() if is_single else [member.name for member in members],
             seats=to_fill,
             seat_limits=(*by_affiliation, *by_stakeholder),
@@ -120,11 +123,13 @@ def _open_vote(ctx: CommandContext[UnitOfWork], call: PollBase, election: Electi
         )
     except CommandError as error:
         text = Text("The vote could not open. {why} Then ask again.", why=error.text)
-        raise CommandError(text, buttons=(views.make_repeat_button(call),)) from error
+        raise CommandError(text, buttons=(views.make_repeat_election_button(call),)) from error
     for option, (candidate, member) in enumerate(zip(standing, members, strict=True), 1):
         row = elections.get_candidate_row(tx, candidate)
         row.option_number = option
-        row.organization, row.term_number = candidacy.get_organization_and_term_number(member, election)
+        row.organization, row.term_number = candidacy.get_affiliation_and_consecutive_term_count(
+            member, election
+        )
 
 
 def _count_fillable(seats: int, members: Sequence[Member], limits: Iterable[tuple[list[int], int]]) -> int:
@@ -148,7 +153,7 @@ def _list_stakeholder_limits(
             *seat_limits.iter_seat_shortages(
                 ctx.tx,
                 election.group_id,
-                get_free_seat_reference_time(election, closes_at),
+                get_time_for_counting_free_seats(election, closes_at),
                 candidates,
                 to_fill,
             )
@@ -157,10 +162,12 @@ def _list_stakeholder_limits(
     limits = list_limits(members)
     if not limits or not _is_for_officers(election):
         return limits
-    roll = office_votes.make_office_roll(ctx.tx, election.group_id, ctx.now, closes_at)
+    roll = office_votes.make_office_vote_roll(ctx.tx, election.group_id, ctx.now, closes_at)
     return list_limits(
         [
-            replace(member, stakeholder_id=None) if roll.has_participant(member.number) else member
+            replace(member, stakeholder_id=None)
+            if roll.has_participant(member.participant_number)
+            else member
             for member in members
         ]
     )
@@ -174,7 +181,7 @@ def _list_affiliation_limits(
     The `continuing` members hold a seat whatever the result.
     """
     count_available, by_name = (
-        lookup.make_affiliation_seat_counter(election, continuing),
+        lookup.make_available_seats_per_affiliation_counter(election, continuing),
         defaultdict[str, list[int]](list),
     )
     for index, member in enumerate(members):
@@ -199,10 +206,10 @@ def _seat_winners(
     winners = [by_option[index] for index in event.winner_indexes] if poll.options else standing
     if standing and not winners:
         text = Text("No place is left for those who still stand. You can ask again.")
-        raise CommandError(text, buttons=(views.make_repeat_button(poll),))
+        raise CommandError(text, buttons=(views.make_repeat_election_button(poll),))
     if not any(candidate.is_standing for candidate in winners):
         text = Text("All who stood have withdrawn or left. You can ask again.")
-        raise CommandError(text, buttons=(views.make_repeat_button(poll),))
+        raise CommandError(text, buttons=(views.make_repeat_election_button(poll),))
     if election.term_ends_at <= ctx.now:
         raise CommandError(
             Text("The term is over already. Begin a new election."),
@@ -212,8 +219,8 @@ def _seat_winners(
         candidate for candidate in candidates if candidate.is_term_at_stake and candidate not in winners
     ]
     for candidate in outgoing:  # Before this election has runners-up, so that only earlier ones are affected.
-        elections.forfeit_vacancies(tx, election.group_id, candidate.participant, election.role)
-    for rank, tied in enumerate(event.runner_up_tiers, len(winners) + 1):
+        elections.forfeit_vacancy_offers(tx, election.group_id, candidate.participant, election.role)
+    for rank, tied in enumerate(event.runner_up_index_tiers, len(winners) + 1):
         for index in tied:
             elections.get_candidate_row(tx, by_option[index]).rank = rank
     for rank, candidate in enumerate(winners, 1):
@@ -222,17 +229,17 @@ def _seat_winners(
         row.status, row.rank, row.has_seat = CandidateStatus.ELECTED, rank, True
     for candidate in outgoing:
         _end_term(ctx, poll, election, candidate)
-    count_available = lookup.make_affiliation_seat_counter(
-        election, lookup.list_affiliation_limited_holders(tx, election)
+    count_available = lookup.make_available_seats_per_affiliation_counter(
+        election, lookup.list_holders_counted_for_affiliation_limit(tx, election)
     )
-    for candidate in (by_option[index] for index in event.passed_over_indexes):
+    for candidate in (by_option[index] for index in event.seat_limited_option_indexes):
         limit = (
             SeatLimitKind.STAKEHOLDER_GROUP
             if count_available(candidate.organization)
             else SeatLimitKind.AFFILIATION
         )
         elections.get_candidate_row(tx, candidate).blocking_seat_limit = limit.value
-    ctx.emit(MembersChanged(tuple(candidate.participant for candidate in (*winners, *outgoing))))
+    ctx.emit_event(MembersChanged(tuple(candidate.participant for candidate in (*winners, *outgoing))))
 
 
 def award_seat(
@@ -249,16 +256,18 @@ def award_seat(
     votes = (
         member.can_vote
         or election.awarded_role is Role.MEMBER
-        or voter_rolls.find_by_number(tx, poll.id, member.number) is not None
+        or voter_rolls.find_by_number(tx, poll.id, member.participant_number) is not None
     )
     office = Office(election.awarded_role, election.term_ends_at, votes)
-    entry = audit.log_event(ctx, kind, poll, {"participant": member.number, **office.audit_facts}, actor=None)
+    entry = audit.log_event(
+        ctx, kind, poll, {"participant": member.participant_number, **office.audit_facts}, actor=None
+    )
     if member.role.rank <= election.awarded_role.rank:
         offices.change_office(ctx, member, office, poll)
         memberships.get_membership_row(
             tx, member.id
         ).reviewed_at = ctx.now  # This makes their inbox announce the role.
-        delivery_log.wake_planner(tx, member.person_id, ctx.now)
+        delivery_log.schedule_notification_planning(tx, member.person_id, ctx.now)
     return entry
 
 
@@ -271,7 +280,7 @@ def _end_term(
         offices.disqualify_member(ctx, member, election.awarded_role, election.term_ends_at)
     if offices.end_term(ctx, member, election.awarded_role):
         elections.get_candidate_row(tx, candidate).has_term_ended = True
-        facts = {"participant": member.number, **Office.after_term(member).audit_facts}
+        facts = {"participant": member.participant_number, **Office.after_term(member).audit_facts}
         seq = audit.log_event(ctx, "election.term_ended", poll, facts, actor=None)
         change_notices.add_change_notice(ctx, seq, member.name, [member.person_id])
-    elections.clear_held_seats(tx, member.group_id, member.number)
+    elections.clear_held_seats(tx, member.group_id, member.participant_number)

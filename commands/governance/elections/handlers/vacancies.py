@@ -15,7 +15,7 @@ from bot.models.interactions import Reply
 from commands.governance.elections import lookup, rules, views
 from commands.governance.elections.commands import EXPIRE_SEAT_OFFERS_JOB_KIND
 from commands.governance.elections.handlers import results
-from commands.governance.elections.lookup import list_vacating_winners
+from commands.governance.elections.lookup import list_winners_who_vacated_seat
 from commands.governance.elections.rules import SEAT_OFFER_ACCEPTANCE_PERIOD
 from commands.polls.api import opening
 from storage import audit, elections
@@ -57,19 +57,19 @@ def _is_eligible(
     ctx: CommandContext[UnitOfWork], election: Election, member: Member, others: Sequence[Member]
 ) -> bool:
     """Return whether a runner-up can take a seat, given the `others` who are offered one."""
-    has_seat = member.role is election.awarded_role and offices.has_mandate(member, ctx.now)
+    has_seat = member.role is election.awarded_role and offices.has_electoral_mandate(member, ctx.now)
     if not member.is_active or has_seat or member.role.rank > election.awarded_role.rank:
         return False
     holders = (
-        *lookup.list_affiliation_limited_holders(ctx.tx, election, excluding=(member, *others)),
+        *lookup.list_holders_counted_for_affiliation_limit(ctx.tx, election, excluding=(member, *others)),
         *others,
     )
-    if not lookup.make_affiliation_seat_counter(election, holders)(member.affiliation):
+    if not lookup.make_available_seats_per_affiliation_counter(election, holders)(member.affiliation):
         return False
     voting = [(voter, voter.stakeholder_id) for voter in (*others, member) if voter.can_vote]
     try:
         seat_limits.require_free_seats(
-            ctx.tx, election.group_id, rules.get_free_seat_reference_time(election, ctx.now), voting
+            ctx.tx, election.group_id, rules.get_time_for_counting_free_seats(election, ctx.now), voting
         )
     except CommandError:
         return False
@@ -83,7 +83,7 @@ def update_seat_offers(ctx: CommandContext[UnitOfWork], election: Election) -> N
     """
     tx, candidates = ctx.tx, elections.list_candidates(ctx.tx, election.id)
     successors = _list_successors(
-        ctx, election, candidates, len(list_vacating_winners(tx, election, candidates))
+        ctx, election, candidates, len(list_winners_who_vacated_seat(tx, election, candidates))
     )
     for candidate in candidates:
         if candidate.status == CandidateStatus.OFFERED_VACANCY and candidate not in successors:
@@ -102,8 +102,10 @@ def update_seat_offers(ctx: CommandContext[UnitOfWork], election: Election) -> N
                 str(election.group_id),
                 ctx.now + SEAT_OFFER_ACCEPTANCE_PERIOD,
             )
-            delivery_log.wake_participant_planners(tx, election.group_id, [candidate.participant], ctx.now)
-            delivery_log.wake_coordinator_planners(tx, election.group_id, ctx.now)
+            delivery_log.schedule_participant_notification_planning(
+                tx, election.group_id, [candidate.participant], ctx.now
+            )
+            delivery_log.schedule_coordinator_notification_planning(tx, election.group_id, ctx.now)
 
 
 def accept_vacancy(ctx: CommandContext[UnitOfWork], poll: Poll, candidate: Candidate) -> Reply:
@@ -114,7 +116,7 @@ def accept_vacancy(ctx: CommandContext[UnitOfWork], poll: Poll, candidate: Candi
     """
     tx, election = ctx.tx, elections.get_by_key(ctx.tx, poll.subject)
     candidates = elections.list_candidates(tx, election.id)
-    leavers = list_vacating_winners(tx, election, candidates)
+    leavers = list_winners_who_vacated_seat(tx, election, candidates)
     if candidate not in _list_successors(ctx, election, candidates, len(leavers)):
         text = Text("You cannot take this seat, because a seat limit has been reached since it was offered.")
         raise CommandError(text, buttons=(views.make_decline_button(poll),))
@@ -126,8 +128,8 @@ def accept_vacancy(ctx: CommandContext[UnitOfWork], poll: Poll, candidate: Candi
         offices.announce_change(ctx, entry)
     row = elections.get_candidate_row(tx, candidate)
     row.status, row.has_seat = CandidateStatus.FILLED_VACANCY, True
-    ctx.emit(MembersChanged((candidate.participant,)))
-    return Reply.from_text(Text("Your role: {role}.", role=views.format_office(election)))
+    ctx.emit_event(MembersChanged((candidate.participant,)))
+    return Reply.from_text(Text("Your role: {role}.", role=views.format_elected_role_and_term_end(election)))
 
 
 def decline_vacancy(ctx: CommandContext[UnitOfWork], poll: Poll, candidate: Candidate) -> Reply:
@@ -138,12 +140,14 @@ def decline_vacancy(ctx: CommandContext[UnitOfWork], poll: Poll, candidate: Cand
     return Reply.from_text(Text("Thank you. You do not take this place."))
 
 
-def handle_membership_change(
+def refresh_elections_after_membership_change(
     ctx: CommandContext[UnitOfWork], event: MemberLeft | MembersChanged | MembersRemoved
 ) -> None:
     """Update the cards that name these members, and the offers of vacant seats."""
-    changed: Sequence[int] = (event.participant,) if isinstance(event, MemberLeft) else event.participants
-    for election in elections.list_current(ctx.tx, ctx.group.id, ctx.now):
+    changed: Sequence[int] = (
+        (event.participant_number,) if isinstance(event, MemberLeft) else event.participant_numbers
+    )
+    for election in elections.list_with_unexpired_terms(ctx.tx, ctx.group.id, ctx.now):
         poll = lookup.get_latest_election_poll(ctx.tx, election.key)
         if poll.ended_at is not None:
             update_seat_offers(ctx, election)

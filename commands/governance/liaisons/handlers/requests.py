@@ -8,37 +8,37 @@ from datetime import timedelta
 from typing import Any, Unpack
 
 from bot.blocks import Button, Footnote, StatusLine
-from bot.errors import CommandError, invalid_argument, require_change
-from bot.framework.buttons import make_inverse_command_buttons
+from bot.errors import CommandError, invalid_argument_error, require_change
+from bot.framework.buttons import make_undo_buttons_for_inverse_command
 from bot.framework.commands import Command
 from bot.framework.context import CommandContext
-from bot.framework.events import GroupClosing, PollEnding
+from bot.framework.events import GroupClosing, PollEndReason
 from bot.i18n import LazyText, Text, verbatim_text
 from bot.models.interactions import FieldType, Form, FormField, Reply
-from bot.parse.due_dates import resolve_due_date
+from bot.parse.due_dates import resolve_due_date_in_group_timezone
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import ensure_full_stop
 from commands.governance.liaisons import permissions, views
 from commands.governance.liaisons.commands import (
     AcceptResponse,
-    ClaimLiaison,
-    ConsultOnLiaison,
-    DeclineLiaison,
+    ChangeLiaisonRequestDueDate,
+    ClaimLiaisonRequest,
+    ConsultMembersOnLiaisonRequest,
+    DeclineLiaisonRequest,
     DisputeResponse,
-    ReferLiaison,
-    RescheduleLiaison,
-    RespondToLiaison,
-    SendLiaison,
-    WithdrawLiaison,
+    ReferLiaisonRequest,
+    RespondToLiaisonRequest,
+    SendLiaisonRequest,
+    WithdrawLiaisonRequest,
 )
 from commands.governance.liaisons.handlers import transitions
-from commands.governance.liaisons.handlers.transitions import LiaisonChanges
+from commands.governance.liaisons.handlers.transitions import LiaisonRequestChanges
 from commands.governance.liaisons.lookup import make_liaison_view_for_caller
 from commands.governance.liaisons.rules import DEFAULT_RESPONSE_PERIOD, WEEK, LiaisonEventKind
 from commands.polls.api import opening
 from storage import liaisons
 from storage.groups import subgroups
-from storage.groups.subgroups import AddressableGroup
+from storage.groups.subgroups import LiaisonTargetGroup
 from storage.liaisons import LiaisonRequest, LiaisonRequestRow, LiaisonStatus
 from storage.polls import binding_polls
 from storage.polls.polls import Poll
@@ -50,11 +50,15 @@ _MIN_CONSULTATION = timedelta(days=2)
 
 
 def _add_recipient(
-    ctx: CommandContext[UnitOfWork], request_id: int, other: AddressableGroup, *, is_unsolicited: bool = False
+    ctx: CommandContext[UnitOfWork],
+    request_id: int,
+    other: LiaisonTargetGroup,
+    *,
+    is_unsolicited: bool = False,
 ) -> None:
-    link = subgroups.find_parent_link(ctx.tx, ctx.group.id)
+    link = subgroups.find_agreed_parent_link(ctx.tx, ctx.group.id)
     is_from_subgroup = link is not None and link.parent_id == other.group.id
-    transitions.add_request_party(
+    transitions.add_group_as_request_party(
         ctx,
         request_id,
         other.group.id,
@@ -72,7 +76,9 @@ def _render_confirmation(
     text: str = "",
 ) -> Reply:
     return Reply(
-        views.render_confirmation(label, make_liaison_view_for_caller(ctx, request), *buttons, text=text)
+        views.render_request_change_confirmation(
+            label, make_liaison_view_for_caller(ctx, request), *buttons, text=text
+        )
     )
 
 
@@ -86,7 +92,7 @@ def _apply_and_confirm(
     text: str = "",
     leaving: tuple[int, ...] = (),
     before: Mapping[str, Any] | None = None,
-    **changes: Unpack[LiaisonChanges],
+    **changes: Unpack[LiaisonRequestChanges],
 ) -> Reply:
     """Apply an event and confirm it with an Undo button. `before` is the snapshot, if one was taken already."""
     before = before or transitions.make_undo_snapshot(ctx.tx, request)
@@ -107,7 +113,7 @@ def _apply_and_confirm(
 
 def undo_last_event(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """Undo the latest event of a request, and show its restored status."""
-    view = make_liaison_view_for_caller(ctx, transitions.restore_snapshot(ctx, before))
+    view = make_liaison_view_for_caller(ctx, transitions.restore_undo_snapshot(ctx, before))
     return Reply(
         (
             StatusLine(Text("Undone:"), verbatim_text(ensure_full_stop(view.excerpt))),
@@ -119,22 +125,22 @@ def undo_last_event(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) 
 # The sender
 
 
-def send_request(ctx: CommandContext[UnitOfWork], command: SendLiaison) -> Reply:
+def send_request(ctx: CommandContext[UnitOfWork], command: SendLiaisonRequest) -> Reply:
     """Send a request to another group, or offer it to all related groups."""
     tx, group, other = ctx.tx, ctx.group, command.who.target_group
     due_at = (
-        resolve_due_date(ctx, "due", command.due, group.timezone)
+        resolve_due_date_in_group_timezone(ctx, "due", command.due, group.timezone)
         if command.due
         else ctx.now + DEFAULT_RESPONSE_PERIOD
     )
-    permissions.require_active_mandate(ctx, group.id)
+    permissions.require_subgroup_mandate_not_ended(ctx, group.id)
     if other is None:
-        permissions.require_can_offer(ctx)
+        permissions.require_can_offer_to_related_groups(ctx)
     else:
         permissions.require_can_send(ctx, other)
     key, is_unsolicited = (
         ctx.generate_key(),
-        other is not None and permissions.would_be_unsolicited(ctx, other),
+        other is not None and permissions.would_request_be_unsolicited(ctx, other),
     )
     row = LiaisonRequestRow(
         key=key,
@@ -147,7 +153,7 @@ def send_request(ctx: CommandContext[UnitOfWork], command: SendLiaison) -> Reply
         assigned_group_id=other.group.id if other else 0,
     )
     request_id = tx.save(row).id
-    transitions.add_request_party(ctx, request_id, group.id, 0)
+    transitions.add_group_as_request_party(ctx, request_id, group.id, 0)
     request = liaisons.find_by_key(tx, group.id, key)
     assert request is not None, "the row was just saved"
     if other is None:
@@ -161,7 +167,9 @@ def send_request(ctx: CommandContext[UnitOfWork], command: SendLiaison) -> Reply
         ctx,
         Text("Asked:"),
         request,
-        *make_inverse_command_buttons(WithdrawLiaison.path, *views.make_details_button(request).values),
+        *make_undo_buttons_for_inverse_command(
+            WithdrawLiaisonRequest.path, *views.make_details_button(request).values
+        ),
     )
     if other is None or other.group.public_from is None or group.public_from is not None:
         return reply
@@ -188,7 +196,7 @@ def customize_send_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str,
 
 def accept_response(ctx: CommandContext[UnitOfWork], command: AcceptResponse) -> Reply:
     """Accept the response, which completes the request."""
-    permissions.require_can_accept(ctx, command.request)
+    permissions.require_can_accept_response(ctx, command.request)
     return _apply_and_confirm(
         ctx,
         AcceptResponse,
@@ -202,8 +210,11 @@ def accept_response(ctx: CommandContext[UnitOfWork], command: AcceptResponse) ->
 def dispute_response(ctx: CommandContext[UnitOfWork], command: DisputeResponse) -> Reply:
     """Reject a response as insufficient, allowing at least a week for the next one."""
     request = command.request
-    permissions.require_can_dispute(ctx, request)
-    changes: LiaisonChanges = {"state": LiaisonStatus.DISPUTED, "due_at": max(request.due_at, ctx.now + WEEK)}
+    permissions.require_can_dispute_response(ctx, request)
+    changes: LiaisonRequestChanges = {
+        "state": LiaisonStatus.DISPUTED,
+        "due_at": max(request.due_at, ctx.now + WEEK),
+    }
     return _apply_and_confirm(
         ctx,
         DisputeResponse,
@@ -215,13 +226,13 @@ def dispute_response(ctx: CommandContext[UnitOfWork], command: DisputeResponse) 
     )
 
 
-def withdraw_request(ctx: CommandContext[UnitOfWork], command: WithdrawLiaison) -> Reply:
+def withdraw_request(ctx: CommandContext[UnitOfWork], command: WithdrawLiaisonRequest) -> Reply:
     """Withdraw a request that the caller's group has sent."""
     request, label = command.request, Text("Withdrawn:", context="request")
     permissions.require_can_withdraw(ctx, request)
     return _apply_and_confirm(
         ctx,
-        WithdrawLiaison,
+        WithdrawLiaisonRequest,
         request,
         LiaisonEventKind.WITHDRAWN,
         label,
@@ -233,22 +244,22 @@ def withdraw_request(ctx: CommandContext[UnitOfWork], command: WithdrawLiaison) 
 # The recipient
 
 
-def claim_request(ctx: CommandContext[UnitOfWork], command: ClaimLiaison) -> Reply:
+def claim_request(ctx: CommandContext[UnitOfWork], command: ClaimLiaisonRequest) -> Reply:
     """Claim an open offer for the caller, which removes it from the other groups."""
     request, group_id = command.request, ctx.group.id
     permissions.require_can_claim(ctx, request)
-    others = {side.group_id for side in liaisons.list_sides(ctx.tx, request.id)} - {
+    others = {side.group_id for side in liaisons.list_request_sides(ctx.tx, request.id)} - {
         group_id,
         request.sender_group_id,
     }
-    changes: LiaisonChanges = {
+    changes: LiaisonRequestChanges = {
         "state": LiaisonStatus.IN_PROGRESS,
         "assigned_group_id": group_id,
-        "claimant_number": ctx.membership.number,
+        "claimant_number": ctx.membership.participant_number,
     }
     return _apply_and_confirm(
         ctx,
-        ClaimLiaison,
+        ClaimLiaisonRequest,
         request,
         LiaisonEventKind.CLAIMED,
         Text("You do it:"),
@@ -257,16 +268,18 @@ def claim_request(ctx: CommandContext[UnitOfWork], command: ClaimLiaison) -> Rep
     )
 
 
-def reschedule_request(ctx: CommandContext[UnitOfWork], command: RescheduleLiaison) -> Reply:
+def reschedule_request(ctx: CommandContext[UnitOfWork], command: ChangeLiaisonRequestDueDate) -> Reply:
     """Change the due date. The sender can only extend it.
 
     If the assigned group changes the date, it also acknowledges receipt.
     """
     request = command.request
     permissions.require_can_reschedule(ctx, request)
-    changes: LiaisonChanges = {"due_at": resolve_due_date(ctx, "when", command.when, request.timezone)}
+    changes: LiaisonRequestChanges = {
+        "due_at": resolve_due_date_in_group_timezone(ctx, "when", command.when, request.timezone)
+    }
     if request.assigned_group_id != ctx.group.id and changes["due_at"] < request.due_at:
-        raise invalid_argument("when", Text("You can only give more time. Choose a later day."))
+        raise invalid_argument_error("when", Text("You can only give more time. Choose a later day."))
     if request.assigned_group_id == ctx.group.id and request.state == LiaisonStatus.WAITING:
         changes["state"] = LiaisonStatus.RECEIVED
     require_change(
@@ -276,7 +289,7 @@ def reschedule_request(ctx: CommandContext[UnitOfWork], command: RescheduleLiais
     )
     return _apply_and_confirm(
         ctx,
-        RescheduleLiaison,
+        ChangeLiaisonRequestDueDate,
         request,
         LiaisonEventKind.RESCHEDULED,
         Text("New date:"),
@@ -285,11 +298,11 @@ def reschedule_request(ctx: CommandContext[UnitOfWork], command: RescheduleLiais
     )
 
 
-def respond_to_request(ctx: CommandContext[UnitOfWork], command: RespondToLiaison) -> Reply:
+def respond_to_request(ctx: CommandContext[UnitOfWork], command: RespondToLiaisonRequest) -> Reply:
     """Send a final or interim response to a request."""
     request, group_id = command.request, ctx.group.id
     permissions.require_can_respond(ctx, request)
-    changes: LiaisonChanges = {}
+    changes: LiaisonRequestChanges = {}
     if command.interim:
         permissions.require_below_event_limit(ctx, request)
         if request.assigned_group_id == group_id and request.state != LiaisonStatus.CONSULTING:
@@ -303,31 +316,31 @@ def respond_to_request(ctx: CommandContext[UnitOfWork], command: RespondToLiaiso
         }
     kind = LiaisonEventKind.INTERIM_RESPONSE if command.interim else LiaisonEventKind.RESPONDED
     return _apply_and_confirm(
-        ctx, RespondToLiaison, request, kind, Text("Answer sent:"), text=command.text, **changes
+        ctx, RespondToLiaisonRequest, request, kind, Text("Answer sent:"), text=command.text, **changes
     )
 
 
-def refer_request(ctx: CommandContext[UnitOfWork], command: ReferLiaison) -> Reply:
+def refer_request(ctx: CommandContext[UnitOfWork], command: ReferLiaisonRequest) -> Reply:
     """Refer a request to another group, unless it would be unsolicited there.
 
     A group that does not know this one has to be sent a request in this group's own name.
     """
     request, other = command.request, command.to
-    permissions.require_can_refer(ctx, request)
-    sides = {side.group_id: side for side in liaisons.list_sides(ctx.tx, request.id)}
+    permissions.require_can_refer_or_consult(ctx, request)
+    sides = {side.group_id: side for side in liaisons.list_request_sides(ctx.tx, request.id)}
     earlier, name = sides.get(other.group.id), other.group.name
     if earlier is not None and not earlier.last_visible_event_id and earlier.from_group_id != ctx.group.id:
-        raise invalid_argument(
+        raise invalid_argument_error(
             "to", Text("This request came by way of {group}. Answer it, or give it back.", group=name)
         )
-    if permissions.would_be_unsolicited(ctx, other):
-        raise invalid_argument(
+    if permissions.would_request_be_unsolicited(ctx, other):
+        raise invalid_argument_error(
             "to", Text("{group} does not know your group yet. Send it a request of your own.", group=name)
         )
     permissions.require_can_send(ctx, other)
     before = transitions.make_undo_snapshot(ctx.tx, request)
     _add_recipient(ctx, request.id, other)
-    changes: LiaisonChanges = {
+    changes: LiaisonRequestChanges = {
         "state": LiaisonStatus.WAITING,
         "assigned_group_id": other.group.id,
         "claimant_number": 0,
@@ -335,7 +348,7 @@ def refer_request(ctx: CommandContext[UnitOfWork], command: ReferLiaison) -> Rep
     label = Text("Passed on:", context="request")
     return _apply_and_confirm(
         ctx,
-        ReferLiaison,
+        ReferLiaisonRequest,
         request,
         LiaisonEventKind.REFERRED,
         label,
@@ -345,15 +358,15 @@ def refer_request(ctx: CommandContext[UnitOfWork], command: ReferLiaison) -> Rep
     )
 
 
-def decline_request(ctx: CommandContext[UnitOfWork], command: DeclineLiaison) -> Reply:
-    """Decline a request, which returns it the way it came."""
+def decline_request(ctx: CommandContext[UnitOfWork], command: DeclineLiaisonRequest) -> Reply:
+    """Decline a request, returning it to the group that referred it, to the open offer or to its sender."""
     request, label = command.request, Text("Given back:")
     permissions.require_can_decline(ctx, request)
     before = transitions.make_undo_snapshot(ctx.tx, request)
     changes, leaving = _return_request(ctx, request)
     return _apply_and_confirm(
         ctx,
-        DeclineLiaison,
+        DeclineLiaisonRequest,
         request,
         LiaisonEventKind.DECLINED,
         label,
@@ -366,7 +379,7 @@ def decline_request(ctx: CommandContext[UnitOfWork], command: DeclineLiaison) ->
 
 def _return_request(
     ctx: CommandContext[UnitOfWork], request: LiaisonRequest
-) -> tuple[LiaisonChanges, tuple[int, ...]]:
+) -> tuple[LiaisonRequestChanges, tuple[int, ...]]:
     """Work out where a declined request goes: to the last open referring group, the offer, or its sender.
 
     If it becomes an open offer again, the related groups are added as parties and its card is posted.
@@ -374,7 +387,7 @@ def _return_request(
     Returns:
         The changes to the request, and the ids of the groups that leave it.
     """
-    sides = {side.group_id: side for side in liaisons.list_sides(ctx.tx, request.id)}
+    sides = {side.group_id: side for side in liaisons.list_request_sides(ctx.tx, request.id)}
     previous_id = request.from_group_id
     while previous_id and sides[previous_id].is_group_closed:
         previous_id = sides[previous_id].from_group_id
@@ -394,7 +407,7 @@ def _return_request(
     }, ()
 
 
-def settle_requests_on_close(ctx: CommandContext[UnitOfWork], event: GroupClosing) -> None:
+def withdraw_or_decline_closing_groups_requests(ctx: CommandContext[UnitOfWork], event: GroupClosing) -> None:
     """Withdraw a closing group's requests and decline those assigned to it. Its responses remain."""
     group_id, reason = (
         ctx.group.id,
@@ -412,25 +425,25 @@ def settle_requests_on_close(ctx: CommandContext[UnitOfWork], event: GroupClosin
             )
 
 
-def consult_members(ctx: CommandContext[UnitOfWork], command: ConsultOnLiaison) -> Reply:
+def consult_members(ctx: CommandContext[UnitOfWork], command: ConsultMembersOnLiaisonRequest) -> Reply:
     """Open a consensus call about a request, whose outcome becomes the group's response.
 
     Raises:
         CommandError: The call would be public, the request is not, and no question was given to replace its text.
     """
     request = command.request
-    permissions.require_can_refer(ctx, request)
-    if not command.question and ctx.group.was_public(ctx.now) and not request.is_public:
+    permissions.require_can_refer_or_consult(ctx, request)
+    if not command.question and ctx.group.was_public_at(ctx.now) and not request.is_public:
         text = Text(
             "This request is not public, and your call will be. Write the proposal in your own words."
         )
-        raise invalid_argument("question", text)
+        raise invalid_argument_error("question", text)
     duration = max(min(WEEK, request.due_at - ctx.now), _MIN_CONSULTATION)
     posted = opening.open_binding_consensus_call(
         ctx,
         command.question or request.text,
         duration,
-        purpose=binding_polls.LIAISON_REQUEST_PURPOSE,
+        purpose=binding_polls.LIAISON_REQUEST_BINDING_POLL_KIND,
         subject=request.key,
     )
     transitions.apply_request_event(
@@ -445,7 +458,7 @@ def _find_consulted_request(ctx: CommandContext[UnitOfWork], poll: Poll) -> Liai
     """Return the request that a consensus call is about, if the group still has to respond."""
     request = (
         liaisons.find_by_key(ctx.tx, ctx.group.id, poll.subject)
-        if poll.purpose == binding_polls.LIAISON_REQUEST_PURPOSE
+        if poll.purpose == binding_polls.LIAISON_REQUEST_BINDING_POLL_KIND
         else None
     )
     return (
@@ -453,7 +466,9 @@ def _find_consulted_request(ctx: CommandContext[UnitOfWork], poll: Poll) -> Liai
     )
 
 
-def respond_with_outcome(ctx: CommandContext[UnitOfWork], event: opening.BindingPollEnded) -> None:
+def respond_with_consensus_call_outcome(
+    ctx: CommandContext[UnitOfWork], event: opening.BindingPollEnded
+) -> None:
     """Send the outcome of a consensus call as the response, or log that the call was cancelled.
 
     The outcome is not copied: it is read from the poll whenever it is shown.
@@ -461,10 +476,10 @@ def respond_with_outcome(ctx: CommandContext[UnitOfWork], event: opening.Binding
     Raises:
         CommandError: The request no longer needs this group's response.
     """
-    if event.poll.purpose != binding_polls.LIAISON_REQUEST_PURPOSE:
+    if event.poll.purpose != binding_polls.LIAISON_REQUEST_BINDING_POLL_KIND:
         return
     request, system_ctx = _find_consulted_request(ctx, event.poll), replace(ctx, membership_or_none=None)
-    if event.ending is PollEnding.WITHDRAWN:
+    if event.ending is PollEndReason.WITHDRAWN:
         if request is not None and request.state == LiaisonStatus.CONSULTING:
             transitions.apply_request_event(
                 system_ctx, request, LiaisonEventKind.CONSULTATION_CANCELED, state=LiaisonStatus.WAITING
@@ -483,7 +498,9 @@ def respond_with_outcome(ctx: CommandContext[UnitOfWork], event: opening.Binding
         raise CommandError(text, buttons=(list_button,))
 
 
-def resume_consultation(ctx: CommandContext[UnitOfWork], event: opening.PollReopening) -> None:
+def resume_consultation_on_poll_reopening(
+    ctx: CommandContext[UnitOfWork], event: opening.PollReopening
+) -> None:
     """Mark a request as under consultation again when its consensus call is reopened."""
     if request := _find_consulted_request(ctx, event.poll):
         permissions.require_below_event_limit(ctx, request)

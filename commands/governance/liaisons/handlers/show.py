@@ -10,9 +10,9 @@ from bot.framework.signature import get_signature
 from bot.i18n import Text
 from bot.models.interactions import Reply
 from commands.governance.liaisons import views
-from commands.governance.liaisons.commands import ListLiaisons, SendLiaison, ShowLiaison
+from commands.governance.liaisons.commands import ListLiaisonRequests, SendLiaisonRequest, ShowLiaisonRequest
 from commands.governance.liaisons.lookup import (
-    MAX_REQUESTS_IN_TOTALS,
+    MAX_REQUESTS_COUNTED_IN_TOTALS,
     list_visible_requests,
     make_liaison_view_for_caller,
 )
@@ -23,7 +23,7 @@ CHAT_PAGE_SIZE = 10
 WEB_PAGE_SIZE = 50
 
 
-def show_request(ctx: CommandContext[UnitOfWork], command: ShowLiaison) -> Reply:
+def show_request(ctx: CommandContext[UnitOfWork], command: ShowLiaisonRequest) -> Reply:
     """Show a request with its history and the buttons that the caller can use."""
     request = command.request
     view = make_liaison_view_for_caller(ctx, request, with_events=True)
@@ -31,8 +31,11 @@ def show_request(ctx: CommandContext[UnitOfWork], command: ShowLiaison) -> Reply
     return Reply(blocks, list_item=views.render_list_item(view) if ctx.is_web_page_request else None)
 
 
-def list_requests(ctx: CommandContext[UnitOfWork], command: ListLiaisons) -> Reply:
-    """Show a page of the requests that the group has sent or received, overdue ones first."""
+def show_request_list(ctx: CommandContext[UnitOfWork], command: ListLiaisonRequests) -> Reply:
+    """Show a page of the requests that the group has sent or received, overdue ones first.
+
+    It shows open requests, or finished ones if `closed` is set, and only those that the caller may see.
+    """
     group_id, closed, page_size = (
         ctx.group.id,
         command.closed,
@@ -41,23 +44,25 @@ def list_requests(ctx: CommandContext[UnitOfWork], command: ListLiaisons) -> Rep
     requests = list_visible_requests(
         ctx, is_open=not closed, limit=page_size + 1, offset=(command.page - 1) * page_size
     )
-    open_requests = [] if closed else list_visible_requests(ctx, is_open=True, limit=MAX_REQUESTS_IN_TOTALS)
-    open_button = make_button(Text("Open requests"), ListLiaisons.path, group_id)
+    open_requests = (
+        [] if closed else list_visible_requests(ctx, is_open=True, limit=MAX_REQUESTS_COUNTED_IN_TOTALS)
+    )
+    open_button = make_button(Text("Open requests"), ListLiaisonRequests.path, group_id)
     buttons = [
         open_button
         if closed
-        else make_button(Text("Requests that are over"), ListLiaisons.path, group_id, closed="yes")
+        else make_button(Text("Requests that are over"), ListLiaisonRequests.path, group_id, closed="yes")
     ]
     if len(requests) > page_size:
         next_label = Text("Next", context="page")
         buttons.insert(
             0,
             make_next_page_button(
-                next_label, ListLiaisons.path, group_id, command.page, closed="yes" if closed else ""
+                next_label, ListLiaisonRequests.path, group_id, command.page, closed="yes" if closed else ""
             ),
         )
-    if can_use_command(ctx, get_signature(SendLiaison)):
-        buttons.append(make_button(Text("Ask another group"), SendLiaison.path, group_id))
+    if can_use_command(ctx, get_signature(SendLiaisonRequest)):
+        buttons.append(make_button(Text("Ask another group"), SendLiaisonRequest.path, group_id))
     request_views = [make_liaison_view_for_caller(ctx, request) for request in requests[:page_size]]
     return Reply(
         tuple(
@@ -68,6 +73,8 @@ def list_requests(ctx: CommandContext[UnitOfWork], command: ListLiaisons) -> Rep
     )
 
 
-def show_request_overview(ctx: CommandContext[UnitOfWork]) -> Reply | None:
+def show_request_list_for_bare_command(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     """Show the list when the command is typed without arguments. Otherwise return None to open the form."""
-    return list_requests(ctx, ListLiaisons()) if ctx.is_typed_command and ctx.group_or_none else None
+    return (
+        show_request_list(ctx, ListLiaisonRequests()) if ctx.is_typed_command and ctx.group_or_none else None
+    )

@@ -34,14 +34,14 @@ from storage.liaisons import (
 from storage.members import memberships, people
 from storage.session import UnitOfWork
 
-OFFER_CARD_KIND = "request offer"
+OPEN_REQUEST_OFFER_CARD_KIND = "request offer"
 """The card of an open offer. Its subject is the request's key."""
 RESPONSE_CARD_KIND = "request answer"
 """The card that announces a response. Its subject is `<request key>/<event id>`."""
 UNDONE_AUDIT_KIND = "liaison.undone"
 
 
-class LiaisonChanges(TypedDict, total=False):
+class LiaisonRequestChanges(TypedDict, total=False):
     """The fields of a request that an event can change."""
 
     state: LiaisonStatus
@@ -50,7 +50,7 @@ class LiaisonChanges(TypedDict, total=False):
     due_at: datetime
 
 
-def add_request_party(
+def add_group_as_request_party(
     ctx: CommandContext[UnitOfWork],
     request_id: int,
     group_id: int,
@@ -86,11 +86,11 @@ def offer_to_related_groups(ctx: CommandContext[UnitOfWork], request: LiaisonReq
     tx = ctx.tx
     others = [group.id for group in subgroups.list_related_groups(tx, request.sender_group_id)]
     for group_id in others:
-        add_request_party(ctx, request.id, group_id, request.sender_group_id)
+        add_group_as_request_party(ctx, request.id, group_id, request.sender_group_id)
     for group_id in (request.sender_group_id, *others):
         for channel in groups.list_channel_addresses(tx, group_id):
-            outbox.enqueue_card(tx, OFFER_CARD_KIND, request.key, channel, ctx.now)
-        delivery_log.wake_email_only_planners(tx, group_id, ctx.now)
+            outbox.enqueue_card(tx, OPEN_REQUEST_OFFER_CARD_KIND, request.key, channel, ctx.now)
+        delivery_log.schedule_email_only_notification_planning(tx, group_id, ctx.now)
 
 
 def apply_request_event(
@@ -101,7 +101,7 @@ def apply_request_event(
     text: str = "",
     poll_key: str = "",
     leaving: Iterable[int] = (),
-    **changes: Unpack[LiaisonChanges],
+    **changes: Unpack[LiaisonRequestChanges],
 ) -> LiaisonRequest:
     """Record an event by the request's group, log it for every party, and notify them.
 
@@ -136,7 +136,7 @@ def apply_request_event(
     }
     if logged_text := request.text if kind in (LiaisonEventKind.SENT, LiaisonEventKind.OFFERED) else text:
         facts["text"] = logged_text
-    for side in liaisons.list_sides(tx, request.id):
+    for side in liaisons.list_request_sides(tx, request.id):
         if side.last_visible_event_id:
             continue
         is_own, leaves = side.group_id == group_id, side.group_id in leaving_ids
@@ -161,13 +161,15 @@ def apply_request_event(
         if not ((is_own and ctx.membership_or_none and not is_internal) or leaves or is_bystander):
             _notify_party(ctx, updated, side)
     if kind is LiaisonEventKind.RESPONDED and group_id != request.sender_group_id:
-        delivery_log.wake_email_only_planners(tx, request.sender_group_id, ctx.now)
+        delivery_log.schedule_email_only_notification_planning(tx, request.sender_group_id, ctx.now)
         for channel in groups.list_channel_addresses(tx, request.sender_group_id):
             outbox.enqueue_card(tx, RESPONSE_CARD_KIND, f"{request.key}/{event_id}", channel, ctx.now)
     return _schedule_follow_up(ctx, updated)
 
 
-def _update_request(tx: UnitOfWork, request: LiaisonRequest, changes: LiaisonChanges) -> LiaisonRequest:
+def _update_request(
+    tx: UnitOfWork, request: LiaisonRequest, changes: LiaisonRequestChanges
+) -> LiaisonRequest:
     """Save changes to a request and return a new view of it. The given view keeps its values."""
     tx.get_one(LiaisonRequestRow, request.id).sqlmodel_update(dict(changes))
     return request.model_copy(update=changes)
@@ -183,7 +185,7 @@ def _log_for_party(
     """Add an entry to one party's audit log. Only the acting group learns which member acted."""
     if not side.is_group_closed:
         origin: dict[str, AuditValue] = (
-            {} if side.group_id == acting_group_id else {audit.BY_OTHER_GROUP_FACT: "yes"}
+            {} if side.group_id == acting_group_id else {audit.BY_OTHER_GROUP_FACT_NAME: "yes"}
         )
         audit.log_event(ctx, kind, side, {**facts, **origin}, actor=None if origin else audit.CALLER_AS_ACTOR)
         pinned_card.refresh_pinned_card(ctx.tx, side.group_id)
@@ -191,7 +193,7 @@ def _log_for_party(
 
 def _list_responsible_people(tx: UnitOfWork, request: LiaisonRequest, group_id: int) -> list[int]:
     claimant = (
-        notifications.list_person_ids(tx, group_id, [request.claimant_number])
+        notifications.list_person_ids_for_participants(tx, group_id, [request.claimant_number])
         if request.assigned_group_id == group_id
         else []
     )
@@ -199,13 +201,15 @@ def _list_responsible_people(tx: UnitOfWork, request: LiaisonRequest, group_id: 
 
 
 def _notify_party(ctx: CommandContext[UnitOfWork], request: LiaisonRequest, side: LiaisonSide) -> None:
-    delivery_log.wake_planners(ctx.tx, _list_responsible_people(ctx.tx, request, side.group_id), ctx.now)
+    delivery_log.schedule_bulk_notification_planning(
+        ctx.tx, _list_responsible_people(ctx.tx, request, side.group_id), ctx.now
+    )
 
 
 def _schedule_follow_up(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> LiaisonRequest:
     tx = ctx.tx
     if request.is_offer:
-        outbox.refresh_cards(tx, OFFER_CARD_KIND, request.key)
+        outbox.refresh_cards(tx, OPEN_REQUEST_OFFER_CARD_KIND, request.key)
     outbox.cancel_jobs(tx, "liaison follow up", request.key)
     if request.state == LiaisonStatus.OFFERED:
         outbox.schedule_job(tx, "liaison follow up", request.key, max(request.due_at, ctx.now))
@@ -218,26 +222,28 @@ def _schedule_follow_up(ctx: CommandContext[UnitOfWork], request: LiaisonRequest
 
 def send_request_reminder(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """Remind the assigned group of a request, or all parties once it is overdue, and schedule the next."""
-    sides = [side for side in liaisons.list_sides(ctx.tx, request.id) if not side.last_visible_event_id]
+    sides = [
+        side for side in liaisons.list_request_sides(ctx.tx, request.id) if not side.last_visible_event_id
+    ]
     for side in sides:
         if not side.is_group_closed and (
             side.group_id == request.assigned_group_id or request.is_overdue(ctx.now)
         ):
             pinned_card.refresh_pinned_card(ctx.tx, side.group_id)
             for person_id in _list_responsible_people(ctx.tx, request, side.group_id):
-                delivery_log.wake_planner(ctx.tx, person_id, ctx.now)
+                delivery_log.schedule_notification_planning(ctx.tx, person_id, ctx.now)
     _schedule_follow_up(ctx, request)
 
 
 def make_undo_snapshot(tx: UnitOfWork, request: LiaisonRequest) -> dict[str, Any]:
-    """Capture the state that `restore_snapshot` needs to undo the next event."""
+    """Capture the state that `restore_undo_snapshot` needs to undo the next event."""
     sides = [
         side.model_dump(include=set(LiaisonSideBase.model_fields))
-        for side in liaisons.list_sides(tx, request.id)
+        for side in liaisons.list_request_sides(tx, request.id)
     ]
     return {
         "key": request.key,
-        "values": request.model_dump(include=set(LiaisonChanges.__optional_keys__)),
+        "values": request.model_dump(include=set(LiaisonRequestChanges.__optional_keys__)),
         "sides": sides,
     }
 
@@ -252,7 +258,7 @@ def make_event_undo_buttons(
     return make_undo_buttons(ctx, command, step=liaisons.list_events(ctx.tx, request.id)[-1].id, **before)
 
 
-def restore_snapshot(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> LiaisonRequest:
+def restore_undo_snapshot(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> LiaisonRequest:
     """Delete a request's latest event and restore the state before it.
 
     Raises:
@@ -262,7 +268,7 @@ def restore_snapshot(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any])
     if request is None or liaisons.list_events(tx, request.id)[-1].id != before["step"]:
         raise undo_conflict_error()
     earlier = {saved["group_id"]: LiaisonSideRow.model_validate(saved) for saved in before["sides"]}
-    for side in liaisons.list_sides(tx, request.id):
+    for side in liaisons.list_request_sides(tx, request.id):
         if side.last_visible_event_id in (0, before["step"]):
             _log_for_party(ctx, side, ctx.group.id, UNDONE_AUDIT_KIND, {})
         if side.group_id in earlier:
@@ -272,7 +278,7 @@ def restore_snapshot(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any])
     tx.delete(tx.get_one(LiaisonEvent, before["step"]))
     outbox.refresh_cards(tx, RESPONSE_CARD_KIND, f"{request.key}/{before['step']}")
     values = before["values"]
-    changes = LiaisonChanges(
+    changes = LiaisonRequestChanges(
         state=LiaisonStatus(values["state"]),
         assigned_group_id=values["assigned_group_id"],
         claimant_number=values["claimant_number"],

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime, timedelta
 from typing import Final
 
-from bot.errors import CommandError, invalid_argument
+from bot.errors import CommandError, invalid_argument_error
 from bot.framework import visibility
 from bot.framework.context import CommandContext
 from bot.framework.registry import Registry
@@ -19,7 +19,7 @@ from bot.frozen import frozen
 from bot.i18n import LazyText, Text
 from bot.models.interactions import Reply
 from bot.models.members import Group
-from bot.rendering.phrases import text_or_erased
+from bot.rendering.phrases import format_text_or_erased_placeholder
 from commands.governance.meetings.commands import AddAgendaItem
 from commands.governance.meetings.lookup import list_facilitator_names
 from commands.governance.meetings.permissions import require_can_add_item
@@ -34,7 +34,7 @@ from storage.session import UnitOfWork
 
 MAX_AGENDA_ITEMS: Final = 25
 """The number of items that members can add to one meeting."""
-MAX_OPEN_BUSINESS_LOOKBACK: Final = timedelta(days=30)
+MAX_UNFINISHED_BUSINESS_LOOKBACK: Final = timedelta(days=30)
 """How far back features look for unsettled business, if there has been no meeting since."""
 
 
@@ -44,7 +44,7 @@ class AgendaEntry:
 
     text: LazyText
     stored_item: AgendaItem | None = None
-    reported_title: str = ""
+    suggested_item_title: str = ""
     related_short_ids: str = ""
 
     @property
@@ -53,14 +53,18 @@ class AgendaEntry:
         return (
             cards.format_item_title(self.stored_item)
             if self.stored_item
-            else text_or_erased(self.reported_title)
+            else format_text_or_erased_placeholder(self.suggested_item_title)
         )
 
 
 def list_agenda_entries(
     registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group, meeting: Meeting, now: datetime
 ) -> list[AgendaEntry]:
-    """List the meeting's current agenda in order, without the final item for any other business."""
+    """List the meeting's current agenda in order, without the final item for any other business.
+
+    Until the meeting begins, it consists of items carried over, items that members added and business that
+    other features report, each entity only once. Afterwards it is the stored agenda.
+    """
     if meeting.began_at is not None:
         items = (item for item in agenda_items.list_for_meeting(tx, meeting.id) if not item.is_other_business)
         return [AgendaEntry(cards.format_agenda_item(item), item) for item in items]
@@ -104,7 +108,7 @@ def _make_summary_context(
 ) -> SummaryContext[UnitOfWork]:
     since = max(
         [
-            now - MAX_OPEN_BUSINESS_LOOKBACK,
+            now - MAX_UNFINISHED_BUSINESS_LOOKBACK,
             *(previous.starts_at for previous in meetings.list_past(tx, group.id, 1)),
         ]
     )
@@ -124,21 +128,25 @@ def is_item_visible(ctx: CommandContext[UnitOfWork], short_ids: str, added_at: d
     which may have been for an earlier meeting.
     """
     if short_ids:
-        return all(visibility.is_id_visible(ctx, short_id) for short_id in short_ids.split())
+        return all(visibility.is_short_id_visible(ctx, short_id) for short_id in short_ids.split())
     return added_at is None or added_at >= ctx.visible_since
 
 
-def redact_item(ctx: CommandContext[UnitOfWork], item: AgendaItem) -> AgendaItem:
+def redact_agenda_item_for_caller(ctx: CommandContext[UnitOfWork], item: AgendaItem) -> AgendaItem:
     """Return an agenda item as the caller may see it. A hidden item keeps only its number."""
     if is_item_visible(ctx, item.short_ids, item.added_at):
         return item
     return item.model_copy(update={"is_hidden": True, "short_ids": "", "author_number": 0})
 
 
-def format_visible_entry(ctx: CommandContext[UnitOfWork], entry: AgendaEntry) -> LazyText:
+def format_entry_or_hidden_placeholder(ctx: CommandContext[UnitOfWork], entry: AgendaEntry) -> LazyText:
     """Return an agenda entry's text, or a placeholder if the caller may not see it."""
     added_at = entry.stored_item.added_at if entry.stored_item else None
-    return entry.text if is_item_visible(ctx, entry.related_short_ids, added_at) else cards.HIDDEN_ITEM_TEXT
+    return (
+        entry.text
+        if is_item_visible(ctx, entry.related_short_ids, added_at)
+        else cards.HIDDEN_AGENDA_ITEM_PLACEHOLDER
+    )
 
 
 def _make_entries(items: Iterable[AgendaItem]) -> Iterator[AgendaEntry]:
@@ -153,14 +161,17 @@ def _list_reported_business(
     for item in registry.list_summary_items(section, context):
         if item.agenda_short_ids and item.timestamp <= context.until:
             yield AgendaEntry(
-                cards.format_open_business_item(item),
-                reported_title=item.title,
+                cards.format_suggested_agenda_item(item),
+                suggested_item_title=item.title,
                 related_short_ids=item.agenda_short_ids,
             )
 
 
-def freeze_agenda(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meeting) -> None:
-    """Store and number the agenda as the meeting begins, and take up its first item."""
+def store_agenda_at_meeting_start(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meeting) -> None:
+    """Store and number the agenda as the meeting begins, and take up its first item.
+
+    A final item for any other business is added.
+    """
     tx, position = ctx.tx, 0
     for position, entry in enumerate(list_agenda_entries(ctx.registry, tx, group, meeting, ctx.now), 1):
         if entry.stored_item is not None:
@@ -169,7 +180,7 @@ def freeze_agenda(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meetin
             row = AgendaItemRow(
                 group_id=group.id,
                 meeting_id=meeting.id,
-                title=entry.reported_title,
+                title=entry.suggested_item_title,
                 short_ids=entry.related_short_ids,
             )
         row.position, row.meeting_id = position, meeting.id
@@ -192,7 +203,7 @@ def validate_new_item(items: Sequence[AgendaItem], text: str) -> None:
             Text("The agenda is full: it has {most} topics. Plan another meeting.", most=MAX_AGENDA_ITEMS)
         )
     if any(item.text.casefold() == text.casefold() for item in items):
-        raise invalid_argument("text", Text("“{topic}” is on the agenda already.", topic=text))
+        raise invalid_argument_error("text", Text("“{topic}” is on the agenda already.", topic=text))
 
 
 def add_agenda_item(ctx: CommandContext[UnitOfWork], command: AddAgendaItem) -> Reply:
@@ -218,26 +229,28 @@ def add_agenda_item(ctx: CommandContext[UnitOfWork], command: AddAgendaItem) -> 
             group_id=meeting.group_id,
             meeting_id=meeting.id,
             position=position,
-            author_number=ctx.membership.number,
+            author_number=ctx.membership.participant_number,
             text_seq=seq,
             duration_minutes=command.minutes,
         )
     )
     meetings.refresh_card(tx, meeting)
-    outbox.refresh_cards(tx, meetings.MEETING_EVENT_KIND, meeting.key)
-    return Reply(cards.render_item_added(command.text))
+    outbox.refresh_cards(tx, meetings.SERVER_EVENT_MESSAGE_KIND, meeting.key)
+    return Reply(cards.render_agenda_item_added_confirmation(command.text))
 
 
 def make_agenda_view(
     tx: UnitOfWork, group: Group, meeting: Meeting, entries: Sequence[AgendaEntry]
-) -> cards.AgendaView:
+) -> cards.PlannedMeetingView:
     """Collect everything that is shown about a planned meeting."""
-    return cards.AgendaView(
+    return cards.PlannedMeetingView(
         meeting=meeting,
         group_name=group.name,
-        item_texts=[entry.text for entry in entries],
-        allotted_minutes=sum(entry.stored_item.duration_minutes for entry in entries if entry.stored_item),
+        agenda_item_texts=[entry.text for entry in entries],
+        total_agenda_item_minutes=sum(
+            entry.stored_item.duration_minutes for entry in entries if entry.stored_item
+        ),
         facilitator_names=list_facilitator_names(tx, meeting),
         rsvps=meetings.list_attendance(tx, meeting.id),
-        change_reason=agenda_items.get_change_reason(tx, meeting),
+        change_reason=agenda_items.get_meeting_change_reason(tx, meeting),
     )

@@ -6,7 +6,13 @@ from collections.abc import Mapping
 from typing import Any
 
 from bot.blocks import Paragraph
-from bot.errors import CommandError, FormRequired, invalid_argument, permission_denied, require_change
+from bot.errors import (
+    CommandError,
+    FormRequired,
+    invalid_argument_error,
+    permission_denied_error,
+    require_change,
+)
 from bot.framework.context import CommandContext
 from bot.framework.undo import make_undo_buttons, render_undoable_change, undo_conflict_error
 from bot.i18n import Code, Text, verbatim_text
@@ -65,8 +71,10 @@ def _get_editable_item(ctx: CommandContext[UnitOfWork], meeting: Meeting, refere
     if item is None:
         text = Text("Nobody added a topic “{topic}” to this meeting.", topic=reference)
         raise CommandError(text, buttons=(cards.make_details_button(meeting),))
-    if item.author_number != ctx.membership.number and not can_manage_meeting(ctx, meeting):
-        raise permission_denied(Text("Only {name} or a facilitator can change this.", name=item.author_name))
+    if item.author_number != ctx.membership.participant_number and not can_manage_meeting(ctx, meeting):
+        raise permission_denied_error(
+            Text("Only {name} or a facilitator can change this.", name=item.author_name)
+        )
     return item
 
 
@@ -78,11 +86,11 @@ def edit_agenda_item(ctx: CommandContext[UnitOfWork], command: EditAgendaItem) -
     tx, meeting = ctx.tx, command.meeting
     item = _get_editable_item(ctx, meeting, command.topic)
     if not (command.text or command.minutes or command.place):
-        raise invalid_argument(
+        raise invalid_argument_error(
             "text", Text("Say what changes, such as {example}.", example=Code("minutes:20"))
         )
     if command.place and not can_manage_meeting(ctx, meeting):
-        raise permission_denied(Text("Only a facilitator or a coordinator can do this."))
+        raise permission_denied_error(Text("Only a facilitator or a coordinator can do this."))
     items = list(agenda_items.list_for_meeting(tx, meeting.id))
     others = [other for other in items if other.id != item.id]
     if command.text:
@@ -123,7 +131,10 @@ def remove_agenda_item(ctx: CommandContext[UnitOfWork], command: RemoveAgendaIte
     ctx.tx.delete(ctx.tx.get_one(AgendaItemRow, item.id))
     _refresh_cards(ctx, meeting)
     change_notices.add_change_notice(
-        ctx, seq, item.text, notifications.list_person_ids(ctx.tx, meeting.group_id, [item.author_number])
+        ctx,
+        seq,
+        item.text,
+        notifications.list_person_ids_for_participants(ctx.tx, meeting.group_id, [item.author_number]),
     )
     saved = item.model_dump(include={"meeting_id", "author_number", "text_seq", "duration_minutes"})
     undo = make_undo_buttons(ctx, RemoveAgendaItem, meeting=meeting.key, seq=seq, topic=saved)
@@ -148,4 +159,4 @@ def undo_remove_item(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any])
 
 def _refresh_cards(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     meetings.refresh_card(ctx.tx, meeting)
-    outbox.refresh_cards(ctx.tx, meetings.MEETING_EVENT_KIND, meeting.key)
+    outbox.refresh_cards(ctx.tx, meetings.SERVER_EVENT_MESSAGE_KIND, meeting.key)

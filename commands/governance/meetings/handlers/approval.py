@@ -19,7 +19,7 @@ from bot.i18n import (
     ShortDay,
     Text,
     TextArg,
-    map_args,
+    map_text_args,
 )
 from bot.models.interactions import Reply
 from bot.rendering.reply_json import deserialize_reply, serialize_reply
@@ -34,7 +34,7 @@ _PLACEHOLDER_PREFIX: Final = "\x02"
 _NAME_FIELD: Final = "name"
 
 
-def expand_dates(parts: Sequence[LazyText]) -> tuple[LazyText, ...]:
+def replace_short_dates_with_full_dates(parts: Sequence[LazyText]) -> tuple[LazyText, ...]:
     """Replace short and relative dates in the minutes by full dates, which remain clear a year later."""
 
     def expand(arg: TextArg) -> TextArg:
@@ -44,7 +44,7 @@ def expand_dates(parts: Sequence[LazyText]) -> tuple[LazyText, ...]:
             else arg
         )
 
-    return tuple(map_args(part, expand) for part in parts)
+    return tuple(map_text_args(part, expand) for part in parts)
 
 
 def save_approved_minutes(
@@ -58,7 +58,7 @@ def save_approved_minutes(
         return arg
 
     for part in parts:
-        map_args(part, collect)
+        map_text_args(part, collect)
     placeholders = {
         name: f"{_PLACEHOLDER_PREFIX}{_NAME_FIELD} {number}"
         for number, name in audit.get_participant_names(tx, meeting.group_id).items()
@@ -75,7 +75,9 @@ def save_approved_minutes(
         return placeholders.get(arg, arg) if isinstance(arg, str) else arg
 
     def serialize(version: Sequence[LazyText]) -> str:
-        return serialize_reply(Reply(tuple(Paragraph(map_args(part, to_placeholder)) for part in version)))
+        return serialize_reply(
+            Reply(tuple(Paragraph(map_text_args(part, to_placeholder)) for part in version))
+        )
 
     approved_minutes.add_minutes(tx, meeting.id, serialize(parts), serialize(public_parts))
 
@@ -97,4 +99,4 @@ def load_approved_minutes(tx: UnitOfWork, meeting: Meeting, *, is_member: bool) 
         )
 
     blocks = deserialize_reply(minutes.text if is_member else minutes.public_text).blocks
-    return tuple(map_args(block.text, resolve) for block in blocks if isinstance(block, Paragraph))
+    return tuple(map_text_args(block.text, resolve) for block in blocks if isinstance(block, Paragraph))

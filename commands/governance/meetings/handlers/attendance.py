@@ -8,11 +8,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
-from bot.errors import CommandError, invalid_argument, permission_denied
+from bot.errors import CommandError, invalid_argument_error, permission_denied_error
 from bot.framework.context import CommandContext
 from bot.framework.params import PersonRef
 from bot.framework.permissions import membership_required_error
-from bot.framework.quotas import DailyQuota, require_quota
+from bot.framework.quotas import DailyQuota, require_remaining_quota
 from bot.i18n import Text
 from bot.models.interactions import Reply
 from bot.models.members import Role
@@ -23,7 +23,7 @@ from commands.governance.meetings.commands import (
     RsvpResponse,
     SendRsvp,
 )
-from commands.governance.meetings.permissions import is_chair, require_can_rsvp
+from commands.governance.meetings.permissions import can_chair_meeting, require_can_rsvp
 from commands.governance.meetings.views import cards
 from storage import audit
 from storage.account import delivery_log
@@ -34,7 +34,7 @@ from storage.members import memberships, people
 from storage.session import UnitOfWork
 
 ATTENDED_AUDIT_KIND: Final = "meeting.attended"
-GUEST_NAMING_QUOTA: Final = DailyQuota(
+DAILY_GUEST_ADDITION_QUOTA: Final = DailyQuota(
     member_limit=100,
     new_member_limit=10,
     facilitator_limit=500,
@@ -45,7 +45,7 @@ GUEST_NAMING_QUOTA: Final = DailyQuota(
 )
 
 
-def send_rsvp(ctx: CommandContext[UnitOfWork], command: SendRsvp) -> Reply:
+def record_rsvp_or_attendance(ctx: CommandContext[UnitOfWork], command: SendRsvp) -> Reply:
     """Record an RSVP before the meeting, or presence or absence once it has begun."""
     meeting, response = command.meeting, command.answer
     require_can_rsvp(ctx, meeting)
@@ -62,11 +62,11 @@ def _record_response(
     tx, (participant, name) = ctx.tx, get_or_add_attendee(ctx, meeting, who)
     if meeting.state == MeetingStatus.PLANNED:
         meetings.set_attendance(tx, meeting, participant, response.value, None)
-        delivery_log.wake_participant_planners(tx, meeting.group_id, [participant], ctx.now)
+        delivery_log.schedule_participant_notification_planning(tx, meeting.group_id, [participant], ctx.now)
         return Reply(cards.render_rsvp_saved(meeting, response, name))
     if response is RsvpResponse.ATTENDING:
         raise CommandError(
-            Text("It has begun. Say that you are there."), buttons=cards.make_presence_buttons(meeting)
+            Text("It has begun. Say that you are there."), buttons=cards.make_mark_present_buttons(meeting)
         )
     if response is RsvpResponse.APOLOGIES:
         return _mark_absent(ctx, meeting, participant, name)
@@ -84,7 +84,7 @@ def _mark_absent(ctx: CommandContext[UnitOfWork], meeting: Meeting, participant:
     """
     before, caller = _find_attendance(ctx, meeting, participant), _resolve_caller(ctx)
     if before is None or before.arrived_at is None:
-        if ctx.is_undo or (name and not is_chair(ctx, meeting)):
+        if ctx.is_undo or (name and not can_chair_meeting(ctx, meeting)):
             return Reply(cards.render_marked_absent(name))
         meetings.set_attendance(
             ctx.tx,
@@ -95,8 +95,8 @@ def _mark_absent(ctx: CommandContext[UnitOfWork], meeting: Meeting, participant:
             before.marked_by_number if before else 0,
         )
         return Reply(cards.render_apologies_saved(name))
-    if caller not in (participant, before.marked_by_number) and not is_chair(ctx, meeting):
-        raise permission_denied(Text("Only {name} or a facilitator can change this.", name=name))
+    if caller not in (participant, before.marked_by_number) and not can_chair_meeting(ctx, meeting):
+        raise permission_denied_error(Text("Only {name} or a facilitator can change this.", name=name))
     meetings.set_attendance(ctx.tx, meeting, participant, before.rsvp, None, 0 if ctx.is_undo else caller)
     audit.log_event(ctx, "meeting.missed", meeting, member_facts={"participant": participant})
     return Reply(cards.render_marked_absent(name))
@@ -126,7 +126,7 @@ def _find_attendance(
         (
             attendee
             for attendee in meetings.list_attendance(ctx.tx, meeting.id)
-            if attendee.participant == participant
+            if attendee.participant_number == participant
         ),
         None,
     )
@@ -138,6 +138,8 @@ def get_or_add_attendee(
     """Return the participant number of the person named, and their name unless it is the caller.
 
     An unknown person is added as a guest, so that nobody needs an account to be heard.
+    So is a caller who is in the channel but not a member. Only facilitators and those who are present may
+    name others.
     """
     if who is None or _is_caller(who):
         return _resolve_caller(ctx), ""
@@ -145,18 +147,18 @@ def get_or_add_attendee(
     attendees = meetings.list_attendance(tx, meeting.id)
     _require_can_name_others(ctx, meeting, attendees)
     if membership := memberships.find_member(tx, who.membership_id) if who.membership_id else None:
-        return membership.number, membership.name
+        return membership.participant_number, membership.name
     matches = (
         attendee
         for attendee in attendees
-        if name == f"#{attendee.participant}" or normalize_name(attendee.name) == normalize_name(name)
+        if name == f"#{attendee.participant_number}" or normalize_name(attendee.name) == normalize_name(name)
     )
     if (match := next(matches, None)) is not None:
-        return match.participant, match.name
+        return match.participant_number, match.name
     _validate_guest_names([who])
     if not normalize_name(name):
-        raise invalid_argument("who", Text("A name needs letters or numbers."))
-    require_quota(ctx, GUEST_NAMING_QUOTA)
+        raise invalid_argument_error("who", Text("A name needs letters or numbers."))
+    require_remaining_quota(ctx, DAILY_GUEST_ADDITION_QUOTA)
     if (participant := meetings.find_returning_guest_number(tx, ctx.group.id, normalize_name(name))) is None:
         person = (
             tx.get_or_create_person(mention, name, ctx.now)
@@ -170,15 +172,19 @@ def get_or_add_attendee(
 def _resolve_caller(ctx: CommandContext[UnitOfWork]) -> int:
     """Return the caller's participant number, adding a non-member in the channel as a guest."""
     if ctx.membership_or_none is not None:
-        return ctx.membership_or_none.number
-    if ctx.is_outsider or ctx.person.is_pending:
+        return ctx.membership_or_none.participant_number
+    if ctx.sees_only_public_content or ctx.person.is_awaiting_approval:
         raise membership_required_error(ctx, RequestToSpeak)
     name = ctx.request.platform_info.name or ctx.person.name or ctx.account.user
     person = ctx.tx.get_or_create_person(ctx.account, name, ctx.now)
-    before = memberships.find_latest(ctx.tx, ctx.group.id, person)
+    before = memberships.find_latest_for_person(ctx.tx, ctx.group.id, person)
     if before is not None and before.is_removed:
         raise membership_required_error(ctx, RequestToSpeak)
-    return before.number if before else memberships.add_guest(ctx.tx, ctx.group.id, person, name, ctx.now)
+    return (
+        before.participant_number
+        if before
+        else memberships.add_guest(ctx.tx, ctx.group.id, person, name, ctx.now)
+    )
 
 
 def _require_can_name_others(
@@ -189,11 +195,14 @@ def _require_can_name_others(
     if membership is not None and membership.effective_role.rank >= Role.FACILITATOR.rank:
         return
     if meeting.state == MeetingStatus.PLANNED:
-        raise permission_denied(Text("Only facilitators can answer for others."))
+        raise permission_denied_error(Text("Only facilitators can answer for others."))
     if membership is None or not any(
-        attendee.participant == membership.number and attendee.arrived_at for attendee in attendees
+        attendee.participant_number == membership.participant_number and attendee.arrived_at
+        for attendee in attendees
     ):
-        raise permission_denied(Text("Say first that you are there."), *cards.make_presence_buttons(meeting))
+        raise permission_denied_error(
+            Text("Say first that you are there."), *cards.make_mark_present_buttons(meeting)
+        )
 
 
 def _is_caller(who: PersonRef | None) -> bool:
@@ -204,6 +213,6 @@ def _is_caller(who: PersonRef | None) -> bool:
 
 def _validate_guest_names(persons: Sequence[PersonRef]) -> None:
     if any(len(who.name) > MAX_GUEST_NAME_LENGTH for who in persons if who.membership_id is None):
-        raise invalid_argument(
+        raise invalid_argument_error(
             "who", Text("A name has {most} characters at most.", most=MAX_GUEST_NAME_LENGTH)
         )

@@ -9,9 +9,9 @@ from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.i18n import Code, Text
 from bot.models.interactions import Reply
-from commands.governance.meetings.commands import ConfirmMeeting, ProposeDecision
+from commands.governance.meetings.commands import ConfirmMeetingWithEmptyAgenda, OpenConsensusCallFromMeeting
 from commands.governance.meetings.handlers.attendance import mark_present
-from commands.governance.meetings.handlers.in_session import get_current_meeting, render_chair_controls
+from commands.governance.meetings.handlers.in_session import get_meeting_in_progress, render_chair_controls
 from commands.governance.meetings.permissions import require_can_change_planned_meeting
 from commands.governance.meetings.views.cards import format_title_and_time
 from commands.polls.api import opening
@@ -20,22 +20,28 @@ from storage.meetings import meetings
 from storage.session import UnitOfWork
 
 
-def propose_decision(ctx: CommandContext[UnitOfWork], command: ProposeDecision) -> Reply:
+def open_consensus_call_from_meeting(
+    ctx: CommandContext[UnitOfWork], command: OpenConsensusCallFromMeeting
+) -> Reply:
     """Open a consensus call on what the current meeting agreed, and mark the caller as present.
 
     The call lets absent members have a say too.
     """
     try:
-        meeting = get_current_meeting(ctx, command.meeting)
+        meeting = get_meeting_in_progress(ctx, command.meeting)
     except CommandError as error:  # The meeting may have been adjourned while the caller was typing.
         hint = Text("To ask the members all the same: {line}", line=Code(f"/call {command.text}"))
         raise CommandError(Text("{why} {ask}", why=error.text, ask=hint), buttons=error.buttons) from error
-    reply = opening.open_meeting_agreement(ctx, command.text, meeting.short_id, allow_duplicate=command.again)
-    mark_present(ctx, meeting, ctx.membership.number)
+    reply = opening.open_call_on_meeting_agreement(
+        ctx, command.text, meeting.short_id, allow_duplicate=command.again
+    )
+    mark_present(ctx, meeting, ctx.membership.participant_number)
     return replace(reply, blocks=(*reply.blocks, *render_chair_controls(ctx, meeting)))
 
 
-def confirm_meeting(ctx: CommandContext[UnitOfWork], command: ConfirmMeeting) -> Reply:
+def confirm_meeting_with_empty_agenda(
+    ctx: CommandContext[UnitOfWork], command: ConfirmMeetingWithEmptyAgenda
+) -> Reply:
     """Confirm that a meeting with an empty agenda goes ahead."""
     require_can_change_planned_meeting(ctx, command.meeting)
     meeting = command.meeting

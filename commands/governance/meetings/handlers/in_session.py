@@ -11,14 +11,14 @@ from commands.governance.meetings.handlers import agenda
 from commands.governance.meetings.permissions import make_meeting_over_error, require_in_session
 from commands.governance.meetings.rules.speaking_order import make_speaker_queue
 from commands.governance.meetings.rules.timing import AUTO_ADJOURNMENT_DELAY
-from commands.governance.meetings.views.in_session import SessionView
+from commands.governance.meetings.views.in_session import RunningMeetingView
 from storage.groups import groups
 from storage.meetings import agenda_items, meetings, speakers
 from storage.meetings.meetings import Meeting
 from storage.session import UnitOfWork
 
 
-def get_current_meeting(ctx: CommandContext[UnitOfWork], named: Meeting | None) -> Meeting:
+def get_meeting_in_progress(ctx: CommandContext[UnitOfWork], named: Meeting | None) -> Meeting:
     """Return the named meeting, or the only one that is in progress.
 
     Raises:
@@ -46,13 +46,13 @@ def get_current_meeting(ctx: CommandContext[UnitOfWork], named: Meeting | None) 
     return running[0]
 
 
-def load_session_view(tx: UnitOfWork, group: Group, meeting: Meeting) -> SessionView:
+def load_running_meeting_view(tx: UnitOfWork, group: Group, meeting: Meeting) -> RunningMeetingView:
     """Load the current agenda item, attendance count and speaker queue of a meeting in progress."""
     items = agenda_items.list_for_meeting(tx, meeting.id)
     item = agenda.find_current_agenda_item(items)
     assert item is not None, "the first agenda item is taken up when the meeting begins"
     order = groups.get_group_row(tx, group.id).speaker_order
-    return SessionView(
+    return RunningMeetingView(
         meeting=meeting,
         group_name=group.name,
         agenda_items=items,
@@ -66,5 +66,5 @@ def load_session_view(tx: UnitOfWork, group: Group, meeting: Meeting) -> Session
 
 def render_chair_controls(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> tuple[Block, ...]:
     """Render the current item, the speakers and the buttons that the chair sees after each action."""
-    on_web = ctx.is_web_page_request or ctx.tx.capabilities.get(ctx.request.channel).has_pages
-    return load_session_view(ctx.tx, ctx.group, meeting).render_controls(on_web=on_web)
+    on_web = ctx.is_web_page_request or ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages
+    return load_running_meeting_view(ctx.tx, ctx.group, meeting).render_chair_controls(on_web=on_web)

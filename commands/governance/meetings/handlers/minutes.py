@@ -16,7 +16,7 @@ from bot.framework.registry import Registry
 from bot.i18n import LazyText
 from commands.governance.meetings.commands import RsvpResponse
 from commands.governance.meetings.handlers import agenda, approval
-from commands.governance.meetings.lookup import find_facilitator_turn
+from commands.governance.meetings.lookup import find_facilitator_rotation_turn
 from commands.governance.meetings.models import (
     ADJOURNED_AUDIT_KIND,
     FLOOR_GIVEN_AUDIT_KIND,
@@ -51,7 +51,7 @@ def compile_minutes(registry: Registry[UnitOfWork], tx: UnitOfWork, meeting: Mee
         if entry.kind in (ITEM_TAKEN_UP_AUDIT_KIND, FLOOR_GIVEN_AUDIT_KIND, ADJOURNED_AUDIT_KIND)
         and entry.actor_number
     }
-    turn = find_facilitator_turn(tx, meeting)
+    turn = find_facilitator_rotation_turn(tx, meeting)
     chairs = acting_chairs or {assignee.participant for assignee in (turn.holders if turn else ())}
     is_chaired = any(
         entry.kind in (ITEM_TAKEN_UP_AUDIT_KIND, ADJOURNED_AUDIT_KIND) and entry.actor_number
@@ -78,8 +78,8 @@ def compile_minutes(registry: Registry[UnitOfWork], tx: UnitOfWork, meeting: Mee
         entries=[*_list_minute_lines(registry, tx, meeting, items, entries, first_position, present)],
         attendees=present,
         excused_names=_list_apologies(tx, meeting, attendees),
-        member_count=members or memberships.count_members(tx, meeting.group_id),
-        chairs=[attendee for attendee in present if attendee.participant in chairs],
+        member_count=members or memberships.count_active_members(tx, meeting.group_id),
+        chairs=[attendee for attendee in present if attendee.participant_number in chairs],
     )
 
 
@@ -88,11 +88,11 @@ def compile_visible_minutes(ctx: CommandContext[UnitOfWork], meeting: Meeting) -
     minutes, is_member = compile_minutes(ctx.registry, ctx.tx, meeting), ctx.membership_or_none is not None
     return replace(
         minutes,
-        agenda_items=[agenda.redact_item(ctx, item) for item in minutes.agenda_items],
+        agenda_items=[agenda.redact_agenda_item_for_caller(ctx, item) for item in minutes.agenda_items],
         entries=[
             line
             for line in minutes.entries
-            if not line.short_id or visibility.is_id_visible(ctx, line.short_id)
+            if not line.short_id or visibility.is_short_id_visible(ctx, line.short_id)
         ],
         excused_names=minutes.excused_names if is_member else (),
         approved_sections=approval.load_approved_minutes(ctx.tx, meeting, is_member=is_member),
@@ -112,15 +112,15 @@ def _list_apologies(tx: UnitOfWork, meeting: Meeting, attendees: Sequence[Attend
     """List the names of those who sent apologies or were away, and did not attend."""
     away = (
         memberships.find_member(tx, membership_id)
-        for membership_id in memberships.get_current_absences(tx, meeting.group_id, meeting.starts_at)
+        for membership_id in memberships.get_current_absence_ends(tx, meeting.group_id, meeting.starts_at)
     )
-    names = {member.number: member.name for member in away if member}
+    names = {member.participant_number: member.name for member in away if member}
     names |= {
-        attendee.participant: attendee.name
+        attendee.participant_number: attendee.name
         for attendee in attendees
         if attendee.rsvp == RsvpResponse.APOLOGIES
     }
-    present = {attendee.participant for attendee in attendees if attendee.arrived_at}
+    present = {attendee.participant_number for attendee in attendees if attendee.arrived_at}
     return sorted((name for number, name in names.items() if number not in present), key=str.casefold)
 
 
@@ -140,13 +140,13 @@ def _list_minute_lines(
     """
     line_makers = {
         kind: make_line
-        for by_kind in registry.get_hooks(hooks.minutes_lines)
+        for by_kind in registry.get_hooks(hooks.minutes_lines_hook)
         for kind, make_line in by_kind.items()
     }
     positions = {
         short_id: item.position for item in items for short_id in item.short_ids.split() if item.taken_up_at
     }
-    present = {attendee.participant for attendee in attendees}
+    present = {attendee.participant_number for attendee in attendees}
     speeches = iter(
         sorted(
             (speech for speech in speakers.list_speeches(tx, meeting.id) if speech.speaking_order),
@@ -172,10 +172,10 @@ def _list_minute_lines(
             if entry.actor_number in present or not present:
                 positions.setdefault(line.short_id, current_position)
             yield MinuteEntry(
-                positions.get(line.short_id, minutes_text.OUTSIDE_AGENDA_POSITION),
+                positions.get(line.short_id, minutes_text.POSITION_FOR_ENTRIES_WITHOUT_AGENDA_ITEM),
                 line.text,
                 line.short_id,
-                line.output,
+                line.outcome_kind,
             )
     for note, text in notes.values():
         yield MinuteEntry(_parse_facts(note.audit_body).get("topic", current_position), text)
@@ -183,7 +183,7 @@ def _list_minute_lines(
 
 def _format_notes(tx: UnitOfWork, meeting: Meeting) -> Iterator[tuple[MinuteNote, LazyText]]:
     """Yield each note with its line in the minutes. Notes added after adjournment are corrections."""
-    struck = get_note_strikes(tx, meeting)
+    struck = get_strike_entries_by_note_seq(tx, meeting)
     for number, note in enumerate(list_meeting_notes(tx, meeting), 1):
         if note.seq in struck:
             yield note, minutes_text.format_struck_note(number, note, struck[note.seq])
@@ -196,8 +196,11 @@ def list_meeting_notes(tx: UnitOfWork, meeting: Meeting) -> list[MinuteNote]:
     return agenda_items.list_minute_notes(tx, meeting.group_id, meeting.short_id, NOTE_ADDED_AUDIT_KIND)
 
 
-def get_note_strikes(tx: UnitOfWork, meeting: Meeting) -> dict[int, MinuteNote]:
-    """Map the audit sequence number of each struck note to the entry that says who struck it and why."""
+def get_strike_entries_by_note_seq(tx: UnitOfWork, meeting: Meeting) -> dict[int, MinuteNote]:
+    """Map the audit sequence number of each struck note to the entry that says who struck it and why.
+
+    Notes that have since been restored are left out.
+    """
     struck, restored = (
         {
             _parse_facts(entry.audit_body)["note"]: entry

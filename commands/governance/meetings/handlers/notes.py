@@ -6,26 +6,26 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, Final
 
-from bot.errors import CommandError, invalid_argument, permission_denied, require_change
+from bot.errors import CommandError, invalid_argument_error, permission_denied_error, require_change
 from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.interactions import FieldType, Form, Reply, Suggestion
 from commands.governance.meetings.commands import AddMinuteNote, StrikeMinuteNote
 from commands.governance.meetings.handlers.in_session import render_chair_controls
-from commands.governance.meetings.handlers.minutes import get_note_strikes, list_meeting_notes
+from commands.governance.meetings.handlers.minutes import get_strike_entries_by_note_seq, list_meeting_notes
 from commands.governance.meetings.models import (
     NOTE_ADDED_AUDIT_KIND,
     NOTE_RESTORED_AUDIT_KIND,
     NOTE_STRUCK_AUDIT_KIND,
 )
-from commands.governance.meetings.permissions import is_chair, require_can_add_note
+from commands.governance.meetings.permissions import can_chair_meeting, require_can_add_note
 from commands.governance.meetings.views import minutes_text
 from storage import audit
 from storage.meetings import agenda_items, meetings
 from storage.meetings.meetings import Meeting, MeetingStatus
 from storage.session import UnitOfWork
 
-MAX_MENU_NOTES: Final = 25
+MAX_NOTES_IN_STRIKE_MENU: Final = 25
 """The number of most recent notes that the menu offers."""
 
 
@@ -47,9 +47,11 @@ def add_note(ctx: CommandContext[UnitOfWork], command: AddMinuteNote) -> Reply:
     number = len(notes) + 1
     if 0 < command.replaces < number and not command.topic:
         old = notes[command.replaces - 1]
-        require_change((old.text, old.seq in get_note_strikes(ctx.tx, meeting)), (command.text, False))
+        require_change(
+            (old.text, old.seq in get_strike_entries_by_note_seq(ctx.tx, meeting)), (command.text, False)
+        )
     struck = (
-        strike_note(ctx, StrikeMinuteNote(meeting=meeting, note=command.replaces)).blocks
+        strike_or_restore_note(ctx, StrikeMinuteNote(meeting=meeting, note=command.replaces)).blocks
         if command.replaces
         else ()
     )
@@ -57,13 +59,13 @@ def add_note(ctx: CommandContext[UnitOfWork], command: AddMinuteNote) -> Reply:
     meetings.refresh_card(ctx.tx, meeting)
     controls = (
         render_chair_controls(ctx, meeting)
-        if meeting.state == MeetingStatus.RUNNING and is_chair(ctx, meeting)
+        if meeting.state == MeetingStatus.RUNNING and can_chair_meeting(ctx, meeting)
         else ()
     )
     return Reply((*minutes_text.render_note_added(meeting, number, command.text), *struck, *controls))
 
 
-def strike_note(ctx: CommandContext[UnitOfWork], command: StrikeMinuteNote) -> Reply:
+def strike_or_restore_note(ctx: CommandContext[UnitOfWork], command: StrikeMinuteNote) -> Reply:
     """Strike a note from the minutes, or restore it.
 
     The minutes say who struck it and why. The audit log keeps its text.
@@ -75,13 +77,16 @@ def strike_note(ctx: CommandContext[UnitOfWork], command: StrikeMinuteNote) -> R
     if not notes:
         raise CommandError(Text("These minutes have no notes."))
     if number > len(notes):
-        raise invalid_argument(
+        raise invalid_argument_error(
             "note", Text("Which note do you mean? Write its number, from 1 to {n}.", n=len(notes))
         )
     target = notes[number - 1]
-    struck = get_note_strikes(tx, meeting).get(target.seq)
-    if not is_chair(ctx, meeting) and (struck or target).author_number != ctx.membership.number:
-        raise permission_denied(Text("Only who wrote a note or a facilitator can strike it."))
+    struck = get_strike_entries_by_note_seq(tx, meeting).get(target.seq)
+    if (
+        not can_chair_meeting(ctx, meeting)
+        and (struck or target).author_number != ctx.membership.participant_number
+    ):
+        raise permission_denied_error(Text("Only who wrote a note or a facilitator can strike it."))
     if (struck is not None) is not command.back:
         raise CommandError(Text("This was done already."))
     audit.log_event(
@@ -97,15 +102,16 @@ def strike_note(ctx: CommandContext[UnitOfWork], command: StrikeMinuteNote) -> R
     return Reply(minutes_text.render_note_struck(meeting, number, target, can_undo=not ctx.is_undo))
 
 
-def get_strikable_notes(
+def get_notes_caller_can_strike(
     ctx: CommandContext[UnitOfWork], meeting: Meeting
 ) -> dict[int, agenda_items.MinuteNote]:
     """Return the notes that the caller may strike, by note number."""
-    struck, can_strike_any = get_note_strikes(ctx.tx, meeting), is_chair(ctx, meeting)
+    struck, can_strike_any = get_strike_entries_by_note_seq(ctx.tx, meeting), can_chair_meeting(ctx, meeting)
     return {
         number: note
         for number, note in enumerate(list_meeting_notes(ctx.tx, meeting), 1)
-        if note.seq not in struck and (can_strike_any or note.author_number == ctx.membership.number)
+        if note.seq not in struck
+        and (can_strike_any or note.author_number == ctx.membership.participant_number)
     }
 
 
@@ -113,7 +119,7 @@ def customize_strike_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[st
     """Replace the note number field by a menu of the notes that the caller may strike."""
     if "meeting" not in arguments:
         return form
-    notes = [*get_strikable_notes(ctx, arguments["meeting"]).items()][-MAX_MENU_NOTES:]
+    notes = [*get_notes_caller_can_strike(ctx, arguments["meeting"]).items()][-MAX_NOTES_IN_STRIKE_MENU:]
     if not notes:
         raise CommandError(Text("There is no note that you can strike."))
     choices = tuple(

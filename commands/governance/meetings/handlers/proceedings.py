@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import timedelta
 
 from bot.blocks import Paragraph
-from bot.errors import CommandError, ErrorCode, invalid_argument
+from bot.errors import CommandError, ErrorCode, invalid_argument_error
 from bot.framework import visibility
 from bot.framework.buttons import undo_expired_error
 from bot.framework.context import CommandContext
@@ -15,12 +15,12 @@ from bot.models import audit_chain
 from bot.models.interactions import Reply
 from bot.models.members import Group
 from bot.rendering.formatter import PlainMarkup, format_text
-from commands.governance.meetings.commands import ADJOURN_KEYWORD, TakeUpItem
+from commands.governance.meetings.commands import ADJOURN_KEYWORD, TakeUpAgendaItem
 from commands.governance.meetings.handlers import agenda, approval
 from commands.governance.meetings.handlers.attendance import mark_present
 from commands.governance.meetings.handlers.in_session import (
-    get_current_meeting,
-    load_session_view,
+    get_meeting_in_progress,
+    load_running_meeting_view,
     render_chair_controls,
 )
 from commands.governance.meetings.handlers.minutes import compile_minutes, compile_visible_minutes
@@ -31,9 +31,9 @@ from commands.governance.meetings.handlers.scheduling import (
 )
 from commands.governance.meetings.handlers.speaker_queue import ALREADY_DONE_TEXT
 from commands.governance.meetings.models import ADJOURNED_AUDIT_KIND
-from commands.governance.meetings.rules.timing import find_automatic_end
-from commands.governance.meetings.views.cards import OTHER_BUSINESS_TEXT, make_meeting_undo_buttons
-from commands.governance.meetings.views.in_session import SessionView
+from commands.governance.meetings.rules.timing import find_auto_adjournment_time
+from commands.governance.meetings.views.cards import ANY_OTHER_BUSINESS_TITLE, make_meeting_undo_buttons
+from commands.governance.meetings.views.in_session import RunningMeetingView
 from commands.governance.meetings.views.minutes_text import make_read_minutes_button
 from storage import audit
 from storage.account import delivery_log
@@ -57,7 +57,7 @@ def begin_meeting(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meetin
     for earlier in meetings.list_past(ctx.tx, group.id, MAX_PLANNED_MEETINGS):
         if earlier.approved_at is None:
             approve_minutes(ctx, group, earlier)
-    agenda.freeze_agenda(ctx, group, meeting)
+    agenda.store_agenda_at_meeting_start(ctx, group, meeting)
     seq = audit.log_event(ctx, "meeting.started", meeting, actor=None)
     meeting.state, meeting.began_at, meeting.began_seq = MeetingStatus.RUNNING, ctx.now, seq
     meetings.mark_changed(ctx.tx, meeting, ctx.now)
@@ -69,7 +69,10 @@ def adjourn_meeting(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     tx, items = ctx.tx, agenda_items.list_for_meeting(ctx.tx, meeting.id)
     speakers.clear_queue(tx, meeting.id)
     seq = audit.log_event(
-        ctx, ADJOURNED_AUDIT_KIND, meeting, {"members": memberships.count_members(tx, meeting.group_id)}
+        ctx,
+        ADJOURNED_AUDIT_KIND,
+        meeting,
+        {"members": memberships.count_active_members(tx, meeting.group_id)},
     )
     meeting.state, meeting.ended_at, meeting.ended_seq = MeetingStatus.ENDED, ctx.now, seq
     meetings.mark_changed(tx, meeting, ctx.now)
@@ -82,7 +85,9 @@ def adjourn_meeting(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
                 None if minutes.is_empty else item.taken_up_at or ctx.now
             )
     if not minutes.is_empty:
-        delivery_log.wake_email_only_planners(tx, meeting.group_id, ctx.now + MINUTES_EMAIL_DELAY)
+        delivery_log.schedule_email_only_notification_planning(
+            tx, meeting.group_id, ctx.now + MINUTES_EMAIL_DELAY
+        )
     schedule_next_in_series(ctx, meeting)
 
 
@@ -95,17 +100,20 @@ def approve_minutes(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meet
     complete = compile_minutes(ctx.registry, ctx.tx, meeting)
     if not complete.is_empty:
         public = visibility.make_public_context(ctx, group)
-        is_public = group.public_from is not None and visibility.is_visible(public, "meeting", meeting)
+        is_public = group.public_from is not None and visibility.is_entity_visible(public, "meeting", meeting)
         redacted = (
             compile_visible_minutes(public, meeting) if is_public else replace(complete, excused_names=())
         )
         versions = [
-            replace(version, approved_sections=approval.expand_dates(version.list_sections()))
+            replace(
+                version,
+                approved_sections=approval.replace_short_dates_with_full_dates(version.list_sections()),
+            )
             for version in (complete, redacted)
         ]
         approval.save_approved_minutes(ctx.tx, meeting, *(version.approved_sections for version in versions))
         members_hash, public_hash = (
-            audit_chain.hash_entry(format_text(version.format_text(), group.locale, PlainMarkup()))
+            audit_chain.hash_entry(format_text(version.format_full_text(), group.locale, PlainMarkup()))
             for version in versions
         )
         members = {"sha256": members_hash} if is_public and members_hash != public_hash else None
@@ -122,7 +130,7 @@ def approve_minutes(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meet
     schedule_meeting_jobs(ctx, meeting)
 
 
-def take_up_agenda_item(ctx: CommandContext[UnitOfWork], command: TakeUpItem) -> Reply:
+def take_up_agenda_item(ctx: CommandContext[UnitOfWork], command: TakeUpAgendaItem) -> Reply:
     """Take up the given or next agenda item, or adjourn the meeting, and mark the caller as present.
 
     The speaker queue is cleared, after a confirmation if it is not empty. If two chairs click at once, the
@@ -130,8 +138,8 @@ def take_up_agenda_item(ctx: CommandContext[UnitOfWork], command: TakeUpItem) ->
     """
     if ctx.is_undo and command.meeting is not None:
         return _resume_meeting(ctx, command.meeting)
-    tx, meeting = ctx.tx, get_current_meeting(ctx, command.meeting)
-    session = load_session_view(tx, ctx.group, meeting)
+    tx, meeting = ctx.tx, get_meeting_in_progress(ctx, command.meeting)
+    session = load_running_meeting_view(tx, ctx.group, meeting)
     if command.after not in (0, session.current_item.position):
         return Reply((Paragraph(ALREADY_DONE_TEXT), *render_chair_controls(ctx, meeting)))
     chosen = _choose_item(session, command.topic)
@@ -139,13 +147,17 @@ def take_up_agenda_item(ctx: CommandContext[UnitOfWork], command: TakeUpItem) ->
         return Reply(render_chair_controls(ctx, meeting))
     if session.speaker_queue.waiting_speeches and not command.anyway:
         return Reply(
-            session.render_queue_warning(str(chosen.position) if chosen else ADJOURN_KEYWORD),
+            session.render_speakers_still_waiting_warning(
+                str(chosen.position) if chosen else ADJOURN_KEYWORD
+            ),
             ErrorCode.INCOMPLETE,
         )
-    mark_present(ctx, meeting, ctx.membership.number)
+    mark_present(ctx, meeting, ctx.membership.participant_number)
     if chosen is None:
         adjourn_meeting(ctx, meeting)
-        resume = make_meeting_undo_buttons(meeting, TakeUpItem.path, topic=str(session.current_item.position))
+        resume = make_meeting_undo_buttons(
+            meeting, TakeUpAgendaItem.path, topic=str(session.current_item.position)
+        )
         if groups.has_chat_channel(tx, meeting.group_id):
             return Reply.from_text(Text("The meeting is over. The minutes are in the channel."), *resume)
         return Reply.from_text(
@@ -162,18 +174,18 @@ def take_up_agenda_item(ctx: CommandContext[UnitOfWork], command: TakeUpItem) ->
 
 def _resume_meeting(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Reply:
     """Undo an adjournment, continuing with the same agenda item."""
-    ends_at = find_automatic_end(meeting)
+    ends_at = find_auto_adjournment_time(meeting)
     if meeting.state != MeetingStatus.ENDED or meeting.approved_at or ends_at is None or ends_at <= ctx.now:
         raise undo_expired_error(Text("Its time is over."))
     meeting.state, meeting.ended_at, meeting.ended_seq = MeetingStatus.RUNNING, None, 0
     meetings.mark_changed(ctx.tx, meeting, ctx.now)
-    item = load_session_view(ctx.tx, ctx.group, meeting).current_item
+    item = load_running_meeting_view(ctx.tx, ctx.group, meeting).current_item
     audit.log_event(ctx, "meeting.agenda_item_started", meeting, {"topic": item.position})
     schedule_meeting_jobs(ctx, meeting)
     return Reply(render_chair_controls(ctx, meeting))
 
 
-def _choose_item(session: SessionView, raw: str) -> AgendaItem | None:
+def _choose_item(session: RunningMeetingView, raw: str) -> AgendaItem | None:
     """Return the agenda item with the given number or name, or None to adjourn."""
     items, wanted = session.agenda_items, normalize_name(raw)
     if wanted == ADJOURN_KEYWORD:
@@ -186,11 +198,15 @@ def _choose_item(session: SessionView, raw: str) -> AgendaItem | None:
         return remaining[0]
     if wanted.isdecimal() and 0 < int(wanted) <= len(items):
         return items[int(wanted) - 1]
-    matches = [item for item in items if wanted in normalize_name(item.text or OTHER_BUSINESS_TEXT.source)]
+    matches = [
+        item for item in items if wanted in normalize_name(item.text or ANY_OTHER_BUSINESS_TITLE.source)
+    ]
     if (
         not matches and wanted.partition(" ")[0] == ADJOURN_KEYWORD
     ):  # `end thanks everyone`, but also `end in 10 minutes`
-        raise invalid_argument("topic", Text("End the meeting now?"), (Text("End meeting"), ADJOURN_KEYWORD))
+        raise invalid_argument_error(
+            "topic", Text("End the meeting now?"), (Text("End meeting"), ADJOURN_KEYWORD)
+        )
     if len(matches) != 1:
-        raise invalid_argument("topic", Text("Write a number from 1 to {n}, or end.", n=len(items)))
+        raise invalid_argument_error("topic", Text("Write a number from 1 to {n}, or end.", n=len(items)))
     return matches[0]

@@ -9,12 +9,12 @@ from typing import Any, Final
 
 from bot.blocks import Button, Paragraph
 from bot.dates.timezones import get_timezone
-from bot.errors import CommandError, FormRequired, invalid_argument, require_change
+from bot.errors import CommandError, FormRequired, invalid_argument_error, require_change
 from bot.framework.buttons import undo_expired_error
 from bot.framework.commands import Command
 from bot.framework.context import CommandContext
-from bot.framework.events import ChannelAdded, PollEnded, PollEnding
-from bot.framework.signature import INEXACT_FLAG
+from bot.framework.events import ChannelAdded, PollEnded, PollEndReason
+from bot.framework.signature import NEEDS_REVIEW_FLAG
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.i18n import Code, Text
 from bot.models import audit_chain
@@ -22,8 +22,8 @@ from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Form, Reply
 from bot.rendering.delivery_log import render_no_email_notice
 from commands.governance.meetings.commands import (
-    ADVANCE_MEETING_JOB_KIND,
     DEFAULT_DURATION_MINUTES,
+    MEETING_STATUS_TRANSITION_JOB_KIND,
     CancelMeeting,
     EditMeeting,
     RsvpResponse,
@@ -31,24 +31,24 @@ from commands.governance.meetings.commands import (
 )
 from commands.governance.meetings.handlers.time_poll import (
     derive_meeting_title,
-    list_time_options,
+    list_scheduling_poll_options,
     open_scheduling_poll,
     validate_meeting_link,
     validate_start_time,
 )
 from commands.governance.meetings.handlers.web_pages import add_timezone_hint
 from commands.governance.meetings.notifications import (
-    TIME_PROMPT_MESSAGE_KIND,
+    ASK_START_TIME_MESSAGE_KIND,
+    enqueue_platform_scheduled_event,
     notify_schedule_change,
-    post_scheduled_event,
-    repost_meeting_card,
+    repost_meeting_card_if_start_is_near,
     schedule_reminders,
 )
 from commands.governance.meetings.permissions import require_can_change_planned_meeting, require_can_edit
 from commands.governance.meetings.rules.timing import (
     ANNOUNCEMENT_LEAD_TIME,
     find_next_series_start,
-    find_next_transition_time,
+    find_next_status_transition_time,
 )
 from commands.governance.meetings.views import cards
 from commands.polls.api import opening
@@ -73,7 +73,7 @@ def schedule_meeting(ctx: CommandContext[UnitOfWork], command: ScheduleMeeting) 
     command = replace(
         command, lasts=max(option.duration_minutes or 0 for option in command.when) or command.lasts
     )
-    if len(command.when) > 1 and len(times := list_time_options(ctx, command.when)) > 1:
+    if len(command.when) > 1 and len(times := list_scheduling_poll_options(ctx, command.when)) > 1:
         return open_scheduling_poll(ctx, command, times)
     schedule = command.when[-1]  # `14:00 UTC / 9am EST` is one time.
     validate_start_time(ctx, schedule)
@@ -81,7 +81,7 @@ def schedule_meeting(ctx: CommandContext[UnitOfWork], command: ScheduleMeeting) 
     if len(upcoming) >= MAX_PLANNED_MEETINGS:
         raise CommandError(Text("{n} meetings are planned. Cancel one first.", n=MAX_PLANNED_MEETINGS))
     if any((other.starts_at, other.title) == (schedule.due_at, command.about_) for other in upcoming):
-        raise invalid_argument("when", Text("This meeting is planned already."))
+        raise invalid_argument_error("when", Text("This meeting is planned already."))
     meeting = _add_meeting(
         ctx,
         group.id,
@@ -91,7 +91,7 @@ def schedule_meeting(ctx: CommandContext[UnitOfWork], command: ScheduleMeeting) 
         duration_minutes=command.lasts,
         recurrence=schedule.recurrence.rule if schedule.recurrence else "",
         anchor=schedule.due_at,
-        created_by=ctx.membership.number,
+        created_by=ctx.membership.participant_number,
     )
     unreachable = notifications.list_unreachable_names(
         ctx.tx, group.id, bool(groups.list_channel_addresses(ctx.tx, group.id))
@@ -112,21 +112,23 @@ def _find_overlap(upcoming: Sequence[Meeting], meeting: Meeting) -> Meeting | No
     )
 
 
-def schedule_from_poll(ctx: CommandContext[UnitOfWork], event: PollEnded) -> None:
+def schedule_meeting_from_poll_result(ctx: CommandContext[UnitOfWork], event: PollEnded) -> None:
     """Schedule a meeting at the time that a poll has chosen, with those who voted for it attending.
 
     If the poll chose only a day, ask for the time instead. Do nothing if it was cancelled, or chose no time
     in the future.
     """
     result = (
-        opening.find_agreed_time(ctx.tx, event.poll_key) if event.ending is not PollEnding.WITHDRAWN else None
+        opening.find_agreed_time(ctx.tx, event.poll_key)
+        if event.end_reason is not PollEndReason.WITHDRAWN
+        else None
     )
     if result is None or result.starts_at <= ctx.now:
         return
     if result.is_all_day:
         for channel in groups.list_channel_addresses(ctx.tx, event.group_id):
             outbox.enqueue_message(
-                ctx.tx, TIME_PROMPT_MESSAGE_KIND, f"{event.group_id}/{event.poll_key}", channel, ctx.now
+                ctx.tx, ASK_START_TIME_MESSAGE_KIND, f"{event.group_id}/{event.poll_key}", channel, ctx.now
             )
         return
     scheduling_poll = meetings.find_scheduling_poll(ctx.tx, event.poll_key)
@@ -139,9 +141,9 @@ def schedule_from_poll(ctx: CommandContext[UnitOfWork], event: PollEnded) -> Non
         duration_minutes=scheduling_poll.duration_minutes if scheduling_poll else DEFAULT_DURATION_MINUTES,
         recurrence="",
         anchor=result.starts_at,
-        created_by=result.proposer_participant,
+        created_by=result.proposer_number,
     )
-    for participant in result.available_participants:
+    for participant in result.available_participant_numbers:
         meetings.set_attendance(ctx.tx, meeting, participant, RsvpResponse.ATTENDING, None)
 
 
@@ -173,7 +175,7 @@ def _add_meeting(
     )
     ctx.tx.save(meeting)
     audit.log_event(ctx, "meeting.scheduled", meeting, _make_audit_facts(meeting))
-    post_scheduled_event(ctx, meeting)
+    enqueue_platform_scheduled_event(ctx, meeting)
     return announce_meeting_if_due(ctx, meeting)
 
 
@@ -198,14 +200,17 @@ def announce_meeting_if_due(ctx: CommandContext[UnitOfWork], meeting: Meeting) -
 def schedule_meeting_jobs(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Meeting:
     """Replace the jobs for a meeting's reminders and next automatic step, and return the meeting."""
     schedule_reminders(ctx, meeting)
-    outbox.cancel_jobs(ctx.tx, ADVANCE_MEETING_JOB_KIND, meeting.key)
-    if (due_at := find_next_transition_time(meeting)) is not None:
-        outbox.schedule_job(ctx.tx, ADVANCE_MEETING_JOB_KIND, meeting.key, due_at)
+    outbox.cancel_jobs(ctx.tx, MEETING_STATUS_TRANSITION_JOB_KIND, meeting.key)
+    if (due_at := find_next_status_transition_time(meeting)) is not None:
+        outbox.schedule_job(ctx.tx, MEETING_STATUS_TRANSITION_JOB_KIND, meeting.key, due_at)
     return meeting
 
 
 def schedule_next_in_series(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Meeting | None:
-    """Schedule and return the next meeting of a series, or None if there is no further one."""
+    """Schedule and return the next meeting of a series, or None if there is no further one.
+
+    If that meeting is already scheduled, it is returned and nothing is added.
+    """
     timezone = people.get_group(ctx.tx, meeting.group_id).timezone
     starts_at = find_next_series_start(meeting, timezone, ctx.now)
     if starts_at is None:
@@ -226,7 +231,7 @@ def schedule_next_in_series(ctx: CommandContext[UnitOfWork], meeting: Meeting) -
     )
 
 
-def fill_edit_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form) -> Form:
+def prefill_edit_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form) -> Form:
     """Prefill the edit form with the meeting's current time, title, link and duration."""
     meeting: Meeting | None = arguments.get("meeting")
     if meeting is None:
@@ -266,7 +271,7 @@ def edit_meeting(ctx: CommandContext[UnitOfWork], command: EditMeeting) -> Reply
         if schedule.recurrence is not None:
             after.recurrence, after.series_starts_at = schedule.recurrence.rule, schedule.due_at
     elif not (command.about_ or command.link or command.lasts):
-        raise invalid_argument(
+        raise invalid_argument_error(
             "when", Text("Say what changes, such as {example}.", example=Code(Text("friday 15:00")))
         )
     require_change(before, after)
@@ -352,13 +357,13 @@ def undo_meeting_change(ctx: CommandContext[UnitOfWork], before: Mapping[str, An
         )
         notified = (
             *notifications.list_notified_person_ids(tx, meeting.group_id, meeting.key, since),
-            *notifications.list_person_ids(tx, meeting.group_id, answered),
+            *notifications.list_person_ids_for_participants(tx, meeting.group_id, answered),
         )
         change_notices.add_change_notice(ctx, seq, meeting.title or meeting.short_id, notified)
         meetings.delete_attendance(tx, meeting.id)
         for participant, response in before["answers"]:
             meetings.set_attendance(tx, meeting, participant, response, None)
-        repost_meeting_card(ctx, meeting)
+        repost_meeting_card_if_start_is_near(ctx, meeting)
     return Reply(
         (Paragraph(cards.format_title_and_time(announce_meeting_if_due(ctx, meeting), ctx.group.name)),)
     )
@@ -380,7 +385,7 @@ def cancel_meeting(ctx: CommandContext[UnitOfWork], command: CancelMeeting) -> R
     """
     require_can_change_planned_meeting(ctx, command.meeting)
     if ctx.is_typed_command and not (command.reason or command.series or command.sure):
-        raise FormRequired(CancelMeeting.path, {INEXACT_FLAG: "yes"})
+        raise FormRequired(CancelMeeting.path, {NEEDS_REVIEW_FLAG: "yes"})
     meeting = command.meeting
     before, rsvps = MeetingSnapshot.model_validate(meeting), meetings.list_rsvps(ctx.tx, meeting.id)
     if ctx.is_undo:

@@ -22,21 +22,21 @@ from commands.governance.meetings.commands import (
 )
 from commands.governance.meetings.handlers import agenda, web_pages
 from commands.governance.meetings.handlers.agenda import make_agenda_view
-from commands.governance.meetings.handlers.in_session import load_session_view, render_chair_controls
+from commands.governance.meetings.handlers.in_session import load_running_meeting_view, render_chair_controls
 from commands.governance.meetings.handlers.minutes import (
     compile_visible_minutes,
-    get_note_strikes,
+    get_strike_entries_by_note_seq,
     list_meeting_notes,
 )
-from commands.governance.meetings.handlers.notes import get_strikable_notes
-from commands.governance.meetings.permissions import can_manage_meeting, is_chair
+from commands.governance.meetings.handlers.notes import get_notes_caller_can_strike
+from commands.governance.meetings.permissions import can_chair_meeting, can_manage_meeting
 from commands.governance.meetings.views import cards, minutes_text
 from storage.meetings import agenda_items, meetings
 from storage.meetings.meetings import Meeting, MeetingStatus
 from storage.session import UnitOfWork
 
 MEETINGS_PER_PAGE = 20
-MAX_RECENT_NOTES = 5
+MAX_RECENT_NOTES_SHOWN = 5
 MODAL_TITLE = Text("Meeting")
 """The title of the modal on Slack. The chair gets a message instead, so as to see the channel beside it."""
 
@@ -44,7 +44,9 @@ MODAL_TITLE = Text("Meeting")
 def show_next_meeting(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     """Show the current or next meeting for `/meet` without arguments, or return None if there is none."""
     upcoming = (
-        meetings.list_upcoming(ctx.tx, ctx.group.id, 1) if ctx.group_or_none and not ctx.is_outsider else []
+        meetings.list_upcoming(ctx.tx, ctx.group.id, 1)
+        if ctx.group_or_none and not ctx.sees_only_public_content
+        else []
     )
     return show_meeting(ctx, ShowMeeting(meeting=upcoming[0])) if upcoming else None
 
@@ -73,12 +75,15 @@ def _render_meeting(ctx: CommandContext[UnitOfWork], command: ShowMeeting) -> Re
     if meeting.state == MeetingStatus.ENDED:
         minutes = compile_visible_minutes(ctx, meeting)
         if command.part is MinutesFormat.TEXT:
-            return Reply((Quote(minutes.format_text(), is_copyable=True),), modal_title=MODAL_TITLE)
+            return Reply((Quote(minutes.format_full_text(), is_copyable=True),), modal_title=MODAL_TITLE)
         edit_buttons: Sequence[Button] = ()
         if is_member and meeting.approved_at is None:
-            was_present = any(attendee.participant == ctx.membership.number for attendee in minutes.attendees)
+            was_present = any(
+                attendee.participant_number == ctx.membership.participant_number
+                for attendee in minutes.attendees
+            )
             edit_buttons = minutes_text.make_correction_buttons(
-                meeting, was_present=was_present, can_strike=bool(get_strikable_notes(ctx, meeting))
+                meeting, was_present=was_present, can_strike=bool(get_notes_caller_can_strike(ctx, meeting))
             )
         if ctx.is_web_page_request:
             return Reply(web_pages.render_minutes_page(ctx, minutes, edit_buttons))
@@ -87,26 +92,33 @@ def _render_meeting(ctx: CommandContext[UnitOfWork], command: ShowMeeting) -> Re
         )
     if meeting.state == MeetingStatus.CANCELLED:
         again = (cards.make_schedule_again_button(meeting),) if can_manage_meeting(ctx, meeting) else ()
-        reason = agenda_items.get_change_reason(tx, meeting)
+        reason = agenda_items.get_meeting_change_reason(tx, meeting)
         blocks = cards.render_canceled_card(
-            meeting, group.name, reason, *again, cards.make_list_button(meeting)
+            meeting, group.name, reason, *again, cards.make_meeting_list_button(meeting)
         )
         return Reply(blocks, modal_title=MODAL_TITLE)
-    if meeting.state == MeetingStatus.RUNNING and is_chair(ctx, meeting):
+    if meeting.state == MeetingStatus.RUNNING and can_chair_meeting(ctx, meeting):
         return Reply((*render_chair_controls(ctx, meeting), *_render_recent_notes(ctx, meeting)))
     if meeting.state == MeetingStatus.RUNNING:
-        session = load_session_view(tx, group, meeting)
-        items = [agenda.redact_item(ctx, item) for item in session.agenda_items]
+        session = load_running_meeting_view(tx, group, meeting)
+        items = [agenda.redact_agenda_item_for_caller(ctx, item) for item in session.agenda_items]
         session = replace(
-            session, agenda_items=items, current_item=agenda.redact_item(ctx, session.current_item)
+            session,
+            agenda_items=items,
+            current_item=agenda.redact_agenda_item_for_caller(ctx, session.current_item),
         )
         return Reply(
             (*session.render_details(is_member=is_member), *_render_recent_notes(ctx, meeting)),
             modal_title=MODAL_TITLE,
         )
     entries = agenda.list_agenda_entries(ctx.registry, tx, group, meeting, ctx.now)
-    entries = [replace(entry, text=agenda.format_visible_entry(ctx, entry)) for entry in entries]
-    can_manage, own_number = can_manage_meeting(ctx, meeting), ctx.membership.number if is_member else None
+    entries = [
+        replace(entry, text=agenda.format_entry_or_hidden_placeholder(ctx, entry)) for entry in entries
+    ]
+    can_manage, own_number = (
+        can_manage_meeting(ctx, meeting),
+        ctx.membership.participant_number if is_member else None,
+    )
     can_remove = any(
         entry.stored_item and (can_manage or entry.stored_item.author_number == own_number)
         for entry in entries
@@ -121,22 +133,22 @@ def _render_recent_notes(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> t
     """Show members the latest notes, so that these can be corrected while everyone is present."""
     if ctx.membership_or_none is None:
         return ()
-    struck = get_note_strikes(ctx.tx, meeting)
+    struck = get_strike_entries_by_note_seq(ctx.tx, meeting)
     notes = [
         (n, note) for n, note in enumerate(list_meeting_notes(ctx.tx, meeting), 1) if note.seq not in struck
     ]
     lines = [
         Text("{n}. {topic}", n=n, topic=note.text[:MAX_AGENDA_ITEM_LENGTH])
-        for n, note in notes[-MAX_RECENT_NOTES:]
+        for n, note in notes[-MAX_RECENT_NOTES_SHOWN:]
     ]
     if not lines:
         return ()
     strike = cards.make_meeting_button(meeting, Text("Strike note"), "meeting strike")
     paragraph = Paragraph(join_lines(Text("{title}", title=Bold(Text("Latest notes"))), *lines))
-    return (paragraph, ButtonRow((strike,))) if get_strikable_notes(ctx, meeting) else (paragraph,)
+    return (paragraph, ButtonRow((strike,))) if get_notes_caller_can_strike(ctx, meeting) else (paragraph,)
 
 
-def list_meetings(ctx: CommandContext[UnitOfWork], command: ListMeetings) -> Reply:
+def show_meeting_list(ctx: CommandContext[UnitOfWork], command: ListMeetings) -> Reply:
     """Show a page of the group's upcoming, past and cancelled meetings."""
     tx, group, offset = ctx.tx, ctx.group, (command.page - 1) * MEETINGS_PER_PAGE
     upcoming = meetings.list_upcoming(tx, group.id, MEETINGS_PER_PAGE) if command.page == 1 else []

@@ -15,12 +15,12 @@ from commands.governance.meetings.commands import (
 )
 from commands.governance.meetings.handlers.attendance import get_or_add_attendee, mark_present
 from commands.governance.meetings.handlers.in_session import (
-    get_current_meeting,
-    load_session_view,
+    get_meeting_in_progress,
+    load_running_meeting_view,
     render_chair_controls,
 )
 from commands.governance.meetings.views import in_session
-from commands.governance.meetings.views.in_session import SessionView
+from commands.governance.meetings.views.in_session import RunningMeetingView
 from storage import audit
 from storage.meetings import meetings
 from storage.meetings.meetings import Meeting
@@ -53,9 +53,9 @@ def _join_queue(
 
     A second click withdraws the request. Typing the command again keeps their position.
     """
-    tx, meeting, subject = ctx.tx, get_current_meeting(ctx, named), subject[:MAX_AGENDA_ITEM_LENGTH]
+    tx, meeting, subject = ctx.tx, get_meeting_in_progress(ctx, named), subject[:MAX_AGENDA_ITEM_LENGTH]
     participant, name = get_or_add_attendee(ctx, meeting, who)
-    session = load_session_view(tx, ctx.group, meeting)
+    session = load_running_meeting_view(tx, ctx.group, meeting)
     queued = _find_queued(session, participant, is_point_of_order=is_point_of_order)
     clicked_again = queued is not None and not name and ctx.request.source is RequestSource.CLICK
     if ctx.is_undo or clicked_again:
@@ -92,7 +92,7 @@ def _join_queue(
     )
 
 
-def _find_queued(session: SessionView, participant: int, *, is_point_of_order: bool) -> Speech | None:
+def _find_queued(session: RunningMeetingView, participant: int, *, is_point_of_order: bool) -> Speech | None:
     """Find a participant's queued request of one kind. They can have a point of order as well."""
     matches = (
         speech
@@ -102,12 +102,12 @@ def _find_queued(session: SessionView, participant: int, *, is_point_of_order: b
     return next(matches, None)
 
 
-def _lock_in_next_speaker(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> SessionView:
+def _lock_in_next_speaker(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> RunningMeetingView:
     """Mark the next speaker, refresh the meeting's card, and return the session view.
 
     From now on, only a point of order can overtake that speaker.
     """
-    session = load_session_view(ctx.tx, ctx.group, meeting)
+    session = load_running_meeting_view(ctx.tx, ctx.group, meeting)
     first = next(
         (speech for speech in session.speaker_queue.waiting_speeches if not speech.is_point_of_order), None
     )
@@ -122,8 +122,8 @@ def give_floor(ctx: CommandContext[UnitOfWork], command: GiveFloor) -> Reply:
 
     Everyone else keeps their position in the queue.
     """
-    tx, meeting = ctx.tx, get_current_meeting(ctx, command.meeting)
-    session = load_session_view(tx, ctx.group, meeting)
+    tx, meeting = ctx.tx, get_meeting_in_progress(ctx, command.meeting)
+    session = load_running_meeting_view(tx, ctx.group, meeting)
     floor, speaking_order = session.speaker_queue, session.speaker_queue.speech_count + 1
     if command.after not in (-1, floor.speech_count):
         return Reply((Paragraph(ALREADY_DONE_TEXT), *render_chair_controls(ctx, meeting)))
@@ -150,7 +150,7 @@ def give_floor(ctx: CommandContext[UnitOfWork], command: GiveFloor) -> Reply:
             )
         )
     mark_present(ctx, meeting, participant)
-    mark_present(ctx, meeting, ctx.membership.number)
+    mark_present(ctx, meeting, ctx.membership.participant_number)
     audit.log_event(ctx, "meeting.speaker_called", meeting, member_facts={"participant": participant})
     _lock_in_next_speaker(ctx, meeting)
     return Reply(render_chair_controls(ctx, meeting))

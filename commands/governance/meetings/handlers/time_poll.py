@@ -7,12 +7,12 @@ from collections.abc import Sequence
 from datetime import date, datetime, timedelta
 from typing import Final
 
-from bot.dates.parser import SMALL_HOURS_PATTERN
+from bot.dates.parser import EARLY_MORNING_TIME_PATTERN
 from bot.dates.predicates import is_date
 from bot.dates.rrule import Frequency
 from bot.dates.time_ranges import TimeRange
 from bot.dates.timezones import get_timezone, local_to_utc
-from bot.errors import invalid_argument
+from bot.errors import invalid_argument_error
 from bot.framework.context import CommandContext
 from bot.i18n import Code, ShortDateTime, Text
 from bot.i18n.catalog import translate_text
@@ -31,9 +31,9 @@ DEFAULT_SCHEDULING_QUESTION = Text("When do we meet?")
 
 def validate_start_time(ctx: CommandContext[UnitOfWork], schedule: ParsedSchedule) -> None:
     """Check that a schedule has an unambiguous time of day, and recurs at most daily."""
-    if schedule.recurrence is not None and schedule.recurrence.rrule.freq is Frequency.HOURLY:
-        raise invalid_argument("when", Text("A meeting comes once a day at most."))
-    if re.search(rf" {SMALL_HOURS_PATTERN}$", schedule.text):  # `tomorrow 2:30`
+    if schedule.recurrence is not None and schedule.recurrence.parsed_rule.freq is Frequency.HOURLY:
+        raise invalid_argument_error("when", Text("A meeting comes once a day at most."))
+    if re.search(rf" {EARLY_MORNING_TIME_PATTERN}$", schedule.text):  # `tomorrow 2:30`
         candidates = (schedule.due_at + timedelta(hours=12), schedule.due_at)
         choices = (
             (
@@ -42,7 +42,7 @@ def validate_start_time(ctx: CommandContext[UnitOfWork], schedule: ParsedSchedul
             )
             for start in candidates
         )
-        raise invalid_argument(
+        raise invalid_argument_error(
             "when",
             Text("Which one do you mean?"),
             *([] if schedule.recurrence else choices),
@@ -52,14 +52,14 @@ def validate_start_time(ctx: CommandContext[UnitOfWork], schedule: ParsedSchedul
         _require_unambiguous_time(ctx, schedule.due_at)
         if not is_date(f"{schedule.text} 14:00"):  # `in the morning`, `next week`
             start = ShortDateTime(schedule.due_at)
-            raise invalid_argument(
+            raise invalid_argument_error(
                 "when",
                 Text("Do you mean {day}?", day=start),
                 (Text("{at}", at=start), schedule.due_at.isoformat()),
                 offers_edit=True,
             )
         example = Code(Text("{day} 14:00", day=schedule.text))
-        raise invalid_argument(
+        raise invalid_argument_error(
             "when", Text("At what time does it begin? Such as {example}.", example=example)
         )
 
@@ -73,10 +73,12 @@ def _require_unambiguous_time(ctx: CommandContext[UnitOfWork], due_at: datetime)
     if instants[0] != instants[1]:
         first, second = (f"{instant:%Y-%m-%dT%H:%MZ}" for instant in instants)
         text = Text("Clocks show {hour} twice that night. Which one do you mean?", hour=f"{local:%H:%M}")
-        raise invalid_argument("when", text, (Text("The first"), first), (Text("The second"), second))
+        raise invalid_argument_error("when", text, (Text("The first"), first), (Text("The second"), second))
 
 
-def list_time_options(ctx: CommandContext[UnitOfWork], schedules: Sequence[ParsedSchedule]) -> Sequence[date]:
+def list_scheduling_poll_options(
+    ctx: CommandContext[UnitOfWork], schedules: Sequence[ParsedSchedule]
+) -> Sequence[date]:
     """List the distinct options of a scheduling poll in chronological order.
 
     A day without a time takes that of the next option, as in `thursday or friday 14:00`. If none has a
@@ -86,7 +88,9 @@ def list_time_options(ctx: CommandContext[UnitOfWork], schedules: Sequence[Parse
         CommandError: An option recurs, the last one lacks a time that others have, or there are too many.
     """
     if any(schedule.recurrence for schedule in schedules):
-        raise invalid_argument("when", Text("To choose from several times, leave out those that come again."))
+        raise invalid_argument_error(
+            "when", Text("To choose from several times, leave out those that come again.")
+        )
     timezone, times, hour = ctx.locale.timezone, set[date](), None
     are_days = not any(schedule.has_time for schedule in schedules)
     for schedule in reversed(schedules):
@@ -99,7 +103,7 @@ def list_time_options(ctx: CommandContext[UnitOfWork], schedules: Sequence[Parse
         hour = local.time() if schedule.has_time else hour
         times.add(local_to_utc(datetime.combine(local.date(), hour or local.time()), timezone))
     if len(times) > MAX_TIME_OPTIONS:
-        raise invalid_argument(
+        raise invalid_argument_error(
             "when", Text("People can choose from {most} times at most.", most=MAX_TIME_OPTIONS)
         )
     return sorted(times)
@@ -130,4 +134,4 @@ def derive_meeting_title(question: str) -> str:
 def validate_meeting_link(link: str) -> None:
     """Check that a link is a public URL. Text that does not look like a URL is accepted as a room."""
     if ("://" in link or link.casefold().startswith(("http", "www."))) and not is_http_url(link):
-        raise invalid_argument("link", format_invalid_url())
+        raise invalid_argument_error("link", format_invalid_url())

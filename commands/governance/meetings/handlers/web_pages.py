@@ -83,10 +83,10 @@ def customize_schedule_form(
     ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form
 ) -> Form:
     """Add the time zone and the number of invitees to the scheduling form, on the web only."""
-    if not ctx.tx.capabilities.get(ctx.request.channel).has_pages:
+    if not ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages:
         return form
     submit = Plural(
-        "Invite {n} person", "Invite {n} people", n=memberships.count_members(ctx.tx, ctx.group.id)
+        "Invite {n} person", "Invite {n} people", n=memberships.count_active_members(ctx.tx, ctx.group.id)
     )
     return replace(add_timezone_hint(ctx, form), submit_label=submit)
 
@@ -95,7 +95,7 @@ def add_timezone_hint(ctx: CommandContext[UnitOfWork], form: Form) -> Form:
     """Name the caller's time zone in the hint of the time field, on the web only."""
 
     def add_hint(field: FormField) -> FormField:
-        needs_hint = field.name == "when" and ctx.tx.capabilities.get(ctx.request.channel).has_pages
+        needs_hint = field.name == "when" and ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages
         return (
             replace(field, hint=with_timezone_hint(field.hint, ctx.locale.timezone)) if needs_hint else field
         )

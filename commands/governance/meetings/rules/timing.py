@@ -27,7 +27,7 @@ def find_next_series_start(meeting: Meeting, timezone: str, after: datetime) -> 
     )
 
 
-def find_automatic_end(meeting: Meeting) -> datetime | None:
+def find_auto_adjournment_time(meeting: Meeting) -> datetime | None:
     """Return when a meeting ends if nobody adjourns it, or None if it has not begun."""
     if meeting.began_at is None:
         return None
@@ -38,7 +38,7 @@ def find_automatic_end(meeting: Meeting) -> datetime | None:
     )
 
 
-def find_next_transition_time(meeting: Meeting) -> datetime | None:
+def find_next_status_transition_time(meeting: Meeting) -> datetime | None:
     """Return when the meeting is next announced, begun, adjourned or approved, or None if never."""
     match meeting.state:
         case MeetingStatus.PLANNED:
@@ -46,7 +46,7 @@ def find_next_transition_time(meeting: Meeting) -> datetime | None:
                 meeting.starts_at if meeting.is_agenda_posted else meeting.starts_at - ANNOUNCEMENT_LEAD_TIME
             )
         case MeetingStatus.RUNNING:
-            return find_automatic_end(meeting)
+            return find_auto_adjournment_time(meeting)
         case MeetingStatus.ENDED if meeting.ended_at is not None and meeting.approved_at is None:
             return meeting.ended_at + MINUTES_CORRECTION_PERIOD
         case _:

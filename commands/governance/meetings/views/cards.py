@@ -20,7 +20,7 @@ from bot.blocks import (
     make_select,
 )
 from bot.dates.recurrence import Recurrence
-from bot.framework.buttons import make_inverse_command_buttons
+from bot.framework.buttons import make_undo_buttons_for_inverse_command
 from bot.framework.inbox import InboxItem
 from bot.framework.summaries import SummaryItem
 from bot.framework.undo import render_undoable_change
@@ -41,9 +41,9 @@ from bot.models.members import Group
 from bot.rendering.phrases import (
     append_facilitators,
     ensure_full_stop,
+    format_name_or_placeholder,
+    format_text_or_erased_placeholder,
     join_lines,
-    name_or_erased,
-    text_or_erased,
     with_group_name,
     with_label,
 )
@@ -53,12 +53,12 @@ from storage.meetings.meetings import Attendance, Meeting, MeetingSnapshot, Meet
 
 MAX_AGENDA_ITEMS_ON_CARD = 4
 """Agenda items that are shown on the card."""
-MAX_MENU_MEETINGS = 24
+MAX_MEETINGS_IN_MENU = 24
 """Meetings that a menu offers."""
 _MAX_PREFILL_LENGTH = 60
 """The longest value that a button carries to prefill a form."""
-OTHER_BUSINESS_TEXT = Text("Anything else")
-HIDDEN_ITEM_TEXT = Text("Something from before the group was public")
+ANY_OTHER_BUSINESS_TITLE = Text("Anything else")
+HIDDEN_AGENDA_ITEM_PLACEHOLDER = Text("Something from before the group was public")
 
 
 def make_meeting_button(meeting: Meeting, label: LazyText, path: str, **values: str) -> Button:
@@ -87,7 +87,9 @@ def _make_edit_button(meeting: Meeting) -> Button:
 
 def make_meeting_undo_buttons(meeting: Meeting, path: str, **values: str) -> tuple[Button, ...]:
     """Make an Undo button that runs the inverse command on this meeting."""
-    return make_inverse_command_buttons(path, *make_meeting_button(meeting, Text(""), path, **values).values)
+    return make_undo_buttons_for_inverse_command(
+        path, *make_meeting_button(meeting, Text(""), path, **values).values
+    )
 
 
 def make_schedule_again_button(meeting: Meeting, earlier: MeetingSnapshot | None = None) -> Button:
@@ -102,7 +104,7 @@ def _make_schedule_button(label: LazyText, group_id: int, **values: str) -> Butt
     return blocks.make_button(label, "meeting open", group_id, **prefilled, window="yes")
 
 
-def render_time_question(group_id: int, day: datetime, title: str, link: str) -> tuple[Block, ...]:
+def render_start_time_question(group_id: int, day: datetime, title: str, link: str) -> tuple[Block, ...]:
     """Render the question at what time a meeting starts on a day, which is given in UTC."""
     schedule_button = _make_schedule_button(
         Text("Plan meeting"), group_id, when=f"{day:%Y-%m-%d}", about=title, link=link
@@ -152,7 +154,7 @@ def render_scheduling_confirmation(
         note = Text("It comes {rhythm}. {more}", rhythm=Recurrence(meeting.recurrence).describe(), more=note)
     cancel = make_meeting_button(meeting, Text(""), "meeting cancel", series="yes")
     buttons = (
-        *make_inverse_command_buttons(cancel.path, *cancel.values),
+        *make_undo_buttons_for_inverse_command(cancel.path, *cancel.values),
         _make_edit_button(meeting),
         make_add_item_button(meeting),
     )
@@ -217,7 +219,7 @@ def render_cancellation_confirmation(
 # The agenda
 
 
-def format_open_business_item(item: SummaryItem) -> LazyText:
+def format_suggested_agenda_item(item: SummaryItem) -> LazyText:
     """Format business that another feature reports as an agenda item."""
     return (
         Text("{title} {text}", title=ensure_full_stop(item.title), text=item.text)
@@ -229,21 +231,26 @@ def format_open_business_item(item: SummaryItem) -> LazyText:
 def format_item_title(item: AgendaItem) -> LazyText:
     """Format an agenda item's title, or a placeholder if it is hidden or erased."""
     if item.is_hidden:
-        return HIDDEN_ITEM_TEXT
-    return OTHER_BUSINESS_TEXT if item.is_other_business else text_or_erased(item.text)
+        return HIDDEN_AGENDA_ITEM_PLACEHOLDER
+    return (
+        ANY_OTHER_BUSINESS_TITLE if item.is_other_business else format_text_or_erased_placeholder(item.text)
+    )
 
 
 def format_agenda_item(item: AgendaItem) -> LazyText:
     """Format an agenda item with its author and duration, if it has them."""
     if not item.author_number:
         return format_item_title(item)
-    text, name = ensure_full_stop(item.text) or text_or_erased(""), name_or_erased(item.author_name)
+    text, name = (
+        ensure_full_stop(item.text) or format_text_or_erased_placeholder(""),
+        format_name_or_placeholder(item.author_name),
+    )
     if item.duration_minutes:
         return Text("{text} From {name}, {n} minutes", text=text, name=name, n=item.duration_minutes)
     return Text("{text} From {name}", text=text, name=name)
 
 
-def render_item_added(text: str) -> tuple[Block, ...]:
+def render_agenda_item_added_confirmation(text: str) -> tuple[Block, ...]:
     """Render the confirmation that an item is on the agenda."""
     return (StatusLine(Text("On the agenda:"), verbatim_text(text)),)
 
@@ -261,13 +268,13 @@ def render_numbered_items(agenda: Sequence[LazyText], limit: int) -> Iterator[Bl
 
 
 @frozen(kw_only=True)
-class AgendaView:
+class PlannedMeetingView:
     """What is shown about a meeting that has not begun."""
 
     meeting: Meeting
     group_name: str
-    item_texts: Sequence[LazyText]
-    allotted_minutes: int
+    agenda_item_texts: Sequence[LazyText]
+    total_agenda_item_minutes: int
     """The total duration of the items that have one."""
     facilitator_names: Sequence[str]
     rsvps: Sequence[Attendance]
@@ -288,7 +295,9 @@ class AgendaView:
             when = with_label(Text("New time:"), Text("{starts}, {n} minutes.", starts=starts, n=minutes))
         when = append_facilitators(when, facilitator_names)
         return (
-            join_lines(when, with_label(Text("Changed:"), text_or_erased(self.change_reason)))
+            join_lines(
+                when, with_label(Text("Changed:"), format_text_or_erased_placeholder(self.change_reason))
+            )
             if self.change_reason
             else when
         )
@@ -300,11 +309,11 @@ class AgendaView:
             if attending
             else Text("Nobody has answered yet.")
         )
-        if self.allotted_minutes > planned:
+        if self.total_agenda_item_minutes > planned:
             text = Text(
                 "{can} {all} minutes planned for {planned}.",
                 can=text,
-                all=self.allotted_minutes,
+                all=self.total_agenda_item_minutes,
                 planned=planned,
             )
         return Footnote(text, self.meeting.short_id)
@@ -353,13 +362,15 @@ class AgendaView:
         return (
             Heading(format_meeting_title(meeting, self.group_name)),
             Paragraph(join_lines(*text)),
-            *render_numbered_items((*self.item_texts, OTHER_BUSINESS_TEXT), len(self.item_texts) + 1),
-            ButtonRow((*buttons, make_list_button(meeting))),
+            *render_numbered_items(
+                (*self.agenda_item_texts, ANY_OTHER_BUSINESS_TITLE), len(self.agenda_item_texts) + 1
+            ),
+            ButtonRow((*buttons, make_meeting_list_button(meeting))),
             self._render_footnote(),
         )
 
 
-def make_list_button(meeting: Meeting) -> Button:
+def make_meeting_list_button(meeting: Meeting) -> Button:
     """Make the button that lists the group's meetings."""
     return blocks.make_button(Text("All meetings"), "meeting list", meeting.group_id)
 
@@ -369,7 +380,11 @@ def render_canceled_card(
 ) -> tuple[Block, ...]:
     """Render the card of a cancelled meeting. With `buttons`, it also serves as its details."""
     starts = Text("{starts}.", starts=ShortDateTime(meeting.starts_at))
-    text = Text("{starts} Reason: {why}", starts=starts, why=text_or_erased(reason)) if reason else starts
+    text = (
+        Text("{starts} Reason: {why}", starts=starts, why=format_text_or_erased_placeholder(reason))
+        if reason
+        else starts
+    )
     return (
         Heading(format_meeting_title(meeting, group_name)),
         StatusLine(Text("Cancelled."), text, Tone.NEUTRAL),
@@ -389,10 +404,14 @@ def format_change_notice(meeting: Meeting, group_name: str, *, is_cancelled: boo
 
 def append_reason(text: LazyText, reason: str) -> LazyText:
     """Append the reason for a change on a new line, if there is one."""
-    return join_lines(text, Text("Reason: {reason}", reason=text_or_erased(reason))) if reason else text
+    return (
+        join_lines(text, Text("Reason: {reason}", reason=format_text_or_erased_placeholder(reason)))
+        if reason
+        else text
+    )
 
 
-def render_reminder_item(
+def render_meeting_reminder_inbox_item(
     own_meeting: MeetingWithRsvp,
     group_name: str,
     other_group: str,
@@ -431,8 +450,8 @@ def render_reminder_item(
         due_at=meeting.starts_at,
         push_notification_text=push,
         notify_immediately=has_changed,
-        has_reminder=not calendar_event.is_canceled,
-        has_card=True,
+        needs_deadline_reminder=not calendar_event.is_canceled,
+        is_announced_by_channel_card=True,
         never_triggers_email=not has_changed,
         calendar_event=calendar_event,
         web_link_target=replace(list_item, text=with_group_name(other_group if meeting.title else "", state)),
@@ -445,7 +464,7 @@ def render_empty_agenda_prompt(meeting: Meeting, reminder: InboxItem) -> InboxIt
     confirm = make_meeting_button(meeting, Text("Keep meeting"), "meeting keep")
     cancel = make_meeting_button(meeting, Text("Cancel meeting"), "meeting cancel", window="yes")
     push = Text("{meeting} {asked}", meeting=reminder.push_notification_text or reminder.text, asked=question)
-    assert isinstance(reminder.web_link_target, ListItem), "render_reminder_item sets the page to a ListItem"
+    assert isinstance(reminder.web_link_target, ListItem), "a meeting reminder links to a ListItem"
     list_item = replace(reminder.web_link_target, text=join_lines(reminder.web_link_target.text, question))
     buttons = confirm, make_add_item_button(meeting), cancel
     return replace(
@@ -457,7 +476,7 @@ def render_empty_agenda_prompt(meeting: Meeting, reminder: InboxItem) -> InboxIt
     )
 
 
-def render_event_description(meeting: Meeting, items: Sequence[LazyText]) -> tuple[Block, ...]:
+def render_scheduled_event_description(meeting: Meeting, items: Sequence[LazyText]) -> tuple[Block, ...]:
     """Render a scheduled event's description. It includes the link, which may be too long for the location."""
     return *render_numbered_items(items, MAX_AGENDA_ITEMS_ON_CARD), *render_meeting_link(meeting)
 
@@ -474,7 +493,7 @@ def _append_link(meeting: Meeting, text: LazyText) -> LazyText:
 # Attendance
 
 
-def make_presence_buttons(meeting: Meeting) -> tuple[Button, ...]:
+def make_mark_present_buttons(meeting: Meeting) -> tuple[Button, ...]:
     """Make the button with which the caller says that they are, or were, present."""
     label = Text("I was there") if meeting.ended_at else Text("I am here")
     return (make_rsvp_button(meeting, label, RsvpResponse.PRESENT),)
@@ -489,11 +508,11 @@ def render_rsvp_saved(meeting: Meeting, response: RsvpResponse, name: str) -> tu
     """Render the confirmation of an RSVP. `name` is empty for the caller's own."""
     starts = ShortDateTime(meeting.starts_at)
     if name:
-        label = Text("{name} can come:", name=name_or_erased(name))
+        label = Text("{name} can come:", name=format_name_or_placeholder(name))
         label = (
             label
             if response is RsvpResponse.ATTENDING
-            else Text("{name} cannot come:", name=name_or_erased(name))
+            else Text("{name} cannot come:", name=format_name_or_placeholder(name))
         )
         return (StatusLine(label, Text("{starts}.", starts=starts)),)
     if response is RsvpResponse.ATTENDING:
@@ -512,10 +531,10 @@ def render_marked_present(
     match bool(name), public:
         case True, True:
             return Paragraph(
-                Text("{name} is in the minutes, also on the web.", name=name_or_erased(name))
+                Text("{name} is in the minutes, also on the web.", name=format_name_or_placeholder(name))
             ), undo
         case True, False:
-            return Paragraph(Text("{name} is in the minutes.", name=name_or_erased(name))), undo
+            return Paragraph(Text("{name} is in the minutes.", name=format_name_or_placeholder(name))), undo
         case False, True:
             return Paragraph(Text("You are in the minutes, also on the web.")), undo
         case _:
@@ -527,7 +546,10 @@ def render_apologies_saved(name: str) -> tuple[Block, ...]:
     if name:
         return (
             Paragraph(
-                Text("{name} is excused. Only members read that in the minutes.", name=name_or_erased(name))
+                Text(
+                    "{name} is excused. Only members read that in the minutes.",
+                    name=format_name_or_placeholder(name),
+                )
             ),
         )
     return (Paragraph(Text("You are excused. Only members read that in the minutes.")),)
@@ -536,7 +558,11 @@ def render_apologies_saved(name: str) -> tuple[Block, ...]:
 def render_marked_absent(name: str) -> tuple[Block, ...]:
     """Render the confirmation that someone is not listed as present. `name` is empty for the caller."""
     if name:
-        return (Paragraph(Text("{name} is not on the list of who was there.", name=name_or_erased(name))),)
+        return (
+            Paragraph(
+                Text("{name} is not on the list of who was there.", name=format_name_or_placeholder(name))
+            ),
+        )
     return (Paragraph(Text("You are not on the list of who was there.")),)
 
 
@@ -579,7 +605,7 @@ def render_meeting_list(
         parts += [Heading(Text("Minutes")), *map(render_item, ended)]
     if cancelled:
         parts += [Heading(Text("Cancelled meetings")), *map(render_item, cancelled)]
-    if has_menu and (shown := (*upcoming, *ended, *cancelled)[:MAX_MENU_MEETINGS]):
+    if has_menu and (shown := (*upcoming, *ended, *cancelled)[:MAX_MEETINGS_IN_MENU]):
         options = ((format_menu_label(meeting), meeting.key) for meeting in shown)
         parts.append(make_select(Text("Open a meeting"), "meeting show", group.id, "meeting", options))
     buttons = [next_page] if next_page else []

@@ -12,7 +12,7 @@ from bot.framework.buttons import make_command_menu
 from bot.framework.inbox import InboxItem
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Plural, StakeholderName, Text, join_and, verbatim_text
-from bot.rendering.phrases import join_lines, name_or_erased, with_badge, with_label
+from bot.rendering.phrases import format_name_or_placeholder, join_lines, with_badge, with_label
 from bot.rendering.role_labels import capitalize_first
 from commands.governance.meetings.commands import ADJOURN_KEYWORD, RsvpResponse
 from commands.governance.meetings.rules.speaking_order import SpeakerPriorityReason, SpeakerQueue
@@ -24,14 +24,14 @@ from storage.meetings.speakers import Speech
 
 MAX_AGENDA_ITEMS_IN_MENU: Final = 24
 """Agenda items that the menu offers. One more option adjourns the meeting."""
-MAX_NAMED_SPEAKERS: Final = 2
+MAX_WAITING_SPEAKERS_NAMED_ON_CARD: Final = 2
 """The number of later speakers who are named on the card."""
 _MAX_LABEL_LENGTH: Final = 60
 """Characters of an agenda item in a menu."""
 
 
 @frozen(kw_only=True)
-class SessionView:
+class RunningMeetingView:
     """The current state of a meeting in progress."""
 
     meeting: Meeting
@@ -119,14 +119,14 @@ class SessionView:
             return ()
         if not waiting:
             return (Paragraph(Text("{now}", now=Bold(lead))),)
-        others = len(waiting) - MAX_NAMED_SPEAKERS
+        others = len(waiting) - MAX_WAITING_SPEAKERS_NAMED_ON_CARD
         more = [Plural("{n} more", "{n} more", n=others)] if others > 0 else []
         return (
             Paragraph(
                 Text(
                     "{now} Then: {names}.",
                     now=Bold(lead),
-                    names=join_and(*waiting[:MAX_NAMED_SPEAKERS], *more),
+                    names=join_and(*waiting[:MAX_WAITING_SPEAKERS_NAMED_ON_CARD], *more),
                 )
             ),
         )
@@ -147,7 +147,7 @@ class SessionView:
 
     # For the chair
 
-    def render_controls(self, *, on_web: bool) -> tuple[Block, ...]:
+    def render_chair_controls(self, *, on_web: bool) -> tuple[Block, ...]:
         """Render the chair's controls. On the web, where there is no card, add the participants' buttons."""
         meeting = self.meeting
         buttons = (
@@ -181,12 +181,14 @@ class SessionView:
             style=ButtonStyle.PRIMARY,
         )
 
-    def render_queue_warning(self, target: str) -> tuple[Block, ...]:
+    def render_speakers_still_waiting_warning(self, target: str) -> tuple[Block, ...]:
         """Render the confirmation before a non-empty speaker queue is cleared.
 
         `target` is the number of the chosen agenda item, or the keyword that adjourns.
         """
-        names = join_and(*(name_or_erased(speech.name) for speech in self.speaker_queue.waiting_speeches))
+        names = join_and(
+            *(format_name_or_placeholder(speech.name) for speech in self.speaker_queue.waiting_speeches)
+        )
         text = Plural(
             "{names} still waits to speak. Close this topic?",
             "{names} still wait to speak. Close this topic?",
@@ -241,9 +243,9 @@ class SessionView:
 
 def _format_speaker(speech: Speech) -> LazyText:
     name = (
-        with_badge(name_or_erased(speech.name), Text("guest"))
+        with_badge(format_name_or_placeholder(speech.name), Text("guest"))
         if speech.is_guest
-        else name_or_erased(speech.name)
+        else format_name_or_placeholder(speech.name)
     )
     return with_badge(name, Text("point of order")) if speech.is_point_of_order else name
 
@@ -281,7 +283,7 @@ def render_queue_joined(
     """Render the confirmation of a request to speak. `name` is empty for the caller's own."""
     status = Text("You are on the list. The card shows who is next.")
     if name:
-        status = Text("{name} is on the list.", name=name_or_erased(name))
+        status = Text("{name} is on the list.", name=format_name_or_placeholder(name))
     elif speech.is_point_of_order:
         status = Text("Your point of order goes first.")
     elif is_next:
@@ -302,7 +304,9 @@ def render_queue_joined(
 def render_queue_left(name: str) -> tuple[Block, ...]:
     """Render the confirmation that someone has left the speaker queue. `name` is empty for the caller."""
     if name:
-        return (Paragraph(Text("{name} is not on the list any more.", name=name_or_erased(name))),)
+        return (
+            Paragraph(Text("{name} is not on the list any more.", name=format_name_or_placeholder(name))),
+        )
     return (Paragraph(Text("You are not on the list any more.")),)
 
 

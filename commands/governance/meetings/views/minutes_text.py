@@ -11,7 +11,7 @@ from itertools import groupby
 from typing import Final
 
 from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Paragraph, StatusLine, Tone
-from bot.framework.summaries import MeetingOutput
+from bot.framework.summaries import MeetingOutcomeKind
 from bot.frozen import frozen
 from bot.i18n import (
     Bold,
@@ -25,7 +25,13 @@ from bot.i18n import (
     join_and,
     verbatim_text,
 )
-from bot.rendering.phrases import join_lines, name_or_erased, text_or_erased, with_badge, with_label
+from bot.rendering.phrases import (
+    format_name_or_placeholder,
+    format_text_or_erased_placeholder,
+    join_lines,
+    with_badge,
+    with_label,
+)
 from bot.rendering.role_labels import capitalize_first
 from commands.governance.meetings.commands import RsvpResponse
 from commands.governance.meetings.views import cards
@@ -33,7 +39,7 @@ from commands.governance.meetings.views.cards import make_meeting_button
 from storage.meetings.agenda_items import AgendaItem, MinuteNote
 from storage.meetings.meetings import Attendance, Meeting
 
-OUTSIDE_AGENDA_POSITION: Final = 0
+POSITION_FOR_ENTRIES_WITHOUT_AGENDA_ITEM: Final = 0
 """The position of lines about what absent members did during the meeting."""
 
 
@@ -42,11 +48,11 @@ class MinuteEntry:
     """One line of the minutes: a note, or something that was done during the meeting."""
 
     agenda_position: int
-    """The position of its agenda item, or `OUTSIDE_AGENDA_POSITION`."""
+    """The position of its agenda item, or `POSITION_FOR_ENTRIES_WITHOUT_AGENDA_ITEM`."""
     text: LazyText
     short_id: str = ""
     """The short id of the entity that it concerns, if any."""
-    output_type: MeetingOutput | None = None
+    output_type: MeetingOutcomeKind | None = None
 
 
 @frozen(kw_only=True)
@@ -74,12 +80,12 @@ class MinutesView:
         """Whether nobody attended and nothing was recorded."""
         return not self.attendees and not self.entries
 
-    def _list_results(self, result: MeetingOutput) -> list[LazyText]:
+    def _list_results(self, result: MeetingOutcomeKind) -> list[LazyText]:
         """List the final line about each entity with this kind of result."""
         latest = {
             line.short_id: line.text
             for line in self.entries
-            if line.output_type is result and line.agenda_position != OUTSIDE_AGENDA_POSITION
+            if line.output_type is result and line.agenda_position != POSITION_FOR_ENTRIES_WITHOUT_AGENDA_ITEM
         }
         return [*latest.values()]
 
@@ -88,12 +94,13 @@ class MinutesView:
         for short_id in dict.fromkeys(
             line.short_id
             for line in self.entries
-            if line.output_type is MeetingOutput.PROPOSAL and line.agenda_position != OUTSIDE_AGENDA_POSITION
+            if line.output_type is MeetingOutcomeKind.PROPOSAL
+            and line.agenda_position != POSITION_FOR_ENTRIES_WITHOUT_AGENDA_ITEM
         ):
             yield from (
                 line.text
                 for line in self.entries
-                if line.short_id == short_id and line.output_type in (MeetingOutput.PROPOSAL, None)
+                if line.short_id == short_id and line.output_type in (MeetingOutcomeKind.PROPOSAL, None)
             )
 
     def _format_attendance_count(self) -> LazyText:
@@ -105,9 +112,9 @@ class MinutesView:
     def format_summary(self) -> LazyText:
         """Format the attendance and the numbers of decisions, proposals and action items."""
         counts = (
-            Plural("{n} decision", "{n} decisions", n=len(self._list_results(MeetingOutput.DECISION))),
-            Plural("{n} proposal", "{n} proposals", n=len(self._list_results(MeetingOutput.PROPOSAL))),
-            Plural("{n} action", "{n} actions", n=len(self._list_results(MeetingOutput.ACTION_ITEM))),
+            Plural("{n} decision", "{n} decisions", n=len(self._list_results(MeetingOutcomeKind.DECISION))),
+            Plural("{n} proposal", "{n} proposals", n=len(self._list_results(MeetingOutcomeKind.PROPOSAL))),
+            Plural("{n} action", "{n} actions", n=len(self._list_results(MeetingOutcomeKind.ACTION_ITEM))),
         )
         results = [count for count in counts if count.n]
         return (
@@ -128,7 +135,7 @@ class MinutesView:
                 ButtonRow(
                     (
                         cards.make_schedule_again_button(self.meeting),
-                        *cards.make_presence_buttons(self.meeting),
+                        *cards.make_mark_present_buttons(self.meeting),
                     )
                 ),
                 footnote,
@@ -159,8 +166,10 @@ class MinutesView:
         )
         if item.short_ids:
             return with_badge(name, Text("{id}", id=join_and(*map(Code, item.short_ids.split()))))
-        if item.author_number and all(chair.participant != item.author_number for chair in self.chairs):
-            return with_badge(name, Text("from {name}", name=name_or_erased(item.author_name)))
+        if item.author_number and all(
+            chair.participant_number != item.author_number for chair in self.chairs
+        ):
+            return with_badge(name, Text("from {name}", name=format_name_or_placeholder(item.author_name)))
         return Text("{title}", title=name)
 
     def _format_items(self) -> Iterator[LazyText]:
@@ -176,7 +185,7 @@ class MinutesView:
 
     def _format_attendance(self) -> Iterator[LazyText]:
         if self.chairs:
-            names = join_and(*(name_or_erased(attendee.name) for attendee in self.chairs))
+            names = join_and(*(format_name_or_placeholder(attendee.name) for attendee in self.chairs))
             yield Text("{names} facilitated. {came}", names=names, came=self._format_attendance_count())
         else:
             yield self._format_attendance_count()
@@ -191,7 +200,7 @@ class MinutesView:
         if guests := [_format_attendee(attendee) for attendee in self.attendees if attendee.is_guest]:
             yield _format_name_list(Text("Guests:"), guests)
         if self.excused_names:
-            yield _format_name_list(Text("Excused:"), [*map(name_or_erased, self.excused_names)])
+            yield _format_name_list(Text("Excused:"), [*map(format_name_or_placeholder, self.excused_names)])
 
     def _format_times(self) -> LazyText:
         began = Deadline(self.meeting.starts_at)
@@ -199,12 +208,12 @@ class MinutesView:
             return Text("Began {began}.", began=began)
         return Text("Began {began}. Ended {ended}.", began=began, ended=Deadline(self.ended_at))
 
-    def format_results(self) -> Iterator[LazyText]:
+    def format_decision_and_action_item_sections(self) -> Iterator[LazyText]:
         """Yield the sections of decisions and of action items, where there are any."""
         yield from _format_section(
-            Text("Decisions"), [*self._list_results(MeetingOutput.DECISION), *self._list_proposals()]
+            Text("Decisions"), [*self._list_results(MeetingOutcomeKind.DECISION), *self._list_proposals()]
         )
-        yield from _format_section(Text("Actions"), self._list_results(MeetingOutput.ACTION_ITEM))
+        yield from _format_section(Text("Actions"), self._list_results(MeetingOutcomeKind.ACTION_ITEM))
 
     def list_sections(self) -> Sequence[LazyText]:
         """List the sections of the minutes: title, results, each agenda item, then times and attendance.
@@ -215,13 +224,15 @@ class MinutesView:
             return cards.format_meeting_title(self.meeting, self.group_name), Text("Did not take place.")
         return self.approved_sections or (
             self.format_title(),
-            *self.format_results(),
+            *self.format_decision_and_action_item_sections(),
             *self._format_items(),
-            *_format_section(Text("Also during that time"), self._list_item_lines(OUTSIDE_AGENDA_POSITION)),
+            *_format_section(
+                Text("Also during that time"), self._list_item_lines(POSITION_FOR_ENTRIES_WITHOUT_AGENDA_ITEM)
+            ),
             join_lines(self._format_times(), *self._format_attendance()),
         )
 
-    def format_text(self) -> LazyText:
+    def format_full_text(self) -> LazyText:
         """Format the complete minutes as one text, for copying."""
         first, *others = self.list_sections()
         return join_lines(first, *(Text("\n{part}", part=part) for part in others))
@@ -238,7 +249,7 @@ class MinutesView:
             else ()
         )
         first, *others = self.list_sections()
-        buttons = ButtonRow((*edit_buttons, *copy, cards.make_list_button(meeting)))
+        buttons = ButtonRow((*edit_buttons, *copy, cards.make_meeting_list_button(meeting)))
         return Heading(first), *map(Paragraph, others), buttons, Footnote(approved, meeting.short_id)
 
 
@@ -257,14 +268,15 @@ def _format_name_list(label: LazyText, names: Sequence[LazyText]) -> LazyText:
 
 def _format_attendee(person: Attendance) -> LazyText:
     """Format an attendee's name, adding who named them if they did not say so themselves."""
-    if person.marked_by_number not in (0, person.participant):
+    if person.marked_by_number not in (0, person.participant_number):
         return with_badge(
-            name_or_erased(person.name), Text("named by {name}", name=name_or_erased(person.marked_by_name))
+            format_name_or_placeholder(person.name),
+            Text("named by {name}", name=format_name_or_placeholder(person.marked_by_name)),
         )
     return (
-        with_badge(name_or_erased(person.name), Text("guest"))
+        with_badge(format_name_or_placeholder(person.name), Text("guest"))
         if person.is_guest
-        else name_or_erased(person.name)
+        else format_name_or_placeholder(person.name)
     )
 
 
@@ -284,7 +296,7 @@ def make_correction_buttons(meeting: Meeting, *, was_present: bool, can_strike: 
 
 def format_point_of_order(name: str) -> LazyText:
     """Format the line for a point of order. Its text is left out, because nobody could strike it."""
-    return Text("Point of order by {name}.", name=name_or_erased(name))
+    return Text("Point of order by {name}.", name=format_name_or_placeholder(name))
 
 
 # Notes
@@ -292,7 +304,7 @@ def format_point_of_order(name: str) -> LazyText:
 
 def format_note(number: int, note: MinuteNote, *, is_correction: bool) -> LazyText:
     """Format a note or correction with its number and author."""
-    name, text = name_or_erased(note.author_name), text_or_erased(note.text)
+    name, text = format_name_or_placeholder(note.author_name), format_text_or_erased_placeholder(note.text)
     if is_correction:
         return Text(
             "Correction {n} by {name}, {day}: {text}",
@@ -306,10 +318,14 @@ def format_note(number: int, note: MinuteNote, *, is_correction: bool) -> LazyTe
 
 def format_struck_note(number: int, note: MinuteNote, strike: MinuteNote) -> LazyText:
     """Format the line that replaces a struck note, saying who struck it and why."""
-    mark = Text("struck by {name}", name=name_or_erased(strike.author_name))
-    text = with_badge(Text("Note {n} by {name}", n=number, name=name_or_erased(note.author_name)), mark)
+    mark = Text("struck by {name}", name=format_name_or_placeholder(strike.author_name))
+    text = with_badge(
+        Text("Note {n} by {name}", n=number, name=format_name_or_placeholder(note.author_name)), mark
+    )
     return (
-        Text("{struck} Reason: {why}", struck=text, why=text_or_erased(strike.text)) if strike.text else text
+        Text("{struck} Reason: {why}", struck=text, why=format_text_or_erased_placeholder(strike.text))
+        if strike.text
+        else text
     )
 
 

@@ -9,10 +9,10 @@ from datetime import datetime, timedelta
 from string import ascii_uppercase
 
 from bot.blocks import Button, ButtonRow, Paragraph, StatusLine, make_button
-from bot.errors import CommandError, invalid_argument, past_date_error
-from bot.framework.buttons import make_inverse_command_buttons
+from bot.errors import CommandError, invalid_argument_error, past_date_error
+from bot.framework.buttons import make_undo_buttons_for_inverse_command
 from bot.framework.context import CommandContext
-from bot.framework.events import PollEnding
+from bot.framework.events import PollEndReason
 from bot.framework.feature import passes_guard
 from bot.i18n import Code, LazyText, ShortDateTime, Text, verbatim_text
 from bot.models.interactions import Reply
@@ -28,7 +28,7 @@ from commands.governance.objections.commands import (
 from commands.governance.objections.lookup import get_objected_poll_item, list_amendments
 from commands.governance.objections.permissions import (
     require_can_accept_amendment,
-    require_can_vote_on_amendments,
+    require_can_open_amendment_vote,
 )
 from commands.governance.objections.rules import collapse_whitespace
 from commands.governance.objections.views import cards
@@ -50,10 +50,12 @@ _RANKING_SEPARATORS = str.maketrans("|>=", "/›＝")
 """Replaces the characters that have a meaning in a typed ranking."""
 
 
-def require_new_wording(ctx: CommandContext[UnitOfWork], item: Poll, wording: str, participant: int) -> None:
+def require_distinct_amendment_wording(
+    ctx: CommandContext[UnitOfWork], item: Poll, wording: str, participant: int
+) -> None:
     """Check that a wording differs from the item's text and from other authors' amendments."""
     if collapse_whitespace(wording) == collapse_whitespace(item.text or item.question):
-        raise invalid_argument(
+        raise invalid_argument_error(
             "resolve", Text("The part says this already. Write what it should say instead.")
         )
     for amendment in list_amendments(ctx.tx, item):
@@ -80,7 +82,7 @@ def list_amendment_buttons(ctx: CommandContext[UnitOfWork], objection: Objection
         buttons.append(
             make_button(Text("Use this wording"), AcceptAmendment.path, objection.group_id, **payload)
         )
-    if passes_guard(require_can_vote_on_amendments, ctx, get_objected_poll_item(ctx, objection)):
+    if passes_guard(require_can_open_amendment_vote, ctx, get_objected_poll_item(ctx, objection)):
         buttons.append(
             make_button(
                 Text("Let members choose"), VoteOnAmendments.path, objection.group_id, part=objection.poll_key
@@ -103,10 +105,10 @@ def _record_response(
     """
     facts = {"resolution": resolution.value}
     seq = audit.log_event(ctx, "objection.responded", objection, facts, answer=_format_for_group(ctx, text))
-    objections.record_response(ctx.tx, objection.id, resolution, ctx.membership.number, seq)
+    objections.record_response(ctx.tx, objection.id, resolution, ctx.membership.participant_number, seq)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
     author = {lookup.find_author_participant_number(ctx, objection)}
-    delivery_log.wake_participant_planners(ctx.tx, objection.group_id, author, ctx.now)
+    delivery_log.schedule_participant_notification_planning(ctx.tx, objection.group_id, author, ctx.now)
 
 
 def accept_amendment(ctx: CommandContext[UnitOfWork], command: AcceptAmendment) -> Reply:
@@ -144,12 +146,12 @@ def open_amendment_vote(ctx: CommandContext[UnitOfWork], command: VoteOnAmendmen
     if it would otherwise close too soon.
     """
     item = command.part
-    require_can_vote_on_amendments(ctx, item)
+    require_can_open_amendment_vote(ctx, item)
     if command.closes is not None and command.closes <= ctx.now:
         raise past_date_error("closes", command.closes)
     proposed, selected_ids = list_amendments(ctx.tx, item), {amendment.id for amendment in command.only}
     if selected_ids - {amendment.id for amendment in proposed}:
-        raise invalid_argument("only", Text("Name only objections that have a wording for this part."))
+        raise invalid_argument_error("only", Text("Name only objections that have a wording for this part."))
     proposed = [amendment for amendment in proposed if amendment.id in selected_ids or not selected_ids]
     texts = [*(amendment.remedy for amendment in proposed), item.text or item.question]
     names = [*ascii_uppercase[: len(proposed)], _format_for_group(ctx, Text("As it is"))]
@@ -179,7 +181,7 @@ def open_amendment_vote(ctx: CommandContext[UnitOfWork], command: VoteOnAmendmen
     ranking = opening.open_binding_poll(
         ctx,
         _format_for_group(ctx, question),
-        purpose=binding_polls.AMENDMENT_PURPOSE,
+        purpose=binding_polls.AMENDMENT_BINDING_POLL_KIND,
         subject=subject,
         ranking=labels,
         text=ballot_text,
@@ -191,7 +193,7 @@ def open_amendment_vote(ctx: CommandContext[UnitOfWork], command: VoteOnAmendmen
     ]
     if until is not None:
         lines.append(Text("{poll} now closes {closes}.", poll=parent.short_id, closes=ShortDateTime(until)))
-    undo = make_inverse_command_buttons(
+    undo = make_undo_buttons_for_inverse_command(
         "poll withdraw", *voting.make_poll_button(ranking, Text("Undo"), "poll withdraw").values
     )
     return Reply(
@@ -215,17 +217,22 @@ def _extend_parent_poll(ctx: CommandContext[UnitOfWork], item: Poll, ranking: Po
             "Members choose a wording for part {part}: {poll}", part=item.item_number, poll=ranking.short_id
         ),
     )
-    return opening.extend_for_edit(ctx, item, max(ranking.closes_at, ctx.now), reason)
+    return opening.extend_deadline_for_edit(ctx, item, max(ranking.closes_at, ctx.now), reason)
 
 
-def apply_amendment_vote(ctx: CommandContext[UnitOfWork], event: opening.BindingPollEnded) -> None:
+def apply_amendment_vote_result(ctx: CommandContext[UnitOfWork], event: opening.BindingPollEnded) -> None:
     """Apply the winning wording exactly as voters saw it, and respond to each amendment in the vote.
+
+    If the current text won, the item is left unchanged. Other polls, and votes that did not pass, are ignored.
 
     Raises:
         CommandError: The item has closed or been edited, or the winning wording has been erased.
     """
     ranking, tx = event.poll, ctx.tx
-    if ranking.purpose != binding_polls.AMENDMENT_PURPOSE or event.ending is not PollEnding.PASSED:
+    if (
+        ranking.purpose != binding_polls.AMENDMENT_BINDING_POLL_KIND
+        or event.ending is not PollEndReason.PASSED
+    ):
         return
     key, version, *pairs = ranking.subject.split()
     entries = [(int(number), int(seq)) for number, _, seq in (pair.partition(":") for pair in pairs)]

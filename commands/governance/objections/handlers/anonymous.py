@@ -16,14 +16,14 @@ from bot.models.interactions import Suggestion
 from bot.rendering.formatter import PlainMarkup, format_text
 from commands.governance.objections.commands import (
     UNRESOLVED_STATUSES,
-    Attribution,
+    AuthorAttributionChoice,
     MaintainObjection,
     ObjectionKind,
     RaiseObjection,
     ResolveObjection,
     WithdrawObjection,
 )
-from commands.governance.objections.handlers.items import get_poll_item_by_name
+from commands.governance.objections.handlers.items import get_poll_item_by_number_or_title
 from commands.governance.objections.lookup import find_author_participant_number
 from commands.polls.api.results import determination
 from storage.account import notifications
@@ -38,10 +38,11 @@ MIN_VOTERS_TO_NAME_REGION = 5
 """Fewest voters that a region needs before it can be named, since a smaller one could identify the author."""
 
 
-def list_attribution_choices(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Suggestion, ...]:
+def list_author_attribution_choices(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Suggestion, ...]:
     """List the ways in which the caller can be identified on an objection.
 
     The list is empty if the poll's procedure needs names or the author cannot be kept secret.
+    It is also empty if the caller is not on the poll's voter roll.
     """
     if (
         ctx.web_links is None
@@ -53,11 +54,11 @@ def list_attribution_choices(ctx: CommandContext[UnitOfWork], poll: Poll) -> tup
     if ctx.auth_level is AuthLevel.DELEGATED:  # The coordinator could open the link and see who objected.
         return ()
     region = _get_shared_region(ctx, poll)
-    regional = (Suggestion(Attribution.REGION, _format_regional_name(region)),) if region else ()
+    regional = (Suggestion(AuthorAttributionChoice.REGION, _format_regional_name(region)),) if region else ()
     return (
-        Suggestion(Attribution.NAME, Text("My name")),
+        Suggestion(AuthorAttributionChoice.NAME, Text("My name")),
         *regional,
-        Suggestion(Attribution.MEMBER, Text("A member")),
+        Suggestion(AuthorAttributionChoice.MEMBER, Text("A member")),
     )
 
 
@@ -65,7 +66,9 @@ def _get_shared_region(ctx: CommandContext[UnitOfWork], poll: Poll) -> str:
     """Return the caller's region if enough voters share it, and "" otherwise."""
     membership = ctx.membership_or_none
     return (
-        voter_rolls.find_shared_region(ctx.tx, poll.id, membership.number, MIN_VOTERS_TO_NAME_REGION)
+        voter_rolls.find_region_if_enough_voters(
+            ctx.tx, poll.id, membership.participant_number, MIN_VOTERS_TO_NAME_REGION
+        )
         if membership
         else None
     ) or ""
@@ -76,20 +79,20 @@ def _format_regional_name(region: str) -> LazyText:
 
 
 def require_attribution_allowed(
-    ctx: CommandContext[UnitOfWork], poll: Poll, attribution: Attribution
+    ctx: CommandContext[UnitOfWork], poll: Poll, attribution: AuthorAttributionChoice
 ) -> None:
     """Check that the caller can object to a poll with the given attribution."""
-    if attribution not in {choice.value for choice in list_attribution_choices(ctx, poll)}:
+    if attribution not in {choice.value for choice in list_author_attribution_choices(ctx, poll)}:
         raise CommandError(Text("Here an objection needs your name."))
 
 
 def add_pseudonymous_participant(
-    ctx: CommandContext[UnitOfWork], poll: Poll, attribution: Attribution
+    ctx: CommandContext[UnitOfWork], poll: Poll, attribution: AuthorAttributionChoice
 ) -> int:
     """Add a guest participant that cannot be traced to the caller, and return its number."""
     label = (
         _format_regional_name(_get_shared_region(ctx, poll))
-        if attribution is Attribution.REGION
+        if attribution is AuthorAttributionChoice.REGION
         else Text("A member")
     )
     name = format_text(label, ctx.group.locale, PlainMarkup())
@@ -98,7 +101,7 @@ def add_pseudonymous_participant(
     )
 
 
-def store_anonymous_author(ctx: CommandContext[UnitOfWork], key: str, participant: int) -> None:
+def store_anonymous_author_in_vault(ctx: CommandContext[UnitOfWork], key: str, participant: int) -> None:
     """Store the real author of the anonymous objection `key` in the vault.
 
     If the author is an invitee, their notifications are enabled so that they can receive the response.
@@ -131,25 +134,25 @@ def is_anonymous_submission(ctx: CommandContext[UnitOfWork], command: RaiseObjec
     poll = command.poll
     if command.kind is not ObjectionKind.OBJECTION or ctx.membership_or_none is None:
         return False
-    if command.shown is not Attribution.NAME or (poll.item_count and not command.part):
-        return command.shown is not Attribution.NAME
+    if command.shown is not AuthorAttributionChoice.NAME or (poll.item_count and not command.part):
+        return command.shown is not AuthorAttributionChoice.NAME
     return (
         find_anonymous_objection(
             ctx,
-            get_poll_item_by_name(ctx, poll, command.part) if poll.item_count else poll,
-            ctx.membership.number,
+            get_poll_item_by_number_or_title(ctx, poll, command.part) if poll.item_count else poll,
+            ctx.membership.participant_number,
         )
         is not None
     )
 
 
-def is_anonymous_author(
+def is_callers_anonymous_objection(
     ctx: CommandContext[UnitOfWork], command: ResolveObjection | MaintainObjection | WithdrawObjection
 ) -> bool:
     """Return whether the command acts on the caller's own anonymous objection."""
     return (
         command.objection.is_anonymous
-        and find_author_participant_number(ctx, command.objection) == ctx.membership.number
+        and find_author_participant_number(ctx, command.objection) == ctx.membership.participant_number
     )
 
 

@@ -34,19 +34,23 @@ def list_objection_buttons(ctx: CommandContext[UnitOfWork], objection: Objection
     if objection.state == ObjectionStatus.ANSWERED and passes_guard(
         permissions.require_can_maintain, ctx, objection
     ):
-        yield from cards.make_resolution_buttons(objection)
+        yield from cards.make_resolve_or_maintain_buttons(objection)
     if rank >= Role.MEMBER.rank and passes_guard(permissions.require_can_support, ctx, objection):
         yield cards.make_objection_button(objection, Text("Support"), "objection sign")
     if rank >= Role.FACILITATOR.rank and passes_guard(permissions.require_can_overrule, ctx, objection):
         yield cards.make_objection_button(objection, Text("Overrule"), "objection rule")
-    if rank >= Role.FACILITATOR.rank and passes_guard(permissions.require_can_escalate, ctx, objection):
+    if rank >= Role.FACILITATOR.rank and passes_guard(
+        permissions.require_can_escalate_comment, ctx, objection
+    ):
         yield cards.make_objection_button(objection, Text("Treat as objection"), "objection treat")
     if rank >= Role.FACILITATOR.rank and passes_guard(permissions.require_can_hide, ctx, objection):
         yield cards.make_objection_button(objection, Text("Hide"), "objection hide")
-    if objection.is_unconfirmed and passes_guard(permissions.require_can_confirm, ctx, objection):
+    if objection.is_unconfirmed and passes_guard(
+        permissions.require_can_confirm_emailed_comment, ctx, objection
+    ):
         payload = {"objection": objection.key, "seen": str(objection.text_seq)}
         yield make_button(Text("I wrote this"), "objection confirm", objection.group_id, **payload)
-    is_party = ctx.membership_or_none is not None and ctx.membership.number in (
+    is_party = ctx.membership_or_none is not None and ctx.membership.participant_number in (
         objection.author_number,
         objection.proposer_number,
     )

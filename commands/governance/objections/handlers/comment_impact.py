@@ -9,7 +9,7 @@ from bot.blocks import Block, Heading, Paragraph
 from bot.framework import visibility
 from bot.framework.context import CommandContext
 from bot.i18n import Bold, LazyText, Text
-from bot.rendering.phrases import join_lines, text_or_erased
+from bot.rendering.phrases import format_text_or_erased_placeholder, join_lines
 from commands.polls.api.voting import format_objection_author
 from storage.objections import comments
 from storage.objections.objections import Objection
@@ -17,9 +17,9 @@ from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-MAX_CHANGES_IN_CHAT = 3
+MAX_CHANGED_ITEMS_SHOWN_IN_CHAT = 3
 """Maximum number of changed items in a chat. A web page shows all of them."""
-MAX_CREDITED_COMMENTS = 100
+MAX_COMMENTS_CREDITED_PER_CHANGE = 100
 """Maximum number of comments that are credited for the change to one item."""
 
 
@@ -29,7 +29,7 @@ def render_changes_since_comments(ctx: CommandContext[UnitOfWork], poll: Poll) -
     Nothing is rendered if the poll follows no earlier poll that the caller can see.
     """
     earlier = polls.find_by_id(ctx.tx, poll.previous_poll_id) if poll.previous_poll_id else None
-    if earlier is None or not visibility.is_visible(ctx, "poll", earlier):
+    if earlier is None or not visibility.is_entity_visible(ctx, "poll", earlier):
         return ()
     before, after = _get_items_by_number(ctx.tx, earlier), _get_items_by_number(ctx.tx, poll)
     changes = [
@@ -39,7 +39,7 @@ def render_changes_since_comments(ctx: CommandContext[UnitOfWork], poll: Poll) -
     ]
     if not changes:
         return (Paragraph(Text("The text is the same as in {poll}.", poll=earlier.short_id)),)
-    shown = changes if ctx.is_web_page_request else changes[:MAX_CHANGES_IN_CHAT]
+    shown = changes if ctx.is_web_page_request else changes[:MAX_CHANGED_ITEMS_SHOWN_IN_CHAT]
     more = len(changes) - len(shown)
     title = Heading(Text("What changed since {poll}", poll=earlier.short_id))
     overflow = (Paragraph(Text("And {k} more.", k=more)),) if more else ()
@@ -49,7 +49,9 @@ def render_changes_since_comments(ctx: CommandContext[UnitOfWork], poll: Poll) -
 def _get_items_by_number(tx: UnitOfWork, poll: Poll) -> dict[str, Poll]:
     """Return a poll's items by number. A poll without items is its own item, with the number ""."""
     return (
-        {item.item_number: item for item in polls.list_items(tx, poll.id)} if poll.item_count else {"": poll}
+        {item.item_number: item for item in polls.list_poll_items(tx, poll.id)}
+        if poll.item_count
+        else {"": poll}
     )
 
 
@@ -63,7 +65,7 @@ def _format_item_change(
     for old, new in pairs:
         texts += [Text("Was: {text}", text=old)] if old else []
         texts += [Text("Now: {text}", text=new)] if new else []
-    accepted = comments.list_accepted(tx, before.id, MAX_CREDITED_COMMENTS) if before else ()
+    accepted = comments.list_accepted(tx, before.id, MAX_COMMENTS_CREDITED_PER_CHANGE) if before else ()
     yield join_lines(*texts, *map(_format_credit, accepted))
 
 
@@ -80,5 +82,5 @@ def diff_lines(before: str, after: str) -> Iterator[tuple[str, str]]:
 
 
 def _format_credit(comment: Objection) -> LazyText:
-    name, text = format_objection_author(comment), text_or_erased(comment.text)
+    name, text = format_objection_author(comment), format_text_or_erased_placeholder(comment.text)
     return Text("Because of {id}, {name}: {text}", id=comment.short_id, name=name, text=text)

@@ -10,15 +10,15 @@ from dataclasses import replace
 from typing import Any
 
 from bot.blocks import Block, ButtonRow, Heading, Paragraph
-from bot.errors import invalid_argument
+from bot.errors import invalid_argument_error
 from bot.framework.context import CommandContext
 from bot.framework.feature import RelatedDetails, passes_guard
-from bot.framework.quotas import DailyQuota, require_quota
+from bot.framework.quotas import DailyQuota, require_remaining_quota
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import Text, verbatim_text
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, FormField, Reply, Suggestion
-from bot.rendering.phrases import name_or_erased
+from bot.rendering.phrases import format_name_or_placeholder
 from commands.governance.objections import permissions
 from commands.governance.objections.commands import (
     MAX_ORGANIZATION_LENGTH,
@@ -42,7 +42,7 @@ from storage.session import UnitOfWork
 
 MAX_COMMENTS_IN_DETAILS, CHAT_PAGE_SIZE, WEB_PAGE_SIZE = 3, 10, 50
 """Comments in a poll's details, per page in a chat, and per page on the web."""
-MAX_BULK_RESPONSE_CHOICES = 25
+MAX_COMMENTS_IN_BULK_RESPONSE_MENU = 25
 """Maximum number of other comments offered for the same response, which is Discord's menu limit."""
 
 UNANSWERED_COMMENT_QUOTA = DailyQuota(
@@ -56,14 +56,15 @@ UNANSWERED_COMMENT_QUOTA = DailyQuota(
 """Limit per poll, so that a flood from many networks cannot hold up the steps that follow."""
 
 
-def require_comment_capacity(
+def require_below_unanswered_comment_limit(
     ctx: CommandContext[UnitOfWork], poll: Poll, *, unconfirmed: bool = False
 ) -> None:
     """Check that a poll does not have too many unanswered comments.
 
     Confirmed and unconfirmed comments are counted separately.
+    `unconfirmed` selects the count of unconfirmed comments, which come from mailing lists.
     """
-    require_quota(
+    require_remaining_quota(
         ctx,
         UNANSWERED_COMMENT_QUOTA,
         used=comments.count_unanswered(ctx.tx, poll.parent_id or poll.id, unconfirmed),
@@ -86,7 +87,7 @@ def make_comment_form(
         shown_fields.insert(0, _make_opinion_field(earlier.opinion if earlier else ""))
     if poll.item_count:
         shown_fields.insert(0, replace(make_poll_item_field(ctx, poll, fields["part"]), required=False))
-    if ctx.person.id is None and ctx.tx.capabilities.get(ctx.request.channel).has_pages:
+    if ctx.person.id is None and ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages:
         organization = earlier.organization if earlier else ""
         shown_fields.append(
             FormField(
@@ -113,10 +114,14 @@ def _make_opinion_field(value: str) -> FormField:
     )
 
 
-def get_comment_details(ctx: CommandContext[UnitOfWork], poll: Poll, *, has_form: bool) -> RelatedDetails:
+def render_comments_for_poll_details(
+    ctx: CommandContext[UnitOfWork], poll: Poll, *, has_form: bool
+) -> RelatedDetails:
     """Return the newest comments for a poll's details, with their buttons and a link to the rest.
 
     `has_form` adds the comment form that anyone can use on the web page.
+    The counts of hidden comments are included and, once a public comment has a response, a link to the
+    disposition of comments.
     """
     limit = WEB_PAGE_SIZE if ctx.is_web_page_request else MAX_COMMENTS_IN_DETAILS
     newest = comments.list_newest(ctx.tx, poll.id, limit + 1)
@@ -125,7 +130,10 @@ def get_comment_details(ctx: CommandContext[UnitOfWork], poll: Poll, *, has_form
         ctx.group, poll, 2 if ctx.is_web_page_request else 1, is_page=ctx.is_web_page_request
     )
     blocks = (*title, *_render_comments(ctx, newest[:limit]), *((more,) if len(newest) > limit else ()))
-    blocks = (*blocks, *public_comments.render_hidden_counts(comments.list_hidden(ctx.tx, poll.id)))
+    blocks = (
+        *blocks,
+        *public_comments.render_hidden_comment_counts(comments.list_hiding_rulings(ctx.tx, poll.id)),
+    )
     if (
         poll.is_open_call
         and (counts := comments.count_comments(ctx.tx, poll.id)).comment_count
@@ -136,13 +144,13 @@ def get_comment_details(ctx: CommandContext[UnitOfWork], poll: Poll, *, has_form
             *blocks,
         )
     if has_form:
-        return RelatedDetails((*public_comments.render_comment_form(poll), *blocks))
+        return RelatedDetails((*public_comments.render_write_comment_heading_and_button(poll), *blocks))
     can_comment = passes_guard(permissions.require_open_for_comments, ctx, poll) and not ctx.is_public_visitor
     return RelatedDetails(blocks, (public_comments.make_comment_button(poll),) if can_comment else ())
 
 
-def list_comments(ctx: CommandContext[UnitOfWork], command: ListComments) -> Reply:
-    """List a page of a poll's comments, newest first.
+def show_comment_list(ctx: CommandContext[UnitOfWork], command: ListComments) -> Reply:
+    """Show a page of a poll's comments, newest first.
 
     In a chat, an ordinary poll that has objections shows those instead.
     """
@@ -176,10 +184,10 @@ def make_bulk_response_form(ctx: CommandContext[UnitOfWork], comment: Objection,
     """Adapt the response form to quote a comment and offer others that the same response may suit."""
     parent = polls.find_by_number(ctx.tx, comment.group_id, comment.poll_number, None)
     unanswered = comments.list_unanswered(
-        ctx.tx, parent.id if parent else comment.poll_id, MAX_BULK_RESPONSE_CHOICES + 1
+        ctx.tx, parent.id if parent else comment.poll_id, MAX_COMMENTS_IN_BULK_RESPONSE_MENU + 1
     )
     others = [other for other in unanswered if other.id != comment.id and other.text != comment.text][
-        :MAX_BULK_RESPONSE_CHOICES
+        :MAX_COMMENTS_IN_BULK_RESPONSE_MENU
     ]
     choices = tuple(
         Suggestion(other.short_id, public_comments.format_comment_label(other)) for other in others
@@ -208,13 +216,15 @@ def respond_to_comments(ctx: CommandContext[UnitOfWork], command: RespondToObjec
 
     If the poll publishes its responses together, they are withheld until every comment has one.
     """
-    tx, first, responder = ctx.tx, command.objection, ctx.membership.number
+    tx, first, responder = ctx.tx, command.objection, ctx.membership.participant_number
     poll = polls.find_by_number(tx, first.group_id, first.poll_number, None)
     assert poll is not None, "a poll is never deleted"
     others = tuple(comment for comment in command.others if comment.id != first.id)
     for comment in others:
         if comment.poll_number != first.poll_number or comment.kind != ObjectionKind.COMMENT:
-            raise invalid_argument("others", Text("{id} is no comment on this text.", id=comment.short_id))
+            raise invalid_argument_error(
+                "others", Text("{id} is no comment on this text.", id=comment.short_id)
+            )
         permissions.require_can_respond(ctx, comment)
     facts: dict[str, AuditValue] = {"resolution": command.resolution.value}
     if others:
@@ -224,7 +234,7 @@ def respond_to_comments(ctx: CommandContext[UnitOfWork], command: RespondToObjec
         ObjectionStatus.RESPONSE_WITHHELD if poll.publishes_responses_together else ObjectionStatus.ANSWERED
     )
     answered = sum(
-        comments.respond_to_identical(
+        comments.respond_to_identical_comments(
             tx, comment.poll_id, comment.id, comment.text, status, command.resolution, responder, seq
         )
         for comment in (first, *others)
@@ -234,9 +244,11 @@ def respond_to_comments(ctx: CommandContext[UnitOfWork], command: RespondToObjec
         () if poll.publishes_responses_together else comments.list_answered_author_ids(tx, poll.id, seq)
     )
     if poll.publishes_responses_together and not comments.count_unanswered(tx, poll.id):
-        recipients = comments.list_withheld_author_ids(tx, poll.id)
-        comments.publish_responses(tx, poll.id)
-    delivery_log.wake_planners(tx, (comment for comment in recipients if comment != ctx.person.id), ctx.now)
+        recipients = comments.list_author_ids_with_withheld_response(tx, poll.id)
+        comments.publish_withheld_responses(tx, poll.id)
+    delivery_log.schedule_bulk_notification_planning(
+        tx, (comment for comment in recipients if comment != ctx.person.id), ctx.now
+    )
     outbox.refresh_cards(tx, "poll card", poll.key)
     remaining = comments.count_comments(tx, poll.id).unanswered_count
     return Reply(
@@ -251,19 +263,27 @@ def hide_comment(ctx: CommandContext[UnitOfWork], command: HideComment) -> Reply
     tx, comment = ctx.tx, command.objection
     permissions.require_can_hide(ctx, comment)
     seq = audit.log_event(ctx, "objection.hidden", comment, ruling=command.text)
-    statuses = comments.list_identical_statuses(tx, comment.poll_id, comment.id, comment.text)
-    count = comments.hide_identical(tx, comment.poll_id, comment.id, comment.text, ctx.membership.number, seq)
+    statuses = comments.list_identical_comment_statuses(tx, comment.poll_id, comment.id, comment.text)
+    count = comments.hide_identical_comments(
+        tx, comment.poll_id, comment.id, comment.text, ctx.membership.participant_number, seq
+    )
     outbox.refresh_cards(tx, "poll card", comment.poll_key.partition(".")[0])
     change_notices.add_change_notice(
         ctx,
         seq,
         comment.question,
-        notifications.list_person_ids(tx, comment.group_id, [comment.author_number]),
+        notifications.list_person_ids_for_participants(tx, comment.group_id, [comment.author_number]),
     )
     undo = make_undo_buttons(ctx, HideComment, comment=comment.key, seq=seq, states=statuses)
-    byline = Paragraph(Text("{id} by {name}", id=comment.short_id, name=name_or_erased(comment.author_name)))
+    byline = Paragraph(
+        Text("{id} by {name}", id=comment.short_id, name=format_name_or_placeholder(comment.author_name))
+    )
     return Reply(
-        (Paragraph(public_comments.format_comments_hidden(count, command.text)), byline, ButtonRow(undo))
+        (
+            Paragraph(public_comments.format_comments_hidden_confirmation(count, command.text)),
+            byline,
+            ButtonRow(undo),
+        )
     )
 
 

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from bot.blocks import Block, Heading, Paragraph, Table
-from bot.errors import not_found
+from bot.errors import not_found_error
 from bot.framework.context import CommandContext
 from bot.i18n import Code, Text
 from bot.models.interactions import Reply
 from bot.rendering.phrases import (
     ensure_full_stop,
     format_comment_count,
-    format_response_counts,
+    format_comment_response_counts,
     join_lines,
     with_label,
 )
@@ -29,19 +29,19 @@ def show_comment_disposition(ctx: CommandContext[UnitOfWork], command: ShowComme
     tx, poll, limit = ctx.tx, command.poll, WEB_PAGE_SIZE if ctx.is_web_page_request else CHAT_PAGE_SIZE
     require_public_comment_poll(ctx, poll)
     page_comments, counts = (
-        comments.list_by_item(tx, poll.id, limit + 1, (command.sheet - 1) * limit),
+        comments.list_ordered_by_poll_item(tx, poll.id, limit + 1, (command.sheet - 1) * limit),
         comments.count_comments(tx, poll.id),
     )
     if not page_comments and command.sheet > 1:
-        raise not_found(Text("There is no page {page}.", page=command.sheet))
+        raise not_found_error(Text("There is no page {page}.", page=command.sheet))
     asked = Text("{question} {poll}", question=ensure_full_stop(poll.question), poll=Code(poll.short_id))
     said = format_comment_count(counts.comment_count)
-    done = format_response_counts(
+    done = format_comment_response_counts(
         counts.answered_count, comments.count_accepted(tx, poll.id), counts.unanswered_count
     )
     summary = [with_label(Text("We asked:"), asked), with_label(Text("You said:"), said)]
     blocks: list[Block] = [
-        Heading(public_comments.DISPOSITION_TITLE),
+        Heading(public_comments.COMMENT_DISPOSITION_PAGE_TITLE),
         Paragraph(join_lines(*summary, *((with_label(Text("We did:"), done),) if page_comments else ()))),
     ]
     first_column = 0 if poll.item_count else 1  # Without items, every row would start with the same question.
@@ -51,12 +51,14 @@ def show_comment_disposition(ctx: CommandContext[UnitOfWork], command: ShowComme
     if rows and ctx.is_web_page_request:
         blocks.append(
             Table(
-                (Text("We asked"), Text("You said"), Text("We did"))[first_column:], rows, is_stackable=True
+                (Text("We asked"), Text("You said"), Text("We did"))[first_column:],
+                rows,
+                stacks_on_narrow_screens=True,
             )
         )
     else:
         blocks += (Paragraph(join_lines(*row)) for row in rows)
-    blocks += public_comments.render_hidden_counts(comments.list_hidden(tx, poll.id))
+    blocks += public_comments.render_hidden_comment_counts(comments.list_hiding_rulings(tx, poll.id))
     if len(page_comments) > limit:
         blocks.append(
             public_comments.render_disposition_link(

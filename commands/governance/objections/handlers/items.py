@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
-from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument
+from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument_error
 from bot.framework.context import CommandContext
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Text
-from bot.i18n.input_words import normalize_input
+from bot.i18n.input_words import fold_and_expand_contractions
 from bot.models.interactions import FieldType, FormField, RequestSource, Suggestion
 from bot.rendering.phrases import join_lines
 from commands.governance.objections.commands import ObjectionKind, RaiseObjection
@@ -23,24 +23,24 @@ _MAX_ITEM_BUTTONS, _MAX_LABEL_LENGTH, _MAX_QUOTE_LENGTH = 4, 40, 300
 """Number of items offered as buttons, and characters of a button's label and of the quoted objection."""
 
 
-def get_poll_item_by_name(ctx: CommandContext[UnitOfWork], parent: Poll, raw: str) -> Poll:
+def get_poll_item_by_number_or_title(ctx: CommandContext[UnitOfWork], parent: Poll, raw: str) -> Poll:
     """Return the item with the given number or title, as the caller sees it.
 
     Raises:
         CommandError: No item matches. The error asks for the item.
     """
-    items = polls.list_items(ctx.tx, parent.id, ctx.person.id)
+    items = polls.list_poll_items(ctx.tx, parent.id, ctx.person.id)
     number = raw.strip().casefold().removeprefix(f"{parent.short_id.casefold()}.")
     match = next((item for item in items if number in (item.item_number, item.question.casefold())), None)
     if match is None:
         message = Text("There is no part {part} here.", part=raw)
-        raise invalid_argument("part", message if raw else Text("Which part do you mean?"))
+        raise invalid_argument_error("part", message if raw else Text("Which part do you mean?"))
     return match
 
 
 def make_poll_item_field(ctx: CommandContext[UnitOfWork], parent: Poll, field: FormField) -> FormField:
     """Turn a form field into a required choice of item: a menu if the items fit, or else a number."""
-    items = polls.list_items(ctx.tx, parent.id)
+    items = polls.list_poll_items(ctx.tx, parent.id)
     if len(items) >= MAX_MENU_OPTIONS:
         hint = Text(
             "Its number, from {first} to {last}.", first=items[0].item_number, last=items[-1].item_number
@@ -54,7 +54,7 @@ def make_poll_item_field(ctx: CommandContext[UnitOfWork], parent: Poll, field: F
     return replace(field, field_type=FieldType.SELECT, required=True, choices=choices, value=value)
 
 
-def require_item_named(ctx: CommandContext[UnitOfWork], command: RaiseObjection) -> RaiseObjection:
+def require_poll_item_specified(ctx: CommandContext[UnitOfWork], command: RaiseObjection) -> RaiseObjection:
     """Return the command if it names an item of the multipart poll or came from a button.
 
     Raises:
@@ -67,11 +67,11 @@ def require_item_named(ctx: CommandContext[UnitOfWork], command: RaiseObjection)
 
 def _make_item_prompt(ctx: CommandContext[UnitOfWork], command: RaiseObjection) -> CommandError:
     """Return an error that offers items to object to, starting with those that the text mentions."""
-    normalized = normalize_input(command.text)
-    items = [item for item in polls.list_items(ctx.tx, command.poll.id) if item.ended_at is None]
+    normalized = fold_and_expand_contractions(command.text)
+    items = [item for item in polls.list_poll_items(ctx.tx, command.poll.id) if item.ended_at is None]
     items.sort(
         key=lambda item: (
-            normalize_input(item.question) not in normalized
+            fold_and_expand_contractions(item.question) not in normalized
             and item.item_number not in re.findall(r"[\d.]*\d", normalized)
         )
     )

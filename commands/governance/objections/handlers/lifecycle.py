@@ -8,13 +8,13 @@ from typing import Any
 
 from bot.addresses import MessageRef
 from bot.blocks import Button, ButtonRow, Paragraph, make_button
-from bot.errors import CommandError, permission_denied, require_change
-from bot.framework.buttons import make_command_menu, make_inverse_command_buttons
+from bot.errors import CommandError, permission_denied_error, require_change
+from bot.framework.buttons import make_command_menu, make_undo_buttons_for_inverse_command
 from bot.framework.commands import Command
 from bot.framework.context import CommandContext
 from bot.framework.events import MembersRemoved
 from bot.framework.permissions import membership_required_error
-from bot.framework.quotas import DailyQuota, get_quota_day_start, require_quota
+from bot.framework.quotas import DailyQuota, get_quota_day_start, require_remaining_quota
 from bot.framework.undo import make_undo_buttons, render_undoable_change, undo_conflict_error
 from bot.i18n import LazyText, Plural, Text, verbatim_text
 from bot.models.interactions import Form, Reply
@@ -23,8 +23,8 @@ from bot.rendering import phrases
 from commands.governance.objections import lookup, permissions
 from commands.governance.objections.commands import (
     UNRESOLVED_STATUSES,
-    Attribution,
-    EscalateComment,
+    AuthorAttributionChoice,
+    EscalateCommentToObjection,
     MaintainObjection,
     ObjectionKind,
     OverruleObjection,
@@ -35,7 +35,10 @@ from commands.governance.objections.commands import (
     WithdrawObjection,
 )
 from commands.governance.objections.handlers import amendments, anonymous, comments, items
-from commands.governance.objections.handlers.items import get_poll_item_by_name, make_poll_item_field
+from commands.governance.objections.handlers.items import (
+    get_poll_item_by_number_or_title,
+    make_poll_item_field,
+)
 from commands.governance.objections.notifications import MAILING_LIST_RESPONSE_MESSAGE_KIND
 from commands.governance.objections.views import cards
 from commands.polls.api import voting
@@ -51,7 +54,7 @@ from storage.polls import alternates, polls, voter_rolls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-REWORDED_AUDIT_KIND = "objection.edited"
+OBJECTION_EDITED_AUDIT_KIND = "objection.edited"
 DAILY_COMMENT_QUOTA = DailyQuota(
     member_limit=10,
     new_member_limit=3,
@@ -70,36 +73,44 @@ def raise_objection(ctx: CommandContext[UnitOfWork], command: RaiseObjection) ->
     """Raise an objection or a comment, or reword the caller's existing one.
 
     An objection is also cast as the caller's vote if the poll's method has such a vote.
+    An anonymous objection is never cast as a vote. Repeating an answered objection unchanged maintains it.
+    The proposer is notified, and a late objection may extend the deadline.
     """
     poll, kind = command.poll, command.kind
     if poll.item_count and (kind is ObjectionKind.OBJECTION or command.part):
-        command = items.require_item_named(ctx, command)
-        poll = get_poll_item_by_name(ctx, poll, command.part)
+        command = items.require_poll_item_specified(ctx, command)
+        poll = get_poll_item_by_number_or_title(ctx, poll, command.part)
         command = replace(command, poll=poll)
     permissions.require_can_raise(ctx, poll, kind)
-    if kind is ObjectionKind.OBJECTION and command.shown is not Attribution.NAME and poll.voter is None:
+    if (
+        kind is ObjectionKind.OBJECTION
+        and command.shown is not AuthorAttributionChoice.NAME
+        and poll.voter is None
+    ):
         # Joining, or reclaiming the vote from an alternate, in the same second would reveal the author.
         anonymous.require_attribution_allowed(ctx, poll, command.shown)
     reclaims_vote = kind is ObjectionKind.OBJECTION and alternates.is_replaced_by_alternate(
         ctx.tx, poll, ctx.person.id
     )
     if reclaims_vote:
-        poll = voting.reclaim_own_vote(ctx, poll)
+        poll = voting.reclaim_vote_from_alternate(ctx, poll)
     participant = _get_author_number(ctx, poll, kind)
     if kind is ObjectionKind.OBJECTION and poll.item_number and command.resolve:
-        amendments.require_new_wording(ctx, poll, command.resolve, participant)
+        amendments.require_distinct_amendment_wording(ctx, poll, command.resolve, participant)
     if kind is ObjectionKind.OBJECTION and (
-        command.shown is not Attribution.NAME or anonymous.find_anonymous_objection(ctx, poll, participant)
+        command.shown is not AuthorAttributionChoice.NAME
+        or anonymous.find_anonymous_objection(ctx, poll, participant)
     ):
         return _raise_anonymously(ctx, command, participant)
     earlier = _find_earlier_submission(ctx, poll, participant, kind)
     if ctx.membership_or_none is None and kind is ObjectionKind.COMMENT:
-        participant = guests.ensure_participant(ctx)
+        participant = guests.get_or_create_participant_number(ctx)
     text, remedy, organization = (
-        guests.disable_guest_links(ctx, raw) for raw in (command.text, command.resolve, command.organisation)
+        guests.disable_links_if_guest(ctx, raw)
+        for raw in (command.text, command.resolve, command.organisation)
     )
     is_vote = kind is ObjectionKind.OBJECTION and voting.is_objection_a_vote(poll)
-    is_new = reclaims_vote or (is_vote and not voting.has_objected(poll))
+    is_new = reclaims_vote or (is_vote and not voting.has_caller_voted_object(poll))
     if not is_new and (
         reply := _maintain_if_repeated(ctx, earlier, text, remedy, command.opinion or "", organization)
     ):
@@ -116,7 +127,7 @@ def raise_objection(ctx: CommandContext[UnitOfWork], command: RaiseObjection) ->
         organization=organization,
     )
     if is_vote:
-        voting.cast_objection(ctx, poll, command.text)
+        voting.cast_objection_vote(ctx, poll, command.text)
     responder = _get_responder_name(ctx, poll, participant)
     # Someone who used the form has just seen the remedy there.
     remedy = command.resolve if ctx.is_typed_command else ""
@@ -134,7 +145,10 @@ def _raise_anonymously(ctx: CommandContext[UnitOfWork], command: RaiseObjection,
         anonymous.require_no_named_objection(ctx, poll, participant)
     elif earlier.state == ObjectionStatus.OVERRULED:
         raise CommandError(
-            Text("{name} overruled your objection.", name=phrases.name_or_erased(earlier.ruled_by_name))
+            Text(
+                "{name} overruled your objection.",
+                name=phrases.format_name_or_placeholder(earlier.ruled_by_name),
+            )
         )
     if reply := _maintain_if_repeated(ctx, earlier, command.text, command.resolve):
         return reply
@@ -145,7 +159,7 @@ def _raise_anonymously(ctx: CommandContext[UnitOfWork], command: RaiseObjection,
         ctx, poll, number, ObjectionKind.OBJECTION, earlier, command.text, command.resolve, has_name=False
     )
     if earlier is None:
-        anonymous.store_anonymous_author(ctx, key, participant)
+        anonymous.store_anonymous_author_in_vault(ctx, key, participant)
     return Reply(cards.render_anonymous_posting_confirmation(poll, key, command.text))
 
 
@@ -189,7 +203,7 @@ def _find_earlier_submission(
     if earlier is not None and earlier.state == ObjectionStatus.OVERRULED:
         text = Text(
             "{name} overruled your objection. You can add a comment.",
-            name=phrases.name_or_erased(earlier.ruled_by_name),
+            name=phrases.format_name_or_placeholder(earlier.ruled_by_name),
         )
         raise CommandError(text, buttons=(_make_comment_button(poll),))
     if kind is ObjectionKind.COMMENT:
@@ -201,15 +215,15 @@ def _find_earlier_submission(
         # Rewording counts towards the quota, because every version stays in the audit log.
         if membership is not None:
             written, *_ = ctx.tx.count_recent_audit_entries(
-                poll.group_id, membership, (REWORDED_AUDIT_KIND,), get_quota_day_start(ctx), ctx.now
+                poll.group_id, membership, (OBJECTION_EDITED_AUDIT_KIND,), get_quota_day_start(ctx), ctx.now
             )
         else:
             written = objections.count_comments_since(
                 ctx.tx, poll.group_id, participant, get_quota_day_start(ctx)
             )
-        require_quota(ctx, DAILY_COMMENT_QUOTA, used=written)
+        require_remaining_quota(ctx, DAILY_COMMENT_QUOTA, used=written)
         if earlier is None:
-            comments.require_comment_capacity(ctx, poll)
+            comments.require_below_unanswered_comment_limit(ctx, poll)
     return earlier
 
 
@@ -220,24 +234,24 @@ def _get_author_number(ctx: CommandContext[UnitOfWork], poll: Poll, kind: Object
         CommandError: The caller is not eligible. Voters can object, and any reader can comment.
     """
     if poll.voter is not None:
-        return poll.voter.number
+        return poll.voter.participant_number
     if kind is ObjectionKind.COMMENT:
-        guests.require_not_removed(ctx)
-        return guests.find_caller_participant(ctx) or 0
+        guests.require_caller_not_removed(ctx)
+        return guests.find_caller_participant_number(ctx) or 0
     if ctx.membership_or_none is None:
         if (
-            ctx.person.is_pending or ctx.group.status is GroupStatus.FORMING
+            ctx.person.is_awaiting_approval or ctx.group.status is GroupStatus.FORMING
         ):  # Once admitted, they will be able to object to this poll too.
             raise membership_required_error(ctx, RaiseObjection)
         join = make_button(Text("Join"), "member join", poll.group_id)
-        raise permission_denied(
+        raise permission_denied_error(
             Text("Only members can object. You can add a comment."), _make_comment_button(poll), join
         )
     if not alternates.is_replaced_by_alternate(ctx.tx, poll, ctx.person.id):
-        raise permission_denied(
+        raise permission_denied_error(
             Text("You cannot vote on this poll, but you can add a comment."), _make_comment_button(poll)
         )
-    return ctx.membership.number
+    return ctx.membership.participant_number
 
 
 def _make_comment_button(poll: Poll) -> Button:
@@ -267,7 +281,7 @@ def _store_objection(
     number = earlier.number if earlier else short_ids.allocate_number(tx, poll.group_id, "objection")
     seq = audit.log_event(
         ctx,
-        REWORDED_AUDIT_KIND if earlier else "objection.raised",
+        OBJECTION_EDITED_AUDIT_KIND if earlier else "objection.raised",
         audit.AuditSubject(poll.group_id, f"O-{number}"),
         {"poll": poll.short_id, "kind": kind.value},
         actor=participant,
@@ -300,8 +314,10 @@ def _store_objection(
     else:
         outbox.enqueue_card_edits(tx, "poll card", poll.key, ctx.now)
     if kind is ObjectionKind.OBJECTION:
-        voting.postpone_for_objection(ctx, poll)
-    delivery_log.wake_participant_planners(tx, poll.group_id, {poll.proposer_number} - {participant}, ctx.now)
+        voting.postpone_deadline_for_objection(ctx, poll)
+    delivery_log.schedule_participant_notification_planning(
+        tx, poll.group_id, {poll.proposer_number} - {participant}, ctx.now
+    )
     return key
 
 
@@ -315,7 +331,7 @@ def _get_stakeholder(ctx: CommandContext[UnitOfWork], poll: Poll) -> str:
 def _get_responder_name(ctx: CommandContext[UnitOfWork], poll: Poll, participant: int) -> str:
     """Return the proposer's name, or "" if the proposer has left or is the objector."""
     proposer = memberships.find_by_number(ctx.tx, poll.group_id, poll.proposer_number)
-    return proposer.name if proposer is not None and proposer.number != participant else ""
+    return proposer.name if proposer is not None and proposer.participant_number != participant else ""
 
 
 def sync_objection_with_vote(ctx: CommandContext[UnitOfWork], event: VoteChanged) -> LazyText | None:
@@ -324,7 +340,7 @@ def sync_objection_with_vote(ctx: CommandContext[UnitOfWork], event: VoteChanged
     Returns:
         A notice for the voter, or None if there is nothing to tell them.
     """
-    poll, participant, reason = event.poll, event.participant, event.new_objection_reason
+    poll, participant, reason = event.poll, event.participant_number, event.new_objection_reason
     objection = objections.find_by_author(ctx.tx, poll.id, participant, ObjectionKind.OBJECTION)
     if reason is None:
         if (
@@ -339,7 +355,7 @@ def sync_objection_with_vote(ctx: CommandContext[UnitOfWork], event: VoteChanged
     if objection is not None and objection.state == ObjectionStatus.OVERRULED:
         return Text(
             "{name} overruled your objection, so it does not block.",
-            name=phrases.name_or_erased(objection.ruled_by_name),
+            name=phrases.format_name_or_placeholder(objection.ruled_by_name),
         )
     if objection is not None and objection.state in UNRESOLVED_STATUSES and objection.text == reason:
         return None
@@ -360,7 +376,9 @@ def sync_objection_with_vote(ctx: CommandContext[UnitOfWork], event: VoteChanged
 
 def _notify(ctx: CommandContext[UnitOfWork], objection: Objection, participant: int, actor: int) -> None:
     """Notify a participant, unless they are the actor."""
-    delivery_log.wake_participant_planners(ctx.tx, objection.group_id, {participant} - {actor}, ctx.now)
+    delivery_log.schedule_participant_notification_planning(
+        ctx.tx, objection.group_id, {participant} - {actor}, ctx.now
+    )
 
 
 def support_objection(ctx: CommandContext[UnitOfWork], command: SupportObjection) -> Reply:
@@ -368,7 +386,7 @@ def support_objection(ctx: CommandContext[UnitOfWork], command: SupportObjection
     objection = command.objection
     permissions.require_can_support(ctx, objection)
     audit.log_event(ctx, "objection.supported", objection)
-    objections.set_support(ctx.tx, objection.id, ctx.membership.number)
+    objections.set_support(ctx.tx, objection.id, ctx.membership.participant_number)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
     return Reply.from_text(Text("You support this objection."))
 
@@ -378,7 +396,7 @@ def respond_to_objection(ctx: CommandContext[UnitOfWork], command: RespondToObje
 
     The response to a comment from a mailing list is also sent to that list.
     """
-    objection, actor, resolution = command.objection, ctx.membership.number, command.resolution
+    objection, actor, resolution = command.objection, ctx.membership.participant_number, command.resolution
     permissions.require_can_respond(ctx, objection)
     if objection.state != ObjectionStatus.OPEN and not command.others:
         require_change((objection.response, objection.resolution), (command.text, resolution))
@@ -448,45 +466,57 @@ def maintain_objection(ctx: CommandContext[UnitOfWork], command: MaintainObjecti
 
 def overrule_objection(ctx: CommandContext[UnitOfWork], command: OverruleObjection) -> Reply:
     """Overrule an objection as a neutral facilitator, and notify its author of the reason."""
-    objection, actor = command.objection, ctx.membership.number
+    objection, actor = command.objection, ctx.membership.participant_number
     permissions.require_can_overrule(ctx, objection)
     seq = audit.log_event(ctx, "objection.overruled", objection, ruling=command.text)
     objections.overrule_objection(ctx.tx, objection.id, actor, seq)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
     _notify(ctx, objection, lookup.find_author_participant_number(ctx, objection), actor)
     confirmation = Text(
-        "Overruled. {name} is told, with your reason.", name=phrases.name_or_erased(objection.author_name)
+        "Overruled. {name} is told, with your reason.",
+        name=phrases.format_name_or_placeholder(objection.author_name),
     )
     undo = _make_restore_buttons(ctx, OverruleObjection, objection)
     return Reply(
         (
             Paragraph(confirmation),
             *render_undoable_change(
-                Text("Objection:"), phrases.text_or_erased(objection.text), command.text, undo
+                Text("Objection:"),
+                phrases.format_text_or_erased_placeholder(objection.text),
+                command.text,
+                undo,
             ),
         )
     )
 
 
-def escalate_comment(ctx: CommandContext[UnitOfWork], command: EscalateComment) -> Reply:
-    """Turn a non-voter's comment into a blocking objection in their name."""
+def escalate_comment_to_objection(
+    ctx: CommandContext[UnitOfWork], command: EscalateCommentToObjection
+) -> Reply:
+    """Turn a non-voter's comment into a blocking objection in their name.
+
+    Its author is notified, and the deadline of an open poll may be extended.
+    """
     objection = command.objection
-    permissions.require_can_escalate(ctx, objection)
+    permissions.require_can_escalate_comment(ctx, objection)
     audit.log_event(ctx, "objection.escalated", objection)
-    objections.treat_as_objection(ctx.tx, objection.id)
+    objections.convert_comment_to_objection(ctx.tx, objection.id)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
     poll = polls.find_in_any_group(ctx.tx, objection.poll_key)
     if poll is not None and poll.state == "open":
-        voting.postpone_for_objection(ctx, poll)
-    _notify(ctx, objection, objection.author_number, ctx.membership.number)
+        voting.postpone_deadline_for_objection(ctx, poll)
+    _notify(ctx, objection, objection.author_number, ctx.membership.participant_number)
     return Reply.from_text(
-        Text("This is an objection of {name} now.", name=phrases.name_or_erased(objection.author_name))
+        Text(
+            "This is an objection of {name} now.",
+            name=phrases.format_name_or_placeholder(objection.author_name),
+        )
     )
 
 
 def withdraw_objection(ctx: CommandContext[UnitOfWork], command: WithdrawObjection) -> Reply:
     """Withdraw the caller's own objection and its objecting vote, or their support for someone else's."""
-    objection, participant = command.objection, guests.find_caller_participant(ctx)
+    objection, participant = command.objection, guests.find_caller_participant_number(ctx)
     permissions.require_can_withdraw(ctx, objection)
     if permissions.is_author(ctx, objection):
         _settle_objection(ctx, objection, "objection.withdrawn", ObjectionStatus.WITHDRAWN)
@@ -503,14 +533,14 @@ def withdraw_objection(ctx: CommandContext[UnitOfWork], command: WithdrawObjecti
     audit.log_event(ctx, "objection.support_withdrawn", objection, actor=participant)
     objections.set_support(ctx.tx, objection.id, participant, is_withdrawn=True)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
-    undo = make_inverse_command_buttons(
+    undo = make_undo_buttons_for_inverse_command(
         SupportObjection.path,
         *cards.make_objection_button(objection, Text("Undo"), SupportObjection.path).values,
     )
     return Reply(
         render_undoable_change(
             Text("You no longer support this objection."),
-            phrases.text_or_erased(objection.text),
+            phrases.format_text_or_erased_placeholder(objection.text),
             buttons=undo,
         )
     )
@@ -531,7 +561,7 @@ def _make_restore_buttons(
     )
 
 
-def restore_objection(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]) -> Reply:
+def undo_objection_settlement(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]) -> Reply:
     """Undo the resolution, withdrawal or overruling of an objection.
 
     If its author restores it, it becomes their vote again. Restoring it shortly before the poll closes
@@ -557,39 +587,45 @@ def restore_objection(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, A
     )
     if undo_data["by_author"] and is_objection and poll.state == "open":
         if alternates.is_replaced_by_alternate(tx, poll, ctx.person.id):
-            poll = voting.reclaim_own_vote(ctx, poll)
+            poll = voting.reclaim_vote_from_alternate(ctx, poll)
         anonymous.require_no_anonymous_objection(
             ctx, poll, _get_author_number(ctx, poll, ObjectionKind.OBJECTION)
         )
         if voting.is_objection_a_vote(poll):
-            voting.cast_objection(ctx, poll, objection.text)
+            voting.cast_objection_vote(ctx, poll, objection.text)
     if not undo_data["by_author"] and voting.is_objection_a_vote(poll):
         voter = polls.find_voter(tx, poll.id, objection.author_number)
         if voter is not None and voter.choice not in (None, "", "object"):
             raise undo_conflict_error()  # The author has since cast a different vote.
-    actor = objection.author_number if undo_data["by_author"] else ctx.membership.number
+    actor = objection.author_number if undo_data["by_author"] else ctx.membership.participant_number
     seq = audit.log_event(ctx, "objection.restored", objection, actor=actor)
     objections.restore_status(tx, objection.id, ObjectionStatus(undo_data["state"]))
     if is_objection and poll.state == "open":
-        voting.postpone_for_objection(ctx, poll)
+        voting.postpone_deadline_for_objection(ctx, poll)
     outbox.refresh_cards(tx, "poll card", objection.poll_key)
     if not undo_data["by_author"] and not objection.is_anonymous:
         change_notices.add_change_notice(
             ctx,
             seq,
             objection.text,
-            notifications.list_person_ids(tx, objection.group_id, [objection.author_number]),
+            notifications.list_person_ids_for_participants(tx, objection.group_id, [objection.author_number]),
         )
-    return Reply.from_text(Text("It stands again: {text}", text=phrases.text_or_erased(objection.text)))
+    return Reply.from_text(
+        Text("It stands again: {text}", text=phrases.format_text_or_erased_placeholder(objection.text))
+    )
 
 
 def void_ineligible_members_objections(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
     """Withdraw the objections and support of removed members who were never entitled to join."""
-    for participant in event.participants if event.were_never_eligible else ():
+    for participant in event.participant_numbers if event.were_never_eligible else ():
         for objection in objections.list_unresolved_for_participant(ctx.tx, ctx.group.id, participant):
             if objection.author_number == participant:
                 _settle_objection(
-                    ctx, objection, "objection.voided", ObjectionStatus.WITHDRAWN, actor=ctx.membership.number
+                    ctx,
+                    objection,
+                    "objection.voided",
+                    ObjectionStatus.WITHDRAWN,
+                    actor=ctx.membership.participant_number,
                 )
             else:
                 objections.set_support(ctx.tx, objection.id, participant, is_withdrawn=True)
@@ -609,10 +645,12 @@ def _settle_objection(
     objections.set_status(ctx.tx, objection.id, status)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
     # The author may need to be reminded to vote again.
-    delivery_log.wake_participant_planners(ctx.tx, objection.group_id, [objection.author_number], ctx.now)
+    delivery_log.schedule_participant_notification_planning(
+        ctx.tx, objection.group_id, [objection.author_number], ctx.now
+    )
     for supporter in objections.list_supporters(ctx.tx, objection.poll_id):
         if supporter.objection_id == objection.id and not supporter.is_withdrawn:
-            _notify(ctx, objection, supporter.participant, objection.author_number)
+            _notify(ctx, objection, supporter.participant_number, objection.author_number)
 
 
 # Forms, and the bare command
@@ -637,7 +675,7 @@ def customize_objection_form(
         filled = form.with_initial_values({"text": earlier.text}) if earlier else form
         return comments.make_comment_form(ctx, poll, filled, earlier)
     title = Text("Object to one part") if poll.item_count else Text("Object to {poll}", poll=poll.short_id)
-    attributions = anonymous.list_attribution_choices(ctx, poll) if earlier is None else ()
+    attributions = anonymous.list_author_attribution_choices(ctx, poll) if earlier is None else ()
     is_shown = {"part": poll.item_count > 0, "shown": bool(attributions)}
     fields = [field for field in form.fields if is_shown.get(field.name, True)]
     fields = [replace(field, choices=attributions) if field.name == "shown" else field for field in fields]
@@ -671,10 +709,12 @@ def customize_response_form(
     form = replace(form, fields=tuple(field for field in form.fields if field.name != "others"))
     if objection is None:
         return form
-    return replace(form, title=Text("Answer {name}", name=phrases.name_or_erased(objection.author_name)))
+    return replace(
+        form, title=Text("Answer {name}", name=phrases.format_name_or_placeholder(objection.author_name))
+    )
 
 
-def show_open_proposals(ctx: CommandContext[UnitOfWork]) -> Reply | None:
+def show_proposals_to_object_to(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     """Reply to a bare `/object` with a menu of the caller's open polls, or None for an unknown caller."""
     if ctx.person.id is None:
         return None

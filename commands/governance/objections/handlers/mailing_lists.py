@@ -14,7 +14,7 @@ from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.interactions import Reply
 from commands.governance.objections import permissions
-from commands.governance.objections.commands import MAX_OBJECTION_LENGTH, ConfirmComment, ObjectionKind
+from commands.governance.objections.commands import MAX_OBJECTION_LENGTH, ConfirmEmailedComment, ObjectionKind
 from commands.governance.objections.handlers import comments
 from commands.polls.api.voting import MailingListCommentReceived, guests
 from storage import audit
@@ -36,10 +36,10 @@ def add_emailed_comment(ctx: CommandContext[UnitOfWork], event: MailingListComme
     Raises:
         CommandError: The poll or the group does not accept the comment, or a quota is exhausted.
     """
-    tx, poll, text = ctx.tx, event.poll, guests.disable_guest_links(ctx, event.text)
+    tx, poll, text = ctx.tx, event.poll, guests.disable_links_if_guest(ctx, event.text)
     permissions.require_open_for_comments(ctx, poll)
-    guests.require_not_removed(ctx)
-    participant = guests.find_caller_participant(ctx)
+    guests.require_caller_not_removed(ctx)
+    participant = guests.find_caller_participant_number(ctx)
     earlier = objections.find_latest_unconfirmed(tx, poll.id, participant) if participant else None
     combined = f"{earlier.text}\n{text}" if earlier and earlier.state == ObjectionStatus.OPEN else ""
     facts = {"poll": poll.short_id, "kind": ObjectionKind.COMMENT.value}
@@ -51,8 +51,8 @@ def add_emailed_comment(ctx: CommandContext[UnitOfWork], event: MailingListComme
     else:
         # The sender is unverified, so their role must not raise the quota.
         as_guest = replace(ctx, membership_or_none=None)
-        comments.require_comment_capacity(as_guest, poll, unconfirmed=True)
-        participant = guests.ensure_participant(ctx)
+        comments.require_below_unanswered_comment_limit(as_guest, poll, unconfirmed=True)
+        participant = guests.get_or_create_participant_number(ctx)
         number = short_ids.allocate_number(tx, poll.group_id, "objection")
         seq = audit.log_event(
             ctx,
@@ -78,13 +78,15 @@ def add_emailed_comment(ctx: CommandContext[UnitOfWork], event: MailingListComme
         )
         tx.add(row)
     outbox.refresh_cards(tx, "poll card", poll.key)
-    delivery_log.wake_participant_planners(tx, poll.group_id, {poll.proposer_number}, ctx.now)
+    delivery_log.schedule_participant_notification_planning(
+        tx, poll.group_id, {poll.proposer_number}, ctx.now
+    )
 
 
-def confirm_comment(ctx: CommandContext[UnitOfWork], command: ConfirmComment) -> Reply:
+def confirm_emailed_comment(ctx: CommandContext[UnitOfWork], command: ConfirmEmailedComment) -> Reply:
     """Confirm that an emailed comment is the caller's, unless it has grown since they read it."""
     comment = command.objection
-    permissions.require_can_confirm(ctx, comment)
+    permissions.require_can_confirm_emailed_comment(ctx, comment)
     if command.seen not in ("", str(comment.text_seq)):
         raise CommandError(Text("More was added to it since. Please read it again."))
     audit.log_event(ctx, "objection.confirmed", comment, actor=comment.author_number)

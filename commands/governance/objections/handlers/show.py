@@ -21,13 +21,15 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 
-def get_objection_details(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
+def render_objections_for_poll_details(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
     """Return the objections and comments for a poll's details, each with the caller's buttons.
 
     Open ones come first, then the newest. In a chat, a menu leads to those that are not shown.
+    It also has the changes since an earlier public comment period and, on the web, the section for writing
+    a comment.
     """
     if poll.is_open_call:
-        return comments.get_comment_details(ctx, poll, has_form=_has_comment_form(ctx, poll))
+        return comments.render_comments_for_poll_details(ctx, poll, has_form=_has_comment_form(ctx, poll))
     return _get_details_with_changes(ctx, poll) if poll.previous_poll_id else _get_standard_details(ctx, poll)
 
 
@@ -43,7 +45,9 @@ def _get_standard_details(ctx: CommandContext[UnitOfWork], poll: Poll) -> Relate
     raised = list_objections_and_comments(ctx.tx, poll)
     if ctx.is_web_page_request:  # On the web, each item lists its own objections.
         raised = [objection for objection in raised if objection.poll_id == poll.id]
-    comment_form = public_comments.render_comment_form(poll) if _has_comment_form(ctx, poll) else ()
+    comment_form = (
+        public_comments.render_write_comment_heading_and_button(poll) if _has_comment_form(ctx, poll) else ()
+    )
     if not raised:
         return RelatedDetails(comment_form)
     supporters = objections.list_supporters(ctx.tx, poll.id)
@@ -106,7 +110,9 @@ def _render_with_buttons(
         if supporter.objection_id == objection.id and not supporter.is_withdrawn
     ]
     buttons = list(available_buttons.list_objection_buttons(ctx, objection))
-    is_own = ctx.membership_or_none is not None and ctx.membership.number == objection.author_number
+    is_own = (
+        ctx.membership_or_none is not None and ctx.membership.participant_number == objection.author_number
+    )
     if is_standalone and is_own and buttons and objection.poll_state == "open":
         buttons.append(cards.make_edit_objection_button(objection))
     return cards.render_objection(objection, names, buttons, show_item_number=show_item_number)

@@ -10,7 +10,12 @@ from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, Select, ma
 from bot.framework.buttons import VOTE_PATH
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Plural, StakeholderName, Text, join_and, verbatim_text
-from bot.rendering.phrases import join_lines, name_or_erased, text_or_erased, with_label
+from bot.rendering.phrases import (
+    format_name_or_placeholder,
+    format_text_or_erased_placeholder,
+    join_lines,
+    with_label,
+)
 from commands.governance.objections.commands import ObjectionKind, ResponseDisposition
 from commands.polls.api.voting import format_objection_author, make_poll_button
 from storage.objections.objections import Objection, ObjectionStatus
@@ -48,7 +53,7 @@ def make_edit_objection_button(objection: Objection) -> Button:
     return _make_poll_button(objection, Text("Edit"), "objection raise", kind=objection.kind)
 
 
-def make_resolution_buttons(objection: Objection) -> tuple[Button, ...]:
+def make_resolve_or_maintain_buttons(objection: Objection) -> tuple[Button, ...]:
     """Return the buttons with which an author resolves or maintains an objection after a response."""
     resolve_button = make_objection_button(objection, Text("Yes, resolved"), "objection accept")
     return resolve_button, make_objection_button(objection, Text("No, keep it"), "objection keep")
@@ -82,15 +87,23 @@ def render_objection(
     """
     texts = [_format_statement(objection, objection.poll_item_number if show_item_number else "")]
     if objection.remedy:
-        texts.append(_format_remedy(text_or_erased(objection.remedy), objection.poll_item_number))
+        texts.append(
+            _format_remedy(format_text_or_erased_placeholder(objection.remedy), objection.poll_item_number)
+        )
     if supporters:
         texts.append(Text("Supported by {names}.", names=join_and(*supporters)))
     if objection.response_seq:
-        name, reply = name_or_erased(objection.responder_name), text_or_erased(objection.response)
+        name, reply = (
+            format_name_or_placeholder(objection.responder_name),
+            format_text_or_erased_placeholder(objection.response),
+        )
         texts.append(Text("Answer from {name}: {reply}", name=name, reply=reply))
     match ObjectionStatus(objection.state):
         case ObjectionStatus.OVERRULED:
-            name, ruling = name_or_erased(objection.ruled_by_name), text_or_erased(objection.ruling)
+            name, ruling = (
+                format_name_or_placeholder(objection.ruled_by_name),
+                format_text_or_erased_placeholder(objection.ruling),
+            )
             texts.append(Text("Overruled by {name}: {why}", name=name, why=ruling))
         case ObjectionStatus.RESOLVED:
             texts.append(Text("Resolved."))
@@ -113,7 +126,7 @@ def _format_statement(objection: Objection, item_number: str) -> LazyText:
     name, stakeholder, reason = (
         Bold(format_objection_author(objection)),
         objection.stakeholder,
-        text_or_erased(objection.text),
+        format_text_or_erased_placeholder(objection.text),
     )
     if objection.kind == ObjectionKind.COMMENT:
         return Text("{who} comments: {reason}", who=name, reason=reason)
@@ -124,11 +137,16 @@ def _format_statement(objection: Objection, item_number: str) -> LazyText:
     return Text("{who} ({seat}): {reason}", who=name, seat=StakeholderName(stakeholder), reason=reason)
 
 
-def render_quoted_response(objection: Objection) -> tuple[Block, ...]:
+def render_comment_with_response(objection: Objection) -> tuple[Block, ...]:
     """Render a comment followed by its response, for a mailing list."""
-    name, reply = name_or_erased(objection.responder_name), text_or_erased(objection.response)
+    name, reply = (
+        format_name_or_placeholder(objection.responder_name),
+        format_text_or_erased_placeholder(objection.response),
+    )
     wrote = Text(
-        "{who} wrote: {reason}", who=format_objection_author(objection), reason=text_or_erased(objection.text)
+        "{who} wrote: {reason}",
+        who=format_objection_author(objection),
+        reason=format_text_or_erased_placeholder(objection.text),
     )
     return Paragraph(wrote), Paragraph(Text("Answer from {name}: {reply}", name=name, reply=reply))
 
@@ -146,10 +164,12 @@ def format_objection_label(objection: Objection) -> LazyText:
             "{part}, {who}: {reason}",
             part=item_number,
             who=format_objection_author(objection),
-            reason=text_or_erased(objection.text),
+            reason=format_text_or_erased_placeholder(objection.text),
         )
     return Text(
-        "{who}: {reason}", who=format_objection_author(objection), reason=text_or_erased(objection.text)
+        "{who}: {reason}",
+        who=format_objection_author(objection),
+        reason=format_text_or_erased_placeholder(objection.text),
     )
 
 
@@ -218,14 +238,18 @@ def render_resolution_confirmation(objection: Objection, buttons: tuple[Button, 
     """Render the confirmation that an objection is resolved, with any vote and undo buttons."""
     can_vote = any(offered.path == VOTE_PATH for offered in buttons)
     prompt = Text("Resolved. Thank you. Do you agree now?") if can_vote else Text("Resolved. Thank you.")
-    return Paragraph(prompt), Paragraph(text_or_erased(objection.text)), *_render_button_row(buttons)
+    return (
+        Paragraph(prompt),
+        Paragraph(format_text_or_erased_placeholder(objection.text)),
+        *_render_button_row(buttons),
+    )
 
 
 def render_withdrawal_confirmation(objection: Objection, buttons: tuple[Button, ...]) -> tuple[Block, ...]:
     """Render the confirmation that an objection is withdrawn, with any vote and undo buttons."""
     return (
         Paragraph(Text("Withdrawn.")),
-        Paragraph(text_or_erased(objection.text)),
+        Paragraph(format_text_or_erased_placeholder(objection.text)),
         *_render_button_row(buttons),
     )
 
@@ -253,7 +277,7 @@ def _make_details_button(objection: Objection) -> Button:
     return _make_poll_button(objection, Text("Details"), "poll show")
 
 
-def render_grouped_response_request(parent: Poll, count: int) -> InboxItem:
+def render_multipart_poll_response_request(parent: Poll, count: int) -> InboxItem:
     """Render a single inbox item for several unanswered objections to the items of one poll."""
     text = Plural("{n} objection waits for an answer:", "{n} objections wait for an answer:", n=count)
     show = make_poll_button(parent, Text("Show objections"), "poll show", part="objections")
@@ -276,39 +300,47 @@ def render_response_request(objection: Objection) -> InboxItem:
         text = Text("{who} still objects to “{proposal}”", who=name, proposal=proposal)
     answer = make_objection_button(objection, Text("Answer"), "objection answer")
     return _make_inbox_item(
-        objection, join_lines(text, text_or_erased(objection.text)), answer, _make_details_button(objection)
+        objection,
+        join_lines(text, format_text_or_erased_placeholder(objection.text)),
+        answer,
+        _make_details_button(objection),
     )
 
 
-def render_emailed_comment_request(comment: Objection, *, can_escalate: bool) -> InboxItem:
+def render_emailed_comment_response_request(comment: Objection, *, can_escalate: bool) -> InboxItem:
     """Render the inbox item that asks for a response to a comment from a mailing list.
 
     The poll's outcome cannot be determined until the comment has a response.
     """
     list_name = MessageRef.parse(comment.mailing_list_post).channel.channel.partition("@")[0]
     label = Text("{who}, on {list}:", who=format_objection_author(comment), list=list_name)
-    text = join_lines(with_label(label, text_or_erased(comment.text)), verbatim_text(comment.question))
+    text = join_lines(
+        with_label(label, format_text_or_erased_placeholder(comment.text)), verbatim_text(comment.question)
+    )
     escalate = make_objection_button(comment, Text("Treat as objection"), "objection treat")
     answer = make_objection_button(comment, Text("Answer"), "objection answer")
     return _make_inbox_item(comment, text, answer, *((escalate,) if can_escalate else ()))
 
 
-def render_resolution_request(objection: Objection) -> InboxItem:
+def render_resolve_or_maintain_prompt(objection: Objection) -> InboxItem:
     """Render the inbox item that asks an author whether the response resolves their objection."""
-    label = Text("{name} answered your objection:", name=name_or_erased(objection.responder_name))
+    label = Text("{name} answered your objection:", name=format_name_or_placeholder(objection.responder_name))
     if objection.kind == ObjectionKind.COMMENT:
-        label = Text("{name} answered your comment:", name=name_or_erased(objection.responder_name))
+        label = Text(
+            "{name} answered your comment:", name=format_name_or_placeholder(objection.responder_name)
+        )
     if objection.is_unconfirmed:
         label = Text(
-            "{name} answered what came by e-mail in your name:", name=name_or_erased(objection.responder_name)
+            "{name} answered what came by e-mail in your name:",
+            name=format_name_or_placeholder(objection.responder_name),
         )
     prompt = Text("The proposal stays as it is. Does this resolve it?")
     if objection.resolution == ResponseDisposition.CHANGES:
         prompt = Text("The proposal changes. Does this resolve it?")
     return _make_inbox_item(
         objection,
-        join_lines(with_label(label, text_or_erased(objection.response)), prompt),
-        *make_resolution_buttons(objection),
+        join_lines(with_label(label, format_text_or_erased_placeholder(objection.response)), prompt),
+        *make_resolve_or_maintain_buttons(objection),
     )
 
 
@@ -323,16 +355,22 @@ def render_promised_edit_reminder(objection: Objection) -> InboxItem:
 
 def render_overruled_notice(objection: Objection) -> InboxItem:
     """Render the inbox item that tells an author that their objection was overruled, and why."""
-    label = Text("{name} overruled your objection:", name=name_or_erased(objection.ruled_by_name))
+    label = Text("{name} overruled your objection:", name=format_name_or_placeholder(objection.ruled_by_name))
     return _make_inbox_item(
-        objection, with_label(label, text_or_erased(objection.ruling)), _make_details_button(objection)
+        objection,
+        with_label(label, format_text_or_erased_placeholder(objection.ruling)),
+        _make_details_button(objection),
     )
 
 
-def render_supporter_notice(objection: Objection) -> InboxItem:
+def render_objection_ended_notice_for_supporter(objection: Objection) -> InboxItem:
     """Render the inbox item that tells a supporter that an objection has ended, so they can raise their own."""
     label = Bold(Text("{name} no longer objects.", name=format_objection_author(objection)))
-    text = Text("{word} You supported this: {reason}", word=label, reason=text_or_erased(objection.text))
+    text = Text(
+        "{word} You supported this: {reason}",
+        word=label,
+        reason=format_text_or_erased_placeholder(objection.text),
+    )
     return _make_inbox_item(
         objection,
         text,
@@ -341,7 +379,7 @@ def render_supporter_notice(objection: Objection) -> InboxItem:
     )
 
 
-def format_unanswered_authors(question: str, names: Sequence[LazyText]) -> LazyText:
+def format_authors_awaiting_response(question: str, names: Sequence[LazyText]) -> LazyText:
     """Format a line that names the authors of a proposal's unanswered objections."""
     return Plural(
         "{names} waits for an answer to an objection: {question}",
@@ -365,13 +403,16 @@ def format_objection_minutes_line(objection: Objection) -> LazyText:
     return Text(
         "{name} objects: {reason}",
         name=format_objection_author(objection),
-        reason=text_or_erased(objection.text),
+        reason=format_text_or_erased_placeholder(objection.text),
     )
 
 
 def format_response_minutes_line(objection: Objection) -> LazyText:
     """Format the line in the minutes for a response to an objection."""
-    name, reply = name_or_erased(objection.responder_name), text_or_erased(objection.response)
+    name, reply = (
+        format_name_or_placeholder(objection.responder_name),
+        format_text_or_erased_placeholder(objection.response),
+    )
     return Text("{name} answered an objection: {reply}", name=name, reply=reply)
 
 
@@ -384,6 +425,6 @@ def format_overruling_minutes_line(objection: Objection) -> LazyText:
     """Format the line in the minutes for an overruled objection."""
     return Text(
         "Overruled by {name}: {why}",
-        name=name_or_erased(objection.ruled_by_name),
-        why=text_or_erased(objection.ruling),
+        name=format_name_or_placeholder(objection.ruled_by_name),
+        why=format_text_or_erased_placeholder(objection.ruling),
     )

@@ -11,23 +11,29 @@ from bot.blocks import Block, Button, ButtonRow, Divider, Heading, ListItem, Pag
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Link, Plural, Text, verbatim_text
 from bot.models.members import Group
-from bot.rendering.phrases import join_lines, name_or_erased, text_or_erased, with_badge, with_label
-from commands.governance.objections.commands import CommentOpinion, ObjectionKind, ResponseDisposition
-from commands.governance.objections.views.cards import make_resolution_buttons
+from bot.rendering.phrases import (
+    format_name_or_placeholder,
+    format_text_or_erased_placeholder,
+    join_lines,
+    with_badge,
+    with_label,
+)
+from commands.governance.objections.commands import CommentOpinionChoice, ObjectionKind, ResponseDisposition
+from commands.governance.objections.views.cards import make_resolve_or_maintain_buttons
 from commands.polls.api.voting import format_objection_author, make_consensus_call_button, make_poll_button
 from storage.objections.comments import HiddenComments, PollWithUnansweredComments
 from storage.objections.objections import Objection, ObjectionStatus
 from storage.polls.polls import Poll
 
 OPINION_LABELS = {
-    CommentOpinion.GOOD: Text("Good as it is"),
-    CommentOpinion.CHANGES: Text("Good with changes"),
-    CommentOpinion.NOT_GOOD: Text("Not good"),
+    CommentOpinionChoice.GOOD: Text("Good as it is"),
+    CommentOpinionChoice.CHANGES: Text("Good with changes"),
+    CommentOpinionChoice.NOT_GOOD: Text("Not good"),
 }
 
 
-def render_comment_form(poll: Poll) -> tuple[Block, ...]:
-    """Render the section of a poll's page in which anyone, even a visitor, can write a comment."""
+def render_write_comment_heading_and_button(poll: Poll) -> tuple[Block, ...]:
+    """Render the "Write a comment" heading of a poll's page and the button for the comment form."""
     return Heading(Text("Write a comment"), PageArea.FORM), ButtonRow((make_comment_button(poll),)), Divider()
 
 
@@ -40,7 +46,10 @@ def render_comment(comment: Objection, buttons: Iterable[Button]) -> tuple[Block
     """Render a comment with its buttons and its response, unless the response is being withheld."""
     texts = [format_comment(comment)]
     if comment.response_seq and comment.state != ObjectionStatus.RESPONSE_WITHHELD:
-        name, reply = name_or_erased(comment.responder_name), text_or_erased(comment.response)
+        name, reply = (
+            format_name_or_placeholder(comment.responder_name),
+            format_text_or_erased_placeholder(comment.response),
+        )
         texts.append(Text("Answer from {name}: {reply}", name=name, reply=reply))
     if comment.state == ObjectionStatus.RESOLVED:
         texts.append(Text("Resolved."))
@@ -57,16 +66,19 @@ def format_comment(comment: Objection) -> LazyText:
         organization = with_badge(comment.organization, Text("not confirmed"))
         name = Text("{name}, {organisation}", name=name, organisation=organization)
     if comment.opinion:
-        opinion = OPINION_LABELS[CommentOpinion(comment.opinion)]
+        opinion = OPINION_LABELS[CommentOpinionChoice(comment.opinion)]
         return Text(
-            "{name} ({opinion}): {reason}", name=name, opinion=opinion, reason=text_or_erased(comment.text)
+            "{name} ({opinion}): {reason}",
+            name=name,
+            opinion=opinion,
+            reason=format_text_or_erased_placeholder(comment.text),
         )
-    return Text("{name}: {reason}", name=name, reason=text_or_erased(comment.text))
+    return Text("{name}: {reason}", name=name, reason=format_text_or_erased_placeholder(comment.text))
 
 
 def format_comment_label(comment: Objection) -> LazyText:
     """Format a comment's id and text as a menu label."""
-    return Text("{id} {text}", id=comment.short_id, text=text_or_erased(comment.text))
+    return Text("{id} {text}", id=comment.short_id, text=format_text_or_erased_placeholder(comment.text))
 
 
 def render_hidden_comment(comment: Objection) -> Paragraph:
@@ -74,21 +86,21 @@ def render_hidden_comment(comment: Objection) -> Paragraph:
     return Paragraph(
         Text(
             "Hidden by {name}: {why}",
-            name=name_or_erased(comment.ruled_by_name),
-            why=text_or_erased(comment.ruling),
+            name=format_name_or_placeholder(comment.ruled_by_name),
+            why=format_text_or_erased_placeholder(comment.ruling),
         )
     )
 
 
-def render_hidden_counts(batches: Iterable[HiddenComments]) -> Iterable[Block]:
+def render_hidden_comment_counts(batches: Iterable[HiddenComments]) -> Iterable[Block]:
     """Yield a paragraph for each batch of hidden comments, with its size, moderator and reason."""
     for batch in batches:
         text = Plural(
             "{n} comment is hidden, by {name}: {why}",
             "{n} comments are hidden, by {name}: {why}",
             n=batch.comment_count,
-            name=name_or_erased(batch.hidden_by_name),
-            why=text_or_erased(batch.reason),
+            name=format_name_or_placeholder(batch.hidden_by_name),
+            why=format_text_or_erased_placeholder(batch.reason),
         )
         yield Paragraph(text)
 
@@ -102,12 +114,12 @@ def render_more_comments_link(group: Group, poll: Poll, page: int, *, is_page: b
     return Paragraph(Text("{link}", link=Link(Text("More comments"), target)))
 
 
-DISPOSITION_TITLE = Text("We asked, you said, we did")
+COMMENT_DISPOSITION_PAGE_TITLE = Text("We asked, you said, we did")
 
 
 def render_disposition_link(group: Group, poll: Poll, page: int = 1, *, is_page: bool) -> Block:
     """Render the way to a page of the disposition of comments: a link on the web, or a button in a chat."""
-    label = Text("More comments") if page > 1 else DISPOSITION_TITLE
+    label = Text("More comments") if page > 1 else COMMENT_DISPOSITION_PAGE_TITLE
     if not is_page:
         return ButtonRow((make_poll_button(poll, label, "objection table", sheet=str(page)),))
     query = urlencode({"poll": poll.short_id, **({"sheet": page} if page > 1 else {})})
@@ -128,7 +140,7 @@ def make_disposition_row(comment: Objection) -> tuple[LazyText, LazyText, LazyTe
         changes = comment.resolution == ResponseDisposition.CHANGES
         disposition = with_label(
             Text("The text changes.") if changes else Text("The text stays."),
-            text_or_erased(comment.response),
+            format_text_or_erased_placeholder(comment.response),
         )
     return asked, format_comment(comment), disposition
 
@@ -162,26 +174,28 @@ def _make_respond_button(comment: Objection, label: Text) -> Button:
     return blocks.make_button(label, "objection answer", comment.group_id, objection=comment.key)
 
 
-def render_resolution_request(comment: Objection) -> InboxItem:
+def render_resolve_or_maintain_prompt(comment: Objection) -> InboxItem:
     """Render the inbox item that asks a commenter whether the response resolves their comment.
 
     It quotes the comment, which its author may have forgotten. It has no due date, so no reminders are sent.
     """
-    label = Text("{name} answered your comment:", name=name_or_erased(comment.responder_name))
+    label = Text("{name} answered your comment:", name=format_name_or_placeholder(comment.responder_name))
     prompt = Text("The text stays as it is. Does this resolve it?")
     if comment.resolution == ResponseDisposition.CHANGES:
         prompt = Text("The text changes. Does this resolve it?")
     wrote = Text(
-        "You wrote on “{question}”: {text}", question=comment.question, text=text_or_erased(comment.text)
+        "You wrote on “{question}”: {text}",
+        question=comment.question,
+        text=format_text_or_erased_placeholder(comment.text),
     )
-    text = join_lines(with_label(label, text_or_erased(comment.response)), prompt, wrote)
+    text = join_lines(with_label(label, format_text_or_erased_placeholder(comment.response)), prompt, wrote)
     push = Text("Your comment has an answer: {question}", question=comment.question)
     if comment.is_unconfirmed:
         text = join_lines(Text("This came by e-mail in your name. If it is not yours, withdraw it."), text)
     list_item = ListItem(comment.short_id, verbatim_text(comment.question), text, comment.closes_at)
     return InboxItem(
         text,
-        make_resolution_buttons(comment),
+        make_resolve_or_maintain_buttons(comment),
         mention_if_unreachable=True,
         entity_key_override=comment.key,
         push_notification_text=push,
@@ -208,6 +222,6 @@ def render_response_sent(
     return Paragraph(join_lines(*texts)), *((ButtonRow(buttons),) if buttons else ())
 
 
-def format_comments_hidden(count: int, reason: str) -> LazyText:
+def format_comments_hidden_confirmation(count: int, reason: str) -> LazyText:
     """Format the confirmation that comments were hidden, with the reason."""
     return Plural("{n} comment is hidden: “{why}”", "{n} comments are hidden: “{why}”", n=count, why=reason)

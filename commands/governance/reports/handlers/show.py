@@ -25,7 +25,7 @@ from bot.framework.signature import get_signature
 from bot.framework.summaries import SummaryContext, SummarySection
 from bot.i18n import Code, LazyText, Plural, ShortDay, Text
 from bot.models.interactions import Reply
-from bot.rendering.phrases import ensure_full_stop, join_lines, name_or_erased
+from bot.rendering.phrases import ensure_full_stop, format_name_or_placeholder, join_lines
 from commands.governance.reports import views
 from commands.governance.reports.commands import ShowReport, ShowStakeholderBalance, SubmitReport
 from commands.governance.reports.handlers import statistics
@@ -37,16 +37,16 @@ from storage.action_items import ActionItemView
 from storage.groups import groups
 from storage.session import UnitOfWork
 
-DEFAULT_BALANCE_PERIOD: Final = timedelta(days=91)
+DEFAULT_STAKEHOLDER_BALANCE_PERIOD: Final = timedelta(days=91)
 """The period that the stakeholder balance covers unless one is given."""
-MAX_ACTION_ITEM_LABELS: Final = 100
+MAX_ACTION_ITEM_LABELS_IN_FULL_REPORT: Final = 100
 """Maximum number of labels on the web page and in the text to copy."""
 LINES_PER_COPYABLE_BLOCK: Final = 30
 """Lines in each block of the text to copy."""
-MAX_COPIED_LINES: Final = 40
+MAX_COPYABLE_RESULT_LINES_IN_CHAT: Final = 40
 """Maximum number of decisions and consultations in the text to copy, in a chat."""
 MAX_PRIVILEGED_ACTS_IN_CHAT = 10
-MAX_SUBMISSIONS_READ: Final = 200
+MAX_SUBMITTED_REPORTS_SEARCHED: Final = 200
 """Number of recent submissions that are searched for the one on a given period."""
 
 
@@ -57,16 +57,20 @@ def show_report(ctx: CommandContext[UnitOfWork], command: ShowReport) -> Reply:
     """
     tx, group = ctx.tx, ctx.group
     period = get_reporting_period(ctx, command.period or str(to_local_date(ctx.now, group.timezone).year))
-    is_outside = ctx.is_outsider or command.plain  # Copied text is meant for people outside the group.
+    is_outside = (
+        ctx.sees_only_public_content or command.plain
+    )  # Copied text is meant for people outside the group.
     context = statistics.make_report_context(
         ctx.registry, tx, group, period, ctx.now, is_outside=is_outside, visible_from=ctx.visible_since
     )
     submissions = [
         load_report_submission(tx, group.id, row)
-        for row in reports.list_submitted_reports(tx, group.id, ctx.visible_since, MAX_SUBMISSIONS_READ)
+        for row in reports.list_submitted_reports(
+            tx, group.id, ctx.visible_since, MAX_SUBMITTED_REPORTS_SEARCHED
+        )
     ]
     submission = next((candidate for candidate in submissions if candidate.period == period), None)
-    numbers = Paragraph(join_lines(*statistics.list_summary_lines(context)))
+    numbers = Paragraph(join_lines(*statistics.list_key_figure_lines(context)))
     by_label, notes = (
         statistics.group_action_items_by_label(context),
         [*_list_footnotes(ctx, period, submission)],
@@ -76,12 +80,14 @@ def show_report(ctx: CommandContext[UnitOfWork], command: ShowReport) -> Reply:
         sections = (
             numbers,
             *answers,
-            *views.render_action_item_progress_by_label(by_label, context.until, MAX_ACTION_ITEM_LABELS),
+            *views.render_action_item_progress_by_label(
+                by_label, context.until, MAX_ACTION_ITEM_LABELS_IN_FULL_REPORT
+            ),
         )
         texts = [block.text for block in sections if isinstance(block, Paragraph)]
         lines = [*_list_result_lines(context)]
-        if not ctx.is_web_page_request and (more := len(lines[MAX_COPIED_LINES:])):
-            lines[MAX_COPIED_LINES:] = (Text("and {k} more", k=more),)
+        if not ctx.is_web_page_request and (more := len(lines[MAX_COPYABLE_RESULT_LINES_IN_CHAT:])):
+            lines[MAX_COPYABLE_RESULT_LINES_IN_CHAT:] = (Text("and {k} more", k=more),)
             notes.append(Text("To copy all, choose a shorter time, or open the report on the web."))
         copied = [views.format_report_title(group, period), *texts, *lines, *notes]
         pieces = (
@@ -131,8 +137,8 @@ def _render_privileged_acts(
             (
                 Text("{day}", day=ShortDay(act.created_at)),
                 ctx.registry.audit_texts[act.kind],
-                name_or_erased(names.get(act.actor_number, "")),
-                name_or_erased(names.get(int(act.subject[1:]), "")),
+                format_name_or_placeholder(names.get(act.actor_number, "")),
+                format_name_or_placeholder(names.get(int(act.subject[1:]), "")),
             )
             for act in shown
         ),
@@ -154,7 +160,7 @@ def _list_footnotes(
     if submission is not None:
         yield views.format_submitted_by(submission, timezone)
     if period.get_end(timezone) > ctx.now:
-        yield views.format_interim_note(ctx.now, timezone)
+        yield views.format_period_not_ended_note(ctx.now, timezone)
     created_at = groups.get_group_row(ctx.tx, ctx.group.id).created_at
     if ctx.visible_since > max(period.get_start(timezone), created_at):
         yield Text("This counts only what began since {day}.", day=ShortDay(ctx.visible_since, timezone))
@@ -162,14 +168,14 @@ def _list_footnotes(
 
 def _list_result_lines(context: SummaryContext[UnitOfWork]) -> Iterable[LazyText]:
     """Yield one line for each decision and each consultation."""
-    for item in statistics.list_section_items(context, SummarySection.IMPLEMENTATION):
+    for item in statistics.list_summary_items_in_section(context, SummarySection.IMPLEMENTATION):
         yield Text(
             "{id} {question} {result}",
             id=item.agenda_short_ids,
             question=ensure_full_stop(item.title),
             result=item.text,
         )
-    for consultation in statistics.list_consultations(context):
+    for consultation in statistics.list_public_comment_summaries(context):
         result = views.format_consultation_result(consultation)
         yield Text(
             "{id} {question} {result}",
@@ -183,15 +189,19 @@ def _render_page_sections(
     ctx: CommandContext[UnitOfWork], context: SummaryContext[UnitOfWork], by_label: list[list[ActionItemView]]
 ) -> Iterable[Block]:
     yield from views.render_decision_sections(
-        statistics.list_section_items(context, SummarySection.IMPLEMENTATION), context.since
+        statistics.list_summary_items_in_section(context, SummarySection.IMPLEMENTATION), context.since
     )
-    yield from views.render_consultation_table(ctx.group, statistics.list_consultations(context))
-    yield from views.render_action_item_progress_by_label(by_label, context.until, MAX_ACTION_ITEM_LABELS)
+    yield from views.render_consultation_table(ctx.group, statistics.list_public_comment_summaries(context))
+    yield from views.render_action_item_progress_by_label(
+        by_label, context.until, MAX_ACTION_ITEM_LABELS_IN_FULL_REPORT
+    )
     yield from views.render_labeled_action_items(by_label, context.until)
-    if not ctx.is_outsider and (shares := statistics.list_stakeholder_shares(context)):
+    if not ctx.sees_only_public_content and (
+        shares := statistics.list_activity_counts_by_stakeholder(context)
+    ):
         yield from (
             Heading(Text("Balance")),
-            views.render_balance_table(_list_stakeholder_names(ctx), shares),
+            views.render_stakeholder_balance_table(_list_stakeholder_names(ctx), shares),
         )
 
 
@@ -230,7 +240,7 @@ def _list_other_report_buttons(
 
 
 def _list_stakeholder_names(ctx: CommandContext[UnitOfWork]) -> list[str]:
-    return [stakeholder.name for stakeholder in groups.list_open_stakeholders(ctx.tx, ctx.group.id)]
+    return [stakeholder.name for stakeholder in groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id)]
 
 
 def show_stakeholder_balance(ctx: CommandContext[UnitOfWork], command: ShowStakeholderBalance) -> Reply:
@@ -238,7 +248,7 @@ def show_stakeholder_balance(ctx: CommandContext[UnitOfWork], command: ShowStake
     group = ctx.group
     period, title = (
         ReportingPeriod(
-            to_local_date(ctx.now - DEFAULT_BALANCE_PERIOD, group.timezone),
+            to_local_date(ctx.now - DEFAULT_STAKEHOLDER_BALANCE_PERIOD, group.timezone),
             to_local_date(ctx.now, group.timezone),
         ),
         Text("Last 3 months"),
@@ -246,7 +256,7 @@ def show_stakeholder_balance(ctx: CommandContext[UnitOfWork], command: ShowStake
     if command.period:
         period = get_reporting_period(ctx, command.period)
         title = Text("{title}", title=period.format_label(group.timezone))
-    shares = statistics.list_stakeholder_shares(
+    shares = statistics.list_activity_counts_by_stakeholder(
         statistics.make_report_context(ctx.registry, ctx.tx, group, period, ctx.now, is_outside=False)
     )
     full_report = ButtonRow((views.make_report_button(group, period, Text("Whole report")),))
@@ -254,13 +264,13 @@ def show_stakeholder_balance(ctx: CommandContext[UnitOfWork], command: ShowStake
         (
             Heading(Text("Balance")),
             Paragraph(title),
-            views.render_balance_table(_list_stakeholder_names(ctx), shares),
+            views.render_stakeholder_balance_table(_list_stakeholder_names(ctx), shares),
             full_report,
         )
     )
 
 
-def render_report_link(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
+def render_current_year_report_button(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """Yield the button on the group's page that opens this year's report, which links to the others."""
     year = ReportingPeriod.containing(to_local_date(ctx.now, ctx.group.timezone), 12)
     yield ButtonRow((views.make_report_button(ctx.group, year, Text("Report for {year}", year=str(year))),))

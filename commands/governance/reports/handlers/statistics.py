@@ -15,8 +15,8 @@ from bot.framework import hooks
 from bot.framework.registry import Registry
 from bot.framework.summaries import (
     BEGINNING_OF_TIME,
+    CountsByStakeholderGroup,
     PrivilegedAct,
-    StakeholderShare,
     SummaryContext,
     SummaryItem,
     SummarySection,
@@ -25,10 +25,10 @@ from bot.i18n import LazyText
 from bot.models.members import Group
 from commands.governance.reports import views
 from commands.governance.reports.rules import ReportingPeriod
-from commands.governance.reports.views import ConsultationSummary, StakeholderTurnout
+from commands.governance.reports.views import PublicCommentSummary, StakeholderTurnout
 from commands.polls.api import results
 from storage import audit, reports
-from storage.action_items import ActionItemEvent, ActionItemView, get_view_as_of
+from storage.action_items import ActionItemEvent, ActionItemView, get_action_item_as_of
 from storage.members import memberships
 from storage.objections import comments
 from storage.polls import closed
@@ -74,26 +74,26 @@ def _get_query_args(context: ReportContext) -> tuple[UnitOfWork, int, datetime, 
     return context.tx, context.group.id, context.since, context.until, context.visible_since
 
 
-def list_section_items(context: ReportContext, section: SummarySection) -> list[SummaryItem]:
+def list_summary_items_in_section(context: ReportContext, section: SummarySection) -> list[SummaryItem]:
     """List the summary items that all features contribute to a section, in feature order."""
     return context.registry.list_summary_items(section, context)
 
 
-def list_summary_lines(context: ReportContext) -> list[LazyText]:
+def list_key_figure_lines(context: ReportContext) -> list[LazyText]:
     """List a report's key figures, one line per subject. They name no person and no poll question."""
     numbers = (
         views.format_turnout(_compute_turnout(context)),
         views.format_objection_counts(reports.list_raised_objections(*_get_query_args(context))),
-        views.format_consultation_totals(list_consultations(context)),
+        views.format_consultation_totals(list_public_comment_summaries(context)),
         views.format_meeting_count(reports.count_meetings(*_get_query_args(context))),
         views.format_member_count(
             reports.count_members_at(context.tx, context.group.id, context.until),
             _list_next_term_ends(context),
         ),
-        views.format_privileged_acts([*_format_act_counts(context)]),
+        views.format_privileged_act_counts([*_format_act_counts(context)]),
     )
     return [
-        *(item.text for item in list_section_items(context, SummarySection.REPORT_FIGURES)),
+        *(item.text for item in list_summary_items_in_section(context, SummarySection.REPORT_FIGURES)),
         *filter(None, numbers),
     ]
 
@@ -104,7 +104,7 @@ def _list_next_term_ends(context: ReportContext) -> list[datetime]:
     A report on an old period therefore says nothing about current terms.
     """
     ends = (
-        membership.term_ends_at for membership in memberships.list_with_term(context.tx, context.group.id)
+        membership.term_ends_at for membership in memberships.list_with_term_end(context.tx, context.group.id)
     )
     soon = [
         end for end in ends if end is not None and context.now < end <= context.until + TERM_END_LOOKAHEAD
@@ -138,7 +138,10 @@ def _compute_turnout(context: ReportContext) -> list[StakeholderTurnout]:
 
 
 def list_privileged_acts(context: ReportContext) -> list[reports.MemberActivity]:
-    """List the period's privileged acts, oldest first, except those undone within the period."""
+    """List the period's privileged acts, oldest first, except those undone within the period.
+
+    Acts from before `visible_since`, and those on entities that the reader may not see, are left out too.
+    """
     definitions = _get_act_definitions(context)
     hidden = audit.get_private_short_ids(context.tx, context.group.id, context.visible_since)
     acts: list[reports.MemberActivity] = []
@@ -173,14 +176,14 @@ def _format_act_counts(context: ReportContext) -> Iterable[LazyText]:
     )
 
 
-def list_consultations(context: ReportContext) -> list[ConsultationSummary]:
+def list_public_comment_summaries(context: ReportContext) -> list[PublicCommentSummary]:
     """List the period's public comment polls with their current counts.
 
     The counts are not cut off at the end of the period, because responses often come later.
     """
     tx = context.tx
     return [
-        ConsultationSummary(
+        PublicCommentSummary(
             f"P-{poll.number}",
             poll.question,
             comments.count_comments(tx, poll.id),
@@ -196,11 +199,11 @@ def group_action_items_by_label(context: ReportContext) -> list[list[ActionItemV
     Cancelled items and those completed before the period are left out. Labels ignore case and accents.
     """
     events: dict[int, list[ActionItemEvent]] = {}
-    for event in reports.list_labeled_events(*_get_query_args(context)):
+    for event in reports.list_labeled_action_item_events(*_get_query_args(context)):
         events.setdefault(event.action_item_number, []).append(event)
     by_label: dict[str, list[ActionItemView]] = {}
     for current in reports.list_labeled_action_items(*_get_query_args(context)):
-        action_item = get_view_as_of(current, events.get(current.number, ()), context.until)
+        action_item = get_action_item_as_of(current, events.get(current.number, ()), context.until)
         if action_item.ended_at is None or (
             action_item.state == "done" and action_item.ended_at > context.since
         ):
@@ -211,9 +214,12 @@ def group_action_items_by_label(context: ReportContext) -> list[list[ActionItemV
     return [by_label[label] for label in in_order]
 
 
-def list_stakeholder_shares(context: ReportContext) -> list[StakeholderShare]:
-    """List how each activity was divided among the stakeholder groups. This is for members only."""
-    providers = context.registry.get_hooks(hooks.stakeholder_shares)
+def list_activity_counts_by_stakeholder(context: ReportContext) -> list[CountsByStakeholderGroup]:
+    """List how each activity was divided among the stakeholder groups. This is for members only.
+
+    Activities in which nobody took part are left out.
+    """
+    providers = context.registry.get_hooks(hooks.stakeholder_shares_hook)
     return [
         share
         for provider in providers

@@ -12,30 +12,30 @@ from typing import Any, Final
 
 from bot.addresses import ChannelRef, parse_email_address
 from bot.blocks import ButtonRow, Paragraph, StatusLine, make_button
-from bot.errors import CommandError, FormRequired, invalid_argument, require_change
+from bot.errors import CommandError, FormRequired, invalid_argument_error, require_change
 from bot.framework.context import CommandContext
 from bot.framework.quotas import get_quota_day_start
 from bot.i18n import LazyText, Plural, Text, verbatim_text
-from bot.i18n.input_words import keyword_set
+from bot.i18n.input_words import make_keyword_set
 from bot.models.arguments import split_list
 from bot.models.interactions import FieldType, Form, FormField, Reply, RequestSource
 from bot.ports import EmailQuota
 from bot.rendering.phrases import join_lines
 from commands.governance.reports import views
 from commands.governance.reports.commands import (
-    ANSWER_PARAMETER_NAMES,
+    REPORT_ANSWER_PARAMETER_NAMES,
     REPORT_DUE_JOB_KIND,
     ReportFrequency,
     ScheduleReports,
     SubmitReport,
 )
 from commands.governance.reports.lookup import (
+    DIGEST_SCHEDULE_AUDIENCE_FOR_REPORTS,
     RECURRENCE_RULE_BY_FREQUENCY,
-    REPORT_SCHEDULE_AUDIENCE,
     find_recipient_group,
     find_report_schedule,
     find_unreported_period,
-    get_current_period,
+    get_current_reporting_period,
     get_recipient_name,
     get_reporting_period,
 )
@@ -49,7 +49,7 @@ from storage import audit, reports
 from storage.digests import pinned_card, schedules
 from storage.digests.schedules import DigestSchedule
 from storage.engine import outbox
-from storage.groups.subgroups import AddressableGroup
+from storage.groups.subgroups import LiaisonTargetGroup
 from storage.integrations import recipients
 from storage.integrations.recipients import RecipientKind
 from storage.session import UnitOfWork
@@ -60,7 +60,7 @@ MAX_REPORTS_PER_DAY: Final = 3
 """Limit per group, because reports reach people outside it."""
 MAX_QUESTION_LENGTH, MAX_FIELD_LABEL_LENGTH = 140, 45
 """Limits in characters. On Discord, a long question continues in its field's hint, which holds 100 more."""
-_CLEAR_KEYWORDS: Final = keyword_set("nobody, none, no one, no, nothing")
+_CLEAR_KEYWORDS: Final = make_keyword_set("nobody, none, no one, no, nothing")
 
 
 # Scheduling
@@ -89,22 +89,22 @@ def schedule_reports(ctx: CommandContext[UnitOfWork], command: ScheduleReports) 
         (before.recurrence, before.report_recipient, before.report_questions) if before else ("", "", ""),
         (rule, recipient, questions),
     )
-    current_period = get_current_period(rule, ctx.now, group.timezone)
+    current_period = get_current_reporting_period(rule, ctx.now, group.timezone)
     due_at = current_period.get_end(group.timezone) if rule else None
     was_active = (
         before is not None and before.recurrence and rule
     )  # A period that still needs a report stays due.
     is_new_recipient = before is None or before.report_recipient != recipient
     schedule = before or schedules.add_schedule(
-        tx, ctx.generate_key(), group.id, REPORT_SCHEDULE_AUDIENCE, rule, ctx.now, due_at
+        tx, ctx.generate_key(), group.id, DIGEST_SCHEDULE_AUDIENCE_FOR_REPORTS, rule, ctx.now, due_at
     )
     schedule.recurrence, schedule.starts_at, schedule.due_at = rule, ctx.now, due_at
     schedule.report_recipient, schedule.report_questions = recipient, questions
     if not was_active:
         schedule.period_start = schedule.period_end = current_period.get_start(group.timezone)
     if is_new_recipient:
-        recipients.set_owner(tx, RecipientKind.REPORT, schedule.key, ctx.membership.number)
-    schedule_report_job(
+        recipients.set_owner(tx, RecipientKind.REPORT, schedule.key, ctx.membership.participant_number)
+    reschedule_report_due_job(
         tx,
         schedule.key,
         due_at,
@@ -117,7 +117,7 @@ def schedule_reports(ctx: CommandContext[UnitOfWork], command: ScheduleReports) 
         group.id,
         "report.scheduled",
         ctx.now,
-        actor=ctx.membership.number,
+        actor=ctx.membership.participant_number,
         facts={"every": command.every.value},
         personal={field: (ctx.generate_key(), text) for field, text in texts.items() if text},
     )
@@ -138,24 +138,24 @@ def _parse_recipient(ctx: CommandContext[UnitOfWork], raw: str, before: str) -> 
         return before
     if "@" not in raw.lstrip("@"):
         try:
-            other: AddressableGroup = ctx.registry.entities["other group"].get(ctx, raw, False)
+            other: LiaisonTargetGroup = ctx.registry.entities["other group"].get(ctx, raw, False)
         except CommandError as error:
-            raise invalid_argument("receiver", error.text) from None
+            raise invalid_argument_error("receiver", error.text) from None
         # Reports are posted in the other group's channel, which unrelated groups must not reach.
         if not other.is_related_or_joined:
             text = Text(
                 "{group} does not know your group. Join it, or become a part of it.", group=other.group.name
             )
-            raise invalid_argument("receiver", text)
+            raise invalid_argument_error("receiver", text)
         return other.group.key
     if ctx.web_links is None or not ctx.web_links.can_send_email:
-        raise invalid_argument(
+        raise invalid_argument_error(
             "receiver", Text("This server cannot send e-mail yet. Ask the person who runs it.")
         )
     try:
         return parse_email_address(raw)
     except ValueError:
-        raise invalid_argument(
+        raise invalid_argument_error(
             "receiver", Text("Write one e-mail address, such as board@example.org.")
         ) from None
 
@@ -170,12 +170,12 @@ def _parse_questions(raw: str) -> str:
     questions = [
         text for line in lines if (text := re.sub(r"^(?:[-*•]|\d[.)])\s+", "", " ".join(line.split())))
     ]
-    if len(questions) > len(ANSWER_PARAMETER_NAMES):
-        raise invalid_argument(
-            "questions", Text("There is room for {n} questions.", n=len(ANSWER_PARAMETER_NAMES))
+    if len(questions) > len(REPORT_ANSWER_PARAMETER_NAMES):
+        raise invalid_argument_error(
+            "questions", Text("There is room for {n} questions.", n=len(REPORT_ANSWER_PARAMETER_NAMES))
         )
     if any(len(question) > MAX_QUESTION_LENGTH for question in questions):
-        raise invalid_argument(
+        raise invalid_argument_error(
             "questions", Text("A question can have {n} characters.", n=MAX_QUESTION_LENGTH)
         )
     return "" if raw.strip().casefold() in _CLEAR_KEYWORDS else "\n".join(questions)
@@ -197,7 +197,7 @@ def customize_schedule_form(
     )
 
 
-def schedule_report_job(tx: UnitOfWork, key: str, *due_times: datetime | None) -> None:
+def reschedule_report_due_job(tx: UnitOfWork, key: str, *due_times: datetime | None) -> None:
     """Replace a schedule's pending job with one at the earliest of the given times, ignoring None."""
     outbox.cancel_jobs(tx, REPORT_DUE_JOB_KIND, key)
     if first := min(filter(None, due_times), default=None):
@@ -213,7 +213,7 @@ def _choose_period(
     """Return the period that was named, or else the unreported one, or else the current one."""
     if raw:
         return get_reporting_period(ctx, raw)
-    return find_unreported_period(schedule, ctx.group.timezone) or get_current_period(
+    return find_unreported_period(schedule, ctx.group.timezone) or get_current_reporting_period(
         schedule.recurrence if schedule else "", ctx.now, ctx.group.timezone
     )
 
@@ -245,10 +245,10 @@ def customize_submission_form(
     questions, shown = question_text.splitlines(), {field.name: field for field in form.fields}
     texts = [
         views.format_report_title(ctx.group, period),
-        views.format_readership_note(recipient, is_public=ctx.group.public_from is not None),
+        views.format_who_reads_report_note(recipient, is_public=ctx.group.public_from is not None),
     ]
     labels = [
-        _split_question(question, is_page=ctx.tx.capabilities.get(ctx.account).has_pages)
+        _split_question(question, is_page=ctx.tx.capabilities.get(ctx.account).renders_web_pages)
         for question in questions
     ]
     fields = tuple(
@@ -263,7 +263,7 @@ def customize_submission_form(
             error=shown[name].error if name in shown else None,
         )
         for name, (label, hint) in zip(
-            ANSWER_PARAMETER_NAMES, labels or [(Text("What do you want to add?"), None)], strict=False
+            REPORT_ANSWER_PARAMETER_NAMES, labels or [(Text("What do you want to add?"), None)], strict=False
         )
     )
     return replace(
@@ -290,10 +290,10 @@ def submit_report(ctx: CommandContext[UnitOfWork], command: SubmitReport) -> Rep
     period = _choose_period(ctx, command.period or shown_period, schedule)
     questions, answers = (
         question_text.splitlines() or [""],
-        [answer for name in ANSWER_PARAMETER_NAMES if (answer := getattr(command, name))],
+        [answer for name in REPORT_ANSWER_PARAMETER_NAMES if (answer := getattr(command, name))],
     )
     if shown_questions not in ("", _hash_questions(question_text)):
-        raise invalid_argument("first", Text("The questions have changed. Look at your answers again."))
+        raise invalid_argument_error("first", Text("The questions have changed. Look at your answers again."))
     if len(answers) != len(questions):
         raise FormRequired(SubmitReport.path)
     _require_report_quota(ctx, recipient)

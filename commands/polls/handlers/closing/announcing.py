@@ -20,21 +20,21 @@ MAX_RESULTS_PER_MESSAGE = 30
 
 
 def announce_result(tx: UnitOfWork, poll: Poll, now: datetime) -> None:
-    """Queue the result of a closing poll for every channel of its group, and wake the email members' planners.
+    """Queue a closing poll's result for every channel of its group, and schedule planning of emails about it.
 
     The message is delayed if other polls close soon. They share it if their cards are in the same thread.
     """
     channels = list(groups.list_channel_addresses(tx, poll.group_id))
     last_deadline = polls.find_latest_deadline(tx, poll.group_id, now + RESULT_BATCH_PERIOD)
-    delivery_log.wake_email_only_planners(tx, poll.group_id, max(now, last_deadline or now))
-    for key in polls.list_result_keys_since(tx, poll.group_id, now - RESULT_BATCH_PERIOD):
+    delivery_log.schedule_email_only_notification_planning(tx, poll.group_id, max(now, last_deadline or now))
+    for key in polls.list_keys_with_result_post_since(tx, poll.group_id, now - RESULT_BATCH_PERIOD):
         if any(
             get_card_thread(tx, key, channel) != get_card_thread(tx, poll.key, channel)
             for channel in channels
         ):
             continue
         if len(
-            polls.list_by_result_subject(tx, key)
+            polls.list_by_result_message_subject(tx, key)
         ) < MAX_RESULTS_PER_MESSAGE and outbox.lock_untried_messages(tx, RESULT_MESSAGE_KIND, key) == len(
             channels
         ):
@@ -54,7 +54,8 @@ def get_card_thread(tx: UnitOfWork, key: str, channel: str) -> str:
 def announce_changed_outcome(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Queue a separate result message for an outcome that was determined, changed, set aside or superseded.
 
-    An earlier message that is still pending leaves the poll out, so nothing is announced twice.
+    Notification planning is also scheduled for members who only use email. An earlier message that is still
+    pending leaves the poll out, so nothing is announced twice.
 
     Args:
         ctx: The context of the command or job.
@@ -62,6 +63,6 @@ def announce_changed_outcome(ctx: CommandContext[UnitOfWork], poll: Poll) -> Non
     """
     subject = ctx.generate_key()
     polls.get_poll_row(ctx.tx, poll.id).result_message_subject = subject
-    delivery_log.wake_email_only_planners(ctx.tx, poll.group_id, ctx.now)
+    delivery_log.schedule_email_only_notification_planning(ctx.tx, poll.group_id, ctx.now)
     for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
         outbox.enqueue_message(ctx.tx, RESULT_MESSAGE_KIND, subject, channel, ctx.now)

@@ -8,7 +8,7 @@ from dataclasses import replace
 from bot.blocks import ButtonRow, Paragraph
 from bot.errors import CommandError
 from bot.framework.context import CommandContext
-from bot.framework.events import PollEnding
+from bot.framework.events import PollEndReason
 from bot.models.interactions import Reply
 from bot.rendering.reply_json import serialize_reply
 from commands.polls.handlers.audit_log import log_poll_event
@@ -46,7 +46,7 @@ def exclude_withdrawn_candidates(ctx: CommandContext[UnitOfWork], poll: Poll) ->
     return poll.model_copy(update={"rules": json.dumps(rules)})
 
 
-def carry_out_result(ctx: CommandContext[UnitOfWork], poll_key: str, ending: PollEnding) -> None:
+def carry_out_result(ctx: CommandContext[UnitOfWork], poll_key: str, ending: PollEndReason) -> None:
     """Emit `BindingPollEnded` for a poll that has just ended, and record and report any failure.
 
     If a tie must be broken first, only the facilitators are notified.
@@ -55,24 +55,24 @@ def carry_out_result(ctx: CommandContext[UnitOfWork], poll_key: str, ending: Pol
     assert poll is not None, "a poll is never deleted"
     if binding_polls.has_unbroken_tie(tx, poll):
         for membership in memberships.list_facilitators(tx, poll.group_id):
-            delivery_log.wake_planner(tx, membership.person_id, ctx.now)
+            delivery_log.schedule_notification_planning(tx, membership.person_id, ctx.now)
         return
     proposer = memberships.find_latest_by_number(tx, poll.group_id, poll.proposer_number)
     proposer_ctx = replace(
         ctx, group_or_none=people.get_group(tx, poll.group_id), membership_or_none=proposer
     )
     try:
-        proposer_ctx.emit(_make_event(poll, ending))
+        proposer_ctx.emit_event(_make_event(poll, ending))
     except CommandError as error:
         failure = serialize_reply(Reply((Paragraph(error.text), ButtonRow(error.buttons))))
         row = polls.get_poll_row(tx, poll.id)
         row.failure, row.failed_at = failure, ctx.now
         log_poll_event(proposer_ctx, poll, "poll.execution_failed", None)
-        for person_id in list_failure_recipient_ids(tx, poll):
-            delivery_log.wake_planner(tx, person_id, ctx.now, urgent=True)
+        for person_id in list_person_ids_to_notify_of_failure(tx, poll):
+            delivery_log.schedule_notification_planning(tx, person_id, ctx.now, urgent=True)
 
 
-def _make_event(poll: Poll, ending: PollEnding) -> BindingPollEnded:
+def _make_event(poll: Poll, ending: PollEndReason) -> BindingPollEnded:
     if poll.state != PollStatus.CLOSED or not poll.result:
         return BindingPollEnded(poll, ending)
     result = result_json.load_result(poll.result)
@@ -80,7 +80,7 @@ def _make_event(poll: Poll, ending: PollEnding) -> BindingPollEnded:
     event = BindingPollEnded(
         poll, ending, is_quorate=not (verdict.has_no_result or result.is_below_decision_quorum)
     )
-    if ending is not PollEnding.PASSED or not poll.options:
+    if ending is not PollEndReason.PASSED or not poll.options:
         return event
     runners_up: list[tuple[int, ...]] = []
     for pick, _ in (
@@ -97,14 +97,14 @@ def _make_event(poll: Poll, ending: PollEnding) -> BindingPollEnded:
         winner_indexes=tuple(
             get_option_number(pick) - 1 for pick, _ in verdict.option_totals[: verdict.winner_count]
         ),
-        passed_over_indexes=tuple(get_option_number(pick) - 1 for pick in verdict.passed_over_keys),
-        runner_up_tiers=tuple(runners_up),
+        seat_limited_option_indexes=tuple(get_option_number(pick) - 1 for pick in verdict.passed_over_keys),
+        runner_up_index_tiers=tuple(runners_up),
     )
 
 
-def list_failure_recipient_ids(tx: UnitOfWork, poll: PollBase) -> list[int]:
+def list_person_ids_to_notify_of_failure(tx: UnitOfWork, poll: PollBase) -> list[int]:
     """List the ids of the people to tell about a failure: the proposer or, if they left, the coordinators."""
-    proposer_ids = notifications.list_person_ids(tx, poll.group_id, [poll.proposer_number])
+    proposer_ids = notifications.list_person_ids_for_participants(tx, poll.group_id, [poll.proposer_number])
     return proposer_ids or [
         membership.person_id
         for membership in memberships.list_facilitators(tx, poll.group_id)

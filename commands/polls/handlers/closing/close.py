@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.framework.context import CommandContext
-from bot.framework.events import PollEnded, PollEnding
+from bot.framework.events import PollEnded, PollEndReason
 from bot.i18n import Text
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
@@ -16,7 +16,7 @@ from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.closing import binding_polls, result_json
 from commands.polls.handlers.closing.announcing import announce_result
 from commands.polls.handlers.closing.ties import store_tie_if_any
-from commands.polls.handlers.details import build_details, compute_result
+from commands.polls.handlers.details import build_poll_details, compute_result
 from commands.polls.handlers.opening import multipart
 from commands.polls.handlers.opening.create import cancel_closing_jobs
 from commands.polls.handlers.opening.scheduled import finish_check_in_round
@@ -43,10 +43,10 @@ def close_poll_now(ctx: CommandContext[UnitOfWork], command: ClosePoll) -> Reply
     require_can_close(ctx, poll)
     if multipart.needs_batched_count(poll):
         return _stop_voting(ctx, poll)
-    close_poll(ctx, poll, ctx.membership.number)
+    close_poll(ctx, poll, ctx.membership.participant_number)
     closed_poll = polls.find_by_key(tx, poll.group_id, poll.key)
     assert closed_poll is not None, "a poll is never deleted"
-    return Reply(confirmations.render_poll_ended(build_details(tx, closed_poll, ctx.group)))
+    return Reply(confirmations.render_poll_ended(build_poll_details(tx, closed_poll, ctx.group)))
 
 
 def _stop_voting(ctx: CommandContext[UnitOfWork], parent: Poll) -> Reply:
@@ -58,12 +58,12 @@ def _stop_voting(ctx: CommandContext[UnitOfWork], parent: Poll) -> Reply:
             "from": audit_chain.format_timestamp(parent.closes_at),
             "closes": audit_chain.format_timestamp(ctx.now),
         }
-        log_poll_event(ctx, parent, "poll.closed_early", ctx.membership.number, facts)
+        log_poll_event(ctx, parent, "poll.closed_early", ctx.membership.participant_number, facts)
         outbox.schedule_job(ctx.tx, CLOSE_POLL_JOB, parent.key, ctx.now)
     return Reply.from_text(Text("Voting has ended. The result comes in a moment."))
 
 
-def require_only_open_poll_closable(ctx: CommandContext[UnitOfWork]) -> None:
+def require_can_close_sole_open_poll(ctx: CommandContext[UnitOfWork]) -> None:
     """Check, for `/poll close` without arguments, that the caller can close the group's only open poll.
 
     Nothing is checked unless the caller is a member and exactly one poll is open.
@@ -93,7 +93,7 @@ def close_poll(ctx: CommandContext[UnitOfWork], poll: Poll, actor: int | None) -
         log_poll_event(ctx, poll, "poll.closed", actor)
         if poll.purpose:  # An election follows, in which later members must not vote as founders.
             _end_forming(ctx.tx, poll)
-        end_poll(ctx, poll, PollStatus.CLOSED, "", PollEnding.COMMENTS_CLOSED)
+        end_poll(ctx, poll, PollStatus.CLOSED, "", PollEndReason.COMMENTS_CLOSED)
         return
     tx, objection_summary = ctx.tx, objections.summarize_objections(ctx.tx, poll.id)
     if poll.item_count and not multipart.needs_batched_count(poll):
@@ -104,16 +104,16 @@ def close_poll(ctx: CommandContext[UnitOfWork], poll: Poll, actor: int | None) -
     )
     if any(change.kind == PollChangeKind.RENEWED for change in polls.list_changes(tx, poll.id)):
         result = replace(result, was_vote_restarted=True)
-    facts: dict[str, AuditValue] = {"outcome": result_json.to_public_facts(result)}
+    facts: dict[str, AuditValue] = {"outcome": result_json.make_public_result_facts(result)}
     if objection_summary.open_short_ids or objection_summary.settled_short_ids:
         facts["objections"] = {
             "standing": list(objection_summary.open_short_ids),
             "settled": list(objection_summary.settled_short_ids),
         }
-    member_facts: dict[str, AuditValue] = {"result": result_json.to_audit_facts(result)}
+    member_facts: dict[str, AuditValue] = {"result": result_json.make_full_result_facts(result)}
     if poll.item_count:
         member_facts["parts"] = [
-            {"part": item, **result_json.to_audit_facts(result_json.load_result(stored))}
+            {"part": item, **result_json.make_full_result_facts(result_json.load_result(stored))}
             for item, stored in poll_items.list_item_results(tx, poll.id)
         ]
     log_poll_event(ctx, poll, "poll.closed", actor, facts, member_facts=member_facts)
@@ -123,7 +123,7 @@ def close_poll(ctx: CommandContext[UnitOfWork], poll: Poll, actor: int | None) -
     else:
         store_tie_if_any(tx, poll, result)
         announce_result(tx, poll, ctx.now)
-    ending = PollEnding.PASSED if result.has_passed else PollEnding.FAILED
+    ending = PollEndReason.PASSED if result.has_passed else PollEndReason.FAILED
     end_poll(ctx, poll, PollStatus.CLOSED, result_json.dump_result(result), ending)
 
 
@@ -139,7 +139,7 @@ def tally_next_item_batch(tx: UnitOfWork, parent: Poll) -> bool:
     """
     # Items are synchronised at the end of a transaction, which may have changed their parent.
     tx.write_deferred()
-    uncounted = poll_items.list_uncounted_items(tx, parent.id, multipart.get_item_batch_size(parent))
+    uncounted = poll_items.list_items_without_result(tx, parent.id, multipart.get_item_batch_size(parent))
     objection_summary = objections.summarize_objections(tx, parent.id) if uncounted else PollObjections()
     for item in uncounted:
         item.result = result_json.dump_result(
@@ -158,12 +158,13 @@ def tally_parent_poll(tx: UnitOfWork, parent: Poll) -> bool:
 
 
 def end_poll(
-    ctx: CommandContext[UnitOfWork], poll: Poll, state: PollStatus, result: str, ending: PollEnding
+    ctx: CommandContext[UnitOfWork], poll: Poll, state: PollStatus, result: str, ending: PollEndReason
 ) -> None:
-    """Mark a poll and its items as closed or cancelled, cancel its jobs, and emit `PollEnded`.
+    """Mark a poll and its items as closed or cancelled, store `result`, cancel its jobs, and emit `PollEnded`.
 
-    If the poll has a purpose, its result is carried out. Secret ballots are destroyed, except that those of
-    a cancelled poll remain until it can no longer be reopened (see `jobs.finalize_cancellation`).
+    If another feature acts on the poll (`poll.purpose`), its result is carried out. Secret ballots are
+    destroyed, except that those of a cancelled poll remain until it can no longer be reopened (see
+    `jobs.finalize_cancellation`).
     """
     tx = ctx.tx
     row = polls.get_poll_row(tx, poll.id)
@@ -171,8 +172,10 @@ def end_poll(
     if poll.item_count:
         poll_items.end_items(tx, poll.id, state, ctx.now)
     if poll.visibility == VoteVisibility.SECRET and state is not PollStatus.WITHDRAWN:
-        secret_ballots.destroy_secret(tx, poll.id)
+        secret_ballots.destroy_secret_and_ballots(tx, poll.id)
     cancel_closing_jobs(tx, poll)
-    ctx.emit(PollEnded(poll_key=poll.key, short_id=poll.short_id, group_id=poll.group_id, ending=ending))
+    ctx.emit_event(
+        PollEnded(poll_key=poll.key, short_id=poll.short_id, group_id=poll.group_id, end_reason=ending)
+    )
     if poll.purpose:
         binding_polls.carry_out_result(ctx, poll.key, ending)

@@ -8,7 +8,7 @@ from bot.models.members import Membership, Role
 from commands.polls.handlers.closing import result_json
 from commands.polls.handlers.opening.charter_limits import get_poll_policy
 from commands.polls.rules.consensus_levels import is_adopting_designation
-from commands.polls.rules.draws import needs_determination
+from commands.polls.rules.draws import needs_determination_by_person
 from commands.polls.rules.methods import OBJECT, VotingMethod
 from commands.polls.rules.options import list_custom_options
 from commands.polls.rules.poll_rules import load_rules
@@ -80,7 +80,10 @@ def collect_evidence(tx: UnitOfWork, poll: PollBase) -> ConsensusEvidence:
 
 def list_winning_options(poll: PollBase) -> tuple[str, ...]:
     """List the winning options of a closed poll as the audit log names them. Empty if it has no options."""
-    winners, options = result_json.load_result(poll.result).winner_keys, personnel.get_audit_options(poll)
+    winners, options = (
+        result_json.load_result(poll.result).winner_keys,
+        personnel.get_options_for_audit_log(poll),
+    )
     return tuple(options[int(pick[1:]) - 1] for pick in winners if pick.startswith("#"))
 
 
@@ -97,7 +100,7 @@ def is_determined_by_person(poll: PollBase) -> bool:
             VotingMethod.HUM,
             VotingMethod.ROUGH_CONSENSUS,
         )
-    return needs_determination(rules, result_json.load_result(poll.result))
+    return needs_determination_by_person(rules, result_json.load_result(poll.result))
 
 
 def list_casting_vote_options(poll: PollBase) -> tuple[str, ...]:
@@ -109,7 +112,7 @@ def list_casting_vote_options(poll: PollBase) -> tuple[str, ...]:
     return tuple(poll.options[int(pick[1:]) - 1] for pick, _ in tied if pick.startswith("#"))
 
 
-def list_designation_meanings(poll: PollBase, outcome: str) -> tuple[str, ...]:
+def list_possible_designation_outcomes(poll: PollBase, outcome: str) -> tuple[str, ...]:
     """List what a consensus designation could mean for a poll: "adopted", "not adopted", or one of its options.
 
     The list is empty if the designation is unambiguous.
@@ -134,15 +137,17 @@ def find_neutrality_conflict(
         is_determining and get_poll_policy(tx, poll).asker_declares
     ):
         return Text("You asked the question.")
-    if participant in poll.participants:
+    if participant in poll.parsed_participant_numbers:
         return Text("The vote is about you.")
-    if participant in interests.list_conflicted_participants(tx, poll.id):
+    if participant in interests.list_conflicted_participant_numbers(tx, poll.id):
         return Text("You declared an interest.")
-    if any(recusal.number == participant for recusal in alternates.list_recusals(tx, poll.id)):
+    if any(recusal.participant_number == participant for recusal in alternates.list_recusals(tx, poll.id)):
         return Text("You stepped aside.")
     if participant in objections.summarize_objections(tx, poll.id).author_numbers:
         return Text("You objected.")
-    if any(supporter.participant == participant for supporter in objections.list_supporters(tx, poll.id)):
+    if any(
+        supporter.participant_number == participant for supporter in objections.list_supporters(tx, poll.id)
+    ):
         return Text("You supported an objection.")
     return None
 
@@ -160,20 +165,23 @@ def find_determiner_conflict(
             if membership.effective_role is Role.COORDINATOR
             else Text("A coordinator has the casting vote.")
         )
-    return find_neutrality_conflict(tx, poll, membership.number, is_determining=True)
+    return find_neutrality_conflict(tx, poll, membership.participant_number, is_determining=True)
 
 
-def list_determiners(tx: UnitOfWork, poll: PollBase) -> list[Member]:
+def list_outcome_determiners(tx: UnitOfWork, poll: PollBase) -> list[Member]:
     """List who should determine a poll's outcome.
 
-    That is the proposer if the charter allows it, otherwise the neutral facilitators, otherwise the neutral
-    coordinators.
+    That is the proposer if they are a facilitator and the charter allows it, otherwise the neutral
+    facilitators, otherwise the neutral coordinators. If a casting vote is due, only coordinators qualify,
+    neutral or not.
     """
     facilitators = memberships.list_facilitators(tx, poll.group_id)
     eligible = [
         membership for membership in facilitators if find_determiner_conflict(tx, poll, membership) is None
     ]
-    proposer = [membership for membership in eligible if membership.number == poll.proposer_number]
+    proposer = [
+        membership for membership in eligible if membership.participant_number == poll.proposer_number
+    ]
     return (
         proposer
         or [membership for membership in eligible if membership.effective_role is Role.FACILITATOR]

@@ -21,9 +21,9 @@ from storage.session import UnitOfWork
 def render_item_report(ctx: CommandContext[UnitOfWork], details: PollDetails) -> tuple[Block, ...]:
     """Render each item with its outcome and discussion. Once the poll has ended, a summary table comes first."""
     tx, parent = ctx.tx, details.poll
-    outcomes = get_item_outcomes(tx, parent, public=ctx.is_outsider)
+    outcomes = get_item_outcomes(tx, parent, public=ctx.sees_only_public_content)
     discussed_ids = {objection.poll_id for objection in objections.list_for_poll(tx, parent.id)} | {
-        *appeals.list_disputed_item_ids(tx, parent.id)
+        *appeals.list_disputed_poll_item_ids(tx, parent.id)
     }
     reports = [
         ItemReport(
@@ -34,7 +34,7 @@ def render_item_report(ctx: CommandContext[UnitOfWork], details: PollDetails) ->
             if item.id in discussed_ids
             else (),
         )
-        for item in polls.list_items(tx, parent.id, ctx.person.id)
+        for item in polls.list_poll_items(tx, parent.id, ctx.person.id)
     ]
     if not details.has_ended:  # While the poll is open, voters need to read every item.
         return report.render_item_sections(reports, None)
@@ -45,7 +45,7 @@ def render_item_report(ctx: CommandContext[UnitOfWork], details: PollDetails) ->
 
 def _render_scores(ctx: CommandContext[UnitOfWork], parent: Poll) -> tuple[Block, ...]:
     """Render the score totals of the items that were not cancelled."""
-    items = [item for item in polls.list_items(ctx.tx, parent.id) if item.state != PollStatus.WITHDRAWN]
+    items = [item for item in polls.list_poll_items(ctx.tx, parent.id) if item.state != PollStatus.WITHDRAWN]
     overall: dict[str, ScoreTotal] = {}
     by_group: dict[str, dict[str, ScoreTotal]] = {}
     by_region: dict[str, dict[str, ScoreTotal]] = {}
@@ -63,13 +63,15 @@ def _render_scores(ctx: CommandContext[UnitOfWork], parent: Poll) -> tuple[Block
             region_scores[number] = region_scores.get(number, ScoreTotal()) + make_score_total(
                 choice, voter_count
             )
-    return item_scores.render_score_report(items, overall, by_group, by_region, public=ctx.is_outsider)
+    return item_scores.render_score_report(
+        items, overall, by_group, by_region, public=ctx.sees_only_public_content
+    )
 
 
 def render_item_list(ctx: CommandContext[UnitOfWork], parent: Poll, page: int) -> tuple[Block, ...]:
     """Render one page of a poll's items for a chat. The result is empty beyond the last page."""
     tx, start = ctx.tx, (page - 1) * views.ITEMS_PER_PAGE
-    items = polls.list_items(tx, parent.id, ctx.person.id)
+    items = polls.list_poll_items(tx, parent.id, ctx.person.id)
     labels = {number: outcome.label for number, outcome in get_item_outcomes(tx, parent).items()}
     page_items = [
         (item, labels.get(item.item_number)) for item in items[start : start + views.ITEMS_PER_PAGE]

@@ -11,15 +11,15 @@ from typing import Final
 
 from bot.models.members import NEW_MEMBER_PERIOD
 from bot.parse.quorum import DEFAULT_QUORUM
-from bot.parse.tokenizer import parse_id_number
+from bot.parse.tokenizer import parse_short_id_number
 from commands.polls.handlers.closing.determination import (
     ConsensusEvidence,
     collect_evidence,
-    list_determiners,
+    list_outcome_determiners,
 )
 from commands.polls.handlers.details import get_rules
 from commands.polls.handlers.opening.charter_limits import get_poll_policy
-from commands.polls.handlers.voting.quorum import compute_group_quorum
+from commands.polls.handlers.voting.quorum import compute_decision_quorum_for_group
 from commands.polls.models import POLL_CARD_KIND
 from commands.polls.rules.methods import VotingMethod
 from storage.engine import outbox
@@ -36,7 +36,7 @@ _OUTAGE: Final = timedelta(hours=1)
 _HARMLESS_CHANGES: Final = (PollChangeKind.CORRECTED, PollChangeKind.TRANSLATED, PollChangeKind.EXTENDED)
 
 
-def find_unopposed_evidence(tx: UnitOfWork, poll: Poll, closed_at: datetime) -> ConsensusEvidence | None:
+def find_evidence_if_unopposed(tx: UnitOfWork, poll: Poll, closed_at: datetime) -> ConsensusEvidence | None:
     """Return the evidence that a meeting's agreement was unopposed, so that it needs no determination.
 
     Args:
@@ -52,12 +52,12 @@ def find_unopposed_evidence(tx: UnitOfWork, poll: Poll, closed_at: datetime) -> 
     # Even a settled objection calls for a determination.
     if objections.summarize_objections(tx, poll.id).objections:
         return None
-    trusted = {membership.number for membership in list_determiners(tx, poll)}
+    trusted = {membership.participant_number for membership in list_outcome_determiners(tx, poll)}
     counts, backers = collect_evidence(tx, poll), _list_backers(tx, poll, trusted)
     turnout = get_poll_policy(tx, poll).turnout or DEFAULT_QUORUM
-    quorum = compute_group_quorum(
+    quorum = compute_decision_quorum_for_group(
         tx, poll.group_id, turnout, poll.method, poll.opens_at, poll.closes_at
-    ).reduced_votes
+    ).reduced_votes_needed
     rules = get_rules(poll)
     # Attendance does not count towards these quorums.
     has_quorum = rules.quorum_share or rules.stakeholder_quorum_share or rules.min_stakeholder_groups
@@ -82,7 +82,7 @@ def _could_be_opposed(tx: UnitOfWork, poll: Poll, closed_at: datetime) -> bool:
         change.kind in _HARMLESS_CHANGES for change in polls.list_changes(tx, poll.id)
     )
     was_running = not poll.was_posted_late and closed_at - poll.closes_at < _OUTAGE
-    return was_posted and is_unchanged and was_running and not voter_rolls.count_removed(tx, poll.id)
+    return was_posted and is_unchanged and was_running and not voter_rolls.count_removed_voters(tx, poll.id)
 
 
 def _list_backers(tx: UnitOfWork, poll: Poll, trusted: set[int]) -> set[int]:
@@ -90,12 +90,13 @@ def _list_backers(tx: UnitOfWork, poll: Poll, trusted: set[int]) -> set[int]:
 
     Attendance counts if the member recorded it, or one of the `trusted`, who could determine the outcome anyway.
     """
-    meeting = meetings.find_by_number(tx, poll.group_id, parse_id_number(poll.meeting_short_id, "m"))
+    meeting = meetings.find_by_number(tx, poll.group_id, parse_short_id_number(poll.meeting_short_id, "m"))
     assert meeting is not None, "a meeting is never deleted"
     present = {
-        attendee.participant
+        attendee.participant_number
         for attendee in meetings.list_attendance(tx, meeting.id)
-        if attendee.arrived_at is not None and attendee.marked_by_number in (attendee.participant, *trusted)
+        if attendee.arrived_at is not None
+        and attendee.marked_by_number in (attendee.participant_number, *trusted)
     }
     votes, favorable = (
         ballots.list_self_cast_choices(tx, poll.id),
@@ -104,5 +105,5 @@ def _list_backers(tx: UnitOfWork, poll: Poll, trusted: set[int]) -> set[int]:
     agreeing = {number for number, choice in votes if choice in favorable}
     silent = present - {number for number, _ in votes}
     return (agreeing | silent).intersection(
-        voter_rolls.list_established_voters(tx, poll.id, poll.opens_at - NEW_MEMBER_PERIOD)
+        voter_rolls.list_voters_except_new_members(tx, poll.id, poll.opens_at - NEW_MEMBER_PERIOD)
     )

@@ -13,7 +13,7 @@ from bot.blocks import Button, ButtonRow, Paragraph
 from bot.i18n import LazyText
 from bot.rendering.reply_json import deserialize_reply
 from commands.polls.handlers.closing import result_json
-from commands.polls.handlers.closing.determination import list_casting_vote_options, list_determiners
+from commands.polls.handlers.closing.determination import list_casting_vote_options, list_outcome_determiners
 from commands.polls.models import PollOutcome, has_ended
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.results import PollResult
@@ -48,7 +48,7 @@ def get_outcome(tx: UnitOfWork, poll: PollBase | EndedPoll, *, public: bool = Fa
     if row.poll.failure:
         outcome = result.mark_not_carried_out(outcome, load_execution_failure(row.poll)[0])
     if decision is not None and decision.state == DecisionStatus.SUPERSEDED:
-        outcome = status.make_replaced_outcome(outcome, decision)
+        outcome = status.make_superseded_outcome(outcome, decision)
     return outcome
 
 
@@ -62,11 +62,11 @@ def load_execution_failure(poll: PollBase) -> tuple[LazyText, tuple[Button, ...]
 
 def get_item_outcomes(tx: UnitOfWork, parent: PollBase, *, public: bool = False) -> dict[str, PollOutcome]:
     """Return the outcome of each item that has ended, by item number."""
-    rows = closed.list_ended_items(tx, parent.id)
+    rows = closed.list_poll_items_with_decisions(tx, parent.id)
     return {row.poll.item_number: get_outcome(tx, row, public=public) for row in rows if has_ended(row.poll)}
 
 
-def get_outcomes(
+def get_outcomes_by_poll_id(
     tx: UnitOfWork, listed_polls: Iterable[PollBase], *, public: bool = False
 ) -> dict[int, PollOutcome]:
     """Return the outcome of each given poll that has ended, by poll id."""
@@ -105,9 +105,9 @@ def _get_original_outcome(tx: UnitOfWork, row: EndedPoll, *, public: bool) -> Po
         outcome = result.make_check_in_outcome(poll, visible)
     elif due_at is not None:
         # Items skip this query, which a report would repeat for each of them.
-        determiners = [] if poll.item_number else list_determiners(tx, poll)
+        determiners = [] if poll.item_number else list_outcome_determiners(tx, poll)
         tie = (
-            result.make_counted_outcome(poll, visible).explanation
+            result.make_outcome_from_vote_count(poll, visible).explanation
             if list_casting_vote_options(poll)
             else None
         )
@@ -119,8 +119,8 @@ def _get_original_outcome(tx: UnitOfWork, row: EndedPoll, *, public: bool) -> Po
     elif decision is not None and decision.is_declared:
         outcome = _get_determined_outcome(tx, decision)
     else:
-        outcome = result.make_counted_outcome(poll, visible)
-    if poll.purpose == elections.ELECTION_PURPOSE:
+        outcome = result.make_outcome_from_vote_count(poll, visible)
+    if poll.purpose == elections.ELECTION_BINDING_POLL_KIND:
         outcome = election_views.make_election_outcome(
             outcome, elections.get_by_key(tx, poll.subject), elections.list_candidates_for_poll(tx, poll)
         )
@@ -133,7 +133,7 @@ def _get_multipart_outcome(tx: UnitOfWork, row: EndedPoll, *, public: bool) -> P
     get_item_outcome = _get_original_outcome if is_superseded else get_outcome
     item_outcomes = {
         item.poll.item_number: get_item_outcome(tx, item, public=public)
-        for item in closed.list_ended_items(tx, row.poll.id)
+        for item in closed.list_poll_items_with_decisions(tx, row.poll.id)
     }
     outcome = multipart.combine_item_outcomes(row.poll, item_outcomes)
     if row.decision is None or not row.decision.is_declared:

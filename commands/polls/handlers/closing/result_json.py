@@ -49,7 +49,7 @@ def _to_tuple(values: list[Any]) -> tuple[Any, ...]:
     return tuple(_to_tuple(value) if isinstance(value, list) else value for value in values)
 
 
-def to_public_facts(result: PollResult) -> dict[str, AuditValue]:
+def make_public_result_facts(result: PollResult) -> dict[str, AuditValue]:
     """Return the audit facts of a result that anyone may see, however few voted."""
     decides = result.method.traits.is_decided_by_count
     return {
@@ -61,10 +61,10 @@ def to_public_facts(result: PollResult) -> dict[str, AuditValue]:
     }
 
 
-def to_audit_facts(result: PollResult) -> dict[str, AuditValue]:
+def make_full_result_facts(result: PollResult) -> dict[str, AuditValue]:
     """Return the full result as audit facts. Stakeholder groups form a list, which keeps their order."""
     values: dict[str, AuditValue] = {
-        **to_public_facts(result),
+        **make_public_result_facts(result),
         "overall": _row_to_facts(result.overall_row),
         "lines": [_row_to_facts(row) for row in result.stakeholder_rows],
     }

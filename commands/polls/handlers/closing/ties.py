@@ -7,18 +7,22 @@ from dataclasses import replace
 from datetime import timedelta
 from typing import Any
 
-from bot.errors import invalid_argument
+from bot.errors import invalid_argument_error
 from bot.framework.context import CommandContext
-from bot.framework.events import PollEnded, PollEnding
+from bot.framework.events import PollEnded, PollEndReason
 from bot.i18n import Text, join_and
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Form, Reply
-from bot.models.random_draw import draw_order, make_draw_key
-from bot.parse.draw_sources import are_source_numbers, make_announcement_example, parse_sources
+from bot.models.random_draw import draw_random_order, make_draw_key
+from bot.parse.draw_sources import (
+    are_numbers_of_announced_sources,
+    make_source_announcement_example,
+    parse_sources,
+)
 from commands.polls.commands import BreakTie
 from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.closing import binding_polls, result_json
-from commands.polls.handlers.details import build_details, get_rules, iter_ballot_counts
+from commands.polls.handlers.details import build_poll_details, get_rules, iter_ballot_counts
 from commands.polls.models import BREAK_TIE_JOB, DRAW_MESSAGE_KIND
 from commands.polls.permissions import get_unbroken_tie
 from commands.polls.rules.draws import apply_draw, list_draw_option_keys
@@ -67,16 +71,16 @@ def announce_sources_or_break_tie(ctx: CommandContext[UnitOfWork], command: Brea
     tie, sources = get_unbroken_tie(ctx, poll), parse_sources(command.sources)
     if not sources:
         example = Text("EuroMillions of friday")
-        raise invalid_argument(
+        raise invalid_argument_error(
             "sources", Text("Name at least one source, such as {example}.", example=example)
         )
-    if are_source_numbers(
-        sources, tie.draw_sources, make_announcement_example(f"/poll {poll.short_id} draw")
+    if are_numbers_of_announced_sources(
+        sources, tie.draw_sources, make_source_announcement_example(f"/poll {poll.short_id} draw")
     ):
-        break_tie(ctx, poll, tie, sources, ctx.membership.number)
+        break_tie(ctx, poll, tie, sources, ctx.membership.participant_number)
         decided_poll = polls.find_by_key(ctx.tx, poll.group_id, poll.key)
         assert decided_poll is not None, "a poll is never deleted"
-        return Reply(confirmations.render_poll_ended(build_details(ctx.tx, decided_poll, ctx.group)))
+        return Reply(confirmations.render_poll_ended(build_poll_details(ctx.tx, decided_poll, ctx.group)))
     return _announce_sources(ctx, poll, tie, sources)
 
 
@@ -98,22 +102,23 @@ def _announce_sources(
     facts: dict[str, AuditValue] = {"pool": _list_pool_labels(poll, tie), "sources": list(sources)}
     if previous:
         facts["instead_of"] = list(previous)
-    log_poll_event(ctx, poll, "poll.draw_announced", ctx.membership.number, facts)
+    log_poll_event(ctx, poll, "poll.draw_announced", ctx.membership.participant_number, facts)
     outbox.refresh_cards(tx, DRAW_MESSAGE_KIND, poll.key)
     if not tie.draw_sources:
         post_draw_card(ctx, poll)
     tie.draw_sources, tie.previous_draw_sources = sources, previous
-    return Reply(draws.render_draw_announcement(build_details(tx, poll, ctx.group)))
+    return Reply(draws.render_draw_announcement(build_poll_details(tx, poll, ctx.group)))
 
 
 def break_tie(
     ctx: CommandContext[UnitOfWork], poll: Poll, tie: PollTie, numbers: tuple[str, ...], actor: int | None
 ) -> None:
-    """Draw from the given numbers, complete and announce the result, and carry it out if it has a purpose.
+    """Break a tie by a draw from the given numbers, log it, store the new result and refresh the draw's message.
 
-    `actor` is None for an automatic draw.
+    `PollEnded` is emitted if the poll now passes, and a result that another feature acts on is carried out.
+    `actor` is the drawer's participant number, or None for an automatic draw.
     """
-    tx, picks = ctx.tx, draw_order(numbers, len(tie.tied_options))
+    tx, picks = ctx.tx, draw_random_order(numbers, len(tie.tied_options))
     drawn_order = tuple(tie.tied_options[pick - 1] for pick in picks)
     result = apply_draw(
         get_rules(poll), poll.options, result_json.load_result(poll.result), tie.ranking_counts, drawn_order
@@ -123,19 +128,21 @@ def break_tie(
         "values": list(numbers),
         "key": make_draw_key(numbers),
         "picks": list(picks),
-        "result": result_json.to_audit_facts(result),
+        "result": result_json.make_full_result_facts(result),
     }
     log_poll_event(ctx, poll, "poll.drawn", actor, facts)
     tie.draw_values, tie.drawn_order = numbers, drawn_order
     tie.rankings_json = "[]"  # The rankings of a secret poll must not outlive the count.
     polls.get_poll_row(tx, poll.id).result = result_json.dump_result(result)
     outbox.refresh_cards(tx, DRAW_MESSAGE_KIND, poll.key)
-    ending = PollEnding.PASSED if result.has_passed else PollEnding.FAILED
+    ending = PollEndReason.PASSED if result.has_passed else PollEndReason.FAILED
     if result.has_passed:
-        ctx.emit(PollEnded(poll_key=poll.key, short_id=poll.short_id, group_id=poll.group_id, ending=ending))
+        ctx.emit_event(
+            PollEnded(poll_key=poll.key, short_id=poll.short_id, group_id=poll.group_id, end_reason=ending)
+        )
     if poll.purpose:
         binding_polls.carry_out_result(ctx, poll.key, ending)
 
 
 def _list_pool_labels(poll: Poll, tie: PollTie) -> list[AuditValue]:
-    return [personnel.get_audit_options(poll)[int(pick[1:]) - 1] for pick in tie.tied_options]
+    return [personnel.get_options_for_audit_log(poll)[int(pick[1:]) - 1] for pick in tie.tied_options]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.errors import CommandError
 from bot.framework.buttons import undo_expired_error
 from bot.framework.context import CommandContext
-from bot.framework.events import PollEnding
+from bot.framework.events import PollEndReason
 from bot.framework.undo import UNDO_PERIOD
 from bot.i18n import Text
 from bot.models.audit_chain import AuditValue
@@ -21,7 +21,7 @@ from commands.polls.handlers.opening.recurring import render_next_round_notice
 from commands.polls.models import FINALIZE_CANCELLATION_JOB, OPEN_POLL_JOB, PollReopening
 from commands.polls.permissions import require_can_cancel, require_can_reopen
 from commands.polls.views import confirmations
-from commands.polls.views.labels import make_poll_button, make_repeat_button
+from commands.polls.views.labels import make_poll_button, make_repeat_poll_button
 from storage import audit
 from storage.account import change_notices, notifications
 from storage.engine import outbox
@@ -59,7 +59,7 @@ def cancel_poll(ctx: CommandContext[UnitOfWork], command: CancelPoll) -> Reply:
     confirmation = confirmations.render_poll_canceled(
         poll, command.reason, is_undone=is_undo, can_reopen=can_reopen
     )
-    return Reply((*confirmation, *next_round_notice), undo_button=make_repeat_button(poll))
+    return Reply((*confirmation, *next_round_notice), undo_button=make_repeat_poll_button(poll))
 
 
 def _cancel_item(ctx: CommandContext[UnitOfWork], item: Poll, reason: str) -> Reply:
@@ -76,7 +76,7 @@ def _cancel_item(ctx: CommandContext[UnitOfWork], item: Poll, reason: str) -> Re
     end_as_canceled(ctx, item, PollChangeKind.WITHDRAWN, reason)
     if parent.state == PollStatus.OPEN:
         _update_parent_versions(ctx, item.model_copy(update={"state": PollStatus.WITHDRAWN}), None)
-        multipart.update_finished_voters(ctx, parent)
+        multipart.mark_voters_with_all_items_voted(ctx, parent)
     open_objections = len(objections.summarize_objections(tx, item.id).open_short_ids)
     return Reply(
         confirmations.render_poll_canceled(item, reason, is_undone=False, open_objections=open_objections)
@@ -98,9 +98,11 @@ def _update_parent_versions(
 def end_as_canceled(
     ctx: CommandContext[UnitOfWork], poll: Poll, kind: PollChangeKind, reason: str = ""
 ) -> None:
-    """End a poll without an outcome, and notify its proposer and voters.
+    """End a poll as cancelled, log it, and notify its proposer and voters.
 
-    Hidden votes stay hidden while the poll can be reopened. Otherwise the proposer could cancel it to see them.
+    Visible votes are counted and stored at once, unless the poll is too large. Hidden votes stay hidden
+    while the poll can be reopened, so that the proposer cannot cancel it to see them; a job then counts or
+    destroys them.
     """
     tx, result = ctx.tx, ""
     member_facts: dict[str, AuditValue] = {}
@@ -110,22 +112,25 @@ def end_as_canceled(
         and not multipart.needs_batched_count(poll)
     ):
         interim = compute_result(tx, poll, objections.summarize_objections(tx, poll.id))
-        member_facts["tally"], result = result_json.to_audit_facts(interim), result_json.dump_result(interim)
+        member_facts["tally"], result = (
+            result_json.make_full_result_facts(interim),
+            result_json.dump_result(interim),
+        )
     seq = log_poll_event(
         ctx,
         poll,
         _get_cancellation_kind(poll),
-        ctx.membership.number,
+        ctx.membership.participant_number,
         member_facts=member_facts,
         reason=reason,
         change=kind,
     )
-    proposer_ids = notifications.list_person_ids(tx, poll.group_id, [poll.proposer_number])
+    proposer_ids = notifications.list_person_ids_for_participants(tx, poll.group_id, [poll.proposer_number])
     change_notices.add_change_notice(
         ctx, seq, poll.question, (*proposer_ids, *ballots.list_voter_person_ids(tx, poll.id))
     )
     outbox.cancel_jobs(tx, OPEN_POLL_JOB, poll.key)
-    end_poll(ctx, poll, PollStatus.WITHDRAWN, result, PollEnding.WITHDRAWN)
+    end_poll(ctx, poll, PollStatus.WITHDRAWN, result, PollEndReason.WITHDRAWN)
     if poll.visibility == VoteVisibility.SECRET or _is_counted_later(tx, poll):
         outbox.schedule_job(tx, FINALIZE_CANCELLATION_JOB, poll.key, ctx.now + UNDO_PERIOD)
 
@@ -151,7 +156,7 @@ def reopen_poll(ctx: CommandContext[UnitOfWork], command: ReopenPoll) -> Reply:
     """
     poll, tx = command.poll, ctx.tx
     require_can_reopen(ctx, poll)
-    ctx.emit(PollReopening(poll))
+    ctx.emit_event(PollReopening(poll))
     if cancellation := audit.find_latest_of_kind(
         tx, poll.group_id, poll.short_id, _get_cancellation_kind(poll)
     ):
@@ -170,7 +175,9 @@ def reopen_poll(ctx: CommandContext[UnitOfWork], command: ReopenPoll) -> Reply:
         schedule_closing_jobs(ctx, poll, poll.closes_at)
     else:
         outbox.schedule_job(tx, OPEN_POLL_JOB, poll.key, max(poll.opens_at, ctx.now))
-    log_poll_event(ctx, poll, "poll.reopened", ctx.membership.number, change=PollChangeKind.REOPENED)
+    log_poll_event(
+        ctx, poll, "poll.reopened", ctx.membership.participant_number, change=PollChangeKind.REOPENED
+    )
     return Reply(confirmations.render_poll_reopened(poll))
 
 
@@ -179,10 +186,12 @@ def _reopen_item(ctx: CommandContext[UnitOfWork], item: Poll) -> Reply:
     tx, parent = ctx.tx, polls.get_parent_poll(ctx.tx, item)
     row = polls.get_poll_row(tx, item.id)
     row.state, row.ended_at, row.result = parent.state, None, ""
-    log_poll_event(ctx, item, "poll.reopened", ctx.membership.number, change=PollChangeKind.REOPENED)
+    log_poll_event(
+        ctx, item, "poll.reopened", ctx.membership.participant_number, change=PollChangeKind.REOPENED
+    )
     if parent.state == PollStatus.OPEN:
         _update_parent_versions(
-            ctx, item.model_copy(update={"state": parent.state}), text_versions.ALL_LANGUAGES
+            ctx, item.model_copy(update={"state": parent.state}), text_versions.ALL_LANGUAGES_CODE
         )
         poll_items.mark_voters_unfinished(tx, parent.id, item.id)
     return Reply(confirmations.render_poll_reopened(item))

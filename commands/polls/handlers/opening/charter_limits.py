@@ -16,10 +16,22 @@ from bot.errors import CommandError, FieldError
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Text, join_and, verbatim_text
 from bot.models.charter_values import format_duration
-from bot.models.charters import OVERRIDE_CITATION, Charter, PollPolicy, PollRuleValues, load_charter
+from bot.models.charters import (
+    GROUP_OVERRIDE_CITATION,
+    Charter,
+    PollPolicy,
+    PollRuleValues,
+    parse_stored_charter,
+)
 from commands.polls.commands import OpenPoll
 from commands.polls.rules.methods import VotingMethod
-from commands.polls.rules.poll_rules import PollRules, RollSize, TallyMethod, get_rule_key, load_rules
+from commands.polls.rules.poll_rules import (
+    PollRules,
+    RollSize,
+    TallyMethod,
+    get_charter_key_for_rule,
+    load_rules,
+)
 from commands.polls.rules.strictness import list_weaker_rules
 from commands.polls.rules.thresholds import Threshold
 from commands.polls.views.decision_rule import format_threshold_phrase
@@ -30,7 +42,7 @@ from storage.polls.states import ReasonPolicy, VoteVisibility
 from storage.session import UnitOfWork
 
 _METHOD_NAMES = frozenset(method.value for method in VotingMethod)
-_RULE_NAMES = frozenset(get_rule_key(field.name) for field in fields(PollRules))
+_RULE_NAMES = frozenset(get_charter_key_for_rule(field.name) for field in fields(PollRules))
 _METHOD_SPECIFIC_RULES: Mapping[str, Callable[[VotingMethod], bool]] = {
     "threshold": lambda method: method.supports_threshold,
     "group_threshold": lambda method: method.supports_threshold,
@@ -40,8 +52,8 @@ _METHOD_SPECIFIC_RULES: Mapping[str, Callable[[VotingMethod], bool]] = {
     "most_against": lambda method: bool(method.traits.choices_against),
 }
 """The rules that only some methods support, each with the test for such a method."""
-DEFAULT_TIME_TO_READ_EDIT = timedelta(hours=24)
-"""The usual minimum time between an edit and the deadline. See `get_time_to_read_edit`."""
+DEFAULT_MIN_TIME_OPEN_AFTER_EDIT = timedelta(hours=24)
+"""The usual minimum time between an edit and the deadline. See `get_min_time_open_after_edit`."""
 
 
 def list_unsupported_rules(rule_values: PollRuleValues) -> tuple[str, ...]:
@@ -113,13 +125,13 @@ class CharterLimits:
 
 
 def format_rule_source(charter: Charter, name: str, kind: str) -> LazyText:
-    """Format the source that a charter gives for one of its rules, for citing in a message."""
-    text = charter.get_source(name, kind)
+    """Format the source that a charter gives for one of its rules, or "a majority" if it gives none."""
+    text = charter.get_setting_citation(name, kind)
     if not text:  # The only rule without a source is the default threshold of a vote.
         return Text("a majority")
     if text.startswith("our choice"):
         return Text("our choice")
-    return Text("chosen by the group") if text == OVERRIDE_CITATION else verbatim_text(text)
+    return Text("chosen by the group") if text == GROUP_OVERRIDE_CITATION else verbatim_text(text)
 
 
 def get_poll_policy(tx: UnitOfWork, poll: PollBase) -> PollPolicy:
@@ -130,7 +142,7 @@ def get_poll_policy(tx: UnitOfWork, poll: PollBase) -> PollPolicy:
         poll: The poll. Its own charter applies, even if the group has adopted another since.
     """
     poll_charter = charters.get_poll_charter(tx, poll.id)
-    return load_charter(poll_charter.rules_json).get_policy(poll_charter.poll_kind)
+    return parse_stored_charter(poll_charter.rules_json).get_policy(poll_charter.poll_kind)
 
 
 def get_charter_limits(
@@ -141,7 +153,7 @@ def get_charter_limits(
     An unknown kind adds to `errors`, and the default policy is used.
     """
     stored = stored or charters.get_current(tx, group_id)
-    charter = load_charter(stored.rules)
+    charter = parse_stored_charter(stored.rules)
     if kind and kind not in charter.policies_by_poll_kind:
         text = Text("Your rules know no kinds of polls. Leave it out.")
         if charter.policies_by_poll_kind:
@@ -152,7 +164,7 @@ def get_charter_limits(
     return CharterLimits(stored, charter, kind, charter.get_policy(kind))
 
 
-def is_binding(
+def resolve_is_binding(
     limits: CharterLimits, method: VotingMethod, command: OpenPoll, errors: list[FieldError]
 ) -> bool:
     """Return whether a poll by this method would bind the group. Conflicts with the charter add to `errors`."""
@@ -200,7 +212,7 @@ def check_min_duration(
         )
 
 
-def check_visibility(limits: CharterLimits, visibility: VoteVisibility) -> Iterator[FieldError]:
+def check_vote_visibility(limits: CharterLimits, visibility: VoteVisibility) -> Iterator[FieldError]:
     """Yield an error if the charter does not allow this visibility of votes."""
     required = limits.policy.visibility
     if limits.policy.cap and visibility is VoteVisibility.SECRET:
@@ -231,7 +243,7 @@ def apply_stricter_rules(
     rules = replace(base, **requested)
     errors += [
         FieldError(
-            _PARAMETER_BY_RULE.get(get_rule_key(name), get_rule_key(name)),
+            _PARAMETER_BY_RULE.get(get_charter_key_for_rule(name), get_charter_key_for_rule(name)),
             _explain_minimum(limits, base, name),
         )
         for name in _list_weakened_rules(limits, rules, base)
@@ -253,7 +265,7 @@ def _list_weakened_rules(limits: CharterLimits, rules: PollRules, base: PollRule
 
 
 def _explain_minimum(limits: CharterLimits, base: PollRules, name: str) -> LazyText:
-    value, rule_key = getattr(base, name), get_rule_key(name)
+    value, rule_key = getattr(base, name), get_charter_key_for_rule(name)
     if isinstance(value, Threshold):
         required: LazyText = format_threshold_phrase(value)
     else:
@@ -289,7 +301,7 @@ def _count_stakeholder_groups(roll: Sequence[RollSize]) -> int:
 def get_scheduled_poll_limits(tx: UnitOfWork, poll: Poll) -> CharterLimits:
     """Return the limits under which a scheduled poll opens, which are those of the charter now in force."""
     stored = charters.get_current(tx, poll.group_id)
-    charter, kind = load_charter(stored.rules), charters.get_poll_charter(tx, poll.id).poll_kind
+    charter, kind = parse_stored_charter(stored.rules), charters.get_poll_charter(tx, poll.id).poll_kind
     is_governed = kind in ("", *charter.policies_by_poll_kind) and not poll.is_check_in
     return CharterLimits(stored, charter, kind, charter.get_policy(kind) if is_governed else PollPolicy())
 
@@ -312,7 +324,7 @@ def is_scheduled_poll_allowed(
     )
 
 
-def get_time_to_read_edit(tx: UnitOfWork, poll: Poll) -> timedelta:
+def get_min_time_open_after_edit(tx: UnitOfWork, poll: Poll) -> timedelta:
     """Return how long a poll must stay open after an edit.
 
     It is a day or the charter's minimum, whichever is longer, but at most half of the poll's duration.
@@ -323,5 +335,5 @@ def get_time_to_read_edit(tx: UnitOfWork, poll: Poll) -> timedelta:
     return (
         duration / 2
         if load_rules(poll.rules).silence_is_assent
-        else min(max(DEFAULT_TIME_TO_READ_EDIT, minimum), duration / 2)
+        else min(max(DEFAULT_MIN_TIME_OPEN_AFTER_EDIT, minimum), duration / 2)
     )

@@ -15,9 +15,9 @@ from bot.framework.context import CommandContext
 from bot.i18n import LazyText, Plural, ShortDateTime, Text
 from bot.models.interactions import Reply
 from commands.polls import commands
-from commands.polls.commands import CallType, NewPollCommand, OpenPoll
+from commands.polls.commands import CallTypeChoice, NewPollCommand, OpenPoll
 from commands.polls.handlers.opening.create import get_consensus_rules, normalize_for_comparison, open_poll
-from commands.polls.public_comment.lookup import list_unanswered_periods, make_respond_buttons
+from commands.polls.public_comment.lookup import list_periods_with_unanswered_comments, make_respond_buttons
 from commands.polls.rules.methods import VotingMethod
 from storage.objections.comments import PollWithUnansweredComments
 from storage.polls import polls
@@ -30,15 +30,23 @@ _MIN_SHARED_TRIGRAMS = 8
 
 
 def open_consensus_or_public_call(
-    ctx: CommandContext[UnitOfWork], command: commands.OpenCall, *, meeting_short_id: str = ""
+    ctx: CommandContext[UnitOfWork],
+    command: commands.OpenConsensusOrPublicCall,
+    *,
+    meeting_short_id: str = "",
 ) -> Reply:
-    """Open a call for consensus, comments or signatures.
+    """Open a call for consensus, comments or signatures, linked to the comment period that it follows, if any.
 
     Consensus is found by the charter's method, if it has one. `meeting_short_id` names the meeting whose
-    agreement is put to the absent members.
+    agreement is put to the absent members. The reply may also point out a closed comment period with
+    unanswered comments.
+
+    Raises:
+        CommandError: The call is invalid or a duplicate, the quota is used up, or the preceding comment
+            period is still open or has unanswered comments.
     """
     comment_period = _validate_preceding_comment_period(ctx, command)
-    method = VotingMethod(command.asks_) if command.asks_ is not CallType.CONSENSUS else None
+    method = VotingMethod(command.asks_) if command.asks_ is not CallTypeChoice.CONSENSUS else None
     method = method or get_consensus_rules(ctx, command.kind).method
     values = {
         field.name: getattr(command, field.name) for field in fields(OpenPoll) if hasattr(command, field.name)
@@ -55,14 +63,14 @@ def open_consensus_or_public_call(
         meeting_short_id=meeting_short_id,
     )
     # A text's next stage may have a different title, so mention any comments without a response.
-    for period in list_unanswered_periods(ctx.tx, ctx.group.id):
+    for period in list_periods_with_unanswered_comments(ctx.tx, ctx.group.id):
         if period.closes_at <= ctx.now and not (command.again or meeting_short_id):
             buttons = ButtonRow(make_respond_buttons(ctx.tx, period.group_id, period.poll_id))
             return replace(reply, blocks=(*reply.blocks, Paragraph(_format_unanswered(period)), buttons))
     return reply
 
 
-def open_poll_checking_comments(ctx: CommandContext[UnitOfWork], command: OpenPoll) -> Reply:
+def open_poll_after_comment_period_check(ctx: CommandContext[UnitOfWork], command: OpenPoll) -> Reply:
     """Open a poll for `/poll open`, linking it to the public comment period that it follows, if any.
 
     Raises:
@@ -94,7 +102,7 @@ def _validate_preceding_comment_period(
                 closes=ShortDateTime(comment_period.closes_at),
             )
         )
-    periods = list_unanswered_periods(ctx.tx, ctx.group.id)
+    periods = list_periods_with_unanswered_comments(ctx.tx, ctx.group.id)
     for period in periods:
         if (
             period.poll_id == (comment_period and comment_period.id)

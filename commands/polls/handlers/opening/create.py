@@ -18,7 +18,7 @@ from bot.i18n import Text
 from bot.i18n.catalog import translate_text
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
-from bot.models.charters import load_charter
+from bot.models.charters import parse_stored_charter
 from bot.models.delivery_log import MAX_REMINDER_LEAD_TIME
 from bot.models.interactions import FieldType, Form, FormField, Reply
 from bot.models.notifications import get_evening_in_a_week
@@ -28,7 +28,7 @@ from commands.polls.commands import OpenPoll
 from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.details import (
     MAX_OPEN_POLLS,
-    count_eligible,
+    count_voters_on_roll,
     dump_roll_sizes,
     get_roll_sizes,
     get_rules,
@@ -37,20 +37,20 @@ from commands.polls.handlers.opening import charter_limits, mentions, vote_inval
 from commands.polls.handlers.opening.quotas import require_poll_quota
 from commands.polls.handlers.opening.recurring import (
     find_next_round_times,
-    find_stopped_recurrence,
+    find_stopped_check_in_recurrence,
     plan_series,
 )
 from commands.polls.handlers.opening.validation import PollDraft, make_poll_draft
 from commands.polls.handlers.voting.eligibility import add_alternates
-from commands.polls.handlers.voting.quorum import apply_decision_quorum, get_reduced_quorum_deadline
+from commands.polls.handlers.voting.quorum import apply_decision_quorum, get_min_deadline_for_reduced_quorum
 from commands.polls.models import (
     CLOSE_POLL_JOB,
-    MIN_DURATION_FOR_REMINDER,
+    MIN_POLL_DURATION_FOR_REMINDER,
+    NOTIFY_OF_LATE_CARD_JOB,
     OPEN_POLL_JOB,
     PLAN_REMINDERS_JOB,
     POLL_CARD_KIND,
     REMINDER_MESSAGE_KIND,
-    REPORT_LATE_CARD_JOB,
 )
 from commands.polls.public_comment import permissions
 from commands.polls.rules.methods import VotingMethod
@@ -109,9 +109,9 @@ def open_poll(
     """
     require_poll_quota(ctx)
     if command.mention:
-        mentions.require_can_mention(ctx)
+        mentions.require_can_mention_voting_roles(ctx)
     series = None
-    if recurrence := command.every or find_stopped_recurrence(ctx.tx, command.like):
+    if recurrence := command.every or find_stopped_check_in_recurrence(ctx.tx, command.like):
         command, series = plan_series(ctx, replace(command, every=recurrence), recurrence)
     prepared = make_poll_draft(ctx, command)
     if prepared.poll.is_open_call:
@@ -131,19 +131,24 @@ def open_poll(
         tx.add(series.make_recurrence_row(poll.id))
     if poll.opens_at > ctx.now:
         outbox.schedule_job(tx, OPEN_POLL_JOB, poll.key, poll.opens_at)
-        log_poll_event(ctx, poll, "poll.scheduled", ctx.membership.number, make_poll_audit_facts(tx, poll))
+        log_poll_event(
+            ctx, poll, "poll.scheduled", ctx.membership.participant_number, make_poll_audit_facts(tx, poll)
+        )
     else:
-        poll = start_voting(ctx, poll, prepared.roll_sizes, ctx.membership.number)
+        poll = start_voting(ctx, poll, prepared.roll_sizes, ctx.membership.participant_number)
     if poll.is_open_call:
         blocks = consultation.render_consultation_posted(poll)
     elif get_rules(poll).reduced_decision_quorum:
         reason = translate_text(SHORT_POLL_EXTENSION_REASON.source, group.language)
-        blocks = card.render_poll_posted(
-            poll, count_eligible(poll), get_reduced_quorum_deadline(tx, poll, poll.opens_at), reason
+        blocks = card.render_poll_posted_confirmation(
+            poll,
+            count_voters_on_roll(poll),
+            get_min_deadline_for_reduced_quorum(tx, poll, poll.opens_at),
+            reason,
         )
     else:
-        blocks = card.render_poll_posted(
-            poll, count_eligible(poll), recurrence=series.recurrence.describe() if series else None
+        blocks = card.render_poll_posted_confirmation(
+            poll, count_voters_on_roll(poll), recurrence=series.recurrence.describe() if series else None
         )
     if not poll.is_open_call:
         blocks += render_no_email_notice(
@@ -152,7 +157,7 @@ def open_poll(
             )
         )
     is_proposal = series is None and poll.method != VotingMethod.AVAILABILITY
-    for question in ctx.emit(ProposalPosted(poll.id)) if is_proposal else ():
+    for question in ctx.emit_event(ProposalPosted(poll.id)) if is_proposal else ():
         blocks += Paragraph(question), ButtonRow((make_poll_button(poll, Text("Answer"), "words answer"),))
     return Reply(blocks, list_item=page.make_poll_list_item(poll))
 
@@ -207,6 +212,7 @@ def customize_new_poll_form(
 ) -> Form:
     """Prefill the form for a new poll with a week's deadline and, when a poll is repeated, its texts.
 
+    Fields for items and background are added where they apply, and an unusable mention checkbox is removed.
     The quota is checked first, so that nobody fills in a form that they cannot submit.
     """
     require_poll_quota(ctx)
@@ -225,11 +231,11 @@ def customize_new_poll_form(
         )
         form = form if like.item_count else replace(form, fields=(form.fields[0], text, *form.fields[1:]))
     if form.path == OpenPoll.path and (
-        ctx.tx.capabilities.get(ctx.account).has_pages or (isinstance(like, Poll) and like.item_count)
+        ctx.tx.capabilities.get(ctx.account).renders_web_pages or (isinstance(like, Poll) and like.item_count)
     ):
         form = _add_items_field(ctx, form, like)
 
-    if find_stopped_recurrence(ctx.tx, like):  # The recurrence determines the deadline.
+    if find_stopped_check_in_recurrence(ctx.tx, like):  # The recurrence determines the deadline.
         form = replace(form, fields=tuple(field for field in form.fields if field.name != "closes"))
 
     def prefill(field: FormField) -> FormField:
@@ -244,10 +250,10 @@ def customize_new_poll_form(
             field = replace(field, hint=None)  # The hint would wrongly say that silence is consent.
         return replace(field, value=field.value or previous_values.get(field.name, ""))
 
-    has_pages = ctx.tx.capabilities.get(ctx.account).has_pages
-    if has_pages and form.path in (OpenPoll.path, commands.OpenCall.path):
+    has_pages = ctx.tx.capabilities.get(ctx.account).renders_web_pages
+    if has_pages and form.path in (OpenPoll.path, commands.OpenConsensusOrPublicCall.path):
         form = web_forms.adapt_form_for_web(ctx, arguments, form)
-    return mentions.hide_unusable_mention(ctx, form.map_fields(prefill))
+    return mentions.hide_mention_checkbox_if_unusable(ctx, form.map_fields(prefill))
 
 
 def _add_items_field(ctx: CommandContext[UnitOfWork], form: Form, like: Poll | None) -> Form:
@@ -273,14 +279,18 @@ def _add_items_field(ctx: CommandContext[UnitOfWork], form: Form, like: Poll | N
 
 def _format_items(tx: UnitOfWork, like: Poll) -> str:
     """Format a poll's items as they would be entered in the form."""
-    items = polls.list_items(tx, like.id)
+    items = polls.list_poll_items(tx, like.id)
     return "\n\n".join(f"{item.item_number}. {item.question}\n{item.text}".strip() for item in items)
 
 
-def open_draft(ctx: CommandContext[UnitOfWork], prepared: PollDraft) -> Poll:
+def store_and_open_draft(ctx: CommandContext[UnitOfWork], prepared: PollDraft) -> Poll:
     """Store a draft and open it at once, on behalf of another feature."""
     return start_voting(
-        ctx, store_draft(ctx, prepared), prepared.roll_sizes, ctx.membership.number, prepared.office_roll
+        ctx,
+        store_draft(ctx, prepared),
+        prepared.roll_sizes,
+        ctx.membership.participant_number,
+        prepared.election_or_recall_roll,
     )
 
 
@@ -329,7 +339,7 @@ def start_voting(
     reserved = (
         office_roll.reserved_vote_counts
         if office_roll
-        else role_mappings.count_unidentified_voters(tx, group_id)
+        else role_mappings.count_role_holders_without_membership(tx, group_id)
     )
     row = polls.get_poll_row(tx, poll.id)
     if (
@@ -340,7 +350,7 @@ def start_voting(
     row.rules, row.roll_sizes = json.dumps(rules.to_json()), dump_roll_sizes(roll)
     row.reserved_votes = str(ReservedVotes(reserved)) if roll else ""
     if office_roll:
-        office_votes.freeze_office_roll(tx, poll.id, office_roll)
+        office_votes.freeze_office_vote_roll(tx, poll.id, office_roll)
     elif roll:
         voter_rolls.freeze_roll(tx, poll.id, group_id, opened_at, closes_at)
     alternates = add_alternates(ctx, poll, roll)
@@ -356,23 +366,25 @@ def start_voting(
     for channel in groups.list_channel_addresses(tx, group_id):
         outbox.enqueue_card(tx, POLL_CARD_KIND, poll.key, channel, opened_at)
     if roll:
-        delivery_log.wake_email_only_planners(tx, group_id, opened_at)
+        delivery_log.schedule_email_only_notification_planning(tx, group_id, opened_at)
     for voter in office_roll.voters if office_roll else ():
         if not voter.has_vote_now:  # Former voters have no other reason to look.
-            delivery_log.wake_planner(tx, voter.person_id, opened_at, urgent=True, repeat=poll.key)
+            delivery_log.schedule_notification_planning(
+                tx, voter.person_id, opened_at, urgent=True, repeat=poll.key
+            )
     if poll.item_count:
-        poll_items.sync_with_parent(tx, poll.id)
+        poll_items.copy_parent_state_to_items(tx, poll.id)
     language = people.get_group(tx, group_id).language
     polls.set_text_versions(
-        tx, vote_invalidation.compute_text_versions(tx, poll, language, text_versions.ALL_LANGUAGES)
+        tx, vote_invalidation.compute_text_versions(tx, poll, language, text_versions.ALL_LANGUAGES_CODE)
     )
     opened = polls.find_by_key(tx, group_id, poll.key)
     assert opened is not None, "the poll was just stored"
     member_facts: dict[str, AuditValue] = {"roll": _make_roll_facts(tx, opened)}
     if alternates:
         member_facts["substitutes"] = [
-            {"participant": alternate.number, "for": alternate.represented_participant}
-            for alternate in sorted(alternates, key=lambda alternate: alternate.number)
+            {"participant": alternate.participant_number, "for": alternate.represented_participant_number}
+            for alternate in sorted(alternates, key=lambda alternate: alternate.participant_number)
         ]
     log_poll_event(
         ctx, opened, "poll.opened", actor, make_poll_audit_facts(tx, opened), member_facts=member_facts
@@ -423,7 +435,7 @@ def schedule_closing_jobs(ctx: CommandContext[UnitOfWork], poll: Poll, closes_at
     """Schedule the job that closes a poll and, for a vote lasting over a day, the one that plans reminders."""
     tx, now = ctx.tx, ctx.now
     outbox.schedule_job(tx, CLOSE_POLL_JOB, poll.key, closes_at)
-    has_reminder = closes_at - poll.opens_at > MIN_DURATION_FOR_REMINDER
+    has_reminder = closes_at - poll.opens_at > MIN_POLL_DURATION_FOR_REMINDER
     if has_reminder and not poll.is_open_call:  # In a call to the public, no votes are missing.
         outbox.schedule_job(tx, PLAN_REMINDERS_JOB, poll.key, max(now, closes_at - MAX_REMINDER_LEAD_TIME))
 
@@ -435,14 +447,14 @@ def cancel_closing_jobs(tx: UnitOfWork, poll: Poll) -> None:
     """
     outbox.cancel_jobs(tx, CLOSE_POLL_JOB, poll.key)
     outbox.cancel_jobs(tx, PLAN_REMINDERS_JOB, poll.key)
-    outbox.cancel_jobs(tx, REPORT_LATE_CARD_JOB, poll.key)
+    outbox.cancel_jobs(tx, NOTIFY_OF_LATE_CARD_JOB, poll.key)
     if poll.reminded_at is not None:
         outbox.refresh_cards(tx, REMINDER_MESSAGE_KIND, poll.key)
 
 
 def make_poll_audit_facts(tx: UnitOfWork, poll: Poll) -> dict[str, AuditValue]:
     """Return a poll's texts, rules and schedule as audit facts."""
-    options = personnel.get_audit_options(poll) if poll.participant_numbers else poll.options
+    options = personnel.get_options_for_audit_log(poll) if poll.participant_numbers else poll.options
     optional: dict[str, AuditValue] = {**ExtraPollTexts.extract(poll), "options": list(options)}
     optional["digest"] = poll.current_text_digest
     optional["translations"] = json.loads(poll.translations or "{}")
@@ -470,7 +482,7 @@ def make_poll_audit_facts(tx: UnitOfWork, poll: Poll) -> dict[str, AuditValue]:
     if poll.meeting_short_id:
         facts["meeting"] = poll.meeting_short_id
     if poll_charter.is_binding_on_poll:
-        preset = load_charter(poll_charter.rules_json).preset
+        preset = parse_stored_charter(poll_charter.rules_json).preset
         facts["charter"] = {"preset": preset, "version": poll_charter.version}
         if poll_charter.poll_kind:
             facts["kind"] = poll_charter.poll_kind

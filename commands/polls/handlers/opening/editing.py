@@ -12,7 +12,7 @@ from typing import Any
 from bot.blocks import ButtonRow
 from bot.dates.predicates import is_date, split_date_alternatives
 from bot.dates.timezones import get_timezone
-from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument, require_change
+from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument_error, require_change
 from bot.framework.buttons import undo_expired_error
 from bot.framework.context import CommandContext
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
@@ -27,23 +27,23 @@ from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.details import get_roll_sizes, get_rules
 from commands.polls.handlers.opening import vote_invalidation
 from commands.polls.handlers.opening.charter_limits import (
-    DEFAULT_TIME_TO_READ_EDIT,
+    DEFAULT_MIN_TIME_OPEN_AFTER_EDIT,
+    get_min_time_open_after_edit,
     get_poll_policy,
-    get_time_to_read_edit,
 )
 from commands.polls.handlers.opening.create import cancel_closing_jobs, schedule_closing_jobs
 from commands.polls.handlers.opening.recurring import render_next_round_notice
 from commands.polls.handlers.opening.validation import (
     MAX_POLL_DURATION,
     check_poll_options,
+    convert_options_to_stored_form,
     convert_quorum_to_share,
-    prepare_options,
 )
-from commands.polls.handlers.voting.eligibility import restore_replaced_members
+from commands.polls.handlers.voting.eligibility import restore_votes_from_alternates
 from commands.polls.handlers.voting.quorum import (
     apply_decision_quorum,
     apply_reduced_quorum,
-    get_current_question_start,
+    get_question_opened_or_edited_at,
 )
 from commands.polls.models import PollEdit
 from commands.polls.permissions import require_can_extend, require_can_reword
@@ -52,7 +52,7 @@ from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.poll_rules import PollRules, sum_roll_sizes
 from commands.polls.rules.spelling import find_option_corrections, find_spelling_corrections
 from commands.polls.rules.thresholds import Threshold
-from commands.polls.rules.time_slots import is_all_day_slot, parse_slot
+from commands.polls.rules.time_slots import is_all_day_slot, parse_time_slot_option
 from commands.polls.views import confirmations
 from commands.polls.views import translations as views
 from commands.polls.views.decision_rule import describe_quorum
@@ -90,7 +90,9 @@ def customize_edit_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str,
     if poll.method == VotingMethod.AVAILABILITY:
         timezone = get_timezone(ctx.locale.timezone)
         options = (
-            slot if is_all_day_slot(slot) else f"{parse_slot(slot).astimezone(timezone):%Y-%m-%d %H:%M}"
+            slot
+            if is_all_day_slot(slot)
+            else f"{parse_time_slot_option(slot).astimezone(timezone):%Y-%m-%d %H:%M}"
             for slot in poll.options
         )
     return form.with_initial_values(
@@ -110,7 +112,7 @@ def edit_poll(ctx: CommandContext[UnitOfWork], command: EditPoll) -> Reply:
         raise _date_as_question_error(poll, command.question)
     if command.options not in ((), poll.options) and ctx.is_typed_command and not command.spelling:
         text = Text("Who has voted is asked to vote again. Change the answers?")
-        raise invalid_argument("options", text, (Text("Change answers"), join_list(command.options)))
+        raise invalid_argument_error("options", text, (Text("Change answers"), join_list(command.options)))
     return _apply_edit(ctx, command, {})
 
 
@@ -164,13 +166,13 @@ def _apply_edit(
         "options": (question,) if is_proposal else _validate_new_options(ctx, poll, command.options),
     }
     if texts["link"] and not is_http_url(texts["link"]):
-        raise invalid_argument("link", format_invalid_url())
+        raise invalid_argument_error("link", format_invalid_url())
     old_values = {name: value for name, value in before.items() if value != texts[name]}
     if not old_values and command.quorum is None:
         raise CommandError(Text("This changes nothing. Write the new question."))
     has_votes = vote_invalidation.has_votes_or_signatures(tx, poll)
     if has_votes and command.quorum is not None:
-        raise invalid_argument("quorum", Text("People have voted already. The rules stay as they are."))
+        raise invalid_argument_error("quorum", Text("People have voted already. The rules stay as they are."))
     rules = get_rules(poll) if command.quorum is None else _raise_quorum(poll, command.quorum)
     if not old_values:
         require_change(get_rules(poll), rules, join_sentences(*describe_quorum(rules, get_roll_sizes(poll))))
@@ -188,7 +190,7 @@ def _apply_edit(
     effect = vote_invalidation.compute_edit_effect(
         ctx,
         edited,
-        text_versions.ALL_LANGUAGES if old_values and not keeps_votes else None,
+        text_versions.ALL_LANGUAGES_CODE if old_values and not keeps_votes else None,
         notifies_all=keeps_votes,
     )
     facts: dict[str, AuditValue] = {**texts, "options": [*texts["options"]], **extra_facts}
@@ -205,7 +207,7 @@ def _apply_edit(
         row.edited_at = ctx.now
     if keeps_votes and poll.parent_id is not None:
         polls.get_poll_row(tx, poll.parent_id).corrected_at = ctx.now
-    still_counted = len(effect.is_counted_by_person_id) - effect.invalidated_count
+    still_counted = len(effect.is_vote_counted_by_person_id) - effect.invalidated_vote_count
     edit = PollEdit(
         previous_values=old_values,
         corrected_words=words,
@@ -218,7 +220,7 @@ def _apply_edit(
     if command.quorum is not None:
         summary = join_sentences(*describe_quorum(rules, get_roll_sizes(poll)))
     notices = confirmations.render_edit_effect(
-        poll, effect.invalidated_count, still_counted, were_kept=keeps_votes
+        poll, effect.invalidated_vote_count, still_counted, were_kept=keeps_votes
     )
     removed = views.render_translations_cleared(poll) if translations != poll.translations else ()
     return Reply(
@@ -239,7 +241,7 @@ def _raise_quorum(poll: Poll, quorum: Fraction | int | Threshold) -> PollRules:
     """Return a poll's rules with the given quorum, unless the current one is higher."""
     if poll.parent_id is not None:
         parent_code = Code(format_short_id("P", poll.number))
-        raise invalid_argument(
+        raise invalid_argument_error(
             "quorum", Text("All parts have the same rules. Use {whole}.", whole=parent_code)
         )
     errors: list[FieldError] = []
@@ -271,7 +273,7 @@ def _list_corrected_words(tx: UnitOfWork, poll: Poll, texts: Mapping[str, Any]) 
         or len(corrections_by_version[0]) > MAX_CORRECTED_WORDS
     ):
         text = Text("This changes more than the spelling. Save it, and ask everybody again?")
-        raise invalid_argument("spelling", text, (Text("Save and ask again"), "no"))
+        raise invalid_argument_error("spelling", text, (Text("Save and ask again"), "no"))
     return corrections_by_version[0]
 
 
@@ -290,13 +292,13 @@ def _validate_new_options(
     if not requested:
         return poll.options
     if not poll.options:
-        raise invalid_argument(
+        raise invalid_argument_error(
             "options",
             Text("People answer yes or no here. For other answers, cancel this poll and ask again."),
         )
     errors: list[FieldError] = []
     method = VotingMethod(poll.method)
-    options = prepare_options(ctx, method, requested, ctx.now, errors)
+    options = convert_options_to_stored_form(ctx, method, requested, ctx.now, errors)
     errors += check_poll_options(method, options)
     if len(options) <= (seats := get_rules(poll).seat_count):
         errors.append(
@@ -330,7 +332,7 @@ def require_time_to_read_edit(tx: UnitOfWork, edited_at: datetime, poll: Poll) -
     Raises:
         CommandError: The deadline is too close. The error offers an extension if one is possible.
     """
-    if poll.closes_at - edited_at < get_time_to_read_edit(tx, poll):
+    if poll.closes_at - edited_at < get_min_time_open_after_edit(tx, poll):
         parent = polls.get_parent_poll(tx, poll)
         buttons = () if parent.is_extended else (make_poll_button(parent, Text("More time"), "poll extend"),)
         raise CommandError(
@@ -342,7 +344,7 @@ def require_time_to_read_edit(tx: UnitOfWork, edited_at: datetime, poll: Poll) -
         )
 
 
-def extend_for_edit(
+def extend_deadline_for_edit(
     ctx: CommandContext[UnitOfWork], item: Poll, edited_at: datetime, reason: str
 ) -> datetime | None:
     """Move the deadline of an item's parent if voters would have too little time to read an edit.
@@ -360,13 +362,13 @@ def extend_for_edit(
         CommandError: The charter fixes the deadline, or the poll would be open for too long.
     """
     tx, parent = ctx.tx, polls.get_parent_poll(ctx.tx, item)
-    if parent.closes_at - edited_at >= get_time_to_read_edit(tx, parent):
+    if parent.closes_at - edited_at >= get_min_time_open_after_edit(tx, parent):
         return None
     policy, edited_at = get_poll_policy(tx, parent), edited_at + _JOB_DELAY_MARGIN
     until = edited_at + (
         edited_at - parent.opens_at
         if get_rules(parent).silence_is_assent
-        else max(DEFAULT_TIME_TO_READ_EDIT, policy.minimum or DEFAULT_TIME_TO_READ_EDIT)
+        else max(DEFAULT_MIN_TIME_OPEN_AFTER_EDIT, policy.minimum or DEFAULT_MIN_TIME_OPEN_AFTER_EDIT)
     )
     if policy.fixed_close or until - parent.opens_at > MAX_POLL_DURATION:
         raise CommandError(
@@ -381,7 +383,7 @@ def extend_for_edit(
         ctx,
         parent,
         "poll.extended",
-        ctx.membership.number,
+        ctx.membership.participant_number,
         facts,
         reason=reason,
         change=PollChangeKind.EXTENDED,
@@ -391,16 +393,20 @@ def extend_for_edit(
 
 
 def extend_poll(ctx: CommandContext[UnitOfWork], command: ExtendPoll) -> Reply:
-    """Move a poll's deadline to a later time, which is possible once."""
+    """Move a poll's deadline to a later time, which is possible once, log it, and notify the proposer.
+
+    Raises:
+        CommandError: `require_can_extend` refuses, or the time is not later or exceeds `MAX_POLL_DURATION`.
+    """
     poll, until = command.poll, command.until
     require_can_extend(ctx, poll)
     if until <= poll.closes_at:
         deadline = RelativeTime(poll.closes_at)
-        raise invalid_argument(
+        raise invalid_argument_error(
             "until", Text("This poll closes {closes}. Choose a later time.", closes=deadline)
         )
     if until - poll.opens_at > MAX_POLL_DURATION:
-        raise invalid_argument(
+        raise invalid_argument_error(
             "until", Text("A poll is open for {most} days at most.", most=MAX_POLL_DURATION.days)
         )
     facts = move_deadline(ctx, poll, until, extended=True)
@@ -408,13 +414,16 @@ def extend_poll(ctx: CommandContext[UnitOfWork], command: ExtendPoll) -> Reply:
         ctx,
         poll,
         "poll.extended",
-        ctx.membership.number,
+        ctx.membership.participant_number,
         facts,
         reason=command.reason,
         change=PollChangeKind.EXTENDED,
     )
     change_notices.add_change_notice(
-        ctx, seq, poll.question, notifications.list_person_ids(ctx.tx, poll.group_id, [poll.proposer_number])
+        ctx,
+        seq,
+        poll.question,
+        notifications.list_person_ids_for_participants(ctx.tx, poll.group_id, [poll.proposer_number]),
     )
     undo = make_undo_buttons(
         ctx,
@@ -442,7 +451,7 @@ def undo_extension(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]
         or poll.closes_at != datetime.fromisoformat(undo_data["until"])
     ):
         raise undo_conflict_error()
-    affected = (poll, *polls.list_items(tx, poll.id))
+    affected = (poll, *polls.list_poll_items(tx, poll.id))
     if poll.current_text_digest != undo_data["digest"] or any(
         change.seq > undo_data["seq"]
         for affected_poll in affected
@@ -468,18 +477,18 @@ def undo_extension(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]
                 affected_poll,
                 affected_poll.opens_at,
                 closes_at,
-                get_current_question_start(affected_poll),
+                get_question_opened_or_edited_at(affected_poll),
             )
             if rules.decision_quorum > get_rules(affected_poll).decision_quorum:
                 polls.get_poll_row(tx, affected_poll.id).rules = json.dumps(rules.to_json())
                 facts = {**facts, "rules": rules.to_json()} if affected_poll is poll else facts
     polls.delete_change(tx, poll.id, undo_data["seq"])
-    log_poll_event(ctx, poll, "poll.deadline_restored", ctx.membership.number, facts)
+    log_poll_event(ctx, poll, "poll.deadline_restored", ctx.membership.participant_number, facts)
     change_notices.retract_change_notice(tx, poll.group_id, undo_data["seq"], ctx.now)
     return Reply.from_text(Text("This poll closes {closes}.", closes=RelativeTime(closes_at)))
 
 
-def postpone_for_objection(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def postpone_deadline_for_objection(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Postpone a poll's deadline, once, so that a late objection can get a response.
 
     Nothing happens if the deadline is not close, the charter fixes it, or the vote is about an office.
@@ -513,13 +522,13 @@ def move_deadline(
     request.
     """
     old_rules = get_rules(poll)
-    rules = apply_reduced_quorum(ctx.tx, poll, old_rules, get_current_question_start(poll), until)
+    rules = apply_reduced_quorum(ctx.tx, poll, old_rules, get_question_opened_or_edited_at(poll), until)
     rules_json = json.dumps(rules.to_json())
     row = polls.get_poll_row(ctx.tx, poll.id)
     row.closes_at, row.is_extended, row.rules = until, extended or poll.is_extended, rules_json
     cancel_closing_jobs(ctx.tx, poll)
     schedule_closing_jobs(ctx, poll, until)
-    restore_replaced_members(ctx, poll.group_id)  # An absent member may be back before the new deadline.
+    restore_votes_from_alternates(ctx, poll.group_id)  # An absent member may be back before the new deadline.
     facts: dict[str, AuditValue] = {
         "from": audit_chain.format_timestamp(poll.closes_at),
         "closes": audit_chain.format_timestamp(until),

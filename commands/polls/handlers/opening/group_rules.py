@@ -8,18 +8,18 @@ from __future__ import annotations
 from types import MappingProxyType
 
 from bot.i18n import LazyText
-from bot.models.charters import PollRuleValues, load_charter
+from bot.models.charters import PollRuleValues, parse_stored_charter
 from commands.polls.handlers.opening.charter_limits import get_poll_policy, list_unsupported_rules
-from commands.polls.handlers.voting.quorum import compute_group_quorum
+from commands.polls.handlers.voting.quorum import compute_decision_quorum_for_group
 from commands.polls.rules import strictness
 from commands.polls.rules.methods import SecrecyPolicy, VotingMethod
-from commands.polls.rules.poll_rules import PollRules, get_rule_key
+from commands.polls.rules.poll_rules import PollRules, get_charter_key_for_rule
 from commands.polls.rules.quorum import DecisionQuorum
 from commands.polls.rules.thresholds import Threshold
 from commands.polls.views import labels
 from commands.polls.views.decision_rule import (
-    describe_abstentions,
     describe_decision_rule,
+    describe_how_abstentions_count,
     format_quorum_rule,
     format_threshold_phrase,
 )
@@ -30,7 +30,7 @@ from storage.session import UnitOfWork
 __all__ = [
     "DecisionQuorum",
     "can_be_secret",
-    "compute_group_quorum",
+    "compute_decision_quorum_for_group",
     "explain_rules",
     "format_charter_threshold",
     "format_method",
@@ -55,7 +55,9 @@ def get_rule_source(tx: UnitOfWork, poll: Poll, rule_name: str) -> str:
         A citation such as "RFC 2026 section 6.5.4", or "" if the charter gives none.
     """
     poll_charter = charters.get_poll_charter(tx, poll.id)
-    return load_charter(poll_charter.rules_json).get_source(rule_name, poll_charter.poll_kind)
+    return parse_stored_charter(poll_charter.rules_json).get_setting_citation(
+        rule_name, poll_charter.poll_kind
+    )
 
 
 def normalize_rules(rule_values: PollRuleValues) -> PollRuleValues:
@@ -66,7 +68,7 @@ def normalize_rules(rule_values: PollRuleValues) -> PollRuleValues:
 def list_loosened_rules(rules: PollRuleValues, baseline: PollRuleValues) -> tuple[str, ...]:
     """List the charter keys of the rules that are weaker than in `baseline`."""
     weaker = strictness.list_weaker_rules(PollRules.from_json(rules), PollRules.from_json(baseline))
-    return tuple(map(get_rule_key, weaker))
+    return tuple(map(get_charter_key_for_rule, weaker))
 
 
 def can_be_secret(rule_values: PollRuleValues) -> bool:
@@ -78,7 +80,7 @@ def can_be_secret(rule_values: PollRuleValues) -> bool:
 def explain_rules(rule_values: PollRuleValues) -> LazyText:
     """Describe what a poll under these rules needs in order to pass, apart from a quorum."""
     rules = PollRules.from_json(rule_values)
-    return labels.join_sentences(*describe_decision_rule(rules), *describe_abstentions(rules))
+    return labels.join_sentences(*describe_decision_rule(rules), *describe_how_abstentions_count(rules))
 
 
 def format_method(method: str) -> LazyText:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.addresses import ChannelRef
-from bot.errors import CommandError, invalid_argument
+from bot.errors import CommandError, invalid_argument_error
 from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.interactions import FieldType, Form
@@ -16,34 +16,36 @@ from storage.polls import polls
 from storage.polls.polls import PollBase
 from storage.session import UnitOfWork
 
-MENTION_PARAM = "mention"
+MENTION_PARAM_NAME = "mention"
 
 
-def require_can_mention(ctx: CommandContext[UnitOfWork]) -> None:
+def require_can_mention_voting_roles(ctx: CommandContext[UnitOfWork]) -> None:
     """Check that the caller is a facilitator, the group has voting roles, and none was mentioned for a day."""
     if ctx.membership.effective_role.rank < Role.FACILITATOR.rank:
-        raise invalid_argument(MENTION_PARAM, Text("Only facilitators can mention everyone."))
+        raise invalid_argument_error(MENTION_PARAM_NAME, Text("Only facilitators can mention everyone."))
     if not role_mappings.list_voting_role_names(ctx.tx, ctx.group.id):
-        raise invalid_argument(
-            MENTION_PARAM, Text("Nobody votes by a role here. So there is nobody to mention.")
+        raise invalid_argument_error(
+            MENTION_PARAM_NAME, Text("Nobody votes by a role here. So there is nobody to mention.")
         )
-    if polls.find_mentioning_poll_id(ctx.tx, ctx.group.id, ctx.now - DAY) is not None:
-        raise invalid_argument(
-            MENTION_PARAM, Text("You can mention everyone once a day. Post it without that.")
+    if polls.find_role_mentioning_poll_id(ctx.tx, ctx.group.id, ctx.now - DAY) is not None:
+        raise invalid_argument_error(
+            MENTION_PARAM_NAME, Text("You can mention everyone once a day. Post it without that.")
         )
 
 
-def hide_unusable_mention(ctx: CommandContext[UnitOfWork], form: Form) -> Form:
+def hide_mention_checkbox_if_unusable(ctx: CommandContext[UnitOfWork], form: Form) -> Form:
     """Remove the mention checkbox from a form if mentioning is not allowed or would notify nobody."""
     try:
-        require_can_mention(ctx)
+        require_can_mention_voting_roles(ctx)
         if ctx.request.platform_info.can_notify_roles:
             return form
     except CommandError:
         pass
     return form.map_fields(
         lambda field: (
-            replace(field, choices=tuple(choice for choice in field.choices if choice.value != MENTION_PARAM))
+            replace(
+                field, choices=tuple(choice for choice in field.choices if choice.value != MENTION_PARAM_NAME)
+            )
             if field.field_type is FieldType.CHECKBOXES
             else field
         )

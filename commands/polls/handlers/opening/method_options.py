@@ -32,9 +32,9 @@ from commands.polls.rules.scores import is_rating
 from commands.polls.rules.thresholds import InvalidFractionError, Threshold
 from commands.polls.rules.time_slots import (
     AvailabilityResponse,
-    format_slot,
+    format_time_slot_option,
     is_all_day_slot,
-    parse_slot,
+    parse_time_slot_option,
     suggest_meeting_time,
 )
 from commands.polls.tally.debian import calculate_debian_quorum
@@ -116,7 +116,12 @@ def _find_seats_error(command: OpenPoll) -> Text | None:
 
 
 def require_attainable_rules(rules: PollRules, roll: Sequence[RollSize]) -> None:
-    """Check that a roll has as many voters and stakeholder groups as the rules need."""
+    """Check that a roll has as many voters and stakeholder groups as the rules need.
+
+    Raises:
+        CommandError: There are fewer than two houses, or too few voters for the Debian quorum, a secret
+            ballot or the minimum of votes in favour.
+    """
     voters, add_command = sum_roll_sizes(roll).eligible_count, Code("/member add")
     groups = sum(1 for size in roll if size.stakeholder_name and size.eligible_count)
     if rules.method is VotingMethod.HOUSES and groups < 2:
@@ -164,10 +169,11 @@ def parse_time_options(
             )
         else:
             slots.add(slot)
-            if parse_slot(slot) > opens_at:
+            if parse_time_slot_option(slot) > opens_at:
                 continue
             text = Text(
-                "{moment} has passed before the poll opens. Choose a later time.", moment=parse_slot(slot)
+                "{moment} has passed before the poll opens. Choose a later time.",
+                moment=parse_time_slot_option(slot),
             )
             if is_all_day_slot(slot):
                 text = Text("“{typed}” is too soon for a poll. Choose a later day.", typed=raw)
@@ -176,7 +182,9 @@ def parse_time_options(
     return tuple(sorted(slots))
 
 
-def replace_times_with_numbers(ctx: CommandContext[UnitOfWork], options: Sequence[str], raw: str) -> str:
+def replace_times_with_option_numbers(
+    ctx: CommandContext[UnitOfWork], options: Sequence[str], raw: str
+) -> str:
     """Replace the dates in an availability vote, such as `thu 3 dec 14:00, friday maybe`, with option numbers.
 
     A day stands for all of its options. If any entry is not a date of the poll, the text is returned unchanged.
@@ -212,14 +220,14 @@ def _parse_time_range(ctx: CommandContext[UnitOfWork], raw: str, now: datetime) 
 def _parse_time_option(ctx: CommandContext[UnitOfWork], raw: str, now: datetime) -> str:
     """Parse a text into a time slot. A date without a time is a whole day. Raises as `_parse_time_range`."""
     first, last = _parse_time_range(ctx, raw, now)
-    return format_slot(
+    return format_time_slot_option(
         to_local_date(last, ctx.locale.timezone) if last - first > _ALL_DAY_THRESHOLD else last
     )
 
 
 def _match_time_options(ctx: CommandContext[UnitOfWork], options: Sequence[str], raw: str) -> list[int]:
     """List the numbers of the options at a time or on a day. `monday` is the first Monday that the poll offers."""
-    before = parse_slot(options[0]) - timedelta(days=1)
+    before = parse_time_slot_option(options[0]) - timedelta(days=1)
     if is_all_day_slot(options[0]):
         before = local_to_utc(before.replace(tzinfo=None), ctx.locale.timezone)
     try:
@@ -229,7 +237,7 @@ def _match_time_options(ctx: CommandContext[UnitOfWork], options: Sequence[str],
     return [
         number
         for number, slot in enumerate(options, 1)
-        if (slot == day if is_all_day_slot(slot) else since <= parse_slot(slot) <= until)
+        if (slot == day if is_all_day_slot(slot) else since <= parse_time_slot_option(slot) <= until)
     ]
 
 

@@ -12,9 +12,9 @@ from itertools import groupby
 from typing import Final
 
 from bot.framework.context import CommandContext
-from commands.polls.handlers.details import count_eligible, dump_roll_sizes, get_roll_sizes, get_rules
-from commands.polls.handlers.voting.quorum import apply_reduced_quorum, get_current_question_start
-from commands.polls.models import CHECK_FINISHED_VOTERS_JOB
+from commands.polls.handlers.details import count_voters_on_roll, dump_roll_sizes, get_roll_sizes, get_rules
+from commands.polls.handlers.voting.quorum import apply_reduced_quorum, get_question_opened_or_edited_at
+from commands.polls.models import MARK_FINISHED_VOTERS_JOB
 from storage.engine import outbox
 from storage.polls import poll_items, polls
 from storage.polls.polls import Poll
@@ -26,7 +26,7 @@ VOTES_PER_BATCH: Final = 10_000
 
 def get_item_batch_size(parent: Poll) -> int:
     """Return how many items of a poll can be counted in one transaction."""
-    return max(1, VOTES_PER_BATCH // max(1, count_eligible(parent)))
+    return max(1, VOTES_PER_BATCH // max(1, count_voters_on_roll(parent)))
 
 
 def needs_batched_count(poll: Poll) -> bool:
@@ -45,12 +45,12 @@ def sync_items_with_parent(tx: UnitOfWork, parent_id: int) -> None:
         (
             item,
             apply_reduced_quorum(
-                tx, item, get_rules(item), get_current_question_start(item), parent.closes_at
+                tx, item, get_rules(item), get_question_opened_or_edited_at(item), parent.closes_at
             ),
         )
         for item in poll_items.list_edited_items(tx, parent_id)
     ]
-    poll_items.sync_with_parent(tx, parent_id)
+    poll_items.copy_parent_state_to_items(tx, parent_id)
     rules = get_rules(parent)
     for item, item_rules in edited:
         if item_rules.decision_quorum > rules.decision_quorum:
@@ -75,7 +75,7 @@ def sync_items_with_parent(tx: UnitOfWork, parent_id: int) -> None:
         polls.get_poll_row(tx, item_id).roll_sizes = dump_roll_sizes(tuple(sizes.values()))
 
 
-def update_finished_voters(
+def mark_voters_with_all_items_voted(
     ctx: CommandContext[UnitOfWork], parent: Poll, after_membership_id: int | None = None
 ) -> None:
     """Mark the voters who have now voted on every item, after an item was cancelled or its votes count again.
@@ -95,5 +95,5 @@ def update_finished_voters(
             0 if is_deferred else membership_ids[-1]
         )
         # The running job may have the same due time as its successor.
-        outbox.cancel_jobs(tx, CHECK_FINISHED_VOTERS_JOB, parent.key)
-        outbox.schedule_job(tx, CHECK_FINISHED_VOTERS_JOB, parent.key, ctx.now)
+        outbox.cancel_jobs(tx, MARK_FINISHED_VOTERS_JOB, parent.key)
+        outbox.schedule_job(tx, MARK_FINISHED_VOTERS_JOB, parent.key, ctx.now)

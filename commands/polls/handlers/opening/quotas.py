@@ -5,9 +5,9 @@ from __future__ import annotations
 from bot.blocks import make_button
 from bot.errors import CommandError
 from bot.framework.context import CommandContext
-from bot.framework.quotas import DailyQuota, require_quota
+from bot.framework.quotas import DailyQuota, require_remaining_quota
 from bot.i18n import Plural, Text
-from commands.polls.handlers.details import MAX_OPEN_POLLS, list_open_member_polls
+from commands.polls.handlers.details import MAX_OPEN_POLLS, list_open_votable_polls
 from storage.polls import polls
 from storage.session import UnitOfWork
 
@@ -46,7 +46,9 @@ def require_daily_quota(ctx: CommandContext[UnitOfWork]) -> None:
     Raises:
         CommandError: The quota is used up.
     """
-    require_quota(ctx, DAILY_POLLS_QUOTA, make_button(Text("Show polls"), "poll list", ctx.group.id))
+    require_remaining_quota(
+        ctx, DAILY_POLLS_QUOTA, make_button(Text("Show polls"), "poll list", ctx.group.id)
+    )
 
 
 def require_poll_quota(ctx: CommandContext[UnitOfWork]) -> None:
@@ -60,15 +62,15 @@ def require_poll_quota(ctx: CommandContext[UnitOfWork]) -> None:
     """
     tx, group_id = ctx.tx, ctx.group.id
     show = make_button(Text("Show polls"), "poll list", group_id)
-    if len(list_open_member_polls(tx, group_id)) >= MAX_OPEN_POLLS:
+    if len(list_open_votable_polls(tx, group_id)) >= MAX_OPEN_POLLS:
         text = Text(
             "{n} polls are open in {group}. Wait until one closes.", n=MAX_OPEN_POLLS, group=ctx.group.name
         )
         raise CommandError(text, buttons=(show,))
-    require_quota(
+    require_remaining_quota(
         ctx,
         OPEN_POLLS_QUOTA,
         show,
-        used=len(polls.list_unfinished_by_proposer(tx, group_id, ctx.membership.number)),
+        used=len(polls.list_unfinished_by_proposer(tx, group_id, ctx.membership.participant_number)),
     )
     require_daily_quota(ctx)

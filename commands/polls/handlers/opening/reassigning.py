@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.errors import CommandError, invalid_argument, not_found
+from bot.errors import CommandError, invalid_argument_error, not_found_error
 from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.interactions import Reply
@@ -22,29 +22,34 @@ def reassign_poll(ctx: CommandContext[UnitOfWork], command: ReassignPoll) -> Rep
     """Record that another facilitator manages a poll, and notify them."""
     poll, tx = command.poll, ctx.tx
     require_can_reassign(ctx, poll)
-    new_manager, number = _get_new_manager(ctx, command), ctx.membership.number
+    new_manager, number = _get_new_assignee(ctx, command), ctx.membership.participant_number
     reassignments = interests.list_reassignments(tx, poll.id)
-    if reassignments and (reassignments[-1][0], reassignments[-1][2]) == (number, new_manager.number):
+    if reassignments and (reassignments[-1][0], reassignments[-1][2]) == (
+        number,
+        new_manager.participant_number,
+    ):
         raise CommandError(Text("{name} looks after it already.", name=new_manager.name))
-    seq = log_poll_event(ctx, poll, "poll.reassigned", number, {"to": new_manager.number})
-    interests.add_reassignment(tx, poll.id, seq, number, new_manager.number)
-    delivery_log.wake_planner(tx, new_manager.person_id, ctx.now)
+    seq = log_poll_event(ctx, poll, "poll.reassigned", number, {"to": new_manager.participant_number})
+    interests.add_reassignment(tx, poll.id, seq, number, new_manager.participant_number)
+    delivery_log.schedule_notification_planning(tx, new_manager.person_id, ctx.now)
     return Reply(conflicts.render_poll_reassigned(poll.question, new_manager.name))
 
 
-def _get_new_manager(ctx: CommandContext[UnitOfWork], command: ReassignPoll) -> Member:
+def _get_new_assignee(ctx: CommandContext[UnitOfWork], command: ReassignPoll) -> Member:
     """Return the facilitator that the command names, or raise `CommandError` unless they are neutral."""
     person = command.who
     membership = (
         None if person.membership_id is None else memberships.find_member(ctx.tx, person.membership_id)
     )
     if membership is None:
-        raise not_found(Text("{name} is not a member of {group}.", name=person.name, group=ctx.group.name))
-    if membership.number == ctx.membership.number:
-        raise invalid_argument("who", Text("That is you. Name another facilitator."))
+        raise not_found_error(
+            Text("{name} is not a member of {group}.", name=person.name, group=ctx.group.name)
+        )
+    if membership.participant_number == ctx.membership.participant_number:
+        raise invalid_argument_error("who", Text("That is you. Name another facilitator."))
     if not membership.is_active or membership.role.rank < Role.FACILITATOR.rank:
-        raise invalid_argument("who", Text("{name} is not a facilitator here.", name=membership.name))
-    if find_neutrality_conflict(ctx.tx, command.poll, membership.number) is not None:
+        raise invalid_argument_error("who", Text("{name} is not a facilitator here.", name=membership.name))
+    if find_neutrality_conflict(ctx.tx, command.poll, membership.participant_number) is not None:
         text = Text("{name} is not neutral in this poll. Name another facilitator.", name=membership.name)
-        raise invalid_argument("who", text)
+        raise invalid_argument_error("who", text)
     return membership

@@ -9,15 +9,20 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 
 from bot.blocks import Block, Button, ButtonRow, Paragraph, make_button
-from bot.dates.recurrence import Recurrence, anchor_recurrence, find_first_occurrence, find_next_occurrence
+from bot.dates.recurrence import (
+    Recurrence,
+    fill_in_recurrence_day,
+    find_first_occurrence,
+    find_next_occurrence,
+)
 from bot.dates.rrule import Frequency
 from bot.dates.timezones import get_timezone, local_to_utc
-from bot.errors import invalid_argument
+from bot.errors import invalid_argument_error
 from bot.framework.context import CommandContext
 from bot.frozen import frozen
 from bot.i18n import Code, RelativeTime, Text
 from commands.polls.commands import OpenPoll
-from commands.polls.handlers.opening.validation import DEFAULT_POLL_DURATION, is_check_in
+from commands.polls.handlers.opening.validation import DEFAULT_POLL_DURATION, is_recurring_check_in
 from commands.polls.rules.methods import VotingMethod
 from storage.polls import poll_series
 from storage.polls.poll_series import PollRecurrence
@@ -56,31 +61,31 @@ def plan_series(
     Raises:
         CommandError: The recurrence is hourly or never occurs, or the poll is an availability poll.
     """
-    if recurrence.rrule.freq is Frequency.HOURLY:
-        raise invalid_argument(
+    if recurrence.parsed_rule.freq is Frequency.HOURLY:
+        raise invalid_argument_error(
             "every", Text("A poll can come once a day at most. Try {line}.", line=Code(Text("every monday")))
         )
     if command.method is VotingMethod.AVAILABILITY:
-        raise invalid_argument("every", Text("These answers are dates, so the poll cannot come again."))
+        raise invalid_argument_error("every", Text("These answers are dates, so the poll cannot come again."))
     timezone = ctx.group.timezone
     opens_at = find_first_occurrence(recurrence, timezone, command.opens or ctx.now)
     if opens_at is None:
-        raise invalid_argument("every", Text("That never comes. Choose a day that the calendar has."))
-    recurrence = anchor_recurrence(recurrence, timezone, opens_at)
+        raise invalid_argument_error("every", Text("That never comes. Choose a day that the calendar has."))
+    recurrence = fill_in_recurrence_day(recurrence, timezone, opens_at)
     next_opens_at = find_next_occurrence(recurrence, timezone, opens_at, opens_at)
     closes_at = command.closes
     if closes_at is not None and closes_at <= opens_at:  # `closes:"in 2 days"`
         closes_at = opens_at + (closes_at - ctx.now)
     if (
         next_opens_at is not None
-        and (closes_at is None or is_check_in(command))
+        and (closes_at is None or is_recurring_check_in(command))
         and next_opens_at < (closes_at or opens_at + DEFAULT_POLL_DURATION)
     ):
         closes_at = next_opens_at
     return replace(command, opens=opens_at, closes=closes_at), PollSeries(recurrence, timezone, opens_at)
 
 
-def find_stopped_recurrence(tx: UnitOfWork, poll: PollBase | None) -> Recurrence | None:
+def find_stopped_check_in_recurrence(tx: UnitOfWork, poll: PollBase | None) -> Recurrence | None:
     """Return the recurrence of a check-in that has stopped, so that repeating the poll restarts the series."""
     if poll is None or not poll.is_check_in or poll_series.find_scheduled_poll(tx, poll.id):
         return None

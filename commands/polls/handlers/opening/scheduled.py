@@ -12,7 +12,7 @@ from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.closing.outcome import get_outcome
 from commands.polls.models import POLL_CARD_KIND
 from commands.polls.rules.results import PollResult
-from commands.polls.views.labels import make_repeat_button
+from commands.polls.views.labels import make_repeat_poll_button
 from storage.account import change_notices, notifications
 from storage.engine import outbox
 from storage.groups import groups
@@ -51,13 +51,15 @@ def finish_check_in_round(ctx: CommandContext[UnitOfWork], poll: Poll, result: P
     assert dropped is not None, "a poll is never deleted"
     seq = _cancel_scheduled(ctx, dropped, "poll.series_stopped", PollChangeKind.UNANSWERED)
     group_ctx = replace(ctx, group_or_none=people.get_group(tx, poll.group_id))
-    proposer_ids = notifications.list_person_ids(tx, poll.group_id, [dropped.proposer_number])
+    proposer_ids = notifications.list_person_ids_for_participants(
+        tx, poll.group_id, [dropped.proposer_number]
+    )
     change_notices.add_change_notice(
         group_ctx,
         seq,
         poll.question,
         proposer_ids,
-        serialize_reply(Reply((ButtonRow((make_repeat_button(dropped),)),))),
+        serialize_reply(Reply((ButtonRow((make_repeat_poll_button(dropped),)),))),
     )
 
 

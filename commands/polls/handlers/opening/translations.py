@@ -11,10 +11,10 @@ from dataclasses import replace
 from typing import Any
 
 from bot.blocks import Block
-from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument, require_change
+from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument_error, require_change
 from bot.framework.context import CommandContext
 from bot.i18n import Text, verbatim_text
-from bot.i18n.catalog import get_native_name
+from bot.i18n.catalog import get_native_language_name
 from bot.models.interactions import Form, Reply
 from commands.polls.commands import TranslatePoll
 from commands.polls.handlers.details import get_rules
@@ -57,7 +57,12 @@ def customize_translation_form(
 
 
 def translate_poll(ctx: CommandContext[UnitOfWork], command: TranslatePoll) -> Reply:
-    """Add, replace or remove the translation of a poll into one language."""
+    """Add, replace or remove the translation of a poll into one language.
+
+    Raises:
+        CommandError: The caller may not edit the poll, its wording is fixed, the translation is invalid or
+            unchanged, there is none to remove, or the poll already has `MAX_TRANSLATIONS`.
+    """
     poll, language = command.poll, command.language
     require_can_edit(ctx, poll)
     if language == ctx.group.language:  # This translation replaces the question on the card.
@@ -70,7 +75,10 @@ def translate_poll(ctx: CommandContext[UnitOfWork], command: TranslatePoll) -> R
     if command.question == CLEAR_FIELD_INPUT:
         if language not in before:
             raise CommandError(
-                Text("There is no translation into this language: {name}.", name=get_native_name(language))
+                Text(
+                    "There is no translation into this language: {name}.",
+                    name=get_native_language_name(language),
+                )
             )
         notices = _save_translations(ctx, poll, language, others, {})
         return Reply((*views.render_translation_removed(before[language], language), *notices))
@@ -107,18 +115,18 @@ def _save_translations(
     before, changed_language = poll.parsed_translations.get(language), None
     if before != edited.parsed_translations.get(language):
         if language == ctx.group.language:  # The card shows this language to everyone.
-            changed_language = text_versions.ALL_LANGUAGES
+            changed_language = text_versions.ALL_LANGUAGES_CODE
         elif before is not None:
             changed_language = language
     effect = vote_invalidation.compute_edit_effect(ctx, edited, changed_language)
-    if effect.invalidated_count:
+    if effect.invalidated_vote_count:
         # A new translation must not void votes, and the language of a secret vote is unknown.
         if before is None or poll.visibility == VoteVisibility.SECRET:
             edit = make_poll_button(poll, Text("Edit question"), "poll amend")
             text = Text("People have answered what they read. To change it, edit the question.")
             raise CommandError(text, buttons=(edit,))
         require_time_to_read_edit(ctx.tx, ctx.now, poll)
-    if changed_language == text_versions.ALL_LANGUAGES and poll.state == PollStatus.OPEN:
+    if changed_language == text_versions.ALL_LANGUAGES_CODE and poll.state == PollStatus.OPEN:
         # The question has changed for every voter.
         require_time_to_read_edit(ctx.tx, ctx.now, poll)
         rules = apply_decision_quorum(ctx.tx, poll, poll.opens_at, poll.closes_at, ctx.now)
@@ -133,7 +141,9 @@ def _save_translations(
     )
     vote_invalidation.record_edit(ctx, poll, effect, kind, poll_edit, {"language": language, **facts})
     return confirmations.render_edit_effect(
-        poll, effect.invalidated_count, len(effect.is_counted_by_person_id) - effect.invalidated_count
+        poll,
+        effect.invalidated_vote_count,
+        len(effect.is_vote_counted_by_person_id) - effect.invalidated_vote_count,
     )
 
 
@@ -158,7 +168,7 @@ def _validate_translated_options(
         if originals:
             names = views.format_untranslated_options(originals)
             text = Text("Translate all answers, in the same order: {answers}.", answers=names)
-        raise invalid_argument("options", text)
+        raise invalid_argument_error("options", text)
     errors = [*check_poll_options(VotingMethod(poll.method), translated)] if originals else []
     labels = [
         {

@@ -11,7 +11,7 @@ from fractions import Fraction
 from typing import Any
 
 from bot.blocks import make_button
-from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument, past_date_error
+from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument_error, past_date_error
 from bot.framework.context import CommandContext
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Plural, ShortDateTime, Text, join_and
@@ -21,7 +21,10 @@ from bot.parse.urls import format_invalid_url, is_http_url
 from commands.polls.commands import OpenPoll
 from commands.polls.handlers.opening import charter_limits, method_options
 from commands.polls.handlers.opening.charter_limits import CharterLimits
-from commands.polls.handlers.voting.eligibility import count_current_roll, count_office_roll
+from commands.polls.handlers.voting.eligibility import (
+    compute_current_roll_sizes,
+    compute_office_vote_roll_sizes,
+)
 from commands.polls.rules.item_lists import (
     MAX_ITEM_TEXT_LENGTH,
     MAX_ITEMS,
@@ -30,7 +33,7 @@ from commands.polls.rules.item_lists import (
     ItemText,
     parse_poll_items,
 )
-from commands.polls.rules.methods import GRADIENT_STEPS, SecrecyPolicy, VotingMethod
+from commands.polls.rules.methods import AGREEMENT_GRADIENT_STEPS, SecrecyPolicy, VotingMethod
 from commands.polls.rules.options import (
     InvalidOptionsError,
     OptionsErrorCode,
@@ -38,13 +41,13 @@ from commands.polls.rules.options import (
     validate_options,
 )
 from commands.polls.rules.poll_rules import PollRules, RollSize, sum_roll_sizes
-from commands.polls.rules.secrecy import MIN_ANONYMOUS_VOTES
+from commands.polls.rules.secrecy import MIN_VOTES_FOR_ANONYMITY
 from commands.polls.rules.thresholds import InvalidFractionError, Threshold
-from commands.polls.rules.time_slots import parse_slot
+from commands.polls.rules.time_slots import parse_time_slot_option
 from storage.charters.charters import StoredCharter
 from storage.polls import office_votes
 from storage.polls.office_votes import OfficeRoll
-from storage.polls.polls import Poll, is_open_call_method
+from storage.polls.polls import Poll, is_method_without_voter_roll
 from storage.polls.states import PollStatus, ReasonPolicy, VoteVisibility
 from storage.polls.text_versions import ExtraPollTexts
 from storage.session import UnitOfWork
@@ -66,7 +69,7 @@ class PollDraft:
     is_under_charter: bool
     """Whether the charter's rules govern the poll."""
     items: tuple[ItemText, ...] = ()
-    office_roll: OfficeRoll | None = None
+    election_or_recall_roll: OfficeRoll | None = None
     """The voters, if it is a vote about an office."""
 
 
@@ -102,14 +105,14 @@ def make_poll_draft(
     limits = charter_limits.get_charter_limits(ctx.tx, ctx.group.id, command.kind, errors, charter)
     if has_purpose and command.rule:
         limits = replace(limits, policy=replace(limits.policy, counting="", ratio=""))
-    if is_check_in(command):  # A check-in decides nothing, so the rules for decisions do not apply.
+    if is_recurring_check_in(command):  # A check-in decides nothing, so the rules for decisions do not apply.
         limits = replace(limits, policy=PollPolicy())
     method = command.method or _choose_default_method(limits, command.options, has_purpose=has_purpose)
     requested = _parse_common_rules(method, command) | method_options.parse_method_rules(
         limits, method, command, errors
     )
     charter_rules = limits.find_rules(method)
-    binding = has_purpose or charter_limits.is_binding(limits, method, command, errors)
+    binding = has_purpose or charter_limits.resolve_is_binding(limits, method, command, errors)
     duration = (
         limits.get_default_duration(DEFAULT_POLL_DURATION)
         if charter_rules or has_purpose
@@ -119,10 +122,11 @@ def make_poll_draft(
     closes_at = command.closes or opens_at + (
         max(duration, DEFAULT_POLL_DURATION) if has_purpose else duration
     )
-    options = prepare_options(ctx, method, command.options, opens_at, errors)
+    options = convert_options_to_stored_form(ctx, method, command.options, opens_at, errors)
     if method is VotingMethod.AVAILABILITY and options and not command.closes:
         closes_at = min(
-            closes_at, _get_availability_deadline(parse_slot(options[0]), opens_at, limits.policy.minimum)
+            closes_at,
+            _get_availability_deadline(parse_time_slot_option(options[0]), opens_at, limits.policy.minimum),
         )
     errors += _check_schedule(ctx.now, opens_at, closes_at)
     if not (command.parts and method is VotingMethod.SCORE):
@@ -140,7 +144,7 @@ def make_poll_draft(
     if charter_rules is not None:
         if not errors:
             errors += charter_limits.check_min_duration(limits, ctx.now, opens_at, closes_at)
-        errors += charter_limits.check_visibility(limits, visibility)
+        errors += charter_limits.check_vote_visibility(limits, visibility)
         rules = charter_limits.apply_stricter_rules(limits, charter_rules, requested, errors)
     if errors:
         raise CommandError(errors[0].text, ErrorCode.MALFORMED, tuple(errors))
@@ -151,13 +155,13 @@ def make_poll_draft(
         rules = replace(rules, is_secret=True, publishes_anonymous_ballots=command.publish)
     roll: tuple[RollSize, ...] = ()
     office_roll = (
-        office_votes.make_office_roll(ctx.tx, ctx.group.id, opens_at, closes_at) if for_office else None
+        office_votes.make_office_vote_roll(ctx.tx, ctx.group.id, opens_at, closes_at) if for_office else None
     )
-    if not is_open_call_method(method):
+    if not is_method_without_voter_roll(method):
         roll = (
-            count_office_roll(ctx.tx, ctx.group.id, office_roll)
+            compute_office_vote_roll_sizes(ctx.tx, ctx.group.id, office_roll)
             if office_roll
-            else count_current_roll(ctx.tx, ctx.group.id, opens_at, closes_at)
+            else compute_current_roll_sizes(ctx.tx, ctx.group.id, opens_at, closes_at)
         )
         _require_sufficient_roll(rules, roll, limits if charter_rules else None, binding=binding)
     poll = Poll(
@@ -172,10 +176,10 @@ def make_poll_draft(
         rules=json.dumps(rules.to_json()),
         visibility=visibility,
         is_binding=binding,
-        is_check_in=is_check_in(command),
+        is_check_in=is_recurring_check_in(command),
         thread_address=str(ctx.request.channel) if ctx.request.channel.thread else "",
         reason_policy=ReasonPolicy(limits.policy.reasons or ReasonPolicy.OPTIONAL),
-        proposer_number=ctx.membership.number,
+        proposer_number=ctx.membership.participant_number,
         opens_at=opens_at,
         closes_at=closes_at,
         item_count=len(items),
@@ -186,13 +190,16 @@ def make_poll_draft(
         charter_limits=limits,
         is_under_charter=charter_rules is not None,
         items=items,
-        office_roll=office_roll,
+        election_or_recall_roll=office_roll,
     )
 
 
-def is_check_in(command: OpenPoll) -> bool:
-    """Return whether a new poll is a check-in: recurring, and not binding, of a charter's kind, or public."""
-    is_proposal = command.binding or command.kind or is_open_call_method(command.method or "")
+def is_recurring_check_in(command: OpenPoll) -> bool:
+    """Return whether a new poll is a check-in.
+
+    A check-in recurs, and is neither explicitly binding, of a kind that the charter names, nor a public call.
+    """
+    is_proposal = command.binding or command.kind or is_method_without_voter_roll(command.method or "")
     return command.every is not None and not is_proposal
 
 
@@ -245,12 +252,12 @@ def _normalize_command(
     if command.quorum is None:
         return command
     available = sum_roll_sizes(
-        count_current_roll(ctx.tx, ctx.group.id, ctx.now, ctx.now + DEFAULT_POLL_DURATION)
+        compute_current_roll_sizes(ctx.tx, ctx.group.id, ctx.now, ctx.now + DEFAULT_POLL_DURATION)
     ).available_count
     return replace(command, quorum=convert_quorum_to_share(command.quorum, available, errors))
 
 
-def prepare_options(
+def convert_options_to_stored_form(
     ctx: CommandContext[UnitOfWork],
     method: VotingMethod,
     options: tuple[str, ...],
@@ -293,14 +300,14 @@ def _require_secrecy_possible(rules: PollRules, roll: Sequence[RollSize]) -> Non
     Merging that group with others would be weaker than the rules require.
     """
     has_small_group = any(
-        size.stakeholder_name and 0 < size.eligible_count < MIN_ANONYMOUS_VOTES for size in roll
+        size.stakeholder_name and 0 < size.eligible_count < MIN_VOTES_FOR_ANONYMITY for size in roll
     )
     if rules.is_secret and rules.stakeholder_threshold and has_small_group:
         text = Text(
             "Each stakeholder group must agree, and small ones could not stay secret. A secret poll can only"
             " advise here."
         )
-        raise invalid_argument("advisory", text, (Text("Post as advisory"), "yes"))
+        raise invalid_argument_error("advisory", text, (Text("Post as advisory"), "yes"))
 
 
 def convert_quorum_to_share(
@@ -370,11 +377,11 @@ def check_poll_options(method: VotingMethod, options: tuple[str, ...]) -> Iterat
     """
     if not options and not method.has_custom_options:
         return
-    if method is VotingMethod.GRADIENTS and len(options) != len(GRADIENT_STEPS):
+    if method is VotingMethod.GRADIENTS and len(options) != len(AGREEMENT_GRADIENT_STEPS):
         text = Text(
             "Gradients have {steps} steps, from endorsement to veto. Give a word for each, separated by"
             " {bar}, or leave them out.",
-            steps=len(GRADIENT_STEPS),
+            steps=len(AGREEMENT_GRADIENT_STEPS),
             bar=Code("|"),
         )
         yield FieldError("options", text)

@@ -51,7 +51,7 @@ def _combine_by_language(card_language: str, *digests: _Digests) -> dict[str, st
         language: compute_digest(common, language, [digest.translations.get(language) for digest in digests])
         for language in languages
     }
-    return {text_versions.ALL_LANGUAGES: common, **per_language}
+    return {text_versions.ALL_LANGUAGES_CODE: common, **per_language}
 
 
 def compute_text_versions(
@@ -102,13 +102,13 @@ class EditEffect:
 
     text_versions_by_poll_id: Mapping[int, str]
     """The new text versions, by the id of each affected poll or item."""
-    is_counted_by_person_id: Mapping[int, bool]
+    is_vote_counted_by_person_id: Mapping[int, bool]
     """Whether each affected person's vote or signature counts afterwards, by person id."""
 
     @property
-    def invalidated_count(self) -> int:
+    def invalidated_vote_count(self) -> int:
         """The number of votes or signatures that stop counting."""
-        return len(self.is_counted_by_person_id) - sum(self.is_counted_by_person_id.values())
+        return len(self.is_vote_counted_by_person_id) - sum(self.is_vote_counted_by_person_id.values())
 
 
 def compute_edit_effect(
@@ -119,7 +119,7 @@ def compute_edit_effect(
     Args:
         ctx: The editor's context.
         edited: The poll with its new texts.
-        changed_language: The language whose readers must vote again, `ALL_LANGUAGES`, or None for nobody.
+        changed_language: The language whose readers must vote again, `ALL_LANGUAGES_CODE`, or None for nobody.
         notifies_all: Whether people whose votes still count are affected too, and so are notified.
     """
     if edited.state != PollStatus.OPEN:
@@ -134,7 +134,9 @@ def compute_edit_effect(
         )
         return EditEffect(versions, dict.fromkeys(voters, changed_language is None))
     list_affected = (
-        signatures.list_affected_signers if is_sign_on_method(edited.method) else ballots.list_affected_voters
+        signatures.list_signers_affected_by_edit
+        if is_sign_on_method(edited.method)
+        else ballots.list_voters_affected_by_edit
     )
     return EditEffect(
         versions,
@@ -157,32 +159,32 @@ def record_edit(
     after = effect.text_versions_by_poll_id.get(poll.id, "")
     digest = {"digest": next(iter(text_versions.parse_text_versions(after).button_digests))} if after else {}
     seq = log_poll_event(
-        ctx, poll, _AUDIT_KINDS[kind], ctx.membership.number, {**facts, **digest}, reason=reason
+        ctx, poll, _AUDIT_KINDS[kind], ctx.membership.participant_number, {**facts, **digest}, reason=reason
     )
     # Where silence is consent, people may have responded by saying nothing.
     had_silence = get_rules(poll).silence_is_assent and ctx.now - poll.opens_at >= _SILENT_EDIT_PERIOD
-    if not effect.is_counted_by_person_id and (
+    if not effect.is_vote_counted_by_person_id and (
         kind is PollChangeKind.TRANSLATED or not (had_silence or has_votes_or_signatures(tx, poll))
     ):
         return
     for poll_id in {poll.id, parent_id}:
-        polls.add_change(tx, poll_id, seq, kind, ctx.membership.number, edit.to_json())
+        polls.add_change(tx, poll_id, seq, kind, ctx.membership.participant_number, edit.to_json())
     before = "" if kind is PollChangeKind.CORRECTED else poll.text_versions
     if poll.visibility == VoteVisibility.SECRET:
-        if effect.invalidated_count:
+        if effect.invalidated_vote_count:
             secret_ballots.clear_ballots(tx, poll.id)
     elif is_sign_on_method(poll.method):
-        signatures.mark_affected_signers(tx, poll.id, before, after, seq)
+        signatures.mark_signers_affected_by_edit(tx, poll.id, before, after, seq)
     else:
-        needs_new_votes = poll.parent_id is not None and effect.invalidated_count > 0
-        ballots.mark_affected_voters(tx, parent_id, poll.id, before, after, seq, needs_new_votes)
+        needs_new_votes = poll.parent_id is not None and effect.invalidated_vote_count > 0
+        ballots.mark_voters_affected_by_edit(tx, parent_id, poll.id, before, after, seq, needs_new_votes)
     if (
         (poll.item_count or poll.parent_id)
         and kind is not PollChangeKind.CORRECTED
-        and any(effect.is_counted_by_person_id.values())
+        and any(effect.is_vote_counted_by_person_id.values())
     ):
-        multipart.update_finished_voters(ctx, polls.get_parent_poll(tx, poll))
-    delivery_log.wake_planners(tx, effect.is_counted_by_person_id, ctx.now)
+        multipart.mark_voters_with_all_items_voted(ctx, polls.get_parent_poll(tx, poll))
+    delivery_log.schedule_bulk_notification_planning(tx, effect.is_vote_counted_by_person_id, ctx.now)
 
 
 _AUDIT_KINDS: Mapping[PollChangeKind, str] = {
@@ -195,7 +197,7 @@ _AUDIT_KINDS: Mapping[PollChangeKind, str] = {
 def has_votes_or_signatures(tx: UnitOfWork, poll: Poll) -> bool:
     """Return whether anyone has voted or signed, on the current text or an earlier one."""
     return (
-        signatures.find_any_signer(tx, poll.id) is not None
+        signatures.find_any_signer_number(tx, poll.id) is not None
         if is_sign_on_method(poll.method)
         else ballots.has_ballots(tx, poll.id)
     )

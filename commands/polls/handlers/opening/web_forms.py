@@ -10,15 +10,15 @@ from bot.framework.context import CommandContext
 from bot.i18n import Plural, Text
 from bot.models.interactions import FieldType, Form, FormField
 from commands.polls import commands
-from commands.polls.commands import CallType
+from commands.polls.commands import CallTypeChoice
 from commands.polls.public_comment import permissions
 from storage.polls import voter_rolls
 from storage.session import UnitOfWork
 
 _LEADING_FIELDS: Final = ("question", "text", "options", "closes", "parts")
 _PUBLIC_CALL_LABELS: Final = {
-    CallType.COMMENTS: (Text("Call for comments"), Text("Question"), Text("Ask everybody")),
-    CallType.SIGNATURES: (Text("Open letter"), Text("Title"), Text("Publish letter")),
+    CallTypeChoice.COMMENTS: (Text("Call for comments"), Text("Question"), Text("Ask everybody")),
+    CallTypeChoice.SIGNATURES: (Text("Open letter"), Text("Title"), Text("Publish letter")),
 }
 """The form's title, the label of its first field, and the label of its submit button."""
 
@@ -54,7 +54,7 @@ def adapt_form_for_web(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, 
         form = replace(form, title=title, submit_label=button)
         if "question" in fields:
             fields["question"] = replace(fields["question"], label=label, hint=None)
-    if call_type is CallType.SIGNATURES:
+    if call_type is CallTypeChoice.SIGNATURES:
         fields["text"] = replace(fields["text"], label=Text("Text"), hint=None)
         fields.pop("parts", None)
     leading = [fields.pop(name) for name in _LEADING_FIELDS if name in fields]

@@ -12,7 +12,14 @@ from bot.framework.context import CommandContext
 from bot.framework.form_limits import MAX_CHECKBOXES, MAX_FORM_FIELDS
 from bot.i18n import LazyText, Text, TimezoneCity, verbatim_text
 from bot.models.arguments import join_list, split_list
-from bot.models.interactions import FieldType, Form, FormField, RequestSource, Suggestion, list_field_params
+from bot.models.interactions import (
+    FieldType,
+    Form,
+    FormField,
+    RequestSource,
+    Suggestion,
+    list_param_names_of_field,
+)
 from commands.polls.commands import MAX_REASON_LENGTH
 from commands.polls.handlers.voting import item_forms
 from commands.polls.rules import methods
@@ -21,10 +28,10 @@ from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.poll_rules import load_rules
 from commands.polls.rules.rankings import parse_tiers
 from commands.polls.rules.scores import ALL_LOWEST_RATINGS_CHOICE, RATING_SCALES, format_ratings, parse_scores
-from commands.polls.rules.time_slots import is_all_day_slot, is_night_time, parse_slot
+from commands.polls.rules.time_slots import is_all_day_slot, is_night_time, parse_time_slot_option
 from commands.polls.views import labels
 from commands.polls.views.card import BALLOT_FORM_PROMPTS
-from commands.polls.views.elections import NO_CANDIDATE_LABEL
+from commands.polls.views.elections import NONE_OF_THE_CANDIDATES_LABEL
 from storage import elections
 from storage.elections import Candidate
 from storage.polls import secret_ballots
@@ -60,7 +67,7 @@ def build_ballot_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, A
         )
     if poll.item_count:
         return item_forms.build_item_form(ctx, poll, form, arguments.get("place"))
-    by_name = {list_field_params(field.name)[0]: field for field in form.fields}
+    by_name = {list_param_names_of_field(field.name)[0]: field for field in form.fields}
     chosen = get_caller_choice(ctx, poll)
     if "choice" not in by_name:
         return _build_reason_form(poll, arguments["choice"], chosen, form)
@@ -131,7 +138,7 @@ def get_caller_choice(ctx: CommandContext[UnitOfWork], poll: Poll) -> str:
 
 
 def _build_reason_form(poll: Poll, raw: str, chosen: str, form: Form) -> Form:
-    choice = chosen if raw == UNCHANGED_CHOICE else raw
+    choice = chosen if raw == KEEP_CURRENT_VOTE_CHOICE else raw
     if poll.method in BALLOT_FORM_PROMPTS or not choice:
         label = Text("Why do you vote so?")
     else:
@@ -152,7 +159,7 @@ def _build_reason_form(poll: Poll, raw: str, chosen: str, form: Form) -> Form:
     )
 
 
-UNCHANGED_CHOICE: Final = "="
+KEEP_CURRENT_VOTE_CHOICE: Final = "="
 """The choice on a button that changes only the reason."""
 
 
@@ -176,7 +183,7 @@ def _make_choice_fields(
         case methods.BallotType.MULTIPLE_OPTIONS:
             suggestions = _make_option_suggestions(poll)
             if load_rules(poll.rules).is_uncontested_election:
-                suggestions += (Suggestion(methods.NO, NO_CANDIDATE_LABEL),)
+                suggestions += (Suggestion(methods.NO, NONE_OF_THE_CANDIDATES_LABEL),)
             return (
                 _make_multi_select(
                     "choice", Text("Your answers"), suggestions, split_choice(chosen), required=True
@@ -213,7 +220,7 @@ def _is_paginated(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     return (
         poll.method == VotingMethod.SCORE
         and len(poll.options) > _count_choice_fields(poll)
-        and not ctx.tx.capabilities.get(ctx.account).has_pages
+        and not ctx.tx.capabilities.get(ctx.account).renders_web_pages
     )
 
 
@@ -346,4 +353,6 @@ def _make_availability_fields(poll: Poll, chosen: str, timezone: str) -> tuple[F
 
 
 def _is_at_night(slot: str, timezone: str) -> bool:
-    return not is_all_day_slot(slot) and is_night_time(parse_slot(slot).astimezone(get_timezone(timezone)))
+    return not is_all_day_slot(slot) and is_night_time(
+        parse_time_slot_option(slot).astimezone(get_timezone(timezone))
+    )

@@ -14,12 +14,12 @@ from typing import Final
 from bot.framework.context import CommandContext
 from bot.framework.member_events import MemberDeactivated
 from commands.polls.handlers.audit_log import log_poll_event
-from commands.polls.handlers.details import dump_roll_sizes, get_roll_sizes, list_open_member_polls
+from commands.polls.handlers.details import dump_roll_sizes, get_roll_sizes, list_open_votable_polls
 from commands.polls.handlers.voting import pending_voters
 from commands.polls.rules.poll_rules import (
     PollRules,
     add_voter_to_sizes,
-    count_quorum_votes,
+    count_votes_needed_for_quorum,
     load_rules,
     remove_voter_from_sizes,
     sum_roll_sizes,
@@ -30,7 +30,7 @@ from storage.polls.polls import Poll
 from storage.polls.states import ExclusionReason
 from storage.session import UnitOfWork
 
-MIN_SHARE_OF_ORIGINAL_QUORUM: Final = Fraction(2, 3)
+MIN_QUORUM_SHARE_AFTER_DEPARTURES: Final = Fraction(2, 3)
 """The share of its original quorum that a poll needs however many voters leave."""
 
 
@@ -40,9 +40,9 @@ def exclude_departed_voter(ctx: CommandContext[UnitOfWork], event: MemberDeactiv
     If they have not voted, the roll shrinks too, unless that would lower the quorum too far. A member who
     only lost their platform role stays in votes about an office.
     """
-    tx, number = ctx.tx, event.participant
+    tx, number = ctx.tx, event.participant_number
     membership = memberships.find_by_number(tx, ctx.group.id, number)
-    for poll in list_open_member_polls(tx, ctx.group.id):
+    for poll in list_open_votable_polls(tx, ctx.group.id):
         if poll.participant_numbers and membership is not None and membership.has_lost_platform_role:
             continue  # Others give and take platform roles, so the roll of a vote about an office ignores them.
         roll_entry = voter_rolls.find_by_number(tx, poll.id, number)
@@ -66,13 +66,13 @@ def exclude_departed_voter(ctx: CommandContext[UnitOfWork], event: MemberDeactiv
             ExclusionReason.LEFT_STILL_COUNTED if still_counts else ExclusionReason.LEFT_UNCOUNTED,
             seq,
         )
-        pending_voters.notify_proposer_if_complete(ctx, poll)
+        pending_voters.notify_proposer_if_all_voted(ctx, poll)
 
 
 def restore_returned_voters(ctx: CommandContext[UnitOfWork], numbers: Sequence[int]) -> None:
     """Let participants who left and came back vote, or change their vote, in the open polls."""
     tx = ctx.tx
-    for poll, number in product(list_open_member_polls(tx, ctx.group.id), numbers):
+    for poll, number in product(list_open_votable_polls(tx, ctx.group.id), numbers):
         departed = alternates.find_departed_voter(tx, poll.id, number)
         membership = memberships.find_by_number(tx, ctx.group.id, number) if departed else None
         if departed is None or membership is None or not membership.is_active:
@@ -86,7 +86,7 @@ def restore_returned_voters(ctx: CommandContext[UnitOfWork], numbers: Sequence[i
                 get_roll_sizes(current), roll_entry.stakeholder, available=roll_entry.is_available
             )
             polls.get_poll_row(tx, poll.id).roll_sizes = dump_roll_sizes(roll)
-        alternates.include_voter(tx, poll.id, departed.membership_id)
+        alternates.clear_voter_exclusion(tx, poll.id, departed.membership_id)
         log_poll_event(ctx, poll, "poll.voter_returned", None, {"participant": number})
 
 
@@ -95,12 +95,14 @@ def _keeps_min_quorum(tx: UnitOfWork, poll: Poll, voters: int) -> bool:
     rules, roll = load_rules(poll.rules), sum_roll_sizes(get_roll_sizes(poll))
     away, original_voters = (
         roll.eligible_count - roll.available_count,
-        roll.eligible_count + alternates.count_uncounted_departures(tx, poll.id),
+        roll.eligible_count + alternates.count_uncounted_departed_voters(tx, poll.id),
     )
-    return _count_needed(rules, voters, away) >= MIN_SHARE_OF_ORIGINAL_QUORUM * _count_needed(
+    return _count_needed(rules, voters, away) >= MIN_QUORUM_SHARE_AFTER_DEPARTURES * _count_needed(
         rules, original_voters, away
     )
 
 
 def _count_needed(rules: PollRules, voters: int, away: int) -> int:
-    return max(min(voters, rules.decision_quorum), count_quorum_votes(rules.quorum_share, voters - away))
+    return max(
+        min(voters, rules.decision_quorum), count_votes_needed_for_quorum(rules.quorum_share, voters - away)
+    )

@@ -8,16 +8,16 @@ from collections.abc import Iterable, Mapping
 from datetime import datetime
 
 from bot.framework.context import CommandContext
-from bot.framework.events import MembersChanged, MembershipClaimed
+from bot.framework.events import MembersChanged, PlaceholderMembershipClaimed
 from bot.i18n import LazyText, Plural
 from bot.models.audit_chain import AuditValue
 from bot.models.members import GroupStatus
 from commands.polls.handlers.audit_log import log_poll_event
-from commands.polls.handlers.details import dump_roll_sizes, get_roll_sizes, list_open_member_polls
+from commands.polls.handlers.details import dump_roll_sizes, get_roll_sizes, list_open_votable_polls
 from commands.polls.handlers.voting import pending_voters
 from commands.polls.handlers.voting.departures import restore_returned_voters
-from commands.polls.handlers.voting.quorum import apply_decision_quorum, get_current_question_start
-from commands.polls.handlers.voting.role_counts import add_reserved_votes
+from commands.polls.handlers.voting.quorum import apply_decision_quorum, get_question_opened_or_edited_at
+from commands.polls.handlers.voting.role_counts import add_reserved_votes_to_roll_sizes
 from commands.polls.rules.poll_rules import (
     ReservedVotes,
     RollSize,
@@ -36,7 +36,7 @@ from storage.polls.states import ExclusionReason
 from storage.session import UnitOfWork
 
 
-def count_current_roll(
+def compute_current_roll_sizes(
     tx: UnitOfWork, group_id: int, opens_at: datetime, closes_at: datetime
 ) -> tuple[RollSize, ...]:
     """Return the size of each stakeholder group on the roll that a poll would have if it were frozen now.
@@ -44,16 +44,16 @@ def count_current_roll(
     Groups are in their configured order, including empty ones, and members without a group come last. A
     closed stakeholder group appears while anyone represents it.
     """
-    sizes = voter_rolls.list_current_sizes(tx, group_id, opens_at, closes_at)
+    sizes = voter_rolls.list_current_roll_sizes(tx, group_id, opens_at, closes_at)
     return _order_roll(
         tx,
         group_id,
         (RollSize(*size) for size in sizes),
-        role_mappings.count_unidentified_voters(tx, group_id),
+        role_mappings.count_role_holders_without_membership(tx, group_id),
     )
 
 
-def count_office_roll(tx: UnitOfWork, group_id: int, roll: OfficeRoll) -> tuple[RollSize, ...]:
+def compute_office_vote_roll_sizes(tx: UnitOfWork, group_id: int, roll: OfficeRoll) -> tuple[RollSize, ...]:
     """Return the size of each stakeholder group on the roll of a vote about an office."""
     present = [voter for voter in roll.voters if not voter.is_deactivated]
     total = Counter(voter.stakeholder for voter in present)
@@ -71,7 +71,7 @@ def _order_roll(
         for name, is_closed in groups.list_stakeholder_names(tx, group_id)
         if name in sizes or not is_closed
     ]
-    return add_reserved_votes((*ordered, *sizes.values()), reserved)
+    return add_reserved_votes_to_roll_sizes((*ordered, *sizes.values()), reserved)
 
 
 def add_alternates(
@@ -87,25 +87,27 @@ def add_alternates(
     for alternate in available:
         alternates.exclude_voter(ctx.tx, poll.id, alternate.represented_membership_id, ExclusionReason.AWAY)
         alternates.add_alternate(ctx.tx, poll.id, alternate)
-        delivery_log.wake_planner(ctx.tx, alternate.person_id, ctx.now)
+        delivery_log.schedule_notification_planning(ctx.tx, alternate.person_id, ctx.now)
         roll = substitute_alternate_in_sizes(roll, alternate.stakeholder, available=False)
     if available:
         polls.get_poll_row(ctx.tx, poll.id).roll_sizes = dump_roll_sizes(roll)
     return available
 
 
-def update_rolls(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> LazyText | None:
+def update_rolls_after_member_change(
+    ctx: CommandContext[UnitOfWork], event: MembersChanged
+) -> LazyText | None:
     """Update the open polls after members joined, returned or changed their absence.
 
     Return a notice if the caller votes for themselves again.
     """
-    restore_returned_voters(ctx, event.participants)
+    restore_returned_voters(ctx, event.participant_numbers)
     if ctx.group.status is GroupStatus.FORMING or event.is_through_platform_role:
         _admit_new_voters(ctx, event)
-    returned = restore_replaced_members(ctx, ctx.group.id)
+    returned = restore_votes_from_alternates(ctx, ctx.group.id)
     # The last awaited voter may now be away.
-    for poll in () if event.is_through_platform_role else list_open_member_polls(ctx.tx, ctx.group.id):
-        pending_voters.notify_proposer_if_complete(ctx, poll)
+    for poll in () if event.is_through_platform_role else list_open_votable_polls(ctx.tx, ctx.group.id):
+        pending_voters.notify_proposer_if_all_voted(ctx, poll)
     own_count = sum(member.person_id == ctx.person.id for member in returned)
     if not own_count:
         return None
@@ -114,7 +116,7 @@ def update_rolls(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> Lazy
     )
 
 
-def restore_replaced_members(ctx: CommandContext[UnitOfWork], group_id: int) -> list[ReplacedMember]:
+def restore_votes_from_alternates(ctx: CommandContext[UnitOfWork], group_id: int) -> list[ReplacedMember]:
     """Give members who will be back before a poll closes their vote back from their alternates, and list them."""
     returned = [
         member
@@ -126,7 +128,7 @@ def restore_replaced_members(ctx: CommandContext[UnitOfWork], group_id: int) -> 
     return returned
 
 
-def reclaim_own_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> Poll:
+def reclaim_vote_from_alternate(ctx: CommandContext[UnitOfWork], poll: Poll) -> Poll:
     """Give the caller their vote back from their alternate, because they take part although they are away.
 
     Args:
@@ -149,15 +151,17 @@ def _restore_member(ctx: CommandContext[UnitOfWork], replaced: ReplacedMember) -
     poll = polls.find_in_any_group(tx, replaced.poll_key, replaced.alternate_person_id)
     assert poll is not None, "a poll is never deleted"
     assert poll.voter is not None, "the alternate is on the roll"
-    member, alternate = replaced.number, poll.voter.number
+    member, alternate = replaced.participant_number, poll.voter.participant_number
     if poll.voter.has_voted_secretly:
         secret_ballots.delete_secret_ballot(tx, poll.id, replaced.alternate_membership_id)
-    alternates.move_vote(tx, poll.id, replaced.alternate_membership_id, replaced.membership_id, alternate)
+    alternates.move_ballot_to_represented_member(
+        tx, poll.id, replaced.alternate_membership_id, replaced.membership_id, alternate
+    )
     if poll.item_count:
-        poll_items.move_votes(
+        poll_items.move_item_ballots(
             tx, poll.id, replaced.alternate_membership_id, replaced.membership_id, alternate
         )
-        poll_items.remove_voter(tx, poll.id, replaced.alternate_membership_id)
+        poll_items.delete_voter_ballots_and_recusals(tx, poll.id, replaced.alternate_membership_id)
     objections.transfer_from_alternate(tx, poll.id, alternate, member)
     voter_rolls.remove_from_roll(tx, poll.id, replaced.alternate_membership_id)
     alternates.restore_absent_voter(tx, poll.id, replaced.membership_id)
@@ -166,15 +170,17 @@ def _restore_member(ctx: CommandContext[UnitOfWork], replaced: ReplacedMember) -
     )
 
 
-def merge_claimed_voter(ctx: CommandContext[UnitOfWork], event: MembershipClaimed) -> None:
+def merge_roll_entries_after_claim(
+    ctx: CommandContext[UnitOfWork], event: PlaceholderMembershipClaimed
+) -> None:
     """Merge two roll entries of one person after they claimed a membership, keeping the vote that they cast."""
     tx = ctx.tx
-    for poll in list_open_member_polls(tx, ctx.group.id):
+    for poll in list_open_votable_polls(tx, ctx.group.id):
         old, new = (
-            polls.find_voter(tx, poll.id, event.old_participant),
-            polls.find_voter(tx, poll.id, event.new_participant),
+            polls.find_voter(tx, poll.id, event.old_participant_number),
+            polls.find_voter(tx, poll.id, event.new_participant_number),
         )
-        roll_entry = voter_rolls.find_by_number(tx, poll.id, event.old_participant)
+        roll_entry = voter_rolls.find_by_number(tx, poll.id, event.old_participant_number)
         if old is None or new is None or roll_entry is None:
             continue
         if old.has_voted_secretly:
@@ -184,13 +190,17 @@ def merge_claimed_voter(ctx: CommandContext[UnitOfWork], event: MembershipClaime
         elif old.choice is not None:
             # A facilitator may have entered a vote for the new membership.
             ballots.delete_ballot(tx, poll.id, new.membership_id)
-            alternates.move_vote(tx, poll.id, old.membership_id, new.membership_id, 0)
+            alternates.move_ballot_to_represented_member(tx, poll.id, old.membership_id, new.membership_id, 0)
         if poll.item_count:
-            poll_items.move_item_recusals(tx, poll.id, old.membership_id, new.membership_id, new.number)
+            poll_items.move_item_recusals(
+                tx, poll.id, old.membership_id, new.membership_id, new.participant_number
+            )
             poll_items.delete_recused_ballots(tx, poll.id, new.membership_id)
-            poll_items.move_votes(tx, poll.id, old.membership_id, new.membership_id, 0)
-            poll_items.remove_voter(tx, poll.id, old.membership_id)
-        objections.transfer_from_alternate(tx, poll.id, event.old_participant, event.new_participant)
+            poll_items.move_item_ballots(tx, poll.id, old.membership_id, new.membership_id, 0)
+            poll_items.delete_voter_ballots_and_recusals(tx, poll.id, old.membership_id)
+        objections.transfer_from_alternate(
+            tx, poll.id, event.old_participant_number, event.new_participant_number
+        )
         voter_rolls.remove_from_roll(tx, poll.id, old.membership_id)
         roll = remove_voter_from_sizes(
             get_roll_sizes(poll), roll_entry.stakeholder, available=roll_entry.is_available
@@ -201,7 +211,7 @@ def merge_claimed_voter(ctx: CommandContext[UnitOfWork], event: MembershipClaime
             poll,
             "poll.voters_merged",
             None,
-            {"participant": event.new_participant, "was": event.old_participant},
+            {"participant": event.new_participant_number, "was": event.old_participant_number},
         )
 
 
@@ -215,14 +225,16 @@ def _admit_new_voters(ctx: CommandContext[UnitOfWork], event: MembersChanged) ->
     tx, group = ctx.tx, ctx.group
     open_polls = [
         poll
-        for poll in list_open_member_polls(tx, group.id)
+        for poll in list_open_votable_polls(tx, group.id)
         if event.joined_server_at is None or event.joined_server_at <= poll.opens_at
     ]
     newcomers = [
         membership
-        for number in (event.participants if open_polls else ())
+        for number in (event.participant_numbers if open_polls else ())
         if (membership := memberships.find_by_number(tx, group.id, number)) is not None
-        and not erased_accounts.filter_erased(tx, linking.list_participant_accounts(tx, group.id, number))
+        and not erased_accounts.filter_erased_accounts(
+            tx, linking.list_participant_accounts(tx, group.id, number)
+        )
     ]
     for poll in open_polls:
         period, reserved, admitted = (
@@ -240,7 +252,9 @@ def _admit_new_voters(ctx: CommandContext[UnitOfWork], event: MembersChanged) ->
                 poll.participant_numbers or group.status is not GroupStatus.FORMING
             ):
                 continue
-            roll_entry = voter_rolls.add_to_roll(tx, poll.id, group.id, *period, membership.number)
+            roll_entry = voter_rolls.add_to_roll(
+                tx, poll.id, group.id, *period, membership.participant_number
+            )
             if roll_entry is None:
                 continue
             admitted.append(roll_entry)
@@ -250,7 +264,9 @@ def _admit_new_voters(ctx: CommandContext[UnitOfWork], event: MembersChanged) ->
                     for mapping in role_mappings.list_for_group(tx, group.id)
                     if reserved.unclaimed_by_stakeholder[mapping.stakeholder] > 0
                 ]
-                representation.limit_roll_roles(tx, poll.id, membership.number, roles)
+                representation.limit_late_voter_platform_roles(
+                    tx, poll.id, membership.participant_number, roles
+                )
                 reserved.unclaimed_by_stakeholder[membership.stakeholder] -= 1
                 continue
             size = sizes.get(roll_entry.stakeholder) or RollSize(roll_entry.stakeholder, 0, 0)
@@ -263,10 +279,10 @@ def _admit_new_voters(ctx: CommandContext[UnitOfWork], event: MembersChanged) ->
             continue
         row = polls.get_poll_row(tx, poll.id)
         row.reserved_votes = str(reserved)
-        rules = apply_decision_quorum(tx, poll, *period, get_current_question_start(poll)).to_json()
+        rules = apply_decision_quorum(tx, poll, *period, get_question_opened_or_edited_at(poll)).to_json()
         row.roll_sizes, row.rules = dump_roll_sizes(tuple(sizes.values())), json.dumps(rules)
         participants: list[AuditValue] = [
-            {"participant": roll_entry.number, "stakeholder": roll_entry.stakeholder}
+            {"participant": roll_entry.participant_number, "stakeholder": roll_entry.stakeholder}
             for roll_entry in admitted
         ]
         log_poll_event(

@@ -10,7 +10,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 from typing import Final
 
-from bot.errors import permission_denied
+from bot.errors import permission_denied_error
 from bot.framework.context import CommandContext
 from bot.framework.form_limits import MAX_FORM_FIELDS, MAX_MENU_OPTIONS
 from bot.i18n import LazyText, Plural, Text, verbatim_text
@@ -45,8 +45,10 @@ def build_item_form(
     without a score.
     """
     assert parent.voter is not None, "the caller's eligibility was checked"
-    items, rules = polls.list_items(ctx.tx, parent.id), load_rules(parent.rules)
-    votes = poll_items.list_item_votes(ctx.tx, parent.id, parent.voter.membership_id, parent.voter.number)
+    items, rules = polls.list_poll_items(ctx.tx, parent.id), load_rules(parent.rules)
+    votes = poll_items.list_item_votes(
+        ctx.tx, parent.id, parent.voter.membership_id, parent.voter.participant_number
+    )
     conflicted = require_can_score_and_list_conflicts(ctx.tx, parent, parent.voter)
     current = {vote.item_number: vote.choice or "" for vote in votes if vote.item_number not in conflicted}
     choices = [
@@ -61,8 +63,8 @@ def build_item_form(
         choices = [*points, (CONFLICT_OF_INTEREST_CHOICE, Text("I have an interest in it"))]
     open_items = [item for item in items if item.item_number in current]
     if not open_items:
-        raise permission_denied(Text("With an interest in a proposal, you do not grade it."))
-    is_chat = not ctx.tx.capabilities.get(ctx.account).has_pages
+        raise permission_denied_error(Text("With an interest in a proposal, you do not grade it."))
+    is_chat = not ctx.tx.capabilities.get(ctx.account).renders_web_pages
     if is_chat and parent.is_scored and len(open_items) > MAX_FORM_FIELDS:
         first_position = first_position or next(
             (position for position, item in enumerate(open_items, 1) if not current[item.item_number]), 1

@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
-from bot.errors import CommandError, invalid_argument, permission_denied
+from bot.errors import CommandError, invalid_argument_error, permission_denied_error
 from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply
 from commands.polls.models import POLL_CARD_KIND
-from commands.polls.permissions import invalid_vote_error
-from commands.polls.rules.ballots import parse_vote
-from commands.polls.rules.item_lists import UnknownItemError, parse_item_choices, strip_all_keyword
-from commands.polls.rules.item_scores import CONFLICT_OF_INTEREST_CHOICE, SCORED_ITEM_OPTIONS
+from commands.polls.permissions import make_invalid_vote_error
+from commands.polls.rules.ballots import parse_choice_leniently
+from commands.polls.rules.item_lists import UnknownItemError, parse_item_choices, strip_word_all_from_vote
+from commands.polls.rules.item_scores import CONFLICT_OF_INTEREST_CHOICE, SCORED_ITEM_PLACEHOLDER_OPTIONS
 from commands.polls.rules.methods import OBJECT, VotingMethod
 from commands.polls.rules.options import InvalidChoiceError
 from commands.polls.rules.poll_rules import PollRules, load_rules
@@ -29,7 +29,7 @@ from storage.polls.poll_items import ItemVote
 from storage.polls.polls import Poll, Voter
 from storage.session import UnitOfWork
 
-PER_ITEM_CHOICE = "parts"
+VOTED_ITEM_BY_ITEM_CHOICE = "parts"
 """The choice that is stored on the parent for someone who voted item by item."""
 
 
@@ -58,12 +58,12 @@ def vote_on_items(
         CommandError: The text is not a valid vote, or the voter may not vote on a named item.
     """
     item_votes, rules = (
-        poll_items.list_item_votes(ctx.tx, parent.id, voter.membership_id, voter.number),
+        poll_items.list_item_votes(ctx.tx, parent.id, voter.membership_id, voter.participant_number),
         load_rules(parent.rules),
     )
     conflicted = require_can_score_and_list_conflicts(ctx.tx, parent, voter)
     item_votes = [item for item in item_votes if item.item_number not in conflicted]
-    if (choice := _parse_bulk_choice(rules, strip_all_keyword(raw))) is not None:
+    if (choice := _parse_bulk_choice(rules, strip_word_all_from_vote(raw))) is not None:
         return _vote_on_all(ctx, parent, voter, item_votes, choice, reason, languages)
     try:
         choices = parse_item_choices(
@@ -74,17 +74,17 @@ def vote_on_items(
     except UnknownItemError as error:
         (number,) = error.args
         text = Text("There is no part {part} here.", part=number)
-        if any(item.item_number == number for item in polls.list_items(ctx.tx, parent.id)):
+        if any(item.item_number == number for item in polls.list_poll_items(ctx.tx, parent.id)):
             text = Text("You have no vote on part {part}. Leave it out.", part=number)
-        raise invalid_argument("choice", text) from None
+        raise invalid_argument_error("choice", text) from None
     except ValueError:
-        raise invalid_vote_error(
+        raise make_invalid_vote_error(
             ctx, prepend_typed_vote(parent, raw, views.format_item_voting_hint(rules))
         ) from None
     if OBJECT in choices.values():
         raise _objection_needs_item_error(parent)
     if voter.entered_by_number and CONFLICT_OF_INTEREST_CHOICE in choices.values():
-        raise permission_denied(Text("Everybody declares their own interests."))
+        raise permission_denied_error(Text("Everybody declares their own interests."))
     recused = [
         number for number, item_choice in choices.items() if item_choice == CONFLICT_OF_INTEREST_CHOICE
     ]
@@ -102,12 +102,12 @@ def vote_on_items(
 def get_overall_choice(tx: UnitOfWork, parent: Poll, participant: int, choice: str) -> str:
     """Return a participant's choice on a multipart poll for display.
 
-    It is `PER_ITEM_CHOICE` if any item differs: someone who voted yes on all items and then no on one did
-    not vote yes.
+    It is `VOTED_ITEM_BY_ITEM_CHOICE` if any item differs: someone who voted yes on all items and then no on
+    one did not vote yes.
     """
     return (
-        PER_ITEM_CHOICE
-        if poll_items.find_differing_item_id(tx, parent.id, participant) is not None
+        VOTED_ITEM_BY_ITEM_CHOICE
+        if poll_items.find_item_id_with_differing_vote(tx, parent.id, participant) is not None
         else choice
     )
 
@@ -122,19 +122,23 @@ def require_can_score_and_list_conflicts(tx: UnitOfWork, poll: Poll, voter: Vote
     """
     if not poll.is_scored:
         return ()
-    conflicted = interests.list_conflicted_items(tx, poll.parent_id or poll.id, voter.number)
+    conflicted = interests.list_conflicted_poll_item_numbers(
+        tx, poll.parent_id or poll.id, voter.participant_number
+    )
     if "" in conflicted or poll.item_number in conflicted:
-        raise permission_denied(Text("With an interest in a proposal, you do not grade it."))
+        raise permission_denied_error(Text("With an interest in a proposal, you do not grade it."))
     return conflicted
 
 
 def _parse_item_choice(rules: PollRules, raw: str) -> str:
     """Parse the choice for one item, or raise `InvalidChoiceError`."""
     if rules.method is not VotingMethod.SCORE:
-        return parse_vote(rules, (), raw)[0]
+        return parse_choice_leniently(rules, (), raw)[0]
     if raw == CONFLICT_OF_INTEREST_CHOICE:
         return CONFLICT_OF_INTEREST_CHOICE
-    return parse_vote(rules, SCORED_ITEM_OPTIONS, raw.removesuffix(" points").removesuffix(" point"))[0]
+    return parse_choice_leniently(
+        rules, SCORED_ITEM_PLACEHOLDER_OPTIONS, raw.removesuffix(" points").removesuffix(" point")
+    )[0]
 
 
 def _parse_bulk_choice(rules: PollRules, raw: str) -> str | None:
@@ -146,7 +150,7 @@ def _parse_bulk_choice(rules: PollRules, raw: str) -> str | None:
 
 
 def _recuse_from_items(ctx: CommandContext[UnitOfWork], parent: Poll, numbers: Sequence[str]) -> None:
-    for item in polls.list_items(ctx.tx, parent.id, ctx.person.id):
+    for item in polls.list_poll_items(ctx.tx, parent.id, ctx.person.id):
         if item.item_number in numbers:
             ctx.invoke_button(make_poll_button(item, Text("Step aside"), "poll recuse", sure="yes"))
 
@@ -190,7 +194,7 @@ def _vote_on_all(
         facts["reason"] = audit_chain.hash_personal_value(salted_reason[0], "reason", reason)
     _log_vote(ctx, parent, voter, facts)
     return Reply(
-        views.render_bulk_vote(parent, choice, len(affected), len(item_votes)),
+        views.render_vote_on_all_items_confirmation(parent, choice, len(affected), len(item_votes)),
         summary_line=views.format_multipart_vote_summary(parent),
         undo_button=views.make_withdraw_votes_button(parent),
     )
@@ -224,7 +228,7 @@ def _vote_by_item(
         if item.needs_vote(silence_assents=False) and item.item_number not in choices
     ]
     return Reply(
-        views.render_item_votes(
+        views.render_item_votes_confirmation(
             parent, choices, remaining, [item.item_number for item in item_votes], recused
         ),
         summary_line=views.format_multipart_vote_summary(parent),
@@ -254,16 +258,20 @@ def _store_item_ballots(
 def _log_vote(
     ctx: CommandContext[UnitOfWork], parent: Poll, voter: Voter, facts: Mapping[str, AuditValue]
 ) -> None:
-    kind, actor = "ballot.cast", voter.number
+    kind, actor = "ballot.cast", voter.participant_number
     if voter.entered_by_number:
-        kind, actor, facts = "ballot.entered", voter.entered_by_number, {**facts, "for": voter.number}
+        kind, actor, facts = (
+            "ballot.entered",
+            voter.entered_by_number,
+            {**facts, "for": voter.participant_number},
+        )
     audit.append_entry(
         ctx.tx, parent.group_id, kind, ctx.now, actor=actor, subject=parent.short_id, facts=facts
     )
     outbox.refresh_cards(ctx.tx, POLL_CARD_KIND, parent.key)
 
 
-def update_parent_after_vote(
+def update_parent_ballot_after_item_vote(
     ctx: CommandContext[UnitOfWork], item: Poll, voter: Voter, languages: Sequence[str] = ()
 ) -> None:
     """Update a voter's ballot on the parent after their vote on one item changed.
@@ -277,15 +285,15 @@ def _update_parent_ballot(
     ctx: CommandContext[UnitOfWork], parent: Poll, voter: Voter, languages: Sequence[str]
 ) -> None:
     """Keep a ballot on the parent while the voter has one on any item, and note whether items remain."""
-    tx, parent_voter = ctx.tx, polls.find_voter(ctx.tx, parent.id, voter.number)
+    tx, parent_voter = ctx.tx, polls.find_voter(ctx.tx, parent.id, voter.participant_number)
     assert parent_voter is not None, "an item's voters are on its parent's roll"
-    item_votes = poll_items.list_item_votes(tx, parent.id, voter.membership_id, voter.number)
+    item_votes = poll_items.list_item_votes(tx, parent.id, voter.membership_id, voter.participant_number)
     if not any(item.has_ballot for item in item_votes):
         ballots.delete_ballot(tx, parent.id, voter.membership_id)
         return
-    if languages and not parent.parsed_text_versions.is_counted(parent_voter.text_digest):
+    if languages and not parent.parsed_text_versions.is_digest_counted(parent_voter.text_digest):
         vote, digest = (
-            (ctx.generate_key(), PER_ITEM_CHOICE),
+            (ctx.generate_key(), VOTED_ITEM_BY_ITEM_CHOICE),
             parent.parsed_text_versions.get_voter_digest(languages),
         )
         ballots.cast_ballot(

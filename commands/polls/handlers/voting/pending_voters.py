@@ -23,7 +23,7 @@ def list_pending_person_ids(tx: UnitOfWork, poll: Poll, now: datetime) -> list[i
 def count_pending_voters(tx: UnitOfWork, poll: Poll, now: datetime) -> int:
     """Count the awaited votes, including those reserved for role holders who have not used the bot yet."""
     return (
-        participation.count_awaited(tx, poll.id, now, poll.closes_at)
+        participation.count_awaited_voters(tx, poll.id, now, poll.closes_at)
         + ReservedVotes.parse(poll.reserved_votes).outstanding_count
     )
 
@@ -35,7 +35,7 @@ def has_everyone_voted(tx: UnitOfWork, poll: Poll, now: datetime) -> bool:
     return participation.find_last_awaited_person_id(tx, poll.id, now, poll.closes_at) is None
 
 
-def notify_proposer_if_complete(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def notify_proposer_if_all_voted(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Notify the proposer if everyone has voted, so that they can close the poll.
 
     The check runs once, at the end of the transaction.
@@ -49,6 +49,6 @@ def notify_proposer_if_complete(ctx: CommandContext[UnitOfWork], poll: Poll) -> 
             and has_everyone_voted(tx, current, ctx.now)
             and (proposer := polls.find_proposer_person_id(tx, poll)) is not None
         ):
-            delivery_log.wake_planner(tx, proposer, ctx.now)
+            delivery_log.schedule_notification_planning(tx, proposer, ctx.now)
 
-    tx.defer_call((notify_proposer_if_complete, poll.id), check)
+    tx.defer_call((notify_proposer_if_all_voted, poll.id), check)

@@ -35,6 +35,9 @@ def apply_decision_quorum(
 ) -> PollRules:
     """Return a poll's rules with the number of votes that a decision needs in the group as it is now.
 
+    They are unchanged if the poll is non-binding, has no turnout rule, or is about an office and
+    `office_roll` is not given.
+
     Args:
         tx: The unit of work.
         poll: The poll.
@@ -54,12 +57,14 @@ def apply_decision_quorum(
             quorum_rule, _count_office_voters(tx, poll.group_id, office_roll, closes_at), rules.method
         )
     else:
-        quorum = compute_group_quorum(tx, poll.group_id, quorum_rule, rules.method, opens_at, closes_at)
-    reduced = quorum.reduced_votes if quorum.reduced_votes < quorum.initial_votes else 0
+        quorum = compute_decision_quorum_for_group(
+            tx, poll.group_id, quorum_rule, rules.method, opens_at, closes_at
+        )
+    reduced = quorum.reduced_votes_needed if quorum.reduced_votes_needed < quorum.initial_votes_needed else 0
     return apply_reduced_quorum(
         tx,
         poll,
-        replace(rules, decision_quorum=quorum.initial_votes, reduced_decision_quorum=reduced),
+        replace(rules, decision_quorum=quorum.initial_votes_needed, reduced_decision_quorum=reduced),
         edited_at or opens_at,
         closes_at,
     )
@@ -71,13 +76,13 @@ def _count_office_voters(tx: UnitOfWork, group_id: int, roll: OfficeRoll, closes
     A coordinator could invite dead addresses. So an invitation from after the group's first poll counts only once it
     is accepted.
     """
-    established_at = personnel.find_first_close_time(tx, group_id) or closes_at
+    established_at = personnel.find_first_poll_close_time(tx, group_id) or closes_at
     present = (voter for voter in roll.voters if not voter.is_deactivated)
     counted = sum(voter.invited_at is None or voter.invited_at < established_at for voter in present)
     return counted + roll.reserved_vote_counts.total()
 
 
-def compute_group_quorum(
+def compute_decision_quorum_for_group(
     tx: UnitOfWork,
     group_id: int,
     quorum_rule: QuorumRule,
@@ -103,12 +108,12 @@ def compute_group_quorum(
     voters = voter_rolls.count_quorum_base(tx, group_id, opens_at, closes_at, opens_at - NEW_MEMBER_PERIOD)
     return calculate_decision_quorum(
         quorum_rule,
-        voters + role_mappings.count_unidentified_voters(tx, group_id).total(),
+        voters + role_mappings.count_role_holders_without_membership(tx, group_id).total(),
         VotingMethod(method),
     )
 
 
-def get_current_question_start(poll: PollBase) -> datetime:
+def get_question_opened_or_edited_at(poll: PollBase) -> datetime:
     """Return since when a poll's current question has been open to votes."""
     return max(poll.opens_at, poll.edited_at or poll.opens_at)
 
@@ -117,14 +122,16 @@ def apply_reduced_quorum(
     tx: UnitOfWork, poll: PollBase, rules: PollRules, asked_at: datetime, closes_at: datetime
 ) -> PollRules:
     """Return the rules with the reduced quorum if the question is open long enough, and otherwise unchanged."""
-    if rules.reduced_decision_quorum and closes_at >= get_reduced_quorum_deadline(tx, poll, asked_at):
+    if rules.reduced_decision_quorum and closes_at >= get_min_deadline_for_reduced_quorum(tx, poll, asked_at):
         return replace(rules, decision_quorum=rules.reduced_decision_quorum, reduced_decision_quorum=0)
     return rules
 
 
-def get_reduced_quorum_deadline(tx: UnitOfWork, poll: PollBase, asked_at: datetime) -> datetime:
+def get_min_deadline_for_reduced_quorum(tx: UnitOfWork, poll: PollBase, asked_at: datetime) -> datetime:
     """Return the earliest deadline with which the reduced quorum applies."""
-    working_time = (get_poll_policy(tx, poll).turnout or HALF_QUORUM).reduced_after or timedelta(0)
+    working_time = (get_poll_policy(tx, poll).turnout or HALF_QUORUM).time_until_reduced_quorum or timedelta(
+        0
+    )
     return add_duration_skipping_weekends(
         asked_at, working_time, people.get_group(tx, poll.group_id).timezone
     )
@@ -137,7 +144,7 @@ def count_quorum_exclusions(
 
     Those are the votes of new members, and votes that a facilitator entered for someone.
     """
-    rows = participation.count_outside_quorum(
+    rows = participation.count_voters_excluded_from_quorum(
         tx,
         poll,
         poll.opens_at - NEW_MEMBER_PERIOD,

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.errors import CommandError, FormRequired, permission_denied
+from bot.errors import CommandError, FormRequired, permission_denied_error
 from bot.framework.context import CommandContext
 from bot.i18n import RelativeTime, Text
 from bot.models.audit_chain import AuditValue
@@ -12,7 +12,7 @@ from commands.polls.commands import RecuseFromPoll
 from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.details import dump_roll_sizes, get_roll_sizes
 from commands.polls.handlers.voting import item_votes
-from commands.polls.handlers.voting.eligibility import reclaim_own_vote
+from commands.polls.handlers.voting.eligibility import reclaim_vote_from_alternate
 from commands.polls.handlers.voting.vote import RECUSED_NOTICE, emit_objection_change, remove_vote
 from commands.polls.permissions import require_delegated_vote_allowed, require_poll_open
 from commands.polls.rules.methods import OBJECT
@@ -40,11 +40,13 @@ def recuse_from_poll(ctx: CommandContext[UnitOfWork], command: RecuseFromPoll) -
     require_poll_open(poll, ctx.now)
     require_delegated_vote_allowed(ctx, poll)
     if poll.voter is None and not alternates.is_replaced_by_alternate(tx, poll, ctx.person.id):
-        non_voter = alternates.find_non_voter(tx, poll.id, ctx.person.id) if ctx.person.id else None
+        non_voter = alternates.find_excluded_voter(tx, poll.id, ctx.person.id) if ctx.person.id else None
         if non_voter is not None and non_voter.exclusion == ExclusionReason.RECUSED:
             raise CommandError(RECUSED_NOTICE)
         declare = make_poll_button(poll, Text("Declare interest"), "member declare")
-        raise permission_denied(Text("You have no vote in this poll, so you cannot give it up."), declare)
+        raise permission_denied_error(
+            Text("You have no vote in this poll, so you cannot give it up."), declare
+        )
     if not command.sure:  # Recusal shares its form with declaring an interest.
         form_values = {
             "text": command.reason,
@@ -53,7 +55,7 @@ def recuse_from_poll(ctx: CommandContext[UnitOfWork], command: RecuseFromPoll) -
         }
         raise FormRequired("member declare", form_values)
     if poll.voter is None:
-        poll = reclaim_own_vote(ctx, poll)
+        poll = reclaim_vote_from_alternate(ctx, poll)
     voter = poll.voter
     if voter is None:
         raise CommandError(RECUSED_NOTICE)
@@ -64,7 +66,7 @@ def recuse_from_poll(ctx: CommandContext[UnitOfWork], command: RecuseFromPoll) -
     assert roll_entry is not None, "the voter is on the roll"
     update_roll = substitute_alternate_in_sizes if alternate else remove_voter_from_sizes
     roll = update_roll(get_roll_sizes(poll), roll_entry.stakeholder, available=roll_entry.is_available)
-    for item in polls.list_items(tx, poll.id, ctx.person.id):
+    for item in polls.list_poll_items(tx, poll.id, ctx.person.id):
         if item.voter is not None and item.voter.choice == OBJECT:
             remove_vote(ctx, item, item.voter, "ballot.voided")
             emit_objection_change(ctx, item, item.voter, "", "")
@@ -75,20 +77,20 @@ def recuse_from_poll(ctx: CommandContext[UnitOfWork], command: RecuseFromPoll) -
         "seats": size.eligible_count,
         "available": size.available_count,
     }
-    facts: dict[str, AuditValue] = {"participant": voter.number, "roll": roll_facts}
+    facts: dict[str, AuditValue] = {"participant": voter.participant_number, "roll": roll_facts}
     if alternate is not None:
-        facts["alternate"] = alternate.number
-    seq = log_poll_event(ctx, poll, "poll.recused", voter.number, facts, reason=command.reason)
+        facts["alternate"] = alternate.participant_number
+    seq = log_poll_event(ctx, poll, "poll.recused", voter.participant_number, facts, reason=command.reason)
     if poll.parent_id is None:
         alternates.exclude_voter(tx, poll.id, voter.membership_id, ExclusionReason.RECUSED, seq)
     else:
         poll_items.recuse_from_item(tx, poll.id, poll.parent_id, voter.membership_id, seq)
-        item_votes.update_parent_after_vote(ctx, poll, voter)
+        item_votes.update_parent_ballot_after_item_vote(ctx, poll, voter)
     polls.get_poll_row(tx, poll.id).roll_sizes = dump_roll_sizes(roll)
     objection = emit_objection_change(ctx, poll, voter, "", "")
     if alternate is not None:
         alternates.add_alternate(tx, poll.id, alternate)
-        delivery_log.wake_planner(tx, alternate.person_id, ctx.now)
+        delivery_log.schedule_notification_planning(tx, alternate.person_id, ctx.now)
     return Reply(
         conflicts.render_recusal_confirmation(
             objection=objection, alternate=alternate.name if alternate else ""

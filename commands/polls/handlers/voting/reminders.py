@@ -37,10 +37,14 @@ def remind_voters(ctx: CommandContext[UnitOfWork], command: RemindVoters) -> Rep
     by_email = set(people.list_email_only_person_ids(tx, poll.group_id)).intersection(
         pending_voters.list_pending_person_ids(tx, poll, ctx.now)
     )
-    delivery_log.wake_planners(tx, sorted(by_email), ctx.now, urgent=True, repeat=poll.key)
-    log_poll_event(ctx, poll, "poll.reminder_sent", ctx.membership.number)
+    delivery_log.schedule_bulk_notification_planning(
+        tx, sorted(by_email), ctx.now, urgent=True, repeat=poll.key
+    )
+    log_poll_event(ctx, poll, "poll.reminder_sent", ctx.membership.participant_number)
     lines: list[LazyText] = [Text("Reminded: the channel sees this poll again.")] if channels else []
-    if len(by_email) > delivery_log.WAKE_BATCH_SIZE:  # Counting whom an email reaches would take too long.
+    if (
+        len(by_email) > delivery_log.NOTIFICATION_PLANNING_BATCH_SIZE
+    ):  # Counting whom an email reaches would take too long.
         lines.append(Text("People without a chat are reminded in their next e-mail."))
         return Reply(tuple(map(Paragraph, lines)))
     all_settings = [
@@ -66,7 +70,7 @@ def remind_voters(ctx: CommandContext[UnitOfWork], command: RemindVoters) -> Rep
     return Reply(tuple(map(Paragraph, lines)))
 
 
-def render_reminder_counts(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block, ...]:
+def render_reminder_delivery_counts(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block, ...]:
     """Render, for coordinators only, what became of a poll's private reminders.
 
     It names nobody, because that would reveal who has not voted.

@@ -10,13 +10,13 @@ from bot.i18n import Text
 from bot.models.audit_chain import AuditValue
 from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.closing.outcome import get_outcome
-from commands.polls.handlers.details import dump_roll_sizes, get_roll_sizes, list_open_member_polls
+from commands.polls.handlers.details import dump_roll_sizes, get_roll_sizes, list_open_votable_polls
 from commands.polls.handlers.opening.cancelling import end_as_canceled
 from commands.polls.handlers.opening.editing import move_deadline
 from commands.polls.handlers.voting.vote import remove_vote
 from commands.polls.models import MIN_TIME_OPEN_AFTER_VOTER_REMOVAL
 from commands.polls.rules.poll_rules import remove_voter_from_sizes
-from commands.polls.views.labels import make_repeat_button
+from commands.polls.views.labels import make_repeat_poll_button
 from storage.polls import alternates, poll_items, polls, voter_rolls
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind
@@ -29,18 +29,18 @@ _MAX_REPORTED_POLLS = 5
 def handle_removed_members(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
     """Cancel removed members' polls and void their open votes, as far as the coordinator asked for it.
 
-    Polls with a purpose are never cancelled, and votes about an office are never voided.
+    Polls whose result another feature carries out are never cancelled, and votes about an office are never voided.
     """
     if event.should_cancel_posts:
-        for participant in event.participants:
+        for participant in event.participant_numbers:
             for poll in polls.list_unfinished_by_proposer(ctx.tx, ctx.group.id, participant):
                 # A poll with a purpose continues.
                 if not poll.purpose:
                     end_as_canceled(ctx, poll, PollChangeKind.WITHDRAWN)
     if event.were_never_eligible:
-        for poll in list_open_member_polls(ctx.tx, ctx.group.id):
+        for poll in list_open_votable_polls(ctx.tx, ctx.group.id):
             if not poll.participant_numbers:  # The roll of a vote about an office is frozen.
-                _remove_from_poll(ctx, poll, event.participants)
+                _remove_from_poll(ctx, poll, event.participant_numbers)
 
 
 def _remove_from_poll(ctx: CommandContext[UnitOfWork], poll: Poll, participants: tuple[int, ...]) -> None:
@@ -60,9 +60,9 @@ def _remove_from_poll(ctx: CommandContext[UnitOfWork], poll: Poll, participants:
             continue
         remove_vote(ctx, poll, voter, "ballot.voided")
         voter_rolls.remove_from_roll(tx, poll.id, voter.membership_id)
-        poll_items.remove_voter(tx, poll.id, voter.membership_id)
+        poll_items.delete_voter_ballots_and_recusals(tx, poll.id, voter.membership_id)
         if (
-            voter.represented_participant and voter.membership_id in replaced
+            voter.represented_participant_number and voter.membership_id in replaced
         ):  # The member for whom they voted can vote again.
             alternates.restore_absent_voter(tx, poll.id, replaced[voter.membership_id].membership_id)
         else:
@@ -73,10 +73,12 @@ def _remove_from_poll(ctx: CommandContext[UnitOfWork], poll: Poll, participants:
     polls.get_poll_row(tx, poll.id).roll_sizes = dump_roll_sizes(roll)
     until = max(poll.closes_at, ctx.now.replace(second=0, microsecond=0) + MIN_TIME_OPEN_AFTER_VOTER_REMOVAL)
     facts = move_deadline(ctx, poll, until) if until > poll.closes_at else {}
-    log_poll_event(ctx, poll, "poll.recounted", ctx.membership.number, {"participants": removed, **facts})
+    log_poll_event(
+        ctx, poll, "poll.recounted", ctx.membership.participant_number, {"participants": removed, **facts}
+    )
 
 
-def render_affected_decisions(
+def render_decisions_with_removed_voters(
     ctx: CommandContext[UnitOfWork], participants: tuple[int, ...]
 ) -> RelatedDetails:
     """Render the latest polls that passed with votes of the removed participants.
@@ -86,14 +88,18 @@ def render_affected_decisions(
     polls_by_id = {
         poll.id: poll
         for participant in participants
-        for poll in polls.list_closed_with_vote(ctx.tx, ctx.group.id, participant, _MAX_REPORTED_POLLS)
+        for poll in polls.list_closed_voted_in_by_participant(
+            ctx.tx, ctx.group.id, participant, _MAX_REPORTED_POLLS
+        )
     }
     blocks: list[Block] = []
     for poll in sorted(polls_by_id.values(), key=lambda poll: -poll.number)[:_MAX_REPORTED_POLLS]:
         outcome = get_outcome(ctx.tx, poll)
         if outcome.is_adopted:
             text = Text(
-                "{poll} closed with these votes: {outcome}", poll=poll.short_id, outcome=outcome.full_text
+                "{poll} closed with these votes: {outcome}",
+                poll=poll.short_id,
+                outcome=outcome.label_with_explanation,
             )
-            blocks += (Paragraph(text), ButtonRow((make_repeat_button(poll),)))
+            blocks += (Paragraph(text), ButtonRow((make_repeat_poll_button(poll),)))
     return RelatedDetails(tuple(blocks))

@@ -7,7 +7,7 @@ from datetime import timedelta
 from bot.framework.context import CommandContext
 from bot.framework.events import DatabaseRestored
 from commands.polls.handlers.audit_log import log_poll_event
-from commands.polls.handlers.details import list_open_member_polls
+from commands.polls.handlers.details import list_open_votable_polls
 from commands.polls.handlers.opening.editing import move_deadline
 from storage.account import delivery_log
 from storage.polls import ballots, poll_items, secret_ballots
@@ -19,12 +19,12 @@ MIN_TIME_OPEN_AFTER_RESTART = timedelta(days=3)
 """The minimum time that a poll stays open after a restart."""
 
 
-def restart_open_polls(ctx: CommandContext[UnitOfWork], event: DatabaseRestored) -> None:
-    """Restart every open poll after the database was restored from a backup.
+def restart_open_polls_after_restore(ctx: CommandContext[UnitOfWork], event: DatabaseRestored) -> None:
+    """Restart every open poll of the group, except calls to the public, after a restore from a backup.
 
     That includes polls whose deadline has since passed, because their results were lost too.
     """
-    for poll in list_open_member_polls(ctx.tx, ctx.group.id):
+    for poll in list_open_votable_polls(ctx.tx, ctx.group.id):
         restart_voting(ctx, poll)
 
 
@@ -37,7 +37,7 @@ def restart_voting(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     ballots.delete_all_ballots(tx, poll.id)
     poll_items.delete_item_ballots(tx, poll.id)
     if poll.visibility == VoteVisibility.SECRET:
-        secret_ballots.renew_secret(tx, poll.id, ctx.generate_key())
+        secret_ballots.restart_with_new_secret(tx, poll.id, ctx.generate_key())
     log_poll_event(ctx, poll, "poll.restarted", None, facts, change=PollChangeKind.RENEWED)
-    delivery_log.wake_planners(tx, voters, ctx.now, repeat=poll.key)
-    delivery_log.wake_email_only_planners(tx, poll.group_id, ctx.now)
+    delivery_log.schedule_bulk_notification_planning(tx, voters, ctx.now, repeat=poll.key)
+    delivery_log.schedule_email_only_notification_planning(tx, poll.group_id, ctx.now)

@@ -20,9 +20,9 @@ from bot.models.audit_chain import AuditValue
 from bot.models.members import GroupStatus
 from bot.rendering.phrases import join_lines
 from commands.polls.handlers.audit_log import log_poll_event
-from commands.polls.handlers.details import dump_roll_sizes, get_roll_sizes, list_open_member_polls
+from commands.polls.handlers.details import dump_roll_sizes, get_roll_sizes, list_open_votable_polls
 from commands.polls.handlers.voting import pending_voters
-from commands.polls.handlers.voting.quorum import apply_decision_quorum, get_current_question_start
+from commands.polls.handlers.voting.quorum import apply_decision_quorum, get_question_opened_or_edited_at
 from commands.polls.rules.poll_rules import (
     ReservedVotes,
     RollSize,
@@ -37,7 +37,9 @@ ROLE_COUNT_CORRECTION_PERIOD: Final = timedelta(minutes=10)
 """A count that arrives later than this after the opening could include people who took the role for the poll."""
 
 
-def add_reserved_votes(roll: tuple[RollSize, ...], reserved: Mapping[str, int]) -> tuple[RollSize, ...]:
+def add_reserved_votes_to_roll_sizes(
+    roll: tuple[RollSize, ...], reserved: Mapping[str, int]
+) -> tuple[RollSize, ...]:
     """Return the roll with the given number of available voters added to each stakeholder group."""
     missing = (
         RollSize(name, 0, 0) for name in reserved if all(size.stakeholder_name != name for size in roll)
@@ -52,15 +54,21 @@ def add_reserved_votes(roll: tuple[RollSize, ...], reserved: Mapping[str, int]) 
     )
 
 
-def update_reserved_votes(ctx: CommandContext[UnitOfWork], event: RoleHoldersCounted) -> None:
+def update_votes_reserved_for_role_holders(
+    ctx: CommandContext[UnitOfWork], event: RoleHoldersCounted
+) -> None:
     """Update the open polls with a new count of role holders.
 
     A poll opens with the latest count, and the count that was requested at its opening corrects it. Later
     counts only change how many votes are awaited, and leave the quorum as it is.
     """
     tx = ctx.tx
-    open_polls = list_open_member_polls(tx, ctx.group.id)
-    unseen = role_mappings.count_unidentified_voters(tx, ctx.group.id) if open_polls else Counter[str]()
+    open_polls = list_open_votable_polls(tx, ctx.group.id)
+    unseen = (
+        role_mappings.count_role_holders_without_membership(tx, ctx.group.id)
+        if open_polls
+        else Counter[str]()
+    )
     for poll in open_polls:
         reserved = ReservedVotes.parse(poll.reserved_votes)
         free = reserved.unclaimed_by_stakeholder
@@ -73,16 +81,18 @@ def update_reserved_votes(ctx: CommandContext[UnitOfWork], event: RoleHoldersCou
                 stakeholder: unseen[stakeholder] - free[stakeholder] for stakeholder in free | unseen
             }
             row = polls.get_poll_row(tx, poll.id)
-            row.roll_sizes = dump_roll_sizes(add_reserved_votes(get_roll_sizes(poll), difference))
+            row.roll_sizes = dump_roll_sizes(
+                add_reserved_votes_to_roll_sizes(get_roll_sizes(poll), difference)
+            )
             row.reserved_votes = str(ReservedVotes(unseen))
             rules = apply_decision_quorum(
-                tx, poll, poll.opens_at, poll.closes_at, get_current_question_start(poll)
+                tx, poll, poll.opens_at, poll.closes_at, get_question_opened_or_edited_at(poll)
             ).to_json()
             row.rules = json.dumps(rules)
             log_poll_event(ctx, poll, "poll.voters_admitted", None, {"participants": [], "rules": rules})
         elif free - unseen != reserved.lapsed_by_stakeholder:
             polls.get_poll_row(tx, poll.id).reserved_votes = str(ReservedVotes(free, free - unseen))
-            pending_voters.notify_proposer_if_complete(ctx, poll)
+            pending_voters.notify_proposer_if_all_voted(ctx, poll)
 
 
 def move_voter_to_stakeholder(ctx: CommandContext[UnitOfWork], event: StakeholderChosen) -> LazyText | None:
@@ -92,18 +102,18 @@ def move_voter_to_stakeholder(ctx: CommandContext[UnitOfWork], event: Stakeholde
     about the polls that are unchanged because they opened before the member had the role.
     """
     tx, stakeholder, unchanged = ctx.tx, event.stakeholder, []
-    for poll in list_open_member_polls(tx, ctx.group.id):
-        roll_entry = voter_rolls.find_by_number(tx, poll.id, event.participant)
+    for poll in list_open_votable_polls(tx, ctx.group.id):
+        roll_entry = voter_rolls.find_by_number(tx, poll.id, event.participant_number)
         if (
             roll_entry is None
-            or voter_rolls.find_voting_membership_id(tx, poll.id, event.participant) is None
+            or voter_rolls.find_voting_membership_id(tx, poll.id, event.participant_number) is None
         ):
             continue
         if roll_entry.stakeholder == stakeholder:
             continue
         is_fixed = poll.participant_numbers or ctx.group.status is not GroupStatus.FORMING
-        if is_fixed and event.platform_role_name not in representation.get_roll_roles(
-            tx, poll.id, roll_entry.number
+        if is_fixed and event.platform_role_name not in representation.get_roll_entry_platform_roles(
+            tx, poll.id, roll_entry.participant_number
         ):
             unchanged.append(
                 Text(
@@ -113,21 +123,23 @@ def move_voter_to_stakeholder(ctx: CommandContext[UnitOfWork], event: Stakeholde
                 )
             )
             continue
-        representation.set_roll_stakeholder(tx, poll.id, event.participant, stakeholder)
+        representation.set_roll_stakeholder(tx, poll.id, event.participant_number, stakeholder)
         roll = remove_voter_from_sizes(
             get_roll_sizes(poll), roll_entry.stakeholder, available=roll_entry.is_available
         )
         reserved = ReservedVotes.parse(poll.reserved_votes)
-        if reserved.unclaimed_by_stakeholder[stakeholder] > role_mappings.count_unidentified_voters(
-            tx, poll.group_id
-        ).get(stakeholder, 0):
+        if reserved.unclaimed_by_stakeholder[
+            stakeholder
+        ] > role_mappings.count_role_holders_without_membership(tx, poll.group_id).get(stakeholder, 0):
             reserved.unclaimed_by_stakeholder[stakeholder] -= 1
-            roll = add_reserved_votes(roll, {stakeholder: -1})
+            roll = add_reserved_votes_to_roll_sizes(roll, {stakeholder: -1})
         roll = add_voter_to_sizes(
-            add_reserved_votes(roll, {stakeholder: 0}), stakeholder, available=roll_entry.is_available
+            add_reserved_votes_to_roll_sizes(roll, {stakeholder: 0}),
+            stakeholder,
+            available=roll_entry.is_available,
         )
         row = polls.get_poll_row(tx, poll.id)
         row.roll_sizes, row.reserved_votes = dump_roll_sizes(roll), str(reserved)
-        facts: dict[str, AuditValue] = {"participant": event.participant, "stakeholder": stakeholder}
+        facts: dict[str, AuditValue] = {"participant": event.participant_number, "stakeholder": stakeholder}
         log_poll_event(ctx, poll, "poll.stakeholder_changed", None, facts)
     return join_lines(*unchanged) if unchanged else None

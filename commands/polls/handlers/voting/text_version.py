@@ -7,7 +7,7 @@ from dataclasses import replace
 from bot.framework.context import CommandContext
 from bot.i18n import LazyText
 from bot.i18n.translated import get_language_code
-from bot.models.delivery_log import NEW_ITEM_PLANNING_PERIOD
+from bot.models.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW
 from bot.models.interactions import Form
 from commands.polls.views import edits
 from storage.members import people
@@ -17,7 +17,7 @@ from storage.polls.states import PollChangeKind, VoteVisibility
 from storage.session import UnitOfWork
 
 
-def list_reading_languages(ctx: CommandContext[UnitOfWork]) -> tuple[str, ...]:
+def list_caller_languages(ctx: CommandContext[UnitOfWork]) -> tuple[str, ...]:
     """List the languages in which the caller is shown translations, preferred first."""
     locale = ctx.locale
     return (
@@ -35,10 +35,10 @@ def is_current_text(ctx: CommandContext[UnitOfWork], poll: Poll, digest: str) ->
         poll: The poll or item.
         digest: The digest of the text that was shown. A typed command has "", and applies to the current text.
     """
-    return not digest or poll.parsed_text_versions.is_button_current(digest, list_reading_languages(ctx))
+    return not digest or poll.parsed_text_versions.is_button_current(digest, list_caller_languages(ctx))
 
 
-def pin_text_version(form: Form, poll: Poll) -> Form:
+def add_text_digest_to_form(form: Form, poll: Poll) -> Form:
     """Attach the poll's current digest to a form, so that an edit before it is submitted is detected."""
     return replace(form, hidden_values=(*form.hidden_values, ("read", poll.current_text_digest)))
 
@@ -54,7 +54,7 @@ def describe_edits(
     return edits.format_edits_since(
         polls.list_changes(ctx.tx, poll.id),
         seq,
-        (*list_reading_languages(ctx), card_language),
+        (*list_caller_languages(ctx), card_language),
         vote_counts=is_counted,
     )
 
@@ -69,7 +69,7 @@ def describe_edits_since_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> li
     ):  # It is not known who voted before an edit, so everyone is told.
         if not poll.has_voted:
             return describe_edits(ctx, poll, 0, is_counted=False) if poll.edited_at else []
-        if poll.corrected_at is None or ctx.now - poll.corrected_at > NEW_ITEM_PLANNING_PERIOD:
+        if poll.corrected_at is None or ctx.now - poll.corrected_at > NEW_ITEM_NOTIFICATION_WINDOW:
             return []
         changes = [
             change

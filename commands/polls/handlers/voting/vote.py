@@ -18,8 +18,8 @@ from bot.errors import (
     ErrorCode,
     FormRequired,
     MembershipRequiredError,
-    invalid_argument,
-    permission_denied,
+    invalid_argument_error,
+    permission_denied_error,
 )
 from bot.framework.context import CommandContext
 from bot.framework.params import PersonRef
@@ -28,9 +28,9 @@ from bot.framework.permissions import (
     membership_required_error,
     platform_role_required_error,
 )
-from bot.framework.signature import INEXACT_FLAG
+from bot.framework.signature import NEEDS_REVIEW_FLAG
 from bot.i18n import Bold, LazyText, Text
-from bot.i18n.input_words import extend_input_languages, keyword_set
+from bot.i18n.input_words import extend_input_languages, make_keyword_set
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.auth import AuthLevel
@@ -38,19 +38,19 @@ from bot.models.interactions import Form, Reply
 from bot.models.members import GroupStatus, JoinPolicy, Role
 from bot.models.notifications import render_opt_in_prompt
 from commands.polls import permissions
-from commands.polls.commands import VOTE_JOIN_PROMPT, CastVote
-from commands.polls.handlers.opening.method_options import replace_times_with_numbers
+from commands.polls.commands import JOIN_TO_VOTE_PROMPT, CastVote
+from commands.polls.handlers.opening.method_options import replace_times_with_option_numbers
 from commands.polls.handlers.voting import ballot_forms, item_votes, pending_voters, text_version
-from commands.polls.handlers.voting.ballot_forms import UNCHANGED_CHOICE, get_caller_choice
-from commands.polls.handlers.voting.eligibility import reclaim_own_vote
+from commands.polls.handlers.voting.ballot_forms import KEEP_CURRENT_VOTE_CHOICE, get_caller_choice
+from commands.polls.handlers.voting.eligibility import reclaim_vote_from_alternate
 from commands.polls.models import POLL_CARD_KIND, VoteChanged
 from commands.polls.permissions import (
     DELEGATED_VOTE_IS_FINAL_NOTICE,
-    poll_not_open_error,
+    make_poll_not_open_error,
     require_delegated_vote_allowed,
     require_poll_open,
 )
-from commands.polls.rules.ballots import parse_vote, split_vote_and_reason
+from commands.polls.rules.ballots import parse_choice_leniently, split_vote_and_reason
 from commands.polls.rules.methods import OBJECT, VotingMethod
 from commands.polls.rules.options import ChoiceErrorCode, InvalidChoiceError
 from commands.polls.rules.poll_rules import TallyMethod, load_rules
@@ -68,7 +68,7 @@ from storage.session import UnitOfWork
 WITHDRAW_CHOICE = "-"
 """The choice on the button that withdraws a vote. People type `none`, unless that is an option."""
 MAX_CHOICE_BUTTONS = 5
-_WITHDRAW_KEYWORDS = keyword_set(f"{WITHDRAW_CHOICE} none withdraw")
+_WITHDRAW_KEYWORDS = make_keyword_set(f"{WITHDRAW_CHOICE} none withdraw")
 
 
 def customize_vote_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form) -> Form:
@@ -79,8 +79,8 @@ def customize_vote_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str,
     if arguments.get("for_") is None or ctx.person.is_deactivated:
         _require_can_vote(ctx, poll)
     if not text_version.is_current_text(ctx, poll, arguments.get("read", "")):
-        raise confirmations.question_changed_error(poll)
-    return text_version.pin_text_version(ballot_forms.build_ballot_form(ctx, arguments, form), poll)
+        raise confirmations.make_question_changed_error(poll)
+    return text_version.add_text_digest_to_form(ballot_forms.build_ballot_form(ctx, arguments, form), poll)
 
 
 def cast_vote(ctx: CommandContext[UnitOfWork], command: CastVote) -> Reply:
@@ -109,9 +109,9 @@ def cast_vote(ctx: CommandContext[UnitOfWork], command: CastVote) -> Reply:
 
 
 def _cast_own_vote(ctx: CommandContext[UnitOfWork], command: CastVote) -> Reply:
-    poll, languages = command.poll, text_version.list_reading_languages(ctx)
+    poll, languages = command.poll, text_version.list_caller_languages(ctx)
     if poll.voter is None:  # The caller is away but votes anyway.
-        poll = reclaim_own_vote(ctx, poll)
+        poll = reclaim_vote_from_alternate(ctx, poll)
         command = replace(command, poll=poll)
     voter, shared = poll.voter, poll.reader_independent
     assert voter is not None, "the vote was just returned from the alternate"
@@ -123,7 +123,7 @@ def _cast_own_vote(ctx: CommandContext[UnitOfWork], command: CastVote) -> Reply:
             _require_reason_optional(poll, "")
         own_voter = replace(voter, entered_by_number=0)
         reply = item_votes.vote_on_items(ctx, poll, own_voter, command.choice, command.reason, languages)
-        pending_voters.notify_proposer_if_complete(ctx, poll)
+        pending_voters.notify_proposer_if_all_voted(ctx, poll)
         return reply
     choice, reason, duplicate = _parse_ballot(ctx, command)
     if poll.visibility == VoteVisibility.SECRET:
@@ -143,18 +143,23 @@ def _cast_own_vote(ctx: CommandContext[UnitOfWork], command: CastVote) -> Reply:
     objection = _record_vote(ctx, poll, voter, choice, reason, languages)
     if choice == previous and objection is None and reason != voter.reason:
         return Reply(
-            confirmations.render_saved_reason(reason),
+            confirmations.render_saved_reason_notice(reason),
             undo_button=confirmations.make_withdraw_vote_button(poll),
         )
     by_role = ctx.membership_or_none is not None and bool(ctx.membership.platform_role_id) and not previous
     stakeholder = voter_rolls.get_stakeholder(ctx.tx, poll.id, voter.membership_id) if by_role else ""
     reply = confirmations.make_vote_reply(shared, choice, previous, reason, duplicate, objection, stakeholder)
     if stakeholder and (
-        other_mappings := representation.list_other_mappings(ctx.tx, ctx.group.id, ctx.membership.id)
+        other_mappings := representation.list_selectable_role_mappings(
+            ctx.tx, ctx.group.id, ctx.membership.id
+        )
     ):
         reply = replace(
             reply,
-            blocks=(*reply.blocks, confirmations.render_stakeholder_buttons(ctx.group.id, other_mappings)),
+            blocks=(
+                *reply.blocks,
+                confirmations.render_choose_stakeholder_buttons(ctx.group.id, other_mappings),
+            ),
         )
     opt_in = _render_opt_in(ctx)
     return replace(reply, blocks=(*reply.blocks, *opt_in)) if opt_in else reply
@@ -169,9 +174,10 @@ def store_vote(
     languages: Sequence[str],
     entered_by: int = 0,
 ) -> None:
-    """Store a non-secret ballot and its audit entry.
+    """Store a non-secret ballot and its audit entry and, for an item, update the voter's ballot on the parent.
 
-    `languages` are those that the voter reads. They select the text version, and do not appear in the audit entry.
+    `languages` are those that the voter reads. They select the text version, and do not appear in the audit
+    entry. `entered_by` is the participant number of a facilitator who enters the vote, or 0.
     """
     tx, salts = ctx.tx, (ctx.generate_key(), ctx.generate_key() if reason else "")
     vote, salted_reason = (salts[0], choice), (salts[1], reason)
@@ -191,11 +197,11 @@ def store_vote(
     if reason:
         facts["reason"] = audit_chain.hash_personal_value(salts[1], "reason", reason)
     if entered_by:
-        facts["for"] = voter.number
-    kind, actor = ("ballot.entered", entered_by) if entered_by else ("ballot.cast", voter.number)
+        facts["for"] = voter.participant_number
+    kind, actor = ("ballot.entered", entered_by) if entered_by else ("ballot.cast", voter.participant_number)
     audit.append_entry(tx, poll.group_id, kind, ctx.now, actor=actor, subject=poll.short_id, facts=facts)
     if poll.parent_id is not None:
-        item_votes.update_parent_after_vote(
+        item_votes.update_parent_ballot_after_item_vote(
             ctx, poll, replace(voter, entered_by_number=entered_by), languages
         )
 
@@ -214,7 +220,7 @@ def _record_vote(
     store_vote(ctx, poll, voter, choice, reason, languages, entered_by)
     outbox.refresh_cards(ctx.tx, POLL_CARD_KIND, poll.key)
     if not poll.has_voted:
-        pending_voters.notify_proposer_if_complete(
+        pending_voters.notify_proposer_if_all_voted(
             ctx, polls.get_parent_poll(ctx.tx, poll) if poll.parent_id else poll
         )
     allows_objection = OBJECT in VotingMethod(poll.method).traits.fixed_choices
@@ -225,42 +231,46 @@ def _vote_for_member(ctx: CommandContext[UnitOfWork], command: CastVote, member:
     """Enter, as a facilitator, a vote that came by phone or email. The member is notified and can change it."""
     membership, tx = ctx.membership_or_none, ctx.tx
     if membership is None or membership.effective_role.rank < Role.FACILITATOR.rank:
-        raise permission_denied(Text("Only facilitators can enter a vote for somebody else."))
+        raise permission_denied_error(Text("Only facilitators can enter a vote for somebody else."))
     poll = polls.find_in_any_group(tx, command.poll.key, member.person_id)
     assert poll is not None, "a poll is never deleted"
     require_poll_open(poll, ctx.now)
     if poll.visibility == VoteVisibility.SECRET:
-        raise permission_denied(Text("This ballot is secret, so everybody votes for themselves."))
+        raise permission_denied_error(Text("This ballot is secret, so everybody votes for themselves."))
     if poll.participant_numbers:
-        raise permission_denied(Text("This poll is about people, so everybody votes for themselves."))
+        raise permission_denied_error(Text("This poll is about people, so everybody votes for themselves."))
     if poll.voter is None or member.person_id is None:
-        raise permission_denied(Text("{name} cannot vote on this poll.", name=member.name))
+        raise permission_denied_error(Text("{name} cannot vote on this poll.", name=member.name))
     accounts = linking.list_accounts(tx, member.person_id)
-    if any(not account.is_email for account in accounts):
-        raise permission_denied(Text("{name} has an account in a chat, and votes there.", name=member.name))
+    if any(not account.is_email_account for account in accounts):
+        raise permission_denied_error(
+            Text("{name} has an account in a chat, and votes there.", name=member.name)
+        )
     if poll.voter.choice is not None and not poll.voter.entered_by_number:
-        raise permission_denied(
+        raise permission_denied_error(
             Text("{name} has voted already. Nobody else can change that.", name=member.name)
         )
     person = people.find_person(tx, member.person_id)
     languages = (person.language if person and person.language else ctx.group.language,)
     if poll.item_count:
-        member_voter = replace(poll.voter, entered_by_number=membership.number)
+        member_voter = replace(poll.voter, entered_by_number=membership.participant_number)
         item_votes.vote_on_items(ctx, poll, member_voter, command.choice, command.reason, languages)
-        entered = polls.find_voter(tx, poll.id, member_voter.number)
+        entered = polls.find_voter(tx, poll.id, member_voter.participant_number)
         names_items = any(map(str.isdecimal, command.choice))
         choice = (
-            item_votes.PER_ITEM_CHOICE
+            item_votes.VOTED_ITEM_BY_ITEM_CHOICE
             if names_items or not entered
-            else entered.choice or item_votes.PER_ITEM_CHOICE
+            else entered.choice or item_votes.VOTED_ITEM_BY_ITEM_CHOICE
         )
     else:
         choice, reason, _ = _parse_ballot(ctx, replace(command, poll=poll))
         if not reason:
             _require_reason_optional(poll, choice)
-        _record_vote(ctx, poll, poll.voter, choice, reason, languages, membership.number)
-    delivery_log.wake_planner(tx, member.person_id, ctx.now)
-    return Reply(confirmations.render_vote_entered(poll, member.name, choice, has_address=bool(accounts)))
+        _record_vote(ctx, poll, poll.voter, choice, reason, languages, membership.participant_number)
+    delivery_log.schedule_notification_planning(tx, member.person_id, ctx.now)
+    return Reply(
+        confirmations.render_vote_entered_for_member(poll, member.name, choice, has_address=bool(accounts))
+    )
 
 
 def _render_opt_in(ctx: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
@@ -277,7 +287,7 @@ def emit_objection_change(
     """Emit `VoteChanged`, so that the vote raises or withdraws an objection. Return any notice for the voter."""
     old_objection = voter.reason if voter.choice == OBJECT else None
     new_objection = reason if choice == OBJECT else None
-    replies = ctx.emit(VoteChanged(poll, voter.number, old_objection, new_objection))
+    replies = ctx.emit_event(VoteChanged(poll, voter.participant_number, old_objection, new_objection))
     return replies[0] if replies else None
 
 
@@ -296,7 +306,7 @@ def _vote_secretly(
     )
     outbox.refresh_cards(ctx.tx, POLL_CARD_KIND, poll.key)
     if not poll.has_voted:
-        pending_voters.notify_proposer_if_complete(ctx, poll)
+        pending_voters.notify_proposer_if_all_voted(ctx, poll)
     if is_final:
         return Reply(
             (*confirmations.render_secret_vote_counted(poll, ""), Paragraph(DELEGATED_VOTE_IS_FINAL_NOTICE)),
@@ -304,7 +314,7 @@ def _vote_secretly(
         )
     return Reply(
         (*confirmations.render_secret_vote_counted(poll, choice), *_render_opt_in(ctx)),
-        blocks_to_store_instead=confirmations.render_secret_vote_counted(poll, ""),
+        blocks_for_repeated_request=confirmations.render_secret_vote_counted(poll, ""),
         summary_line=confirmations.format_vote_summary(poll, choice),
         undo_button=confirmations.make_withdraw_vote_button(poll),
     )
@@ -317,7 +327,7 @@ def _is_withdrawal(poll: Poll, raw: str) -> bool:
     if raw in VotingMethod(poll.method).traits.fixed_choices or raw.casefold() not in _WITHDRAW_KEYWORDS:
         return False
     try:
-        parse_vote(load_rules(poll.rules), poll.options, raw)
+        parse_choice_leniently(load_rules(poll.rules), poll.options, raw)
     except InvalidChoiceError:
         return True
     return False
@@ -333,24 +343,27 @@ def _withdraw_vote(ctx: CommandContext[UnitOfWork], poll: Poll, voter: Voter) ->
 
 
 def remove_vote(ctx: CommandContext[UnitOfWork], poll: Poll, voter: Voter, audit_kind: str) -> None:
-    """Delete a voter's ballot, if there is one, log it as `audit_kind`, and wake the voter's planner.
+    """Delete a voter's ballot, if any, log it as `audit_kind`, and schedule planning of their notifications.
 
-    For a multipart poll, their ballots on its items are deleted too, except objections. Removing a secret
-    ballot leaves no audit entry, which would reveal that there was one.
+    For a multipart poll, their ballots on its items are deleted too, except objections. For an item, their
+    ballot on the parent is updated. Removing a secret ballot leaves no audit entry, which would reveal that
+    there was one.
     """
     # The voter may need a reminder again.
-    delivery_log.wake_participant_planners(ctx.tx, poll.group_id, [voter.number], ctx.now)
+    delivery_log.schedule_participant_notification_planning(
+        ctx.tx, poll.group_id, [voter.participant_number], ctx.now
+    )
     if voter.has_voted_secretly:
         secret_ballots.delete_secret_ballot(ctx.tx, poll.id, voter.membership_id)
     elif voter.choice is not None:
         ballots.delete_ballot(ctx.tx, poll.id, voter.membership_id)
         audit.append_entry(
-            ctx.tx, poll.group_id, audit_kind, ctx.now, actor=voter.number, subject=poll.short_id
+            ctx.tx, poll.group_id, audit_kind, ctx.now, actor=voter.participant_number, subject=poll.short_id
         )
         if poll.item_count:
             poll_items.delete_voter_ballots(ctx.tx, poll.id, voter.membership_id, OBJECT)
         if poll.parent_id is not None:
-            item_votes.update_parent_after_vote(ctx, poll, voter)
+            item_votes.update_parent_ballot_after_item_vote(ctx, poll, voter)
 
 
 # Eligibility
@@ -363,14 +376,16 @@ def _require_can_vote(ctx: CommandContext[UnitOfWork], poll: Poll, command: Cast
     already given.
     """
     if poll.state != PollStatus.OPEN or ctx.now >= poll.closes_at:
-        raise poll_not_open_error(poll)
+        raise make_poll_not_open_error(poll)
     require_delegated_vote_allowed(ctx, poll)
     if poll.voter is not None:
         return
     permissions.require_votable_method(poll)
-    non_voter = None if ctx.person.id is None else alternates.find_non_voter(ctx.tx, poll.id, ctx.person.id)
+    non_voter = (
+        None if ctx.person.id is None else alternates.find_excluded_voter(ctx.tx, poll.id, ctx.person.id)
+    )
     if non_voter is not None and non_voter.exclusion == ExclusionReason.RECUSED:
-        raise permission_denied(RECUSED_NOTICE)
+        raise permission_denied_error(RECUSED_NOTICE)
     if non_voter is None or non_voter.exclusion != ExclusionReason.AWAY:
         raise _ineligible_error(ctx, poll, command)
 
@@ -387,7 +402,7 @@ def _ineligible_error(ctx: CommandContext[UnitOfWork], poll: Poll, command: Cast
         and ctx.membership.can_vote
         and ctx.membership.role is not Role.OBSERVER
     ):
-        return permission_denied(
+        return permission_denied_error(
             NOT_ON_ROLL_NOTICE, make_poll_button(poll, Text("See voters"), "poll show", part="voters")
         )
     if ctx.membership_or_none is None and ctx.group.join_policy is JoinPolicy.ROLES:
@@ -399,20 +414,26 @@ def _ineligible_error(ctx: CommandContext[UnitOfWork], poll: Poll, command: Cast
     ):
         # While a group is forming, a new member can vote in polls that are already open.
         return _join_to_vote_error(ctx, poll, command)
-    if ctx.person.is_pending:
-        return permission_denied(AWAITING_APPROVAL_TEXT)
+    if ctx.person.is_awaiting_approval:
+        return permission_denied_error(AWAITING_APPROVAL_TEXT)
     if ctx.membership_or_none is None:
         join = blocks.make_button(Text("Join for the next one"), "member join", poll.group_id)
-        return permission_denied(Text("This poll opened before you joined."), join)
+        return permission_denied_error(Text("This poll opened before you joined."), join)
     comment = make_poll_button(poll, Text("Add a comment"), "objection raise", kind="comment")
     status = ctx.request.platform_info.member_status
     if status is not None and status.joined_at is not None and status.joined_at > poll.opens_at:
-        return permission_denied(Text("You came after this poll opened, so you cannot vote on it."), comment)
+        return permission_denied_error(
+            Text("You came after this poll opened, so you cannot vote on it."), comment
+        )
     if ctx.membership.effective_role is Role.OBSERVER:
-        return permission_denied(Text("Observers cannot vote. You can add a comment."), comment)
+        return permission_denied_error(Text("Observers cannot vote. You can add a comment."), comment)
     if not ctx.membership.can_vote:
-        return permission_denied(Text("You have no vote in this group. You can add a comment."), comment)
-    return permission_denied(Text("This poll opened before you joined, so you cannot vote on it."), comment)
+        return permission_denied_error(
+            Text("You have no vote in this group. You can add a comment."), comment
+        )
+    return permission_denied_error(
+        Text("This poll opened before you joined, so you cannot vote on it."), comment
+    )
 
 
 def _join_to_vote_error(
@@ -422,8 +443,8 @@ def _join_to_vote_error(
 
     A secret vote is never stored in the meantime.
     """
-    is_secret, text = poll.visibility == VoteVisibility.SECRET, VOTE_JOIN_PROMPT.reason
-    if ctx.person.is_pending:
+    is_secret, text = poll.visibility == VoteVisibility.SECRET, JOIN_TO_VOTE_PROMPT.reason
+    if ctx.person.is_awaiting_approval:
         text = AWAITING_APPROVAL_TEXT
     elif command is not None and not poll.item_count and not _is_withdrawal(poll, command.choice):
         with suppress(FormRequired):  # Only members get a ballot.
@@ -451,14 +472,14 @@ def can_cast_typed_choice(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
 def _parse_ballot(ctx: CommandContext[UnitOfWork], command: CastVote) -> tuple[str, str, str]:
     """Return the choice in stored form, the reason, and any option that was named twice."""
     poll, raw, reason = command.poll, command.choice, command.reason
-    previous = get_caller_choice(ctx, poll) if raw == UNCHANGED_CHOICE or command.place else ""
-    if raw == UNCHANGED_CHOICE and previous:
+    previous = get_caller_choice(ctx, poll) if raw == KEEP_CURRENT_VOTE_CHOICE or command.place else ""
+    if raw == KEEP_CURRENT_VOTE_CHOICE and previous:
         return previous, reason, ""
     rules = load_rules(poll.rules)
     if rules.method is VotingMethod.AVAILABILITY:
-        raw = replace_times_with_numbers(ctx, poll.options, raw)
+        raw = replace_times_with_option_numbers(ctx, poll.options, raw)
     try:
-        choice, duplicate = parse_vote(rules, poll.options, raw, previous, command.place)
+        choice, duplicate = parse_choice_leniently(rules, poll.options, raw, previous, command.place)
     except InvalidChoiceError as error:
         if extend_input_languages(
             raw
@@ -493,20 +514,20 @@ def _invalid_choice_error(
     poll, text = command.poll, confirmations.explain_invalid_choice(command.poll, error)
     if poll.visibility == VoteVisibility.SECRET:  # Nothing may store or repeat what was typed.
         return (
-            permissions.invalid_vote_error(ctx, text)
+            permissions.make_invalid_vote_error(ctx, text)
             if ctx.is_typed_command
             else CommandError(text, ErrorCode.MALFORMED)
         )
     choice, rest = split_vote_and_reason(load_rules(poll.rules), poll.options, command.choice)
     if ctx.is_typed_command and choice and rest and error.code is ChoiceErrorCode.UNKNOWN:
         reason = f"{rest} {command.reason}".strip()
-        return FormRequired(CastVote.path, {"choice": choice, "reason": reason, INEXACT_FLAG: "yes"})
-    return permissions.invalid_vote_error(ctx, text)
+        return FormRequired(CastVote.path, {"choice": choice, "reason": reason, NEEDS_REVIEW_FLAG: "yes"})
+    return permissions.make_invalid_vote_error(ctx, text)
 
 
 def _require_reason_optional(poll: Poll, choice: str) -> None:
     """Check that a vote may be cast without a reason."""
     if choice == OBJECT:
-        raise invalid_argument("reason", Text("What would go wrong? An objection needs its reason."))
+        raise invalid_argument_error("reason", Text("What would go wrong? An objection needs its reason."))
     if poll.reason_policy == ReasonPolicy.REQUIRED:
-        raise invalid_argument("reason", Text("The rules ask for a reason with each vote."))
+        raise invalid_argument_error("reason", Text("The rules ask for a reason with each vote."))

@@ -9,7 +9,7 @@ import pytest
 import sqlalchemy as sa
 
 from storage.account import delivery_log, notifications
-from storage.engine.outbox import OUTBOX
+from storage.engine.outbox import OUTBOX_TABLE
 from storage.session import UnitOfWork
 from tests.support.expected_views import render_notation
 from tests.support.harness import World
@@ -18,7 +18,7 @@ from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, create_group_w
 FRIDAY = datetime(2026, 12, 4, 15, tzinfo=UTC)
 TUESDAY = "8 december 18:00"
 PARIS = ZoneInfo("Europe/Paris")
-_OUTBOX_KINDS = sa.select(OUTBOX.c.kind)
+_OUTBOX_KINDS = sa.select(OUTBOX_TABLE.c.kind)
 
 
 async def schedule_notification(world: World, name: str, *, urgent: bool = False) -> None:
@@ -27,7 +27,7 @@ async def schedule_notification(world: World, name: str, *, urgent: bool = False
     def wake(tx: UnitOfWork) -> None:
         person_id = tx.list_matching_people(1, name, None)[0].person_id
         assert person_id is not None
-        delivery_log.wake_planner(tx, person_id, world.now, urgent=urgent)
+        delivery_log.schedule_notification_planning(tx, person_id, world.now, urgent=urgent)
 
     await world.app.store.write(wake)
 
@@ -84,7 +84,7 @@ async def test_every_member_is_notified_when_scheduling_is_batched(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     people = await create_group_with(world, **dict.fromkeys(("ana", "ben", "cleo", "dan", "eve"), GOVERNMENT))
-    monkeypatch.setattr(delivery_log, "WAKE_BATCH_SIZE", 2)
+    monkeypatch.setattr(delivery_log, "NOTIFICATION_PLANNING_BATCH_SIZE", 2)
     await open_poll_as_ana(world, closes="3 december 12:00")
     response = await world.advance(days=1)
     assert [len(response.list_dms(actor.name)) for actor in people] == [1] * 5

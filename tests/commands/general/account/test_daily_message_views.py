@@ -20,7 +20,7 @@ def test_message_with_one_item_has_no_heading() -> None:
         expected_views.render_notation(views.render_daily_message_blocks([ACTION], GROUP, has_footer=True))[0]
         == "**Book the room in Nairobi** was due Fri 27 Nov."
     )
-    assert views.format_push_text([ACTION]) is None
+    assert views.format_push_notification_text([ACTION]) is None
 
 
 def test_only_the_first_five_items_have_buttons() -> None:

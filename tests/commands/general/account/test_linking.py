@@ -12,8 +12,8 @@ from bot.addresses import AccountRef, ChannelRef
 from bot.errors import ErrorCode
 from bot.models.interactions import PlatformInfo, Request, RequestSource
 from storage.account import linking as stored
-from storage.account.linking import LINK_CODE
-from storage.engine.idempotency import HANDLED_REQUEST
+from storage.account.linking import LINK_CODE_TABLE
+from storage.engine.idempotency import HANDLED_REQUEST_TABLE
 from storage.members.people import find_person_id
 from storage.session import UnitOfWork
 from tests.support.harness import Actor, World, format_response
@@ -126,17 +126,18 @@ async def test_only_the_hash_of_a_code_is_stored(world: World) -> None:
 
     def query(tx: UnitOfWork) -> str:
         return json.dumps(
-            [*list(tx.exec(LINK_CODE.select())), *list(tx.exec(HANDLED_REQUEST.select()))], default=str
+            [*list(tx.exec(LINK_CODE_TABLE.select())), *list(tx.exec(HANDLED_REQUEST_TABLE.select()))],
+            default=str,
         )
 
     assert code not in await world.read_db(query)
     assert (await world.get_actor("ben").send_dm(f"/member link {code} confirm:yes")).ok
     await world.advance(days=3)
     await request_link_code(ana)
-    await world.app.jobs.purge_expired(world.now)
-    assert await world.read_db(lambda tx: len(list(tx.exec(LINK_CODE.select())))) == 1
-    await world.app.jobs.purge_expired(world.now.replace(year=2027))
-    assert not await world.read_db(lambda tx: list(tx.exec(LINK_CODE.select())))
+    await world.app.job_queue.purge_expired(world.now)
+    assert await world.read_db(lambda tx: len(list(tx.exec(LINK_CODE_TABLE.select())))) == 1
+    await world.app.job_queue.purge_expired(world.now.replace(year=2027))
+    assert not await world.read_db(lambda tx: list(tx.exec(LINK_CODE_TABLE.select())))
 
 
 async def test_repeated_link_and_unlink_requests_are_idempotent(world: World) -> None:
@@ -239,14 +240,18 @@ async def test_accounts_with_memberships_in_the_same_group_cannot_be_linked(worl
     assert (await ana.send("/member list")).text.count("zoe") == 0
     # The current membership counts, not the latest one. Rejoining reuses one of the two participant numbers.
     assert (await zoe.send("/member join civil society")).ok
-    assert {name: membership.number for name, membership in (await read_memberships(world)).items()} == {
+    assert {
+        name: membership.participant_number for name, membership in (await read_memberships(world)).items()
+    } == {
         "ana": 1,
         "ben": 2,
     }
     await world.advance(hours=1)
     assert (await ben.send("/member leave")).ok
     assert (await zoe.send("/member join civil society")).ok
-    assert {name: membership.number for name, membership in (await read_memberships(world)).items()} == {
+    assert {
+        name: membership.participant_number for name, membership in (await read_memberships(world)).items()
+    } == {
         "ana": 1,
         "zoe": 2,
     }
@@ -352,7 +357,7 @@ def make_slack_request(line: str, id: str) -> Request:
     return Request(
         id=id,
         actor=ben,
-        channel=ChannelRef.private(ben),
+        channel=ChannelRef.for_private_conversation(ben),
         source=RequestSource.LINE,
         line=line,
         platform_info=PlatformInfo(name="Ben B."),

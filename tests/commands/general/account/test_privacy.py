@@ -308,7 +308,7 @@ async def test_user_group_import_skips_erased_accounts(world: World) -> None:
         "what others typed later is known for an hour"
     )
     erased = await world.read_db(
-        lambda tx: erased_accounts.filter_erased(
+        lambda tx: erased_accounts.filter_erased_accounts(
             tx, [make_console_account("zoe"), make_console_account("dan")]
         )
     )
@@ -363,7 +363,7 @@ async def test_repeated_erasure_request_is_idempotent(world: World) -> None:
     assert request.source is RequestSource.LINE
     first = await world.dispatch(request)
     assert isinstance(first, Reply)
-    assert first.accepted
+    assert first.is_successful
     assert (await ben.send('/member join "civil society"')).ok
     assert await world.dispatch(request) == first
     assert "Tea" in (await ben.send("/me")).text, "who came back meanwhile is not erased again"

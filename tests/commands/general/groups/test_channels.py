@@ -190,7 +190,7 @@ async def test_forum_and_missing_permission_are_reported(world: World) -> None:
 async def test_groups_survive_a_workspace_moving_into_an_organization(world: World) -> None:
     (ana,) = world.get_actors("ana")
     await ana.send('/group create "Tea" rules:majority')
-    await world.app.store.write(lambda tx: tx.migrate_workspace("console", "local", "everywhere"))
+    await world.app.store.write(lambda tx: tx.replace_workspace_id("console", "local", "everywhere"))
     request = ana.make_request("/join")
     moved_request = replace(
         request,

@@ -21,7 +21,7 @@ DEFAULT_STAKEHOLDERS = ["government", "private sector", "civil society", "techni
 async def list_stakeholder_names(world: World) -> list[str]:
     return await world.read_db(
         lambda tx: [
-            stakeholder.name for stakeholder in groups.list_open_stakeholders(tx, get_main_group_id(tx))
+            stakeholder.name for stakeholder in groups.list_open_stakeholder_groups(tx, get_main_group_id(tx))
         ]
     )
 

@@ -101,7 +101,9 @@ async def test_claimed_invitation_keeps_its_role_and_one_ballot_per_poll(world: 
     ) in (await ana.send("/inbox")).text
     assert (await ana.click("Give this seat")).text == "Let in: Kaja Petersen (government)"
     members = await read_memberships(world)
-    assert {name: (membership.number, membership.role) for name, membership in members.items()} == {
+    assert {
+        name: (membership.participant_number, membership.role) for name, membership in members.items()
+    } == {
         "ana": (1, "coordinator"),
         "Kaja Petersen": (2, "facilitator"),
         "Ben": (3, "member"),
@@ -151,7 +153,7 @@ async def test_confusable_names_get_a_number(world: World) -> None:
     names = [
         membership.name
         for membership in sorted(
-            (await read_memberships(world)).values(), key=lambda membership: membership.number
+            (await read_memberships(world)).values(), key=lambda membership: membership.participant_number
         )
     ]
     assert names == ["ana", *(f"{name} {number}" for number, name in enumerate(alike, 2)), "Anna"]

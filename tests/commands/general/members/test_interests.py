@@ -214,7 +214,7 @@ async def test_proposer_and_member_with_an_interest_are_not_neutral(world: World
     def query(tx: UnitOfWork) -> list[str]:
         poll = polls.find_by_number(tx, 1, 1, None)
         assert poll is not None
-        assert interests.list_conflicted_participants(tx, poll.id) == [2]
+        assert interests.list_conflicted_participant_numbers(tx, poll.id) == [2]
         reasons = [determination.find_neutrality_conflict(tx, poll, number) for number in (1, 2, 3)]
         return [reason.source if isinstance(reason, Text) else "" for reason in reasons]
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import sqlalchemy as sa
 
-from storage.engine.idempotency import DRAFT
+from storage.engine.idempotency import DRAFT_TABLE
 from tests.support.expected_views import assert_matches_view, render_notation
 from tests.support.harness import World
 
-_VOTE_DRAFTS = sa.select(DRAFT.c.arguments).where(DRAFT.c.command_path == "poll vote")
+_VOTE_DRAFTS = sa.select(DRAFT_TABLE.c.arguments).where(DRAFT_TABLE.c.command_path == "poll vote")
 
 
 async def test_vote_by_a_non_member_is_cast_after_joining(world: World) -> None:

@@ -384,7 +384,7 @@ VOTER_COLUMNS = {"stakeholder_id", "affiliation", "is_pending_approval"}
 
 GUARDED_COLUMNS = {
     "memberships.get_membership_row": OFFICE_COLUMNS | VOTER_COLUMNS,
-    "memberships.get_row_for_voter_edit": OFFICE_COLUMNS,
+    "memberships.save_voter_history_and_get_row": OFFICE_COLUMNS,
 }
 """By the function that returned a membership's row, the attributes that only `storage.members.offices` may assign."""
 
@@ -414,7 +414,7 @@ def is_office_write(node: ast.AST, function: ast.AST) -> bool:
     if called == "memberships.add_membership":
         return ast.unparse(node.args[5]) not in ("Role.MEMBER", "base_role")
     is_update = any(
-        name in called for name in ("update(MEMBERSHIP)", "update(MembershipRow)", "_update_group(")
+        name in called for name in ("update(MEMBERSHIP_TABLE)", "update(MembershipRow)", "_update_group(")
     )
     return is_update and any(keyword.arg in OFFICE_COLUMNS for keyword in node.keywords)
 
@@ -424,8 +424,8 @@ def is_office_write(node: ast.AST, function: ast.AST) -> bool:
     [
         "memberships.get_membership_row(tx, 1).term_ends_at = None",
         "row = memberships.get_membership_row(tx, 1); row.name, row.is_pending_approval = name, False",
-        "row = memberships.get_row_for_voter_edit(tx, 1, now); row.role = role",
-        "sa.update(MEMBERSHIP).where(x).values(role=role)",
+        "row = memberships.save_voter_history_and_get_row(tx, 1, now); row.role = role",
+        "sa.update(MEMBERSHIP_TABLE).where(x).values(role=role)",
         "sa.update(MembershipRow).where(x).values(can_vote=False)",
         "memberships.add_membership(tx, 1, 1, 1, name, Role.COORDINATOR, now)",
     ],

@@ -99,7 +99,11 @@ async def test_added_member_claims_the_invitation_with_their_name(world: World) 
     await ana.send("/member import Ben, government, member, Africa | Cleo, civil society, facilitator")
     assert (await ana.send("/member add @ben")).ok
     membership = (await read_memberships(world))["Ben"]
-    assert (membership.number, membership.region, membership.is_yet_to_join) == (2, "Africa", False)
+    assert (membership.participant_number, membership.region, membership.is_yet_to_join) == (
+        2,
+        "Africa",
+        False,
+    )
     added = await ana.send("/member add @cleo civil society")
     assert "On your list: Cleo, facilitator, civil society." in added.text
     assert (await ana.click("Give this seat")).ok

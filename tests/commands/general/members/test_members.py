@@ -27,7 +27,7 @@ async def test_joining_is_immediate(world: World) -> None:
     joined = await ben.send('/member join civil society region:Africa affiliation:"ACME Ltd"')
     assert joined.text.startswith("Welcome to Tea WG. You represent: civil society.")
     membership = (await read_memberships(world))["ben"]
-    assert (membership.number, membership.stakeholder, membership.is_pending_approval) == (
+    assert (membership.participant_number, membership.stakeholder, membership.is_pending_approval) == (
         2,
         "civil society",
         False,
@@ -132,7 +132,7 @@ async def test_stakeholder_group_can_change_once_in_90_days(world: World) -> Non
     )
     await world.advance(days=90)
     assert (await ben.send("/join private sector")).ok
-    assert (await read_memberships(world))["ben"].number == 2
+    assert (await read_memberships(world))["ben"].participant_number == 2
 
 
 async def test_stakeholder_group_change_takes_effect_only_after_approval(world: World) -> None:

@@ -15,7 +15,7 @@ from bot.errors import CommandError
 from bot.models.members import Role
 from bot.parse.member_lists import ListedPerson, PastedMemberList
 from commands.general.groups import rules as group_rules
-from commands.general.groups.rules import StakeholderPlan, is_valid_page_slug, make_page_slug
+from commands.general.groups.rules import StakeholderChangePlan, is_valid_page_slug, make_page_slug
 from commands.general.members import rules
 from commands.general.members.rules import (
     TimeSpan,
@@ -243,7 +243,7 @@ OLD = StakeholderGroup(3, "Press", "press", is_closed=True, member_count=0)
 EXISTING_STAKEHOLDERS = (GOVERNMENT, CIVIL, OLD)
 
 
-def plan_stakeholder_update(*requested: str) -> StakeholderPlan:
+def plan_stakeholder_update(*requested: str) -> StakeholderChangePlan:
     return group_rules.plan_stakeholder_changes(EXISTING_STAKEHOLDERS, requested, normalize_name, 20)
 
 
@@ -262,7 +262,7 @@ def test_new_stakeholder_list_replaces_the_old(
 ) -> None:
     planned = plan_stakeholder_update(*requested)
     assert not planned.errors
-    assert [stakeholder.name for stakeholder in planned.stakeholders] == names
+    assert [stakeholder.name for stakeholder in planned.resulting_stakeholders] == names
     assert [stakeholder.name for stakeholder in planned.removed_stakeholders] == dropped
 
 

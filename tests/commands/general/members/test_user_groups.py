@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from bot.errors import ErrorCode
-from bot.models.interactions import UserGroup, UserGroupFailure
+from bot.models.interactions import PlatformUserGroup, UserGroupLookupFailure
 from tests.support.harness import InteractionResult, World
 from tests.support.sample_member_lists import make_civil_user_group
 from tests.support.scenarios.new_groups import read_memberships
@@ -20,8 +20,8 @@ from tests.support.scenarios.poll_group import (
 )
 
 
-def make_unreadable_group(name: str, failure: UserGroupFailure) -> UserGroup:
-    return UserGroup(name=name, failure=failure, missing_permission="groups:read")
+def make_unreadable_group(name: str, failure: UserGroupLookupFailure) -> PlatformUserGroup:
+    return PlatformUserGroup(name=name, lookup_failure=failure, missing_permission="groups:read")
 
 
 def flatten_reply(response: InteractionResult) -> str:
@@ -107,7 +107,7 @@ async def test_bare_name_matches_a_member_before_a_user_group(world: World) -> N
 
 async def test_unreadable_user_group_falls_back_to_a_person(world: World) -> None:
     ana, *_ = await create_group_of_four(world)
-    for failure in (UserGroupFailure.DENIED, UserGroupFailure.FAILED):
+    for failure in (UserGroupLookupFailure.DENIED, UserGroupLookupFailure.FAILED):
         response = await ana.send_with_user_groups(
             "/member add @dan government", make_unreadable_group("@dan", failure)
         )
@@ -117,16 +117,16 @@ async def test_unreadable_user_group_falls_back_to_a_person(world: World) -> Non
 @pytest.mark.parametrize(
     ("failure", "expected"),
     [
-        (UserGroupFailure.UNSUPPORTED, "Name the people instead."),
-        (UserGroupFailure.DENIED, "to add groups:read."),
-        (UserGroupFailure.DELETED, "There is no user group @civil."),
-        (UserGroupFailure.DISABLED, "The user group @civil is disabled."),
-        (UserGroupFailure.TOO_LARGE, "More than 2,000 people are in @civil."),
-        (UserGroupFailure.FAILED, "Try again in a minute."),
+        (UserGroupLookupFailure.UNSUPPORTED, "Name the people instead."),
+        (UserGroupLookupFailure.DENIED, "to add groups:read."),
+        (UserGroupLookupFailure.DELETED, "There is no user group @civil."),
+        (UserGroupLookupFailure.DISABLED, "The user group @civil is disabled."),
+        (UserGroupLookupFailure.TOO_LARGE, "More than 2,000 people are in @civil."),
+        (UserGroupLookupFailure.FAILED, "Try again in a minute."),
     ],
 )
 async def test_unreadable_user_group_adds_nobody(
-    world: World, failure: UserGroupFailure, expected: str
+    world: World, failure: UserGroupLookupFailure, expected: str
 ) -> None:
     ana, *_ = await create_group_of_four(world)
     response = await ana.send_with_user_groups(

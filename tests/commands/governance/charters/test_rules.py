@@ -12,7 +12,13 @@ import pytest
 
 from bot.errors import CommandError
 from bot.models.charter_values import AbstentionPolicy, AppealStage, NonResponsePolicy
-from bot.models.charters import OVERRIDE_CITATION, Charter, InvalidCharterError, PollPolicy, parse_charter
+from bot.models.charters import (
+    GROUP_OVERRIDE_CITATION,
+    Charter,
+    InvalidCharterError,
+    PollPolicy,
+    parse_charter,
+)
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
 from commands.governance.charters.lookup import PRESETS_DIR, load_preset, load_presets
@@ -64,14 +70,14 @@ def test_preset_round_trips_through_json(name: str) -> None:
 def test_every_rule_has_a_source(name: str) -> None:
     charter = load_presets()[name]
     for kind in ("", *charter.policies_by_poll_kind):
-        terms = charter.policies_by_poll_kind[kind] if kind else charter.policy
-        assert all(charter.get_source(term, kind) for term in terms.get_specified_settings())
+        terms = charter.policies_by_poll_kind[kind] if kind else charter.default_poll_policy
+        assert all(charter.get_setting_citation(term, kind) for term in terms.get_specified_settings())
 
 
 @each_preset
 def test_thresholds_are_in_canonical_form(name: str) -> None:
     charter = load_presets()[name]
-    for terms in (charter.policy, *charter.policies_by_poll_kind.values()):
+    for terms in (charter.default_poll_policy, *charter.policies_by_poll_kind.values()):
         for term in ("threshold", "group_threshold"):
             if threshold := getattr(terms, term):
                 assert group_rules.normalize_rules({"method": "vote", term: threshold})[term] == threshold
@@ -80,10 +86,12 @@ def test_thresholds_are_in_canonical_form(name: str) -> None:
 @each_preset
 def test_silence_and_abstention_policies_match_the_threshold_base(name: str) -> None:
     charter = load_presets()[name]
-    if charter.policy.methods[0] == "vote" and charter.policy.threshold:
-        base = charter.policy.threshold.partition(" of ")[2]
-        assert (charter.policy.silence is NonResponsePolicy.AGAINST) == (base == "roll")
-        assert (charter.policy.abstention is AbstentionPolicy.AGAINST) == (base in ("roll", "cast"))
+    if charter.default_poll_policy.methods[0] == "vote" and charter.default_poll_policy.threshold:
+        base = charter.default_poll_policy.threshold.partition(" of ")[2]
+        assert (charter.default_poll_policy.silence is NonResponsePolicy.AGAINST) == (base == "roll")
+        assert (charter.default_poll_policy.abstention is AbstentionPolicy.AGAINST) == (
+            base in ("roll", "cast")
+        )
 
 
 @pytest.mark.parametrize(
@@ -176,7 +184,7 @@ def test_appeal_stages_are_parsed_with_support_and_deadline() -> None:
         "all with 5 people within 1 days",
     ]
     charter = parse_charter({**VALID_CHARTER, "ladder": {"is": stages, "from": "section 4"}}, "tea.toml")
-    assert charter.policy.ladder == (
+    assert charter.default_poll_policy.ladder == (
         AppealStage("the chair"),
         AppealStage("the liaison", min_supporters=3),
         AppealStage("the Council", timedelta(days=14)),
@@ -214,7 +222,7 @@ def test_poll_kinds_inherit_unspecified_rules() -> None:
     charter = load_presets()["ietf-rough-consensus"]
     last_call = charter.get_policy("last-call")
     assert last_call.minimum == timedelta(days=14)
-    assert last_call.designations == charter.policy.designations
+    assert last_call.designations == charter.default_poll_policy.designations
     assert PollPolicy().get_specified_settings() == {}
 
 
@@ -274,26 +282,33 @@ def test_all_override_errors_are_reported_together() -> None:
 
 def test_stricter_override_is_applied_and_recorded_as_its_source() -> None:
     charter = apply_overrides_to_preset("roberts-two-thirds", "threshold=3/4 | minimum=10 days | quorum=50%")
-    assert charter.policy.threshold == ">=3/4 of voting"
-    assert (charter.policy.minimum, charter.policy.quorum) == (timedelta(days=10), Fraction(1, 2))
-    assert charter.get_source("minimum") == charter.get_source("threshold") == OVERRIDE_CITATION
+    assert charter.default_poll_policy.threshold == ">=3/4 of voting"
+    assert (charter.default_poll_policy.minimum, charter.default_poll_policy.quorum) == (
+        timedelta(days=10),
+        Fraction(1, 2),
+    )
+    assert (
+        charter.get_setting_citation("minimum")
+        == charter.get_setting_citation("threshold")
+        == GROUP_OVERRIDE_CITATION
+    )
     assert Charter.from_json(charter.to_json()) == charter
 
 
 def test_longer_minimum_raises_the_default_duration() -> None:
     charter = apply_overrides_to_preset("alac-no-objection", "minimum=21 days")
-    assert charter.policy.usual == timedelta(days=21)
+    assert charter.default_poll_policy.usual == timedelta(days=21)
 
 
 def test_threshold_of_the_roll_counts_silence_as_against() -> None:
     charter = apply_overrides_to_preset("roberts-two-thirds", "threshold=2/3 of roll")
-    assert (charter.policy.silence, charter.policy.abstention) == (
+    assert (charter.default_poll_policy.silence, charter.default_poll_policy.abstention) == (
         NonResponsePolicy.AGAINST,
         AbstentionPolicy.AGAINST,
     )
-    assert charter.get_source("silence") == OVERRIDE_CITATION
+    assert charter.get_setting_citation("silence") == GROUP_OVERRIDE_CITATION
     assert (
-        apply_overrides_to_preset("roberts-two-thirds", "threshold=3/4").policy.silence
+        apply_overrides_to_preset("roberts-two-thirds", "threshold=3/4").default_poll_policy.silence
         is NonResponsePolicy.NO_EFFECT
     )
 
@@ -301,10 +316,10 @@ def test_threshold_of_the_roll_counts_silence_as_against() -> None:
 def test_override_can_set_the_support_needed_for_an_appeal() -> None:
     liaison = "the liaison of the chartering organization with 3 people within 10 days"
     charter = apply_overrides_to_preset("gnso-working-group", f"ladder=the chair, {liaison}")
-    assert charter.policy.ladder[1].min_supporters == 3
+    assert charter.default_poll_policy.ladder[1].min_supporters == 3
 
 
 def test_override_can_target_one_poll_kind() -> None:
     charter = apply_overrides_to_preset("ietf-rough-consensus", "last-call.minimum=21 days")
     assert charter.get_policy("last-call").minimum == timedelta(days=21)
-    assert charter.policy.minimum is None
+    assert charter.default_poll_policy.minimum is None

@@ -26,7 +26,7 @@ async def test_one_command_sets_the_status_of_thirty_items(world: World) -> None
     assert "4 done: 16–18, 30\n26 under way" in (await ana.click("Undo")).text
 
     await ana.send('/decision status P-1.3 "passed on" "To the council"')
-    entry = await world.read_db(lambda tx: audit.list_latest(tx, 1, limit=1)[0])
+    entry = await world.read_db(lambda tx: audit.list_latest_entries(tx, 1, limit=1)[0])
     assert (entry.subject, json.loads(entry.body)["facts"]) == ("D-1", {"parts": {"passed-on": ["3"]}})
     assert "Follow-up: Passed on\nTo the council" in (await ben.send("/poll P-1.3")).text
 

@@ -9,10 +9,10 @@ import pytest
 from bot.models.charter_values import AppealStage
 from commands.governance.decisions.rules import (
     DEFAULT_DESIGNATIONS,
-    DEFAULT_RESPONSE_PERIOD,
-    DesignationExclusionText,
+    DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT,
+    DesignationRuledOutMessages,
     compute_deadline,
-    find_designation,
+    find_designation_by_name,
     find_designation_exclusion_reason,
     get_challenge_response_period,
     list_appeal_stages,
@@ -108,23 +108,23 @@ def test_evidence_limits_the_permitted_designations(
 def test_excluded_designation_has_a_cause() -> None:
     assert (
         find_designation_exclusion_reason("full consensus", GNSO, make_evidence(8, 1))
-        is DesignationExclusionText.OPPOSED
+        is DesignationRuledOutMessages.OPPOSED
     )
     assert (
         find_designation_exclusion_reason("unanimity", W3C, make_evidence(9, 0))
-        is DesignationExclusionText.NOT_UNANIMOUS
+        is DesignationRuledOutMessages.NOT_UNANIMOUS
     )
     assert (
         find_designation_exclusion_reason("consensus", W3C, make_evidence(9, 1, open_objections=1))
-        is DesignationExclusionText.OBJECTION_SUSTAINED
+        is DesignationRuledOutMessages.OBJECTION_SUSTAINED
     )
     assert (
         find_designation_exclusion_reason("consensus", GNSO, make_evidence(3, 4))
-        is DesignationExclusionText.NO_MAJORITY
+        is DesignationRuledOutMessages.NO_MAJORITY
     )
     assert (
         find_designation_exclusion_reason("minority view", GNSO, make_evidence(4, 3))
-        is DesignationExclusionText.MAJORITY
+        is DesignationRuledOutMessages.MAJORITY
     )
 
 
@@ -140,11 +140,11 @@ def test_excluded_designation_has_a_cause() -> None:
     ],
 )
 def test_designation_is_matched_by_prefix(text: str, expected: str | None) -> None:
-    assert find_designation(text, GNSO) == expected
+    assert find_designation_by_name(text, GNSO) == expected
 
 
 def test_ambiguous_prefix_matches_nothing() -> None:
-    assert find_designation("no", ("no consensus", "not yet")) is None
+    assert find_designation_by_name("no", ("no consensus", "not yet")) is None
 
 
 def test_deadline_is_rounded_up_to_a_whole_minute() -> None:
@@ -161,5 +161,5 @@ def test_first_appeal_stage_responds_and_later_stages_decide() -> None:
     assert (
         get_challenge_response_period(())
         == get_challenge_response_period((director,))
-        == DEFAULT_RESPONSE_PERIOD
+        == DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT
     )

@@ -8,7 +8,7 @@ import pytest
 
 from bot.models.interactions import Reply
 from bot.models.members import Role
-from bot.models.random_draw import draw_order
+from bot.models.random_draw import draw_random_order
 from tests.support.database_dump import dump_cells, list_columns_containing
 from tests.support.expected_views import assert_matches_view
 from tests.support.harness import Actor, World
@@ -297,7 +297,7 @@ async def test_election_with_700_voters_handles_a_tie_a_withdrawal_and_a_departu
     await ana.send('/poll P-2 draw "EuroMillions of friday"')
     drawn = await ana.send(f'/poll P-2 draw "{DRAW_SEED}"')
 
-    lucky, unlucky = (f"m{number}" for number in draw_order([DRAW_SEED], 11) if number in (5, 6))
+    lucky, unlucky = (f"m{number}" for number in draw_random_order([DRAW_SEED], 11) if number in (5, 6))
     assert f"Elected: m2, m4 and {lucky}." in drawn.text
     assert await get_term_ends(world, Role.FACILITATOR) == dict.fromkeys(("m2", "m4", lucky), "2028")
     await others[1].send("/member leave")
@@ -313,7 +313,7 @@ async def test_rotation_draw_respects_the_affiliation_limit(world: World) -> Non
     assert "Of one organisation: ben, chi, dan and eve." in announced.get_post()
     assert not (await ana.send(f'/rota draw R-1 "{DRAW_SEED}" per_organisation:1')).ok
     await ana.send(f'/rota draw R-1 "{DRAW_SEED}"')
-    plain = [*draw_order([DRAW_SEED], 6)]
+    plain = [*draw_random_order([DRAW_SEED], 6)]
     late = [number for number in plain if 2 <= number <= 5][2:]
     assert plain[-2:] != late, "else this would prove nothing"
     assert (await list_audit_facts(world, "rotation.drawn"))[0]["order"] == [

@@ -23,7 +23,7 @@ async def read_public_page(world: World, address: str, path: str, **arguments: s
     """Return the text of a public page, or an empty string if it is not available."""
     request = Request("", SystemActor.PUBLIC, ChannelRef(WEB_PLATFORM, "", address), RequestSource.PAGE)
     reply = await world.dispatch(replace(request, path=path, arguments=arguments))
-    return format_response(reply) if isinstance(reply, Reply) and reply.accepted else ""
+    return format_response(reply) if isinstance(reply, Reply) and reply.is_successful else ""
 
 
 async def list_liaison_entries(world: World, group_id: int) -> list[tuple[str, bool]]:

@@ -129,8 +129,11 @@ async def test_summary_lists_open_objections_and_their_supporters(world: World) 
     await eve.send('/object P-1 "Too dear"')
     summary = await world.read_db(lambda tx: objections.summarize_objections(tx, 1))
     assert summary.open_short_ids == summary.unanswered_short_ids == ("O-1", "O-2")
-    assert summary.latest_open is not None
-    assert (summary.latest_open.author_name, summary.latest_open.text) == ("eve", "Too dear")
+    assert summary.latest_open_objection is not None
+    assert (summary.latest_open_objection.author_name, summary.latest_open_objection.text) == (
+        "eve",
+        "Too dear",
+    )
     assert len(summary.objector_numbers) == 3, "they never count as in favour"
     await eve.send("/object O-2 withdraw")
     summary = await world.read_db(lambda tx: objections.summarize_objections(tx, 1))
@@ -337,7 +340,7 @@ async def test_concurrent_objections_are_all_stored(world: World) -> None:
     responses = await asyncio.gather(
         *(world.dispatch(actor.make_request(OBJECT_COMMAND)) for actor in actors)
     )
-    assert all(isinstance(response, Reply) and response.accepted for response in responses)
+    assert all(isinstance(response, Reply) and response.is_successful for response in responses)
     summary = await world.read_db(lambda tx: objections.summarize_objections(tx, 1))
     assert len(summary.open_short_ids) == 5
 

@@ -21,7 +21,7 @@ from commands.polls.rules.options import (
     validate_options,
 )
 from commands.polls.rules.poll_rules import PollRules
-from commands.polls.views.labels import format_button_label, format_valid_inputs
+from commands.polls.views.labels import format_button_label, format_typeable_choices
 from tests.support.poll_cases import BASIC_METHODS
 from tests.support.strategies import CHARACTERS
 
@@ -35,7 +35,7 @@ CITIES = ("Geneva, Switzerland", "Nairobi", "Montevidéo", "Northern route", "2 
 )
 def test_every_choice_parses_from_its_displayed_label(method: VotingMethod, language: str) -> None:
     for choice in list_choices(PollRules(method)):
-        for words in (format_valid_inputs((), (choice,)), format_button_label((), choice)):
+        for words in (format_typeable_choices((), (choice,)), format_button_label((), choice)):
             shown = format_text(Text("{words}", words=words), UserLocale(language, "UTC"), PlainMarkup())
             with use_input_languages(language):
                 assert parse_choice(PollRules(method), (), shown) == choice

@@ -25,7 +25,7 @@ from tests.support.poll_cases import count_motion, load_examples, make_counts, m
 
 def load_preset_rules(preset: str) -> PollRules:
     """Return the rules of a preset's default voting method."""
-    terms = load_presets()[preset].policy
+    terms = load_presets()[preset].default_poll_policy
     return PollRules.from_json(terms.to_rule_values(terms.methods[0]))
 
 

@@ -10,9 +10,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.models.random_draw import draw_order
+from bot.models.random_draw import draw_random_order
 from commands.polls.rules.counting import count_poll
-from commands.polls.rules.draws import apply_draw, list_draw_option_keys, needs_determination
+from commands.polls.rules.draws import apply_draw, list_draw_option_keys, needs_determination_by_person
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.poll_rules import PollRules, RollSize, TallyMethod
 from commands.polls.rules.rankings import parse_tiers
@@ -97,7 +97,7 @@ def test_debian_tie_needs_casting_vote() -> None:
     rules = PollRules(VotingMethod.RANKED, tally_method=TallyMethod.DEBIAN)
     result = count_by_rules(rules, government={"#1>#2>#3": 3, "#2>#1>#3": 3})
     assert list_draw_option_keys(rules, OPTIONS, result) == ()
-    assert needs_determination(rules, result)
+    assert needs_determination_by_person(rules, result)
 
 
 def test_draw_fills_all_seats_if_no_ballot_is_valid() -> None:
@@ -157,7 +157,7 @@ def test_draw_fills_all_seats_and_matches_independent_recount(
     shuffle.shuffle(rows)
     assert count_rankings(rules, rows) == ranking_counts  # The order of the ballots is irrelevant.
     sources = tuple(map(str, numbers))
-    order = tuple(pool[number - 1] for number in draw_order(sources, len(pool)))
+    order = tuple(pool[number - 1] for number in draw_random_order(sources, len(pool)))
     resolved = apply_draw(rules, OPTIONS, result, ranking_counts, order)
     assert resolved.has_passed
     assert len(resolved.winner_keys) == rules.seat_count

@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 from bot.models.audit_chain import to_canonical_json
 from commands.polls.handlers.closing import result_json
 from commands.polls.rules.ballots import list_choices, parse_choice
-from commands.polls.rules.counting import adjust_for_objectors, count_poll
+from commands.polls.rules.counting import count_objectors_as_not_in_favor, count_poll
 from commands.polls.rules.houses import format_house_thresholds, list_failing_houses, parse_house_thresholds
 from commands.polls.rules.methods import ABSTAIN, BallotType, VotingMethod
 from commands.polls.rules.options import (
@@ -27,13 +27,15 @@ from commands.polls.rules.results import BallotCount, PollResult, ResultRow
 from commands.polls.rules.scores import ALL_LOWEST_RATINGS_CHOICE, RATING_SCALES
 from commands.polls.rules.thresholds import Threshold
 from commands.polls.rules.verdict import ResultReason
-from storage.polls.polls import is_open_call_method
+from storage.polls.polls import is_method_without_voter_roll
 from tests.support.poll_cases import BASIC_METHODS, load_examples, make_roll
 from tests.support.table_cases import parametrize_rows
 
 CITIES = ("Geneva", "Nairobi", "Montevideo")
 OTHER_METHODS = tuple(
-    method for method in VotingMethod if method not in BASIC_METHODS and not is_open_call_method(method)
+    method
+    for method in VotingMethod
+    if method not in BASIC_METHODS and not is_method_without_voter_roll(method)
 )
 GROUPS = make_roll(government=6, civil=4, private=5)
 
@@ -197,7 +199,7 @@ def test_result_and_rules_round_trip_through_json(
     rows = [BallotCount(group, choice, 1) for group, choice in draw_ballots(data, method)]
     result = count_poll(rules, make_options(method), GROUPS, rows)
     assert result_json.load_result(result_json.dump_result(result)) == result
-    assert to_canonical_json(result_json.to_audit_facts(result))
+    assert to_canonical_json(result_json.make_full_result_facts(result))
     assert PollRules.from_json(rules.to_json()) == rules
 
 
@@ -229,7 +231,7 @@ def test_objector_never_counts_in_favor(
     rows, choices = (
         [BallotCount("all", *item) for item in by_choice.items()] for by_choice in (votes, objectors)
     )
-    actual = adjust_for_objectors(PollRules(method), rows, choices)
+    actual = count_objectors_as_not_in_favor(PollRules(method), rows, choices)
     assert {row.choice: row.ballot_count for row in actual} == counted
 
 

@@ -17,7 +17,7 @@ from commands.polls.rules.early_close import is_result_certain
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.poll_rules import PollRules
 from commands.polls.rules.quorum import (
-    NO_EXCLUSIONS,
+    NO_QUORUM_EXCLUSIONS,
     QuorumExclusions,
     add_duration_skipping_weekends,
     calculate_decision_quorum,
@@ -53,18 +53,18 @@ THREE_DAYS = timedelta(days=3)
 )
 def test_default_quorum_depends_on_group_size(voters: int, initial: int, reduced: int) -> None:
     actual = calculate_decision_quorum(DEFAULT_RULE, voters, VotingMethod.VOTE)
-    assert (actual.initial_votes, actual.reduced_votes) == (initial, reduced)
+    assert (actual.initial_votes_needed, actual.reduced_votes_needed) == (initial, reduced)
 
 
 def test_reduced_consent_quorum_is_one_in_small_group() -> None:
     assert (
-        calculate_decision_quorum(DEFAULT_RULE, 12, VotingMethod.CONSENSUS_CALL).reduced_votes
-        == calculate_decision_quorum(DEFAULT_RULE, 12, VotingMethod.CONSENT).reduced_votes
+        calculate_decision_quorum(DEFAULT_RULE, 12, VotingMethod.CONSENSUS_CALL).reduced_votes_needed
+        == calculate_decision_quorum(DEFAULT_RULE, 12, VotingMethod.CONSENT).reduced_votes_needed
         == 1
     )
     assert (
-        calculate_decision_quorum(DEFAULT_RULE, 55, VotingMethod.CONSENSUS_CALL).reduced_votes
-        == calculate_decision_quorum(DEFAULT_RULE, 55, VotingMethod.CONSENT).reduced_votes
+        calculate_decision_quorum(DEFAULT_RULE, 55, VotingMethod.CONSENSUS_CALL).reduced_votes_needed
+        == calculate_decision_quorum(DEFAULT_RULE, 55, VotingMethod.CONSENT).reduced_votes_needed
         == 11
     )
 
@@ -82,7 +82,7 @@ def test_custom_quorum_overrides_default(text: str, voters: int, initial: int, r
     assert str(parse_quorum_rule(text)) == text
     for method in (VotingMethod.VOTE, VotingMethod.CONSENT):
         actual = calculate_decision_quorum(parse_quorum_rule(text), voters, method)
-        assert (actual.initial_votes, actual.reduced_votes) == (initial, reduced)
+        assert (actual.initial_votes_needed, actual.reduced_votes_needed) == (initial, reduced)
 
 
 @pytest.mark.parametrize(
@@ -187,7 +187,7 @@ def test_silence_does_not_meet_decision_quorum() -> None:
 @parametrize_rows("preset", load_presets())
 def test_no_preset_lets_one_voter_decide_immediately(preset: str) -> None:
     """Every binding preset requires a number of votes or a minimum voting period."""
-    terms = load_presets()[preset].policy
+    terms = load_presets()[preset].default_poll_policy
     is_of_roll = terms.threshold.endswith("of roll") or terms.roll_quorum
     if terms.binding is not False:
         assert terms.turnout or terms.minimum or (terms.least or 0) >= 3 or is_of_roll, preset
@@ -222,12 +222,14 @@ def test_result_is_certain_if_remaining_votes_cannot_change_it(
     rules: PollRules, ballots: dict[str, int], certain: bool
 ) -> None:
     actual = is_result_certain(
-        rules, ("Geneva", "Nairobi"), make_roll(all=12), make_counts(all=ballots), NO_EXCLUSIONS
+        rules, ("Geneva", "Nairobi"), make_roll(all=12), make_counts(all=ballots), NO_QUORUM_EXCLUSIONS
     )
     assert actual is certain
 
 
 def test_result_is_uncertain_while_a_stakeholder_group_can_block() -> None:
     balanced, groups = PollRules(VotingMethod.VOTE, stakeholder_threshold=MAJORITY), make_roll(a=8, b=2)
-    assert not is_result_certain(balanced, (), groups, make_counts(a={"yes": 8}), NO_EXCLUSIONS)
-    assert is_result_certain(balanced, (), groups, make_counts(a={"yes": 8}, b={"yes": 2}), NO_EXCLUSIONS)
+    assert not is_result_certain(balanced, (), groups, make_counts(a={"yes": 8}), NO_QUORUM_EXCLUSIONS)
+    assert is_result_certain(
+        balanced, (), groups, make_counts(a={"yes": 8}, b={"yes": 2}), NO_QUORUM_EXCLUSIONS
+    )

@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from commands.polls.rules.ballots import parse_choice
-from commands.polls.rules.methods import GRADIENT_STEPS, BallotType, VotingMethod
+from commands.polls.rules.methods import AGREEMENT_GRADIENT_STEPS, BallotType, VotingMethod
 from commands.polls.rules.options import InvalidOptionsError, validate_options
 from commands.polls.rules.poll_rules import PollRules
 
@@ -18,7 +18,7 @@ def test_custom_labels_match_their_steps(labels: list[str]) -> None:
         validate_options(labels, BallotType.FIXED_CHOICE)
     except InvalidOptionsError:
         return
-    for step, label in zip(GRADIENT_STEPS, labels, strict=True):
+    for step, label in zip(AGREEMENT_GRADIENT_STEPS, labels, strict=True):
         assert parse_choice(PollRules(VotingMethod.GRADIENTS), labels, f" {label.upper()} ") == step
         assert parse_choice(PollRules(VotingMethod.GRADIENTS), labels, step) == step
         assert parse_choice(PollRules(VotingMethod.GRADIENTS), labels, step.removeprefix("step-")) == step

@@ -10,7 +10,7 @@ from commands.polls.rules.counting import count_poll
 from commands.polls.rules.methods import ABSTAIN, NO, YES, VotingMethod
 from commands.polls.rules.poll_rules import PollRules
 from commands.polls.rules.results import BallotCount, ResultRow
-from commands.polls.rules.secrecy import MIN_ANONYMOUS_VOTES, merge_small_groups, suppress_small_counts
+from commands.polls.rules.secrecy import MIN_VOTES_FOR_ANONYMITY, merge_small_groups, suppress_small_counts
 from commands.polls.rules.thresholds import MAJORITY
 from commands.polls.rules.verdict import ResultReason
 from tests.support.poll_cases import OPTIONS, make_counts, make_roll
@@ -49,9 +49,9 @@ def test_small_counts_cannot_be_derived_by_subtraction(voted: list[int]) -> None
         [make_row(str(index), number) for index, number in enumerate(voted)]
     )
     shown = [row for row in group_rows if row.voted_count and not row.is_withheld]
-    assert all(row.voted_count >= MIN_ANONYMOUS_VOTES for row in shown)
+    assert all(row.voted_count >= MIN_VOTES_FOR_ANONYMITY for row in shown)
     if together and shown:
-        assert together.voted_count >= MIN_ANONYMOUS_VOTES
+        assert together.voted_count >= MIN_VOTES_FOR_ANONYMITY
 
 
 def test_merged_groups_face_threshold_together_in_secret_poll() -> None:

@@ -30,4 +30,4 @@ def test_result_round_trips_through_json(
         rules, options, voter_roll, aggregate_ballots(data.draw(ballots_strategy(rules.method, voter_roll)))
     )
     assert result_json.load_result(result_json.dump_result(result)) == result
-    assert to_canonical_json(result_json.to_audit_facts(result))
+    assert to_canonical_json(result_json.make_full_result_facts(result))

@@ -284,8 +284,8 @@ def test_json_motion_needs_no_options() -> None:
         ("majorities.A", '{"ballots": [], "options": ["A"], "majorities": {"A": "3/2"}}', "valid integer"),
         ("scale", '{"ballots": [], "options": ["A"], "scale": [5, 0]}', "a lowest and a highest"),
         ("ballots.1", AB + '{"ranking": ["A"]}, {"ranking": ["C"]}]}', "C is not one of"),
-        ("ballots.0", AB + '{"ranking": [["A"], ["B", "A"]]}]}', "A stands twice"),
-        ("ballots.0", AB + '{"approvals": ["A", "A"]}]}', "A stands twice"),
+        ("ballots.0", AB + '{"ranking": [["A"], ["B", "A"]]}]}', "A duplicate key"),
+        ("ballots.0", AB + '{"approvals": ["A", "A"]}]}', "A duplicate key"),
         ("ballots.0.weight", A + '{"weight": 1.5, "ranking": ["A"]}]}', "valid integer"),
         ("ballots.0.weight", A + '{"weight": "3/2", "ranking": ["A"]}]}', "valid integer"),
         ("ballots.0.weight", A + '{"weight": NaN, "ranking": ["A"]}]}', "valid integer"),
@@ -309,7 +309,7 @@ def test_malformed_json_error_gives_location(location: str, malformed: str, expe
 @pytest.mark.parametrize(
     ("malformed", "expected"),
     [
-        (A + '{"scores": {"A": 1, "A": 2}}]}', "stands twice"),
+        (A + '{"scores": {"A": 1, "A": 2}}]}', "duplicate key"),
         ('{"ballots": ' + "[" * 100_000, "cannot be read"),
         ('{"ballots": [{"weight": ' + "9" * 5000 + "}]}", "cannot be read"),
     ],

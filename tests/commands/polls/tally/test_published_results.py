@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from bot.errors import CommandError
-from bot.models.random_draw import draw_order
+from bot.models.random_draw import draw_random_order
 from commands.polls.tally.ballot_files import decode_ballot_file, parse_ballot_file
 from commands.polls.tally.elections import (
     Ballot,
@@ -539,7 +539,7 @@ def test_large_election_has_winners() -> None:
     """Nearly all of the rankings are distinct."""
     ballots: dict[Ballot, int] = {}
     for seed in range(1000):
-        ballots[RankedBallot(tuple((number - 1,) for number in draw_order((str(seed),), 12)))] = 1
+        ballots[RankedBallot(tuple((number - 1,) for number in draw_random_order((str(seed),), 12)))] = 1
     for rule in ("schulze", "ranked-pairs", "irv", "scottish-stv", "meek-stv"):
         ballot_set = BallotSet(tuple("ABCDEFGHIJKL"), ballots, seat_count=4 if "stv" in rule else 1)
         assert count_by_rule(ballot_set, rule).elected_and_tied_options, rule

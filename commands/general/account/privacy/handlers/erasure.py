@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.errors import CommandError, permission_denied
+from bot.errors import CommandError, permission_denied_error
 from bot.framework.context import CommandContext
 from bot.framework.events import MemberLeft, PollEnded
 from bot.framework.member_events import MemberDeactivated
@@ -14,7 +14,11 @@ from bot.models.interactions import Reply
 from bot.models.members import GroupStatus
 from bot.rendering.formatter import PlainMarkup, format_text
 from commands.general.account.privacy import views
-from commands.general.account.privacy.commands import AnonymizeMember, ErasePersonalData, KeepPersonalData
+from commands.general.account.privacy.commands import (
+    AnonymizeMember,
+    ErasePersonalData,
+    PostponeAutomaticErasure,
+)
 from commands.general.account.privacy.handlers.show import was_caller_erased
 from commands.general.account.privacy.permissions import require_can_erase_own_data
 from storage import audit
@@ -26,7 +30,7 @@ from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
 ERASED_AUDIT_KIND = "member.erased"
-LEFT_AUDIT_KIND = "member.left"
+MEMBER_LEFT_AUDIT_KIND = "member.left"
 ANONYMIZED_AUDIT_KIND = "member.anonymized"
 
 
@@ -47,14 +51,18 @@ def erase_personal_data(ctx: CommandContext[UnitOfWork], command: ErasePersonalD
 
 
 def anonymize_member(ctx: CommandContext[UnitOfWork], command: AnonymizeMember) -> Reply:
-    """Erase an offline member at their request. A current member has the same protection as against removal."""
+    """Erase an offline member at their request. A current member has the same protection as against removal.
+
+    Raises:
+        CommandError: The person is in other groups too, or is a current member whom the caller may not remove.
+    """
     tx, member = ctx.tx, command.member
     merging.lock_people(tx, member.person_id)
     if any(
         participation.group_id != member.group_id
         for participation in personal_data.list_participations(tx, member.person_id)
     ):
-        raise permission_denied(
+        raise permission_denied_error(
             Text(
                 "{name} is in other groups too. Add their email address, and they can erase their data.",
                 name=member.name,
@@ -62,19 +70,21 @@ def anonymize_member(ctx: CommandContext[UnitOfWork], command: AnonymizeMember) 
         )
     if member.ended_at is None:
         offices.require_can_remove(ctx, member)
-    facts = {"participant": member.number}
+    facts = {"participant": member.participant_number}
     audit.append_entry(
         tx,
         member.group_id,
         ANONYMIZED_AUDIT_KIND,
         ctx.now,
-        actor=ctx.membership.number,
-        subject=f"#{member.number}",
+        actor=ctx.membership.participant_number,
+        subject=f"#{member.participant_number}",
         facts=facts,
     )
     delegations.revoke_delegations(tx, member.person_id, ctx.now)
     erase_person(ctx, member.person_id, is_self_requested=False)
-    return Reply.from_text(Text("The data of participant {number} is erased.", number=member.number))
+    return Reply.from_text(
+        Text("The data of participant {number} is erased.", number=member.participant_number)
+    )
 
 
 def erase_person(ctx: CommandContext[UnitOfWork], person_id: int, *, is_self_requested: bool) -> list[str]:
@@ -94,8 +104,8 @@ def erase_person(ctx: CommandContext[UnitOfWork], person_id: int, *, is_self_req
     pseudonyms: dict[tuple[int, int], str] = {}
     for participation in participations:
         group = people.get_group(tx, participation.group_id)
-        pseudonym = Text("participant {number}", number=participation.participant)
-        pseudonyms[participation.group_id, participation.participant] = format_text(
+        pseudonym = Text("participant {number}", number=participation.participant_number)
+        pseudonyms[participation.group_id, participation.participant_number] = format_text(
             pseudonym, group.locale, PlainMarkup()
         )
         if group.status is not GroupStatus.CLOSED:
@@ -117,7 +127,7 @@ def _is_current(participation: Participation, current: dict[int, Member]) -> boo
     """Return whether the person is currently a member of that group under that participant number."""
     return (
         participation.group_id in current
-        and current[participation.group_id].number == participation.participant
+        and current[participation.group_id].participant_number == participation.participant_number
     )
 
 
@@ -126,7 +136,7 @@ def _get_latest_memberships(
 ) -> dict[int, Member]:
     """Return the person's current or most recent membership in each group, by group id."""
     latest = {
-        participation.group_id: memberships.find_latest(ctx.tx, participation.group_id, person_id)
+        participation.group_id: memberships.find_latest_for_person(ctx.tx, participation.group_id, person_id)
         for participation in participations
     }
     return {group_id: member for group_id, member in latest.items() if member is not None}
@@ -140,7 +150,7 @@ def _leave_group(
     is_self_requested: bool,
 ) -> None:
     """End the person's membership if they have one, and record the erasure in the group's audit log."""
-    tx, participant = ctx.tx, participation.participant
+    tx, participant = ctx.tx, participation.participant_number
     group = people.get_group(
         tx, participation.group_id
     )  # A former member's context does not include the group.
@@ -153,23 +163,23 @@ def _leave_group(
     now, actor = group_ctx.now, participant if is_self_requested else None
     facts = {"participant": participant}
     if member is not None:
-        group_ctx.emit(MemberDeactivated(participant))
+        group_ctx.emit_event(MemberDeactivated(participant))
         entry_number = audit.append_entry(
-            tx, group.id, LEFT_AUDIT_KIND, now, actor=actor, subject=f"#{participant}", facts=facts
+            tx, group.id, MEMBER_LEFT_AUDIT_KIND, now, actor=actor, subject=f"#{participant}", facts=facts
         )
         offices.end_membership(group_ctx, member, entry_number)
-        group_ctx.emit(MemberLeft(participant))
+        group_ctx.emit_event(MemberLeft(participant))
     audit.append_entry(
         tx, group.id, ERASED_AUDIT_KIND, now, actor=actor, subject=f"#{participant}", facts=facts
     )
 
 
-def on_poll_ended(ctx: CommandContext[UnitOfWork], event: PollEnded) -> None:
+def erase_voter_data_after_poll(ctx: CommandContext[UnitOfWork], event: PollEnded) -> None:
     """Delete the data about erased voters that was kept only for counting the group's polls."""
-    erasure.erase_unneeded_attributes(ctx.tx, event.group_id)
+    erasure.clear_erased_member_attributes(ctx.tx, event.group_id)
 
 
-def postpone_automatic_erasure(ctx: CommandContext[UnitOfWork], command: KeepPersonalData) -> Reply:
+def postpone_automatic_erasure(ctx: CommandContext[UnitOfWork], command: PostponeAutomaticErasure) -> Reply:
     """Stop the countdown to the automatic erasure of the caller's data.
 
     Raises:

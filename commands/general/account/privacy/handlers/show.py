@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.errors import invalid_argument
+from bot.errors import invalid_argument_error
 from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
@@ -20,13 +20,13 @@ def show_privacy_summary(ctx: CommandContext[UnitOfWork], command: ShowPrivacySu
     if ctx.person.id is None:
         return views.render_no_data(was_erased=was_caller_erased(ctx))
     return views.render_privacy_summary(
-        was_erased=was_caller_erased(ctx), is_on_web=ctx.tx.capabilities.get(ctx.account).has_pages
+        was_erased=was_caller_erased(ctx), is_on_web=ctx.tx.capabilities.get(ctx.account).renders_web_pages
     )
 
 
 def was_caller_erased(ctx: CommandContext[UnitOfWork]) -> bool:
     """Return whether the data of the caller's account has been erased before."""
-    return bool(erased_accounts.filter_erased(ctx.tx, [ctx.account]))
+    return bool(erased_accounts.filter_erased_accounts(ctx.tx, [ctx.account]))
 
 
 def export_personal_data(ctx: CommandContext[UnitOfWork], command: ExportPersonalData) -> Reply:
@@ -36,14 +36,14 @@ def export_personal_data(ctx: CommandContext[UnitOfWork], command: ExportPersona
         return views.render_no_data(was_erased=was_caller_erased(ctx))
     pages = paginate_export_rows([(record.title, record.values_json) for record in records])
     if command.page > len(pages):
-        raise invalid_argument("page", Text("It ends with page {pages}.", pages=len(pages)))
+        raise invalid_argument_error("page", Text("It ends with page {pages}.", pages=len(pages)))
     email = ctx.request.platform_info.email
     is_email_encrypted = (
         not email
         and ctx.person.id is not None
         and bool(personal_data.list_email_account_ids(ctx.tx, ctx.person.id))
     )
-    email_line = views.format_email_line(email) if email or is_email_encrypted else None
+    email_line = views.format_exported_email_address(email) if email or is_email_encrypted else None
     blocks = views.render_export_page(
         pages[command.page - 1], command.page, len(pages), len(records), email_line
     )

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from bot.addresses import AccountRef
 from bot.framework.context import CommandContext
-from bot.framework.events import MemberLeft, MembershipClaimed
+from bot.framework.events import MemberLeft, PlaceholderMembershipClaimed
 from bot.models.interactions import Reply
 from commands.general.members.sync.commands import UpdateAccountIds
-from commands.general.members.sync.handlers.presence import make_group_context
+from commands.general.members.sync.handlers.presence import make_context_for_group
 from storage.account import merging
 from storage.engine import address_changes
 from storage.members import memberships, offices, people
@@ -24,7 +24,7 @@ def update_account_ids(ctx: CommandContext[UnitOfWork], command: UpdateAccountId
         # They used the new id before the platform reported the change.
         if new_person_id is not None:
             _merge_people(ctx, old_person_id, new_person_id)
-        address_changes.rename_account(ctx.tx, old, new)
+        address_changes.change_account_id(ctx.tx, old, new)
     return Reply(())
 
 
@@ -35,11 +35,13 @@ def _merge_people(ctx: CommandContext[UnitOfWork], old_person_id: int, new_perso
     for duplicate in merging.list_duplicate_memberships(tx, old_person_id, new_person_id):
         new_member = memberships.find_member(tx, duplicate.membership_id)
         assert new_member is not None, "the duplicate membership was just listed"
-        old_member = memberships.find_latest(tx, new_member.group_id, old_person_id)
+        old_member = memberships.find_latest_for_person(tx, new_member.group_id, old_person_id)
         assert old_member is not None, "both people have a membership in this group"
-        group_ctx = make_group_context(ctx, new_member.group_id)
+        group_ctx = make_context_for_group(ctx, new_member.group_id)
         memberships.end_membership(tx, new_member.id, group_ctx.now)
         offices.merge_offices(group_ctx, new_member, old_member)
-        group_ctx.emit(MembershipClaimed(new_member.number, old_member.number))
-        group_ctx.emit(MemberLeft(new_member.number))
-    merging.absorb_person(tx, old_person_id, new_person_id)
+        group_ctx.emit_event(
+            PlaceholderMembershipClaimed(new_member.participant_number, old_member.participant_number)
+        )
+        group_ctx.emit_event(MemberLeft(new_member.participant_number))
+    merging.merge_and_delete_person(tx, old_person_id, new_person_id)

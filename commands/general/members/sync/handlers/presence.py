@@ -48,7 +48,7 @@ def sync_member_status(ctx: CommandContext[UnitOfWork], command: SyncMemberStatu
         return Reply(())
     tx, channel = ctx.tx, ctx.request.channel
     mappings = (
-        mapping_storage.list_for_workspace(tx, mapping_storage.get_workspace_address(channel))
+        mapping_storage.list_for_all_groups_in_workspace(tx, mapping_storage.get_workspace_address(channel))
         if status.role_ids
         else []
     )
@@ -56,7 +56,7 @@ def sync_member_status(ctx: CommandContext[UnitOfWork], command: SyncMemberStatu
         {mapping.group_id for mapping in mappings if mapping.platform_role_id in status.role_ids}
     ):
         people.lock_group(tx, group_id)
-        group_ctx = make_group_context(ctx, group_id)
+        group_ctx = make_context_for_group(ctx, group_id)
         if group_ctx.group.status is not GroupStatus.CLOSED and status.is_present is not False:
             role_mappings.apply_platform_roles(
                 group_ctx, status, ctx.request.platform_info.name, AutoJoinPolicy.ON_NEW_ROLE
@@ -65,7 +65,7 @@ def sync_member_status(ctx: CommandContext[UnitOfWork], command: SyncMemberStatu
         sync_state.set_channel_presence(
             tx, status.account, channel.without_thread, is_present=status.is_present
         )
-    ctx.emit(ProfileReported(status.account))
+    ctx.emit_event(ProfileReported(status.account))
     _update_activation(ctx, status)
     return Reply(())
 
@@ -101,11 +101,11 @@ def _update_activation(ctx: CommandContext[UnitOfWork], status: MemberStatus) ->
     for group_ctx in _iter_group_contexts(ctx, person_id):
         if group_ctx.group.role_sync_mode is not RoleSyncMode.OFF:
             role_mappings.apply_platform_roles(group_ctx, status, "", AutoJoinPolicy.NEVER)
-        member = memberships.find_latest(tx, group_ctx.group.id, person_id)
+        member = memberships.find_latest_for_person(tx, group_ctx.group.id, person_id)
         if member is None or member.ended_at is not None:
             continue
         has_left = not member.started_by_email and sync_state.has_left_group(tx, person_id, member.group_id)
-        is_protected = member.role is Role.COORDINATOR or offices.has_mandate(member, group_ctx.now)
+        is_protected = member.role is Role.COORDINATOR or offices.has_electoral_mandate(member, group_ctx.now)
         # Only the members can remove a protected office holder.
         needs_role = bool(member.platform_role_id) and not is_protected
         lost_role = (
@@ -132,11 +132,11 @@ def _iter_group_contexts(
     """
     for group_id in sync_state.list_current_and_former_group_ids(ctx.tx, person_id):
         people.lock_group(ctx.tx, group_id)
-        if (group_ctx := make_group_context(ctx, group_id)).group.status is not GroupStatus.CLOSED:
+        if (group_ctx := make_context_for_group(ctx, group_id)).group.status is not GroupStatus.CLOSED:
             yield group_ctx
 
 
-def make_group_context(ctx: CommandContext[UnitOfWork], group_id: int) -> CommandContext[UnitOfWork]:
+def make_context_for_group(ctx: CommandContext[UnitOfWork], group_id: int) -> CommandContext[UnitOfWork]:
     """Return a copy of the context for another group, without a membership.
 
     Its time is never earlier than the group's last audit entry.
@@ -149,9 +149,9 @@ def make_group_context(ctx: CommandContext[UnitOfWork], group_id: int) -> Comman
 def _deactivate_member(ctx: CommandContext[UnitOfWork], member: Member) -> None:
     memberships.get_membership_row(ctx.tx, member.id).deactivated_at = ctx.now
     outbox.schedule_job(ctx.tx, END_LAPSED_MEMBERSHIP_JOB, str(member.id), ctx.now + MAX_DEACTIVATION_PERIOD)
-    ctx.emit(MemberDeactivated(member.number))
+    ctx.emit_event(MemberDeactivated(member.participant_number))
     _publish_change(ctx, "sync.member_deactivated", member)
-    delivery_log.wake_coordinator_planners(ctx.tx, ctx.group.id, ctx.now)
+    delivery_log.schedule_coordinator_notification_planning(ctx.tx, ctx.group.id, ctx.now)
 
 
 def _reactivate_member(ctx: CommandContext[UnitOfWork], member: Member) -> None:
@@ -162,29 +162,31 @@ def _reactivate_member(ctx: CommandContext[UnitOfWork], member: Member) -> None:
 
 def _publish_change(ctx: CommandContext[UnitOfWork], kind: str, member: Member) -> None:
     """Log a change of activation and emit `MembersChanged`."""
-    log_sync_event(ctx, kind, member)
+    log_member_sync_audit_entry(ctx, kind, member)
     # Only the member's own click takes a place that a poll reserves for their role. A background sync would
     # give it to somebody who may not want it.
     by_role = bool(member.platform_role_id) and ctx.request.source is not RequestSource.PLATFORM_EVENT
     status = ctx.request.platform_info.member_status
-    ctx.emit(
+    ctx.emit_event(
         MembersChanged(
-            (member.number,),
+            (member.participant_number,),
             is_through_platform_role=by_role,
             joined_server_at=status.joined_at if status else None,
         )
     )
 
 
-def log_sync_event(ctx: CommandContext[UnitOfWork], kind: str, member: Member) -> int:
+def log_member_sync_audit_entry(ctx: CommandContext[UnitOfWork], kind: str, member: Member) -> int:
     """Append an audit entry about a member, with no actor, and return its number."""
-    facts = {"participant": member.number}
+    facts = {"participant": member.participant_number}
     return append_entry(
-        ctx.tx, ctx.group.id, kind, ctx.now, actor=None, subject=f"#{member.number}", facts=facts
+        ctx.tx, ctx.group.id, kind, ctx.now, actor=None, subject=f"#{member.participant_number}", facts=facts
     )
 
 
-def handle_members_changed(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> None:
+def update_acting_coordinators_and_request_sync(
+    ctx: CommandContext[UnitOfWork], event: MembersChanged
+) -> None:
     """Update the acting coordinators, and request a sync unless members only changed their own membership.
 
     The platform is asked about people whom others have added. It is also asked after each of its own
@@ -193,15 +195,21 @@ def handle_members_changed(ctx: CommandContext[UnitOfWork], event: MembersChange
     sync_state.update_acting_coordinators(ctx.tx, ctx.group.id, ctx.now)
     caller = ctx.membership_or_none
     if ctx.request.source is RequestSource.PLATFORM_EVENT or (
-        caller is not None and event.participants != (caller.number,)
+        caller is not None and event.participant_numbers != (caller.participant_number,)
     ):
         sync_requests.request_group_sync(ctx.tx, ctx.group.id, ctx.now + _SYNC_DELAY)
 
 
 def mark_roles_deleted(ctx: CommandContext[UnitOfWork], command: MarkRolesDeleted) -> Reply:
-    """Record that platform roles were deleted. Their holders stay members until a coordinator maps another role."""
+    """Record that platform roles were deleted. Their holders stay members until a coordinator maps another role.
+
+    Members who were deactivated only because the role disappeared are reactivated, and the coordinators are
+    notified.
+    """
     tx, channel = ctx.tx, ctx.request.channel
-    for mapping in mapping_storage.list_for_workspace(tx, mapping_storage.get_workspace_address(channel)):
+    for mapping in mapping_storage.list_for_all_groups_in_workspace(
+        tx, mapping_storage.get_workspace_address(channel)
+    ):
         if mapping.platform_role_id not in command.roles or mapping.is_deleted:
             continue
         people.lock_group(tx, mapping.group_id)
@@ -209,7 +217,7 @@ def mark_roles_deleted(ctx: CommandContext[UnitOfWork], command: MarkRolesDelete
         # Where holders are only counted, a click without the role looks the same whether the role was revoked
         # or deleted.
         for member in (
-            memberships.list_dependent_on_role(tx, mapping.group_id, mapping.platform_role_id)
+            memberships.list_dependent_on_platform_role(tx, mapping.group_id, mapping.platform_role_id)
             if mapping.holder_count
             else ()
         ):
@@ -218,14 +226,16 @@ def mark_roles_deleted(ctx: CommandContext[UnitOfWork], command: MarkRolesDelete
                 and member.deactivated_at is not None
                 and member.deactivated_at > mapping.counted_at
             ):
-                for account in linking.list_participant_accounts(tx, mapping.group_id, member.number):
+                for account in linking.list_participant_accounts(
+                    tx, mapping.group_id, member.participant_number
+                ):
                     if account.platform == channel.platform:
                         sync_state.update_platform_roles(
                             tx, member.person_id, account, {mapping.platform_role_id}, set()
                         )
                         _update_activation(ctx, MemberStatus(account))
-        make_group_context(ctx, mapping.group_id).emit(RoleHoldersCounted(ctx.now))
-        delivery_log.wake_coordinator_planners(tx, mapping.group_id, ctx.now)
+        make_context_for_group(ctx, mapping.group_id).emit_event(RoleHoldersCounted(ctx.now))
+        delivery_log.schedule_coordinator_notification_planning(tx, mapping.group_id, ctx.now)
     return Reply(())
 
 

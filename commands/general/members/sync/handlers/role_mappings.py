@@ -12,7 +12,7 @@ from enum import Enum, auto
 from typing import Any
 
 from bot.blocks import Paragraph
-from bot.errors import not_found
+from bot.errors import not_found_error
 from bot.framework.context import CommandContext
 from bot.framework.events import MemberLeft, MembersChanged
 from bot.framework.member_events import (
@@ -57,13 +57,13 @@ def add_role_mapping(ctx: CommandContext[UnitOfWork], event: RoleMappingAdded) -
         name=role.name,
         stakeholder_id=stakeholder_id,
         role=event.group_role,
-        holder_count=role.member_count if role.failure else 0,
+        holder_count=role.member_count if role.lookup_failure else 0,
         counted_at=ctx.now,
     )
     _update_sync_mode(ctx)
     facts = {"role": role.name, "stakeholder": event.stakeholder, "part": event.group_role.value}
     _log_mapping_event(ctx, "sync.role_mapping_added", facts)
-    erased = erased_accounts.filter_erased(tx, role.accounts)
+    erased = erased_accounts.filter_erased_accounts(tx, role.accounts)
     for account, name in role.accounts.items():
         if account not in erased or people.find_person_id(tx, account) is not None:
             apply_platform_roles(
@@ -101,22 +101,22 @@ def remove_role_mapping(ctx: CommandContext[UnitOfWork], event: RoleMappingRemov
         return None
     _end_mapping(ctx, mapping)
     role_mappings.delete_mapping(ctx.tx, mapping.id)
-    for member in memberships.list_dependent_on_role(ctx.tx, ctx.group.id, mapping.platform_role_id):
+    for member in memberships.list_dependent_on_platform_role(ctx.tx, ctx.group.id, mapping.platform_role_id):
         if offices.is_removable_only_by_vote(ctx, member) or member.role is Role.COORDINATOR:
             memberships.get_membership_row(ctx.tx, member.id).platform_role_id = ""
             continue
         offices.require_not_in_office_vote(ctx, member)
         # Votes that were already cast still count.
-        ctx.emit(MemberDeactivated(member.number))
+        ctx.emit_event(MemberDeactivated(member.participant_number))
         # They did not leave of their own accord.
         memberships.get_membership_row(ctx.tx, member.id).has_lost_platform_role = True
-        subject = AuditSubject(member.group_id, f"#{member.number}")
+        subject = AuditSubject(member.group_id, f"#{member.participant_number}")
         offices.end_membership(
-            ctx, member, log_event(ctx, "member.removed", subject, {"participant": member.number})
+            ctx, member, log_event(ctx, "member.removed", subject, {"participant": member.participant_number})
         )
-        ctx.emit(MemberLeft(member.number))
+        ctx.emit_event(MemberLeft(member.participant_number))
     _update_sync_mode(ctx)
-    ctx.emit(RoleHoldersCounted(ctx.now))
+    ctx.emit_event(RoleHoldersCounted(ctx.now))
     _log_mapping_event(ctx, "sync.role_mapping_removed", {"role": mapping.name})
     return Text("{role} no longer counts here.", role=mapping.name)
 
@@ -164,7 +164,7 @@ def _get_or_add_stakeholder(tx: UnitOfWork, group_id: int, name: str) -> int:
 
 
 def _log_mapping_event(ctx: CommandContext[UnitOfWork], kind: str, facts: dict[str, str]) -> None:
-    actor = ctx.membership_or_none.number if ctx.membership_or_none else None
+    actor = ctx.membership_or_none.participant_number if ctx.membership_or_none else None
     append_entry(ctx.tx, ctx.group.id, kind, ctx.now, actor=actor, facts=dict(facts))
 
 
@@ -209,7 +209,7 @@ def apply_platform_roles(
         person_id is None
         and held
         and auto_join is AutoJoinPolicy.ON_NEW_ROLE
-        and erased_accounts.filter_erased(tx, [account])
+        and erased_accounts.filter_erased_accounts(tx, [account])
     ):
         return False
     if person_id is None and (not held or auto_join is AutoJoinPolicy.NEVER):
@@ -220,7 +220,7 @@ def apply_platform_roles(
     own_mappings = [mapping for mapping in mappings if mapping.platform_role_id in roles]
     live = [mapping for mapping in own_mappings if not mapping.is_deleted]
     voting_mapping = next((mapping for mapping in live if mapping.gives_vote), None)
-    member = memberships.find_latest(tx, group.id, person_id)
+    member = memberships.find_latest_for_person(tx, group.id, person_id)
     if member is None or member.ended_at is not None:
         is_new = auto_join is AutoJoinPolicy.ON_NEW_ROLE and (member is None or bool(changed & held))
         if (
@@ -250,7 +250,7 @@ def apply_platform_roles(
 
 def apply_stakeholder_choice(ctx: CommandContext[UnitOfWork], event: StakeholderChosen) -> None:
     """Move a member who has several mapped roles to the stakeholder group of the one that they chose."""
-    member = memberships.find_by_number(ctx.tx, ctx.group.id, event.participant)
+    member = memberships.find_by_number(ctx.tx, ctx.group.id, event.participant_number)
     mapping = role_mappings.find_by_platform_role(ctx.tx, ctx.group.id, event.platform_role_name)
     assert member is not None, "only a member can choose a stakeholder group"
     assert mapping is not None, "only mapped roles are offered"
@@ -266,7 +266,9 @@ def _add_mapped_member(
     since: datetime | None,
 ) -> Member:
     tx, group = ctx.tx, ctx.group
-    number = previous.number if previous else memberships.get_next_participant_number(tx, group.id)
+    number = (
+        previous.participant_number if previous else memberships.get_next_participant_number(tx, group.id)
+    )
     membership_id = memberships.add_membership(
         tx,
         group.id,
@@ -296,7 +298,7 @@ def _add_mapped_member(
         facts=facts,
         personal={"name": (ctx.generate_key(), name)},
     )
-    ctx.emit(MembersChanged((number,), is_through_platform_role=True, joined_server_at=since))
+    ctx.emit_event(MembersChanged((number,), is_through_platform_role=True, joined_server_at=since))
     member = memberships.find_member(tx, membership_id)
     assert member is not None, "the membership was just saved"
     return member
@@ -306,10 +308,10 @@ def _set_stakeholder(
     ctx: CommandContext[UnitOfWork], member: Member, mapping: RoleMapping, platform_role_id: str
 ) -> None:
     """Move a member to a mapping's stakeholder group. Their membership then depends on `platform_role_id`, if any."""
-    row = memberships.get_row_for_voter_edit(ctx.tx, member.id, ctx.now)
+    row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
     row.stakeholder_id, row.platform_role_id = mapping.stakeholder_id, platform_role_id
     facts: dict[str, AuditValue] = {
-        "participant": member.number,
+        "participant": member.participant_number,
         "from": member.stakeholder,
         "to": mapping.stakeholder,
         "state": "confirmed",
@@ -319,8 +321,8 @@ def _set_stakeholder(
         ctx.group.id,
         "member.stakeholder_changed",
         ctx.now,
-        actor=member.number,
-        subject=f"#{member.number}",
+        actor=member.participant_number,
+        subject=f"#{member.participant_number}",
         facts=facts,
     )
 
@@ -351,11 +353,13 @@ def replace_deleted_role(ctx: CommandContext[UnitOfWork], command: ReplaceDelete
         None,
     )
     if role is None:
-        raise not_found(Text("There is no role or user group {name} here.", name=" ".join(command.role)))
+        raise not_found_error(
+            Text("There is no role or user group {name} here.", name=" ".join(command.role))
+        )
     _end_mapping(ctx, old)
     role_mappings.delete_mapping(tx, old.id)
     memberships.replace_platform_role(tx, ctx.group.id, old.platform_role_id, role.platform_role_id)
-    texts = ctx.emit(RoleMappingAdded(role, old.stakeholder, old.role))
+    texts = ctx.emit_event(RoleMappingAdded(role, old.stakeholder, old.role))
     _log_mapping_event(ctx, "sync.role_mapping_removed", {"role": old.name})
     return Reply(tuple(map(Paragraph, texts)))
 
@@ -375,7 +379,7 @@ def update_role_holder_counts(ctx: CommandContext[UnitOfWork], command: UpdateRo
     """Store how many people have each mapped role. The command lists role ids and counts alternately."""
     counts = dict(zip(command.people[::2], map(int, command.people[1::2]), strict=True))
     counted_before: dict[int, datetime] = {}
-    for mapping in role_mappings.list_for_workspace(
+    for mapping in role_mappings.list_for_all_groups_in_workspace(
         ctx.tx, role_mappings.get_workspace_address(ctx.request.channel)
     ):
         if mapping.platform_role_id in counts and not mapping.is_deleted:
@@ -385,5 +389,7 @@ def update_role_holder_counts(ctx: CommandContext[UnitOfWork], command: UpdateRo
                 mapping.counted_at, counted_before.get(mapping.group_id, mapping.counted_at)
             )
     for group_id, counted_at in counted_before.items():
-        replace(ctx, group_or_none=people.get_group(ctx.tx, group_id)).emit(RoleHoldersCounted(counted_at))
+        replace(ctx, group_or_none=people.get_group(ctx.tx, group_id)).emit_event(
+            RoleHoldersCounted(counted_at)
+        )
     return Reply(())

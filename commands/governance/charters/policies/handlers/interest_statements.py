@@ -11,7 +11,7 @@ from bot.framework.context import CommandContext
 from bot.framework.events import MembersChanged
 from bot.i18n import Text
 from bot.models.interactions import Reply
-from commands.governance.charters.policies.commands import ConfirmStatement
+from commands.governance.charters.policies.commands import ConfirmInterestStatement
 from storage import audit
 from storage.account import delivery_log
 from storage.charters import policies
@@ -19,12 +19,12 @@ from storage.members import interests
 from storage.session import UnitOfWork
 
 
-def request_all_statements(ctx: CommandContext[UnitOfWork]) -> None:
+def request_statements_from_all_members(ctx: CommandContext[UnitOfWork]) -> None:
     """Ask every member for a statement of interest, after the standing question has changed."""
     members = policies.list_participant_person_ids(ctx.tx, ctx.group.id)
     for participant, _ in members:
-        policies.request_statement(ctx.tx, ctx.group.id, participant, ctx.now)
-    delivery_log.wake_planners(ctx.tx, (person_id for _, person_id in members), ctx.now)
+        policies.request_interest_statement(ctx.tx, ctx.group.id, participant, ctx.now)
+    delivery_log.schedule_bulk_notification_planning(ctx.tx, (person_id for _, person_id in members), ctx.now)
 
 
 def request_newcomer_statements(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> None:
@@ -34,17 +34,17 @@ def request_newcomer_statements(ctx: CommandContext[UnitOfWork], event: MembersC
         return
     newcomers = [
         participant
-        for participant in event.participants
+        for participant in event.participant_numbers
         if interests.find_latest_statement(tx, group.id, participant, None) is None
     ]
     for participant in newcomers:
-        policies.request_statement(tx, group.id, participant, ctx.now)
-    delivery_log.wake_participant_planners(tx, group.id, newcomers, ctx.now)
+        policies.request_interest_statement(tx, group.id, participant, ctx.now)
+    delivery_log.schedule_participant_notification_planning(tx, group.id, newcomers, ctx.now)
 
 
-def confirm_statement(ctx: CommandContext[UnitOfWork], command: ConfirmStatement) -> Reply:
+def confirm_interest_statement(ctx: CommandContext[UnitOfWork], command: ConfirmInterestStatement) -> Reply:
     """Confirm that the caller's statement of interest is still correct, closing any pending request."""
-    tx, group_id, number = ctx.tx, ctx.group.id, ctx.membership.number
+    tx, group_id, number = ctx.tx, ctx.group.id, ctx.membership.participant_number
     statement = interests.find_latest_statement(tx, group_id, number, None)
     if not statement:
         declare = make_button(Text("Declare interest"), "member declare", group_id)

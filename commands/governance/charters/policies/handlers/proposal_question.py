@@ -17,16 +17,18 @@ from bot.framework.events import ProposalPosted
 from bot.framework.feature import RelatedDetails, passes_guard
 from bot.i18n import LazyText, Text, verbatim_text
 from bot.models.interactions import Form, Reply
-from bot.rendering.phrases import format_saved_notice, text_or_erased, with_label
+from bot.rendering.phrases import format_saved_notice, format_text_or_erased_placeholder, with_label
 from commands.governance.charters.policies.commands import AnswerProposalQuestion
-from commands.governance.charters.policies.permissions import get_editable_answer
+from commands.governance.charters.policies.permissions import get_editable_proposal_answer
 from storage import audit
 from storage.charters import policies
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 
-def attach_proposal_question(ctx: CommandContext[UnitOfWork], event: ProposalPosted) -> LazyText | None:
+def attach_standing_question_to_proposal(
+    ctx: CommandContext[UnitOfWork], event: ProposalPosted
+) -> LazyText | None:
     """Attach the group's standing question to a new proposal and return it, or None if there is none."""
     question = policies.get_policy(ctx.tx, ctx.group.id).proposal_question
     if not question:
@@ -47,7 +49,7 @@ def customize_answer_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[st
 
 def answer_proposal_question(ctx: CommandContext[UnitOfWork], command: AnswerProposalQuestion) -> Reply:
     """Save the answer to the standing question about a proposal."""
-    stored = get_editable_answer(ctx, command.poll)
+    stored = get_editable_proposal_answer(ctx, command.poll)
     require_change(stored.text, command.text)
     seq = audit.log_event(
         ctx, "policy.question_answered", command.poll, {"question": stored.question}, text=command.text
@@ -57,18 +59,22 @@ def answer_proposal_question(ctx: CommandContext[UnitOfWork], command: AnswerPro
 
 
 def get_proposal_question_details(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
-    """Return the standing question and its answer, for a poll's details and web page."""
+    """Return the standing question and its answer, for a poll's details and web page.
+
+    A caller who may edit the answer also gets a button for that. The result is empty if the poll has no
+    standing question.
+    """
     stored = policies.find_proposal_answer(ctx.tx, poll.id)
     if stored is None:
         return RelatedDetails()
     question, text = (
         verbatim_text(stored.question),
-        text_or_erased(stored.text) if stored.seq else Text("No answer."),
+        format_text_or_erased_placeholder(stored.text) if stored.seq else Text("No answer."),
     )
     blocks: tuple[Block, ...] = (Paragraph(with_label(question, text)),)
     if ctx.is_web_page_request:
         blocks = Heading(question), Paragraph(text)
-    if passes_guard(get_editable_answer, ctx, poll):
+    if passes_guard(get_editable_proposal_answer, ctx, poll):
         label = Text("Change answer") if stored.seq else Text("Answer")
         blocks += (
             ButtonRow((make_button(label, AnswerProposalQuestion.path, poll.group_id, poll=poll.key),)),

@@ -12,7 +12,7 @@ from bot.framework.signature import get_signature
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.i18n import Bold, Text, verbatim_text
 from bot.models.interactions import Form, Reply, RequestSource
-from commands.governance.charters.policies.commands import SetPolicy, ShowPolicy
+from commands.governance.charters.policies.commands import SetParticipationPolicy, ShowParticipationPolicy
 from commands.governance.charters.policies.handlers import interest_statements
 from storage import audit
 from storage.charters import policies
@@ -22,24 +22,26 @@ from storage.groups import groups
 from storage.meetings import meetings
 from storage.session import UnitOfWork
 
-_PARAMETERS: Final = SetPolicy.form.fields
+_PARAMETERS: Final = SetParticipationPolicy.form.fields
 """The command's parameter names, in the order of the policy's fields."""
 _CLEAR_KEYWORDS: Final = ("-", "–", "—", "none")
 _MAX_MEETINGS_REFRESHED: Final = 20
 """Number of upcoming meetings whose cards are updated with new terms."""
 
 
-def show_policy(ctx: CommandContext[UnitOfWork], command: ShowPolicy) -> Reply:
+def show_participation_policy(ctx: CommandContext[UnitOfWork], command: ShowParticipationPolicy) -> Reply:
     """Show the group's terms and standing questions."""
     policy = policies.get_policy(ctx.tx, ctx.group.id)
     edit = (
-        (ButtonRow((make_button(Text("Edit"), SetPolicy.path, ctx.group.id),)),) if ctx.is_coordinator else ()
+        (ButtonRow((make_button(Text("Edit"), SetParticipationPolicy.path, ctx.group.id),)),)
+        if ctx.is_coordinator
+        else ()
     )
     return Reply((Heading(Text("Terms and questions")), _render_policy(policy), *edit))
 
 
 def _render_policy(policy: ParticipationPolicy) -> Block:
-    params = (get_signature(SetPolicy).params_by_name[name].type for name in _PARAMETERS)
+    params = (get_signature(SetParticipationPolicy).params_by_name[name].type for name in _PARAMETERS)
     rows = tuple(
         (param.label or param.description, verbatim_text(text))
         for param, text in zip(params, policy, strict=True)
@@ -57,8 +59,11 @@ def customize_policy_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[st
     )
 
 
-def set_policy(ctx: CommandContext[UnitOfWork], command: SetPolicy) -> Reply:
+def set_participation_policy(ctx: CommandContext[UnitOfWork], command: SetParticipationPolicy) -> Reply:
     """Set, keep or remove the terms and each standing question, and offer to undo the change.
+
+    New terms refresh the pinned card and the cards of upcoming meetings. A new question for members asks
+    all of them for a statement of interest.
 
     Raises:
         FormRequired: No text was given.
@@ -67,8 +72,8 @@ def set_policy(ctx: CommandContext[UnitOfWork], command: SetPolicy) -> Reply:
     emptied = (
         ctx.request.arguments.keys() & _PARAMETERS if ctx.request.source is RequestSource.FORM else set()
     )
-    if command == SetPolicy() and not emptied:
-        raise FormRequired(SetPolicy.path)
+    if command == SetParticipationPolicy() and not emptied:
+        raise FormRequired(SetParticipationPolicy.path)
 
     def resolve_text(name: str, old: str) -> str:
         raw: str = getattr(command, name)
@@ -77,7 +82,12 @@ def set_policy(ctx: CommandContext[UnitOfWork], command: SetPolicy) -> Reply:
     policy = ParticipationPolicy(*map(resolve_text, _PARAMETERS, before))
     require_change(before, policy)
     reply = _save_policy(ctx, before, policy)
-    return Reply((*reply.blocks, ButtonRow(make_undo_buttons(ctx, SetPolicy, before=before, after=policy))))
+    return Reply(
+        (
+            *reply.blocks,
+            ButtonRow(make_undo_buttons(ctx, SetParticipationPolicy, before=before, after=policy)),
+        )
+    )
 
 
 def undo_set_policy(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]) -> Reply:
@@ -95,11 +105,13 @@ def _save_policy(
     row = groups.get_group_row(tx, group.id)
     row.terms, row.proposal_question, row.member_question = policy
     changed = {name: new for name, old, new in zip(_PARAMETERS, before, policy, strict=True) if new != old}
-    audit.append_entry(tx, group.id, "policy.changed", ctx.now, actor=ctx.membership.number, facts=changed)
+    audit.append_entry(
+        tx, group.id, "policy.changed", ctx.now, actor=ctx.membership.participant_number, facts=changed
+    )
     if "terms" in changed:
         pinned_card.refresh_pinned_card(tx, group.id)
         for meeting in meetings.list_upcoming(tx, group.id, _MAX_MEETINGS_REFRESHED):
             meetings.refresh_card(tx, meeting)
     if changed.get("member"):
-        interest_statements.request_all_statements(ctx)
+        interest_statements.request_statements_from_all_members(ctx)
     return Reply((Paragraph(Text("{saved}", saved=Bold(Text("Saved:")))), _render_policy(policy)))
