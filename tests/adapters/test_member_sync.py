@@ -156,6 +156,7 @@ async def test_user_group_sync_counts_members_once_and_does_not_readd_leavers(
     assert "@ngo is gone. Its 1 member can still vote." in await driver.run_command("ana", "inbox")
 
 
+@pytest.mark.slow
 async def test_large_group_is_synced_at_most_hourly(slack: FakeSlack, rig: SlackRig) -> None:
     driver = await SlackPlatformDriver(rig).open()
     for name in ("ana", *(f"p{number}" for number in range(100))):
@@ -176,6 +177,7 @@ async def test_large_group_is_synced_at_most_hourly(slack: FakeSlack, rig: Slack
 # Discord
 
 
+@pytest.mark.slow
 async def test_removing_the_bot_for_a_month_keeps_all_members(discord_bot: DiscordHarness) -> None:
     driver = await DiscordPlatformDriver(discord_bot).open()
     await set_up_group(driver)
@@ -187,6 +189,7 @@ async def test_removing_the_bot_for_a_month_keeps_all_members(discord_bot: Disco
     assert "left" not in listed
 
 
+@pytest.mark.slow
 async def test_discord_sync_keeps_holders_of_deleted_role_and_retries_rate_limits(
     discord_bot: DiscordHarness,
 ) -> None:
@@ -211,6 +214,7 @@ async def test_discord_sync_keeps_holders_of_deleted_role_and_retries_rate_limit
     assert sum("/guilds/" in request.path for request in discord.requests) == 1, "one request comes first"
 
 
+@pytest.mark.slow
 async def test_member_who_clicks_before_role_deletion_is_detected_is_restored(
     discord_bot: DiscordHarness,
 ) -> None:
@@ -227,6 +231,7 @@ async def test_member_who_clicks_before_role_deletion_is_detected_is_restored(
     assert await driver.vote_yes("eve", 1) == "You no longer have your role in Tea.", "she lost it before"
 
 
+@pytest.mark.slow
 async def test_member_without_role_cannot_vote_from_another_server(discord_bot: DiscordHarness) -> None:
     driver = await DiscordPlatformDriver(discord_bot).open()
     await set_up_group(driver, by_role=True)
@@ -263,6 +268,7 @@ async def test_sync_loop_continues_after_unexpected_error(
     assert "member sync failed" in caplog.text
 
 
+@pytest.mark.slow
 async def test_members_are_fetched_in_bulk_and_missing_ones_individually(discord_bot: DiscordHarness) -> None:
     driver, discord = await DiscordPlatformDriver(discord_bot).open(), discord_bot.server
     await set_up_group(driver, by_role=True)

@@ -27,6 +27,7 @@ def without_threads(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(bootstrap, "Store", SameThreadStore)
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("without_threads")
 @pytest.mark.parametrize("mode", outages.OutageMode)
 async def test_two_hour_platform_outage_loses_nothing(
@@ -41,6 +42,7 @@ async def test_connection_cut_during_postgresql_commit_loses_nothing(postgres_ur
     assert_no_loss(await faults.simulate_cut_commits(postgres_url, 5), min_accepted=5)
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("without_threads")
 async def test_restoring_a_backup_changes_no_result_silently(tmp_path: Path) -> None:
     assert_no_loss(

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from bot.framework.params import EntityParam
 from bot.framework.signature import get_signature
 from bot.models.interactions import FieldType
@@ -44,6 +46,7 @@ def test_every_writing_command_filters_its_entity_suggestions() -> None:
                     assert name in checked, f"/{command.path} {name}:"
 
 
+@pytest.mark.slow
 async def test_only_applicable_polls_are_suggested(world: World) -> None:
     ana, ben, cleo, dan = await create_group_of_four(world)
     for question in ("Closed?", "Withdrawn?", "Open?", "Planned?"):
@@ -80,6 +83,7 @@ async def test_only_applicable_polls_are_suggested(world: World) -> None:
     assert (poll.value, poll.field_type) == ("P-3", FieldType.SELECT)
 
 
+@pytest.mark.slow
 async def test_only_applicable_objections_and_decisions_are_suggested(world: World) -> None:
     ana, ben, *_, dan, eve = await create_closed_poll(world, GNSO, ana="agree")
     assert await get_suggestions(ana, "decision determine", "poll") == "P-1"

@@ -205,6 +205,7 @@ async def test_cancellation_names_its_target_notifies_and_can_be_undone(world: W
     assert (await ana.send(case.show_line)).text == before
 
 
+@pytest.mark.slow
 async def test_undo_restores_every_edited_detail_of_a_meeting(world: World) -> None:
     ana = await set_up_group(world, *MEETING)
     before = (await ana.send("/meeting M-1")).text
@@ -233,6 +234,7 @@ async def test_undo_of_an_edit_restores_the_old_value(
     assert (await ana.send(show_line)).text == old
 
 
+@pytest.mark.slow
 async def test_undo_works_once_and_expires_after_an_hour(world: World) -> None:
     ana, *_ = await create_group_of_four(world)
     await run_lines(world, *MEETING, "ana: /meeting edit 15:00")
@@ -244,6 +246,7 @@ async def test_undo_works_once_and_expires_after_an_hour(world: World) -> None:
     assert (await ana.click("Undo")).text == "Too late to undo this. An hour has passed."
 
 
+@pytest.mark.slow
 async def test_undo_keeps_later_edits_and_requires_permission(world: World) -> None:
     ana, _, _, dan = await create_group_of_four(world)
     await run_lines(world, *MEETING, "ana: /member role @dan facilitator", "dan: /meeting edit 15:00")
@@ -300,12 +303,14 @@ async def test_undo_is_rejected_after_a_conflicting_change(
     assert expected in (await ana.send("/undo")).text
 
 
+@pytest.mark.slow
 async def test_rescheduling_after_an_undo_is_announced(world: World) -> None:
     ana, *_ = await create_group_of_four(world)
     await run_lines(world, *MEETING, "ana: /meeting edit 15:00", "ana: /undo")
     assert "New time:" in "".join((await ana.send("/meeting edit 16:00")).posts)
 
 
+@pytest.mark.slow
 async def test_undo_is_reported_only_to_members_already_notified(world: World) -> None:
     ana, ben, cleo, _ = await create_group_of_four(world)
     await run_lines(
@@ -345,6 +350,7 @@ async def test_objection_restored_near_the_deadline_extends_the_poll(world: Worl
     assert (await ben.send("/vote P-1 agree")).ok
 
 
+@pytest.mark.slow
 async def test_undo_cannot_restore_an_objection_after_a_new_vote_or_the_close(world: World) -> None:
     _, ben, cleo, dan = await create_group_of_four(world)
     await run_lines(world, "ana: /group charter propose ietf", *OBJECTION, 'cleo: /object P-1 "Too soon"')

@@ -86,6 +86,7 @@ async def test_reminders_on_consecutive_days_each_arrive_on_their_day(tea: ChatA
     assert (tea.list_times("ben", "One"), tea.list_times("ben", "Two")) == (["Wed 2 09:00"], ["Thu 3 09:00"])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "line",
     [
@@ -109,6 +110,7 @@ async def test_a_reminder_in_the_past_is_refused(tea: ChatAndEmailWorld) -> None
     assert await tea.read_log("ben") == []
 
 
+@pytest.mark.slow
 async def test_simultaneous_reminders_are_all_delivered(tea: ChatAndEmailWorld) -> None:
     for number in range(12):
         await tea.send("ben", f'/remind "Task {number}." thursday')
@@ -124,6 +126,7 @@ async def test_reminder_of_a_former_member_is_logged_as_dropped(tea: ChatAndEmai
     assert await read_outcomes(tea, "ben", "N-1") == [("requested", "dropped", "not_a_member")]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("rejoins_after_days", "resumes"), [(4, True), (40, False)])
 async def test_a_repeating_reminder_resumes_if_its_author_rejoins_soon(
     tea: ChatAndEmailWorld, rejoins_after_days: int, resumes: bool
@@ -175,6 +178,7 @@ async def test_a_repeating_reminder_names_its_time_zone_if_the_reader_has_anothe
 # Deadlines
 
 
+@pytest.mark.slow
 async def test_weekly_recipient_is_notified_and_reminded_of_an_action_item(tea: ChatAndEmailWorld) -> None:
     await tea.send("ben", "/settings messages:weekly")
     await tea.send("ana", '/action add "Draft" who:@ben due:"18 december"')
@@ -184,6 +188,7 @@ async def test_weekly_recipient_is_notified_and_reminded_of_an_action_item(tea: 
     assert ("New for you" in new, "New for you" in reminder, "was due" in overdue) == (True, False, True)
 
 
+@pytest.mark.slow
 async def test_another_action_item_does_not_displace_a_reminder(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/action add "Draft" who:@ben due:"13 december"')
     await advance_to(tea, 9, 10)
@@ -202,6 +207,7 @@ async def test_a_deadline_after_todays_message_gets_a_new_message(tea: ChatAndEm
     assert tea.list_times("ben", "Draft") == ["Fri 4 09:00"]
 
 
+@pytest.mark.slow
 async def test_weekly_recipient_is_notified_of_a_monday_meeting_on_friday(tea: ChatAndEmailWorld) -> None:
     await tea.send("ben", "/settings messages:weekly")
     await tea.send("ana", '/meet "Sync" "14 december 9:30"')
@@ -209,6 +215,7 @@ async def test_weekly_recipient_is_notified_of_a_monday_meeting_on_friday(tea: C
     assert tea.list_times("ben", "Sync") == ["Fri 11 09:00"]
 
 
+@pytest.mark.slow
 async def test_a_postponed_meeting_is_announced_before_its_former_time(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/meet "Sync" "7 december 8:00"')
     await advance_to(tea, 4, 15)
@@ -217,6 +224,7 @@ async def test_a_postponed_meeting_is_announced_before_its_former_time(tea: Chat
     assert tea.list_times("ben", "New time") == ["Sun 6 09:00"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("polls", "messages"), [(6, 1), (23, 2)])
 async def test_reminders_name_every_closing_poll(tea: ChatAndEmailWorld, polls: int, messages: int) -> None:
     for number in range(polls):
@@ -226,6 +234,7 @@ async def test_reminders_name_every_closing_poll(tea: ChatAndEmailWorld, polls: 
     assert len(tea.list_messages("ben")) == messages
 
 
+@pytest.mark.slow
 async def test_more_action_items_than_the_inbox_shows_are_all_announced(tea: ChatAndEmailWorld) -> None:
     for number in range(12):
         await tea.send("ana", f'/action add "Task {number}" who:@ben due:"18 december"')
@@ -254,6 +263,7 @@ async def test_a_change_of_settings_moves_a_held_reminder(tea: ChatAndEmailWorld
     )
 
 
+@pytest.mark.slow
 async def test_a_new_deadline_gets_a_new_reminder(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/poll open "Adopt?" closes:"11 december 12:00"')
     await advance_to(tea, 10, 12)
@@ -337,6 +347,7 @@ async def test_the_confirmation_of_an_action_item_names_an_absent_assignee(tea: 
         assert "ben is away until Sun 20 Dec." in (await tea.send("ana", line)).text
 
 
+@pytest.mark.slow
 async def test_suspended_action_items_get_reminders_only_after_being_kept(tea: ChatAndEmailWorld) -> None:
     for question in ("Old?", "New?"):
         await pass_poll(tea, question)
@@ -377,6 +388,7 @@ async def test_a_nominator_is_told_if_the_nominee_gets_no_message(tea: ChatAndEm
     assert "ben gets no private message" in (await tea.send("ana", "/election nominate @ben")).text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("term_end", "deadline", "reminder"),
     [("2028-12-31", "Thu 24 Dec", "Wed 23 09:00"), ("2026-12-18", "Fri 18 Dec", "Thu 17 09:00")],
@@ -397,6 +409,7 @@ async def test_the_offer_of_a_vacant_seat_has_a_reminder(
     assert tea.list_times("cleo", f"Answer by {deadline}") == ["Fri 11 09:00", reminder]
 
 
+@pytest.mark.slow
 async def test_a_recall_is_announced_at_once_to_its_parties_and_to_excluded_voters(
     tea: ChatAndEmailWorld,
 ) -> None:
@@ -411,6 +424,7 @@ async def test_a_recall_is_announced_at_once_to_its_parties_and_to_excluded_vote
     assert tea.list_times("fay", "Shall cleo") == ["Fri 25 09:00"]
 
 
+@pytest.mark.slow
 async def test_non_voting_office_holder_is_notified_of_their_recall(tea: ChatAndEmailWorld) -> None:
     await tea.send("zoe", '/member join "government"')
     await tea.send("ana", "/member role @zoe coordinator vote:no")
@@ -432,6 +446,7 @@ async def test_digest_is_sent_separately_at_its_scheduled_time(tea: ChatAndEmail
     assert (digest.received_at, digest.is_silent) == (december(7, 9), False)
 
 
+@pytest.mark.slow
 async def test_digest_is_sent_during_an_absence(tea: ChatAndEmailWorld) -> None:
     await advance_to(tea, 3, 10)
     await pass_poll(tea, "Adopt?")
@@ -441,6 +456,7 @@ async def test_digest_is_sent_during_an_absence(tea: ChatAndEmailWorld) -> None:
     assert tea.list_times("ana", "Adopt? Passed.") == ["Mon 7 09:00"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("count", [4, 12])
 async def test_digest_lists_up_to_ten_decisions_first(tea: ChatAndEmailWorld, count: int) -> None:
     await tea.send("ana", '/poll open "Still open?" closes:"8 december 12:00"')
@@ -456,6 +472,7 @@ async def test_digest_lists_up_to_ten_decisions_first(tea: ChatAndEmailWorld, co
     assert ("and 2 more" in digest.text) == ("All decisions" in digest.text) == (count == 12)
 
 
+@pytest.mark.slow
 async def test_the_digest_names_more_than_three_polls_without_a_result(tea: ChatAndEmailWorld) -> None:
     for number in range(5):
         await tea.send("ana", f'/poll open "Question {number}?" closes:"4 december 12:00"')
@@ -463,6 +480,7 @@ async def test_the_digest_names_more_than_three_polls_without_a_result(tea: Chat
     assert tea.list_messages("ana", "Your week in Tea")[0].text.count("No result.") == 5
 
 
+@pytest.mark.slow
 async def test_result_at_the_digest_time_appears_in_exactly_one_digest(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/poll open "Just before?" closes:"7 december 9:00"')
     await advance_to(tea, 7, 9)
@@ -535,6 +553,7 @@ async def test_poll_opened_on_saturday_is_emailed_within_a_day(tea: ChatAndEmail
     assert tea.list_times("ben", "Draft") == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("settings", "times"),
     [
@@ -554,6 +573,7 @@ async def test_the_weekly_digest_is_emailed_at_the_readers_hour(
     assert tea.list_times("eve", "This week") == times
 
 
+@pytest.mark.slow
 async def test_the_first_weekly_digest_covers_those_missed_during_an_absence(tea: ChatAndEmailWorld) -> None:
     await tea.invite("ana", "eve")
     await tea.send("eve", '/away until:"20 december"')
@@ -602,6 +622,7 @@ async def test_member_who_accepts_an_invitation_late_is_still_reminded(tea: Chat
     assert tea.list_times("eve", "Adopt?") == [announcement, weekly_digest, reminder]
 
 
+@pytest.mark.slow
 async def test_a_rotation_leaves_out_people_who_cannot_be_reached(tea: ChatAndEmailWorld) -> None:
     for name in ("eve", "gus", "hal"):
         await tea.invite("ana", name)
@@ -660,6 +681,7 @@ async def test_removing_the_bot_does_not_count_as_blocking_it(tea: ChatAndEmailW
     assert "I cannot message you" not in (await tea.send("ben", "/inbox")).text
 
 
+@pytest.mark.slow
 async def test_nothing_is_lost_or_repeated_when_a_platform_is_down_for_days(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/action add "Draft" who:@ben')
     await tea.send("ana", '/poll open "Too late?" closes:"3 december 12:00"')
@@ -725,6 +747,7 @@ async def test_crash_between_planning_and_sending_loses_nothing(tea: ChatAndEmai
     assert tea.list_times("ben", "Draft") == tea.list_times("ben", "Agenda") == ["Wed 2 09:01"]
 
 
+@pytest.mark.slow
 async def test_two_instances_send_each_notification_once(postgres_url: str) -> None:
     async with open_chat_and_email_world(postgres_url, december(1, 10)) as tea:
         await tea.create_group("ana", "Tea")

@@ -5,6 +5,8 @@ If one of these tests fails, the guarantee has become stronger and the document 
 
 from __future__ import annotations
 
+import pytest
+
 from bot.models.members import Role
 from tests.support.harness import World
 from tests.support.scenarios.offices import (
@@ -94,6 +96,7 @@ async def test_coordinators_appoint_further_facilitators_and_remove_a_runner_up(
     await send_rejected(fay, "/election stand P-3")
 
 
+@pytest.mark.slow
 async def test_non_candidate_facilitator_enters_the_tiebreak_numbers(world: World) -> None:
     ana, ben, chi, dan, eve, *_ = await create_steering_group(world)
     await open_nominations(ana, ben, chi)
@@ -141,6 +144,7 @@ async def test_coordinator_can_obstruct_an_election_but_not_a_recall(world: Worl
     assert await list_holders(world) == {"ben"}
 
 
+@pytest.mark.slow
 async def test_allies_can_fill_all_candidate_slots(world: World) -> None:
     ana, ben, *_ = await create_steering_group(world)
     friends = world.get_actors(*(f"f{number}" for number in range(25)))
@@ -156,6 +160,7 @@ async def test_new_members_can_vote_on_the_charter_immediately(world: World) -> 
     assert "zoe" in await list_roll(world, "P-2")
 
 
+@pytest.mark.slow
 async def test_a_recalled_facilitator_can_take_turns_in_a_rotation(world: World) -> None:
     ana, ben, *others = await create_group_with_elected(world, "facilitator")
     await send_ok(ben, "/member replace @gus")

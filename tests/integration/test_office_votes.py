@@ -35,6 +35,7 @@ PRESETS = sorted(page.stem for page in (Path(__file__).parents[2] / "docs" / "ch
 # The roll
 
 
+@pytest.mark.slow
 async def test_recently_promoted_allies_cannot_vote(world: World) -> None:
     ana, ben, *others = await create_steering_group(world)
     await send_ok(ana, f"/member add {' '.join(f'@{name}' for name in FRIENDS)} role:observer")
@@ -58,6 +59,7 @@ async def test_the_record_date_is_14_days_before_voting_begins(
     assert ("zoe" in await list_roll(world, "P-2")) is votes
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "lines",
     [
@@ -217,6 +219,7 @@ async def test_a_coordinator_does_not_void_the_vote_of_an_alternate(world: World
 # Terms and coordinators
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("role", ["coordinator", "facilitator"])
 async def test_losing_incumbent_cannot_keep_the_office(world: World, role: str) -> None:
     ana, ben, chi, *others = await create_steering_group(world)
@@ -324,6 +327,7 @@ async def test_nobody_controls_a_vote_that_is_about_them(world: World) -> None:
         await advance_past_poll(world)
 
 
+@pytest.mark.slow
 async def test_ally_cannot_cancel_or_delay_an_office_vote(world: World) -> None:
     ana, ben, chi, *_ = await create_steering_group(world)
     assert "60 days at most" in await send_rejected(
@@ -380,6 +384,7 @@ async def test_no_channel_is_removed_during_a_vote(world: World) -> None:
     assert "Wait until that is over." in await send_rejected(ana, "/group home remove")
 
 
+@pytest.mark.slow
 async def test_nominations_for_an_elected_office_last_at_least_a_week(world: World) -> None:
     ana, *_ = await create_group_with_elected(world, "facilitator")
     await world.advance_to(datetime(2028, 11, 1, tzinfo=UTC))

@@ -114,6 +114,7 @@ async def create_group_of_five(world: World) -> list[Actor]:
     return world.get_actors("ana", "ben", "cho", "dan", "fay")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("preset", PRESETS)
 async def test_all_views_show_the_same_outcome(world: World, preset: str) -> None:
     ana, ben, cho, dan, fay = await create_group_of_five(world)

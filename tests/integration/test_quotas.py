@@ -42,6 +42,7 @@ async def open_polls(actor: Actor, count: int) -> str:
     return (await actor.send(last)).text
 
 
+@pytest.mark.slow
 async def test_open_polls_per_member_are_limited(world: World) -> None:
     ana, ben, hal = await create_group_with_newcomer(world)
     assert "You have 3 open polls. Wait until one closes, or ask a facilitator." in await open_polls(ben, 4)
@@ -71,6 +72,7 @@ async def test_exceeded_poll_quota_is_reported_before_the_form_opens(world: Worl
     assert "You have 1 open poll." in (await hal.send("/poll")).text
 
 
+@pytest.mark.slow
 async def test_group_is_limited_to_a_hundred_open_polls(world: World) -> None:
     ana, _, _ = await create_group_with_newcomer(world)
     assert "100 polls are open in Tea. Wait until one closes." in await open_polls(ana, 101)
@@ -86,6 +88,7 @@ async def test_action_items_assigned_to_others_are_limited_per_day(world: World)
         assert (await actor.send('/action "Brew" friday')).ok, "their own"
 
 
+@pytest.mark.slow
 async def test_comments_per_day_are_limited(world: World) -> None:
     """Non-members have the same quota as new members."""
     ana, ben, hal = await create_group_with_newcomer(world)

@@ -427,6 +427,7 @@ def message_rates() -> Iterator[list[float]]:
         assert mean(rates) <= MAX_MESSAGES_PER_WEEK
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "seed",
     [pytest.param(seed, marks=[pytest.mark.slow] * (seed >= QUICK_HISTORIES)) for seed in range(HISTORIES)],

@@ -32,6 +32,7 @@ pytestmark = [pytest.mark.usefixtures("tmp_path"), pytest.mark.sqlite]
 """Each test needs its own database file, because it replaces that file."""
 
 
+@pytest.mark.slow
 async def test_poll_that_closed_after_the_backup_is_voted_on_again(world: World) -> None:
     ana, ben, cleo = await create_group_with(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=CIVIL)
     await ana.send('/poll "Green tea?" closes:"in 2 days"')
@@ -63,6 +64,7 @@ async def test_poll_that_closed_after_the_backup_is_voted_on_again(world: World)
     assert "Passed, after a new vote: Green tea?" in result.get_post()
 
 
+@pytest.mark.slow
 async def test_restore_reverts_offices_and_memberships(world: World) -> None:
     ana, ben, *others = await create_steering_group(world)
     backup = create_backup(world)
@@ -77,6 +79,7 @@ async def test_restore_reverts_offices_and_memberships(world: World) -> None:
     await send_ok(ben, "/member replace @ana")
 
 
+@pytest.mark.slow
 async def test_restore_discards_votes_in_open_polls(world: World) -> None:
     ana, ben, cleo, dan, eve = await create_group_with(
         world, **dict.fromkeys(("ana", "ben", "cleo", "dan", "eve"), CIVIL)
@@ -150,6 +153,7 @@ async def test_sqlite_backup_is_rejected_until_restore_is_run(world: World) -> N
         await restore_backup(world.url, None, world.simulation.clock)
 
 
+@pytest.mark.slow
 async def test_postgresql_dump_is_rejected_until_restore_is_run(databases: DatabasePool) -> None:
     """A dump is not marked as a backup, but the sidecar file refers to an audit entry that the dump lacks."""
     url = databases.create_database()

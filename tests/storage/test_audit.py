@@ -75,6 +75,7 @@ async def test_entry_is_canonical_and_contains_no_personal_data(audited_world: W
     assert salt not in entry.body
 
 
+@pytest.mark.slow
 @pytest.mark.logs_errors("fault")
 async def test_chain_stays_valid_under_concurrent_commands(audited_world: World) -> None:
     ana, ben = await create_sample_group(audited_world)

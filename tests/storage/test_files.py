@@ -43,6 +43,7 @@ def read_database_files(url: str) -> bytes:
     return b"".join(file.read_bytes() for file in files)
 
 
+@pytest.mark.slow
 async def test_closed_secret_poll_cannot_be_linked_to_voters_from_the_files(world: World) -> None:
     """The attacker has every file and knows the membership ids of the twelve voters.
 

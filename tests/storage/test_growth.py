@@ -29,6 +29,7 @@ async def test_cost_does_not_grow_with_five_years_of_history(tmp_path: Path) -> 
     }
 
 
+@pytest.mark.slow
 async def test_a_long_outbox_costs_no_more_steps_than_a_short_one(tmp_path: Path) -> None:
     steps = []
     for pending in (100, 3000):

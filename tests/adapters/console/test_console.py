@@ -288,6 +288,7 @@ async def test_short_id_shortcuts_and_undo(console: ConsoleDriver) -> None:
 # Piped input
 
 
+@pytest.mark.slow
 def test_piped_input_produces_plain_output(tmp_path: Path) -> None:
     script = (
         "/group create Tea\r\nben: /member join government\n/member import\n"
@@ -306,6 +307,7 @@ def test_piped_input_produces_plain_output(tmp_path: Path) -> None:
     assert "Three things to try:" not in second_run.stdout
 
 
+@pytest.mark.slow
 def test_simulated_time_persists_across_runs(tmp_path: Path) -> None:
     first = run_convenor(
         "console", "--as", "ana", folder=tmp_path, input_text="/time +400d\n/group create Tea\n/time +0s\n"
@@ -370,6 +372,7 @@ def pty_console(tmp_path: Path) -> Iterator[PtyDriver]:
     os.close(master_fd)
 
 
+@pytest.mark.slow
 def test_completion_forms_resize_and_history_work_in_a_pty(pty_console: PtyDriver) -> None:
     pty_console.wait_for("ana #main>")
     pty_console.send_keys("/gro\t")
@@ -427,6 +430,7 @@ def test_ctrl_c_at_empty_prompt_exits(pty_console: PtyDriver) -> None:
     assert pty_console.process.wait_blocking(60) == 128 + signal.SIGINT
 
 
+@pytest.mark.slow
 def test_background_message_preserves_partial_input(pty_console: PtyDriver) -> None:
     pty_console.wait_for("ana #main>")
     pty_console.send_keys("/group create Tea\r/member join government\r")

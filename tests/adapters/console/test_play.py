@@ -170,6 +170,7 @@ def test_failed_step_reports_error_code_and_script_continues(tmp_path: Path) -> 
     assert after["ok"]
 
 
+@pytest.mark.slow
 def test_jobs_run_at_due_time_and_survive_restart(tmp_path: Path) -> None:
     script = (
         SETUP_SCRIPT + 'ana: /poll open "Green?" closes:"in 2 days"\nrestart\n+30d\nana: /record show P-1\n'
@@ -180,6 +181,7 @@ def test_jobs_run_at_due_time_and_survive_restart(tmp_path: Path) -> None:
     assert "Poll closed: Convenor, P-1, Thu 3 Dec, 09:00" in audit_log["text"]
 
 
+@pytest.mark.slow
 def test_unicode_round_trips_under_c_locale(tmp_path: Path) -> None:
     script = SETUP_SCRIPT + "李雷: /member join civil\nana: /poll open “绿茶还是红茶? שלום 🍵”\n"
     process = run_convenor("play", "--json", "-", folder=tmp_path, input_text=script, LANG="C", LC_ALL="C")
@@ -234,6 +236,7 @@ def test_explicit_database_is_kept_and_resumed(tmp_path: Path) -> None:
     assert "up to 2026-12-11 09:00 UTC" in process.stderr
 
 
+@pytest.mark.slow
 def test_script_runs_on_postgresql(postgres_url: str, tmp_path: Path) -> None:
     steps = run_play_script(
         SETUP_SCRIPT + "restart\nana: /record verify\n", tmp_path, "--database", postgres_url

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import pytest
+
 from tests.adapters.discord.harness import DiscordHarness
 from tests.adapters.discord.users import DiscordUser, get_buttons
 
 
+@pytest.mark.slow
 async def test_menu_command_asks_for_confirmation(ana: DiscordUser) -> None:
     shown = (await ana.run_command("manage")).data
     assert "1 member" in (await ana.select_options("People", on=shown)).text
@@ -15,6 +18,7 @@ async def test_menu_command_asks_for_confirmation(ana: DiscordUser) -> None:
     assert "**Tea is closed.**" in (await ana.click("Close group", asked.data)).text
 
 
+@pytest.mark.slow
 async def test_undo_works_as_button_and_command(ana: DiscordUser) -> None:
     await ana.run_command("action", text="Buy tea")
     done = await ana.run_command("action done", action="A-1")
@@ -23,6 +27,7 @@ async def test_undo_works_as_button_and_command(ana: DiscordUser) -> None:
     assert (await ana.run_command("undo")).text.startswith("**Undone:** Buy tea.")
 
 
+@pytest.mark.slow
 async def test_any_command_line_works_after_wg(discord_bot: DiscordHarness, ana: DiscordUser) -> None:
     assert "Posted:" in (await ana.run_command("wg", line='/poll "Tea?"')).text
     assert "You voted **yes**." in (await ana.run_command("wg", line="vote P-1 yes")).text

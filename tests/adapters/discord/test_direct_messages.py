@@ -5,6 +5,8 @@ from __future__ import annotations
 from datetime import timedelta
 from typing import Any
 
+import pytest
+
 from storage.account import delivery_log
 from storage.session import UnitOfWork
 from tests.adapters.discord import payloads
@@ -66,6 +68,7 @@ async def test_member_without_consent_is_mentioned_in_channel(discord_bot: Disco
     assert ben.user_id not in discord_bot.server.dm_channels
 
 
+@pytest.mark.slow
 async def test_member_with_consent_gets_direct_message(discord_bot: DiscordHarness) -> None:
     ben, asked = await set_up_consent_prompt(discord_bot)
     assert "once a day, 9:00." in (await ben.click("Yes, message me", asked)).text
@@ -85,6 +88,7 @@ async def test_member_with_consent_gets_direct_message(discord_bot: DiscordHarne
     assert len(opened) == 1, "the DM channel id is stored"
 
 
+@pytest.mark.slow
 async def test_member_with_closed_dms_is_mentioned_in_channel(discord_bot: DiscordHarness) -> None:
     ben, asked = await set_up_consent_prompt(discord_bot)
     await ben.click("Yes, message me", asked)
@@ -98,6 +102,7 @@ async def test_member_with_closed_dms_is_mentioned_in_channel(discord_bot: Disco
     await discord_bot.server.wait_until(lambda: has_message(discord_bot, payloads.CHANNEL_ID, PENDING_NOTICE))
 
 
+@pytest.mark.slow
 async def test_no_mutual_guild_error_does_not_affect_membership(discord_bot: DiscordHarness) -> None:
     """The bot, rather than the member, may have been removed from the guild."""
     ben, asked = await set_up_consent_prompt(discord_bot)

@@ -5,6 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
+import pytest
+
 from tests.adapters.discord.harness import DiscordHarness
 from tests.adapters.discord.users import BotResponse, DiscordUser, get_text
 
@@ -27,6 +29,7 @@ class CountingUser(DiscordUser):
         return response
 
 
+@pytest.mark.slow
 async def test_first_vote_takes_four_clicks(discord_bot: DiscordHarness) -> None:
     ana = CountingUser(discord_bot.server, "ana", "700000000000000001", administrator=True)
     ben = CountingUser(discord_bot.server, "ben", "700000000000000002")

@@ -93,6 +93,7 @@ async def test_group_creation_warns_only_in_forum_channel(
     assert ("takes no messages of its own" in response.text) is is_forum
 
 
+@pytest.mark.slow
 async def test_missing_permissions_are_reported_on_group_creation(discord_bot: DiscordHarness) -> None:
     for number, (granted, missing) in enumerate(
         (("8", ""), ("3072", ""), ("2048", "View Channel."), ("0", "View Channel, Send Messages.")), 71
@@ -214,6 +215,7 @@ MALFORMED_COMPONENTS: tuple[Any, ...] = (
 )
 
 
+@pytest.mark.slow
 async def test_malformed_modal_submission_gets_ephemeral_response(
     discord_bot: DiscordHarness, ana: DiscordUser, caplog: pytest.LogCaptureFixture
 ) -> None:

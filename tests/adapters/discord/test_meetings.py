@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from datetime import timedelta
 
+import pytest
+
 from tests.adapters.discord.harness import DiscordHarness
 from tests.adapters.discord.users import DiscordUser, get_select
 
 UPDATE_MESSAGE_CALLBACK = 7
 
 
+@pytest.mark.slow
 async def test_meeting_is_chaired_from_one_ephemeral_message(
     discord_bot: DiscordHarness, ana: DiscordUser
 ) -> None:

@@ -151,6 +151,7 @@ async def test_poll_question_is_posted_with_resolved_names(discord_bot: DiscordH
     assert not any(body["allowed_mentions"]["users"] for body in posted)
 
 
+@pytest.mark.slow
 async def test_command_line_pasted_into_one_option_is_split(discord_bot: DiscordHarness) -> None:
     ana = discord_bot.add_user("ana", administrator=True)
     await ana.run_command("group create", name="Tea")

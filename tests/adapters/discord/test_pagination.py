@@ -20,6 +20,7 @@ from tests.adapters.discord.users import DiscordUser, get_buttons, get_text
 NEXT_PAGE_LABEL = "Show more (2 of 2)"
 
 
+@pytest.mark.slow
 async def test_pagination_works_after_restart_and_only_for_its_user(
     discord_bot: DiscordHarness, ana: DiscordUser
 ) -> None:
@@ -52,6 +53,7 @@ async def test_pagination_works_after_restart_and_only_for_its_user(
     assert "too old, or somebody else's" in added.text, "pagination cannot run another kind of draft"
 
 
+@pytest.mark.slow
 async def test_data_export_is_sent_as_attachment(discord_bot: DiscordHarness, ana: DiscordUser) -> None:
     await ana.run_command("group create", name="Tea")
     for number in range(15):

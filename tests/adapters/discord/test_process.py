@@ -143,6 +143,7 @@ async def test_poll_survives_kill(tmp_path: Path) -> None:
         assert await bot_process.stop() in (0, -15, 143)
 
 
+@pytest.mark.slow
 async def test_rotation_and_action_items_survive_kill(tmp_path: Path) -> None:
     async with open_bot_process(tmp_path) as bot_process:
         discord = bot_process.server
@@ -198,6 +199,7 @@ async def fetch_text(url: str) -> str:
         return ""
 
 
+@pytest.mark.slow
 async def test_http_mode_verifies_and_handles_interactions(tmp_path: Path) -> None:
     key = Ed25519PrivateKey.generate()
     public = key.public_key().public_bytes(Encoding.Raw, PublicFormat.Raw).hex()

@@ -60,6 +60,7 @@ async def create_two_groups(discord_bot: DiscordHarness) -> tuple[DiscordUser, D
     return ana, ben
 
 
+@pytest.mark.slow
 async def test_rate_limited_channel_does_not_delay_others(discord_bot: DiscordHarness) -> None:
     ana, ben = await create_two_groups(discord_bot)
     discord_bot.server.faults.append(

@@ -26,6 +26,7 @@ async def test_non_member_is_found_by_name(discord_bot: DiscordHarness, ana: Dis
     assert "I know nobody called “kofi” here." in (await ana.run_command("wg", line="member add kofi")).text
 
 
+@pytest.mark.slow
 async def test_mentions_are_resolved_to_names(discord_bot: DiscordHarness) -> None:
     ana, ben = discord_bot.add_user("ana", administrator=True), discord_bot.add_user("ben")
     await ana.run_command("group create", name="Tea")
@@ -119,6 +120,7 @@ async def test_field_cleared_in_modal_is_removed(discord_bot: DiscordHarness, an
     assert "Ana, no date." in (await ana.submit_modal(form, due="")).text
 
 
+@pytest.mark.slow
 async def test_modal_can_be_submitted_after_restart(discord_bot: DiscordHarness, ana: DiscordUser) -> None:
     form = await ana.run_command("poll")
     await discord_bot.stop()
@@ -132,6 +134,7 @@ async def test_modal_can_be_submitted_after_restart(discord_bot: DiscordHarness,
     assert forged.text
 
 
+@pytest.mark.slow
 async def test_redelivered_click_votes_once(discord_bot: DiscordHarness, ana: DiscordUser) -> None:
     await ana.run_command("poll", question="Shall we meet?")
     card = await discord_bot.wait_for_message("P-1")
@@ -184,6 +187,7 @@ async def test_rejected_response_is_replaced_by_error_notice(
     assert f"Discord refuses an answer: Invalid Form Body, reference {response.text[-6:]}" in caplog.text
 
 
+@pytest.mark.slow
 @with_threads
 async def test_response_in_progress_is_finished_on_shutdown(
     discord_bot: DiscordHarness, ana: DiscordUser
@@ -218,6 +222,7 @@ async def test_response_is_retried_after_connection_error(discord_bot: DiscordHa
     assert "answer lost" not in caplog.text
 
 
+@pytest.mark.slow
 @with_threads
 async def test_response_is_deferred_while_database_is_locked(discord_bot: DiscordHarness) -> None:
     """The timing of the deferral is tested in test_simcord.py."""

@@ -18,6 +18,7 @@ from tests.adapters.discord.users import BotResponse, DiscordUser, get_buttons, 
 MESSAGES_PATH = f"/channels/{payloads.CHANNEL_ID}/messages"
 
 
+@pytest.mark.slow
 async def test_group_can_be_created_joined_and_polled(discord_bot: DiscordHarness) -> None:
     ana, ben, cleo = (
         discord_bot.add_user("ana", administrator=True),
@@ -171,6 +172,7 @@ async def test_inaccessible_channel_is_reported_to_coordinator(
     await discord_bot.wait_for_message("Shall we meet?")
 
 
+@pytest.mark.slow
 async def test_message_blocked_by_automod_is_reported(discord_bot: DiscordHarness, ana: DiscordUser) -> None:
     blocked = {"message": "Message was blocked by automatic moderation", "code": 200000}
     discord_bot.server.faults += [
@@ -187,6 +189,7 @@ async def test_message_blocked_by_automod_is_reported(discord_bot: DiscordHarnes
     await discord_bot.wait_for_message("Shall we meet?")
 
 
+@pytest.mark.slow
 async def test_objection_is_saved_when_card_edit_fails(discord_bot: DiscordHarness, ana: DiscordUser) -> None:
     await ana.run_command("poll", question="Shall we meet?")
     assert "Comment posted: “Fine”" in (await ana.run_command("wg", line='comment P-1 "Fine"')).text
@@ -198,6 +201,7 @@ async def test_objection_is_saved_when_card_edit_fails(discord_bot: DiscordHarne
     assert f"I may not write in <#{payloads.CHANNEL_ID}>." in told
 
 
+@pytest.mark.slow
 async def test_post_again_reports_edit_that_is_blocked_again(
     discord_bot: DiscordHarness, ana: DiscordUser
 ) -> None:
@@ -212,6 +216,7 @@ async def test_post_again_reports_edit_that_is_blocked_again(
     assert reason in (await ana.click("Post again", told.data)).text
 
 
+@pytest.mark.slow
 async def test_deleted_card_is_reposted_on_request(discord_bot: DiscordHarness, ana: DiscordUser) -> None:
     await ana.run_command("poll", question="Shall we meet?")
     card = await discord_bot.wait_for_message("Shall we meet?")
@@ -230,6 +235,7 @@ FORUM, POST = "400000000000000050", "400000000000000051"
 STATUS_TAGS = ("Open", "Passed", "Not passed")
 
 
+@pytest.mark.slow
 async def test_forum_polls_get_posts_with_status_tags(discord_bot: DiscordHarness) -> None:
     """A poll opened in a post stays there. A poll opened elsewhere creates a new post."""
     discord, tags = (
@@ -290,6 +296,7 @@ async def test_forum_polls_get_posts_with_status_tags(discord_bot: DiscordHarnes
     assert discord.messages[post_id]["channel_id"] == post_id
 
 
+@pytest.mark.slow
 async def test_poll_and_result_stay_in_thread_unless_it_is_deleted(
     discord_bot: DiscordHarness, ana: DiscordUser
 ) -> None:
@@ -320,6 +327,7 @@ async def test_poll_and_result_stay_in_thread_unless_it_is_deleted(
     await discord_bot.wait_for_message("P-4")
 
 
+@pytest.mark.slow
 async def test_score_poll_has_paginated_modal_with_select_per_item(
     discord_bot: DiscordHarness, ana: DiscordUser
 ) -> None:

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
+
 from adapters.discord.interaction import VIEW_CHANNEL_PERMISSION
 from tests.adapters.discord import fake_permissions, payloads
 from tests.adapters.discord.harness import DiscordHarness
@@ -34,6 +36,7 @@ def get_only_event(discord_bot: DiscordHarness) -> dict[str, Any]:
     return scheduled
 
 
+@pytest.mark.slow
 async def test_event_is_updated_and_deleted_with_its_meeting(discord_bot: DiscordHarness) -> None:
     discord_bot.server.bot_permissions |= fake_permissions.CREATE_EVENTS
     ana = await schedule_meeting(discord_bot)

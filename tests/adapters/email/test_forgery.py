@@ -119,6 +119,7 @@ async def test_forged_vote_does_not_reveal_who_has_voted(office: MailServer) -> 
     assert UNCONFIRMED_KAJA not in (await ana.send("/inbox")).text
 
 
+@pytest.mark.slow
 async def test_forged_comments_block_nothing_and_set_no_names(office: MailServer) -> None:
     site, mailing_list, ana = (
         office.site,
@@ -177,6 +178,7 @@ def forge_click(page: WebPage, path: str) -> dict[str, str]:
     return {"once": match[1], "press": encode_payload(path, (("group", "1"), ("sure", "yes")))}
 
 
+@pytest.mark.slow
 async def test_used_link_gives_access_only_to_its_poll(site: Site) -> None:
     ana = await create_inviting_group(site)
     link = get_email_link((await send_invitations(site, ana))[1][KAJA])

@@ -136,6 +136,7 @@ async def test_bulk_invitations_pause_until_three_accept_and_when_many_bounce(si
     assert "Many addresses are refused." in (await ana.send("/inbox")).text
 
 
+@pytest.mark.slow
 async def test_rejected_address_can_be_corrected(site: Site) -> None:
     ana = await create_inviting_group(site)
     site.mail_server.rejected_addresses.add(KAJA)
@@ -196,6 +197,7 @@ async def test_inviter_gains_no_access_to_invitees_other_groups(site: Site) -> N
     assert "eve invites you to Other. You are Somebody." in page.visible_text
 
 
+@pytest.mark.slow
 async def test_invitees_count_towards_the_quorum(site: Site) -> None:
     """Invitees count even while their invitation is held back."""
     ana = await create_inviting_group(site)
@@ -284,6 +286,7 @@ async def test_coordinator_is_warned_of_possible_duplicate_applicants(site: Site
     assert "On your list: Hla, facilitator, government, with another address." in applications
 
 
+@pytest.mark.slow
 async def test_open_server_limits_new_addresses_per_day(
     pooled_database_url: str,
 ) -> None:

@@ -129,6 +129,7 @@ async def test_responses_are_queued_during_smtp_outage(office: MailServer) -> No
     ]
 
 
+@pytest.mark.slow
 async def test_two_instances_respond_only_once(postgres_url: str) -> None:
     async with (
         open_mail_server(postgres_url) as office,
@@ -148,6 +149,7 @@ async def test_two_instances_respond_only_once(postgres_url: str) -> None:
         assert len(answered) == len(set(answered)) == MAX_DAILY_RESPONSES_PER_PERSON
 
 
+@pytest.mark.slow
 async def test_reply_counts_only_if_email_had_full_text_of_one_poll(
     office: MailServer,
 ) -> None:
@@ -183,6 +185,7 @@ async def test_reply_counts_only_if_email_had_full_text_of_one_poll(
     assert "Votes so far: 0 of 3" in await show_poll(ana, "P-4")
 
 
+@pytest.mark.slow
 async def test_ambiguous_automatic_or_unverified_reply_is_not_counted(office: MailServer) -> None:
     """Violate each condition in the table of the operator's guide, then vote on the page."""
     ana, invitation = await invite_kaja(office.site)
@@ -241,6 +244,7 @@ async def test_free_text_reply_can_be_posted_as_an_objection(office: MailServer)
     assert "Kaja Petersen objects to" in (await ana.send_dm("/me")).text
 
 
+@pytest.mark.slow
 async def test_reply_to_edited_multiple_secret_or_closed_polls_is_not_counted(office: MailServer) -> None:
     ana, invitation = await invite_kaja(office.site)
     assert (await ana.send('/poll amend P-1 text:"With the names of all members."')).ok

@@ -99,6 +99,7 @@ async def test_email_only_group_gets_timely_updates_for_two_weeks(site: Site) ->
     assert GROUP in (await stranger.get(titles[f"Open {GROUP}:"])).visible_text
 
 
+@pytest.mark.slow
 async def test_public_result_email_is_safe_to_forward(site: Site) -> None:
     amina = await create_group_with_web_member(site)
     ana = site.world.get_actor("ana")
@@ -132,6 +133,7 @@ async def test_public_result_email_is_safe_to_forward(site: Site) -> None:
     assert not site.mail_server.take_emails()
 
 
+@pytest.mark.slow
 async def test_results_of_two_groups_are_combined_in_one_email(site: Site) -> None:
     await create_group_with_web_member(site)
     ana, ben = site.world.get_actors("ana", "ben")
@@ -191,6 +193,7 @@ async def test_minutes_are_not_sent_when_adjournment_is_undone(site: Site) -> No
     ]
 
 
+@pytest.mark.slow
 async def test_forwardable_result_reveals_no_individual_vote(site: Site, browser: Browser) -> None:
     amina = await create_group_with_web_member(site)
     ana, ben = site.world.get_actors("ana", "ben")

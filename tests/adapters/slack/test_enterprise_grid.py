@@ -133,6 +133,7 @@ def add_grid_user(slack: FakeSlack, bot: BotProcess, name: str) -> GridUser:
     return GridUser(slack, deliver, user.id, name)
 
 
+@pytest.mark.slow
 async def test_org_wide_installation_covers_all_workspaces(
     slack: FakeSlack, bot: BotProcess, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -215,6 +216,7 @@ async def test_external_user_joins_and_votes(
     await slack.wait_until(lambda: "1 of 2" in poll_card.block_text, f"one vote: {poll_card.block_text}")
 
 
+@pytest.mark.slow
 async def test_tokens_are_refreshed_before_they_expire(
     slack: FakeSlack, bot: BotProcess, monkeypatch: pytest.MonkeyPatch
 ) -> None:

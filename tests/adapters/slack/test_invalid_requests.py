@@ -145,6 +145,7 @@ async def test_unknown_payloads_are_acknowledged_and_ignored(slack: FakeSlack, b
     assert PRIVATE_TEXT not in bot.read_log()
 
 
+@pytest.mark.slow
 async def test_invalid_button_value_gets_a_private_error(slack: FakeSlack, bot: BotProcess) -> None:
     await bot.start()
     await bot.wait_until_connected()
@@ -176,6 +177,7 @@ async def test_invalid_button_value_gets_a_private_error(slack: FakeSlack, bot: 
     assert "0 of 2 voted" in poll_card.block_text
 
 
+@pytest.mark.slow
 async def test_redelivered_request_runs_once(slack: FakeSlack, bot: BotProcess) -> None:
     await bot.start()
     await bot.wait_until_connected()
@@ -269,6 +271,7 @@ async def test_rotating_bot_token_is_rejected(bot: BotProcess) -> None:
     assert "token rotation is on" in bot.read_log()
 
 
+@pytest.mark.slow
 async def test_check_command_reports_token_problems(slack: FakeSlack, tmp_path: Path) -> None:
     env = {
         "SLACK_BOT_TOKEN": BOT_TOKEN,

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 
+import pytest
+
 from bot.models.interactions import Form
 from tests.support.expected_views import assert_matches_view
 from tests.support.scenarios.invitations import KAJA, collect_emails, send_invitations
@@ -13,6 +15,7 @@ REASON = "It leaves out the islands"
 PEOPLE = ("ana", "ben", "chloe", "dev", "eun", "fan", "gita")
 
 
+@pytest.mark.slow
 async def test_anonymous_objector_is_never_named(site: Site) -> None:
     world = site.world
     ana, ben, chloe = world.get_actors("ana", "ben", "chloe")
@@ -50,6 +53,7 @@ async def test_anonymous_objector_is_never_named(site: Site) -> None:
     assert not [text for text in texts if re.search(r"\bben\b", text)], "nobody reads whose it is"
 
 
+@pytest.mark.slow
 async def test_anonymous_objection_does_not_mark_invitation_accepted(site: Site) -> None:
     ana, browser = site.world.get_actor("ana"), site.make_client()
     for line in (

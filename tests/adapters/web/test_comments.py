@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from tests.support.scenarios.web_members import create_web_group
 from tests.support.site import Site, WebPage, get_email_link, get_email_text
 
@@ -43,6 +45,7 @@ async def test_guest_comment_is_posted_after_email_confirmation(site: Site) -> N
     assert "Zoe" not in (await ana.send("/member list")).text
 
 
+@pytest.mark.slow
 async def test_confirmation_link_posts_automatically_only_in_authors_browser(site: Site) -> None:
     """At a conference, anyone shares the author's IP address and can enter their email address."""
     await create_web_group(site)
@@ -73,6 +76,7 @@ async def test_confirmation_link_posts_automatically_only_in_authors_browser(sit
         assert "What you wrote It is far too long." in text
 
 
+@pytest.mark.slow
 async def test_guest_is_emailed_the_response_and_can_resolve_it(site: Site) -> None:
     ana = site.world.get_actor("ana")
     await create_web_group(site)

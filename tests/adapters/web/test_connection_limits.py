@@ -42,6 +42,7 @@ async def test_idle_connections_time_out(server: HttpServer) -> None:
         writer.close()
 
 
+@pytest.mark.slow
 async def test_request_is_served_during_flood_of_idle_connections() -> None:
     server = HttpServer(
         "127.0.0.1", get_free_port(), request_timeout_seconds=600, max_connections=MAX_CONNECTIONS

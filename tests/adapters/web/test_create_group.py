@@ -90,6 +90,7 @@ async def smtp() -> AsyncIterator[tuple[FakeMailServer, int]]:
     server.close()
 
 
+@pytest.mark.slow
 async def test_new_installation_reaches_first_vote_without_commands(
     smtp: tuple[FakeMailServer, int], tmp_path: Path
 ) -> None:
@@ -128,6 +129,7 @@ async def test_new_installation_reaches_first_vote_without_commands(
             assert "You voted" not in (await ana.get(voted.url)).visible_text, "only the session that sent it"
 
 
+@pytest.mark.slow
 async def test_only_existing_members_can_create_groups(site: Site) -> None:
     filled = await site.make_client().get("/start?rules=consent&stakeholders=youth | media")
     assert 'value="youth | media"' in filled.text, (
@@ -180,6 +182,7 @@ async def test_only_existing_members_can_create_groups(site: Site) -> None:
     assert "Nobody has joined 3 of your groups yet." in (await kaja.get("/start")).visible_text
 
 
+@pytest.mark.slow
 async def test_group_creation_pages_are_accessible(pooled_database_url: str, browser: Browser) -> None:
     """Axe reports no violations, and nothing overflows a small phone screen."""
     async with (

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from tests.support.sample_member_lists import OPENSLIDES
 from tests.support.scenarios.invitations import HLA, KAJA, collect_emails, create_inviting_group
 from tests.support.scenarios.new_groups import activate_group
@@ -15,6 +17,7 @@ from tests.support.scenarios.offices import (
 from tests.support.site import Site, get_email_link, get_email_text
 
 
+@pytest.mark.slow
 async def test_imported_members_nominate_vote_and_get_the_result(site: Site) -> None:
     ana = await create_inviting_group(site)
     await ana.send("/group set public:yes address:harmattan")
@@ -82,6 +85,7 @@ async def test_delegated_link_is_denied_for_coordinators_and_elected_members(sit
         assert "The members elected Hla." in await send_rejected(ana, line)
 
 
+@pytest.mark.slow
 async def test_recently_removed_email_member_can_vote_in_recall(site: Site) -> None:
     ana = await create_inviting_group(site)
     await ana.send("/member add @ben")

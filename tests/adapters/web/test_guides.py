@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from urllib.parse import urldefrag, urljoin
 
+import pytest
+
 from adapters.common.links.signing import LinkClaims
 from adapters.web.routes.guides import DOCS_DIR
 from tests.support.browser import Browser, list_accessibility_violations, measure_overflow
@@ -12,6 +14,7 @@ from tests.support.scenarios.email_updates import EmailUpdatesGroup
 from tests.support.site import Site
 
 
+@pytest.mark.slow
 async def test_all_guides_are_reachable_and_links_resolve(site: Site) -> None:
     visitor = site.make_client()
     queue, pages = [(await visitor.click("Guides", await visitor.get("/"))).url], dict[str, str]()
@@ -39,6 +42,7 @@ async def test_all_guides_are_reachable_and_links_resolve(site: Site) -> None:
         assert (await visitor.get(invalid)).url == f"{site.database_url}/help/"
 
 
+@pytest.mark.slow
 async def test_guides_are_accessible_on_a_phone(site: Site, browser: Browser) -> None:
     async with browser.open_page(width=320) as page:
         for address in ("", "guides/server"):
@@ -47,6 +51,7 @@ async def test_guides_are_accessible_on_a_phone(site: Site, browser: Browser) ->
             assert await measure_overflow(page) <= 0
 
 
+@pytest.mark.slow
 async def test_every_browser_path_in_task_guide_works(site: Site) -> None:
     """Click the bold labels of each instruction in order."""
     await (six := EmailUpdatesGroup(site)).create()

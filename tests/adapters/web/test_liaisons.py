@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from email.message import EmailMessage
 
+import pytest
+
 from tests.support.scenarios.liaisons import (
     LIAISON_REQUEST_LINE,
     TEAM,
@@ -31,6 +33,7 @@ def extract_history(page: WebPage) -> str:
     return match[0]
 
 
+@pytest.mark.slow
 async def test_referred_request_has_same_history_in_all_three_groups(site: Site) -> None:
     world, kaja, anybody = site.world, site.make_client(), site.make_client()
     ana, _, dan, _ = await create_council_with_subgroup(world)

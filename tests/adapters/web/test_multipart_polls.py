@@ -7,6 +7,8 @@ import io
 import re
 from html import unescape
 
+import pytest
+
 from tests.support.scenarios.invitations import send_invitations
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, create_group_with
 from tests.support.site import Site, get_email_link
@@ -14,6 +16,7 @@ from tests.support.site import Site, get_email_link
 KAJA = "Kaja Petersen, kaja@example.org, civil society"
 
 
+@pytest.mark.slow
 async def test_seventy_items_are_scored_on_one_page(site: Site) -> None:
     ana, ben, cleo = await create_group_with(site.world, ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL)
     assert (await ana.send("/group set public:yes address:mag")).ok
@@ -60,6 +63,7 @@ async def test_seventy_items_are_scored_on_one_page(site: Site) -> None:
     assert "Chapter 50 All of it." in (await site.make_client().get("/mag/P-2")).visible_text
 
 
+@pytest.mark.slow
 async def test_csv_export_excludes_cancelled_items_and_counts_voters_once(site: Site) -> None:
     ana, ben, cleo = await create_group_with(site.world, ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL)
     assert (await ana.send("/group set public:yes address:mag")).ok

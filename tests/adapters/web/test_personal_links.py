@@ -25,6 +25,7 @@ from tests.support.site import Site, get_email_link, get_email_text, open_site
 _SUBMIT_BUTTON = re.compile(r'<button class="go">([^<]*)</button></p></form>')
 
 
+@pytest.mark.slow
 async def test_guest_joins_by_email_and_votes(site: Site) -> None:
     await create_web_group(site)
     result_page = await submit_join_form(site, site.make_client())
@@ -110,6 +111,7 @@ async def test_invalid_email_address_is_rejected(site: Site) -> None:
     assert not site.mail_server.take_emails()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("missing", ["CONVENOR_SECRET_KEY", "CONVENOR_SMTP_URL"])
 async def test_without_email_pages_offer_sign_in_by_code(missing: str, pooled_database_url: str) -> None:
     async with open_site(pooled_database_url, **{missing: ""}) as site:
@@ -138,6 +140,7 @@ async def test_data_export_includes_email_address(site: Site) -> None:
     assert f"Your e-mail address: {AMINA_EMAIL}" in copy.visible_text
 
 
+@pytest.mark.slow
 @pytest.mark.sqlite
 async def test_opening_a_link_changes_nothing(site: Site) -> None:
     """Email scanners open every link, sometimes repeatedly."""
@@ -167,6 +170,7 @@ def dump_database(site: Site) -> list[str]:
         return list(database.iterdump())
 
 
+@pytest.mark.slow
 async def test_duplicate_vote_is_idempotent_and_changed_vote_counts(site: Site) -> None:
     await create_group_with_web_member(site)
     phone = site.make_client()
@@ -278,6 +282,7 @@ async def test_coordinator_creates_link_and_code_for_member_without_account(site
     assert "gets a link there" in refused.text, "nobody acts for those who can do it themselves"
 
 
+@pytest.mark.slow
 async def test_missing_reason_redisplays_the_form(site: Site) -> None:
     await create_group_with_web_member(site)
     phone = site.make_client()
@@ -319,6 +324,7 @@ async def test_web_replies_never_ask_to_type_a_command(site: Site) -> None:
     assert "You have no reminders" in (await ana.click("My reminders", refused)).visible_text
 
 
+@pytest.mark.slow
 async def test_overlong_text_is_rejected_with_an_error(site: Site) -> None:
     """The form keeps the text, unless it exceeds the request size limit."""
     await create_group_with_web_member(site)
@@ -333,6 +339,7 @@ async def test_overlong_text_is_rejected_with_an_error(site: Site) -> None:
     assert (huge.status, "Your text is too long" in huge.visible_text) == (413, True)
 
 
+@pytest.mark.slow
 async def test_vote_from_stale_page_is_rejected_after_edit(site: Site) -> None:
     await create_group_with_web_member(site)
     phone = site.make_client()
@@ -373,6 +380,7 @@ async def test_removed_members_session_has_no_group_access(site: Site) -> None:
     assert refused.status == 404, "for them there is no such group any more"
 
 
+@pytest.mark.slow
 async def test_bouncing_address_is_reported_to_coordinator(site: Site) -> None:
     await create_group_with_web_member(site)
     await open_emailed_poll(site)
@@ -383,6 +391,7 @@ async def test_bouncing_address_is_reported_to_coordinator(site: Site) -> None:
     assert "Email to Amina Diallo does not arrive. Only they can change" in (await ana.send_dm("/me")).text
 
 
+@pytest.mark.slow
 async def test_reply_to_is_the_coordinators_address(site: Site) -> None:
     """The coordinator uses chat, and has added an email address in the browser."""
     await create_group_with_web_member(site)
@@ -401,6 +410,7 @@ async def test_reply_to_is_the_coordinators_address(site: Site) -> None:
     assert "You can answer this e-mail: ana reads it." in get_email_text(email)
 
 
+@pytest.mark.slow
 async def test_one_click_unsubscribe_stops_emails(site: Site) -> None:
     await create_group_with_web_member(site)
     ana = site.world.get_actor("ana")
@@ -434,6 +444,7 @@ async def test_signing_out_revokes_the_opened_link(label: str, site: Site) -> No
     assert "This link has ended" in (await phone.get(link)).visible_text
 
 
+@pytest.mark.slow
 async def test_signing_out_ends_only_this_session_and_its_links(site: Site) -> None:
     """This includes links that were only viewed in the session, and any copy of its cookie."""
     await create_web_group(site)
@@ -458,6 +469,7 @@ async def test_signing_out_ends_only_this_session_and_its_links(site: Site) -> N
     assert (await site.make_client().get(links[2])).status == 403
 
 
+@pytest.mark.slow
 async def test_remember_me_keeps_session_for_30_days(site: Site) -> None:
     phone = await create_group_with_web_member(site)
     inbox = await phone.get("/inbox")
@@ -472,6 +484,7 @@ async def test_remember_me_keeps_session_for_30_days(site: Site) -> None:
     assert (await phone.get("/inbox")).status == 403
 
 
+@pytest.mark.slow
 async def test_link_expires_a_week_after_poll_closes(site: Site) -> None:
     await create_group_with_web_member(site)
     assert (
@@ -504,6 +517,7 @@ async def test_first_vote_transfers_under_15_kb(site: Site) -> None:
     assert sum(int(response.headers["Content-Length"]) for response in (page, sheet, voted)) < 15_000
 
 
+@pytest.mark.slow
 async def test_at_most_one_email_a_day_with_digest_on_monday(site: Site) -> None:
     await create_group_with_web_member(site)
     ana = site.world.get_actor("ana")
@@ -517,6 +531,7 @@ async def test_at_most_one_email_a_day_with_digest_on_monday(site: Site) -> None
     assert weekly == [day == "Mon" for day in days]
 
 
+@pytest.mark.slow
 async def test_expired_link_shows_the_poll_result(site: Site) -> None:
     await create_group_with_web_member(site)
     link = await open_emailed_poll(site)

@@ -6,6 +6,7 @@ import asyncio
 from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager, suppress
 
+import pytest
 from aiohttp import web
 from playwright.async_api import Error, Page
 
@@ -21,6 +22,7 @@ from tests.support.scenarios.web_members import (
 from tests.support.site import Site, get_email_link, get_email_text
 
 
+@pytest.mark.slow
 async def test_concurrent_votes_count_and_history_is_private_after_sign_out(
     site: Site, browser: Browser
 ) -> None:
@@ -68,6 +70,7 @@ async def _click(page: Page, label: str) -> None:
         await page.get_by_role("button", name=label).first.click()
 
 
+@pytest.mark.slow
 async def test_cross_site_form_cannot_vote(site: Site, browser: Browser) -> None:
     await create_group_with_web_member(site)
     link = await open_emailed_poll(site)
@@ -117,6 +120,7 @@ async def _serve_external_site(text: str) -> AsyncIterator[tuple[str, list[Mappi
     await runner.cleanup()
 
 
+@pytest.mark.slow
 async def test_personal_pages_are_accessible(site: Site, browser: Browser) -> None:
     """Axe reports no violations, and nothing overflows a small phone screen."""
     await create_group_with_web_member(site)

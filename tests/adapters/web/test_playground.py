@@ -39,12 +39,14 @@ async def playground(tmp_path: Path) -> AsyncIterator[str]:
         await running
 
 
+@pytest.mark.slow
 def test_startup_prints_progress_before_the_url(tmp_path: Path) -> None:
     with start_piped_program("run", folder=tmp_path, CONVENOR_WEB_PORT=str(get_free_port())) as running:
         assert running.stdout.readline() == "Preparing a group to play with…\n"
         assert "you can try it here: http://127.0.0.1:" in running.stdout.readline()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("language", SCENARIO_FILES_BY_LANGUAGE)
 async def test_every_story_step_succeeds(language: str, tmp_path: Path) -> None:
     story = parse_scenario(SCENARIO_FILES_BY_LANGUAGE[language].read_text("utf-8"))
@@ -75,6 +77,7 @@ async def focus_command_line(page: Page) -> None:
     await page.keyboard.press("Enter")
 
 
+@pytest.mark.slow
 async def test_tour_works_with_keyboard_only(playground: str, browser: Browser) -> None:
     async with browser.open_page() as page:
         await page.goto(playground)
@@ -120,6 +123,7 @@ async def test_tour_works_with_keyboard_only(playground: str, browser: Browser) 
         await expect(ticked).to_have_count(4)
 
 
+@pytest.mark.slow
 async def test_tour_on_a_phone_ends_at_server_guide(playground: str, browser: Browser) -> None:
     async with browser.open_page(width=375) as page:
         await page.set_viewport_size({"width": 375, "height": 667})
@@ -164,6 +168,7 @@ async def test_tour_on_a_phone_ends_at_server_guide(playground: str, browser: Br
         await expect(page.get_by_role("heading", name="Send a test e-mail")).to_be_visible()
 
 
+@pytest.mark.slow
 async def test_tour_skips_steps_for_closed_polls(playground: str) -> None:
     async with ClientSession() as http:
         for form_data in (
@@ -177,6 +182,7 @@ async def test_tour_skips_steps_for_closed_polls(playground: str) -> None:
         assert '<li class="ok">Vote on P-2' in page
 
 
+@pytest.mark.slow
 async def test_playground_works_without_javascript(playground: str, browser: Browser) -> None:
     async with browser.open_page(width=320, scripts=False) as page:
         await page.goto(playground)
@@ -191,6 +197,7 @@ async def test_playground_works_without_javascript(playground: str, browser: Bro
         await expect(page.locator("article", has_text="P-3").last).to_contain_text("2 of 4 voted")
 
 
+@pytest.mark.slow
 async def test_playground_is_accessible(playground: str, browser: Browser) -> None:
     for width, dark in ((320, False), (1280, True)):
         async with browser.open_page(width=width, dark=dark) as page:
@@ -201,6 +208,7 @@ async def test_playground_is_accessible(playground: str, browser: Browser) -> No
             assert await measure_overflow(page) <= 0
 
 
+@pytest.mark.slow
 async def test_foreign_requests_are_rejected_and_public_pages_are_served(playground: str) -> None:
     foreign_host, cross_site = {"Host": "evil.example"}, {"Sec-Fetch-Site": "cross-site"}
     async with ClientSession() as http:
@@ -215,6 +223,7 @@ async def test_foreign_requests_are_rejected_and_public_pages_are_served(playgro
         assert len(await (await http.get(f"{playground}/play.js")).read()) < 15_000
 
 
+@pytest.mark.slow
 async def test_language_follows_first_browser(playground: str) -> None:
     async with ClientSession(headers={"Accept-Language": "fr-CA,fr;q=0.9"}) as http:
         page = await (await http.get(playground)).text()
@@ -224,6 +233,7 @@ async def test_language_follows_first_browser(playground: str) -> None:
         assert "Vous avez voté" in await reply.text()
 
 
+@pytest.mark.slow
 async def test_form_shows_validation_error(playground: str) -> None:
     form = {"who": "Amina", "path": "poll open", "f-question": "Tea?", "f-method": "usual"}
     async with ClientSession() as http:
@@ -231,6 +241,7 @@ async def test_form_shows_validation_error(playground: str) -> None:
         assert "has passed. Choose a later time." in await page.text()
 
 
+@pytest.mark.slow
 async def test_changes_appear_in_other_browser_windows(playground: str, browser: Browser) -> None:
     async with browser.open_page() as first, browser.open_page() as second:
         await first.goto(playground)

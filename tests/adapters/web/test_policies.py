@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 
+import pytest
+
 from tests.support.api_client import ApiClient
 from tests.support.scenarios.invitations import KAJA, create_inviting_group, send_invitations
 from tests.support.site import Site, get_email_link, get_email_text
@@ -11,6 +13,7 @@ from tests.support.site import Site, get_email_link, get_email_text
 TERMS, QUESTION = "https://example.org/terms", "Who is <b>affected</b>?"
 
 
+@pytest.mark.slow
 async def test_terms_questions_glossary_and_tokens_work_on_the_web(site: Site) -> None:
     ana = await create_inviting_group(site, "")
     await ana.send("/group set public:yes")

@@ -19,6 +19,7 @@ BYPASS_CACHE = {"Accept-Language": "en"}
 """Pages are cached briefly for each requested language, so this header gets a fresh copy."""
 
 
+@pytest.mark.slow
 async def test_guest_comments_are_escaped_rate_limited_and_purged(
     pooled_database_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -13,6 +13,7 @@ from tests.support.webhook_receiver import WebhookReceiver, adopt_proposal
 pytestmark = pytest.mark.postgres
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("departure", ["leaves", "is removed", "is erased", "leaves the chat"])
 async def test_recipients_are_paused_until_a_coordinator_resumes_them(
     allowing: Site, receiver: WebhookReceiver, departure: str

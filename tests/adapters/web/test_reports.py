@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import re
 
+import pytest
+
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, create_group_with
 from tests.support.scenarios.steps import send_lines
 from tests.support.scenarios.web_members import create_group_with_web_member, create_web_group, join_by_email
 from tests.support.site import Site, get_email_link, get_email_text
 
 
+@pytest.mark.slow
 async def test_public_reports_omit_private_period_and_individual_votes(site: Site) -> None:
     world = site.world
     ana, *_ = everybody = await create_group_with(
@@ -51,6 +54,7 @@ async def test_public_reports_omit_private_period_and_individual_votes(site: Sit
     assert "board@" not in (await visitor.get("/tea/record.json")).text
 
 
+@pytest.mark.slow
 async def test_disposition_of_comments_is_published(site: Site) -> None:
     world = site.world
     ana, ben, cleo, dan = await create_group_with(
@@ -86,6 +90,7 @@ async def test_disposition_of_comments_is_published(site: Site) -> None:
     assert "We halved them." in (await ben.click("We asked, you said, we did")).text
 
 
+@pytest.mark.slow
 async def test_facilitator_submits_report_and_updates_status_on_the_web(site: Site) -> None:
     world, browser = site.world, site.make_client()
     ana, ben = world.get_actors("ana", "ben")

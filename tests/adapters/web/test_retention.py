@@ -36,6 +36,7 @@ async def is_in_audit_log(world: World, name: str) -> bool:
     return name in (await world.get_actor("ana").send("/record show")).text
 
 
+@pytest.mark.slow
 async def test_former_member_is_warned_once_then_erased(host: Site) -> None:
     ana, _ = await set_up_former_member(host)
     world = host.world
@@ -51,6 +52,7 @@ async def test_former_member_is_warned_once_then_erased(host: Site) -> None:
     assert (await ana.send("/member add @ben government")).ok, "he did not ask to be kept off lists"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("line", ["/privacy keep", "/join government"])
 async def test_responding_or_rejoining_cancels_erasure(host: Site, line: str) -> None:
     _, ben = await set_up_former_member(host)
@@ -62,6 +64,7 @@ async def test_responding_or_rejoining_cancels_erasure(host: Site, line: str) ->
     assert "Convenor keeps your name" in (await ben.send_dm("/privacy")).text
 
 
+@pytest.mark.slow
 async def test_clock_jump_erases_nobody(host: Site) -> None:
     await set_up_former_member(host)
     world = host.world
@@ -86,6 +89,7 @@ async def set_up_removed_email_member(host: Site) -> None:
     assert (await ana.send('/member remove "Kaja Petersen" reason:"Moved on"')).ok
 
 
+@pytest.mark.slow
 async def test_erasure_waits_until_warning_is_delivered(host: Site) -> None:
     await set_up_removed_email_member(host)
     world = host.world
@@ -109,6 +113,7 @@ async def test_erasure_waits_until_warning_is_delivered(host: Site) -> None:
     assert not await is_in_audit_log(world, "Kaja")
 
 
+@pytest.mark.slow
 async def test_erasure_waits_during_smtp_outage(host: Site) -> None:
     await set_up_removed_email_member(host)
     host.mail_server.is_down = True
@@ -118,6 +123,7 @@ async def test_erasure_waits_during_smtp_outage(host: Site) -> None:
     assert await is_in_audit_log(host.world, "Kaja")
 
 
+@pytest.mark.slow
 async def test_warning_is_not_delivered_when_email_is_disabled(host: Site) -> None:
     """The operator disables email while the warning is queued."""
     await set_up_removed_email_member(host)
@@ -131,6 +137,7 @@ async def test_warning_is_not_delivered_when_email_is_disabled(host: Site) -> No
     assert await is_in_audit_log(host.world, "Kaja")
 
 
+@pytest.mark.slow
 async def test_guest_signatory_is_warned_before_erasure(host: Site) -> None:
     await create_web_group(host)
     await host.world.get_actor("ana").send(
@@ -146,6 +153,7 @@ async def test_guest_signatory_is_warned_before_erasure(host: Site) -> None:
     assert "Kaja" not in (await host.make_client().get("/harmattan/P-1")).visible_text
 
 
+@pytest.mark.slow
 async def test_coordinators_are_told_about_unreachable_people(host: Site) -> None:
     ana, _ = await set_up_former_member(host)
     await send_invitations(host, ana, f"Kaja Petersen <{KAJA}>, government")

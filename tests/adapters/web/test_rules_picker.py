@@ -61,6 +61,7 @@ async def test_each_selected_preset_is_adopted_and_can_be_undone(site: Site, bro
             assert await get_preset_in_force(site) == "consent", await page.inner_text("main")
 
 
+@pytest.mark.slow
 async def test_charter_proposal_includes_selected_preset_and_overrides(site: Site) -> None:
     coastal = await create_email_group(site)
     await add_group_activity(coastal)

@@ -101,6 +101,7 @@ async def read_poll(browser: WebClient) -> str:
 # Links from a coordinator
 
 
+@pytest.mark.slow
 async def test_link_for_member_with_address_is_sent_only_to_that_address(site: Site) -> None:
     group, kaja = await make_group(site), site.make_client()
     await kaja.click("No", await kaja.get(group.invitation))
@@ -122,6 +123,7 @@ async def test_link_for_member_with_address_is_sent_only_to_that_address(site: S
     assert "You voted" not in await read_poll(namesake)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("by_code", [False, True])
 async def test_delegated_link_neither_reads_nor_changes_a_secret_vote(site: Site, by_code: bool) -> None:
     ana = (await make_group(site)).ana
@@ -169,6 +171,7 @@ async def test_delegated_code_cannot_link_accounts(site: Site) -> None:
     assert "A code from a coordinator cannot link accounts." in refused.text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "line",
     [f'/member invite "Kofi" address:"{THIEF}"', f'/member import "Kofi <{THIEF}>, civil society" send:yes'],
@@ -192,6 +195,7 @@ async def test_an_attached_address_neither_reads_nor_changes_an_earlier_secret_v
     assert "You voted" not in await read_poll(mailbox)
 
 
+@pytest.mark.slow
 async def test_coordinator_cannot_use_delegated_access_in_own_recall(site: Site) -> None:
     ana = (await make_group(site)).ana
     as_kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
@@ -228,6 +232,7 @@ async def test_delegated_link_cannot_vote_in_election_or_recall(site: Site, is_e
     assert "own email address or chat account" in (await as_kofi.get(f"/harmattan/{poll}")).visible_text
 
 
+@pytest.mark.slow
 async def test_candidate_cannot_break_own_tie_with_delegated_link(site: Site) -> None:
     ana, ben = (await make_group(site)).ana, site.world.get_actor("ben")
     as_kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
@@ -276,6 +281,7 @@ async def take_over(site: Site, ana: Actor, method: str) -> WebClient:
     return await sign_in(site, await request_link(site, THIEF))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("method", ["link", "address"])
 @pytest.mark.parametrize("options", ["", 'parts:"Collect | Publish"'])
 async def test_coordinator_cannot_read_named_vote_before_poll_closes(
@@ -308,6 +314,7 @@ async def read_export(browser: WebClient) -> str:
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("method", ["link", "address"])
 async def test_a_withheld_vote_counts_until_it_is_replaced(site: Site, method: str) -> None:
     ana = (await make_group(site)).ana
@@ -364,6 +371,7 @@ async def test_a_coordinator_erases_a_member_who_has_no_account(site: Site, has_
 # Who sees a secret vote
 
 
+@pytest.mark.slow
 async def test_only_the_members_own_session_sees_a_secret_vote(site: Site) -> None:
     group, kaja = await make_group(site), site.make_client()
     await kaja.click("No", await kaja.get(group.invitation))
@@ -394,6 +402,7 @@ async def test_only_the_members_own_session_sees_a_secret_vote(site: Site) -> No
     assert not any(form["window"]["send"]["values"].values())
 
 
+@pytest.mark.slow
 async def test_a_forwarded_unused_link_shows_no_secret_vote_before_the_member_is_told(site: Site) -> None:
     group = await make_group(site)
     kaja = await sign_in(site, await request_link(site, KAJA))
@@ -439,6 +448,7 @@ async def test_no_command_reveals_another_members_secret_vote(site: Site) -> Non
     assert outputs[0] == outputs[1]
 
 
+@pytest.mark.slow
 async def test_a_reassigned_invitation_does_not_reveal_an_anonymous_objection(site: Site) -> None:
     ana = await create_inviting_group(site, question="")
     assert (await ana.send('/poll open "Publish?" method:consent closes:"in 7 days"')).ok
@@ -468,6 +478,7 @@ async def test_a_delegated_session_cannot_object_anonymously(site: Site) -> None
 # Forwarded links
 
 
+@pytest.mark.slow
 async def test_previous_address_can_always_revert_a_hijacked_account(site: Site) -> None:
     thief = await sign_in(site, (await make_group(site)).invitation)
     first = (await change_address(site, thief, THIEF))[KAJA]
@@ -497,6 +508,7 @@ async def test_previous_address_can_always_revert_a_hijacked_account(site: Site)
     assert "Erased." in (await submit_command(kaja, "privacy erase", sure="yes")).visible_text
 
 
+@pytest.mark.slow
 async def test_a_change_of_address_is_final_after_seven_days(site: Site) -> None:
     kaja = await sign_in(site, (await make_group(site)).invitation)
     link = (await change_address(site, kaja, "kaja@example.net"))[KAJA]
@@ -517,6 +529,7 @@ async def test_a_previous_address_that_bounces_does_not_stop_emails_to_the_new_o
     assert "kaja@example.net" in await collect_emails(site, days=2)
 
 
+@pytest.mark.slow
 async def test_a_forwarded_link_neither_erases_nor_links_an_account(site: Site) -> None:
     thief = await sign_in(site, (await make_group(site)).invitation)
     code = await request_link_code(site.world.get_actor("sock"))
@@ -596,6 +609,7 @@ async def test_session_from_invitation_has_coordinator_permissions(site: Site) -
     )
 
 
+@pytest.mark.slow
 async def test_a_reply_leaves_the_link_unused_and_counts_only_until_a_sign_out(
     pooled_database_url: str,
 ) -> None:
@@ -631,6 +645,7 @@ async def test_used_link_has_no_facilitator_permissions(site: Site) -> None:
 # Merging accounts
 
 
+@pytest.mark.slow
 async def test_merge_requires_newcomer_to_name_the_invited_address(site: Site) -> None:
     """The coordinator has invited her own mailbox under the newcomer's name."""
     ana, newcomer = await create_inviting_group(site), site.world.get_actor("Hla")
@@ -664,6 +679,7 @@ async def test_the_button_after_joining_asks_for_the_invited_address(site: Site)
 # Invitations
 
 
+@pytest.mark.slow
 async def test_daily_invitation_limit_applies_per_person_across_groups(pooled_database_url: str) -> None:
     async with open_site(pooled_database_url, CONVENOR_START="everybody") as site:
         ana, ben = site.world.get_actors("ana", "ben")

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from tests.support.scenarios.invitations import send_invitations
 from tests.support.scenarios.poll_group import GOVERNMENT, PRIVATE, create_group_with
 from tests.support.site import Site, get_email_link, get_email_text
@@ -14,6 +16,7 @@ TRANSLATIONS = {
 }
 
 
+@pytest.mark.slow
 async def test_pages_and_emails_show_question_in_users_language(site: Site) -> None:
     ana, _ = await create_group_with(site.world, ana=GOVERNMENT, ben=PRIVATE)
     assert (await ana.send("/group set public:yes address:tea")).ok

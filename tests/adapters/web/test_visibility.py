@@ -6,6 +6,8 @@ import re
 from collections.abc import AsyncIterator
 from urllib.parse import parse_qsl
 
+import pytest
+
 from adapters.web.routes.public import PublicPages
 from bot.addresses import AccountRef, ChannelRef
 from bot.engine.platform import HttpRequest
@@ -115,6 +117,7 @@ async def crawl_commands(world: World, stranger: AccountRef) -> AsyncIterator[tu
                 } - visited
 
 
+@pytest.mark.slow
 async def test_private_information_never_appears_in_public(world: World) -> None:
     problems, outputs, ever_listed = list[str](), dict[str, str](), set[str]()
     for line in filter(None, _SCRIPT.splitlines()):

@@ -299,6 +299,7 @@ def test_check_reports_foreign_key_violations(tmp_path: Path) -> None:
 # Exiting
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("signal_number", [signal.SIGINT, signal.SIGTERM, signal.SIGHUP])
 def test_signal_exits_quietly_and_releases_the_database(
     signal_number: signal.Signals, tmp_path: Path
@@ -351,6 +352,7 @@ def test_full_output_device_is_reported(tmp_path: Path) -> None:
     assert stderr_path.read_text() == "convenor: The output cannot be written: No space left on device.\n"
 
 
+@pytest.mark.slow
 def test_backup_can_be_checked_and_restored(tmp_path: Path) -> None:
     (tmp_path / "tea.play").write_text(SCRIPT)
     assert run_convenor("migrate", folder=tmp_path).returncode == 0

@@ -68,6 +68,7 @@ async def test_due_jobs_run_on_time_and_in_order(sample_world: World) -> None:
     assert len(result.posts) == 3
 
 
+@pytest.mark.slow
 async def test_large_batch_of_jobs_runs_completely(sample_world: World) -> None:
     await set_up_group(sample_world)
 
@@ -354,6 +355,7 @@ async def test_scheduler_wakes_for_the_next_due_job(
     assert SystemClock().now() >= due
 
 
+@pytest.mark.slow
 async def test_a_retry_that_a_running_job_schedules_is_not_skipped(
     running_bot: tuple[sample_feature.TeaRoom, FlakyGateway],
 ) -> None:

@@ -60,6 +60,7 @@ async def test_digests_missed_during_downtime_are_sent_as_one(world: World) -> N
     assert len(list_digests(response) or list_digests(await world.advance(minutes=1))) == 1
 
 
+@pytest.mark.slow
 async def test_digest_keeps_its_local_time_across_daylight_saving(world: World) -> None:
     ana, *_ = await create_group_of_four(world)
     await ana.send("/group set zone:Europe/Paris")

@@ -83,6 +83,7 @@ class Button:
     items: set[str]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 async def test_vote_counts_only_for_the_text_that_the_voter_read(world: World, seed: int) -> None:
     rng, people = Random(seed), await create_group_of_four(world)

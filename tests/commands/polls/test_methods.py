@@ -63,6 +63,7 @@ OUTCOME_CASES = [
 ]
 
 
+@pytest.mark.slow
 async def test_one_vote_changes_the_outcome_under_each_method(world: World) -> None:
     actors = await add_five_members(world)
     for number, (arguments, votes, _) in enumerate(OUTCOME_CASES, 1):
@@ -210,6 +211,7 @@ async def test_debian_rule_needs_at_least_three_voters(world: World) -> None:
     assert "Debian's rule needs 3 people, and 2 can vote" in " ".join(response.text.split())
 
 
+@pytest.mark.slow
 async def test_details_show_hum_volume_and_availability(world: World) -> None:
     actors = await add_five_members(world)
     await actors[0].send('/poll "Which way?" method:hum options:"East | West"')

@@ -92,6 +92,7 @@ async def test_invalid_item_lists_are_rejected(world: World, parts: str, expecte
     assert expected in response.text
 
 
+@pytest.mark.slow
 async def test_alternates_entered_votes_recusals_and_recurrence_apply_to_every_item(world: World) -> None:
     ana, ben, _, eve = await create_group_with_alternate(world)
     assert (await ben.send('/away until:"in 30 days"')).ok
@@ -135,6 +136,7 @@ CONSENSUS_ITEMS, OPPOSED_ITEM = "2, 5, 9, 13, 14, 17, 20, 21, 23, 25, 27, 30, 31
 OPPOSED_ITEM_OUTCOME = f"Adopted (Strong support but significant opposition): {OPPOSED_ITEM}."
 
 
+@pytest.mark.slow
 async def test_report_with_42_items_needs_one_card_one_form_and_one_page(world: World) -> None:
     people = await create_group_with(
         world, **dict.fromkeys(("ana", "ben", "cleo", "dan", "eva", "fay", "gil", "hal"), CIVIL)

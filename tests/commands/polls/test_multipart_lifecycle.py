@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from bot.errors import ErrorCode
 from bot.models.interactions import UserLocale
 from bot.rendering.plain_text import render_plain_text
@@ -48,6 +50,7 @@ async def test_edited_item_loses_only_its_own_votes(world: World) -> None:
     assert await count_current_votes(ana, "P-1.3") == 1
 
 
+@pytest.mark.slow
 async def test_item_edited_late_needs_the_higher_quorum(world: World) -> None:
     ana, ben, cleo, dan = await open_multipart_poll(world, f'/poll "{KEEP}" {THREE_ITEMS}')
     for name in "efghijkl":

@@ -292,6 +292,7 @@ async def test_question_edited_late_needs_half_the_group(world: World) -> None:
     assert "Passed" in "\n".join((await world.advance(days=5)).posts)
 
 
+@pytest.mark.slow
 async def test_nobody_decides_alone_through_an_alternate_entered_votes_or_a_determination(
     world: World,
 ) -> None:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from adapters.console.simulation import MAIN_CHANNEL
 from bot.models.interactions import Form
 from storage.db.base import EPOCH
@@ -115,6 +117,7 @@ async def test_check_in_is_not_in_minutes_and_has_no_tiebreak(world: World) -> N
     assert "no tie" in (await ana.send('/poll P-1 draw "lottery"')).text
 
 
+@pytest.mark.slow
 async def test_check_in_stops_after_three_rounds_without_votes(world: World) -> None:
     ana, ben, *_ = await create_group_of_four(world)
     await ana.send('/poll "Are you well?" "every tuesday 9:00"')

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+import pytest
+
 from bot.i18n.translated import select_translation
 from bot.models.interactions import PlatformInfo
 from storage.decisions import decisions
@@ -17,6 +19,7 @@ ADD_ARABIC = '/poll P-1 translate arabic "أين نجتمع؟" "جنيف، ني�
 ADD_GERMAN = '/poll P-1 translate Deutsch "Wo treffen wir uns?" Genf, Nairobi, Lima'
 
 
+@pytest.mark.slow
 async def test_each_reader_sees_the_question_in_their_language(world: World) -> None:
     ana, ben, cleo, dan = await create_group_of_four(world)
     await ben.send("/settings français")
@@ -69,6 +72,7 @@ async def test_card_uses_the_group_language_until_an_edit_removes_translations(w
     assert "Adoptons-nous ce texte ?" in (await ben.send("/decision list")).text
 
 
+@pytest.mark.slow
 async def test_objections_and_decisions_show_the_question_in_the_readers_language(world: World) -> None:
     ana, ben, cleo, dan = await create_group_of_four(world)
     await ana.send("/settings français")
@@ -128,6 +132,7 @@ async def test_recurring_poll_keeps_its_translations(world: World) -> None:
     assert "fr" in str((await list_audit_facts(world, "poll.opened"))[-1]["translations"])
 
 
+@pytest.mark.slow
 async def test_longest_question_with_twelve_translations_fits_every_platform(world: World) -> None:
     """The simulation checks every reply against the platforms' limits."""
     ana, ben, *_ = await create_group_of_four(world)

@@ -235,6 +235,7 @@ async def test_new_poll_form_and_reply_match_expected_views(world: World) -> Non
     assert_matches_view("posted", world.last_response, question=DRAFT, m=12, closes="Tue 8 Dec, 09:00")
 
 
+@pytest.mark.slow
 async def test_polls_that_close_together_share_a_result_post(world: World) -> None:
     people = await create_group_of_twelve(world)
     for number, question in enumerate(("Tea?", "Coffee?"), 1):

@@ -114,6 +114,7 @@ async def test_recurring_reminder_repeats_until_stopped(world: World) -> None:
     assert all(post.is_edited for post in (await world.advance(days=60)).step.posts), "only the pinned card"
 
 
+@pytest.mark.slow
 async def test_weekly_reminders_survive_daylight_saving_in_three_timezones(world: World) -> None:
     ana, ben, cleo = await add_three_members(world)
     await ben.send('/settings zone:"New York"')

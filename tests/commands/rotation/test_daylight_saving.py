@@ -16,6 +16,7 @@ from tests.support.scenarios.rotations import WEEK, create_rotation_group
 PARIS = ZoneInfo("Europe/Paris")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "start_date", [datetime(2027, 3, 14, tzinfo=UTC), datetime(2027, 10, 17, tzinfo=UTC)]
 )

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from datetime import timedelta
 
+import pytest
+
 from bot.errors import ErrorCode
 from storage.rotation import rotations, turns
 from storage.session import UnitOfWork
@@ -82,6 +84,7 @@ async def test_rotation_is_found_by_role_name_or_id(world: World) -> None:
 # Accepting and declining
 
 
+@pytest.mark.slow
 async def test_member_who_accepts_is_reminded_and_gets_the_role_for_the_turn(world: World) -> None:
     _, (first, *_) = await start_rotation(world)
     assert "Can you facilitate from Tue 8 Dec?" in await read_inbox_text(first)
@@ -109,6 +112,7 @@ async def test_member_who_accepts_is_reminded_and_gets_the_role_for_the_turn(wor
     ]
 
 
+@pytest.mark.slow
 async def test_declined_turn_is_reassigned_and_the_decline_can_be_undone(world: World) -> None:
     people, (first, *_) = await start_rotation(world)
     response = await first.send('/turn no T-1 reason:"I travel"')
@@ -126,6 +130,7 @@ async def test_declined_turn_is_reassigned_and_the_decline_can_be_undone(world: 
     )
 
 
+@pytest.mark.slow
 async def test_unresponsive_holder_keeps_the_turn_unless_the_backup_accepts(world: World) -> None:
     _, (first, second, third, _) = await start_rotation(world)
     assert (await second.send("/rota confirm T-1")).error_code is ErrorCode.CONFLICT, "it is too early"
@@ -144,6 +149,7 @@ async def test_unresponsive_holder_keeps_the_turn_unless_the_backup_accepts(worl
     )
 
 
+@pytest.mark.slow
 async def test_member_asked_late_has_a_day_to_respond(world: World) -> None:
     """The rotation is created on a Friday, and its first turn starts on Monday."""
     people = await create_rotation_group(world)
@@ -165,6 +171,7 @@ async def test_unconfirmed_turn_starts_as_planned(world: World) -> None:
     assert (await first.send('/poll open "May I?"')).ok
 
 
+@pytest.mark.slow
 async def test_coordinator_assigns_a_turn_that_nobody_can_take(world: World) -> None:
     people, order = await start_rotation(world)
     for actor in order[1:]:
@@ -233,6 +240,7 @@ async def test_only_the_asked_member_can_respond_to_a_swap(world: World) -> None
 # Assigning turns and ending a rotation
 
 
+@pytest.mark.slow
 async def test_coordinator_can_assign_a_turn_with_a_reason(world: World) -> None:
     people, (first, _, third, _) = await start_rotation(world)
     response = await people["zed"].send(f'/rota override T-1 @{third.name} "Somebody is ill"')
@@ -245,6 +253,7 @@ async def test_coordinator_can_assign_a_turn_with_a_reason(world: World) -> None
     assert (await third.send('/poll open "And me?"')).error_code is ErrorCode.NOT_ALLOWED
 
 
+@pytest.mark.slow
 async def test_coordinator_can_skip_a_turn(world: World) -> None:
     people, (_, second, third, _) = await start_rotation(world)
     response = await people["zed"].send('/rota override T-2 nobody "Holidays"')
@@ -259,6 +268,7 @@ async def test_coordinator_can_skip_a_turn(world: World) -> None:
     assert "Holidays" in (await third.send("/rota show T-2")).text
 
 
+@pytest.mark.slow
 async def test_ending_a_rotation_ends_its_turns(world: World) -> None:
     people, (first, *_) = await start_rotation(world)
     await world.advance_to(FIRST_TURN_START + timedelta(minutes=1))

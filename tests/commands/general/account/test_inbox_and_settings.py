@@ -70,6 +70,7 @@ async def test_help_topic_has_at_most_sixty_words_and_an_example(world: World) -
             assert noun != topic or verb in response.text
 
 
+@pytest.mark.slow
 async def test_every_command_has_a_help_page(world: World) -> None:
     for command in USER_COMMANDS:
         response = await world.get_actor("ana").send(f"/help {command.path}")

@@ -181,6 +181,7 @@ async def test_concurrent_mutual_linking_succeeds_once(world: World) -> None:
     assert "private sector" in (await cleo.send_dm("/member show")).text
 
 
+@pytest.mark.slow
 async def test_concurrent_linking_on_two_instances_succeeds_once(postgres_url: str) -> None:
     """Each instance has its own writer, so only the database can serialise them."""
     here, there = World(postgres_url), World(postgres_url)

@@ -37,6 +37,7 @@ async def erase_own_data(actor: Actor) -> InteractionResult:
     return await actor.click("Erase my data")
 
 
+@pytest.mark.slow
 async def test_erasure_leaves_no_personal_data(world: World) -> None:
     ana, zoe = await create_personal_data(world)
     found = await list_data_traces(world, "zoe", *PERSONAL_WORDS)
@@ -98,6 +99,7 @@ async def test_erasure_removes_contributions_from_cards(world: World) -> None:
     assert "kettle" not in (await ana.send("/poll P-1")).text
 
 
+@pytest.mark.slow
 async def test_export_and_erasure_affect_only_own_rows_in_each_group(world: World) -> None:
     """Participant numbers are per group: Zoe is 3 in Tea and 2 in Coffee, where Ana is 3."""
     ana, ben, zoe = await create_group_with(world, ana=GOVERNMENT, ben=CIVIL, zoe=CIVIL)
@@ -319,6 +321,7 @@ async def test_user_group_import_skips_erased_accounts(world: World) -> None:
     assert "fit together" in (await ana.send("/record verify")).text
 
 
+@pytest.mark.slow
 async def test_rejoining_after_erasure_creates_a_new_participant(world: World) -> None:
     ana, zoe = await create_personal_data(world)
     assert (await erase_own_data(zoe)).ok

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections import Counter
 from datetime import UTC, datetime
 
+import pytest
+
 from bot.models.members import Role
 from bot.parse.member_lists import PastedMemberList
 from tests.support.database_dump import dump_cells, list_columns_containing
@@ -30,6 +32,7 @@ def make_member_list(year: str, first_numbers: dict[str, int]) -> str:
     return "\n".join(f"{name.split()[0]}{number}, {name}, member, , , {year}" for name, number in people)
 
 
+@pytest.mark.slow
 async def test_advisory_group_replaces_34_of_55_members(world: World) -> None:
     ana = await create_empty_group(world)
     await ana.send("/member role @ana coordinator vote:no")

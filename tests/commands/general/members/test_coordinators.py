@@ -24,6 +24,7 @@ from tests.support.scenarios.poll_group import list_audit_facts
 from tests.support.snapshot import cached_setup
 
 
+@pytest.mark.slow
 async def test_recall_is_a_seven_day_poll_with_a_quorum_and_a_cooldown(world: World) -> None:
     """For comparison, an IETF recall needs 20 signatures and a committee (RFC 8713, section 7)."""
     ana, ben, chi, dan, eve, fay = await create_electorate(world, "ben", "chi", "dan", "eve", "fay")
@@ -66,6 +67,7 @@ async def test_recall_is_a_seven_day_poll_with_a_quorum_and_a_cooldown(world: Wo
     assert replacements == [(3, "member", "P-2"), (2, "coordinator", "P-2")]
 
 
+@pytest.mark.slow
 async def test_recall_is_not_applied_if_the_successor_has_left(world: World) -> None:
     ana, ben, chi, dan = await create_electorate(world, "ben", "chi", "dan")
     await ana.send("/group charter propose consent")  # Under consent, one objection would block it.
@@ -78,6 +80,7 @@ async def test_recall_is_not_applied_if_the_successor_has_left(world: World) -> 
     assert "Ask again with another name." in " ".join((await ben.send("/inbox")).text.split())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("members", "needed"), [(100, 50), (101, 15)])
 async def test_recall_in_a_large_group_uses_the_normal_quorum(
     world: World, members: int, needed: int
@@ -120,6 +123,7 @@ async def establish_two_coordinators(world: World) -> list[Actor]:
     return people
 
 
+@pytest.mark.slow
 async def test_coordinator_cannot_shrink_the_recall_roll_by_absences_or_removals(world: World) -> None:
     ana, ben, *_ = await establish_two_coordinators(world)
     for name in ("chi", "dan", "eve", "fay"):
@@ -208,6 +212,7 @@ TAKEOVER_ATTEMPTS = (
 )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(4))
 async def test_no_command_sequence_displaces_another_coordinator(world: World, seed: int) -> None:
     """Only Ana acts. Chi joined through a role, and Ben shares his name with an imported member."""

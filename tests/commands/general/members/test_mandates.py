@@ -28,6 +28,7 @@ from tests.support.scenarios.offices import (
 ROOT = Path(__file__).parents[4]
 
 
+@pytest.mark.slow
 async def test_mandates_change_only_by_vote(world: World) -> None:
     ana, ben, chi, dan, eve, fay, gus = await create_group_with_elected(world, "coordinator")
     error_text = await send_rejected(gus, '/member role @gus coordinator until:"31 december 2035"')
@@ -65,6 +66,7 @@ async def test_no_command_changes_an_elected_members_office(world: World, role: 
     assert await list_positions(world) == before
 
 
+@pytest.mark.slow
 async def test_mandate_ends_with_its_term_except_for_a_coordinator(world: World) -> None:
     ana, ben, chi, *_ = people = await create_steering_group(world)
     for role, candidate, number in (("facilitator", ben, 2), ("coordinator", chi, 4)):
@@ -188,6 +190,7 @@ async def test_administrator_can_appoint_a_coordinator_only_if_none_is_left(worl
     assert (await send_as_administrator(root, "/member role @ben coordinator")).ok
 
 
+@pytest.mark.slow
 async def test_recalled_facilitator_can_only_return_by_vote(world: World) -> None:
     ana, ben, chi, dan, eve, fay, gus = await create_group_with_elected(world, "facilitator")
     assert "was not elected" in await send_rejected(ben, "/member replace @chi")
@@ -227,6 +230,7 @@ async def test_resigning_or_leaving_does_not_evade_a_recall(world: World, escape
     assert "lost an office by a vote" in await send_rejected(ana, "/member role @ben coordinator")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_before_result", [False, True])
 async def test_erasure_does_not_evade_a_recall(world: World, is_before_result: bool) -> None:
     ana, ben, chi, dan, eve, _, gus = await create_group_with_elected(world, "facilitator")
@@ -242,6 +246,7 @@ async def test_erasure_does_not_evade_a_recall(world: World, is_before_result: b
     await send_ok(ana, "/member role @chi facilitator")
 
 
+@pytest.mark.slow
 async def test_disqualification_lasts_at_least_a_year(world: World) -> None:
     _, ben, *others = await create_steering_group(world)
     await send_ok(ben, "/member replace @ana")
@@ -295,6 +300,7 @@ async def test_resigning_keeps_the_membership(world: World, line: str) -> None:
     assert "only a vote" in await send_rejected(ana, "/member role @gus facilitator until:2035-12-31")
 
 
+@pytest.mark.slow
 async def test_last_coordinator_must_propose_a_successor_before_resigning(world: World) -> None:
     ana, ben, chi, dan, eve, _, gus = await create_group_with_elected(world, "coordinator")
     await send_ok(ana, "/member resign")
@@ -363,6 +369,7 @@ async def test_report_counts_privileged_acts_and_shows_names_only_to_members(wor
         assert "chi" not in copy
 
 
+@pytest.mark.slow
 async def test_removing_several_members_needs_confirmation_and_can_be_undone(world: World) -> None:
     ana, *_ = await create_steering_group(world)
     crowd = " ".join(f"@p{number}" for number in range(20))
@@ -434,6 +441,7 @@ def test_write_to_an_office_is_detected(statement: str) -> None:
     assert list_office_writes(f"def handle(): {statement}")
 
 
+@pytest.mark.slow
 def test_only_the_offices_module_writes_a_role_or_a_term() -> None:
     paths = (
         path

@@ -282,6 +282,7 @@ DECISIVE_BALLOTS = [
 ]  # fmt: skip
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "charters", [DECISIVE_BALLOTS[:10], DECISIVE_BALLOTS[10:]], ids=["first ten", "others"]
 )

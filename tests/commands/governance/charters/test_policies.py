@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from datetime import UTC, datetime
 
+import pytest
+
 from bot.models.interactions import Form
 from tests.support.expected_views import assert_matches_view
 from tests.support.harness import World, format_response
@@ -51,6 +53,7 @@ async def test_policy_form_is_prefilled_and_an_empty_field_clears_a_text(world: 
     assert "CC BY" not in (await ana.send("/words set terms:-")).text
 
 
+@pytest.mark.slow
 async def test_proposal_keeps_the_policy_question_in_force_at_opening(world: World) -> None:
     ana, ben, cleo, _ = await create_group_of_four(world)
     await ben.send('/poll "Before?"')
@@ -84,6 +87,7 @@ async def test_member_question_is_put_to_current_and_new_members(world: World) -
     assert MEMBER_QUESTION not in (await ben.send("/inbox")).text
 
 
+@pytest.mark.slow
 async def test_statements_of_interest_are_renewed_yearly(world: World) -> None:
     """GNSO Operating Procedures, 5.3: a statement made in March 2027 gets one renewal request in March 2028."""
     world.simulation.clock.advance_to(datetime(2027, 3, 10, 12, tzinfo=UTC))

@@ -14,6 +14,7 @@ def collapse_spaces(text: str) -> str:
     return " ".join(text.split())
 
 
+@pytest.mark.slow
 async def test_balanced_charter_needs_a_majority_in_each_voting_stakeholder_group(world: World) -> None:
     actors = await create_group_with_charter(world, "balanced")
     await actors["ana"].send('/poll open "Adopt the draft?"')

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from bot.errors import ErrorCode
 from bot.models.interactions import Reply
 from tests.support.harness import World, format_response
@@ -81,6 +83,7 @@ async def test_review_appears_in_the_inbox_on_its_date(world: World) -> None:
 # Determined by a facilitator
 
 
+@pytest.mark.slow
 async def test_sole_chair_can_determine_the_outcome_of_their_own_call(world: World) -> None:
     """RFC 2418, ripe-781, the GNSO and the W3C leave the determination to the chair."""
     for number, rules in enumerate((IETF, GNSO, W3C, "ripe-pdp")):
@@ -101,6 +104,7 @@ async def test_sole_chair_can_determine_the_outcome_of_their_own_call(world: Wor
         assert response.ok, (rules, response.text)
 
 
+@pytest.mark.slow
 async def test_other_charters_require_a_neutral_facilitator(world: World) -> None:
     actors = await create_closed_poll(world, "majority", ana="yes")
     ana, ben, cleo, dan, _ = actors

@@ -5,6 +5,8 @@ from __future__ import annotations
 import json
 from datetime import UTC, datetime
 
+import pytest
+
 from bot.models.interactions import Form
 from storage import audit
 from storage.decisions.implementation import STATUS_UPDATE_AUDIT_KIND
@@ -49,6 +51,7 @@ async def test_one_form_sets_the_status_of_thirty_items(world: World) -> None:
     )
 
 
+@pytest.mark.slow
 async def test_action_items_drive_the_implementation_status(world: World) -> None:
     ana, ben, cleo = await adopt_report(world, range(1, 9))
     assert (await ana.send('/action "Draft it" @ben due:"10 december" decision:D-1.7')).ok
@@ -81,6 +84,7 @@ async def test_action_items_drive_the_implementation_status(world: World) -> Non
     assert "part 7" not in (await ana.send("/inbox")).text
 
 
+@pytest.mark.slow
 async def test_facilitator_is_asked_for_an_update_quarterly_while_items_are_open(world: World) -> None:
     ana, ben, _ = await adopt_report(world, range(1, 4))
     assert any(
@@ -107,6 +111,7 @@ async def test_rejected_proposal_has_no_implementation_status(world: World) -> N
     assert "Follow-up" not in (await ana.send("/poll P-1")).text
 
 
+@pytest.mark.slow
 async def test_icann_review_of_17_recommendations_is_tracked_over_11_updates(world: World) -> None:
     ana, ben, _ = await adopt_report(world, RECOMMENDATIONS)
     await ana.send("/digest schedule never")

@@ -11,6 +11,7 @@ from tests.support.scenarios.offices import cast_ballots, read_reply, send_ok, s
 from tests.support.snapshot import cached_setup
 
 
+@pytest.mark.slow
 async def test_action_items_do_not_reopen_a_closed_status(world: World) -> None:
     ana, ben, cleo = await adopt_report(world, (1, 2, 3))
     await send_ok(ana, '/decision status D-1 "done = 1 | stopped = 2 | passed on = 3"')

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+import pytest
+
 from bot.models.interactions import RequestSource
 from tests.support.harness import Actor, World, format_response
 from tests.support.scenarios.consensus_group import (
@@ -134,6 +136,7 @@ async def test_reasons_for_single_items_are_not_shown_for_the_multipart_poll(wor
     assert "erased" not in details
 
 
+@pytest.mark.slow
 async def test_items_of_a_superseded_decision_cannot_be_challenged(world: World) -> None:
     ana, ben, cleo, dan, eve = await close_call_on_report(world)
     await run_commands(ana, '/outcome P-1 "full consensus = others | consensus = 2" "All was weighed"')
@@ -206,6 +209,7 @@ async def test_appeal_continues_when_another_challenger_accepts_the_response(wor
     await run_commands(ben, '/decision rule D-1 confirmed "All were heard"')
 
 
+@pytest.mark.slow
 async def test_charter_change_needs_no_determination(world: World) -> None:
     ana, *others = await create_closed_poll(world, IETF, ana="live", ben="live", cleo="live")
     await run_commands(ana, "/group charter propose majority")

@@ -27,6 +27,7 @@ from tests.support.scenarios.poll_group import list_audit_facts
 DRAW_SEED = "3 7 21 31"
 
 
+@pytest.mark.slow
 async def test_election_runs_from_nominations_to_filling_a_vacancy(world: World) -> None:
     ana, ben, chi, dan, eve, fay = await create_electorate(world, "ben", "chi", "dan", "eve", "fay")
     await ana.send('/member role @ben coordinator until:"31 january 2027"')
@@ -178,6 +179,7 @@ async def test_nominations_and_vote_close_at_the_end_of_a_day(
     assert f"Closes {vote_closes} Dec, 23:59" in next(post for post in response.posts if "Abstain" in post)
 
 
+@pytest.mark.slow
 async def test_ranking_accepts_numeric_names_and_up_to_25_candidates(world: World) -> None:
     ana, *others = await create_electorate(world, "1", *(f"p{number}" for number in range(25)))
     await ana.send(OPEN_ELECTION_LINE)
@@ -231,6 +233,7 @@ async def test_vacancy_goes_to_the_earliest_nominated_of_tied_runners_up(world: 
     assert "eve was tied with dan, and stood first." in " ".join((await ana.send("/inbox")).text.split())
 
 
+@pytest.mark.slow
 async def test_erased_candidates_name_is_removed_everywhere(world: World) -> None:
     ana, ben, chi, zork = people = await create_electorate(world, "ben", "chi", "zork")
     await ana.send(OPEN_ELECTION_LINE)

@@ -170,6 +170,7 @@ async def elect_with_affiliation_limit(world: World) -> list[Actor]:
     return people
 
 
+@pytest.mark.slow
 async def test_vacancy_is_offered_in_the_order_of_the_vote(world: World) -> None:
     chi, dan, _, fay, _, ana = await elect_with_affiliation_limit(world)
     await send_ok(dan, "/member leave")
@@ -228,6 +229,7 @@ async def test_vacancy_offer_ends_if_the_holder_returns(world: World) -> None:
     assert "Only a vote" in await send_rejected(ana, "/member role @gus member")
 
 
+@pytest.mark.slow
 async def test_count_of_25_candidates_fits_every_platform(world: World) -> None:
     ana, *others = people = await create_steering_group(world)
     names = [f"candidate-with-a-long-name-{number}" for number in range(25)]

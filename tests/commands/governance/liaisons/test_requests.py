@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+import pytest
+
 from bot.addresses import WEB_PLATFORM, ChannelRef
 from bot.errors import ErrorCode
 from bot.models.interactions import Form, Reply, Request, RequestSource, SystemActor
@@ -34,6 +36,7 @@ async def list_liaison_entries(world: World, group_id: int) -> list[tuple[str, b
     ]
 
 
+@pytest.mark.slow
 async def test_consultation_result_is_sent_back_as_the_response(world: World) -> None:
     ana, ben, dan, eve = await create_council_with_subgroup(world)
     assert (await ben.send(LIAISON_REQUEST_LINE)).error_code is ErrorCode.NOT_ALLOWED, (
@@ -120,6 +123,7 @@ async def test_closing_a_group_returns_or_withdraws_its_requests(world: World) -
     await send_accepted(ben, "/request take Q-3")
 
 
+@pytest.mark.slow
 async def test_one_response_does_not_lift_the_limit_on_unrelated_groups(world: World) -> None:
     ana, zoe = world.get_actors("ana", "zoe")
     await send_accepted(ana, '/group create "Board"')
@@ -193,6 +197,7 @@ async def test_undo_takes_a_referred_request_back(world: World) -> None:
     assert not (await dan.send("/request Q-1", TEAM)).ok
 
 
+@pytest.mark.slow
 async def test_overdue_requests_are_listed_first_and_a_sixth_is_rejected(world: World) -> None:
     ana, _, dan, _ = await create_council_with_subgroup(world)
     for number, due in enumerate(("30 june", "3 december", "30 may", "30 april", "30 march"), 1):
@@ -286,6 +291,7 @@ async def test_private_group_is_indistinguishable_from_a_missing_one(world: Worl
     assert await zoe.autocomplete("request ask", "who", "", SPAM) == ["anybody"]
 
 
+@pytest.mark.slow
 async def test_unsolicited_requests_are_limited_and_not_published(world: World) -> None:
     ana = world.get_actor("ana")
     await send_accepted(ana, '/group create "Board"')
@@ -356,6 +362,7 @@ async def test_public_pages_reveal_nothing_about_private_groups(world: World) ->
     assert "Another group answered. Secret rules" in members, "the Board gets its answer, but not the name"
 
 
+@pytest.mark.slow
 async def test_icann_government_advice_statistics_are_reproduced(world: World) -> None:
     """March 2024: 7 received, 12 under consideration, 16 in progress and 3 answered. ICANN lists 38 as open."""
     world.simulation.checks_limits = False

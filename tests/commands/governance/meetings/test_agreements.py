@@ -101,6 +101,7 @@ async def test_chair_and_a_guest_are_not_enough_attendance(world: World, rules: 
     assert "declares the outcome by" in (await ana.send("/poll show P-1")).text
 
 
+@pytest.mark.slow
 async def test_member_cannot_fake_attendance(world: World) -> None:
     """Attendance recorded by a new member does not count, but attendance recorded by the chair does."""
     ana, *_ = await start_meeting(world, W3C)

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from datetime import UTC, datetime, timedelta
 
+import pytest
+
 from bot.errors import ErrorCode
 from bot.models.interactions import Form
 from tests.support.harness import Actor, World
@@ -73,6 +75,7 @@ async def test_minutes_show_objections_with_their_proposal_and_points_of_order(w
     )
 
 
+@pytest.mark.slow
 async def test_minutes_of_a_meeting_match_the_expected_text(world: World) -> None:
     """Dan is absent but active elsewhere, Cleo has sent apologies, and Eun is on holiday."""
     ana, ben, cleo, dan, eun = await create_group_with(

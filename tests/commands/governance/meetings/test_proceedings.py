@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from datetime import UTC, datetime, timedelta
 
+import pytest
+
 from bot.errors import ErrorCode
 from bot.models.interactions import Form
 from bot.models.members import SpeakerOrder
@@ -138,6 +140,7 @@ async def test_simultaneous_clicks_by_two_facilitators_advance_once(world: World
     assert f"Note 1 by dan: {page}" in (await dan.send("/minutes")).text.replace("\n│ ", "\n")
 
 
+@pytest.mark.slow
 async def test_attendance_is_declared_and_never_inferred_from_votes(world: World) -> None:
     ana, ben, cleo, dan = await create_group_of_four(world)
     await ana.send("/meet thursday 14:00")
@@ -161,6 +164,7 @@ async def test_attendance_is_declared_and_never_inferred_from_votes(world: World
     assert "Mary ⟦guest⟧ speaks." in (await ana.send("/meeting next")).text
 
 
+@pytest.mark.slow
 async def test_backup_chairs_while_the_facilitator_is_absent(world: World) -> None:
     ana, ben, cleo, dan = await create_group_with(world, ana=GOVERNMENT, ben=CIVIL, cleo=CIVIL, dan=PRIVATE)
     await ana.send('/rota create facilitator "every monday" pool:"civil society" sure:yes')

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from datetime import UTC, datetime
 
+import pytest
+
 from bot.models.interactions import Form
 from storage.meetings import meetings
 from tests.support.harness import World
 from tests.support.scenarios.poll_group import create_group_of_four, list_audit_kinds
 
 
+@pytest.mark.slow
 async def test_availability_poll_schedules_the_meeting(world: World) -> None:
     ana, ben, cleo, dan = await create_group_of_four(world)
     link = "https://call.example.org/tea"

@@ -5,6 +5,8 @@ from __future__ import annotations
 from datetime import UTC, datetime
 from typing import Any
 
+import pytest
+
 from tests.support.expected_views import assert_matches_view
 from tests.support.harness import World
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, create_group_with
@@ -20,6 +22,7 @@ PLACEHOLDERS: dict[str, Any] = {
 }
 
 
+@pytest.mark.slow
 async def test_views_from_scheduling_to_minutes_match_expected_views(world: World) -> None:
     ana, ben, cleo = await create_group_with(world, Ana=GOVERNMENT, Ben=CIVIL, Cleo=PRIVATE)
     await ana.send("/meet")

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import asyncio
 
+import pytest
+
 from bot.errors import ErrorCode
 from bot.models.interactions import Form
 from commands.polls.tally.ballot_files import parse_ballot_file
@@ -39,6 +41,7 @@ async def propose_two_amendments(world: World, command: str = "/call") -> list[A
     return actors
 
 
+@pytest.mark.slow
 async def test_facilitator_can_accept_only_the_amendment_they_have_read(world: World) -> None:
     ana, ben, cleo, dan = await propose_two_amendments(world)
     assert "What should it say?" in (await ben.send("/object P-1")).text
@@ -128,6 +131,7 @@ async def test_amendment_options_cannot_be_spoofed_or_translated(world: World) -
     assert "The question says what will be done." in swapped.text
 
 
+@pytest.mark.slow
 async def test_debian_init_system_vote_gives_the_published_result(world: World) -> None:
     """In 2019 there were eight options, the last being "Further Discussion". The second won on 425 ballots."""
     world.simulation.checks_limits = False

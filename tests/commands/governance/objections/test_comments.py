@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from bot.errors import ErrorCode
 from tests.support.harness import Actor, World
 from tests.support.scenarios.consensus_group import IETF
@@ -64,6 +66,7 @@ async def test_commenting_gives_a_guest_no_other_permissions(world: World) -> No
     assert "asked to let you in" in (await zoe.send("/join civil society")).text, "a comment opens no door"
 
 
+@pytest.mark.slow
 async def test_guest_comment_can_be_escalated_to_an_objection(world: World) -> None:
     ana, ben, *_, zoe = await open_last_call(world)
     assert (await zoe.send(COMMENT_COMMAND)).ok
@@ -79,6 +82,7 @@ async def test_guest_comment_can_be_escalated_to_an_objection(world: World) -> N
     }
 
 
+@pytest.mark.slow
 async def test_chair_can_cite_outside_support_for_rough_consensus(world: World) -> None:
     ana, *_ = await open_last_call(world)
     await world.advance(days=14)

@@ -54,6 +54,7 @@ async def raise_first_objection(world: World) -> list[Actor]:
 # Effect on the poll
 
 
+@pytest.mark.slow
 async def test_open_objection_counts_as_a_vote_and_blocks_the_poll(world: World) -> None:
     ana, _, cleo, *_ = await open_poll_with_five_members(world)
     await ana.send("/vote P-1 agree")
@@ -69,6 +70,7 @@ async def test_open_objection_counts_as_a_vote_and_blocks_the_poll(world: World)
     }
 
 
+@pytest.mark.slow
 async def test_poll_passes_once_the_objection_is_resolved(world: World) -> None:
     ana, _, cleo, *_ = await open_poll_with_five_members(world)
     await ana.send("/vote P-1 agree")

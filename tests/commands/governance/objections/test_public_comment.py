@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from bot.blocks import Tone
 from bot.errors import ErrorCode
 from bot.models.interactions import Form
@@ -19,6 +21,7 @@ def read_poll_card(world: World) -> str:
     return " ".join(render_notation(world.get_message("P-1")))
 
 
+@pytest.mark.slow
 async def test_next_call_is_blocked_until_every_comment_has_a_response(world: World) -> None:
     ana, ben = await create_public_group(world)
     response = await ana.send(
@@ -56,6 +59,7 @@ async def test_next_call_is_blocked_until_every_comment_has_a_response(world: Wo
     assert changed.count("Because of") == len(ACCEPTED_COMMENTS)
 
 
+@pytest.mark.slow
 async def test_identical_comments_share_one_response_and_abuse_can_be_hidden(world: World) -> None:
     ana, _ = await create_public_group(world)
     assert (await ana.send('/call "Draft" asks:comments answers:together closes:"in 7 days"')).ok

@@ -73,6 +73,7 @@ def test_periods_are_parsed_as_lying_in_the_past(text: str, expected: str) -> No
     assert parse_reporting_period(expected, date(2040, 1, 1)) == period, "as buttons and the record have it"
 
 
+@pytest.mark.slow
 async def test_report_counts_only_its_own_period(world: World) -> None:
     ana, ben, cleo = await add_three_members(world)
     await send_lines(ana, '/poll "Tea?"', '/poll "Milk?"', '/poll "Sugar?" method:consent', '/poll "Salt?"')
@@ -129,6 +130,7 @@ async def test_decision_set_aside_is_not_counted(world: World) -> None:
     assert "Adopt? Set aside on appeal." in await read_as_page(dan, "report show", period="2026")
 
 
+@pytest.mark.slow
 async def test_late_apache_quarterly_report_does_not_shift_the_schedule(world: World) -> None:
     ana, ben, _ = await add_three_members(world)
     await send_lines(ana, '/group create "Board"', channel="#board")
@@ -172,6 +174,7 @@ async def test_late_apache_quarterly_report_does_not_shift_the_schedule(world: W
     assert "Write report" not in (await ana.send("/inbox")).text
 
 
+@pytest.mark.slow
 async def test_kubernetes_annual_report_asks_two_questions(world: World) -> None:
     ana, ben, _ = await add_three_members(world)
     await ana.send("/manage")
@@ -221,6 +224,7 @@ async def test_pinned_card_links_to_last_years_report_in_january(world: World) -
     assert not (await ana.click("Read 2026")).ok
 
 
+@pytest.mark.slow
 async def test_later_events_do_not_change_a_past_report(world: World) -> None:
     ana, ben, _ = await add_three_members(world)
     await send_lines(
@@ -251,6 +255,7 @@ async def test_later_events_do_not_change_a_past_report(world: World) -> None:
     assert "C5: 2 under way.\n" in since
 
 
+@pytest.mark.slow
 async def test_plain_text_report_is_truncated_in_chat_but_not_on_the_web(world: World) -> None:
     ana, *_ = await create_group_with(world, ana=GOVERNMENT)
     world.simulation.checks_limits = False

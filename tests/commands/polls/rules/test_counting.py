@@ -423,6 +423,7 @@ def test_ballots_that_do_not_match_roll_raise_error(row: BallotCount, message: s
 # Properties of every poll
 
 
+@pytest.mark.slow
 @given(rules_strategy(VotingMethod.VOTE, VotingMethod.CONSENT), roll_strategy(), st.data())
 def test_result_matches_hand_count(
     rules: PollRules, voter_roll: Sequence[RollSize], data: st.DataObject
@@ -432,6 +433,7 @@ def test_result_matches_hand_count(
     assert result.has_passed is passes_by_hand_count(rules, voter_roll, ballots)
 
 
+@pytest.mark.slow
 @given(rules_strategy(), roll_strategy(), st.data())
 def test_result_is_independent_of_ballot_order_and_grouping(
     rules: PollRules, voter_roll: Sequence[RollSize], data: st.DataObject
@@ -448,6 +450,7 @@ def test_result_is_independent_of_ballot_order_and_grouping(
     )
 
 
+@pytest.mark.slow
 @given(rules_strategy(), roll_strategy(), st.data())
 def test_only_latest_ballot_counts(
     rules: PollRules, voter_roll: Sequence[RollSize], data: st.DataObject
@@ -461,6 +464,7 @@ def test_only_latest_ballot_counts(
     )
 
 
+@pytest.mark.slow
 @given(rules_strategy(VotingMethod.VOTE, VotingMethod.CONSENT), roll_strategy(), st.data())
 def test_additional_vote_in_favor_never_defeats_motion(
     rules: PollRules, voter_roll: Sequence[RollSize], data: st.DataObject
@@ -473,6 +477,7 @@ def test_additional_vote_in_favor_never_defeats_motion(
     assert count_poll(rules, (), voter_roll, aggregate_ballots(ballots)).has_passed or not before.has_passed
 
 
+@pytest.mark.slow
 @given(rules_strategy(), roll_strategy(), st.data())
 def test_group_rows_add_up_to_overall_row(
     rules: PollRules, voter_roll: Sequence[RollSize], data: st.DataObject
@@ -493,6 +498,7 @@ def test_group_rows_add_up_to_overall_row(
 # Stored rules and charters
 
 
+@pytest.mark.slow
 @given(rules_strategy())
 def test_rules_round_trip_through_json(rules: PollRules) -> None:
     snapshot = rules.to_json()
@@ -547,6 +553,7 @@ def test_rules_weaker_than_charter_are_listed() -> None:
     ) == ("stakeholder_threshold",)
 
 
+@pytest.mark.slow
 @given(rules_strategy(VotingMethod.VOTE), rules_strategy(VotingMethod.VOTE), roll_strategy(), st.data())
 def test_passing_under_stricter_rules_implies_passing_under_charter(
     rules: PollRules, charter: PollRules, voter_roll: Sequence[RollSize], data: st.DataObject

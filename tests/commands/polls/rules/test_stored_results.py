@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -20,6 +21,7 @@ from tests.support.poll_cases import (
 )
 
 
+@pytest.mark.slow
 @given(st.data(), rules_strategy(), roll_strategy())
 def test_result_round_trips_through_json(
     data: st.DataObject, rules: PollRules, voter_roll: tuple[RollSize, ...]
