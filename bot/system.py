@@ -21,7 +21,7 @@ class SystemClock:
     """The system clock, checked against a monotonic clock.
 
     If the system clock jumps, this clock continues from the old time and no job runs. That ends when the
-    system clock is corrected, or when a platform confirms the new time (`observe_time`).
+    system clock is corrected, or when a platform confirms the new time (`record_platform_time`).
     """
 
     def __init__(

@@ -47,7 +47,7 @@ def write_output(text: str) -> None:
 
     Raises:
         BrokenPipeError: The reader has closed the pipe.
-        OutputError: Writing failed for another reason.
+        StdoutWriteError: Writing failed for another reason.
     """
     try:
         sys.stdout.write(text)

@@ -53,7 +53,7 @@ def is_relative_reschedule_phrase(phrase: str) -> bool:
 
 
 def is_reschedule_phrase(phrase: str) -> bool:
-    """Return whether `Rescheduler` can interpret a phrase."""
+    """Return whether `ReschedulePhraseInterpreter` can interpret a phrase."""
     return is_relative_reschedule_phrase(phrase) or parse_time_range(_extract_new_date(phrase)) is not None
 
 

@@ -3,7 +3,7 @@
 Everything that a user can do is a command, and every command takes the same five steps:
 
 1. `parse_request`: a line, a button click or a form submission becomes a command with arguments.
-2. `resolve_entity`: an omitted id is supplied.
+2. `resolve_omitted_entity_id`: an omitted id is supplied.
 3. `prompt_user`: a menu, a confirmation or a form asks for whatever is still open. The request ends there.
 4. `execute_command`: one transaction checks permissions, resolves the arguments and calls the handler.
 5. `build_reply`: after the commit or the rollback, the result becomes the reply.

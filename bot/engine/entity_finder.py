@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from typing import Any
 
 from bot.engine.forms import list_allowed_suggestions, make_group_choice_form
 from bot.errors import CommandError
@@ -20,9 +19,7 @@ from bot.parse.values import convert_arguments
 from bot.ports import T
 
 
-def find_lookup_for_omitted_id(
-    registry: Registry[T], prepared: PreparedCommand[T]
-) -> EntityLookup[T, Any] | None:
+def find_lookup_for_omitted_id(registry: Registry[T], prepared: PreparedCommand[T]) -> EntityLookup[T] | None:
     """Return the lookup for the first missing argument, if that is a short id that was not typed.
 
     Returns None for any other argument, for a request with errors, and for one that was not a typed
@@ -40,7 +37,7 @@ def find_lookup_for_omitted_id(
 
 
 def infer_omitted_entity_id(
-    ctx: CommandContext[T], prepared: PreparedCommand[T], lookup: EntityLookup[T, Any]
+    ctx: CommandContext[T], prepared: PreparedCommand[T], lookup: EntityLookup[T]
 ) -> PreparedCommand[T]:
     """Supply the omitted id if only one entity is possible, or else list the candidates.
 

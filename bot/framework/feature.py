@@ -11,7 +11,7 @@ from dataclasses import KW_ONLY, field
 from datetime import datetime, timedelta
 from enum import StrEnum
 from operator import attrgetter
-from typing import Any, Final, Generic, TypeVar
+from typing import Any, Final, Generic
 
 from bot.blocks import Block, Button
 from bot.errors import CommandError
@@ -154,16 +154,13 @@ class RelatedDetails:
 _DEFAULT_CHOICE_PROMPT: Final = Text("Which one do you mean?")
 
 
-Entity = TypeVar("Entity")
-
-
 @frozen
-class EntityLookup(Generic[T, Entity]):
+class EntityLookup(Generic[T]):
     """How entities of one kind are found, suggested and related to other entities."""
 
     kind: str
     """The name that `EntityParam` and `Job` refer to, such as "poll"."""
-    get: Callable[[CommandContext[T], str, bool], Entity]
+    get: Callable[[CommandContext[T], str, bool], Any]
     """`(ctx, text, is_key)`: returns the entity for typed text or a button's key.
 
     It raises `CommandError` if there is none, or if the caller may not know of it.
@@ -172,7 +169,7 @@ class EntityLookup(Generic[T, Entity]):
     """`(ctx, prefix, filter)`: lists the matching entities that pass the filter. Those that need the caller
     come first.
     """
-    format_id: Callable[[Entity], str] = attrgetter("short_id")
+    format_id: Callable[[Any], str] = attrgetter("short_id")
     """`(entity)`: returns what users type to refer to it. The default is its short id."""
     short_id_prefix: str = ""
     """The letter of its short ids, such as "P" for P-1, or "" if it has none."""
@@ -184,7 +181,7 @@ class EntityLookup(Generic[T, Entity]):
         default_factory=dict
     )
     """By the kind of another entity, `(ctx, other_entity)`: what entities of this kind add to its details."""
-    get_start_time: Callable[[Entity], datetime | None] = lambda entity: None
+    get_start_time: Callable[[Any], datetime | None] = lambda entity: None
     """`(entity)`: when it began. It is public if its group was public by then, and never if this returns None."""
 
 
@@ -242,7 +239,7 @@ class Feature(Generic[T]):
     description: Text
     commands: tuple[Handler[T], ...] = ()
     jobs: tuple[Job[T], ...] = ()
-    entity_lookups: tuple[EntityLookup[T, Any], ...] = ()
+    entity_lookups: tuple[EntityLookup[T], ...] = ()
     message_types: tuple[OutboxMessageType[T], ...] = ()
     audit_descriptions: Mapping[str, Text | AnonymousAuditText | PublicAuditText] = field(
         default_factory=dict

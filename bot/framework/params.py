@@ -209,7 +209,7 @@ class CustomParam(BaseParam):
 
 @frozen
 class EntityParam(BaseParam):
-    """An entity of the group, such as `P-12`, found by its `Lookup`. Use `bare=True` if it has no short id."""
+    """An entity of the group, such as `P-12`, found by its `EntityLookup`. Use `bare=True` if it has no short id."""
 
     kind: str
     """The `EntityLookup.kind` of the entity."""

@@ -63,7 +63,7 @@ _MIN_GROUPED_NUMBER = 1000
 
 @frozen
 class TranslationCatalog:
-    """The translations for one language. `plural_index` selects the plural form for a number."""
+    """The translations for one language. `select_plural_form` selects the plural form for a number."""
 
     messages: Mapping[str, Translation]
     select_plural_form: Callable[[int], int]

@@ -259,7 +259,7 @@ def list_keyword_spellings(*english: str) -> tuple[str, ...]:
 
 
 def list_sentence_keyword_spellings(keyword: str) -> tuple[str, ...]:
-    """List the spellings of a keyword of a `Sentence` template in the active languages."""
+    """List the spellings of a keyword of a `SentenceSyntax` template in the active languages."""
     tables = (
         load_vocabulary(language).parsed_toml.get("sentence", {})
         for language in _without_english(get_input_languages())

@@ -13,8 +13,8 @@ that it runs:
     reminder due                         a reminder that a user set
     digest send                          a coordinators' digest, or the weekly digest for a mailing list
     poll opening, poll deadline          a poll opens or closes
-    poll plan reminders, meeting remind  a poll or a meeting comes close enough to plan its reminders
-    action overdue, liaison follow up    an action item or a liaison request becomes due or overdue
+    poll plan_reminders, meeting remind  a poll or a meeting comes close enough to plan its reminders
+    action overdue, liaison follow_up    an action item or a liaison request becomes due or overdue
     turn offer, turn start, turn finish  a turn in a rotation is offered, begins or ends
     meeting advance                      a meeting is announced, begins or ends
     notification plan                    the notification planner (commands/general/account/handlers/planner.py)

@@ -49,7 +49,7 @@ def parse_checkpoint(text: str) -> AuditCheckpoint | None:
 
 @frozen
 class PublishedAuditLog:
-    """The content of an audit log file. `digests` and `hashes` have one value for each entry."""
+    """The content of an audit log file. `entry_digests` and `chain_hashes` have one value for each entry."""
 
     entry_digests: Sequence[str]
     chain_hashes: Sequence[str]

@@ -357,7 +357,10 @@ def _make_person(
         role=_parse_role(role),
         email=address,
         language=find_supported_language(language) or "",
-        **values,
+        stakeholder=values.get("stakeholder", ""),
+        region=values.get("region", ""),
+        affiliation=values.get("affiliation", ""),
+        term_end_text=values.get("until", ""),
     )
 
 

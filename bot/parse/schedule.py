@@ -82,7 +82,8 @@ def parse_datetime_argument(phrase: str, locale: UserLocale, now: datetime, purp
     """Parse a date argument in the user's language and time zone.
 
     Raises:
-        ConversionError: The date is ambiguous, impossible or not understood. Its cause is the date parser's error.
+        ArgumentConversionError: The date is ambiguous, impossible or not understood.
+            Its cause is the date parser's error.
     """
     try:
         if alternatives := split_date_alternatives(phrase):
@@ -111,7 +112,7 @@ def _list_candidates(
     """List each time that a phrase may mean, with an unambiguous spelling.
 
     Raises:
-        ConversionError: The phrase is not a date.
+        ArgumentConversionError: The phrase is not a date.
     """
     try:
         return [(text, DateCandidate(parse_datetime_argument(text, locale, now, purpose), locale.timezone))]
@@ -159,7 +160,7 @@ def complete_reschedule_phrase(ctx: CommandContext[T], kind: DateTimeParam, text
     """Complete a new time such as "one hour later" from the current time of the entity that is being moved.
 
     Raises:
-        ConversionError: The text has several meanings.
+        ArgumentConversionError: The text has several meanings.
     """
     if not kind.rescheduled_attribute or not (current := getattr(entity, kind.rescheduled_attribute, None)):
         return text
@@ -191,7 +192,7 @@ def parse_schedules(
     A time without a day is on the day of the previous item: `thursday 14:00 or 16:00`.
 
     Raises:
-        ConversionError: A time or a duration is invalid or ambiguous.
+        ArgumentConversionError: A time or a duration is invalid or ambiguous.
     """
     times, schedules = (kind.multiple and split_time_list(text)) or (text,), list[ParsedSchedule]()
     for index, phrase in enumerate(times):

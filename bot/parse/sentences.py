@@ -1,6 +1,6 @@
 """Sentences: the only lines whose text needs no quotes, because keywords and a date mark its ends.
 
-A command declares them as `Sentence` entry points, such as `{who} to {text} by {due}`.
+A command declares them as `SentenceSyntax` entry points, such as `{who} to {text} by {due}`.
 """
 
 from __future__ import annotations

@@ -106,7 +106,7 @@ _DECODERS_BY_TAG: Final = {tag: _DECODERS.get(cls, cls) for tag, cls in _TYPES_B
 def serialize_reply(reply: Reply) -> str:
     """Serialise a reply's blocks, errors and `is_user_erased` as ASCII JSON.
 
-    If the reply has `blocks_to_store_instead`, those replace its blocks.
+    If the reply has `blocks_for_repeated_request`, those replace its blocks.
     """
     return _serialize(
         tuple(reply.blocks_for_repeated_request or reply.blocks),

@@ -152,7 +152,7 @@ feature = Feature[UnitOfWork](
         Job(
             models.MARK_FINISHED_VOTERS_JOB, "poll", jobs.continue_marking_finished_voters, long_running=True
         ),
-        Job("poll restart secret", "poll", jobs.restart_unreadable_secret_poll, long_running=True),
+        Job("poll restart_secret", "poll", jobs.restart_unreadable_secret_poll, long_running=True),
         Job(
             models.PLAN_REMINDERS_JOB,
             "poll",

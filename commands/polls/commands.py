@@ -114,7 +114,7 @@ class CallTypeChoice(StrEnum):
     SIGNATURES = "signatures"
 
 
-class CommentResponseTiming(StrEnum):
+class CommentResponsePublication(StrEnum):
     """When the responses to public comments are published."""
 
     PUBLISH_IMMEDIATELY = "each"
@@ -388,11 +388,11 @@ class OpenConsensusOrPublicCall(NewPollCommand):
         ),
     ] = CallTypeChoice.CONSENSUS
     answers: Annotated[
-        CommentResponseTiming,
+        CommentResponsePublication,
         ChoiceParam(
-            description=Text("to comments: each at once, or all together"), choices=CommentResponseTiming
+            description=Text("to comments: each at once, or all together"), choices=CommentResponsePublication
         ),
-    ] = CommentResponseTiming.PUBLISH_IMMEDIATELY
+    ] = CommentResponsePublication.PUBLISH_IMMEDIATELY
 
 
 JOIN_TO_VOTE_PROMPT = JoinPrompt(Text("Only members can vote."), Text("Your vote waits for that."))

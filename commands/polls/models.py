@@ -22,7 +22,7 @@ from storage.polls.signatures import SignatureCounts
 from storage.polls.states import PollChangeKind, PollStatus
 from storage.polls.ties import PollTie
 
-# The kinds of messages. The subject of a result is `Poll.result_subject`; that of the others is the poll's key.
+# The kinds of messages. The subject of a result is `Poll.result_message_subject`; that of the others is the poll's key.
 POLL_CARD_KIND: Final = "poll card"
 RESULT_MESSAGE_KIND: Final = "poll result"
 DRAW_MESSAGE_KIND: Final = "poll draw"
@@ -35,11 +35,11 @@ MIN_TIME_OPEN_AFTER_VOTER_REMOVAL = timedelta(days=1)
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
 OPEN_POLL_JOB: Final = "poll opening"
 CLOSE_POLL_JOB: Final = "poll deadline"
-BREAK_TIE_JOB: Final = "poll break tie"
-MARK_FINISHED_VOTERS_JOB: Final = "poll check voters"
-PLAN_REMINDERS_JOB: Final = "poll plan reminders"
-NOTIFY_OF_LATE_CARD_JOB: Final = "poll report late card"
-FINALIZE_CANCELLATION_JOB: Final = "poll finalize cancellation"
+BREAK_TIE_JOB: Final = "poll break_tie"
+MARK_FINISHED_VOTERS_JOB: Final = "poll check_voters"
+PLAN_REMINDERS_JOB: Final = "poll plan_reminders"
+NOTIFY_OF_LATE_CARD_JOB: Final = "poll report_late_card"
+FINALIZE_CANCELLATION_JOB: Final = "poll finalize_cancellation"
 
 
 @frozen(kw_only=True)

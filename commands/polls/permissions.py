@@ -58,7 +58,7 @@ DELEGATED_VOTE_IS_FINAL_NOTICE = Text(
 )
 
 
-def is_poll_manager(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
+def can_manage_poll(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Return whether the caller is the poll's proposer or a facilitator."""
     membership = ctx.membership_or_none
     return membership is not None and (
@@ -76,7 +76,7 @@ def require_can_manage(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
         CommandError: The caller is not a manager of the poll or, except in an undo, is not impartial.
     """
     name = polls.get_proposer_name(ctx.tx, poll)
-    if not is_poll_manager(ctx, poll):
+    if not can_manage_poll(ctx, poll):
         raise permission_denied_error(Text("Only {name} or a facilitator can change this poll.", name=name))
     if ctx.membership.participant_number != poll.proposer_number and poll.purpose:
         raise permission_denied_error(
@@ -202,7 +202,7 @@ def list_manage_buttons(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Bu
 
     For a closed poll without a purpose, a button to ask again or to ask the members comes first.
     """
-    if not is_poll_manager(ctx, poll):
+    if not can_manage_poll(ctx, poll):
         return ()
     buttons = []
     if poll.state == PollStatus.CLOSED and not poll.purpose and can_use_command(ctx, get_signature(OpenPoll)):

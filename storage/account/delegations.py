@@ -30,9 +30,9 @@ DELEGATION_TABLE = get_table(Delegation)
 IS_DELEGATED_CONDITION = (
     sa.exists().where(DELEGATION_TABLE.c.account == ACCOUNT_TABLE.c.ref).correlate_except(DELEGATION_TABLE)
 )
-"""The condition that an `ACCOUNT` row is delegated."""
+"""The condition that an `ACCOUNT_TABLE` row is delegated."""
 HAS_UNDELEGATED_ACCOUNT_CONDITION = HAS_ACCOUNT_CONDITION.where(~IS_DELEGATED_CONDITION)
-"""The condition that the holder of a `MEMBERSHIP` row has a chat account or an email address."""
+"""The condition that the holder of a `MEMBERSHIP_TABLE` row has a chat account or an email address."""
 
 
 def add_delegation(session: Session, account: AccountRef, issuer_number: int) -> None:

@@ -43,8 +43,8 @@ from storage.members import memberships, people
 log = logging.getLogger(__name__)
 
 NOTIFICATION_PLANNING_JOB_KIND: Final = "notification plan"
-URGENT_NOTIFICATION_PLANNING_JOB_KIND: Final = "notification plan urgent"
-NOTIFICATION_PLANNING_BATCH_JOB_KIND: Final = "notification plan batch"
+URGENT_NOTIFICATION_PLANNING_JOB_KIND: Final = "notification plan_urgent"
+NOTIFICATION_PLANNING_BATCH_JOB_KIND: Final = "notification plan_batch"
 """Job kinds: run one person's planner, do so for something urgent, and schedule it for a batch of people."""
 NOTIFICATION_PLANNING_BATCH_SIZE = 100
 DELIVERY_LOG_RETENTION: Final = timedelta(days=30)

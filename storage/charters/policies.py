@@ -23,7 +23,7 @@ from storage.groups.tables import (
     select_rows_in_person_groups,
 )
 
-YEARLY_STATEMENT_REQUEST_JOB_KIND: Final = "policy yearly statement"
+YEARLY_STATEMENT_REQUEST_JOB_KIND: Final = "policy yearly_statement"
 """The job that fires when a member's statement is a year old. Its subject is "group/participant"."""
 
 

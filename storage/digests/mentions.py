@@ -22,7 +22,7 @@ class CardMention(Model, table=True):
 CARD_MENTION_TABLE = get_table(CardMention)
 
 
-def add_mention(session: Session, group_id: int, person_id: int) -> None:
+def add_card_mention(session: Session, group_id: int, person_id: int) -> None:
     """Mention a person on the pinned card, unless they already are."""
     session.exec(
         insert_or_ignore(session, CardMention, on=("group_id", "person_id")),
@@ -36,7 +36,7 @@ def list_mentioned_person_ids(session: Session, group_id: int) -> list[int]:
     return list(session.exec(query.order_by(col(CardMention.person_id))))
 
 
-def delete_mention(session: Session, group_id: int, person_id: int) -> None:
+def delete_card_mention(session: Session, group_id: int, person_id: int) -> None:
     """Stop mentioning a person."""
     mention = col(CardMention.group_id) == group_id, col(CardMention.person_id) == person_id
     session.exec(delete(CardMention).where(*mention))

@@ -267,4 +267,4 @@ def _get_failure_reason(message: OutboxMessage, failure: str) -> DeliveryReason:
 
 def _renew_polls_without_key(session: Session, now: datetime) -> None:
     for key in secret_ballots.list_poll_keys_without_secret(session):
-        outbox.schedule_job(session, "poll restart secret", key, now + POLL_SECRET_RECOVERY_DELAY)
+        outbox.schedule_job(session, "poll restart_secret", key, now + POLL_SECRET_RECOVERY_DELAY)

@@ -13,7 +13,7 @@ from storage.engine import outbox
 from storage.engine.outbox import IS_UNSENT_CONDITION, OutboxRow, OutboxState
 from storage.groups.tables import IS_COORDINATOR_CONDITION, select_rows_in_person_groups
 
-DECISION_CHANGE_CHECK_JOB_KIND: Final = "webhook decision events"
+DECISION_CHANGE_CHECK_JOB_KIND: Final = "webhook decision_events"
 """The kind of job that checks a decision for changes. Its subject is the group's id and the short id: "7/D-4"."""
 FAILING_WEBHOOK_ATTEMPT_THRESHOLD: Final = 6
 """A webhook counts as failing after this many attempts at one message, which take about 20 minutes."""

@@ -41,7 +41,7 @@ def _select_membership_ids(group_id: object, person_id: object) -> sa.Select[int
 
 
 def is_disqualified_condition(now: datetime) -> sa.Exists:
-    """Return the condition that the holder of a `MEMBERSHIP` row is disqualified from any office."""
+    """Return the condition that the holder of a `MEMBERSHIP_TABLE` row is disqualified from any office."""
     own = DISQUALIFICATION_TABLE.c.membership_id.in_(
         _select_membership_ids(MEMBERSHIP_TABLE.c.group_id, MEMBERSHIP_TABLE.c.person_id)
     )

@@ -177,7 +177,7 @@ _NEWEST = MEMBERSHIP_TABLE.alias()
 def select_latest_membership_id(
     group: sa.ColumnElement[Any], participant: sa.ColumnElement[Any]
 ) -> sa.ScalarSelect[int]:
-    """Return a subquery for the id of a participant's newest membership, to join with `MEMBERSHIP.c.id`.
+    """Return a subquery for the id of a participant's newest membership, to join with `MEMBERSHIP_TABLE.c.id`.
 
     It uses the index on numbers. With a join on group and number, SQLite reads the whole group for each row.
     """

@@ -493,6 +493,8 @@ def _list_mentioned(
 def _list_members(
     session: Session, group_id: int | None, condition: sa.ColumnElement[bool]
 ) -> list[PersonMatch]:
+    if group_id is None:
+        return []
     stakeholder = sa.select(STAKEHOLDER_TABLE.c.name).where(
         STAKEHOLDER_TABLE.c.id == MEMBERSHIP_TABLE.c.stakeholder_id
     )

@@ -27,7 +27,7 @@ from storage.groups.tables import (
 from storage.members import memberships
 from storage.members.memberships import Member
 
-TERM_END_JOB_KIND: Final = "election expired terms"
+TERM_END_JOB_KIND: Final = "election expired_terms"
 """The kind of job that reports a group's expired terms."""
 
 _HOLDER = MEMBERSHIP_TABLE.alias("holder")

@@ -380,7 +380,7 @@ def set_ballot_progress(
 
 
 def _select_pending(parent_id: int, *, silence_assents: bool) -> sa.Select[*tuple[Any, ...]]:
-    """Select the items that need a vote from the membership of the enclosing statement's ballot.
+    """Build a subquery of the items on which the outer query's voter still has to vote.
 
     With `silence_assents`, silence counts as agreement, so only a ballot on an earlier text needs a new vote.
     """

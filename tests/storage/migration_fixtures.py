@@ -61,7 +61,7 @@ async def _add_the_rest(world: World) -> None:
     await request_link_code(world.get_actor("ana"))
     assert not (await world.get_actor("mia").send_dm("/member link AAAA-BBBB-CCCC")).ok
     await DatabaseVault(world.app.store, "secret").put("slack", "T1", "token")
-    await world.app.store.write(lambda tx: mentions.add_mention(tx, 1, 2))
+    await world.app.store.write(lambda tx: mentions.add_card_mention(tx, 1, 2))
     await world.app.store.write(
         lambda tx: outages.record_outage(tx, "slack:T1/", "no route", world.now, world.now)
     )

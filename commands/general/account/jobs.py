@@ -82,7 +82,7 @@ def prune_pinned_card_mentions(ctx: CommandContext[UnitOfWork], group: Group) ->
     tx = ctx.tx
     for person_id in mentions.list_mentioned_person_ids(tx, group.id):
         if not needs_pinned_card_mention(ctx.registry, tx, ctx.now, person_id, group.id):
-            mentions.delete_mention(tx, group.id, person_id)
+            mentions.delete_card_mention(tx, group.id, person_id)
             pinned_card.refresh_pinned_card(tx, group.id)
     if mentions.list_mentioned_person_ids(tx, group.id):
         outbox.schedule_job(tx, PRUNE_PINNED_CARD_MENTIONS_JOB, str(group.id), ctx.now + DAY)
@@ -102,7 +102,7 @@ def _mention_on_pinned_cards(
         for pending_item in pending
         if pending_item.group_id is not None and is_pinned_card_mention_due(pending_item, now)
     }:
-        mentions.add_mention(tx, group_id, settings.person_id)
+        mentions.add_card_mention(tx, group_id, settings.person_id)
         pinned_card.refresh_pinned_card(tx, group_id)
         outbox.cancel_jobs(tx, PRUNE_PINNED_CARD_MENTIONS_JOB, str(group_id))
         outbox.schedule_job(tx, PRUNE_PINNED_CARD_MENTIONS_JOB, str(group_id), now + DAY)

@@ -49,7 +49,7 @@ feature = Feature[UnitOfWork](
     ),
     message_types=(
         OutboxMessageType(
-            notifications.CHANNEL_REMOVED_BY_ADMIN_MESSAGE, notifications.render_channel_removed_by_admin
+            notifications.CHANNEL_REMOVED_BY_ADMIN_MESSAGE_KIND, notifications.render_channel_removed_by_admin
         ),
         OutboxMessageType(
             notifications.MAILING_LIST_CONSENT_MESSAGE,

@@ -22,7 +22,7 @@ from storage.groups import groups, mailing_lists
 from storage.members import memberships, people
 from storage.session import UnitOfWork
 
-CHANNEL_REMOVED_BY_ADMIN_MESSAGE = "channel released"
+CHANNEL_REMOVED_BY_ADMIN_MESSAGE_KIND = "channel released"
 """The notice that an administrator freed a channel. Its subject is "group id/audit entry number"."""
 
 MAILING_LIST_CONSENT_MESSAGE: Final = "mailing list asked"

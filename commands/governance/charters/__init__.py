@@ -29,7 +29,7 @@ feature = Feature[UnitOfWork](
             "preset",
             lookup.get_preset,
             lookup.suggest_presets,
-            lambda charter: str(charter.preset_name),
+            lambda charter: str(charter.preset),
             related_details={"poll": show.get_charter_poll_details},
         ),
     ),

@@ -23,7 +23,7 @@ from storage.decisions.decisions import Decision, DecisionStatus
 from storage.polls.polls import Poll
 
 # Job kinds are stored in the database, so changing one needs a migration.
-IMPLEMENTATION_UPDATE_REQUEST_JOB_KIND: Final = "decision request progress"
+IMPLEMENTATION_UPDATE_REQUEST_JOB_KIND: Final = "decision request_progress"
 
 
 MAX_REASONING_LENGTH = 4000

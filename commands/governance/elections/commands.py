@@ -30,7 +30,7 @@ from bot.models.members import ROLE_ALIASES
 from storage.polls.polls import Poll
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-EXPIRE_SEAT_OFFERS_JOB_KIND: Final = "election expire offers"
+EXPIRE_SEAT_OFFERS_JOB_KIND: Final = "election expire_offers"
 
 
 MAX_SEATS = 25

@@ -80,7 +80,7 @@ feature = Feature[UnitOfWork](
             undo=undo_last_event,
         ),
     ),
-    jobs=(Job("liaison follow up", "request", jobs.lapse_offer_or_send_reminder),),
+    jobs=(Job("liaison follow_up", "request", jobs.lapse_offer_or_send_reminder),),
     entity_lookups=(
         EntityLookup(
             "request",

@@ -103,7 +103,7 @@ def _render_details(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block,
     )
     next_poll = poll_series.find_scheduled_poll(tx, poll.id)
     manage_buttons = permissions.list_manage_buttons(ctx, poll)
-    if next_poll is not None and permissions.is_poll_manager(ctx, poll):
+    if next_poll is not None and permissions.can_manage_poll(ctx, poll):
         manage_buttons = (*manage_buttons, make_stop_series_button(next_poll.group_id, next_poll.key))
     item_blocks = item_report.render_item_list(ctx, poll, 1) if poll.item_count else ()
     voting_blocks = (
@@ -118,7 +118,7 @@ def _render_details(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block,
         poll.state == PollStatus.CLOSED and details.outcome and details.outcome.tone is Tone.NEUTRAL
     )
     can_repeat = next_poll is None and not poll.purpose and can_use_command(ctx, get_signature(OpenPoll))
-    if is_unanswered and can_repeat and not permissions.is_poll_manager(ctx, poll):
+    if is_unanswered and can_repeat and not permissions.can_manage_poll(ctx, poll):
         buttons.append(make_repeat_poll_button(poll))  # Managers have this button in their menu.
     return views.render_poll_details(
         details,

@@ -16,7 +16,7 @@ from storage.engine import dead_letters, outbox
 from storage.rotation import rotations
 from storage.session import UnitOfWork
 
-CHECK_ROLE_SYNC_JOB: Final = "rotation check role"
+CHECK_ROLE_SYNC_JOB: Final = "rotation check_role"
 """The kind of the job that reports a failed sync. It is stored, so changing it needs a migration."""
 CHECK_ROLE_SYNC_DELAY = timedelta(minutes=1)
 """The time after which it is known whether the platform has accepted a role change."""

@@ -19,7 +19,7 @@ SCHEDULES = st.builds(
     ),
     frequency=st.sampled_from(NotificationFrequency),
     hour=st.sampled_from((7, 8, 9, 10, 12, 18)),
-    quiet_days=st.frozensets(st.integers(0, 6)),
+    quiet_weekdays=st.frozensets(st.integers(0, 6)),
 )
 TIMES = st.integers(0, 365 * 48).map(
     lambda step: datetime(2027, 1, 1, tzinfo=UTC) + step * timedelta(minutes=30)

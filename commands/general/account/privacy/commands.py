@@ -18,7 +18,7 @@ from bot.models.auth import AuthLevel
 from storage.members.memberships import Member
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-ERASURE_WARNING_DELIVERED_JOB: Final = "privacy warning delivered"
+ERASURE_WARNING_DELIVERED_JOB: Final = "retention warned"
 ERASE_IDLE_PERSON_JOB: Final = "retention erase"
 
 

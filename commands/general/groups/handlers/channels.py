@@ -20,7 +20,7 @@ from commands.general.groups import views
 from commands.general.groups.commands import ChannelChangeChoice, ManageChannels, ResendFailedMessages
 from commands.general.groups.handlers import mailing_lists
 from commands.general.groups.lookup import list_group_channels
-from commands.general.groups.notifications import CHANNEL_REMOVED_BY_ADMIN_MESSAGE
+from commands.general.groups.notifications import CHANNEL_REMOVED_BY_ADMIN_MESSAGE_KIND
 from commands.general.groups.permissions import require_usable_channel
 from storage import audit
 from storage.digests import pinned_card
@@ -136,7 +136,7 @@ def _remove_channel(ctx: CommandContext[UnitOfWork], ref: ChannelRef) -> Reply:
         personal={"name": (ctx.generate_key(), ctx.request.platform_info.name)},
     )
     outbox.enqueue_message(
-        tx, CHANNEL_REMOVED_BY_ADMIN_MESSAGE, f"{group.id}/{entry_number}", str(ref), ctx.now
+        tx, CHANNEL_REMOVED_BY_ADMIN_MESSAGE_KIND, f"{group.id}/{entry_number}", str(ref), ctx.now
     )
     return Reply.from_text(
         Text("{group} no longer meets in {channel}.", group=group.name, channel=channel.label)

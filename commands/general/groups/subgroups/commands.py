@@ -10,7 +10,7 @@ from bot.i18n import Text
 from storage.groups.subgroups import LiaisonTargetGroup, ParentLink
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-ANNOUNCE_MANDATE_END_JOB: Final = "subgroup mandate end"
+ANNOUNCE_MANDATE_END_JOB: Final = "subgroup mandate_end"
 
 
 _UNTIL_PARAM = DateTimeParam(

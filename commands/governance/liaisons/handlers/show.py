@@ -74,7 +74,7 @@ def show_request_list(ctx: CommandContext[UnitOfWork], command: ListLiaisonReque
 
 
 def show_request_list_for_bare_command(ctx: CommandContext[UnitOfWork]) -> Reply | None:
-    """Show the list when the command is typed without arguments. Otherwise return None to open the form."""
+    """Show the list if the command is typed in a group without arguments, or else return None to open the form."""
     return (
         show_request_list(ctx, ListLiaisonRequests()) if ctx.is_typed_command and ctx.group_or_none else None
     )

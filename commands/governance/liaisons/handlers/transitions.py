@@ -210,12 +210,12 @@ def _schedule_follow_up(ctx: CommandContext[UnitOfWork], request: LiaisonRequest
     tx = ctx.tx
     if request.is_offer:
         outbox.refresh_cards(tx, OPEN_REQUEST_OFFER_CARD_KIND, request.key)
-    outbox.cancel_jobs(tx, "liaison follow up", request.key)
+    outbox.cancel_jobs(tx, "liaison follow_up", request.key)
     if request.state == LiaisonStatus.OFFERED:
-        outbox.schedule_job(tx, "liaison follow up", request.key, max(request.due_at, ctx.now))
+        outbox.schedule_job(tx, "liaison follow_up", request.key, max(request.due_at, ctx.now))
     elif request.needs_response:
         outbox.schedule_job(
-            tx, "liaison follow up", request.key, get_next_reminder_time(request.due_at, ctx.now)
+            tx, "liaison follow_up", request.key, get_next_reminder_time(request.due_at, ctx.now)
         )
     return liaisons.find_by_key(tx, request.group_id, request.key) or request
 

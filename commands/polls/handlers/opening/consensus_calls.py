@@ -53,7 +53,7 @@ def open_consensus_or_public_call(
     }
     if comment_period is not None:
         values["text"] = command.text or comment_period.text
-    publishes_together = command.answers is commands.CommentResponseTiming.PUBLISH_TOGETHER
+    publishes_together = command.answers is commands.CommentResponsePublication.PUBLISH_TOGETHER
     previous_poll_id = comment_period.id if comment_period else 0
     reply = open_poll(
         ctx,

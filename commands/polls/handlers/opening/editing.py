@@ -104,7 +104,7 @@ def edit_poll(ctx: CommandContext[UnitOfWork], command: EditPoll) -> Reply:
     """Edit a poll's texts or, before anyone has voted, raise its quorum.
 
     Unless only the spelling changes, existing votes stop counting and voters are asked again. Translations
-    are then removed too, except after a change to the link alone.
+    are removed, except after a change to the link alone, or a spelling correction that keeps existing votes.
     """
     poll = command.poll
     require_can_reword(ctx, poll)

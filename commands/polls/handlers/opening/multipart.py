@@ -39,7 +39,7 @@ def sync_items_with_parent(tx: UnitOfWork, parent_id: int) -> None:
     parent = polls.find_by_id(tx, parent_id)
     if parent is None or parent.ended_at is not None:
         return
-    # Voters had less time to read an edited item, so it may need more votes. `sync_with_parent` overwrites
+    # Voters had less time to read an edited item, so it may need more votes. `copy_parent_state_to_items` overwrites
     # its rules.
     edited = [
         (
