@@ -76,7 +76,6 @@ def render_delivery_log(url: str, options: Namespace, now: datetime) -> str:
 def _read_log(url: str, since: datetime) -> tuple[Sequence[DeliveryLogEntry], Sequence[Outage]]:
     import asyncio
 
-    from bot.app.plugins import load_capabilities
     from bot.ports import UnavailableError
     from storage.account import delivery_log
     from storage.db.database import Database
@@ -86,7 +85,7 @@ def _read_log(url: str, since: datetime) -> tuple[Sequence[DeliveryLogEntry], Se
     if database.path is not None and not database.path.exists():
         raise UnavailableError(f"There is no database at {database.path}. Specify it with --database.")
     database.create_or_check_schema()
-    store = Store(database, load_capabilities())
+    store = Store(database)
     try:
         return asyncio.run(
             store.read(lambda tx: (delivery_log.list_log_entries(tx, since), tx.list_outages()))

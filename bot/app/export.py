@@ -51,7 +51,6 @@ def export_calendar(url: str, name: str) -> CalendarExport:
     """
     import asyncio
 
-    from bot.app.plugins import load_capabilities
     from bot.rendering.icalendar import render_calendar
     from storage.db.database import Database
     from storage.db.store import Store
@@ -60,7 +59,7 @@ def export_calendar(url: str, name: str) -> CalendarExport:
     if database.path is not None and not database.path.exists():
         raise GroupLookupError(f"There is no database at {database.path}. Specify it with --database.")
     database.create_or_check_schema()
-    store = Store(database, load_capabilities())
+    store = Store(database)
     try:
         group, events = asyncio.run(store.read(lambda tx: _load_events(tx, name)))
     finally:
