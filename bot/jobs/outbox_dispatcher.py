@@ -102,10 +102,11 @@ class OutboxDispatcher(Generic[T]):
     async def dispatch(self, platform: str, stopping: asyncio.Event) -> None:
         """Send a platform's due messages until none is left or `stopping` is set."""
         batches: set[asyncio.Task[int]] = set()
-        may_have_more = True
+        may_have_more, has_overlapped = True, False
         try:
             while True:
                 if may_have_more and not stopping.is_set():
+                    has_overlapped = bool(batches)
                     batches.add(asyncio.create_task(self._dispatch_batch(platform)))
                 if not batches:
                     return
@@ -113,6 +114,8 @@ class OutboxDispatcher(Generic[T]):
                     batches, timeout=START_PARALLEL_BATCH_AFTER_SECONDS, return_when=asyncio.FIRST_COMPLETED
                 )
                 may_have_more = sum(batch.result() for batch in done) > 0 or not done
+                # A batch that started beside another may have skipped that one's channels, so claim once more.
+                may_have_more |= has_overlapped and not batches
         except asyncio.CancelledError:
             for batch in batches:
                 batch.cancel()
