@@ -41,6 +41,7 @@ def lock_database(bot: BotProcess) -> Iterator[None]:
         connection.close()
 
 
+@pytest.mark.sqlite
 async def test_vote_is_committed_before_it_is_acknowledged(
     slack: FakeSlack, rig: SlackRig, tmp_path: Path
 ) -> None:

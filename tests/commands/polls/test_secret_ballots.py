@@ -220,8 +220,9 @@ async def test_secret_poll_must_be_non_binding_if_small_stakeholder_groups_need_
     assert "was needed. government, private sector and civil society are counted together." in minutes
 
 
+@pytest.mark.sqlite
 async def test_lost_secret_asks_everyone_to_vote_again(world: World) -> None:
-    """This happens if a PostgreSQL server crashes and the key file is also lost."""
+    """PostgreSQL would restore the secret from its key file: see tests/storage/test_lost_secrets.py."""
     fay = (await cast_secret_votes(world))[5]
     await world.app.store.write(lambda tx: tx.exec(sa.delete(POLL_SECRET_TABLE)).rowcount)
     assert (await fay.send("/poll vote P-1 quito")).error_code is ErrorCode.BUSY
