@@ -9,9 +9,12 @@ import logging
 from contextlib import suppress
 from typing import TYPE_CHECKING, Final
 
-from adapters.common.templating import create_environment
+from fastapi.routing import iter_route_contexts
+
+from adapters.common.templating import ENVIRONMENT, create_environment
 from adapters.web.pages import GROUP, list_pages
 from adapters.web.views import guides
+from adapters.web.views.layout import TEMPLATES
 from bot import file_cache
 from bot.addresses import GROUP_ID_LINK_PREFIX, WEB_PLATFORM, ChannelRef
 from bot.engine.queries import run_queries
@@ -21,12 +24,14 @@ from bot.models.interactions import Request, RequestSource
 from storage.groups import groups
 
 if TYPE_CHECKING:
+    from fastapi import FastAPI
+
     from bot.engine.dispatcher import Engine
     from storage.session import UnitOfWork
 
 log = logging.getLogger(__name__)
 
-_PAGE_PATHS: Final = (GROUP, GROUP + "/{poll:P}")
+_PAGE_PATHS: Final = (GROUP, GROUP + "/{poll:P}", GROUP + "/digest")
 """The pages with the most statements. The others share many of them, and compile the rest quickly."""
 
 
@@ -39,6 +44,15 @@ def compile_files() -> None:
         templates.get_template(name)
     catalog.compile_catalogs()
     guides.load_search_index()
+
+
+def load_pages(app: FastAPI) -> None:
+    """Analyse the routes and load the templates, which FastAPI and Jinja2 leave to the first request."""
+    list(iter_route_contexts(app.routes))
+    for name in ENVIRONMENT.list_templates():
+        ENVIRONMENT.get_template(name)
+    for name in TEMPLATES.list_templates():
+        TEMPLATES.get_template(name)
 
 
 async def compile_page_statements(engine: Engine[UnitOfWork]) -> None:

@@ -52,8 +52,6 @@ _MAX_LOOKAHEAD: Final = timedelta(days=31)
 """How far "Next event" moves the clock at most."""
 _TIME_PER_REQUEST: Final = timedelta(milliseconds=100)
 """Rate limits and signing out would never expire on a clock that stands still."""
-
-"""Pages that belong to one session, and that the controls therefore do not return to."""
 _EMAIL_HEADERS: Final = {
     "Cache-Control": "no-store",
     "Content-Security-Policy": SECURITY_HEADERS["Content-Security-Policy"].replace(

@@ -7,11 +7,13 @@ from pathlib import Path
 import jinja2
 import pytest
 from babel.messages import pofile
+from fastapi import FastAPI
 from jinja2 import Environment
 from markdown_it import MarkdownIt
 
 from adapters.common.templating import create_environment
 from adapters.web.views import guides
+from adapters.web.views.layout import TEMPLATES
 from bot import file_cache
 from bot.app import warm_up
 from bot.file_cache import CacheEntry
@@ -96,6 +98,14 @@ def test_nothing_is_compiled_after_the_warm_up(monkeypatch: pytest.MonkeyPatch) 
             templates.get_template(name)
     assert guides.load_search_index() == sections
     assert catalog._read_catalog(catalog.LOCALES_DIR, "ru") == russian
+
+
+@pytest.mark.slow
+def test_no_template_is_loaded_after_the_warm_up(monkeypatch: pytest.MonkeyPatch) -> None:
+    warm_up.load_pages(FastAPI())
+    monkeypatch.delattr(jinja2.BaseLoader, "load")
+    for name in TEMPLATES.list_templates():
+        assert TEMPLATES.get_template(name).name == name
 
 
 @pytest.mark.slow
