@@ -28,21 +28,21 @@ from tests.bench import (
 from tests.bench.measure import Measurement
 
 BENCHES = {
-    "dispatch": dispatch.run,
-    "languages": languages.run,
-    "ballots": ballots.run,
-    "vote": vote.run,
-    "growth": growth.run,
-    "writer": writer.run,
-    "closing": closing.run,
-    "digests": digests.run,
-    "timers": timers.run,
-    "outbox": outbox.run,
-    "starting": starting.run,
-    "slack": slack.run,
-    "discord": discord.run,
-    "web": web.run,
-    "scaling": scaling.run,
+    "dispatch": dispatch.run_benchmark,
+    "languages": languages.run_benchmark,
+    "ballots": ballots.run_benchmark,
+    "vote": vote.run_benchmark,
+    "growth": growth.run_benchmark,
+    "writer": writer.run_benchmark,
+    "closing": closing.run_benchmark,
+    "digests": digests.run_benchmark,
+    "timers": timers.run_benchmark,
+    "outbox": outbox.run_benchmark,
+    "starting": starting.run_benchmark,
+    "slack": slack.run_benchmark,
+    "discord": discord.run_benchmark,
+    "web": web.run_benchmark,
+    "scaling": scaling.run_benchmark,
 }
 
 

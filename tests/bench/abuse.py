@@ -323,7 +323,7 @@ def _empty_mailbox(port: int) -> None:
         mailbox.delete(mailbox.uids())
 
 
-async def _main(names: list[str]) -> None:
+async def _measure_attacks(names: list[str]) -> None:
     with temporary_folder() as directory:
         await prepare_database(directory)
         print("ms for a vote:     median  slowest  ...and of the processor", flush=True)
@@ -332,7 +332,7 @@ async def _main(names: list[str]) -> None:
 
 
 def main(names: list[str]) -> None:
-    asyncio.run(_main(names or list(ATTACKS)))
+    asyncio.run(_measure_attacks(names or list(ATTACKS)))
 
 
 if __name__ == "__main__":

@@ -335,7 +335,7 @@ async def _run_attack(attack: Attack, requests: Iterator[bytes], port: int, seco
                     reader, writer = await asyncio.open_connection("127.0.0.1", port)
                     try:
                         while not reader.at_eof():
-                            await _send(writer, next(requests), attack.pause_seconds)
+                            await _send_slowly(writer, next(requests), attack.pause_seconds)
                             status = (await _read_response(reader))[9:12].decode()
                             statuses[status] = statuses.get(status, 0) + 1
                     finally:
@@ -345,7 +345,7 @@ async def _run_attack(attack: Attack, requests: Iterator[bytes], port: int, seco
     return statuses
 
 
-async def _send(writer: asyncio.StreamWriter, data: bytes, pause: float) -> None:
+async def _send_slowly(writer: asyncio.StreamWriter, data: bytes, pause: float) -> None:
     if not pause:
         writer.write(data)
         return

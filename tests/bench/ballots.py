@@ -19,12 +19,12 @@ BALLOTS = 2000
 IN_FLIGHT = (1, 32, 128)
 
 
-def run() -> Iterator[Measurement]:
+def run_benchmark() -> Iterator[Measurement]:
     with temporary_folder() as directory:
-        yield from asyncio.run(_measure(directory))
+        yield from asyncio.run(_measure_ballots(directory))
 
 
-async def _measure(directory: Path) -> list[Measurement]:
+async def _measure_ballots(directory: Path) -> list[Measurement]:
     group = BenchGroup(directory, VOTERS)
     await group.populate()
     raw_writer = _RawBallotWriter(directory / "floor.db")

@@ -18,7 +18,7 @@ SHOWS = 5
 PEOPLE, PARTS = 1_000, 100
 
 
-def run() -> Iterator[Measurement]:
+def run_benchmark() -> Iterator[Measurement]:
     for size in SIZES:
         yield from asyncio.run(_measure_poll(size))
     yield from asyncio.run(_measure_multipart_poll())

@@ -46,7 +46,7 @@ Results = dict[int | str, RoundStats]
 """Statistics by concurrency level, plus the key "member"."""
 
 
-def run() -> Iterator[Measurement]:
+def run_benchmark() -> Iterator[Measurement]:
     actual, baseline = asyncio.run(_measure_both())
     for concurrency in CONCURRENCY_LEVELS:
         actual_stats, baseline_stats = actual[concurrency], baseline[concurrency]

@@ -19,7 +19,7 @@ LINE = '/poll vote P-12 yes reason:"because it is a good idea"'
 CALLS = 3000
 
 
-def run() -> Iterator[Measurement]:
+def run_benchmark() -> Iterator[Measurement]:
     engine: Engine[Any] = Engine(Registry(FEATURES), None, SystemClock(), generate_key)  # type: ignore[arg-type]
     request = Request(
         id="1",
@@ -47,11 +47,11 @@ async def _measure_discord_py(count: int, throughput: Throughput) -> None:
     async def vote(ctx: Any, poll: str, choice: str, *, reason: str) -> None: ...
 
     bot._connection.user = SimpleNamespace(id=2)  # type: ignore[assignment]
-    poll: Any = commands.Group(_noop, name="poll")
+    poll: Any = commands.Group(_do_nothing, name="poll")
     poll.add_command(commands.Command(vote, name="vote"))
     bot.add_command(poll)
     for number in range(count - 1):
-        bot.add_command(commands.Command(_noop, name=f"other{number}"))
+        bot.add_command(commands.Command(_do_nothing, name=f"other{number}"))
     message: Any = SimpleNamespace(
         content=LINE,
         author=SimpleNamespace(bot=False, id=1),
@@ -67,4 +67,4 @@ async def _measure_discord_py(count: int, throughput: Throughput) -> None:
     await bot.close()
 
 
-async def _noop(ctx: Any) -> None: ...
+async def _do_nothing(ctx: Any) -> None: ...

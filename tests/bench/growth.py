@@ -20,7 +20,7 @@ MAX_WAIT_SECONDS = 0.2
 READERS = 500
 
 
-def run() -> Iterator[Measurement]:
+def run_benchmark() -> Iterator[Measurement]:
     for subject, measure in (("growth", growth.measure_by_size), ("age", growth.measure_by_age)):
         with temporary_folder() as directory:
             small, large = asyncio.run(measure(directory))

@@ -22,7 +22,7 @@ CALLS = 2000
 _LANGUAGE = "en"
 
 
-def run() -> Iterator[Measurement]:
+def run_benchmark() -> Iterator[Measurement]:
     engine: Engine[Any] = Engine(Registry(FEATURES), None, SystemClock(), generate_key)  # type: ignore[arg-type]
     request = Request(
         id="1",

@@ -51,7 +51,7 @@ class ThrottledGateway(RecordingGateway):
         return posted
 
 
-def run() -> Iterator[Measurement]:
+def run_benchmark() -> Iterator[Measurement]:
     with temporary_folder() as directory:
         elapsed = asyncio.run(_measure_card_wait(directory))
     yield compare_to_limit(f"outbox.{MANY}_card_s", elapsed, "s", MAX_WAIT_SECONDS)

@@ -31,10 +31,10 @@ NEARBY_DELAY, DISTANT_DELAY = 0.002, 0.04
 MIN_NEARBY_SHARE, MIN_SECOND_INSTANCE_GAIN = 0.6, 1.7
 
 
-def run() -> Iterator[Measurement]:
+def run_benchmark() -> Iterator[Measurement]:
     try:
         with temporary_folder() as folder, postgres.run_server() as databases:
-            rates = asyncio.run(_measure(folder, databases.create_database(empty=True)))
+            rates = asyncio.run(_measure_rounds(folder, databases.create_database(empty=True)))
     except postgres.NoServerError as error:
         print(f"scaling: skipped, because there is no PostgreSQL: {error}", file=sys.stderr)
         return
@@ -48,7 +48,7 @@ def run() -> Iterator[Measurement]:
         yield Measurement(f"scaling.{name}", ratio, "times", minimum, ratio / minimum)
 
 
-async def _measure(folder: Path, database_url: str) -> dict[str, list[float]]:
+async def _measure_rounds(folder: Path, database_url: str) -> dict[str, list[float]]:
     """Return the votes per second of each round, by set-up. The second instance runs only while it is measured."""
     async with SlackLoad() as slack, _DelayingProxy(database_url) as proxy:
         settings = {**slack.settings, "CONVENOR_DATABASE_URL": proxy.url}

@@ -31,7 +31,7 @@ MAX_READY_SECONDS = 3.5
 MAX_IDLE_MIB = 200
 
 
-def run() -> Iterator[Measurement]:
+def run_benchmark() -> Iterator[Measurement]:
     empty = _time_python("-c", "pass")
     yield compare_timings("startup.help_s", _time_python("-m", "bot", "--help"), empty)
     ready = Timings()

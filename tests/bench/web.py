@@ -22,14 +22,14 @@ READS, READERS = 200, 32
 Rates = dict[str, list[float]]
 
 
-def run() -> Iterator[Measurement]:
-    results = asyncio.run(_measure())
+def run_benchmark() -> Iterator[Measurement]:
+    results = asyncio.run(_measure_pages())
     yield compare_rates("web.page_kept", "pages/s", results["kept"], results["empty"])
     yield compare_rates("web.page_asked", "pages/s", results["asked"], results["empty"])
     yield compare_rates("web.pages_32", "pages/s", results["kept, 32"], results["empty, 32"])
 
 
-async def _measure() -> Rates:
+async def _measure_pages() -> Rates:
     rates: Rates = {}
     with TemporaryDirectory() as folder:
         world = World(f"sqlite:///{Path(folder) / 'convenor.db'}")

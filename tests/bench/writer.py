@@ -64,7 +64,7 @@ class Hold:
     """The same without Python's garbage collections, which can interrupt any command."""
 
 
-def run() -> Iterator[Measurement]:
+def run_benchmark() -> Iterator[Measurement]:
     with temporary_folder() as folder:
         holds = asyncio.run(measure_holds(folder))
     for name, get_seconds in (("hold", attrgetter("seconds")), ("work", attrgetter("work_seconds"))):

@@ -12,11 +12,11 @@ from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 
 
-def add(ctx: Context, command: AddActionItem) -> Reply:
+def handle_add(ctx: Context, command: AddActionItem) -> Reply:
     return Reply(())
 
 
-def cancel(ctx: Context, command: CancelActionItem) -> Reply:
+def handle_cancel(ctx: Context, command: CancelActionItem) -> Reply:
     return Reply(())
 
 
@@ -31,13 +31,13 @@ async def test_guard_and_precondition_run_before_the_handler(world: World) -> No
 
 def test_guard_for_an_unknown_parameter_is_rejected() -> None:
     with pytest.raises(TypeError, match="CancelActionItem has no parameter item"):
-        CommandRouter().command(guards={"item": require_can_cancel})(cancel)
+        CommandRouter().command(guards={"item": require_can_cancel})(handle_cancel)
 
 
 def test_handlers_are_collected_in_the_order_of_their_declarations() -> None:
     router = CommandRouter()
-    router.command()(cancel)
-    router.command()(add)
+    router.command()(handle_cancel)
+    router.command()(handle_add)
 
     assert [handler.command for handler in collect_handlers(router)] == [AddActionItem, CancelActionItem]
 

@@ -26,7 +26,7 @@ pytestmark = pytest.mark.threads
 GUIDES = Path(__file__).parents[2] / "docs" / "how-to"
 
 
-def december(day: int, hour: int = 0, minute: int = 0) -> datetime:
+def make_december_time(day: int, hour: int = 0, minute: int = 0) -> datetime:
     """Return a time in December 2026, whose 1st is a Tuesday."""
     return datetime(2026, 12, day, hour, minute, tzinfo=UTC)
 
@@ -34,7 +34,7 @@ def december(day: int, hour: int = 0, minute: int = 0) -> datetime:
 @pytest.fixture
 async def tea(pooled_database_url: str) -> AsyncIterator[ChatAndEmailWorld]:
     """Provide a group coordinated by Ana, with Ben as a member, on Tuesday 1 December at 10:00 UTC."""
-    async with open_chat_and_email_world(pooled_database_url, december(1, 10)) as tea:
+    async with open_chat_and_email_world(pooled_database_url, make_december_time(1, 10)) as tea:
         await create_group(tea.world, members={"ana": GOVERNMENT})
         await tea.publish_page("ana", "tea")
         await tea.send("ben", '/member join "civil society"')
@@ -43,7 +43,7 @@ async def tea(pooled_database_url: str) -> AsyncIterator[ChatAndEmailWorld]:
 
 async def advance_to(tea: ChatAndEmailWorld, day: int, hour: int = 0, minute: int = 0) -> None:
     """Advance the clock to a time in December 2026."""
-    await tea.world.advance_to(december(day, hour, minute))
+    await tea.world.advance_to(make_december_time(day, hour, minute))
 
 
 async def read_outcomes(tea: ChatAndEmailWorld, name: str, short_id: str | None = None) -> list[tuple[str, str, str]]:
@@ -450,7 +450,7 @@ async def test_digest_is_sent_separately_at_its_scheduled_time(tea: ChatAndEmail
     await advance_to(tea, 8)
     assert tea.list_times("ana", "Adopt?") == ["Mon 7 07:00", "Mon 7 09:00"]
     (digest,) = tea.list_messages("ana", "Your week in Tea")
-    assert (digest.received_at, digest.is_silent) == (december(7, 9), False)
+    assert (digest.received_at, digest.is_silent) == (make_december_time(7, 9), False)
 
 
 @pytest.mark.slow
@@ -512,7 +512,7 @@ async def test_digest_period_leaves_out_a_quiet_week(tea: ChatAndEmailWorld) -> 
 
 async def test_a_digest_with_results_of_several_weeks_is_not_called_a_week(tea: ChatAndEmailWorld) -> None:
     await pass_poll(tea, "Adopt?")
-    await tea.simulate_downtime(december(23, 12) - tea.now)
+    await tea.simulate_downtime(make_december_time(23, 12) - tea.now)
     (digest,) = tea.list_messages("ana", "Adopt? Passed.")
     assert digest.text.startswith("Digest for Tea")
     assert "Tue 1 Dec to Wed 23 Dec" in digest.text
@@ -728,7 +728,7 @@ async def test_only_requested_messages_are_sent_when_downtime_ends_at_night(
     await tea.send("ana", '/poll open "Missed?" closes:"7 december 20:00"')
     await tea.send("ben", '/remind "Agenda" saturday')
     await advance_to(tea, 4)
-    await tea.simulate_downtime(december(8, 2) - tea.now)
+    await tea.simulate_downtime(make_december_time(8, 2) - tea.now)
     await advance_to(tea, 9)
     assert (tea.list_times("ben", "Agenda"), tea.list_times("ben", "Draft")) == (
         ["Tue 8 02:00"],
@@ -759,7 +759,7 @@ async def test_the_log_names_the_outage_if_somebody_votes_before_a_delayed_remin
 async def test_crash_between_planning_and_sending_loses_nothing(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/action add "Draft" who:@ben')
     await tea.send("ben", '/remind "Agenda" wednesday')
-    tea.world.simulation.clock.advance_to(december(2, 9))
+    tea.world.simulation.clock.advance_to(make_december_time(2, 9))
     await tea.world.app.scheduler.run_due_jobs()
     await tea.simulate_downtime(timedelta(minutes=1))
     await advance_to(tea, 8)
@@ -768,7 +768,7 @@ async def test_crash_between_planning_and_sending_loses_nothing(tea: ChatAndEmai
 
 @pytest.mark.slow
 async def test_two_instances_send_each_notification_once(postgres_url: str) -> None:
-    async with open_chat_and_email_world(postgres_url, december(1, 10)) as tea:
+    async with open_chat_and_email_world(postgres_url, make_december_time(1, 10)) as tea:
         await create_group(tea.world, members={"ana": GOVERNMENT})
         await tea.publish_page("ana", "tea")
         names = [f"member{number}" for number in range(12)]
@@ -780,11 +780,13 @@ async def test_two_instances_send_each_notification_once(postgres_url: str) -> N
 
         def wake_again(tx: UnitOfWork) -> None:
             for second in range(1, 4):
-                delivery_log.schedule_member_notification_planning(tx, 1, december(7, 9) + timedelta(seconds=second))
+                delivery_log.schedule_member_notification_planning(
+                    tx, 1, make_december_time(7, 9) + timedelta(seconds=second)
+                )
 
         await tea.world.app.store.write(wake_again)
         other = tea.build_app(postgres_url, {"console": tea.chat}, tea.world.simulation.clock)
-        tea.world.simulation.clock.advance_to(december(7, 9, 1))
+        tea.world.simulation.clock.advance_to(make_december_time(7, 9, 1))
         await asyncio.gather(other.scheduler.run_until_idle(), tea.world.app.scheduler.run_until_idle())
         await other.close()
         await advance_to(tea, 8)

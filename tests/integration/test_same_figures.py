@@ -16,7 +16,7 @@ from tests.support.scenarios.poll_group import send_batch
 from tests.support.site import Site, fetch_page_as, fetch_response_as
 
 
-def unwrap(text: str) -> str:
+def unwrap_lines(text: str) -> str:
     return " ".join(text.split())
 
 
@@ -32,7 +32,7 @@ async def test_share_of_votes_and_turnout_are_the_same_everywhere(site: Site) ->
     await ana.send('/poll "Still open?"')
     await others[-1].send("/vote P-2 yes")
 
-    chat = unwrap((await ana.send("/report")).text)
+    chat = unwrap_lines((await ana.send("/report")).text)
     assert "civil society 50%" in chat
     assert re.search(r"civil society\W+13%", chat)
     page = await fetch_page_as(ana, "/~1/reports")
@@ -58,8 +58,8 @@ async def test_average_score_is_rounded_once(world: World) -> None:
     # 41 / 13 is 3.154. Cutting it to 3.15 first would give 3.1.
     await send_batch(world, ((voter, f"/vote P-1.1 {4 if index < 2 else 3}") for index, voter in enumerate(voters)))
     await world.advance(days=8)
-    assert "Access 3.2" in unwrap((await voters[0].send("/poll P-1")).text)
-    assert "Average score: 3.2" in unwrap((await voters[0].send("/poll P-1.1")).text)
+    assert "Access 3.2" in unwrap_lines((await voters[0].send("/poll P-1")).text)
+    assert "Average score: 3.2" in unwrap_lines((await voters[0].send("/poll P-1.1")).text)
 
 
 @pytest.mark.slow

@@ -51,7 +51,7 @@ def original(tmp_path_factory: pytest.TempPathFactory) -> Export:
     return Export(folder / "tea.db", exported.transfer_key)
 
 
-def edit(original: Export, copy: Path, script: str) -> None:
+def edit_export(original: Export, copy: Path, script: str) -> None:
     shutil.copyfile(original.file, copy)
     with closing(sqlite3.connect(copy)) as connection:
         connection.execute("ATTACH ? AS original", (str(original.file.with_name("source.db")),))
@@ -60,7 +60,7 @@ def edit(original: Export, copy: Path, script: str) -> None:
 
 def edit_and_sign(original: Export, copy: Path, script: str) -> None:
     """Change an export as somebody could who has its transfer key."""
-    edit(original, copy, f"{script}; VACUUM")
+    edit_export(original, copy, f"{script}; VACUUM")
     export_file.sign_export(copy, original.key)
 
 
@@ -97,7 +97,7 @@ def run_import(tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: 
     ],
 )
 def test_edit_without_the_key_is_refused(original: Export, tmp_path: Path, run_import: RunImport, script: str) -> None:
-    edit(original, tmp_path / "edited.db", script)
+    edit_export(original, tmp_path / "edited.db", script)
     code, output = run_import(tmp_path / "edited.db", original.key)
     assert (code, CHANGED in output) == (1, True), output
 
@@ -170,7 +170,7 @@ def test_reading_the_file_is_harmless_and_a_journal_beside_it_is_ignored(
     shutil.copyfile(original.file, file)
     with closing(sqlite3.connect(file)) as connection:
         assert connection.execute("PRAGMA integrity_check").fetchall() == [("ok",)]
-    edit(original, tmp_path / "other.db", "PRAGMA main.journal_mode=WAL")
+    edit_export(original, tmp_path / "other.db", "PRAGMA main.journal_mode=WAL")
     with closing(sqlite3.connect(tmp_path / "other.db")) as connection:
         connection.executescript("UPDATE account SET ref = 'planted'")
         shutil.copyfile(tmp_path / "other.db-wal", tmp_path / "tea.db-wal")

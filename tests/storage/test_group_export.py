@@ -53,7 +53,7 @@ def read_column(url: str, table: str, column: str) -> list[object]:
         return list(connection.scalars(sa.select(metadata.tables[table].c[column])))
 
 
-async def play(world: World, script: str) -> list[StepResult]:
+async def play_lines(world: World, script: str) -> list[StepResult]:
     lines, errors = parse_script(script)
     assert not errors
     return [await run_script_line(world.simulation, line) for line in lines]
@@ -131,8 +131,8 @@ async def read_group_pages(site: Site) -> dict[str, str]:
 async def test_group_continues_on_another_server_after_a_year(empty_database_url: str, tmp_path: Path) -> None:
     file, database_url = tmp_path / "group.db", f"sqlite:///{tmp_path}/old.db"
     async with open_site(database_url) as old:
-        await play(old.world, (ROOT / "tests/data/published-rules/working-group-year.play").read_text())
-        assert not [step.text for step in await play(old.world, _OTHER_GROUP) if not step.is_successful]
+        await play_lines(old.world, (ROOT / "tests/data/published-rules/working-group-year.play").read_text())
+        assert not [step.text for step in await play_lines(old.world, _OTHER_GROUP) if not step.is_successful]
         exported = await export_group(old.world, "Data WG", file)
         verification = (await old.world.get_actor("ben").send("/audit verify")).text
         # Links to other groups end with the move, so the pages are compared without the rows that hold them.
@@ -175,7 +175,7 @@ ana: /webhook add https://hooks.example.org/convenor
 ana: /token add "Script"
 ana: /poll open "Adopt?" closes:"in 9 days"
 ben: /object P-1 "Too costly" attribution:member"""
-        assert not [step.text for step in await play(old.world, script) if not step.is_successful]
+        assert not [step.text for step in await play_lines(old.world, script) if not step.is_successful]
         with pytest.raises(StorageError, match="does not decrypt"):
             await export_group(old.world, "Harmattan", file, NEW_SECRET)
         exported, now = await export_group(old.world, "Harmattan", file), old.world.now

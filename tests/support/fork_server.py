@@ -163,7 +163,7 @@ _PRELOADED_MODULES = (
 )
 
 
-def _preload() -> None:
+def _preload_program() -> None:
     """Import the modules, and run the demo to fill the lazy caches of statements, patterns and texts."""
     for module in _PRELOADED_MODULES:
         import_module(module)
@@ -187,7 +187,7 @@ def _preload() -> None:
     gc.freeze()  # Otherwise a child's first collection copies every page of this heap.
 
 
-def _serve(listener: socket.socket) -> tuple[list[str], str]:
+def _serve_requests(listener: socket.socket) -> tuple[list[str], str]:
     """Fork a child for each request until stdin closes.
 
     Only the children return, with their arguments and the seed of their keys.
@@ -271,8 +271,8 @@ if __name__ == "__main__":
     with socket.socket(fileno=int(sys.argv[1])) as _listener:
         if 0 in select.select([0, _listener.fileno()], [], [])[0]:
             sys.exit()
-        _preload()
-        _arguments, _seed = _serve(_listener)
+        _preload_program()
+        _arguments, _seed = _serve_requests(_listener)
     from bot.app.cli import main
 
     sys.argv = ["convenor", *_arguments]

@@ -155,12 +155,12 @@ def clean_up(folder: Path, watchdog: subprocess.Popen[bytes] | None = None) -> N
         state = json.loads(state_file.read_text())
         if state.get("programs"):
             programs = Path(state["programs"])
-            _run(programs / "pg_ctl", "-D", folder / "data", "-m", "immediate", "-w", "stop", cwd=folder)
+            _run_program(programs / "pg_ctl", "-D", folder / "data", "-m", "immediate", "-w", "stop", cwd=folder)
         elif "url" in state:
             with _open_connection(state["url"]) as admin:
                 query = "SELECT datname FROM pg_database WHERE starts_with(datname, %s)"
                 for (name,) in admin.execute(query, (state["prefix"],)).fetchall():
-                    _drop(admin, name)
+                    _drop_database(admin, name)
     shutil.rmtree(folder)
     if watchdog is not None:
         watchdog.communicate()
@@ -192,7 +192,7 @@ class DatabasePool:
     def __init__(self, folder: Path) -> None:
         """Connect to the session's server, or raise `NoServerError`."""
         self._server, self._folder = get_server(folder), folder
-        self.admin = _connect(self._server.url)
+        self.admin = _connect_to_server(self._server.url)
         self._created_count = 0
         self._to_drop: list[str] = []
         self._reusable: str | None = None
@@ -232,7 +232,7 @@ class DatabasePool:
             self._connection.close()
             self._connection = None
         if self._connection is None:
-            self._connection = _connect(_with_database(self._server.url, name))
+            self._connection = _connect_to_server(_with_database(self._server.url, name))
         connection = self._connection
         own_pids = [connection.info.backend_pid, *self.connections.list_idle_pids()]
         connection.execute(
@@ -278,14 +278,14 @@ class DatabasePool:
 
     def _drop_discarded(self) -> None:
         while self._to_drop:
-            _drop(self.admin, self._to_drop.pop())
+            _drop_database(self.admin, self._to_drop.pop())
 
 
-def _drop(admin: psycopg.Connection[Any], name: str) -> None:
+def _drop_database(admin: psycopg.Connection[Any], name: str) -> None:
     admin.execute(f'DROP DATABASE IF EXISTS "{name}" WITH (FORCE)')
 
 
-def _connect(url: str) -> psycopg.Connection[Any]:
+def _connect_to_server(url: str) -> psycopg.Connection[Any]:
     parts = make_url(url)
     return psycopg.Connection.connect(
         host=parts.query.get("host") or parts.host,  # type: ignore[arg-type]
@@ -299,7 +299,7 @@ def _connect(url: str) -> psycopg.Connection[Any]:
 
 @contextlib.contextmanager
 def _open_connection(url: str) -> Iterator[psycopg.Connection[Any]]:
-    connection = _connect(url)
+    connection = _connect_to_server(url)
     try:
         yield connection
     finally:
@@ -375,11 +375,11 @@ def _start_server(programs: Path, folder: Path) -> str:
     if (user := _find_server_user()) is not None:
         os.chown(folder, user.pw_uid, user.pw_gid)
     options = ("-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync")
-    _run(programs / "initdb", "-D", data, *options, cwd=folder)
+    _run_program(programs / "initdb", "-D", data, *options, cwd=folder)
     settings = {**_SETTINGS, "unix_socket_directories": f"'{folder}'"}
     with (data / "postgresql.conf").open("a") as configuration:
         configuration.writelines(f"{name} = {value}\n" for name, value in settings.items())
-    _run(programs / "pg_ctl", "-D", data, "-l", folder / "server.log", "-w", "-t", "30", "start", cwd=folder)
+    _run_program(programs / "pg_ctl", "-D", data, "-l", folder / "server.log", "-w", "-t", "30", "start", cwd=folder)
     query = {"host": str(folder)}
     return str(URL.create("postgresql+psycopg", username="postgres", database="postgres", query=query))
 
@@ -394,7 +394,7 @@ def _find_server_user() -> pwd.struct_passwd | None:
     raise NoServerError(f"root may not run it, and there is no user {' or '.join(_UNPRIVILEGED_USERS)}")
 
 
-def _run(program: Path, *arguments: str | Path, cwd: Path) -> None:
+def _run_program(program: Path, *arguments: str | Path, cwd: Path) -> None:
     """Run a server program, and raise `NoServerError` with its last line of output if it fails."""
     user = _find_server_user()
     credentials: Mapping[str, Any] = {"user": user.pw_uid, "group": user.pw_gid, "extra_groups": []} if user else {}

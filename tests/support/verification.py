@@ -29,7 +29,7 @@ def update_with_log(url: str, model: type[Model], /, *conditions: sa.ColumnEleme
         session.write_deferred()
 
 
-def tamper(url: str, *statements: str) -> None:
+def tamper_with_database(url: str, *statements: str) -> None:
     """Execute and commit SQL, as somebody with access to the database could."""
     with Database(url).engine.begin() as connection:
         for statement in statements:

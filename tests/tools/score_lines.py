@@ -208,7 +208,7 @@ def _judge_line(line: CorpusLine, reply: InteractionResult, entries: Sequence[Se
     return Verdict.ASKED if asks else Verdict.REFUSED
 
 
-async def _main(arguments: Sequence[str]) -> None:
+async def _print_scores(arguments: Sequence[str]) -> None:
     parser = argparse.ArgumentParser(
         prog="python -m tests.tools.score_lines", description=(__doc__ or "").split("\n")[0]
     )
@@ -234,4 +234,4 @@ async def _main(arguments: Sequence[str]) -> None:
 
 
 if __name__ == "__main__":
-    asyncio.run(_main(sys.argv[1:]))
+    asyncio.run(_print_scores(sys.argv[1:]))

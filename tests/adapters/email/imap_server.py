@@ -127,7 +127,7 @@ async def _update_selected(
     return await _UPDATE_SELECTED(mailbox, selected, wait_on=None if has_changes else wait_on)
 
 
-async def _serve(server: IMAPServer, *connection: Any) -> None:
+async def _serve_connection(server: IMAPServer, *connection: Any) -> None:
     """Keep a reference to the connection's task. pymap keeps none, so garbage collection could end the connection."""
     _CONNECTIONS.add(task := asyncio.current_task())
     try:
@@ -169,7 +169,7 @@ async def open_reply_mailbox(database: str) -> AsyncIterator[ReplyMailbox]:
         # Otherwise pymap scans all installed packages on every connection.
         patch.setattr(type(config), "tls_auth", _SASL_MECHANISMS)
         patch.setattr(MailboxData, "update_selected", _update_selected)
-        patch.setattr(IMAPServer, "__call__", _serve)
+        patch.setattr(IMAPServer, "__call__", _serve_connection)
         await backend.start(stack)
         await IMAPService(backend, config).start(stack)
         site = await stack.enter_async_context(open_site(database, CONVENOR_IMAP_URL=url))

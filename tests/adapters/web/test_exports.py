@@ -31,7 +31,7 @@ async def read_rows(client: WebClient, url: str) -> list[dict[str, str]]:
     return list(csv.DictReader(io.StringIO(file.text.removeprefix("\ufeff"))))
 
 
-async def export(client: WebClient, path: str) -> list[dict[str, str]]:
+async def download_csv(client: WebClient, path: str) -> list[dict[str, str]]:
     """Open a list, and download the file behind its Export CSV button."""
     page = await client.get(f"/harmattan/{path}")
     (url,) = re.findall(r'href="([^"]+)">Export CSV', page.text)
@@ -42,7 +42,7 @@ async def test_action_items_keep_the_filter_and_name_assignees_and_due_dates(sit
     ana = site.world.get_actor("ana")
     await ana.send('/action add "Book the room" who:"me, Amina Diallo" due:"2027-01-20 15:00 UTC" workstream:Venue')
     await ana.send('/action add "Send the budget"')
-    (row,) = await export(amina, "actions?search=room")
+    (row,) = await download_csv(amina, "actions?search=room")
     assert set(row["assignees"].split("; ")) == {"ana", "Amina Diallo"}
     assert (row["due_at"], row["label"]) == ("2027-01-20 15:00+00:00", "Venue")
     assert (await amina.get("/harmattan/actions.csv?search=nothing")).text.count("assignees,due_at") == 1
@@ -53,12 +53,12 @@ async def test_polls_have_their_deadline_and_turnout(site: Site, amina: WebClien
     await ana.send('/poll open "Tea?" closes:"2027-01-20 15:00 UTC"')
     await ana.send("/vote P-1 yes")
     await ana.send('/poll open "Coffee?"')
-    (row,) = await export(amina, "polls?search=tea")
+    (row,) = await download_csv(amina, "polls?search=tea")
     assert (row["closes_at"], row["voted"], row["outcome"]) == ("2027-01-20 15:00+00:00", "1", "")
 
 
 async def test_only_members_can_export_members(site: Site, amina: WebClient) -> None:
-    (row,) = await export(amina, "members?search=amina")
+    (row,) = await download_csv(amina, "members?search=amina")
     assert (row["name"], row["role"], row["can_vote"]) == ("Amina Diallo", "member", "yes")
     assert "@" not in str(row)
     assert (await site.make_client().get("/harmattan/members.csv")).status == 404
@@ -69,11 +69,11 @@ async def test_turns_include_those_that_the_page_no_longer_shows(site: Site, ami
     await site.world.get_actor("ana").send('/rotation create facilitator "every day" confirmed:yes')
     await site.world.advance(days=12)
     assert 'T-1"' not in (await amina.get("/harmattan/rotation")).text
-    rows = await export(amina, "rotation")
+    rows = await download_csv(amina, "rotation")
     assert (rows[0]["id"], rows[0]["state"]) == ("T-1", "ended")
     assert rows[0]["holders"]
     assert any(row["backup"] for row in rows)
-    assert not any(row["backup"] for row in await export(site.make_client(), "rotation"))
+    assert not any(row["backup"] for row in await download_csv(site.make_client(), "rotation"))
 
 
 @pytest.mark.optional
@@ -81,8 +81,8 @@ async def test_meetings_and_requests_have_their_own_dates(site: Site, amina: Web
     ana = site.world.get_actor("ana")
     await ana.send('/meeting schedule when:"2027-01-20 15:00 UTC" about:Plenary')
     await ana.send('/liaison send "Host us" who:anybody due:"2027-01-21 15:00 UTC"')
-    (meeting,) = await export(amina, "meetings")
-    (request,) = await export(amina, "requests")
+    (meeting,) = await download_csv(amina, "meetings")
+    (request,) = await download_csv(amina, "requests")
     assert (meeting["starts_at"], request["due_at"]) == ("2027-01-20 15:00+00:00", "2027-01-21 15:00+00:00")
     combined = await read_rows(amina, "/harmattan.csv")
     assert meeting.items() <= combined[0].items()

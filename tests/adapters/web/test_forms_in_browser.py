@@ -14,7 +14,7 @@ pytestmark = pytest.mark.slow
 NEW_POLL_PATH = "/harmattan/ask/poll.open"
 
 
-async def refresh(journey: Journey) -> None:
+async def refresh_form(journey: Journey) -> None:
     """Press the button that takes the script's place."""
     if not journey.has_scripts:
         await journey.press("Preview")
@@ -28,7 +28,7 @@ async def test_poll_needs_a_majority_in_each_stakeholder_group(
         preview = journey.page.locator("#preview")
         await journey.fill("Question", "Submit our comments?")
         await journey.choose("A majority in each stakeholder group")
-        await refresh(journey)
+        await refresh_form(journey)
         await expect(preview).to_contain_text("Submit our comments?")
         await expect(journey.page.locator("#f-passes-group")).to_contain_text("both overall and in each")
         await journey.check_page()
@@ -45,16 +45,16 @@ async def test_options_survive_another_method_and_an_error(
         page = journey.page
         await journey.fill("Question", "Where should we meet?")
         await journey.choose("Single choice")
-        await refresh(journey)
+        await refresh_form(journey)
         await page.get_by_role("textbox", name="Options: 1").focus()
         for option in ("Paris, France", "Lima", "lima"):
             await page.keyboard.insert_text(option)
             await page.keyboard.press("Tab")
         await journey.choose("Consent")
-        await refresh(journey)
+        await refresh_form(journey)
         await expect(page.get_by_role("textbox", name="Options: 1")).to_be_hidden()
         await journey.choose("Single choice")
-        await refresh(journey)
+        await refresh_form(journey)
         await expect(page.get_by_role("textbox", name="Options: 1")).to_have_value("Paris, France")
 
         await journey.press("Post poll")
@@ -85,13 +85,13 @@ async def test_times_from_two_weeks_lead_to_a_meeting(
     async with open_journey(browser, chair, NEW_POLL_PATH, scripts=scripts) as journey:
         page = journey.page
         await journey.choose("Meeting time")
-        await refresh(journey)
+        await refresh_form(journey)
         await journey.fill("Title", "December plenary")
         await journey.choose("Wed 9 Dec, 09:00")
         await journey.press("Next week")
         await journey.choose("Thu 17 Dec, 16:00")
         await page.get_by_label("Duration").select_option("90")
-        await refresh(journey)
+        await refresh_form(journey)
         await expect(page.locator("#proposed-times li")).to_contain_text(["10:30Night for 1 member", "17:30Daytime"])
         await journey.check_page()
         await journey.press("Post poll")
@@ -114,7 +114,7 @@ async def test_rotation_starts_as_previewed(chair: WebClient, browser: Browser, 
         page = journey.page
         await journey.fill("Start date", "2026-12-07")
         await page.get_by_label("How often?").select_option("fortnight")
-        await refresh(journey)
+        await refresh_form(journey)
         await expect(page.locator(".timeline thead")).to_contain_text("7 Dec21 Dec4 Jan")
         await journey.check_page()
         cells = [page.locator(f".timeline td:nth-of-type({number}) .turn") for number in range(1, 5)]
@@ -130,7 +130,7 @@ async def test_schedules_are_derived_from_the_date(chair: WebClient, browser: Br
         await journey.fill("Subject", "Send the update")
         await journey.fill("Date and time", "2027-01-29T15:00")
         await journey.page.get_by_label("Repeats").focus()
-        await refresh(journey)
+        await refresh_form(journey)
         await journey.page.get_by_label("Repeats").select_option("weekday")
         await journey.check_page()
         await journey.press("Set reminder")

@@ -52,7 +52,7 @@ async def sso_site(pooled_database_url: str, issuer: str) -> AsyncIterator[Site]
         yield site
 
 
-async def authorize(client: WebClient, user: str, start: str = "/in/oidc", **replaced: str) -> URL:
+async def authorize_at_provider(client: WebClient, user: str, start: str = "/in/oidc", **replaced: str) -> URL:
     """Sign in at the provider, with some parameters replaced, and return the URL that it redirects to."""
     async with client.http.get(f"{client.site.url}{start}", allow_redirects=False) as response:
         url = URL(response.headers["Location"]).update_query(replaced)
@@ -72,7 +72,7 @@ async def assert_refused(client: WebClient, callback: URL) -> WebPage:
 async def test_verified_address_starts_a_mailbox_session(sso_site: Site) -> None:
     client = sso_site.make_client()
     assert "Sign in with localhost" in (await client.get("/in")).visible_text
-    page = await client.get(str(await authorize(client, "amina")))
+    page = await client.get(str(await authorize_at_provider(client, "amina")))
     assert (page.status, URL(page.url).path) == (200, "/inbox")
     assert "Amina Diallo" in page.visible_text
     assert [cookie.key for cookie in client.http.cookie_jar] == ["convenor"]
@@ -84,9 +84,11 @@ async def test_sign_in_returns_to_the_requested_page_of_this_site(sso_site: Site
     client = sso_site.make_client()
     start = "/in/oidc?next=/account"
     assert f'href="{start}"' in (await client.get("/account")).text
-    assert f'href="{start}"' in (await assert_refused(client, await authorize(client, "stranger", start))).text
+    assert (
+        f'href="{start}"' in (await assert_refused(client, await authorize_at_provider(client, "stranger", start))).text
+    )
     for target, expected in (("/account", "/account"), ("//127.0.0.1:1", "/inbox")):
-        page = await client.get(str(await authorize(client, "amina", f"/in/oidc?next={target}")))
+        page = await client.get(str(await authorize_at_provider(client, "amina", f"/in/oidc?next={target}")))
         assert (page.status, page.url) == (200, sso_site.url + expected)
 
 
@@ -100,7 +102,7 @@ async def test_unverified_or_unknown_address_signs_nobody_in(sso_site: Site) -> 
         ("subaddress", "No member has"),
     ):
         client = sso_site.make_client()
-        assert message in (await assert_refused(client, await authorize(client, user))).visible_text
+        assert message in (await assert_refused(client, await authorize_at_provider(client, user))).visible_text
     assert await list_audit_kinds(sso_site.world) == before
 
 
@@ -111,17 +113,17 @@ async def test_address_that_only_normalizes_to_a_members_signs_nobody_in(sso_sit
     await ana.click("Send invitations")
     for user in ("kelvin", "fullwidth", "quoted"):
         client = sso_site.make_client()
-        await assert_refused(client, await authorize(client, user))
+        await assert_refused(client, await authorize_at_provider(client, user))
 
 
 @pytest.mark.slow
 async def test_reissued_address_does_not_inherit_the_account(sso_site: Site) -> None:
     async def can_sign_in(client: WebClient, user: str) -> bool:
-        return (await client.get(str(await authorize(client, user)))).status == 200
+        return (await client.get(str(await authorize_at_provider(client, user)))).status == 200
 
     assert await can_sign_in(sso_site.make_client(), "amina")
     client = sso_site.make_client()
-    refusal = await assert_refused(client, await authorize(client, "successor"))
+    refusal = await assert_refused(client, await authorize_at_provider(client, "successor"))
     assert "was first used with another account at localhost" in refusal.visible_text
     assert await can_sign_in(sso_site.make_client(), "amina")
 
@@ -137,9 +139,9 @@ async def test_reissued_address_does_not_inherit_the_account(sso_site: Site) -> 
 async def test_response_to_another_request_signs_nobody_in(sso_site: Site, caplog: pytest.LogCaptureFixture) -> None:
     client = sso_site.make_client()
     for name in ("state", "nonce"):
-        await assert_refused(client, await authorize(client, "amina", **{name: "other"}))
+        await assert_refused(client, await authorize_at_provider(client, "amina", **{name: "other"}))
     assert caplog.text.count("invalid_claim") == 1, "only the wrong nonce reaches the ID token"
-    callback = await authorize(client, "amina")
+    callback = await authorize_at_provider(client, "amina")
     await assert_refused(sso_site.make_client(), callback)
     await sso_site.world.advance(minutes=16)
     await assert_refused(client, callback)
@@ -157,7 +159,7 @@ async def test_token_with_wrong_issuer_or_audience_signs_nobody_in(
 
     monkeypatch.setattr(jwt, "encode", sign_altered)
     client = sso_site.make_client()
-    await assert_refused(client, await authorize(client, "amina"))
+    await assert_refused(client, await authorize_at_provider(client, "amina"))
     assert "invalid_claim" in caplog.text
 
 

@@ -40,7 +40,7 @@ async def test_concurrent_votes_count_and_history_is_private_after_sign_out(site
         for page, email in zip((first, second), letters, strict=True):
             await page.goto(get_email_link(email))
             assert await page.locator("h1").inner_text() == "Shall we meet on Monday?"
-        await asyncio.gather(*(_click(page, "Yes") for page in (first, second)))
+        await asyncio.gather(*(_click_button(page, "Yes") for page in (first, second)))
         for page in (first, second):
             assert "You voted yes" in await page.locator("main").inner_text()
         assert await first.locator("h1").inner_text() == "Shall we meet on Monday?"
@@ -53,7 +53,7 @@ async def test_concurrent_votes_count_and_history_is_private_after_sign_out(site
         assert all("If this was not you" in get_email_text(email) for email in site.mail_server.take_emails())
 
         await first.goto(f"{site.url}/account")
-        await _click(first, "Sign out on this device")
+        await _click_button(first, "Sign out on this device")
         for _ in range(3):
             with suppress(Error):  # Going back may require resubmitting a form.
                 await first.go_back()
@@ -61,7 +61,7 @@ async def test_concurrent_votes_count_and_history_is_private_after_sign_out(site
     assert "Yes: 2. No: 0" in await read_poll_result(site)
 
 
-async def _click(page: Page, label: str) -> None:
+async def _click_button(page: Page, label: str) -> None:
     async with page.expect_navigation():
         await page.get_by_role("button", name=label).first.click()
 
@@ -77,9 +77,9 @@ async def test_cross_site_form_cannot_vote(site: Site, browser: Browser) -> None
     form = f'<form method="post" action="{site.url}/do">{fields}<button>Win a prize</button></form>'
     async with browser.open_page(scripts=False) as page, _serve_external_site(form) as (trap, _):
         await page.goto(link)
-        await _click(page, "Yes")
+        await _click_button(page, "Yes")
         await page.goto(trap)
-        await _click(page, "Win a prize")
+        await _click_button(page, "Win a prize")
         assert await page.locator("h1").inner_text() == "Request a sign-in link"
     assert "Yes: 1. No: 0" in await read_poll_result(site)
 
@@ -129,6 +129,6 @@ async def test_personal_pages_are_accessible(site: Site, browser: Browser) -> No
         for address in ("/in", "/harmattan/ask/member.join", link, "/inbox"):
             await page.goto(address if address.startswith("http") else site.url + address)
             if address == link:
-                await _click(page, "Yes")
+                await _click_button(page, "Yes")
             assert not await list_accessibility_violations(page), address
             assert await measure_overflow(page) <= 0, address

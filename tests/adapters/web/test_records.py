@@ -31,7 +31,7 @@ async def amina(site: Site) -> WebClient:
     return client
 
 
-async def adopt(site: Site, question: str, settings: str = "") -> None:
+async def adopt_proposal(site: Site, question: str, settings: str = "") -> None:
     ana, ben = site.world.get_actors("ana", "ben")
     await ana.send(f'/poll open "{question}" closes:"in 4 days" {settings}')
     await ana.send("/vote yes")
@@ -63,7 +63,7 @@ async def test_decision_page_shows_its_poll_and_is_cited_by_its_own_id(site: Sit
     ana, ben = site.world.get_actors("ana", "ben")
     await ana.send('/poll open "Withdrawn?"')
     await ana.send("/poll cancel P-1")
-    await adopt(site, "Publish <b>maps</b>?")
+    await adopt_proposal(site, "Publish <b>maps</b>?")
     await ben.send('/decision minority D-1 "Too <i>soon</i>"')
     await ana.send('/decision status D-1 in-progress note:"Half of them are online."')
     for client in (amina, site.make_client()):
@@ -123,7 +123,7 @@ async def test_meeting_page_follows_the_meeting(site: Site, amina: WebClient) ->
 
 @pytest.mark.slow
 async def test_report_merges_small_groups_for_the_public(site: Site, amina: WebClient) -> None:
-    await adopt(site, "Publish maps?")
+    await adopt_proposal(site, "Publish maps?")
     page = await amina.get("/harmattan/reports")
     assert re.search("government 100%.*civil society 0%.*Stakeholder balance", page.visible_text, re.IGNORECASE)
     assert "2026-12,government,2,2,100" in (await amina.get("/harmattan/reports.csv")).text.lower()
@@ -137,7 +137,7 @@ async def test_report_merges_small_groups_for_the_public(site: Site, amina: WebC
 
 @pytest.mark.slow
 async def test_only_members_see_the_whole_audit_log(site: Site, amina: WebClient) -> None:
-    await adopt(site, "Publish maps?")
+    await adopt_proposal(site, "Publish maps?")
     assert "A-1" in (await amina.get("/harmattan/audit?search=a-1")).visible_text
     visitor = site.make_client()
     for path in ("audit", "audit?search=A-1", "audit.json"):
@@ -152,7 +152,7 @@ async def test_only_members_see_the_whole_audit_log(site: Site, amina: WebClient
 @pytest.mark.slow
 async def test_feed_reader_follows_a_private_group_by_its_link(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send("/group settings public:no")
-    await adopt(site, "Publish maps?")
+    await adopt_proposal(site, "Publish maps?")
     (link,) = re.findall(r'<a href="(/harmattan\.atom[^"]*)"', (await amina.get("/harmattan")).text)
     reader = site.make_client(cookies=False)
     assert "D-1 Publish maps?" in (await reader.get(unescape(link))).text

@@ -38,7 +38,7 @@ NOW = datetime(2026, 11, 21, 9, tzinfo=ZoneInfo(BERLIN))  # a Saturday
 FRIDAY = datetime(2026, 11, 27, 9, tzinfo=ZoneInfo(BERLIN))
 
 
-def parse(
+def parse_in_berlin(
     text: str, now: datetime = NOW, language: str = "en", boundary: DayBoundary = DayBoundary.END
 ) -> DateCandidate:
     return parse_datetime(text, now=now, timezone=BERLIN, language=language, boundary=boundary)
@@ -296,7 +296,7 @@ INFORMAL = {
 )
 @pytest.mark.parametrize("language", ["en", "fr"])
 def test_english_and_french_phrases_are_parsed_in_either_language(text: str, expected: str, language: str) -> None:
-    candidate = parse(text, language=language)
+    candidate = parse_in_berlin(text, language=language)
     assert format_local(candidate) == expected
     assert candidate.timezone == BERLIN
 
@@ -331,14 +331,14 @@ def test_english_and_french_phrases_are_parsed_in_either_language(text: str, exp
     ],
 )
 def test_phrase_can_name_a_timezone(text: str, expected: str, zone: str) -> None:
-    candidate = parse(text)
+    candidate = parse_in_berlin(text)
     assert (format_local(candidate), candidate.timezone) == (expected, zone)
 
 
 def test_today_is_the_local_date() -> None:
     late = parse_utc("2026-11-21T23:30")  # a Sunday morning already in Berlin
-    assert format_local(parse("today", late)) == "Sun 2026-11-22 23:59"
-    assert format_local(parse("today UTC", late)) == "Sat 2026-11-21 23:59"
+    assert format_local(parse_in_berlin("today", late)) == "Sun 2026-11-22 23:59"
+    assert format_local(parse_in_berlin("today UTC", late)) == "Sat 2026-11-21 23:59"
 
 
 @pytest.mark.parametrize(
@@ -353,12 +353,13 @@ def test_today_is_the_local_date() -> None:
     ],
 )
 def test_weekday_is_resolved_on_that_same_weekday(text: str, expected: str) -> None:
-    assert format_local(parse(text, FRIDAY)) == expected
+    assert format_local(parse_in_berlin(text, FRIDAY)) == expected
 
 
 def test_month_offset_is_clamped_to_shorter_month() -> None:
     assert (
-        format_local(parse("in a month", datetime(2027, 1, 31, 9, tzinfo=ZoneInfo(BERLIN)))) == "Sun 2027-02-28 09:00"
+        format_local(parse_in_berlin("in a month", datetime(2027, 1, 31, 9, tzinfo=ZoneInfo(BERLIN))))
+        == "Sun 2027-02-28 09:00"
     )
 
 
@@ -380,24 +381,24 @@ def test_month_offset_is_clamped_to_shorter_month() -> None:
     ],
 )
 def test_boundary_selects_end_or_start_of_period(text: str, ends: str, starts: str) -> None:
-    assert format_local(parse(text)) == ends
-    assert format_local(parse(text, boundary=DayBoundary.START)) == starts
+    assert format_local(parse_in_berlin(text)) == ends
+    assert format_local(parse_in_berlin(text, boundary=DayBoundary.START)) == starts
 
 
 def test_first_day_begins_at_midnight_even_today() -> None:
-    assert format_local(parse("monday", boundary=DayBoundary.FIRST_DAY)) == "Mon 2026-11-23 00:00"
-    assert format_local(parse("today", boundary=DayBoundary.FIRST_DAY)) == "Sat 2026-11-21 00:00"
-    assert format_local(parse("monday 10:00", boundary=DayBoundary.FIRST_DAY)) == "Mon 2026-11-23 10:00"
+    assert format_local(parse_in_berlin("monday", boundary=DayBoundary.FIRST_DAY)) == "Mon 2026-11-23 00:00"
+    assert format_local(parse_in_berlin("today", boundary=DayBoundary.FIRST_DAY)) == "Sat 2026-11-21 00:00"
+    assert format_local(parse_in_berlin("monday 10:00", boundary=DayBoundary.FIRST_DAY)) == "Mon 2026-11-23 10:00"
 
 
 def test_deadline_in_repeated_hour_is_second_occurrence() -> None:
-    assert parse("2027-10-31 02:30").instant == parse_utc("2027-10-31T01:30")
-    assert parse("2027-10-31 02:30", boundary=DayBoundary.START).instant == parse_utc("2027-10-31T00:30")
+    assert parse_in_berlin("2027-10-31 02:30").instant == parse_utc("2027-10-31T01:30")
+    assert parse_in_berlin("2027-10-31 02:30", boundary=DayBoundary.START).instant == parse_utc("2027-10-31T00:30")
 
 
 @pytest.mark.parametrize(("text", "expected"), INFORMAL.items())
 def test_informal_phrases_are_parsed(text: str, expected: str) -> None:
-    assert format_local(parse(text)) == expected
+    assert format_local(parse_in_berlin(text)) == expected
 
 
 @pytest.mark.parametrize(
@@ -405,7 +406,7 @@ def test_informal_phrases_are_parsed(text: str, expected: str) -> None:
 )
 def test_typos_and_unknown_words_are_rejected(text: str) -> None:
     with pytest.raises(DateParseError):
-        parse(text)
+        parse_in_berlin(text)
 
 
 @pytest.mark.parametrize(
@@ -508,7 +509,7 @@ HUGE = ["x" * 101, "9" * 99 + " h", "9" * 100_000, "in 3 days" + " " * 100_000, 
 @parametrize_rows("text", split_cases(REJECTED) + BLANK + CONTROLS + HUGE)
 def test_invalid_input_raises_parse_error(text: str) -> None:
     with pytest.raises(DateParseError) as raised:
-        parse(text)
+        parse_in_berlin(text)
     assert raised.value.text == (text if len(text) <= 100 else text[:99] + "…")
 
 
@@ -546,18 +547,18 @@ def test_invalid_input_raises_parse_error(text: str) -> None:
 )
 def test_ambiguous_phrase_lists_unambiguous_spellings(text: str, spellings: list[str]) -> None:
     with pytest.raises(AmbiguousDateError) as raised:
-        parse(text)
+        parse_in_berlin(text)
     assert raised.value.text == text
     assert [spelling for spelling, _ in raised.value.candidates] == spellings
     for spelling, candidate in raised.value.candidates:
-        assert parse(spelling) == candidate
+        assert parse_in_berlin(spelling) == candidate
 
 
 def test_h_suffix_is_a_duration_or_a_time() -> None:
-    assert format_local(parse("2h")) == "Sat 2026-11-21 11:00"
-    assert format_local(parse("48h", language="fr")) == "Mon 2026-11-23 09:00"
+    assert format_local(parse_in_berlin("2h")) == "Sat 2026-11-21 11:00"
+    assert format_local(parse_in_berlin("48h", language="fr")) == "Mon 2026-11-23 09:00"
     with pytest.raises(AmbiguousDateError) as raised:
-        parse("10h", language="fr")
+        parse_in_berlin("10h", language="fr")
     assert [spelling for spelling, _ in raised.value.candidates] == ["in 10 h", "2026-11-21 10:00"]
 
 
@@ -569,7 +570,7 @@ def test_invalid_arguments_are_not_parse_errors() -> None:
 
 
 def test_pathological_input_is_rejected_quickly() -> None:
-    parse("friday 15:00 Paris")
+    parse_in_berlin("friday 15:00 Paris")
     fragments = [
         "z",
         "paris",
@@ -594,7 +595,7 @@ def test_pathological_input_is_rejected_quickly() -> None:
             fragment * 1_000_000,
         ):
             with pytest.raises(ValueError):
-                parse(text)
+                parse_in_berlin(text)
     assert time.process_time() - started < 2
 
 
@@ -666,7 +667,7 @@ def test_malformed_chinese_numeral_is_rejected() -> None:
     with use_input_languages("zh"):
         assert find_timezone("二十四三") is None
         with pytest.raises(DateParseError):
-            parse("二十四三号")
+            parse_in_berlin("二十四三号")
 
 
 def test_no_date_keyword_is_a_city_name() -> None:
@@ -710,13 +711,13 @@ def test_iso_timestamp_round_trips(local: datetime, zone: ZoneInfo | timezone) -
     aware = local.replace(tzinfo=zone).astimezone(UTC).astimezone(zone)
     for text in (aware.isoformat(), aware.isoformat(" ")):
         # Compare in UTC: Python treats times in a repeated hour as unequal across time zones.
-        assert parse(text).instant == aware.astimezone(UTC)
+        assert parse_in_berlin(text).instant == aware.astimezone(UTC)
 
 
 @no_deadline
 @given(LOCAL_TIMES, TIMEZONES)
 def test_local_time_with_timezone_round_trips(local: datetime, zone: str) -> None:
-    assert parse(f"{local.isoformat()} {zone}") == DateCandidate(local_to_utc(local, zone), zone)
+    assert parse_in_berlin(f"{local.isoformat()} {zone}") == DateCandidate(local_to_utc(local, zone), zone)
 
 
 @no_deadline

@@ -284,7 +284,7 @@ async def wait_for_post(gateway: FlakyGateway, text: str) -> None:
             changed.clear()
 
 
-async def enqueue(room: sample_feature.TeaRoom, subject: str, platform: str = "console") -> None:
+async def enqueue_tea_call(room: sample_feature.TeaRoom, subject: str, platform: str = "console") -> None:
     address, now = str(ChannelRef(platform, "local", "main")), SystemClock().now()
     await room.store.write(
         partial(outbox.enqueue_message, kind="tea call", subject=subject, address=address, not_before=now)
@@ -334,7 +334,7 @@ async def test_a_retry_that_a_running_job_schedules_is_not_skipped(
 ) -> None:
     room, gateway = running_bot
     gateway.queue_failures(make_rejection_error(retry_after=1))
-    await enqueue(room, "ready")
+    await enqueue_tea_call(room, "ready")
     await wait_for_post(gateway, "Tea! ready")
 
 
@@ -343,7 +343,7 @@ async def test_hanging_platform_delays_neither_jobs_nor_other_platforms(
 ) -> None:
     room, gateway = running_bot
     hanging, resume = block_platform(gateway, "other")
-    await enqueue(room, "stuck", "other")
+    await enqueue_tea_call(room, "stuck", "other")
     await asyncio.wait_for(hanging.wait(), TIMEOUT_SECONDS)
     await room.store.write(lambda tx: outbox.schedule_job(tx, "tea whistle", "cup1x1", SystemClock().now()))
     await wait_for_post(gateway, "Tea! cup1x1")
@@ -390,7 +390,7 @@ async def test_stopping_finishes_the_message_that_is_being_sent(
 ) -> None:
     room, gateway = running_bot
     hanging, resume = block_platform(gateway, "console")
-    await enqueue(room, "ready")
+    await enqueue_tea_call(room, "ready")
     await asyncio.wait_for(hanging.wait(), TIMEOUT_SECONDS)
     stopping = asyncio.ensure_future(room.scheduler.stop())
     await room.scheduler.find_next_due_time()  # Gives a shutdown the time to cancel the job.
@@ -398,7 +398,7 @@ async def test_stopping_finishes_the_message_that_is_being_sent(
     resume.set()
     await asyncio.wait_for(stopping, TIMEOUT_SECONDS)
     assert await room.scheduler.find_next_due_time() is None
-    await enqueue(room, "late")
+    await enqueue_tea_call(room, "late")
     await room.scheduler.run_until_idle()
     assert gateway.posted[-1] == "Tea! ready"
     assert caplog.messages == []

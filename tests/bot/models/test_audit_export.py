@@ -50,7 +50,7 @@ def write_export(folder: Path, entries: Entries, name: str = "record.json", head
     return str(path)
 
 
-def renumber(entries: Entries) -> Entries:
+def renumber_entries(entries: Entries) -> Entries:
     return [{**item, "seq": seq} if isinstance(item, dict) else item for seq, item in enumerate(entries, 1)]
 
 
@@ -60,9 +60,9 @@ def change_entry(entries: Entries) -> Entries:
 
 FORGERIES: dict[str, tuple[Callable[[Entries], Entries], str]] = {
     "changed": (change_entry, "entry 4"),
-    "left out": (lambda entries: renumber(entries[:3] + entries[4:]), "entry 4"),
-    "added": (lambda entries: renumber([*entries[:3], make_entry(4, "new"), *entries[3:]]), "entry 4"),
-    "swapped": (lambda entries: renumber([*entries[:5], entries[6], entries[5], entries[7]]), "entry 6"),
+    "left out": (lambda entries: renumber_entries(entries[:3] + entries[4:]), "entry 4"),
+    "added": (lambda entries: renumber_entries([*entries[:3], make_entry(4, "new"), *entries[3:]]), "entry 4"),
+    "swapped": (lambda entries: renumber_entries([*entries[:5], entries[6], entries[5], entries[7]]), "entry 6"),
     "another one hidden": (lambda entries: [*entries[:2], "0" * 64, *entries[3:]], "entry 3"),
     "the end cut off": (lambda entries: entries[:-1], "entry 8 is missing"),
     "all but the last line gone": (lambda entries: entries[-1:], "entry 1"),

@@ -27,7 +27,7 @@ ENGLISH = UserLocale("en", "UTC")
 FRENCH = UserLocale("fr", "Europe/Paris")
 
 
-def render(*blocks: Block, locale: UserLocale = ENGLISH) -> str:
+def render_blocks(*blocks: Block, locale: UserLocale = ENGLISH) -> str:
     return render_plain_text(blocks, locale)
 
 
@@ -42,7 +42,7 @@ MESSAGE = (
 
 
 def test_message_is_rendered_with_numbered_buttons() -> None:
-    assert render(*MESSAGE) == (
+    assert render_blocks(*MESSAGE) == (
         "P-1: Adopt the draft?\n"
         "Open until Tuesday 1 December 2026, 14:00 UTC.\nVote with /poll vote P-1.\n"
         "Method: consent\n"
@@ -68,13 +68,15 @@ def test_buttons_can_be_omitted() -> None:
 
 
 def test_many_buttons_are_wrapped() -> None:
-    lines = render(ButtonRow(tuple(Button(Text("Option {n}", n=n), "poll vote") for n in range(1, 13)))).split("\n")
+    lines = render_blocks(ButtonRow(tuple(Button(Text("Option {n}", n=n), "poll vote") for n in range(1, 13)))).split(
+        "\n"
+    )
     assert len(lines) == 3
     assert max(map(len, lines)) <= CONTENT_WIDTH
 
 
 def test_french_has_a_space_before_a_colon() -> None:
-    assert render(FieldList(((verbatim_text("a"), verbatim_text("b")),)), locale=FRENCH) == "a\u00a0: b"
+    assert render_blocks(FieldList(((verbatim_text("a"), verbatim_text("b")),)), locale=FRENCH) == "a\u00a0: b"
 
 
 def test_table_wraps_at_words_but_not_inside_commands() -> None:
@@ -91,7 +93,7 @@ def test_table_wraps_at_words_but_not_inside_commands() -> None:
             (verbatim_text("Ben"), verbatim_text(""), Text("nothing")),
         ),
     )
-    assert render(table).split("\n") == [
+    assert render_blocks(table).split("\n") == [
         "Name                       Stakeholder group    What to do",
         "-------------------------  -------------------  --------------------------",
         "Ana María de la            civil society        Answer with",
@@ -112,7 +114,7 @@ CELL = st.text(st.characters(exclude_categories=["Cs", "Cc", "Cf", "Zl", "Zp", "
 def test_table_preserves_every_character(rows: list[tuple[str, ...]]) -> None:
     table = Table(tuple(map(verbatim_text, rows[0])), tuple(tuple(map(verbatim_text, row)) for row in rows[1:]))
     # Hyphens are ignored because the line under the header consists of them.
-    kept = [character for character in render(table) if character not in "\n -\u2068\u2069"]
+    kept = [character for character in render_blocks(table) if character not in "\n -\u2068\u2069"]
     expected = [character for row in rows for cell in row for character in cell if character not in " -"]
     assert sorted(kept) == sorted(expected)
 

@@ -78,7 +78,7 @@ PLAIN_ARGS: st.SearchStrategy[TextArg] = st.one_of(
 )
 
 
-def messages(args: st.SearchStrategy[TextArg]) -> st.SearchStrategy[LazyText]:
+def make_message_strategy(args: st.SearchStrategy[TextArg]) -> st.SearchStrategy[LazyText]:
     named = st.dictionaries(NAMES, args, max_size=3)
     counted = named.map(lambda args: {name: arg for name, arg in args.items() if name != "n"})
     return st.one_of(
@@ -96,24 +96,29 @@ def messages(args: st.SearchStrategy[TextArg]) -> st.SearchStrategy[LazyText]:
 ARGS: st.SearchStrategy[TextArg] = st.recursive(
     PLAIN_ARGS,
     lambda args: st.one_of(
-        messages(args),
+        make_message_strategy(args),
         args.map(Bold),
         args.map(Quoted),
-        messages(args).map(Badge),
+        make_message_strategy(args).map(Badge),
         args.map(lambda arg: Link(arg, CARD)),
         st.lists(args, max_size=3).map(tuple).map(TextList),
     ),
     max_leaves=6,
 )
-MESSAGES = messages(ARGS)
+MESSAGES = make_message_strategy(ARGS)
 
 
-def tuples(elements: st.SearchStrategy[object]) -> st.SearchStrategy[tuple[object, ...]]:
+def make_tuple_strategy(elements: st.SearchStrategy[object]) -> st.SearchStrategy[tuple[object, ...]]:
     return st.lists(elements, max_size=3).map(tuple)
 
 
 BUTTONS = st.builds(
-    Button, MESSAGES, TEXT, tuples(st.tuples(TEXT, TEXT)), st.sampled_from(ButtonStyle), st.none() | MESSAGES
+    Button,
+    MESSAGES,
+    TEXT,
+    make_tuple_strategy(st.tuples(TEXT, TEXT)),
+    st.sampled_from(ButtonStyle),
+    st.none() | MESSAGES,
 )
 OPTIONS = st.builds(SelectOption, MESSAGES, TEXT, st.none() | MESSAGES)
 BLOCKS: st.SearchStrategy[Block] = st.one_of(
@@ -121,21 +126,29 @@ BLOCKS: st.SearchStrategy[Block] = st.one_of(
     st.builds(Paragraph, MESSAGES),
     st.builds(Footnote, MESSAGES, TEXT),
     st.builds(StatusLine, MESSAGES, MESSAGES),
-    st.builds(FieldList, tuples(st.tuples(MESSAGES, MESSAGES))),
-    st.builds(Breakdown, tuples(MESSAGES), tuples(st.tuples(MESSAGES, tuples(st.integers())))),
-    st.builds(Chart, tuples(st.builds(ChartRow, MESSAGES, st.integers(), st.integers())), st.none() | MESSAGES),
-    st.builds(Table, tuples(MESSAGES), tuples(tuples(MESSAGES))),
+    st.builds(FieldList, make_tuple_strategy(st.tuples(MESSAGES, MESSAGES))),
+    st.builds(
+        Breakdown,
+        make_tuple_strategy(MESSAGES),
+        make_tuple_strategy(st.tuples(MESSAGES, make_tuple_strategy(st.integers()))),
+    ),
+    st.builds(
+        Chart, make_tuple_strategy(st.builds(ChartRow, MESSAGES, st.integers(), st.integers())), st.none() | MESSAGES
+    ),
+    st.builds(Table, make_tuple_strategy(MESSAGES), make_tuple_strategy(make_tuple_strategy(MESSAGES))),
     st.builds(Quote, MESSAGES, st.none() | MESSAGES),
     st.builds(Divider),
     st.builds(ListItem, TEXT, MESSAGES, MESSAGES, DATETIMES),
-    st.builds(ButtonRow, tuples(BUTTONS)),
-    st.builds(Select, MESSAGES, TEXT, tuples(st.tuples(TEXT, TEXT)), TEXT, tuples(OPTIONS), TEXT),
+    st.builds(ButtonRow, make_tuple_strategy(BUTTONS)),
+    st.builds(
+        Select, MESSAGES, TEXT, make_tuple_strategy(st.tuples(TEXT, TEXT)), TEXT, make_tuple_strategy(OPTIONS), TEXT
+    ),
 )
 REPLIES = st.builds(
     Reply,
-    tuples(BLOCKS),
+    make_tuple_strategy(BLOCKS),
     st.none() | st.sampled_from(ErrorCode),
-    tuples(st.builds(FieldError, TEXT, MESSAGES)),
+    make_tuple_strategy(st.builds(FieldError, TEXT, MESSAGES)),
 )
 
 

@@ -52,7 +52,7 @@ def format_day(instant: datetime) -> str:
     return f"{instant:%a} {instant.day} {instant:%b}"
 
 
-async def act(world: World, history: History, random: Random) -> None:
+async def run_random_command(world: World, history: History, random: Random) -> None:
     """Run one random command, and record it."""
     ana = world.get_actor("ana")
     await world.advance(minutes=1)
@@ -223,7 +223,7 @@ async def test_digests_omit_nothing_and_say_nothing_false(world: World, seed: in
         now = FIRST_ISSUE + week * WEEK
         await world.advance_to(now - random.randint(1, 5) * DAY + timedelta(hours=week + 2))
         for _step in range(step_count):
-            await act(world, history, random)
+            await run_random_command(world, history, random)
         posts = (await world.advance_to(now)).step.posts
         digests = [post for post in posts if post.text.startswith(("Your week in", "Digest for"))]
         readers = {"dm:ana": "ana", "dm:cleo": "cleo", "#main": None}

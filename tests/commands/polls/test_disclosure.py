@@ -41,7 +41,7 @@ async def hold_poll(world: World, arguments: str, votes: str) -> Actor:
     return members[0]
 
 
-async def visit(world: World, path: str) -> str:
+async def read_page(world: World, path: str) -> str:
     response = await fetch_public_page(PublicPages(world.app.engine, ""), path)
     assert response.status_code == 200
     return response.text if "." in path else WebPage(200, response.text, response.headers).visible_text
@@ -67,7 +67,7 @@ async def test_secret_rejection_names_no_stakeholder_group(world: World) -> None
     assert "There was not enough support." in details
     assert "Vote totals are withheld to keep the ballot secret." in details
     assert "Yes:" not in details
-    assert "Votes in favour" not in await visit(world, "/tea/P-1")
+    assert "Votes in favour" not in await read_page(world, "/tea/P-1")
 
 
 async def test_secret_choice_without_enough_support_has_no_winner(world: World) -> None:
@@ -104,12 +104,12 @@ async def test_items_cannot_be_secret_through_the_charter_either(world: World) -
 
 async def test_public_sees_small_groups_combined_and_is_promised_no_anonymity(world: World) -> None:
     await hold_poll(world, "", "no no no no no no yes yes yes yes yes yes")
-    rows = json.loads(await visit(world, "/tea/P-1.json"))["poll"]["result"]["by_stakeholder_group"]
+    rows = json.loads(await read_page(world, "/tea/P-1.json"))["poll"]["result"]["by_stakeholder_group"]
     assert [([group["name"] for group in row["stakeholder_groups"]], row["totals"]) for row in rows] == [
         ([GOVERNMENT], [0, 6, 0]),
         ([CIVIL, TECHNICAL], [6, 0, 0]),
     ]
-    page = await visit(world, "/tea/P-1")
+    page = await read_page(world, "/tea/P-1")
     assert "Small stakeholder groups are shown together." in page
     assert "identified" not in page
 
@@ -150,10 +150,10 @@ async def test_ballot_of_a_private_group_mentions_no_public(world: World) -> Non
 
 async def test_large_groups_stay_public_when_a_small_one_blocks(world: World) -> None:
     await hold_poll(world, "group_threshold:majority", "yes yes yes yes yes yes yes yes yes yes yes no")
-    poll = json.loads(await visit(world, "/tea/P-1.json"))["poll"]
+    poll = json.loads(await read_page(world, "/tea/P-1.json"))["poll"]
     assert [row["totals"] for row in poll["result"]["by_stakeholder_group"]] == [[6, 0, 0]]
     assert {choice["total"] for choice in poll["result"]["choices"]} == {None}
-    page = await visit(world, "/tea/P-1")
+    page = await read_page(world, "/tea/P-1")
     assert "There was no majority in 1 of 3 stakeholder groups." in page
     assert "Some totals are withheld" in page
 
@@ -162,14 +162,14 @@ async def test_public_audit_log_has_no_counts_of_a_draw(world: World) -> None:
     ana = await hold_poll(world, 'options:"Accra | Lima"', "1 1 1 1 1 1 2 2 2 2 2 2")
     await ana.send('/poll tiebreak P-1 "The lottery"')
     await ana.send('/poll tiebreak P-1 "4 8 15 16 23 42"')
-    log = await visit(world, "/tea/record.json")
+    log = await read_page(world, "/tea/record.json")
     assert "poll.drawn" in log
     assert "ballots" not in log
 
 
 async def test_small_groups_score_cannot_be_derived_from_the_averages(world: World) -> None:
     await hold_poll(world, 'method:score items:"Budget | Venue"', "1=4|2=3 " * 11 + "1=0|2=0")
-    scores = json.loads(await visit(world, "/tea/P-1.json"))["poll"]["item_scores"]
+    scores = json.loads(await read_page(world, "/tea/P-1.json"))["poll"]["item_scores"]
     assert [group["name"] for group in scores["by_stakeholder_group"] if group["averages"]] == [GOVERNMENT]
 
 
@@ -207,8 +207,8 @@ async def test_public_turnout_of_a_poll_combines_what_the_report_combines(world:
     ana = await hold_poll(world, "secret:yes", "no no no no no no yes yes yes yes yes -")
     await ana.send('/poll open "Still open?"')
     await world.get_actor("lea").send("/vote P-2 yes")
-    listed = json.loads(await visit(world, "/tea/polls.json"))["polls"]["items"]
-    shown = [json.loads(await visit(world, f"/tea/{poll}.json"))["poll"] for poll in ("P-2", "P-1")]
+    listed = json.loads(await read_page(world, "/tea/polls.json"))["polls"]["items"]
+    shown = [json.loads(await read_page(world, f"/tea/{poll}.json"))["poll"] for poll in ("P-2", "P-1")]
     for poll, expected in zip((*listed, *shown), ([(0, 6), (1, 6)], [(6, 6), (5, 6)]) * 2, strict=True):
         assert [(row["voted"], row["eligible"]) for row in poll["turnout"]["by_stakeholder_group"]] == expected
     outsider = await read_reply(world.get_actor("zoe"), "/poll show P-2")

@@ -17,7 +17,7 @@ def make_submission(actor: Actor, **values: str) -> Request:
     return replace(request, line="", path="poll open", source=RequestSource.FORM, arguments=values, platform_info=info)
 
 
-async def refresh(actor: Actor, **values: str) -> Form:
+async def refresh_with_values(actor: Actor, **values: str) -> Form:
     form = await actor.world.app.engine.refresh_form(make_submission(actor, **values))
     assert isinstance(form, Form), format_response(form)
     return form
@@ -33,10 +33,15 @@ def list_unavailable_choices(form: Form) -> list[str]:
 
 async def test_fields_follow_the_method(world: World) -> None:
     ana, *_ = await create_group(world)
-    assert list_visible_fields(await refresh(ana)) == ["question", "method", "passes", "closes", "votes"]
-    assert "threshold" in list_visible_fields(await refresh(ana, passes="other"))
-    assert list_visible_fields(await refresh(ana, method="consent")) == ["question", "method", "closes", "votes"]
-    ranked = await refresh(ana, method="ranked")
+    assert list_visible_fields(await refresh_with_values(ana)) == ["question", "method", "passes", "closes", "votes"]
+    assert "threshold" in list_visible_fields(await refresh_with_values(ana, passes="other"))
+    assert list_visible_fields(await refresh_with_values(ana, method="consent")) == [
+        "question",
+        "method",
+        "closes",
+        "votes",
+    ]
+    ranked = await refresh_with_values(ana, method="ranked")
     assert list_visible_fields(ranked) == ["question", "method", "options", "closes", "votes"]
     assert ranked.find_field("seats")
     assert not ranked.find_field("budget")
@@ -44,10 +49,10 @@ async def test_fields_follow_the_method(world: World) -> None:
 
 async def test_every_method_has_a_preview_before_anything_is_entered(world: World) -> None:
     ana, *_ = await create_group(world)
-    methods = (await refresh(ana)).find_field("method")
+    methods = (await refresh_with_values(ana)).find_field("method")
     assert methods
     for method in methods.choices:
-        preview = (await refresh(ana, method=method.value)).preview
+        preview = (await refresh_with_values(ana, method=method.value)).preview
         assert preview
         assert preview.problem is None, method.value
 
@@ -65,7 +70,7 @@ async def test_preview_is_the_card_that_is_posted_without_the_unused_values(
 ) -> None:
     ana, *_ = await create_group(world)
     values = {"question": "Go ahead?", "closes": "in 8 days", **values}
-    form = await refresh(ana, **values)
+    form = await refresh_with_values(ana, **values)
     assert form.preview
     await ana.submit_request(make_submission(ana, **values))
     assert format_response(Reply(form.preview.card)) == format_response(Reply(world.get_message("Go ahead?").blocks))
@@ -83,22 +88,22 @@ async def test_one_stakeholder_group_can_reject_a_poll_that_needs_each(world: Wo
 
 async def test_choices_that_would_be_refused_are_unavailable(world: World) -> None:
     ana, *_ = await create_group(world)
-    assert list_unavailable_choices(await refresh(ana)) == ["live"]
-    assert list_unavailable_choices(await refresh(ana, binding="no")) == []
-    assert "never" in list_unavailable_choices(await refresh(ana, method="consent"))
+    assert list_unavailable_choices(await refresh_with_values(ana)) == ["live"]
+    assert list_unavailable_choices(await refresh_with_values(ana, binding="no")) == []
+    assert "never" in list_unavailable_choices(await refresh_with_values(ana, method="consent"))
 
 
 async def test_typed_flags_appear_as_the_choices_for_which_they_stand(world: World) -> None:
     ana, *_ = await create_group(world)
-    form = await refresh(ana, options="Rome, Lima", secret="yes", advisory="yes")
+    form = await refresh_with_values(ana, options="Rome, Lima", secret="yes", advisory="yes")
     assert [form.get_value(name) for name in ("method", "votes", "binding")] == ["choice", "never", "no"]
 
 
 async def test_default_deadline_gives_way_to_meeting_times_and_schedules(world: World) -> None:
     ana, *_ = await create_group(world)
-    form = await refresh(ana, method="availability", options="in 3 days | in 4 days")
+    form = await refresh_with_values(ana, method="availability", options="in 3 days | in 4 days")
     assert form.get_value("closes") == ""
-    assert (await refresh(ana, every="every monday")).get_value("closes") == ""
+    assert (await refresh_with_values(ana, every="every monday")).get_value("closes") == ""
 
 
 async def test_another_threshold_must_be_entered(world: World) -> None:
@@ -111,6 +116,6 @@ async def test_another_threshold_must_be_entered(world: World) -> None:
 @pytest.mark.parametrize("preset", ["consent", "roberts-two-thirds", "ripe-pdp", "iso-ballot", "ietf-rough-consensus"])
 async def test_defaults_satisfy_the_decision_rules(world: World, preset: str) -> None:
     ana, *_ = await create_group(world, charter=preset)
-    form = await refresh(ana, question="Go ahead?")
+    form = await refresh_with_values(ana, question="Go ahead?")
     values = fields_to_arguments({field.name: field.value for field in form.fields})
     await ana.submit_request(make_submission(ana, **values))

@@ -9,7 +9,7 @@ from tests.adapters.discord.simulation import Member, SimulatedResponse, Simulat
 from tests.adapters.discord.users import get_select
 
 
-async def search(member: Member, text: str) -> list[str]:
+async def search_commands(member: Member, text: str) -> list[str]:
     return [choice["value"] for choice in await member.autocomplete("convenor", "command", text)]
 
 
@@ -34,30 +34,30 @@ async def test_members_see_at_most_forty_rows_and_only_setup_is_hidden(ana: Memb
 @pytest.mark.slow
 async def test_every_typed_command_is_suggested(ana: Member) -> None:
     for path in TYPED_PATHS:
-        assert (await search(ana, path))[0] == path
+        assert (await search_commands(ana, path))[0] == path
 
 
 async def test_suggestions_follow_roles_and_modules(ana: Member, ben: Member) -> None:
-    assert "group close" in await search(ana, "close")
-    assert "group close" not in await search(ben, "close")
-    assert "glossary add" in await search(ana, "gloss")
+    assert "group close" in await search_commands(ana, "close")
+    assert "group close" not in await search_commands(ben, "close")
+    assert "glossary add" in await search_commands(ana, "gloss")
     assert "Glossary term" in list_entries(await ana.run_command("new"))
     await ana.run_line("group modules off:glossary")
-    assert await search(ana, "gloss") == []
+    assert await search_commands(ana, "gloss") == []
     assert "Glossary term" not in list_entries(await ana.run_command("new"))
 
 
 async def test_names_and_descriptions_are_searched_in_the_readers_language(ana: Member) -> None:
-    assert (await search(ana, "poll deadline"))[0] == "poll extend"
+    assert (await search_commands(ana, "poll deadline"))[0] == "poll extend"
     await ana.run_line("settings language:fr")
-    assert (await search(ana, "scrutin clore"))[0] == "poll close"
-    assert "settings" in await search(ana, "fuseau")
+    assert (await search_commands(ana, "scrutin clore"))[0] == "poll close"
+    assert "settings" in await search_commands(ana, "fuseau")
 
 
 async def test_first_suggestion_keeps_the_arguments_of_a_whole_line(ana: Member) -> None:
     for line in ("poll close P-1", "poll remind open", 'poll "Tea?" quorum:3'):
-        assert (await search(ana, line))[0] == line
-    assert await search(ana, f'poll "{"Tea? " * 30}"') == []
+        assert (await search_commands(ana, line))[0] == line
+    assert await search_commands(ana, f'poll "{"Tea? " * 30}"') == []
 
 
 @pytest.mark.slow

@@ -59,7 +59,7 @@ async def test_verification_detects_a_modified_entry(world: World) -> None:
     await ana.send("/group settings about:green")
     assert "The audit log is intact (all 3 entries checked)" in (await ana.send("/audit verify")).text
 
-    await _tamper(
+    await _execute_sql(
         world,
         "UPDATE audit_entry SET body = replace(body, 'group.setting_changed', 'group.sat') WHERE seq = 3",
     )
@@ -72,8 +72,8 @@ async def test_verification_detects_a_truncated_log(world: World) -> None:
     await ana.send('/group create "Tea"')
     await ana.send("/group settings public:yes")
 
-    await _tamper(world, "DELETE FROM personal_value WHERE seq = 3")
-    await _tamper(world, "DELETE FROM audit_entry WHERE seq = 3")
+    await _execute_sql(world, "DELETE FROM personal_value WHERE seq = 3")
+    await _execute_sql(world, "DELETE FROM audit_entry WHERE seq = 3")
 
     assert "The audit log has been altered. Entry 3" in (await ana.send("/audit verify")).text
 
@@ -83,10 +83,10 @@ async def test_verification_detects_a_modified_personal_value_but_allows_erasure
     await ana.send('/group create "Tea"')
     await ben.send('/member join civil affiliation:"Tea House"')
 
-    await _tamper(world, "UPDATE personal_value SET value = 'Coffee House' WHERE value = 'Tea House'")
+    await _execute_sql(world, "UPDATE personal_value SET value = 'Coffee House' WHERE value = 'Tea House'")
     assert "The text of audit log entry 3 has been altered" in (await ana.send("/audit verify")).text
 
-    await _tamper(world, "DELETE FROM personal_value WHERE value = 'Coffee House'")
+    await _execute_sql(world, "DELETE FROM personal_value WHERE value = 'Coffee House'")
     assert "The audit log is intact (all 3 entries checked)" in (await ana.send("/audit verify")).text, (
         "erasing is allowed"
     )
@@ -97,7 +97,7 @@ def _parse_entry_numbers(text: str) -> list[int]:
     return [int(line.split()[0]) for line in text.splitlines() if line[:1].isdigit()]
 
 
-async def _tamper(world: World, statement: str) -> None:
+async def _execute_sql(world: World, statement: str) -> None:
     """Run a statement directly on the database, as an attacker with access could."""
     connection = Database(world.url).connect(writes=True)
     connection.execute(statement)
