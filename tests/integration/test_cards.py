@@ -121,7 +121,7 @@ async def test_pinned_card_counts_action_items_and_shows_the_next(world: World) 
     await world.advance(days=2)
     assert render_notation(list_channel_messages(world)[0])[1:-1] == [
         "**Action items:** 5 open, 3 overdue",
-        "Do D. ana, due Fri 4 Dec",
+        "“Do D” is assigned to ana and due Fri 4 Dec.",
     ]
 
 
