@@ -8,7 +8,7 @@ from datetime import datetime
 from hashlib import sha256
 from typing import Any
 
-from bot.blocks import ListItem
+from bot.blocks import ListItem, Paragraph
 from bot.dates.series_phrase import parse_series_phrase
 from bot.dates.timezones import to_local_date
 from bot.errors import CommandError, FieldError, invalid_argument_error
@@ -27,6 +27,7 @@ from bot.models.members import Role
 from bot.parse.matchers import SELF_KEYWORDS
 from bot.parse.member_names import format_ambiguous_name
 from bot.parse.series import get_next_occurrence, make_series
+from bot.rendering.reply_json import serialize_text
 from commands.context import Context
 from commands.rotation import views
 from commands.rotation.commands import PLATFORM_ROLE_FIELD_LABEL, CreateRotation, EndRotation
@@ -37,7 +38,7 @@ from commands.rotation.handlers.preview import make_rotation_preview, plan_first
 from commands.rotation.permissions import require_active_rotation
 from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME, apply_start_hour
 from commands.rotation.rules.schedule import TurnPeriod, TurnSchedule
-from storage import audit
+from storage import audit, reminders
 from storage.account import change_notices, notifications
 from storage.db import short_ids
 from storage.db.normalize import normalize_name
@@ -346,6 +347,8 @@ def undo_end_rotation(ctx: Context, saved: EndedRotation) -> Reply:
 def end_rotation(ctx: Context, command: EndRotation) -> Reply:
     """End a rotation: cancel its upcoming turns, finish the current one, and notify their holders.
 
+    The authors of reminders for its holders are told too. Their reminders are kept, so that they can readdress them.
+
     Raises:
         CommandError: It has already ended, or this is an Undo of its creation and somebody has answered.
     """
@@ -364,8 +367,9 @@ def end_rotation(ctx: Context, command: EndRotation) -> Reply:
     with replanning(ctx):
         rotation.has_ended = True
     platform_role.sync_platform_roles(ctx, rotation.group_id)
+    warnings = _notify_reminder_authors(ctx, rotation, audit_seq)
     if ctx.is_undo:
-        return Reply.from_text(Text("This rotation has ended."))
+        return Reply((Paragraph(Text("This rotation has ended.")), *warnings))
     stopped = [turn for turn in all_turns if turn.is_unfinished]
     asked = {assignee.participant for turn in stopped if turn.state != TurnStatus.PLANNED for assignee in turn.holders}
     asked |= {turn.backup_number for turn in stopped}
@@ -387,4 +391,17 @@ def end_rotation(ctx: Context, command: EndRotation) -> Reply:
         role=verbatim_text(rotation.role),
         recurrence=rotation.series.recurrence.describe(),
     )
-    return Reply(render_undoable_change(Text("This rotation has ended."), description, command.reason, undo))
+    blocks = render_undoable_change(Text("This rotation has ended."), description, command.reason, undo)
+    return Reply((*blocks, *warnings))
+
+
+def _notify_reminder_authors(ctx: Context, rotation: Rotation, audit_seq: int) -> tuple[Paragraph, ...]:
+    """Tell the authors of reminders for an ended rotation, and return the caller's own warning, if any."""
+    authors = reminders.list_authors_for_rotation(ctx.tx, rotation.group_id, rotation.id)
+    text = Text(
+        "The rotation “{role}” has ended, so your reminders for it reach no one. Edit or cancel them.",
+        role=rotation.role,
+    )
+    person_ids = notifications.list_person_ids_for_participants(ctx.tx, rotation.group_id, authors)
+    change_notices.add_change_notice(ctx, audit_seq, rotation.role, person_ids, headline=serialize_text(text))
+    return (Paragraph(text),) if ctx.person_id in person_ids else ()
