@@ -103,6 +103,13 @@ async def test_opening_date_can_be_moved_until_the_poll_opens(world: World) -> N
     await ana.send("/audit verify")
 
 
+async def test_opening_date_is_moved_in_the_same_words_as_other_dates(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/poll "Adopt?" opens:"3 dec 14:00"')
+    assert "opens Mon 7 Dec, 14:00" in (await ana.send("/poll reschedule P-1 to monday")).text
+    assert "opens Wed 9 Dec, 14:00" in (await ana.send("/poll reschedule P-1 2 days later")).text
+
+
 @pytest.mark.optional
 async def test_undo_reopens_the_poll_and_cancels_its_meeting(world: World) -> None:
     ana, ben, *_ = await create_group(world)
