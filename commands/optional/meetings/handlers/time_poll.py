@@ -151,9 +151,7 @@ def get_meeting_details(tx: UnitOfWork, poll: Poll, time: opening.OfferedTime) -
     """Return the details of a meeting at one of a poll's times. The option's own length takes precedence."""
     if stored := meetings.find_scheduling_poll(tx, poll.key):
         return MeetingDetails(stored.title, poll.link or stored.link, time.duration_minutes or stored.duration_minutes)
-    return MeetingDetails(
-        _derive_meeting_title(poll.question), poll.link, time.duration_minutes or DEFAULT_DURATION_MINUTES
-    )
+    return MeetingDetails(poll.question, poll.link, time.duration_minutes or DEFAULT_DURATION_MINUTES)
 
 
 def make_schedule_time_button(tx: UnitOfWork, poll: Poll, option: str) -> Button:
@@ -173,11 +171,6 @@ def make_prefilled_schedule_button(tx: UnitOfWork, label: Text, poll: Poll, time
         when=when,
         duration_minutes=details.duration_minutes,
     )
-
-
-def _derive_meeting_title(question: str) -> str:
-    """Return a poll's text as a meeting title ("Budget call"), or "" for a question ("When do we meet?")."""
-    return "" if question.rstrip().endswith(("?", "？", "؟")) else question
 
 
 def validate_meeting_link(link: str) -> None:

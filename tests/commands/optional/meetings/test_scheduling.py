@@ -48,11 +48,11 @@ async def test_availability_poll_schedules_the_meeting(world: World) -> None:
     # A manually opened availability poll also schedules a meeting, unless nobody votes.
     for day in (9, 10):
         options = f'"{day} dec 9:00" | "{day} dec 17:00"'
-        await ana.send(f'/poll "When do we meet?" {options} method:availability allow_duplicate:yes')
+        await ana.send(f'/poll "Budget?" {options} method:availability allow_duplicate:yes')
     await ben.send("/vote P-2 9 dec 17:00")
     await world.advance(days=2)
     assert (await list_audit_kinds(world)).count("meeting.scheduled") == 3
-    assert "Tea meeting\nThe 60-minute meeting starts Wed 9 Dec, 17:00" in (await ben.send("/meeting show M-3")).text
+    assert "Budget?\nThe 60-minute meeting starts Wed 9 Dec, 17:00" in (await ben.send("/meeting show M-3")).text
 
 
 async def test_invalid_or_ambiguous_times_are_explained(world: World) -> None:
