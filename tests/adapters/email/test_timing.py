@@ -10,7 +10,7 @@ import pytest
 from tests.support.harness import Actor
 from tests.support.scenarios.email_updates import in_december
 from tests.support.scenarios.web_members import add_web_member, create_web_group
-from tests.support.site import Site
+from tests.support.site import Site, get_email_text
 
 OPEN_POLL = '/poll open "Tea?" closes:"in 5 days"'
 
@@ -49,11 +49,52 @@ async def test_only_a_manager_sends_the_emails_early_and_only_once(site: Site) -
     await ben.send("/join government")
     await ana.send(OPEN_POLL)
     assert "Only ana or a facilitator" in (await ben.send("/email send P-1", expect="refusal")).text
-    assert "1 person is being emailed now." in (await ana.click("Email now")).text
+    assert "1 person is being emailed now" in (await ana.click("Email now")).text
     assert await count_emails(site) == 1
     assert "No one is waiting" in (await ana.send("/email send P-1", expect="refusal")).text
     await site.world.advance(days=1)  # On Monday she gets only her weekly digest.
     assert not any(email["Subject"].startswith("Vote by") for email in site.mail_server.take_emails())
+
+
+async def test_sending_early_does_not_reveal_the_hour_of_a_pending_voter(site: Site) -> None:
+    ana = await prepare_group(site, day=3, hour=23)
+    await ana.send(OPEN_POLL)
+    reply = await ana.send("/email send P-1")
+    assert reply.text == "Up to 1 person is being emailed now, unless it is night for them."
+    assert await count_emails(site) == 0
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("has_heard", [True, False])
+async def test_withdrawn_time_is_corrected_for_those_who_heard_of_it(site: Site, *, has_heard: bool) -> None:
+    ana = await prepare_group(site, day=7, frequency="immediately" if has_heard else "")
+    await ana.send('/poll "Budget call" options:"22 dec 14:00 | 23 dec 9:00" method:availability')
+    await count_emails(site, minutes=24 * 60)
+    await ana.send("/poll choose P-1 1")
+    assert await count_emails(site, minutes=10) == has_heard
+
+    await ana.click("Undo")
+    await site.world.advance(minutes=10)
+    subjects = [email["Subject"] for email in site.mail_server.take_emails()]
+    assert any("Chosen time withdrawn" in subject for subject in subjects) == has_heard
+
+    await ana.send("/poll choose P-1 1")
+    await site.world.advance(days=1)
+    (email,) = site.mail_server.take_emails()
+    assert "22 Dec" in get_email_text(email)
+
+
+@pytest.mark.slow
+@pytest.mark.optional
+async def test_undoing_a_meeting_cancels_the_invitations_that_were_sent(site: Site) -> None:
+    ana = await prepare_group(site, day=8, hour=8)
+    await site.world.advance(minutes=55)  # The daily email goes out while Undo is still possible.
+    await ana.send('/meet "Budget call" tomorrow 14:00')
+    assert await count_emails(site, minutes=10) == 1
+    await ana.click("Undo")
+    await site.world.advance(days=1)
+    (email,) = site.mail_server.take_emails()
+    assert "cancelled" in get_email_text(email).lower()
 
 
 async def test_member_who_chose_no_emails_is_neither_counted_nor_emailed(site: Site) -> None:

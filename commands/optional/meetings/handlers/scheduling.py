@@ -51,6 +51,7 @@ from commands.optional.meetings.notifications import (
     enqueue_platform_scheduled_event,
     notify_schedule_change,
     repost_meeting_card_if_start_is_near,
+    retract_announcement,
     schedule_reminders,
 )
 from commands.optional.meetings.permissions import (
@@ -188,7 +189,7 @@ def cancel_meeting_of_reopened_poll(ctx: Context, event: TimeChoiceUndone) -> No
     meeting: Meeting = ctx.registry.entities["meeting"].get(ctx, event.meeting_short_id, is_key=False)
     if meeting.state != MeetingStatus.PLANNED:
         raise undo_conflict_error()
-    meeting.is_agenda_posted = False
+    retract_announcement(ctx, meeting)
     _save_cancellation(ctx, meeting)
 
 
@@ -531,7 +532,7 @@ def cancel_meeting(ctx: Context, command: CancelMeeting) -> Reply:
     before = MeetingSnapshot.model_validate(meeting)
     rsvps = meetings.list_rsvps(ctx.tx, meeting.id)
     if ctx.is_undo:
-        meeting.is_agenda_posted = False
+        retract_announcement(ctx, meeting)
     else:
         notify_schedule_change(ctx, meeting)
     _save_cancellation(ctx, meeting, command.reason)

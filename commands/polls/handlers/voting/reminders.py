@@ -88,19 +88,20 @@ def send_poll_emails(ctx: Context, command: SendPollEmails) -> Reply:
 
 
 def _email_now(ctx: Context, poll: Poll, person_ids: Sequence[int]) -> tuple[Block, ...]:
-    """Plan urgent emails, and say when they are sent. The result is empty if they reach nobody."""
-    if len(person_ids) > forecast.MAX_RECIPIENTS:
-        text = Plural(
-            "Up to {n} person is being emailed now, unless it is night for them.",
-            "Up to {n} people are being emailed now, unless it is night for them.",
-            n=len(person_ids),
-        )
-        blocks: tuple[Block, ...] = (Paragraph(text),)
-    else:
-        times = make_poll_forecast(ctx, poll, person_ids).get_send_times(ctx.now, urgent=True)
-        blocks = forecast.render_email_times(times.values(), ctx.now)
+    """Plan urgent emails, and count them. The result is empty if they reach nobody.
+
+    It gives no time, because one person's hour would tell that they have not voted.
+    """
+    count = len(person_ids)
+    if count <= forecast.MAX_RECIPIENTS:
+        count = len(make_poll_forecast(ctx, poll, person_ids).get_send_times(ctx.now, urgent=True))
     delivery_log.schedule_bulk_notification_planning(ctx.tx, person_ids, ctx.now, urgent=True)
-    return blocks
+    text = Plural(
+        "Up to {n} person is being emailed now, unless it is night for them.",
+        "Up to {n} people are being emailed now, unless it is night for them.",
+        n=count,
+    )
+    return (Paragraph(text),) if count else ()
 
 
 def plan_poll_emails(
