@@ -13,7 +13,7 @@ import os
 from collections.abc import Iterator
 
 import pytest
-from hypothesis import HealthCheck, settings
+from hypothesis import HealthCheck, Phase, settings
 from hypothesis.internal.conjecture import providers
 from hypothesis.internal.constants_ast import Constants
 
@@ -25,6 +25,10 @@ FUZZ_SEED = int(os.environ["FUZZ_SEED"]) if os.environ.get("FUZZ_SEED") else Non
 _BASE = settings(deadline=None, database=None, suppress_health_check=[HealthCheck.too_slow], print_blob=True)
 settings.register_profile("fixed", _BASE, max_examples=50, derandomize=True)
 settings.register_profile("fuzz", _BASE, max_examples=500, derandomize=False)
+# `make mutate` needs only the fact of a failure, and shrinking its example can take minutes.
+settings.register_profile(
+    "mutate", settings.get_profile("fixed"), phases=[Phase.explicit, Phase.generate], report_multiple_bugs=False
+)
 settings.load_profile("fixed" if FUZZ_SEED is None else "fuzz")
 
 
