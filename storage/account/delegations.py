@@ -50,7 +50,8 @@ def add_delegation(session: Session, account: AccountRef, issuer_number: int) ->
 
 def find_issuer_number(session: Session, account: AccountRef) -> int | None:
     """Return the coordinator's participant number, or None if the account is not delegated."""
-    delegation = session.get(Delegation, str(account))
+    # The identity map does not remember a missing row, and a list asks again for each of its items.
+    delegation = session.read_once((Delegation, account), lambda: session.get(Delegation, str(account)))
     return delegation.issuer_number if delegation else None
 
 
