@@ -110,7 +110,7 @@ async def _play_year_and_copy(folder: Path, target_url: str, accounts: Sequence[
     """Play the year so that it ends in the past, move the group to the platforms, and copy the database."""
     url, now = f"sqlite:///{folder}/year.db", SystemClock().now()
     start = f"{now - timedelta(days=400):%Y-%m-%dT09:00Z}"
-    run_play_script(YEAR_SCRIPT.read_text("utf-8"), folder, "--start", start, "--database", url)
+    run_play_script(YEAR_SCRIPT.read_text("utf-8"), folder, "--start", start, "--database", url, "--all-modules")
 
     def add_platforms(tx: UnitOfWork) -> None:
         for name, account in accounts:
