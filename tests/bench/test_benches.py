@@ -14,6 +14,7 @@ from tests.bench import __main__ as bench
 from tests.bench import abuse, faults, vote
 from tests.bench.measure import Measurement
 from tests.support.program import ROOT
+from tests.support.table_cases import mark_cases
 
 pytestmark = [pytest.mark.slow, pytest.mark.threads]
 
@@ -41,7 +42,6 @@ SMALL_SIZES: dict[str, dict[str, object]] = {
     "tests.bench.abuse": {"MEMBERS": 3, "POLLS": 2, "ACTIONS": 2, "MAILS": 2, "SECONDS": 0.1},
     "tests.bench.faults": {"LEAPS": 2},
 }
-SUBPROCESS_BENCHES = {"starting", "slack", "discord"}
 linux_only = pytest.mark.skipif(
     not Path("/proc/self/schedstat").exists(), reason="Only Linux tells how long another process has worked."
 )
@@ -64,9 +64,8 @@ def mask_sizes(name: str) -> str:
     return re.sub(r"(?<=\.)\d+", "N", name)
 
 
-@pytest.mark.parametrize(
-    "name", [pytest.param(name, marks=[linux_only] * (name in SUBPROCESS_BENCHES)) for name in bench.BENCHES]
-)
+@linux_only
+@pytest.mark.parametrize("name", mark_cases(bench.BENCHES, pytest.mark.fuzz, except_for=("vote", "slack")))
 def test_bench_reports_every_measurement_in_speed_doc(name: str, request: pytest.FixtureRequest) -> None:
     if name == "scaling":
         request.getfixturevalue("databases")  # This skips the test if there is no PostgreSQL.

@@ -326,13 +326,17 @@ _TUTORIAL_TESTS = (
     "tests/commands/general/notes/test_notes.py",
     "tests/project/test_source_tree.py::test_commands_with_the_same_noun_belong_to_related_features",
     "tests/commands/general/account/test_help_views.py",
-    "tests/integration/test_reachability.py",
     "tests/storage/test_migrations.py::test_the_recipe_for_a_release_fills_every_table",
 )
 
 
 @pytest.mark.slow
-def test_new_feature_tutorial_works(tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    "tests",
+    [_TUTORIAL_TESTS, pytest.param(("tests/integration/test_reachability.py",), marks=pytest.mark.fuzz)],
+    ids=["feature", "reachability"],
+)
+def test_new_feature_tutorial_works(tmp_path: Path, tests: tuple[str, ...]) -> None:
     """Follow docs/development/new-feature.md in a copy of the project."""
     for folder in ("bot", "adapters", "commands", "storage", "tests"):
         shutil.copytree(ROOT / folder, tmp_path / folder)
@@ -349,9 +353,9 @@ def test_new_feature_tutorial_works(tmp_path: Path) -> None:
     features = tmp_path / "commands" / "__init__.py"
     features.write_text(features.read_text().replace('    "polls",\n', '    "polls",\n    "general.notes",\n'))
     result = subprocess.run(
-        [sys.executable, "-P", "-c", _TUTORIAL_SCRIPT, *_TUTORIAL_TESTS],
+        [sys.executable, "-P", "-c", _TUTORIAL_SCRIPT, *tests],
         cwd=tmp_path,
-        env={**os.environ, "PYTHONPATH": str(tmp_path), "CONVENOR_REQUIRE_POSTGRES": ""},
+        env={**os.environ, "PYTHONPATH": str(tmp_path), "CONVENOR_REQUIRE_POSTGRES": "", "FUZZ_SEED": ""},
         capture_output=True,
         text=True,
         check=False,

@@ -22,6 +22,7 @@ from bot.app.http import create_http_app
 from bot.system import VirtualClock
 from tests.support.api_client import create_api_client, run_client_program
 from tests.support.browser import Browser
+from tests.support.fuzz_plugin import FUZZ_SEED
 from tests.support.harness import World
 from tests.support.scenarios.api_group import IDS, add_every_resource
 from tests.support.scenarios.groups import create_group
@@ -136,8 +137,9 @@ async def test_generated_client_opens_a_poll_votes_and_reads_the_result(site: Si
 
 
 @pytest.mark.slow
+@pytest.mark.seeds(1, fuzz=1)
 async def test_schemathesis_finds_no_server_error_and_no_response_outside_the_schema(
-    unlimited_site: Site, tmp_path: Path
+    unlimited_site: Site, tmp_path: Path, seed: int
 ) -> None:
     site = unlimited_site
     await add_every_resource(site, await create_group(site.world))
@@ -149,10 +151,11 @@ async def test_schemathesis_finds_no_server_error_and_no_response_outside_the_sc
     (tmp_path / "schemathesis.toml").write_text(
         "[parameters]\n" + "".join(f'"{name}" = "{value}"\n' for name, value in values.items())
     )
+    examples = "2" if FUZZ_SEED is None else "8"
     checks = "not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance"
     await run_client_program(
         tmp_path,
         *(sys.executable, "-m", "schemathesis.cli", "run", f"{site.url}/openapi.json"),
         *("--header", f"Authorization: Bearer {token}", "--checks", checks, "--phases", "fuzzing"),
-        *("--max-examples", "8", "--seed", "1", "--no-shrink", "--suppress-health-check", "all"),
+        *("--max-examples", examples, "--seed", str(seed), "--no-shrink", "--suppress-health-check", "all"),
     )
