@@ -5,10 +5,6 @@ on:
   schedule:
     - cron: "43 2 * * 6"
   workflow_dispatch:
-    inputs:
-      seed:
-        description: The seed of an earlier search, to repeat it
-        required: false
 
 permissions:
   contents: read
@@ -16,7 +12,11 @@ permissions:
 jobs:
   fuzz:
     runs-on: ubuntu-latest
-    timeout-minutes: 300
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        search: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10] # Each draws its own seed.
     container:
       image: python:3.11-bookworm
       options: --init # Reaps the processes that the crash tests kill.
@@ -26,5 +26,3 @@ jobs:
           persist-credentials: false
       - run: .ci/install
       - run: make fuzz
-        env:
-          SEED: ${{ inputs.seed }}

@@ -1,10 +1,11 @@
 """Make every run of the tests the same, except under `make fuzz`, which sets `FUZZ_SEED`.
 
 Without a seed, Hypothesis derives its examples from each test's source, and tests marked `fuzz` are deselected.
-With one, examples, keys and histories follow from the seed, so the same seed repeats a failure.
+With one, examples, keys and histories follow from the seed, so the same seed repeats a failure. Slow tests
+with a fixed scenario are then deselected, because they would only repeat CI.
 
-A test marked `seeds(2, fuzz=100)` receives the parameter `seed`. It runs with 0 and 1, or under `make fuzz` with
-100 fresh seeds.
+A test marked `seeds(2, fuzz=10)` receives the parameter `seed`. It runs with 0 and 1, or under `make fuzz` with
+10 fresh seeds.
 """
 
 from __future__ import annotations
@@ -54,10 +55,16 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Deselect the tests that only `make fuzz` runs."""
+    """Deselect the tests that do not belong to this kind of run."""
+    config.hook.pytest_deselected(items=[item for item in items if not _is_selected(item)])
+    items[:] = filter(_is_selected, items)
+
+
+def _is_selected(item: pytest.Item) -> bool:
+    markers = {marker.name for marker in item.iter_markers()}
     if FUZZ_SEED is None:
-        config.hook.pytest_deselected(items=[item for item in items if item.get_closest_marker("fuzz")])
-        items[:] = [item for item in items if not item.get_closest_marker("fuzz")]
+        return "fuzz" not in markers
+    return "slow" not in markers or not markers.isdisjoint(("fuzz", "seeds", "hypothesis"))
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
