@@ -15,21 +15,24 @@ from playwright.async_api import Page, async_playwright
 from tests.support.browser import Browser, run_chromium
 from tests.support.guide_tasks import GUIDES, OVERVIEW_PATH, Task, follow_step, list_tasks, open_guide_group
 from tests.support.site import open_site
-from tests.tools.docs.pictures.web import save_screenshots
+from tests.tools.docs.pictures.web import fit_viewport, save_screenshots
 
 _WIDTH = 1200
-_HEIGHTS = {"poll-form": 940, "digest": 1000, "action-items": 600, "reminders": 600}
-_DEFAULT_HEIGHT = 780
+_DIALOG_HEIGHT = 780
+_MAX_HEIGHT = 1300
 
 
 async def _picture_task(page: Page, task: Task) -> None:
     name = task.picture or ""
-    await page.set_viewport_size({"width": _WIDTH, "height": _HEIGHTS.get(name, _DEFAULT_HEIGHT)})
+    await page.set_viewport_size({"width": _WIDTH, "height": _DIALOG_HEIGHT})
     pictured_step = task.steps[-2 if name.endswith("-form") else -1]
     for step in task.steps:
         await follow_step(page, step)
         if name and step is pictured_step:
             await page.mouse.move(0, 0)
+            await page.evaluate("scrollTo(0, 0)")
+            if not await page.locator("dialog").is_visible():
+                await fit_viewport(page, _WIDTH, _MAX_HEIGHT)
             await save_screenshots(page, name)
 
 

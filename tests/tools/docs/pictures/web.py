@@ -79,7 +79,7 @@ async def _take_screenshots(chromium_url: str, folder: Path) -> None:
         browser = Browser(await driver.chromium.connect_over_cdp(chromium_url))
         async with serve_public_group() as group_url:
             await take_screenshots(browser, "register", group_url, max_height=960)
-            await take_screenshots(browser, "decision", f"{group_url}/D-1", max_height=1130)
+            await take_screenshots(browser, "decision", f"{group_url}/D-1", max_height=1300)
         seed = folder / "demo"
         seed.mkdir()
         await seed_demo(seed)
@@ -111,10 +111,18 @@ async def take_screenshots(
         await page.goto(url, wait_until="networkidle")
         if script:
             await page.evaluate(script)
-        body_height = await page.evaluate("Math.ceil(document.body.getBoundingClientRect().bottom)")
-        # Chromium shifts right-to-left pages when it captures beyond the viewport, so resize it instead.
-        await page.set_viewport_size({"width": width, "height": min(body_height, max_height)})
+        await fit_viewport(page, width, max_height)
         await save_screenshots(page, name)
+
+
+async def fit_viewport(page: Page, width: int, max_height: int) -> None:
+    """Make the viewport as high as the page's content, up to `max_height` pixels.
+
+    Capturing beyond the viewport is no alternative, because Chromium then shifts right-to-left pages.
+    """
+    await page.set_viewport_size({"width": width, "height": 1})  # A page is at least as high as its viewport.
+    height = await page.evaluate("document.documentElement.scrollHeight")
+    await page.set_viewport_size({"width": width, "height": min(height, max_height)})
 
 
 async def save_screenshots(page: Page, name: str) -> None:
