@@ -180,7 +180,7 @@ def _make_form_view(form: Form, origin: ModalOrigin, blocks: list[Json]) -> Json
         "callback_id": FORM_MODAL_CALLBACK_ID,
         "title": render_plain_text_object(form.title, locale, limits.MAX_MODAL_TITLE_LENGTH),
         "submit": render_plain_text_object(form.submit_label, locale, limits.MAX_MODAL_TITLE_LENGTH),
-        "close": render_plain_text_object(Text("Cancel"), locale, limits.MAX_MODAL_TITLE_LENGTH),
+        "close": render_plain_text_object(Text("Go back"), locale, limits.MAX_MODAL_TITLE_LENGTH),
         "private_metadata": origin.to_metadata(),
         "blocks": blocks,
     }

@@ -9,7 +9,7 @@ const getDialog = () => document.getElementById("dialog");
 const listen = (type, handler) => document.addEventListener(type, handler, { capture: true });
 
 /** The commands that await their responses. They are sent one after the other. */
-const pending = new Set();
+const pending = [];
 let queue = Promise.resolve();
 /** The form or link of the page with which the latest command began. */
 let trigger;
@@ -104,16 +104,18 @@ function enqueueCommand(source, url, body) {
   // A form counts as the same command even if it has been edited since, but another button does not.
   // A ballot replaces the previous one, so each is sent.
   const key = source.matches("#vote") ? body : (body?.get("press") ?? source);
-  if (pending.has(key)) return;
-  pending.add(key);
+  // A button counts again after another one of its form, which may have reversed it.
+  const previous = pending.findLast((command) => command.key === key || command.source === source);
+  if (previous?.key === key) return;
+  pending.push({ key, source });
   source.closest(":popover-open")?.hidePopover();
   source.setAttribute("aria-busy", "true");
   queue = queue
     .then(() => sendCommand(source, url, body))
     .catch(reportError)
     .then(() => {
-      pending.delete(key);
-      source.removeAttribute("aria-busy");
+      pending.shift();
+      if (!pending.some((command) => command.source === source)) source.removeAttribute("aria-busy");
     });
 }
 
@@ -259,7 +261,7 @@ recordEntry("replaceState", location.pathname === COMMAND_URL ? document.body.da
 // Forms that follow their values
 
 async function refreshForm(form, body = new URLSearchParams(new FormData(form))) {
-  if (pending.size) return;
+  if (pending.length) return;
   refresh.abort();
   refresh = new AbortController();
   if (!body.has("refresh")) body.set("refresh", "1");
@@ -317,7 +319,7 @@ async function updateCard(card) {
 let elapsedSeconds = 0;
 setInterval(() => {
   elapsedSeconds += 1;
-  if (document.hidden || pending.size) return;
+  if (document.hidden || pending.length) return;
   for (const card of document.querySelectorAll("[data-live]")) {
     if (elapsedSeconds % card.dataset.seconds === 0) updateCard(card);
   }

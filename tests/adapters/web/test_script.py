@@ -63,6 +63,7 @@ async def test_menu_explains_an_unavailable_action_and_cancelling_can_be_undone(
         await expect(unavailable.locator("small")).to_be_visible()
         await journey.check_page()
         await journey.press("Cancel poll")
+        await expect(journey.sheet.locator("footer .button:visible")).to_have_text(["Cancel poll", "Go back"])
         await journey.fill("Reason", "The draft is not ready.")
         await journey.press("Cancel poll")
         await expect(journey.toast).to_contain_text("Cancelled")
@@ -122,6 +123,16 @@ async def test_vote_changed_during_a_slow_request_counts(site: Site, ana: WebCli
             "all => all.forEach(choice => { choice.click(); choice.form.querySelector('.primary').click(); })"
         )
         await expect(journey.toast).to_contain_text("Coffee")
+
+
+@pytest.mark.optional
+async def test_button_counts_again_after_its_opposite(site: Site, ana: WebClient, browser: Browser) -> None:
+    await site.world.get_actor("ana").send('/meet "in 3 days"')
+    async with open_journey(browser, ana, "/harmattan/M-1") as journey:
+        buttons = journey.page.locator(".rsvp + form button")
+        await buttons.evaluate_all("([attend, decline]) => [attend, decline, attend].forEach(each => each.click())")
+        await expect(journey.page.locator("[aria-busy]")).to_have_count(0)
+        await expect(journey.page.locator(".rsvp")).to_have_text("You will attend.")
 
 
 async def test_link_cannot_show_an_export_as_a_page(site: Site, ana: WebClient, browser: Browser) -> None:
