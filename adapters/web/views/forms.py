@@ -109,6 +109,8 @@ class FormView:
         locale = self.form.locale
         if not has_time:
             return format_full_date(local, locale.language) if local else ""
+        if local is None and locale.timezone == "UTC":
+            return Text("Times are in UTC")
         if local is None:
             return Text("All times are local to {city}.", city=TimezoneCity(locale.timezone))
         return Text("{date}", date=RelativeTime(local_to_utc(local, locale.timezone)))
