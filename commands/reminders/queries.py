@@ -8,10 +8,10 @@ from functools import partial
 
 from bot.blocks import Button, ButtonStyle
 from bot.framework.calls import button_for
-from bot.framework.permissions import list_allowed_actions
+from bot.framework.permissions import list_allowed_actions, list_unavailable_actions
 from bot.framework.resources import Mutation, Query
 from bot.i18n import Text
-from bot.models.schemas import PAGE_SIZE, CursorPage, Filters, make_series_details
+from bot.models.schemas import PAGE_SIZE, Action, CursorPage, Filters, make_series_details
 from commands.context import Context
 from commands.reminders import audiences, commands, lookup, permissions, schemas, views
 from storage import reminders
@@ -63,7 +63,7 @@ def get_reminder_schedule(
                 if row.series
                 else None,
                 responses=list_allowed_actions(ctx, _list_response_buttons(row)) if row.id in due else [],
-                actions=list_allowed_actions(ctx, _list_buttons(ctx, row)) if row.due_at else [],
+                actions=_list_actions(ctx, row) if row.due_at else [],
             )
             for row in by_view[filters.view]
         ],
@@ -81,6 +81,11 @@ def _list_response_buttons(row: reminders.Reminder) -> Iterator[Button]:
         )
     else:
         yield button_for(Text("Mark as done"), partial(commands.DismissReminder, reminder=row), row.group_id)
+
+
+def _list_actions(ctx: Context, row: reminders.Reminder) -> list[Action]:
+    actions = list_allowed_actions(ctx, _list_buttons(ctx, row))
+    return actions + list_unavailable_actions(ctx, row, [commands.EditReminder], actions)
 
 
 def _list_buttons(ctx: Context, row: reminders.Reminder) -> Iterator[Button]:

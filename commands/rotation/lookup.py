@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from contextlib import suppress
 from datetime import UTC, datetime
+from functools import partial
 
 from bot.dates import DayBoundary
 from bot.dates.predicates import is_date
 from bot.errors import CommandError, ErrorCode, not_found_error
-from bot.framework.feature import SuggestionFilter
+from bot.framework.feature import SuggestionFilter, passes_guard
 from bot.framework.params import PersonRef
 from bot.i18n import Code, Text, join_and, verbatim_text
 from bot.models.interactions import Suggestion, SystemActor
@@ -167,6 +168,18 @@ def get_member_available_for_turn(ctx: Context, turn: Turn, person: PersonRef) -
         raise CommandError(Text("{name} is already assigned to this turn.", name=member.name))
     require_can_serve(ctx, turn, member)
     return member
+
+
+def list_members_available_for_turn(ctx: Context, turn: Turn) -> list[PoolMember]:
+    """List the members whom `get_member_available_for_turn` accepts."""
+    pool = pools.get_pool_members(ctx.tx, rotations.get_by_id(ctx.tx, turn.rotation_id), ctx.now)
+    return [
+        member
+        for member in pool.values()
+        if not member.lacks_stakeholder_group
+        and not turn.find_holder(member.participant_number)
+        and passes_guard(partial(require_can_serve, member=member), ctx, turn)
+    ]
 
 
 def is_callers_next_turn(ctx: Context, turn: Turn) -> bool:

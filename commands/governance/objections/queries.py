@@ -9,12 +9,14 @@ from typing import Literal
 from bot.blocks import Button
 from bot.framework.calls import button_for
 from bot.framework.feature import passes_guard
+from bot.framework.permissions import list_unavailable_actions
 from bot.framework.resources import Mutation, Query, make_action
 from bot.i18n import Text, verbatim_text
 from bot.models.schemas import PAGE_SIZE, Action, Filters
 from commands.context import Context
 from commands.governance.objections import permissions, schemas
 from commands.governance.objections.commands import (
+    UNRESOLVED_STATUSES,
     AcceptAmendment,
     CommentOpinionChoice,
     DeleteComment,
@@ -208,8 +210,17 @@ def _convert(
         ruling=make_statement(row.ruled_by_name, row.ruling)
         if row.state in (ObjectionStatus.OVERRULED, ObjectionStatus.HIDDEN)
         else None,
-        actions=[make_action(button, ctx.localize) for button in buttons],
+        actions=_list_actions(ctx, row, buttons),
     )
+
+
+def _list_actions(ctx: Context, row: Objection, buttons: Iterable[Button]) -> list[Action]:
+    actions = [make_action(button, ctx.localize) for button in buttons]
+    if row.kind != ObjectionKind.COMMENT and row.state in UNRESOLVED_STATUSES:
+        actions += list_unavailable_actions(ctx, row, [OverruleObjection], actions)
+    elif any(action.command == DeleteComment.path for action in actions):
+        actions += list_unavailable_actions(ctx, row, [EditComment], actions)
+    return actions
 
 
 RESOURCES = (

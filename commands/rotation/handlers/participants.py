@@ -2,19 +2,22 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from typing import Any
+
 from bot.errors import CommandError, invalid_argument_error, permission_denied_error
 from bot.framework.events import MemberLeft, MembersChanged
 from bot.framework.params import PersonRef
 from bot.framework.router import CommandRouter
 from bot.i18n import LazyText, Text
 from bot.models.audit_chain import AuditValue
-from bot.models.interactions import Reply
+from bot.models.interactions import Form, Reply
 from commands.context import Context
 from commands.rotation import views
 from commands.rotation.commands import OptOutOfRotation, OverrideTurn
 from commands.rotation.handlers.edit import add_to_pool, skip_period
 from commands.rotation.handlers.planning import mark_planned_turn_as_assigned, replan_turns, replanning
-from commands.rotation.lookup import get_member_available_for_turn, get_pool_member
+from commands.rotation.lookup import get_member_available_for_turn, get_pool_member, list_members_available_for_turn
 from commands.rotation.permissions import (
     require_active_rotation,
     require_room_in_turn,
@@ -36,7 +39,17 @@ MAX_NAMED_MEMBERS = 10
 """The most members that one command can add or opt out. Each opt-out replans, and has its own Undo."""
 
 
-@router.command(guards={"turn": require_unfinished_turn})
+def customize_override_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Offer only the members who can take the turn, and only its holders to be replaced."""
+    turn = arguments.get("turn")
+    if turn is None:
+        return form
+    names = {member.name for member in list_members_available_for_turn(ctx, turn)}
+    form = form.limit_people("who", {*names, "nobody"})
+    return form.limit_people("replaces", {holder.name for holder in turn.holders})
+
+
+@router.command(guards={"turn": require_unfinished_turn}, customize_form=customize_override_form)
 def override_turn(ctx: Context, command: OverrideTurn) -> Reply:
     """Assign a turn to a member of the coordinator's choice, or skip it if no member is named."""
     turn = command.turn

@@ -18,7 +18,12 @@ from commands.context import Context
 from commands.rotation import views
 from commands.rotation.commands import ConfirmTurn, DeclineTurn, SwapTurn
 from commands.rotation.handlers.planning import mark_planned_turn_as_assigned, replanning
-from commands.rotation.lookup import get_member_available_for_turn, get_pool_member, is_callers_next_turn
+from commands.rotation.lookup import (
+    get_member_available_for_turn,
+    get_pool_member,
+    is_callers_next_turn,
+    list_members_available_for_turn,
+)
 from commands.rotation.permissions import (
     require_can_accept_or_decline,
     require_can_receive_turn_in_swap,
@@ -155,17 +160,23 @@ def _list_swappable(ctx: Context, turn: Turn) -> list[Turn]:
 
 
 def customize_swap_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
-    """Replace the swap form's member field with a menu of the other holders, or reword it for a hand-over."""
+    """Offer only the members who can take the turn, with their own next turn if it is a swap."""
     turn = arguments.get("turn")
-    if turn is not None and turn.state == TurnStatus.RUNNING:
-        form = form.map_fields(lambda field: replace(field, label=Text("Who?")) if field.name == "who" else field)
+    if turn is None:
+        return form
+    rotation = rotations.get_by_id(ctx.tx, turn.rotation_id)
+    available = list_members_available_for_turn(ctx, turn)
+    names = {member.name for member in available if is_taking_part_in_rotation(rotation, member)}
+    form = form.limit_people("who", names)
+    if turn.state == TurnStatus.RUNNING:
+        form = form.update_field("who", label=Text("Who?"))
         return replace(form.remove_fields("for"), title=Text("Hand over turn"), submit_label=Text("Send request"))
-    if turn is None or "who" in arguments or ctx.membership_or_none is None:
+    if "who" in arguments:
         return form
     choices: dict[str, Suggestion] = {}
     for other in _list_swappable(ctx, turn):
         for holder in other.holders:
-            if holder.participant != ctx.membership.participant_number:
+            if holder.name in names:
                 label = Text("{name}, from {day}", name=holder.name, day=ShortDay(other.starts_at))
                 choices.setdefault(holder.name, Suggestion(holder.name, label))
 

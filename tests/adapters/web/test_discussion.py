@@ -79,6 +79,13 @@ async def test_public_reads_replies_but_never_a_deleted_comment(site: Site, amin
 
 
 @pytest.mark.slow
+async def test_menu_says_why_a_comment_can_no_longer_be_edited(site: Site, amina: WebClient) -> None:
+    await amina.click("Comment", await amina.get("/harmattan/P-1"), **{"f-text": "And when?"})
+    await site.world.get_actor("ana").send('/poll cancel P-1 "No money." confirmed:yes')
+    assert (await amina.get("/harmattan/P-1")).text.count('aria-disabled="true">Edit') == 1
+
+
+@pytest.mark.slow
 async def test_refused_comment_keeps_its_text(site: Site, amina: WebClient) -> None:
     page = await amina.get("/harmattan/P-1")
     too_long = "word " * 500 + "end"

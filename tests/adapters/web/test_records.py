@@ -94,6 +94,7 @@ async def test_decision_page_shows_challenges_and_responses(world: World) -> Non
     html = (await fetch_public_page(pages, "/~1/D-1")).text
     assert re.search("Outcome maintained.*Too few took part.*Everyone was asked", html, re.DOTALL)
     assert ">Appeal</button>" in html
+    assert "Challenge<small>You have already challenged this outcome." in html
 
 
 @pytest.mark.slow

@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from typing import Any
+
 from bot.errors import CommandError, invalid_argument_error, not_found_error
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
-from bot.models.interactions import Reply
+from bot.models.interactions import Form, Reply
 from bot.models.members import Role
 from commands.context import Context
 from commands.polls.commands import ReassignPoll
 from commands.polls.handlers.audit_log import log_poll_event
-from commands.polls.handlers.closing.determination import find_neutrality_conflict
+from commands.polls.handlers.closing.determination import Neutrality, find_neutrality_conflict
 from commands.polls.permissions import require_can_reassign
 from commands.polls.views import conflicts
 from storage.account import change_notices, delivery_log, notifications
@@ -21,7 +24,23 @@ from storage.polls import interests
 router = CommandRouter()
 
 
-@router.command(guards={"poll": require_can_reassign})
+def customize_reassign_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Offer only the other facilitators who are neutral in the poll."""
+    poll = arguments.get("poll")
+    if poll is None:
+        return form
+    neutrality = Neutrality(ctx.tx, [poll])
+    names = {
+        member.name
+        for member in neutrality.facilitators[poll.group_id]
+        if member.id != ctx.membership.id
+        and member.role.rank >= Role.FACILITATOR.rank
+        and neutrality.find_conflict(poll, member.participant_number) is None
+    }
+    return form.limit_people("who", names)
+
+
+@router.command(guards={"poll": require_can_reassign}, customize_form=customize_reassign_form)
 def reassign_poll(ctx: Context, command: ReassignPoll) -> Reply:
     """Record that another facilitator manages a poll, and notify them."""
     poll = command.poll
