@@ -127,6 +127,4 @@ def list_amendments(tx: UnitOfWork, item: Poll) -> list[Objection]:
 
 def get_objected_poll_item(ctx: Context, objection: Objection) -> Poll:
     """Return the item that an objection is about, as the caller sees it."""
-    item = polls.find_in_any_group(ctx.tx, objection.poll_key, ctx.person.id)
-    assert item is not None, "a poll is never deleted"
-    return item
+    return polls.get_by_key(ctx.tx, objection.poll_key, ctx.person.id)

@@ -53,8 +53,7 @@ def list_unanswered_objection_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     for key, poll_objections in islice(by_poll, ctx.inbox_limit):
         first, *others = poll_objections
         if others and first.poll_item_number:
-            parent = polls.find_in_any_group(tx, key)
-            assert parent is not None, "a poll is never deleted"
+            parent = polls.get_by_key(tx, key)
             yield cards.render_multipart_poll_response_request(parent, 1 + len(others))
             continue
         for objection in (first, *others):

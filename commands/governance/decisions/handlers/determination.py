@@ -59,8 +59,7 @@ def record_decision_or_request_determination(ctx: Context, event: PollEnded) -> 
     """
     tx = ctx.tx
     now = ctx.now
-    poll = polls.find_in_any_group(tx, event.poll_key)
-    assert poll is not None, "the poll that just ended must exist"
+    poll = polls.get_by_key(tx, event.poll_key)
     if event.end_reason is PollEndReason.CANCELLED:
         return
     if determination.is_determined_by_person(poll):

@@ -46,6 +46,7 @@ from commands.governance.objections.handlers.items import (
     get_poll_item_by_number_or_title,
     make_poll_item_field,
 )
+from commands.governance.objections.lookup import get_objected_poll_item
 from commands.governance.objections.notifications import MAILING_LIST_RESPONSE_MESSAGE_KIND
 from commands.governance.objections.views import cards
 from commands.polls.api import voting
@@ -482,12 +483,6 @@ def sync_objection_with_vote(ctx: Context, event: VoteChanged) -> LazyText | Non
 # Acting on an objection
 
 
-def _get_poll(ctx: Context, objection: Objection) -> Poll:
-    poll = polls.find_in_any_group(ctx.tx, objection.poll_key, ctx.person.id)
-    assert poll is not None, "a poll is never deleted"
-    return poll
-
-
 def _notify(ctx: Context, objection: Objection, participant: int, actor: int) -> None:
     """Notify a participant, unless they are the actor."""
     delivery_log.schedule_participant_notification_planning(
@@ -500,12 +495,12 @@ def support_objection(ctx: Context, command: SupportObjection) -> Reply:
     """Add the caller as a supporter of someone else's objection. Ask first if that replaces their vote."""
     objection = command.objection
     is_objection = objection.kind == ObjectionKind.OBJECTION
-    poll = _get_poll(ctx, objection)
+    poll = get_objected_poll_item(ctx, objection)
     if is_objection and ctx.now < poll.closes_at and voting.does_objection_replace_vote(poll):
         if not command.confirmed:
             raise _replace_vote_error()
         voting.remove_caller_vote(ctx, poll)
-        poll = _get_poll(ctx, objection)
+        poll = get_objected_poll_item(ctx, objection)
     audit.log_event(ctx, "objection.supported", objection)
     objections.set_support(ctx.tx, objection.id, ctx.membership.participant_number)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
@@ -573,7 +568,7 @@ def undo_objection_settlement(ctx: Context, saved: Settlement) -> Reply:
     )
     if objection is None or objection.state not in ended_as:
         raise undo_conflict_error()
-    poll = _get_poll(ctx, objection)
+    poll = get_objected_poll_item(ctx, objection)
     is_objection = objection.kind == ObjectionKind.OBJECTION
     if is_objection and saved.was_poll_open:
         # A poll that has closed since was counted without the objection.

@@ -270,8 +270,7 @@ def undo_withdrawal(ctx: Context, saved: Withdrawal) -> Reply:
     Members who voted in the meantime may have left the candidate out.
     """
     tx = ctx.tx
-    poll = polls.find_in_any_group(tx, saved.poll_key)
-    assert poll is not None, "a poll is never deleted"
+    poll = polls.get_by_key(tx, saved.poll_key)
     candidates = elections.list_candidates_for_poll(tx, poll)
     candidate = find_own_candidacy(ctx, candidates)
     if candidate is None or candidate.status != CandidateStatus.WITHDRAWN:
