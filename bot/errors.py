@@ -5,7 +5,7 @@ Any other exception that escapes a handler is a bug. It is logged, and the user 
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from datetime import datetime
 from enum import StrEnum
 from types import MappingProxyType
@@ -150,6 +150,16 @@ class NothingChanged(Exception):
     def __init__(self, *lines: LazyText) -> None:
         super().__init__()
         self.lines = (Text("Nothing was changed."), *lines)
+
+
+def require_valid_fields(errors: Iterable[FieldError]) -> None:
+    """Check that validation has found no errors.
+
+    Raises:
+        CommandError: There are errors. It carries all of them, and has the text of the first.
+    """
+    if found := tuple(errors):
+        raise CommandError(found[0].text, ErrorCode.MALFORMED, found)
 
 
 def require_change(old: object, new: object, *current_state: LazyText) -> None:

@@ -10,7 +10,7 @@ from typing import Any, Final
 
 from bot.addresses import ChannelRef
 from bot.blocks import Button
-from bot.errors import CommandError, ErrorCode, FieldError, FormRequired, NothingChanged
+from bot.errors import CommandError, ErrorCode, FieldError, FormRequired, NothingChanged, require_valid_fields
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.events import GroupTimezoneChanged
 from bot.framework.modules import is_module_on
@@ -56,8 +56,7 @@ router = CommandRouter()
 
 def require_no_field_errors(errors: Sequence[FieldError]) -> None:
     """Raise a `CommandError` that carries all the field errors, if there are any."""
-    if errors:
-        raise CommandError(errors[0].text, ErrorCode.MALFORMED, tuple(errors))
+    require_valid_fields(errors)
 
 
 def validate_group_name(ctx: Context, name: str, group_id: int | None = None) -> list[FieldError]:

@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import Any, Final
 
 from bot.blocks import Block, Paragraph, StatusLine
-from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument_error
+from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument_error, require_valid_fields
 from bot.framework.feature import passes_guard
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
@@ -171,8 +171,7 @@ def change_options(ctx: Context, poll: Poll, options: tuple[str, ...], reason: s
         CommandError: The options do not suit the poll's rules.
     """
     tx = ctx.tx
-    if errors := tuple(check_options(get_rules(poll), options, field="option")):
-        raise CommandError(errors[0].text, ErrorCode.MALFORMED, errors)
+    require_valid_fields(check_options(get_rules(poll), options, field="option"))
     options = tuple(map(str, options))
     is_appended = _is_appended(poll, options)
     edited = poll.model_copy(update={"options": options, "translations": _format_translations(poll, options)})

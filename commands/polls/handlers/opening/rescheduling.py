@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from datetime import datetime
 
 from bot.blocks import Block, ButtonRow, Paragraph, StatusLine
-from bot.errors import CommandError, ErrorCode, FieldError, past_date_error, require_change
+from bot.errors import FieldError, past_date_error, require_change, require_valid_fields
 from bot.framework.buttons import undo_expired_error
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
@@ -83,8 +83,7 @@ def _require_valid_dates(ctx: Context, poll: Poll, opens_at: datetime, closes_at
         errors.append(
             FieldError("opens", Text("The poll must open before its first proposed time. Choose an earlier date."))
         )
-    if errors:
-        raise CommandError(errors[0].text, ErrorCode.MALFORMED, tuple(errors))
+    require_valid_fields(errors)
 
 
 def move_scheduled_poll(
