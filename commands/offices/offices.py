@@ -273,7 +273,7 @@ def require_not_restaffing(ctx: Context, member: Member) -> None:
         CommandError: The caller has a stake in a pending dispute, and the member has none.
     """
     caller = ctx.membership_or_none
-    if caller is None or member.effective_role.rank < Role.FACILITATOR.rank or member.id == caller.id:
+    if caller is None or not member.can_facilitate or member.id == caller.id:
         return
     for dispute in procedures.list_pending_disputes(ctx.tx, member.group_id, ctx.now):
         interested = procedures.list_interested_in_dispute(ctx.tx, dispute)

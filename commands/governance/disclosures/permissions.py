@@ -101,7 +101,7 @@ def _require_proposer(ctx: Context, question: DisclosureQuestion, poll: Poll) ->
                 " apply to this poll."
             )
         )
-    if not is_proposer and ctx.membership.effective_role.rank < Role.FACILITATOR.rank:
+    if not is_proposer and not ctx.membership.can_facilitate:
         raise permission_denied_error(
             Text(
                 "Only the proposer or a facilitator can answer the question that this group asks about every proposal."

@@ -11,7 +11,6 @@ from bot.framework.feature import passes_guard
 from bot.framework.inbox import InboxItem
 from bot.models.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW
 from bot.models.interactions import MessageContent
-from bot.models.members import Role
 from commands.context import Context
 from commands.governance.objections import lookup, permissions
 from commands.governance.objections.commands import ResponseDisposition
@@ -116,7 +115,7 @@ def _can_escalate(ctx: Context, comment: Objection) -> bool:
     membership = group_ctx.membership_or_none
     return (
         membership is not None
-        and membership.effective_role.rank >= Role.FACILITATOR.rank
+        and membership.can_facilitate
         and passes_guard(permissions.require_can_escalate_comment, group_ctx, comment)
     )
 

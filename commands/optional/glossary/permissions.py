@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from bot.errors import permission_denied_error
 from bot.i18n import Text
-from bot.models.members import Role
 from commands.context import Context
 from storage.optional.glossary import GlossaryEntry
 
@@ -14,9 +13,7 @@ def require_can_edit_entry(ctx: Context, entry: GlossaryEntry) -> None:
     if entry.group_id != ctx.group.id:
         raise permission_denied_error(Text("Only the group that shared this resource can change it."))
     membership = ctx.membership_or_none
-    if membership is None or (
-        membership.participant_number != entry.author_number and membership.effective_role.rank < Role.FACILITATOR.rank
-    ):
+    if membership is None or (membership.participant_number != entry.author_number and not membership.can_facilitate):
         raise permission_denied_error(
             Text("Only {name} or a facilitator can change this glossary term.", name=entry.author_name)
         )

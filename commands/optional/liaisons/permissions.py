@@ -41,7 +41,7 @@ def _require_representative(ctx: Context, request: LiaisonRequest) -> None:
     has_claimed = (
         request.assigned_group_id == ctx.group.id and request.claimant_number == ctx.membership.participant_number
     )
-    if not has_claimed and ctx.membership.effective_role.rank < Role.FACILITATOR.rank:
+    if not has_claimed and not ctx.membership.can_facilitate:
         raise permission_denied_error(explain_required_role(ctx, Role.FACILITATOR))
 
 
@@ -115,7 +115,7 @@ def _is_callers_offer(ctx: Context, request: LiaisonRequest) -> bool:
 
 def require_can_withdraw(ctx: Context, request: LiaisonRequest) -> None:
     """Check that the request is unfinished, and that the caller facilitates in the sending group or offered it."""
-    if not _is_callers_offer(ctx, request) and ctx.membership.effective_role.rank < Role.FACILITATOR.rank:
+    if not _is_callers_offer(ctx, request) and not ctx.membership.can_facilitate:
         raise permission_denied_error(explain_required_role(ctx, Role.FACILITATOR))
     if request.sender_group_id != ctx.group.id:
         raise _make_status_error(ctx, request, Text("Only the group that sent the request can do this."))

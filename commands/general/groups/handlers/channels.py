@@ -16,7 +16,7 @@ from bot.framework.events import ChannelAdded
 from bot.framework.router import CommandRouter
 from bot.i18n import Bold, Plural, Text, join_and
 from bot.models.interactions import Form, FormField, Reply, RequestSource
-from bot.models.members import GroupStatus, Role
+from bot.models.members import GroupStatus
 from commands.context import Context
 from commands.general.groups import views
 from commands.general.groups.commands import ChannelChangeChoice, ManageChannels, ResendFailedMessages
@@ -145,7 +145,7 @@ def _require_disputes_unaffected(ctx: Context, ref: ChannelRef) -> None:
     if not disputes:
         return
     for member in memberships.list_current(ctx.tx, ctx.group.id):
-        is_needed = member.effective_role.rank >= Role.FACILITATOR.rank or any(
+        is_needed = member.can_facilitate or any(
             dispute.has_participant(member.participant_number) for dispute in disputes
         )
         if (

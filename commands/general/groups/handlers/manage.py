@@ -56,7 +56,7 @@ def show_manage_menu(ctx: Context, command: ShowManageMenu) -> Reply:
 
 
 def _is_officer(membership: Membership | None) -> bool:
-    return membership is not None and membership.effective_role.rank >= Role.FACILITATOR.rank
+    return membership is not None and membership.can_facilitate
 
 
 def _offer_group_creation(ctx: Context) -> Reply:

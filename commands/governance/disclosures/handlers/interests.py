@@ -13,7 +13,6 @@ from bot.i18n import Bold, Code, Text
 from bot.models.arguments import SHORT_ID_ITEM_SUFFIX_PATTERN
 from bot.models.disclosures import DisclosureChoice, DisclosureQuestion
 from bot.models.interactions import Reply
-from bot.models.members import Role
 from bot.parse.values import uses_entity_keys
 from commands.context import Context
 from commands.governance.disclosures.buttons import make_disclose_button
@@ -88,7 +87,7 @@ def _save_statement(ctx: Context, text: str, poll: Poll | None) -> Reply:
     if poll is None:
         schedule_yearly_request(ctx, ctx.group.id, membership.participant_number)
         return Reply((saved, Paragraph(Text("Members can read your statement on your profile."))))
-    if membership.effective_role.rank < Role.FACILITATOR.rank and poll.proposer_number != membership.participant_number:
+    if not membership.can_facilitate and poll.proposer_number != membership.participant_number:
         return Reply((saved, Paragraph(Text("Members can read your statement in {poll}.", poll=Code(poll.short_id)))))
     if previous is None:
         assert ctx.person.id is not None

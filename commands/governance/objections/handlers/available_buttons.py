@@ -77,7 +77,7 @@ def _list_discussion_buttons(ctx: Context, comment: Objection) -> Iterable[Butto
         yield button_for(Text("Edit"), partial(EditComment, objection=comment), comment.group_id)
     if passes_guard(permissions.require_can_delete_comment, ctx, comment):
         yield button_for(Text("Delete"), partial(DeleteComment, objection=comment), comment.group_id)
-    elif ctx.membership.effective_role.rank >= Role.FACILITATOR.rank:
+    elif ctx.membership.can_facilitate:
         yield button_for(Text("Hide"), partial(HideComment, objection=comment), comment.group_id)
 
 
@@ -87,7 +87,7 @@ def list_buttons_with_edit(ctx: Context, objection: Objection) -> list[Button]:
     membership = ctx.membership_or_none
     if objection.is_discussion:
         # A list omits this button, because its guard costs statements for each comment.
-        is_facilitator = membership is not None and membership.effective_role.rank >= Role.FACILITATOR.rank
+        is_facilitator = membership is not None and membership.can_facilitate
         if is_facilitator and passes_guard(permissions.require_can_escalate_comment, ctx, objection):
             escalate = partial(EscalateCommentToObjection, objection=objection)
             buttons.append(button_for(Text("Treat as objection"), escalate, objection.group_id))

@@ -15,7 +15,6 @@ from bot.framework.quotas import DailyQuota, require_remaining_quota
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
 from bot.models.interactions import Reply
-from bot.models.members import Role
 from bot.parse.matchers import SELF_KEYWORDS
 from commands.context import Context
 from commands.optional.meetings.commands import (
@@ -213,7 +212,7 @@ def _resolve_caller(ctx: Context) -> int:
 def _require_can_name_others(ctx: Context, meeting: Meeting, attendees: list[Attendance]) -> None:
     """Check that the caller is a facilitator, or is present at the meeting."""
     membership = ctx.membership_or_none
-    if membership is not None and membership.effective_role.rank >= Role.FACILITATOR.rank:
+    if membership is not None and membership.can_facilitate:
         return
     if meeting.state == MeetingStatus.PLANNED:
         raise permission_denied_error(

@@ -6,7 +6,6 @@ from bot.addresses import ChannelRef
 from bot.errors import CommandError, invalid_argument_error
 from bot.i18n import Text
 from bot.models.interactions import Form
-from bot.models.members import Role
 from bot.models.notifications import DAY
 from commands.context import Context
 from storage.members import role_mappings
@@ -19,7 +18,7 @@ MENTION_PARAM_NAME = "mention"
 
 def require_can_mention_voting_roles(ctx: Context) -> None:
     """Check that the caller is a facilitator, the group has voting roles, and none was mentioned for a day."""
-    if ctx.membership.effective_role.rank < Role.FACILITATOR.rank:
+    if not ctx.membership.can_facilitate:
         raise invalid_argument_error(MENTION_PARAM_NAME, Text("Only facilitators can mention all eligible voters."))
     if not role_mappings.list_voting_role_names(ctx.tx, ctx.group.id):
         raise invalid_argument_error(
