@@ -10,7 +10,7 @@ from dataclasses import replace
 from datetime import UTC
 
 from bot.addresses import AccountRef
-from bot.blocks import Block, Button, ButtonRow, Paragraph
+from bot.blocks import Block, Button, ButtonRow, Paragraph, render_button_row
 from bot.engine.forms import generate_form, make_group_choice_form
 from bot.errors import ErrorCode
 from bot.framework import drafts
@@ -233,7 +233,7 @@ def offer_corrections(ctx: CommandContext[T], reply: Reply, prepared: PreparedCo
     blocks: list[Block] = [*reply.blocks]
     if prepared.request.line and prepared.errors:
         blocks.append(render_usage(signature))
-    return replace(reply, blocks=(*blocks, ButtonRow(tuple(buttons))) if buttons else tuple(blocks))
+    return replace(reply, blocks=(*blocks, *render_button_row(buttons)))
 
 
 def offer_to_switch_on(ctx: CommandContext[T], prepared: PreparedCommand[T], error: ModuleOffError) -> Reply:

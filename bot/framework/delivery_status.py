@@ -13,7 +13,7 @@ from math import ceil
 from typing import Final, TypeGuard
 
 from bot.addresses import ChannelRef, format_platform_name
-from bot.blocks import Block, ButtonRow, Paragraph, StatusLine
+from bot.blocks import Block, ButtonRow, Paragraph, StatusLine, render_button_row
 from bot.delivery_failures import RECOVERABLE_DELIVERY_FAILURES, DeliveryFailure, parse_failure_reason
 from bot.framework.messages import MIN_CARD_EDIT_INTERVAL
 from bot.framework.signature import UNDO_FLAG
@@ -320,4 +320,4 @@ def _make_cancel_row(blocks: Sequence[Block]) -> tuple[ButtonRow, ...]:
     """Return the **Undo** button of a poll that was just opened, relabelled as **Cancel poll**."""
     buttons = (button for block in blocks if isinstance(block, ButtonRow) for button in block.buttons)
     undo = [replace(button, label=Text("Cancel poll")) for button in buttons if (UNDO_FLAG, "yes") in button.values]
-    return (ButtonRow(tuple(undo)),) if undo else ()
+    return render_button_row(undo)

@@ -19,7 +19,7 @@ from typing import Any, Final
 
 from pydantic import TypeAdapter
 
-from bot.blocks import Block, Button, ButtonRow, Paragraph, StatusLine
+from bot.blocks import Block, Button, Paragraph, StatusLine, render_button_row
 from bot.errors import CommandError
 from bot.framework.buttons import (
     make_undo_buttons_for_path,
@@ -57,7 +57,7 @@ def render_undoable_change(
         (Paragraph(Text("Reason: {reason}", reason=format_text_or_erased_placeholder(reason))),) if reason else ()
     )
     row = tuple(buttons)
-    return StatusLine(label, subject), *reason_blocks, *((ButtonRow(row),) if row else ())
+    return StatusLine(label, subject), *reason_blocks, *render_button_row(row)
 
 
 def make_undo_buttons(ctx: CommandContext[T], command: type[Command], state: object) -> tuple[Button, ...]:

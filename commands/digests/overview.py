@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import partial
 
-from bot.blocks import Block, ButtonRow, FieldList, Paragraph
+from bot.blocks import Block, ButtonRow, FieldList, Paragraph, render_button_row
 from bot.framework.calls import button_for
 from bot.framework.summaries import SummarySection
 from bot.i18n import Bold, Text
@@ -29,8 +29,7 @@ def render_overview(ctx: Context, group: Group) -> Iterator[Block]:
         yield Paragraph(Text("{title}", title=Bold(Text("Open polls"))))
     for poll in polls:
         yield Paragraph(poll.text)
-        if poll.buttons:
-            yield ButtonRow(poll.buttons)
+        yield from render_button_row(poll.buttons)
         if poll.turnout:
             yield poll.turnout
     if decisions := [item.text for item in list_items(SummarySection.RECENT_DECISIONS)]:

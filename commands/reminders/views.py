@@ -7,7 +7,17 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Footnote, Heading, Paragraph, StatusLine
+from bot.blocks import (
+    Block,
+    Button,
+    ButtonRow,
+    ButtonStyle,
+    Footnote,
+    Heading,
+    Paragraph,
+    StatusLine,
+    render_button_row,
+)
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.inbox import InboxItem
 from bot.frozen import frozen
@@ -79,10 +89,6 @@ def _render_next_occurrence(reminder: Reminder) -> tuple[Block, ...]:
     return (Footnote(Text("The next reminder is due {due}.", due=RelativeTime(reminder.due_at))),)
 
 
-def _render_buttons(buttons: tuple[Button, ...]) -> tuple[Block, ...]:
-    return (ButtonRow(buttons),) if buttons else ()
-
-
 def render_added(reminder: Reminder, viewer_timezone: str, now: datetime) -> tuple[Block, ...]:
     """Render the confirmation of a new reminder, whose Undo button cancels it."""
     return render_saved(
@@ -106,7 +112,7 @@ def render_next_due_time(
     if reminder.series is not None:
         schedule = format_schedule(reminder, viewer_timezone, now)
         blocks.append(Footnote(Text("Repeats {recurrence}.", recurrence=schedule)))
-    return *blocks, *_render_buttons(undo)
+    return *blocks, *render_button_row(undo)
 
 
 def _render_confirmation(reminder: Reminder, due: LazyText) -> Paragraph:
@@ -120,7 +126,7 @@ def _render_confirmation(reminder: Reminder, due: LazyText) -> Paragraph:
 def render_completed(reminder: Reminder, undo: tuple[Button, ...] = ()) -> tuple[Block, ...]:
     """Render the confirmation that a reminder has been marked as done, and when its series continues."""
     status = StatusLine(Text("Completed:"), verbatim_text(reminder.text))
-    return status, *_render_next_occurrence(reminder), *_render_buttons(undo)
+    return status, *_render_next_occurrence(reminder), *render_button_row(undo)
 
 
 def render_due_reminders(

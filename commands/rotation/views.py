@@ -21,6 +21,7 @@ from bot.blocks import (
     ListItem,
     Paragraph,
     StatusLine,
+    render_button_row,
 )
 from bot.framework.buttons import (
     make_command_menu,
@@ -664,7 +665,7 @@ def render_rotation_edited(
         blocks.append(_render_turn_list(turns[:MAX_TURNS_SHOWN]))
     if any(turn.state != TurnStatus.PLANNED for turn in turns):
         blocks.append(Footnote(_OFFERED_TURNS_STAY, rotation.short_id))
-    return (*blocks, ButtonRow(undo)) if undo else tuple(blocks)
+    return (*blocks, *render_button_row(undo))
 
 
 def _render_turn_list(turns: Sequence[Turn]) -> FieldList:

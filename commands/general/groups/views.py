@@ -16,6 +16,7 @@ from bot.blocks import (
     Heading,
     Paragraph,
     StatusLine,
+    render_button_row,
 )
 from bot.framework.calls import SELECTED, button_for, select_for, undo_buttons_for
 from bot.framework.modules import Module
@@ -219,7 +220,7 @@ def render_saved_settings(rows: Iterable[tuple[LazyText, LazyText]], undo_button
     return Reply(
         (
             StatusLine(Text("Saved:"), join_lines(*lines)),
-            *((ButtonRow(tuple(undo_buttons)),) if undo_buttons else ()),
+            *render_button_row(undo_buttons),
         )
     )
 
@@ -274,8 +275,7 @@ def render_channel_list(
                 open_form=True,
             )
         )
-    if buttons:
-        blocks.append(ButtonRow(tuple(buttons)))
+    blocks += render_button_row(buttons)
     if options := tuple((channel.label, channel.button_key) for channel in channels):
         remove = partial(ManageChannels, change=ChannelChangeChoice.REMOVE, channel=SELECTED)
         blocks.append(select_for(Text("Remove a channel"), remove, group.id, options))

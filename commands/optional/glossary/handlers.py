@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, Final
 
-from bot.blocks import Block, Button, ButtonRow, FieldList, Footnote, Heading, Paragraph, StatusLine
+from bot.blocks import Block, Button, ButtonRow, FieldList, Footnote, Heading, Paragraph, StatusLine, render_button_row
 from bot.errors import CommandError, invalid_argument_error, require_change
 from bot.framework.calls import button_for
 from bot.framework.feature import passes_guard
@@ -239,7 +239,7 @@ def show_glossary(ctx: Context, command: ListGlossaryEntries) -> Reply:
         buttons.append(
             button_for(Text("Next", context="page"), partial(ListGlossaryEntries, page=command.page + 1), group.id)
         )
-    return Reply((*blocks, ButtonRow(tuple(buttons))) if buttons else tuple(blocks))
+    return Reply((*blocks, *render_button_row(buttons)))
 
 
 def make_entry_buttons(ctx: Context, entry: GlossaryEntry) -> tuple[Button, ...]:
@@ -283,7 +283,7 @@ def show_library(ctx: Context, command: ListResources) -> Reply:
         buttons.append(
             button_for(Text("Next", context="page"), partial(ListResources, page=command.page + 1), group_id)
         )
-    return Reply((*blocks, ButtonRow(tuple(buttons))) if buttons else tuple(blocks))
+    return Reply((*blocks, *render_button_row(buttons)))
 
 
 def format_contributor(resource: Resource, group_id: int) -> LazyText:

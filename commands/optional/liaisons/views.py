@@ -11,7 +11,18 @@ from datetime import datetime
 from functools import partial, reduce
 from typing import Final
 
-from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, ListItem, Paragraph, StatusLine, Tone
+from bot.blocks import (
+    Block,
+    Button,
+    ButtonRow,
+    Footnote,
+    Heading,
+    ListItem,
+    Paragraph,
+    StatusLine,
+    Tone,
+    render_button_row,
+)
 from bot.framework.calls import SELECTED, button_for, select_for
 from bot.frozen import frozen
 from bot.i18n import Bold, DueDate, LazyText, Plural, ShortDay, Text, verbatim_text
@@ -253,7 +264,7 @@ def render_request(view: LiaisonRequestView, buttons: Sequence[Button]) -> tuple
         Heading(verbatim_text(view.request_text)),
         _render_status_line(view),
         *map(Paragraph, history),
-        *((ButtonRow(tuple(buttons)),) if buttons else ()),
+        *render_button_row(buttons),
     )
 
 
@@ -276,7 +287,7 @@ def render_request_change_confirmation(
     return (
         StatusLine(label, verbatim_text(ensure_full_stop(view.excerpt))),
         *quoted,
-        *((ButtonRow(buttons),) if buttons else ()),
+        *render_button_row(buttons),
         Footnote(format_status(view), view.request.short_id),
     )
 

@@ -4,23 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from functools import partial
 from typing import Final
 
 from bot.addresses import ChannelRef
 from bot.blocks import StatusLine
-from bot.framework.calls import button_for
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import Bold, LazyText, Link, Plural, RelativeTime, ShortDay, StakeholderName, Text, verbatim_text
 from bot.rendering.phrases import format_overflow_count, join_lines, join_with_overflow_count
-from commands.polls.commands import ShowPoll
 from commands.polls.handlers.closing.outcome import list_outcomes
 from commands.polls.handlers.details import count_votes_by_poll, get_roll_sizes, make_turnout_rows
 from commands.polls.models import POLL_CARD_KIND
 from commands.polls.rules.poll_rules import load_rules
 from commands.polls.summaries.digests import MAX_DIGEST_POLLS
 from commands.polls.views.charts import make_turnout_chart
-from commands.polls.views.labels import join_sentences
+from commands.polls.views.labels import join_sentences, make_details_button
 from commands.polls.views.result import MAX_NAMED_STAKEHOLDERS
 from storage.engine import outbox
 from storage.groups import groups
@@ -45,7 +42,7 @@ def list_open_polls(context: SummaryContext[UnitOfWork]) -> Iterator[SummaryItem
             status = join_sentences(status, Text("You have voted."))
         rows = make_turnout_rows(poll, counts[poll.id], {}, public=context.is_for_outsider)
         has_turnout = any(row.voted_count for row in rows) and not load_rules(poll.rules).silence_is_assent
-        details = button_for(Text("Details"), partial(ShowPoll, poll=poll), poll.group_id)
+        details = make_details_button(poll)
         yield SummaryItem(
             poll.closes_at,
             join_lines(title, status),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from bot.blocks import ButtonRow, Paragraph
+from bot.blocks import Paragraph, render_button_row
 from bot.dates.series import DayRange
 from bot.dates.timezones import to_local_date
 from bot.errors import require_change
@@ -88,4 +88,4 @@ def _set_holiday(ctx: Context, holiday: DayRange | None) -> Reply:
         lines.append(Text("Personal reminders, open polls, due dates and digests are not affected."))
         buttons += (button_for(Text("End the pause"), ResumeGroup, ctx.group.id),)
     paragraphs = tuple(map(Paragraph, lines))
-    return Reply((*paragraphs, ButtonRow(buttons)) if buttons else paragraphs)
+    return Reply((*paragraphs, *render_button_row(buttons)))

@@ -16,6 +16,7 @@ from bot.blocks import (
     Heading,
     Paragraph,
     StatusLine,
+    render_button_row,
 )
 from bot.framework.buttons import (
     make_cancel_button,
@@ -501,7 +502,7 @@ def render_member_list(
         blocks.append(ButtonRow((button_for(Text("Add people"), AddMembers, group.id), invite)))
     options = ((verbatim_text(member.name), f"#{member.participant_number}") for member in members)
     blocks.append(select_for(Text("Choose a member"), partial(ShowMember, who=SELECTED), group.id, options))
-    return Reply((*blocks, ButtonRow(tuple(page_buttons))) if page_buttons else tuple(blocks))
+    return Reply((*blocks, *render_button_row(page_buttons)))
 
 
 _MEMBERS = Text("Members")
@@ -702,7 +703,7 @@ def render_own_membership(
             Paragraph(join_lines(description, *_format_term(member))),
             FieldList(tuple(rows)),
             *_render_contacts(disclosed),
-            *((ButtonRow(disclosed.buttons),) if disclosed.buttons else ()),
+            *render_button_row(disclosed.buttons),
             ButtonRow(buttons),
         )
     )
@@ -736,7 +737,7 @@ def render_absences(
         texts = [Text("{absence} {turn}", absence=texts[0], turn=consequences[0])]
         consequences = consequences[1:]
     paragraphs = tuple(map(Paragraph, (*texts, *consequences)))
-    return Reply((*paragraphs, ButtonRow(buttons)) if buttons else paragraphs)
+    return Reply((*paragraphs, *render_button_row(buttons)))
 
 
 def _format_absence(since: datetime | None, until: datetime, name: str) -> LazyText:

@@ -15,6 +15,7 @@ from bot.blocks import (
     Heading,
     Paragraph,
     StatusLine,
+    render_button_row,
 )
 from bot.framework.buttons import make_cancel_button
 from bot.framework.calls import SELECTED, button_for, select_for, unparsed
@@ -220,7 +221,7 @@ def render_preset(
                 options,
                 selected=charter.preset,
             ),
-            *((ButtonRow(tuple(buttons)),) if buttons else ()),
+            *render_button_row(buttons),
             Footnote(Text("Your group’s current decision rules: {rules}.", rules=format_charter_title(current))),
         )
     )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph
+from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph, render_button_row
 from bot.framework.feature import RelatedDetails
 from bot.i18n import LazyText, Text
 from bot.models.disclosures import DisclosureQuestion
@@ -71,6 +71,6 @@ def get_poll_details(ctx: Context, poll: Poll) -> RelatedDetails:
             *views.render_proposer_answers(loaded.proposer_answers),
             *views.render_jurisdictions(loaded.jurisdictions, shows_authors=ctx.membership_or_none is not None),
             *views.render_poll_contacts(loaded.contacts),
-            *((ButtonRow(buttons),) if buttons else ()),
+            *render_button_row(buttons),
         )
     )

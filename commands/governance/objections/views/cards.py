@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import partial
 
 from bot.addresses import MessageRef
-from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, Select
+from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, Select, render_button_row
 from bot.framework.calls import SELECTED, button_for, select_for, unparsed
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Plural, StakeholderName, Text, join_and, verbatim_text
@@ -112,7 +112,7 @@ def render_objection(
             texts.append(Text("Withdrawn."))
         case _:
             pass
-    return Paragraph(join_lines(*texts)), *((ButtonRow(tuple(buttons)),) if buttons else ())
+    return Paragraph(join_lines(*texts)), *render_button_row(buttons)
 
 
 def _format_remedy(remedy: LazyText, item_number: str) -> LazyText:
@@ -260,7 +260,7 @@ def render_resolution_confirmation(objection: Objection, buttons: tuple[Button, 
     return (
         Paragraph(prompt),
         Paragraph(format_text_or_erased_placeholder(objection.text)),
-        *_render_button_row(buttons),
+        *render_button_row(buttons),
     )
 
 
@@ -269,12 +269,8 @@ def render_withdrawal_confirmation(objection: Objection, buttons: tuple[Button, 
     return (
         Paragraph(Text("Withdrawn.")),
         Paragraph(format_text_or_erased_placeholder(objection.text)),
-        *_render_button_row(buttons),
+        *render_button_row(buttons),
     )
-
-
-def _render_button_row(buttons: tuple[Button, ...]) -> tuple[Block, ...]:
-    return (ButtonRow(buttons),) if buttons else ()
 
 
 # Inbox items

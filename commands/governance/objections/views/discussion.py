@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph
+from bot.blocks import Block, Button, ListItem, Paragraph, render_button_row
 from bot.framework.calls import button_for
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Plural, Text, verbatim_text
@@ -47,7 +47,7 @@ def format_comment(comment: Objection) -> LazyText:
 def render_comment(comment: Objection, buttons: Iterable[Button]) -> tuple[Block, ...]:
     """Render a comment with its buttons."""
     row = tuple(buttons)
-    return Paragraph(format_comment(comment)), *((ButtonRow(row),) if row else ())
+    return Paragraph(format_comment(comment)), *render_button_row(row)
 
 
 def make_inbox_item(comment: Objection) -> InboxItem:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph
+from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, render_button_row
 from bot.framework.calls import button_for, unparsed
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Plural, Text, verbatim_text
@@ -54,7 +54,7 @@ def render_comment(comment: Objection, buttons: Iterable[Button]) -> tuple[Block
     if comment.state == ObjectionStatus.RESOLVED:
         texts.append(Text("Resolved."))
     row = tuple(buttons)
-    return Paragraph(join_lines(*texts)), *((ButtonRow(row),) if row else ())
+    return Paragraph(join_lines(*texts)), *render_button_row(row)
 
 
 def format_comment(comment: Objection) -> LazyText:
@@ -215,7 +215,7 @@ def render_response_sent(
         )
     texts.append(Text("All comments have received a response."))
     buttons = (make_consensus_call_button(poll),) if poll.state == PollStatus.CLOSED else ()
-    return Paragraph(join_lines(*texts)), *((ButtonRow(buttons),) if buttons else ())
+    return Paragraph(join_lines(*texts)), *render_button_row(buttons)
 
 
 def format_comments_hidden_confirmation(count: int, reason: str) -> LazyText:
