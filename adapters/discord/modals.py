@@ -29,6 +29,7 @@ from bot.i18n import LazyText, ShortDateTime, ShortDay, Text
 from bot.models.arguments import join_list, split_list
 from bot.models.interactions import FieldType, Form, FormField, UserLocale
 from bot.rendering.formatter import format_short_date, format_text
+from bot.rendering.role_labels import capitalize_first
 from bot.rendering.truncation import format_one_line, truncate_text
 
 MODAL_ID_PREFIX: Final = "form~"
@@ -118,7 +119,7 @@ def _list_visible_fields(fields: Sequence[FormField]) -> Sequence[FormField]:
 
 def _format_label(text: LazyText, locale: UserLocale) -> str:
     label = _format_line(text, locale)
-    return truncate_text(label[:1].upper() + label[1:], MAX_FIELD_LABEL_LENGTH)
+    return truncate_text(capitalize_first(label), MAX_FIELD_LABEL_LENGTH)
 
 
 def _render_field(field: FormField, label: str, locale: UserLocale) -> ui.Label[Any]:

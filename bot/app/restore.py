@@ -6,10 +6,10 @@ from datetime import datetime
 from functools import partial
 from typing import TYPE_CHECKING
 
-from bot.addresses import ChannelRef
 from bot.app.bootstrap import build_app
 from bot.framework.context import CommandContext
 from bot.frozen import frozen
+from bot.jobs.runner import SCHEDULER_CHANNEL
 from bot.models.interactions import Request, RequestSource, SystemActor
 from bot.models.members import CallerInfo
 from commands.general.audit.handlers import after_restore
@@ -44,9 +44,6 @@ class RestoreResult:
     """The time of the backup. Everything that happened later is lost."""
     group_count: int
     revoked_token_count: int
-
-
-_SCHEDULER_CHANNEL = ChannelRef("clock", "", "@clock")
 
 
 def require_matching_secret_key(url: str, secret: str | None) -> None:
@@ -157,6 +154,6 @@ def _notify_group(app: App, group_id: int, tx: UnitOfWork) -> None:
 def _make_context(app: App, tx: UnitOfWork, group_id: int) -> CommandContext[UnitOfWork]:
     people.lock_group(tx, group_id)
     ctx = app.engine.make_context(
-        tx, Request("", SystemActor.SCHEDULER, _SCHEDULER_CHANNEL, RequestSource.SCHEDULER), {}
+        tx, Request("", SystemActor.SCHEDULER, SCHEDULER_CHANNEL, RequestSource.SCHEDULER), {}
     )
     return ctx.for_group(CallerInfo(ctx.person, people.get_group(tx, group_id), None))

@@ -238,7 +238,7 @@ class DayResolver:
     # Weeks, months and years
 
     def _resolve_in_month(self, months_ahead: int, day: int) -> tuple[date, ...]:
-        first = _from_month_index(_to_month_index(self._today) + months_ahead)
+        first = from_month_index(to_month_index(self._today) + months_ahead)
         return _make_date(first.year, first.month, day)
 
     def _get_period_bounds(self) -> tuple[date, date]:
@@ -256,8 +256,8 @@ class DayResolver:
             first_month = int(parts["year"]) * 12
         else:
             length = _MONTHS_PER_PERIOD[parts["period"]]
-            first_month = (_to_month_index(today) // length + _PERIOD_OFFSETS[parts.get("turn")]) * length
-        return _from_month_index(first_month), _from_month_index(first_month + length) - timedelta(1)
+            first_month = (to_month_index(today) // length + _PERIOD_OFFSETS[parts.get("turn")]) * length
+        return from_month_index(first_month), from_month_index(first_month + length) - timedelta(1)
 
     def _resolve_nth_day(self) -> Iterator[date]:
         parts = self._parts
@@ -387,12 +387,13 @@ def _parse_year(parts: Mapping[str, str]) -> int | None:
     return 2000 + int(year) if len(year) == 2 else int(year)
 
 
-def _to_month_index(day: date) -> int:
-    """Return the number of months from January of the year 0 to the month of a day."""
+def to_month_index(day: date) -> int:
+    """Count the months from January of year 0 to the month of a day."""
     return day.year * 12 + day.month - 1
 
 
-def _from_month_index(month: int) -> date:
+def from_month_index(month: int) -> date:
+    """Return the first day of a month that is counted from January of year 0."""
     return date(month // 12, month % 12 + 1, 1)
 
 

@@ -13,7 +13,7 @@ from bot.dates.durations import to_grammar_terms_per_language
 from bot.dates.keywords import WEEKDAYS, get_date_keyword_table
 from bot.dates.parser import parse_datetime
 from bot.dates.recurrence import UnknownRecurrenceError, parse_recurrence
-from bot.dates.results import AmbiguousDateError, DateParseError, InvalidDateError
+from bot.dates.results import MAX_PHRASE_LENGTH, AmbiguousDateError, DateParseError, InvalidDateError
 from bot.dates.tokenizer import WEEKDAY_PATTERN, normalize_phrase
 from bot.i18n.input_words import (
     cache_per_language,
@@ -55,7 +55,6 @@ _NTH_WEEKDAY_LIST: Final = rf"(?:the )?#\d and (?:the )?(?:#\d|last) {WEEKDAY_PA
 _NTH_WEEKDAY_WORD_LIMIT: Final = 10
 """The exclusive limit on the words of a phrase such as "2nd and 4th tuesday"."""
 _MIN_SIMILARITY: Final = 0.8
-_MAX_PHRASE_LENGTH: Final = 100
 
 
 @cache_per_language(4096)
@@ -75,7 +74,7 @@ def is_date(phrase: str) -> bool:
 
 def split_date_alternatives(phrase: str) -> tuple[str, ...]:
     """Split "16 or 17 December" into two complete dates. Any other phrase gives an empty tuple."""
-    parts = compile_localized_pattern(_OR).split(phrase) if len(phrase) <= _MAX_PHRASE_LENGTH else ()
+    parts = compile_localized_pattern(_OR).split(phrase) if len(phrase) <= MAX_PHRASE_LENGTH else ()
     if len(parts) != 2 or not all(map(str.strip, parts)) or _is_recognized(phrase, ARBITRARY_REFERENCE_TIME):
         return ()
     (*before, first), (second, *after) = map(str.split, parts)
@@ -138,7 +137,7 @@ def is_unambiguous_date(phrase: str) -> bool:
 
 
 def _is_recognized(phrase: str, now: datetime) -> bool:
-    if len(phrase) > _MAX_PHRASE_LENGTH:
+    if len(phrase) > MAX_PHRASE_LENGTH:
         return False
     try:
         parse_datetime(phrase, now=now, timezone="UTC", is_expected=False)

@@ -13,7 +13,7 @@ from bot.models.interactions import Request, RequestSource, SystemActor
 from bot.parse.values import ArgumentConversionError
 from bot.ports import ScheduledJob, T
 
-_SCHEDULER_CHANNEL = ChannelRef("clock", "", "@clock")
+SCHEDULER_CHANNEL = ChannelRef("clock", "", "@clock")
 """The channel that the requests of jobs come from. No group uses it."""
 
 
@@ -44,7 +44,7 @@ def _run_once(engine: Engine[T], tx: T, job: Job[T], scheduled: ScheduledJob) ->
     request = Request(
         f"job {scheduled.id}",
         SystemActor.SCHEDULER,
-        _SCHEDULER_CHANNEL,
+        SCHEDULER_CHANNEL,
         RequestSource.SCHEDULER,
         path=scheduled.kind,
     )

@@ -9,6 +9,7 @@ from itertools import islice
 from bot.errors import not_found_error
 from bot.framework.calls import button_for
 from bot.framework.feature import SuggestionFilter
+from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Text
 from bot.i18n.translated import list_original_and_translations
 from bot.models.arguments import SHORT_ID_ITEM_SUFFIX_PATTERN
@@ -23,7 +24,6 @@ from storage.polls import participation, polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 
-MAX_POLL_SUGGESTIONS = 25
 _SHORT_ID_PATTERN = rf"(?i)(?:p[-\s]?)?([0-9]{{1,9}})((?:{SHORT_ID_ITEM_SUFFIX_PATTERN})?)"
 
 
@@ -66,13 +66,13 @@ def suggest_polls(ctx: Context, raw: str, is_suitable: SuggestionFilter) -> Sequ
         )
         return [
             Suggestion(item.short_id, lists.format_poll_suggestion(item))
-            for item in islice(matching_items, MAX_POLL_SUGGESTIONS)
+            for item in islice(matching_items, MAX_MENU_OPTIONS)
         ]
     # Open polls are listed separately, because they may be older than the newest polls.
     by_id = {
         poll.id: poll
         for state in (PollStatus.OPEN, None)
-        for poll in polls.list_polls(ctx.tx, ctx.group.id, state, ctx.person.id, 4 * MAX_POLL_SUGGESTIONS)
+        for poll in polls.list_polls(ctx.tx, ctx.group.id, state, ctx.person.id, 4 * MAX_MENU_OPTIONS)
     }
     matches = [
         poll
@@ -84,7 +84,7 @@ def suggest_polls(ctx: Context, raw: str, is_suitable: SuggestionFilter) -> Sequ
     ]
     matches = [poll for poll in matches if is_suitable(poll)]
     matches.sort(key=lambda poll: (poll.state != PollStatus.OPEN, poll.has_voted or poll.voter is None, -poll.number))
-    return [Suggestion(poll.short_id, lists.format_poll_suggestion(poll)) for poll in matches[:MAX_POLL_SUGGESTIONS]]
+    return [Suggestion(poll.short_id, lists.format_poll_suggestion(poll)) for poll in matches[:MAX_MENU_OPTIONS]]
 
 
 def list_awaiting_and_proposed_polls(

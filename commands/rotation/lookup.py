@@ -11,6 +11,7 @@ from bot.dates import DayBoundary
 from bot.dates.predicates import is_date
 from bot.errors import CommandError, ErrorCode, not_found_error
 from bot.framework.feature import SuggestionFilter, passes_guard
+from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.framework.params import PersonRef
 from bot.i18n import Code, Text, join_and, verbatim_text
 from bot.models.interactions import Suggestion, SystemActor
@@ -27,8 +28,6 @@ from storage.rotation import pools, rotations, turns
 from storage.rotation.pools import PoolMember
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import Turn
-
-MAX_SUGGESTIONS = 25
 
 
 def get_rotation(ctx: Context, text: str, *, is_key: bool) -> Rotation:
@@ -113,7 +112,7 @@ def suggest_rotations(ctx: Context, text: str, is_suitable: SuggestionFilter) ->
             rotation.short_id,
             Text("{rotation} {role}", rotation=rotation.short_id, role=verbatim_text(rotation.role)),
         )
-        for rotation in matches[:MAX_SUGGESTIONS]
+        for rotation in matches[:MAX_MENU_OPTIONS]
     ]
 
 
@@ -128,7 +127,9 @@ def suggest_turns(ctx: Context, text: str, is_suitable: SuggestionFilter) -> Seq
     matches = filter_matches(remaining, "" if day else text, is_suitable, lambda turn: turn.short_id)
     if ctx.membership_or_none is not None:
         matches.sort(key=lambda turn: turn.find_holder(ctx.membership.participant_number) is None)
-    return [Suggestion(turn.short_id, views.format_turn_autocomplete_label(turn)) for turn in matches[:MAX_SUGGESTIONS]]
+    return [
+        Suggestion(turn.short_id, views.format_turn_autocomplete_label(turn)) for turn in matches[:MAX_MENU_OPTIONS]
+    ]
 
 
 def _parse_day(ctx: Context, text: str) -> datetime | None:

@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING
 from sqlmodel import func, select
 
 from storage.audit import BACKUP_RESTORED_AUDIT_KIND, AuditEntry
+from storage.db.base import EPOCH
 from storage.db.database import PRIVATE_FILE_MODE, translate_driver_errors
 from storage.db.errors import StorageError, StorageErrorKind
 from storage.groups.tables import GroupRow
@@ -30,13 +31,12 @@ CHECKPOINT_LINE_LENGTH = 160
 """The line is padded to this length, because it is overwritten in place."""
 _MARK_RESOLUTION = timedelta(minutes=1)
 """The mark is the user version in the header of an SQLite file, which has 31 bits."""
-_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
 def mark_as_backup(backup: sqlite3.Connection, now: datetime) -> None:
     """Mark a backup with the time at which it was made. A backup of a backup keeps the first mark."""
     if not backup.execute("PRAGMA user_version").fetchone()[0]:
-        backup.execute(f"PRAGMA user_version = {(now - _EPOCH) // _MARK_RESOLUTION}")
+        backup.execute(f"PRAGMA user_version = {(now - EPOCH) // _MARK_RESOLUTION}")
 
 
 def find_backup_time(database: Database) -> datetime | None:
@@ -106,7 +106,7 @@ def _read_backup_mark(database: Database) -> datetime | None:
         return None
     with translate_driver_errors(), closing(database.connect(writes=False)) as connection:
         minutes = connection.execute("PRAGMA user_version").fetchone()[0]
-    return _EPOCH + minutes * _MARK_RESOLUTION if minutes else None
+    return EPOCH + minutes * _MARK_RESOLUTION if minutes else None
 
 
 # Restoring

@@ -34,6 +34,7 @@ from bot.framework.params import (
 from bot.framework.signature import SKIP_CONFIRMATION_PARAM, CommandSignature, Param
 from bot.models.arguments import join_list
 from bot.models.schemas import PersonId, RequestBody, RequestDay, RequestTime, Schema, format_time_argument
+from bot.rendering.role_labels import capitalize_first
 
 _MAX_ITEMS: Final = 100
 _Rule = Annotated[
@@ -100,7 +101,7 @@ class _GeneratedBody(RequestBody):
 
 def _make_field(param: Param, id_prefixes: Mapping[str, str]) -> tuple[Any, Any]:
     description = param.type.description.source
-    description = f"{description[:1].upper()}{description[1:]}."
+    description = f"{capitalize_first(description)}."
     if _is_schedule(param):
         description = "An RFC 3339 time, or a recurrence."
     elif param.syntax is ValueSyntax.RECURRENCE:

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from bot.addresses import AccountRef
 from bot.errors import invalid_argument_error, not_found_error
 from bot.framework.feature import SuggestionFilter
+from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Text
 from bot.models.interactions import Suggestion
 from bot.parse.tokenizer import parse_short_id_number, parse_short_id_with_item
@@ -23,7 +24,6 @@ from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-MAX_SUGGESTIONS = 25
 MAX_COMMENTS_LISTED_WITH_OBJECTIONS = 50
 """Maximum number of comments that are listed with a poll's objections."""
 
@@ -88,13 +88,13 @@ def suggest_objections(ctx: Context, raw: str, accepts: SuggestionFilter) -> Seq
     """
     if ctx.group_or_none is None:
         return ()
-    newest = objections.list_newest(ctx.tx, ctx.group.id, 4 * MAX_SUGGESTIONS)
+    newest = objections.list_newest(ctx.tx, ctx.group.id, 4 * MAX_MENU_OPTIONS)
     newest = [objection for objection in newest if not objection.is_removed]
     matches = filter_matches(newest, raw, accepts, lambda objection: f"{objection.short_id} {objection.text}")
     matches.sort(key=lambda objection: objection.state not in UNRESOLVED_STATUSES)
     return [
         Suggestion(objection.short_id, cards.format_objection_label(objection))
-        for objection in matches[:MAX_SUGGESTIONS]
+        for objection in matches[:MAX_MENU_OPTIONS]
     ]
 
 

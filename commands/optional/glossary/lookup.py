@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from bot.errors import not_found_error
 from bot.framework.calls import button_for
 from bot.framework.feature import SuggestionFilter
+from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Text, verbatim_text
 from bot.models.interactions import Suggestion
 from commands.context import Context
@@ -14,8 +15,6 @@ from commands.optional.glossary.commands import ListGlossaryEntries
 from storage.db.normalize import contains_words, filter_matches, normalize_name
 from storage.optional import glossary
 from storage.optional.glossary import GlossaryEntry, Resource
-
-MAX_SUGGESTIONS = 25
 
 
 def get_glossary_entry(ctx: Context, text: str, *, is_key: bool) -> GlossaryEntry:
@@ -41,7 +40,7 @@ def suggest_glossary_entries(ctx: Context, text: str, is_suitable: SuggestionFil
         is_suitable,
         lambda entry: entry.term,
     )
-    return [Suggestion(entry.term, verbatim_text(entry.term)) for entry in matches[:MAX_SUGGESTIONS]]
+    return [Suggestion(entry.term, verbatim_text(entry.term)) for entry in matches[:MAX_MENU_OPTIONS]]
 
 
 def search_resources(ctx: Context, text: str) -> list[Resource]:

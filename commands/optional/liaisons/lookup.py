@@ -7,6 +7,7 @@ from datetime import UTC, datetime
 
 from bot.errors import not_found_error
 from bot.framework.feature import SuggestionFilter, accept_all_entities
+from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Code, LazyText, Text, verbatim_text
 from bot.i18n.input_words import make_keyword_set
 from bot.models.interactions import Suggestion, SystemActor
@@ -24,7 +25,6 @@ from storage.optional.liaisons import LiaisonEvent, LiaisonRecipient, LiaisonReq
 from storage.polls import polls
 from storage.session import UnitOfWork
 
-MAX_SUGGESTIONS = 25
 ANY_RELATED_GROUP_KEYWORD = "anybody"
 _ANYBODY_KEYWORDS = make_keyword_set("anybody anyone")
 MAX_REQUESTS_COUNTED_IN_TOTALS = 1000
@@ -65,10 +65,10 @@ def suggest_requests(ctx: Context, text: str, is_suitable: SuggestionFilter) -> 
     requests = (
         request
         for is_open in (True, False)
-        for request in liaisons.list_requests(ctx.tx, ctx.group.id, 4 * MAX_SUGGESTIONS, is_open=is_open)
+        for request in liaisons.list_requests(ctx.tx, ctx.group.id, 4 * MAX_MENU_OPTIONS, is_open=is_open)
     )
     matches = filter_matches(requests, text, is_suitable, lambda request: f"{request.short_id} {request.text}")
-    return [Suggestion(request.short_id, views.format_menu_label(request)) for request in matches[:MAX_SUGGESTIONS]]
+    return [Suggestion(request.short_id, views.format_menu_label(request)) for request in matches[:MAX_MENU_OPTIONS]]
 
 
 def get_time_for_public_visibility_check(request: LiaisonRequest) -> datetime:
@@ -89,7 +89,7 @@ def get_recipient(ctx: Context, text: str, *, is_key: bool) -> LiaisonRecipient:
 
 def suggest_recipients(ctx: Context, text: str, is_suitable: SuggestionFilter) -> Sequence[Suggestion]:
     """Suggest other groups, and "anybody" for an open offer."""
-    others = ctx.registry.entities["other group"].suggest(ctx, text, accept_all_entities)[: MAX_SUGGESTIONS - 1]
+    others = ctx.registry.entities["other group"].suggest(ctx, text, accept_all_entities)[: MAX_MENU_OPTIONS - 1]
     return (
         [*others, Suggestion(ANY_RELATED_GROUP_KEYWORD, Text("any related group"))]
         if normalize_name(text) in ANY_RELATED_GROUP_KEYWORD

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from bot.blocks import ListItem
 from bot.errors import not_found_error
 from bot.framework.feature import SuggestionFilter
+from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Code, Text
 from bot.models.interactions import Suggestion
 from bot.parse.tokenizer import parse_short_id_number
@@ -20,9 +21,6 @@ from storage.polls.polls import Poll
 from storage.rotation import turns
 from storage.rotation.turns import Turn
 from storage.session import UnitOfWork
-
-MAX_SUGGESTIONS = 25
-
 
 _MAX_MEETINGS_READ = 100
 
@@ -51,10 +49,10 @@ def suggest_meetings(ctx: Context, text: str, is_suitable: SuggestionFilter) -> 
     """Suggest the meetings that match the text, upcoming ones before past ones."""
     if ctx.group_or_none is None:
         return ()
-    upcoming = meetings.list_upcoming(ctx.tx, ctx.group.id, MAX_SUGGESTIONS)
-    candidates = (*upcoming, *meetings.list_past(ctx.tx, ctx.group.id, MAX_SUGGESTIONS))
+    upcoming = meetings.list_upcoming(ctx.tx, ctx.group.id, MAX_MENU_OPTIONS)
+    candidates = (*upcoming, *meetings.list_past(ctx.tx, ctx.group.id, MAX_MENU_OPTIONS))
     matches = filter_matches(candidates, text, is_suitable, lambda meeting: f"{meeting.short_id} {meeting.title}")
-    return [Suggestion(meeting.short_id, cards.format_menu_label(meeting)) for meeting in matches[:MAX_SUGGESTIONS]]
+    return [Suggestion(meeting.short_id, cards.format_menu_label(meeting)) for meeting in matches[:MAX_MENU_OPTIONS]]
 
 
 def find_facilitator_rotation_turn(tx: UnitOfWork, meeting: Meeting) -> Turn | None:

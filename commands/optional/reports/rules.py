@@ -11,6 +11,7 @@ from contextlib import suppress
 from datetime import date, datetime, time, timedelta
 from typing import Final
 
+from bot.dates.days import from_month_index, to_month_index
 from bot.dates.recurrence import UnknownRecurrenceError, parse_recurrence
 from bot.dates.recurrence_text import MONTH_NAMES
 from bot.dates.rrule import Frequency
@@ -67,8 +68,8 @@ class ReportingPeriod:
 
         Use 1 for a month, 3 for a quarter and 12 for a year. A negative `periods_ago` gives a later period.
         """
-        start = ((day.year * 12 + day.month - 1) // months - periods_ago) * months
-        return cls(_get_month_start(start), _get_month_start(start + months) - _DAY)
+        start = (to_month_index(day) // months - periods_ago) * months
+        return cls(from_month_index(start), from_month_index(start + months) - _DAY)
 
     @classmethod
     def between_due_dates(cls, day: date, due_months: Sequence[int]) -> ReportingPeriod:
@@ -116,11 +117,6 @@ class ReportingPeriod:
             first=MONTH_NAMES[first.month - 1] if first.year == last.year else begin,
             last=end,
         )
-
-
-def _get_month_start(month: int) -> date:
-    """Return the first day of a month that is counted from January of year 0."""
-    return date(month // 12, month % 12 + 1, 1)
 
 
 def parse_due_months(text: str) -> tuple[int, ...]:
@@ -186,7 +182,7 @@ def parse_reporting_period(raw: str, today: date) -> ReportingPeriod:
             last = _parse_single_period(
                 bounds[1],
                 today,
-                _get_month_start(first.first_day.year * 12 + first.first_day.month + 11) - _DAY,
+                from_month_index(to_month_index(first.first_day) + 12) - _DAY,
             )
     except ValueError:
         example = Text("“{input}” is not a valid period. Try “2027”, “last quarter” or “July to September”.", input=raw)

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from bot.addresses import ChannelRef
 from bot.errors import CommandError, ErrorCode, not_found_error
 from bot.framework.feature import SuggestionFilter
+from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Code, Text, join_or, verbatim_text
 from bot.models.interactions import Suggestion, SystemActor
 from bot.models.members import Group, GroupStatus
@@ -18,7 +19,6 @@ from storage.members import people
 from storage.optional import liaisons, subgroups
 from storage.optional.subgroups import LiaisonTargetGroup, ParentLink, ParentLinkStatus
 
-MAX_SUGGESTIONS = 25
 _PAGE_URL = re.compile(r"(?:(?:https?://[^/]+)?/)?([a-z0-9-]{2,40})/?")
 
 
@@ -100,7 +100,7 @@ def suggest_other_groups(ctx: Context, text: str, is_suitable: SuggestionFilter)
     """Suggest the known groups whose name matches the text."""
     known = _list_known_groups(ctx) if ctx.membership_or_none else []
     matches = filter_matches(known, text, is_suitable, lambda other: other.group.name)
-    return [Suggestion(other.unique_name, verbatim_text(other.group.name)) for other in matches[:MAX_SUGGESTIONS]]
+    return [Suggestion(other.unique_name, verbatim_text(other.group.name)) for other in matches[:MAX_MENU_OPTIONS]]
 
 
 def list_visible_links(ctx: Context) -> list[tuple[ParentLink, Group]]:
@@ -164,5 +164,5 @@ def suggest_parent_or_subgroup_links(ctx: Context, text: str, is_suitable: Sugge
     matches = filter_matches(_list_links(ctx), text, is_suitable, lambda link: link.get_other_group_name(ctx.group.id))
     return [
         Suggestion(link.key, verbatim_text(link.get_other_group_name(ctx.group.id)))
-        for link in matches[:MAX_SUGGESTIONS]
+        for link in matches[:MAX_MENU_OPTIONS]
     ]

@@ -6,11 +6,12 @@ from bot.framework.feature import Feature, OutboxMessageType
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.polls.email_replies import handlers, notifications
+from storage.services import sent_emails
 from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="email",
     description=Text("Voting and commenting by email"),
     commands=collect_handlers(handlers.router),
-    message_types=(OutboxMessageType(notifications.RESPONSE_MESSAGE_KIND, notifications.render_queued_response),),
+    message_types=(OutboxMessageType(sent_emails.RESPONSE_MESSAGE_KIND, notifications.render_queued_response),),
 )

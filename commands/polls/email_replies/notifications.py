@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import Final
-
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.blocks import ButtonRow, Heading
 from bot.framework.buttons import parse_button
@@ -19,8 +17,6 @@ from storage.members import people
 from storage.services import sent_emails
 from storage.services.sent_emails import EmailResponse
 from storage.session import UnitOfWork
-
-RESPONSE_MESSAGE_KIND: Final = sent_emails.RESPONSE_MESSAGE_KIND
 
 
 def queue_response(
