@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from typing import Any, Protocol
 
-from adapters.console.gateway import CONSOLE_PLATFORM, RecordedMessage, RecordingGateway
+from adapters.console.gateway import CONSOLE_PLATFORM, RecordingGateway
 from adapters.console.users import (
     DM_CHANNEL,
     MAIN_CHANNEL,
@@ -139,7 +139,6 @@ class _VisibleMessage:
     blocks: tuple[Block, ...]
     locale: UserLocale
     channel: ChannelRef
-    message: RecordedMessage | None = None
 
     def has_short_id(self, short_id: str) -> bool:
         """Return whether the text contains the short id as a whole word."""
@@ -339,7 +338,7 @@ class Simulation:
         for message in self.recorder.messages.values():
             if not message.channel.is_private or message.channel == private:
                 content = message.content
-                yield _VisibleMessage(message.sequence_number, content.blocks, content.locale, message.channel, message)
+                yield _VisibleMessage(message.sequence_number, content.blocks, content.locale, message.channel)
 
 
 def _normalize_label(label: str) -> str:

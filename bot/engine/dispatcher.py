@@ -78,8 +78,7 @@ class Engine(Generic[T]):
         registry: The features and their commands.
         store: The database.
         clock: The only source of time.
-        make_key: Generates unguessable keys and salts.
-        make_seed: Generates the seeds of public draws. Defaults to `make_key`.
+        make_key: Generates unguessable keys, salts and seeds.
     """
 
     def __init__(
@@ -88,13 +87,11 @@ class Engine(Generic[T]):
         store: Store[T],
         clock: Clock,
         make_key: Callable[[], str],
-        make_seed: Callable[[], str] | None = None,
     ) -> None:
         self.registry = registry
         self.store = store
         self._clock = clock
         self._make_key = make_key
-        self._make_seed = make_seed or make_key
         self._executor = CommandExecutor()
         self.parser = CommandParser(registry)
         self.signatures = self.parser.signatures
@@ -470,7 +467,6 @@ class Engine(Generic[T]):
             person=person,
             locale=locale,
             generate_key=self._make_key,
-            generate_draw_seed=self._make_seed,
             registry=self.registry,
             group_or_none=group,
             membership_or_none=caller.membership.without_expired_role(now) if caller.membership else None,

@@ -22,7 +22,6 @@ from bot.models.interactions import Reply, Request, RequestSource, SystemActor, 
 from bot.models.members import CallerInfo, Group, Membership, Person, resolve_locale
 from bot.ports import Draft, T, WebServices
 from bot.rendering.formatter import PlainMarkup, format_text, remove_isolates
-from bot.system import generate_key
 
 if TYPE_CHECKING:
     from bot.framework.registry import Registry
@@ -62,8 +61,6 @@ class CommandContext(Generic[T]):
     generate_key: Callable[[], str]
     """Returns a new unguessable 128-bit key."""
     registry: Registry[T]
-    generate_draw_seed: Callable[[], str] = generate_key
-    """Returns a 128-bit seed for a public draw. Unlike a key, it is published in the audit log for verification."""
     group_or_none: Group | None = None
     """The group, for code that also runs without one. Otherwise use `group`."""
     membership_or_none: Membership | None = None

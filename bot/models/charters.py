@@ -43,7 +43,6 @@ class InvalidCharterError(ValueError):
         super().__init__(f"{file}: {key}: {problem}")
         self.file = file
         self.key = key
-        self.problem = problem
 
 
 @frozen(kw_only=True)

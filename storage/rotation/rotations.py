@@ -153,7 +153,6 @@ def schedule_replanning_for_person(session: Session, person_id: int, now: dateti
 class FailedRoleSync(NamedTuple):
     """A platform role that the bot was not allowed to assign."""
 
-    group_id: int
     rotation_key: str
     platform_role_address: str
     platform_role_name: str
@@ -171,7 +170,6 @@ FAILED_ROLE_SYNC_INBOX_QUERY = select_rows_in_person_groups(Rotation, IS_COORDIN
 def list_failed_role_syncs(session: Session, group_id: int) -> list[FailedRoleSync]:
     """List the platform roles of a group's running rotations that could not be assigned."""
     query = select(
-        Rotation.group_id,
         Rotation.key,
         Rotation.platform_role_address,
         Rotation.platform_role_name,

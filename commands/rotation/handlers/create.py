@@ -231,7 +231,7 @@ def _make_rotation(ctx: Context, command: CreateRotation) -> tuple[Rotation, Tur
         created_at=ctx.now,
         platform_role_address=role_address,
         platform_role_name=role_name,
-        tiebreak_seed=_derive_seed(preview_key) if preview_key else ctx.generate_draw_seed(),
+        tiebreak_seed=_derive_seed(preview_key) if preview_key else ctx.generate_key(),
     )
     schedule = TurnSchedule(series, timezone, ctx.group.holiday)
     return rotation, find_immediate_period(ctx, schedule) if command.starts or phrase.starts else None

@@ -15,7 +15,6 @@ __all__ = ["MISSING_PERMISSIONS"]
 
 VIEW_CHANNEL: Final = 1 << 10
 SEND_MESSAGES: Final = 1 << 11
-ATTACH_FILES: Final = 1 << 15
 READ_HISTORY: Final = 1 << 16
 MENTION_EVERYONE: Final = 1 << 17
 MANAGE_ROLES: Final = 1 << 28

@@ -28,7 +28,7 @@ _SUBMIT_BUTTON = re.compile(r'<button class="button primary">([^<]*)</button>\s*
 @pytest.mark.slow
 async def test_guest_joins_by_email_and_votes(site: Site) -> None:
     await create_web_group(site)
-    result_page = await submit_join_form(site, site.make_client())
+    result_page = await submit_join_form(site.make_client())
     assert f"To sign in, open the link we have sent to {AMINA_EMAIL}." in result_page.visible_text
     (email,) = site.mail_server.take_emails()
     form = await site.make_client().get(get_email_link(email))
@@ -67,7 +67,7 @@ async def test_guest_joins_by_email_and_votes(site: Site) -> None:
 @pytest.mark.slow
 async def test_internationalized_domain_is_accepted(site: Site) -> None:
     await create_web_group(site)
-    result_page = await submit_join_form(site, site.make_client(), "amina@exämple.org")
+    result_page = await submit_join_form(site.make_client(), "amina@exämple.org")
     assert "To sign in, open the link we have sent to amina@exämple.org." in result_page.visible_text
     (email,) = site.mail_server.take_emails()
     assert email["To"] == "amina@xn--exmple-cua.org"
@@ -82,7 +82,7 @@ async def test_non_ascii_local_part_requires_smtputf8(supports_utf8: bool, poole
     async with open_site(pooled_database_url, smtputf8=supports_utf8) as site:
         await create_web_group(site)
         result_page = await submit_join_form(
-            site, site.make_client(), "амина@пример.рф", expect="success" if supports_utf8 else "refusal"
+            site.make_client(), "амина@пример.рф", expect="success" if supports_utf8 else "refusal"
         )
         letters = site.mail_server.take_emails()
         if not supports_utf8:
@@ -111,7 +111,7 @@ async def test_invalid_email_address_is_rejected(site: Site) -> None:
         "fatou@exämple",
         f"{'a' * 250}@example.org",
     ):
-        result_page = await submit_join_form(site, site.make_client(), wrong, expect="refusal")
+        result_page = await submit_join_form(site.make_client(), wrong, expect="refusal")
         assert (result_page.status, "This is not a valid email address." in result_page.visible_text) == (
             409,
             True,
@@ -236,7 +236,7 @@ async def test_joining_twice_creates_one_membership(site: Site) -> None:
     await create_web_group(site)
     await join_by_email(site, site.make_client())
     client = site.make_client()
-    await submit_join_form(site, client, AMINA_EMAIL)
+    await submit_join_form(client, AMINA_EMAIL)
     (email,) = site.mail_server.take_emails()
     await client.click("Join", await client.get(get_email_link(email)), expect="refusal")
     assert "2 members" in (await site.world.get_actor("ana").send("/member list")).text
@@ -248,7 +248,7 @@ async def test_plus_addresses_share_one_join_request(site: Site) -> None:
     await create_web_group(site)
     links = []
     for address in ("mal+1@example.org", "mal+2@example.org"):
-        await submit_join_form(site, site.make_client(), address)
+        await submit_join_form(site.make_client(), address)
         (email,) = site.mail_server.take_emails()
         assert email["To"] == address
         links.append(get_email_link(email))
@@ -265,13 +265,13 @@ async def test_plus_addresses_share_one_join_request(site: Site) -> None:
     assert "Your request to join Harmattan is awaiting approval." in again.visible_text
     ana = site.world.get_actor("ana")
     assert (await ana.send("/member approve")).text.count("has asked to join") == 1
-    refused = await submit_join_form(site, site.make_client(), "mal+4@example.org", expect="refusal")
+    refused = await submit_join_form(site.make_client(), "mal+4@example.org", expect="refusal")
     assert refused.status == 429, "three e-mails an hour for a mailbox"
 
 
 async def test_rejected_join_form_creates_no_session(site: Site) -> None:
     await create_web_group(site)
-    await submit_join_form(site, site.make_client())
+    await submit_join_form(site.make_client())
     (email,) = site.mail_server.take_emails()
     browser = site.make_client()
     action, form_data = (await browser.get(get_email_link(email))).get_submission("Join")

@@ -30,7 +30,7 @@ async def test_confirming_a_similar_address_does_not_open_the_members_account(si
     await create_web_group(site)
     await join_by_email(site, site.make_client(), MEMBER_ADDRESS)
     client = site.make_client()
-    await submit_join_form(site, client, SIMILAR_ADDRESS)
+    await submit_join_form(client, SIMILAR_ADDRESS)
     (email,) = site.mail_server.take_emails()
 
     await client.click("Join", await client.get(get_email_link(email)))

@@ -24,9 +24,7 @@ async def create_web_group(site: Site, *, is_public: bool = True) -> Actor:
     return ana
 
 
-async def submit_join_form(
-    site: Site, client: WebClient, email_address: str = AMINA_EMAIL, *, expect: str = "success"
-) -> WebPage:
+async def submit_join_form(client: WebClient, email_address: str = AMINA_EMAIL, *, expect: str = "success") -> WebPage:
     """Submit the group's join form as Amina."""
     form = await client.get("/harmattan/ask/member.join")
     fields = {"f-own_name": "Amina Diallo", "f-own_mail": email_address, "f-stakeholder": "civil society"}
@@ -39,7 +37,7 @@ async def join_by_email(site: Site, client: WebClient, email_address: str = AMIN
     Returns:
         The page that Amina sees before the approval.
     """
-    await submit_join_form(site, client, email_address)
+    await submit_join_form(client, email_address)
     (email,) = site.mail_server.take_emails()
     form = await client.get(get_email_link(email))
     page = await client.click("Join", form)

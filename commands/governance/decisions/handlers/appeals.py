@@ -205,7 +205,7 @@ def support_appeal(ctx: Context, command: SupportAppeal) -> Reply:
     )
     seq = audit.log_event(ctx, "decision.appeal_supported", decision)
     appeals.add_supporter(tx, appeal.id, ctx.membership.participant_number)
-    count = 1 + len(appeals.list_supporters(tx, appeal.id))
+    count = 1 + len(appeals.list_case_supporters(tx, appeal.id))
     if count >= appeal.required_supporter_count:
         stages = list_appeal_stages(group_rules.get_poll_policy(tx, get_decision_poll(tx, decision)).appeal_stages)
         due_at = _compute_ruling_deadline(ctx, stages[appeal.level - 1])
