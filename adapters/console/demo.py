@@ -20,7 +20,7 @@ from adapters.console.users import ConsoleUsers
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, ShortDateTime, Text
 from bot.models.interactions import UserLocale
-from bot.rendering.formatter import PlainMarkup, format_short_date, format_text
+from bot.rendering.formatter import format_plain_text, format_short_date
 from bot.rendering.text_width import PAGE_WIDTH, display_width, pad_to_width
 from bot.system import VirtualClock
 
@@ -215,7 +215,7 @@ class _Narrator:
             self.write(f"  {pad_to_width(line, widest)}   {description}\n")
 
     def _format(self, text: LazyText) -> str:
-        return format_text(text, self.locale, PlainMarkup())
+        return format_plain_text(text, self.locale)
 
     def write(self, text: str) -> None:
         self.out(text)

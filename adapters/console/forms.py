@@ -9,7 +9,7 @@ from adapters.console.terminal import LineStyle, Terminal
 from bot.i18n import Code, LazyText, Text
 from bot.models.arguments import join_list, split_list
 from bot.models.interactions import FieldType, Form, FormField, UserLocale, list_param_names_of_field
-from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.formatter import format_plain_text
 
 _MULTIPLE_CHOICE_TYPES = (FieldType.MULTI_SELECT, FieldType.CHECKBOXES)
 _CHOICE_TYPES = (FieldType.SELECT, FieldType.RADIO, *_MULTIPLE_CHOICE_TYPES)
@@ -44,12 +44,16 @@ async def _prompt_field(terminal: Terminal, field: FormField, locale: UserLocale
         terminal.write(_format_wrapped(field.error, terminal, locale), LineStyle.ERROR)
     for hint in _iter_hints(field):
         terminal.write(_format_wrapped(hint, terminal, locale), LineStyle.NOTE)
-    labels = [_format(choice.label, locale) for choice in field.choices] if field.field_type in _CHOICE_TYPES else []
+    labels = (
+        [format_plain_text(choice.label, locale) for choice in field.choices]
+        if field.field_type in _CHOICE_TYPES
+        else []
+    )
     for number, (label, choice) in enumerate(zip(labels, field.choices, strict=False), 1):
-        description = f" ({_format(choice.description, locale)})" if choice.description else ""
+        description = f" ({format_plain_text(choice.description, locale)})" if choice.description else ""
         terminal.write(wrap_text(f"  [{number}] {label}{description}", terminal.width))
-    label = _format(field.label, locale).removesuffix("?")
-    optional = "" if field.required else f" ({_format(Text('optional'), locale)})"
+    label = format_plain_text(field.label, locale).removesuffix("?")
+    optional = "" if field.required else f" ({format_plain_text(Text('optional'), locale)})"
     multiline = field.field_type is FieldType.LONG_TEXT
     while True:
         text = await terminal.prompt_field(f"{label}{optional}? ", field.value, labels, multiline=multiline)
@@ -98,8 +102,4 @@ def _match_choice(text: str, field: FormField, labels: Sequence[str]) -> str:
 
 
 def _format_wrapped(text: LazyText, terminal: Terminal, locale: UserLocale) -> str:
-    return wrap_text(_format(text, locale), terminal.width)
-
-
-def _format(text: LazyText, locale: UserLocale) -> str:
-    return format_text(text, locale, PlainMarkup())
+    return wrap_text(format_plain_text(text, locale), terminal.width)

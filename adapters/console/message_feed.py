@@ -13,7 +13,7 @@ from bot.blocks import Block, Button, ButtonRow, Select, to_chat_blocks
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Text
 from bot.models.interactions import UserLocale
-from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.formatter import format_plain_text
 from bot.rendering.plain_text import list_numbered_buttons, render_plain_text
 
 _INDENT = 2
@@ -94,7 +94,7 @@ class MessageFeed:
             self.recording_gateway.get_parent_message_first_line(message),
             was_shown=previous_text is not None,
         )
-        self.terminal.write(format_text(heading, self.locale, PlainMarkup()), LineStyle.HEADING)
+        self.terminal.write(format_plain_text(heading, self.locale), LineStyle.HEADING)
         self.terminal.write(indent_text(text, _INDENT, self.terminal.width) + "\n")
 
     # Buttons

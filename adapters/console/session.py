@@ -29,7 +29,7 @@ from adapters.console.users import (
 from bot.addresses import ChannelRef
 from bot.i18n import Code, LazyText, Text
 from bot.models.interactions import Form, Reply, Request, UserLocale
-from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.formatter import format_plain_text
 from bot.rendering.plain_text import render_plain_reply
 from bot.system import OffsetClock, VirtualClock
 
@@ -249,4 +249,4 @@ class ConsoleSession:
         self._terminal.write(wrap_text(prefix + self._format(text), self._terminal.width), LineStyle.NOTE)
 
     def _format(self, text: LazyText) -> str:
-        return format_text(text, self._locale, PlainMarkup())
+        return format_plain_text(text, self._locale)

@@ -30,7 +30,7 @@ from bot.frozen import frozen
 from bot.jobs.scheduler import Scheduler
 from bot.models.interactions import Form, Reply, Request, Response, UserLocale
 from bot.ports import Clock, Gateway
-from bot.rendering.formatter import PlainMarkup, format_text, sanitize_text
+from bot.rendering.formatter import format_plain_text, sanitize_text
 from bot.rendering.plain_text import (
     list_numbered_buttons,
     render_plain_form,
@@ -326,9 +326,7 @@ class Simulation:
             if short_id and not visible.has_short_id(short_id):
                 continue
             for button in list_numbered_buttons(visible.blocks):
-                if _normalize_label(format_text(button.label, visible.locale, PlainMarkup())) == _normalize_label(
-                    label
-                ):
+                if _normalize_label(format_plain_text(button.label, visible.locale)) == _normalize_label(label):
                     return button, visible
         return None
 

@@ -15,7 +15,7 @@ from adapters.discord.errors import DiscordApiError
 from adapters.discord.internals import Route
 from bot.addresses import ChannelRef, MessageRef
 from bot.models.interactions import MessageContent
-from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.formatter import format_plain_text
 from bot.rendering.plain_text import render_plain_text
 from bot.rendering.truncation import truncate_text
 
@@ -101,7 +101,7 @@ def _make_event_payload(content: MessageContent) -> dict[str, Any]:
     assert date.ends_at is not None, "a meeting has an end"
     description = render_plain_text(content.blocks, content.locale)
     return {
-        "name": truncate_text(format_text(date.title, content.locale, PlainMarkup()), _MAX_NAME_LENGTH),
+        "name": truncate_text(format_plain_text(date.title, content.locale), _MAX_NAME_LENGTH),
         "description": truncate_text(description, _MAX_DESCRIPTION_LENGTH),
         "scheduled_start_time": date.starts_at.isoformat(),
         "scheduled_end_time": date.ends_at.isoformat(),

@@ -42,7 +42,7 @@ from bot.models.calendar_event import CalendarEvent
 from bot.models.interactions import MessageContent, UserLocale
 from bot.models.notifications import OPT_OUT_COMMAND
 from bot.ports import EMAIL_ADDRESS_NAMESPACE, CheckResult, Clock, MessageSearchUnsupportedError, SentEmail, T
-from bot.rendering.formatter import PlainMarkup, format_text, sanitize_text
+from bot.rendering.formatter import format_plain_text, sanitize_text
 from bot.rendering.plain_text import list_numbered_buttons, render_push_notification_text
 from bot.settings import Settings
 
@@ -53,7 +53,6 @@ MAX_SUBJECT_LENGTH: Final = 140
 _ASCII_POLICY: Final = SMTP.clone(max_line_length=900)
 """A policy with long lines, so that no URL is folded in a header or in the body."""
 _UTF8_POLICY: Final = _ASCII_POLICY.clone(utf8=True)
-_PLAIN: Final = PlainMarkup()
 _CSS_INLINER: Final = css_inline.CSSInliner(keep_at_rules=True, load_remote_stylesheets=False)
 _TEMPLATES: Final = create_environment("adapters.email")
 
@@ -542,7 +541,7 @@ def render_email(email: OutgoingEmail, title: str, sender_name: str = "Convenor"
     locale = email.locale
 
     def format_plain(lazy_text: LazyText) -> str:
-        return format_text(lazy_text, locale, _PLAIN)
+        return format_plain_text(lazy_text, locale)
 
     blocks = tuple(block for block in email.blocks if not isinstance(block, ButtonRow | Select))
     end = next((index for index, block in enumerate(blocks) if isinstance(block, Divider)), len(blocks))

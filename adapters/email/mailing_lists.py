@@ -18,11 +18,10 @@ from bot.i18n import Text
 from bot.models.interactions import MessageContent
 from bot.models.members import Group
 from bot.ports import SentEmail, T
-from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.formatter import format_plain_text
 from bot.rendering.plain_text import list_numbered_buttons, render_plain_text, render_push_notification_text
 
 MAX_LINE_LENGTH: Final = 72
-_PLAIN: Final = PlainMarkup()
 
 
 class MailingListPostBuilder(Generic[T]):
@@ -79,7 +78,7 @@ class MailingListPostBuilder(Generic[T]):
                     "To vote, members should use the separate email sent to their own address. {hint}",
                     hint=link_text,
                 )
-            body = f"{body}\n\n{format_text(link_text, content.locale, _PLAIN)}"
+            body = f"{body}\n\n{format_plain_text(link_text, content.locale)}"
         return "\n".join(wrap_email_lines(body.splitlines())) + "\n"
 
     def _get_page_url(self, group: Group, blocks: Sequence[Block], now: datetime) -> str:

@@ -314,6 +314,6 @@ def _format_blocks(blocks: Sequence[Block]) -> str:
 def _format_plain(text: LazyText) -> str:
     from bot.app.process import get_terminal_language
     from bot.models.interactions import UserLocale
-    from bot.rendering.formatter import PlainMarkup, format_text
+    from bot.rendering.formatter import format_plain_text
 
-    return format_text(text, UserLocale(get_terminal_language()), PlainMarkup())
+    return format_plain_text(text, UserLocale(get_terminal_language()))

@@ -21,7 +21,7 @@ from bot.models.auth import AuthLevel
 from bot.models.interactions import Reply, Request, RequestSource, SystemActor, UserLocale
 from bot.models.members import CallerInfo, Group, Membership, Person, resolve_locale
 from bot.ports import Draft, T, WebServices
-from bot.rendering.formatter import PlainMarkup, format_text, remove_isolates
+from bot.rendering.formatter import format_plain_text, remove_isolates
 
 if TYPE_CHECKING:
     from bot.framework.registry import Registry
@@ -219,9 +219,13 @@ class CommandContext(Generic[T]):
 
         A text that a person wrote is returned without directional isolates, because it stands alone.
         """
-        formatted = format_text(text, self.locale, PlainMarkup())
+        formatted = format_plain_text(text, self.locale)
         is_verbatim = isinstance(text, Text) and text.source == verbatim_text("").source
         return remove_isolates(formatted) if is_verbatim else formatted
+
+    def localize_optional(self, text: str) -> str | None:
+        """Format a text that a person wrote as `localize` does, or return None if it is empty."""
+        return self.localize(verbatim_text(text)) or None
 
     def emit_event(self, event: Event) -> list[LazyText]:
         """Call every feature's listener for an event, in this transaction.

@@ -6,13 +6,13 @@ from collections.abc import Sequence
 
 from bot.models.audit_report import AuditLogDamage, VerificationReport
 from bot.models.interactions import UserLocale
-from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.formatter import format_plain_text
 
 
 def format_problems(report: VerificationReport) -> list[str]:
     """Describe each problem of a report in one line of English, for operators."""
     if not isinstance(report.log, AuditLogDamage):
-        return [format_text(text, UserLocale(), PlainMarkup()) for text in report.list_differences()]
+        return [format_plain_text(text, UserLocale()) for text in report.list_differences()]
     if report.log.is_only_personal_value_changed:
         return [f"the text of entry {report.log.entry_number} has been changed"]
     return [f"entry {report.log.entry_number} is missing or has been changed"]

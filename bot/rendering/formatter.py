@@ -220,6 +220,11 @@ def format_text(message: LazyText, locale: UserLocale, markup: Markup) -> str:
     return rendered
 
 
+def format_plain_text(message: LazyText, locale: UserLocale) -> str:
+    """Translate a message and render it without formatting or escaping."""
+    return format_text(message, locale, _PLAIN)
+
+
 def format_badge_label(badge: LazyText, locale: UserLocale) -> str:
     """Format a badge as one line of plain text that is safe between Markdown backticks."""
     return " ".join(format_text(badge, locale, _PLAIN).replace("`", "'").split())

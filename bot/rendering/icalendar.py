@@ -16,12 +16,11 @@ from icalendar import Calendar, Event, vText
 from bot.i18n import LazyText, Text, join_and
 from bot.models.calendar_event import CalendarEvent
 from bot.models.interactions import UserLocale
-from bot.rendering.formatter import PlainMarkup, format_text, sanitize_text
+from bot.rendering.formatter import format_plain_text, sanitize_text
 
 _PRODUCT_ID: Final = "-//Convenor//Working groups//EN"
 _UID_DOMAIN: Final = "convenor"
 """The part of a UID after the @. The part before it is already globally unique."""
-_PLAIN = PlainMarkup()
 
 
 def render_calendar(events: Iterable[CalendarEvent], name: str, locale: UserLocale, group_url: str = "") -> bytes:
@@ -51,9 +50,9 @@ def _make_component(event: CalendarEvent, locale: UserLocale, group_url: str) ->
     component.add("dtstart", event.starts_at.astimezone(UTC))
     if event.ends_at is not None:
         component.add("dtend", event.ends_at.astimezone(UTC))
-    component.add("summary", _format_plain(event.title, locale))
+    component.add("summary", format_plain_text(event.title, locale))
     lines = [
-        _format_plain(message, locale)
+        format_plain_text(message, locale)
         for message in (event.description, _describe_people(event))
         if message is not None
     ]
@@ -74,7 +73,3 @@ def _make_component(event: CalendarEvent, locale: UserLocale, group_url: str) ->
 def _describe_people(event: CalendarEvent) -> LazyText | None:
     """Name the people concerned in a sentence. ATTENDEE would need addresses, and sends invitations."""
     return Text("People involved: {people}.", people=join_and(*event.attendee_names)) if event.attendee_names else None
-
-
-def _format_plain(message: LazyText, locale: UserLocale) -> str:
-    return format_text(message, locale, _PLAIN)

@@ -8,7 +8,7 @@ from typing import Final
 from bot.i18n import LazyText, Text, TextArg, map_text_args, replace_text_args
 from bot.i18n.translated import select_translation
 from bot.models.interactions import UserLocale
-from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.formatter import format_plain_text
 
 _MIN_TITLE_LENGTH: Final = 20
 """The fewest characters at which a truncated title is still informative."""
@@ -32,7 +32,7 @@ def format_one_line(message: LazyText, locale: UserLocale, max_length: int) -> s
 
 
 def _format_line(message: LazyText, locale: UserLocale) -> str:
-    return " ".join(format_text(message, locale, PlainMarkup()).split())
+    return " ".join(format_plain_text(message, locale).split())
 
 
 def truncate_text(text: str, max_length: int) -> str:

@@ -12,7 +12,7 @@ from bot.framework.calls import button_for, unparsed
 from bot.framework.feature import passes_guard
 from bot.framework.permissions import list_allowed_actions
 from bot.framework.resources import Mutation, Query, list_after_cursor
-from bot.i18n import Text, verbatim_text
+from bot.i18n import Text
 from bot.models.schemas import PAGE_SIZE, CursorPage, Filters, PersonRef, make_series_details
 from commands.context import Context
 from commands.rotation import commands, lookup, permissions, schemas, views
@@ -164,7 +164,7 @@ def _convert_turns(ctx: Context, rows: Sequence[Turn], override_reason: str = ""
     def make_ref(number: int, name: str, stakeholder_id: int = 0) -> PersonRef:
         return PersonRef(
             id=number,
-            name=ctx.localize(verbatim_text(name)) or None,
+            name=ctx.localize_optional(name),
             stakeholder_group=refs.get(stakeholder_id),
         )
 

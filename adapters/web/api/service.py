@@ -43,7 +43,7 @@ from bot.models.interactions import (
 )
 from bot.models.schemas import RequestBody, Schema
 from bot.ports import Clock, T, TokenGrant, UnavailableError
-from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.formatter import format_plain_text
 from bot.rendering.plain_text import render_plain_text
 from bot.system import generate_key
 
@@ -286,7 +286,7 @@ def _convert_refusal(
     errors = [
         FieldProblem(
             field=(field_names or {}).get(error.field, error.field),
-            detail=format_text(error.text, reply.locale, PlainMarkup()),
+            detail=format_plain_text(error.text, reply.locale),
         )
         for error in reply.field_errors
         if error.field not in path_params

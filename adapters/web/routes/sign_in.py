@@ -56,7 +56,7 @@ from bot.i18n import LazyText, Text
 from bot.models.auth import LINK_CODE_LIFETIME_MINUTES, SIGN_IN_LINK_LIFETIME
 from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource, UserLocale
 from bot.ports import EMAIL_ADDRESS_NAMESPACE, EmailQuota, T
-from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.formatter import format_plain_text
 from bot.rendering.phrases import prevent_url_autolinking
 from bot.settings import OidcProvider
 from bot.system import generate_key
@@ -64,7 +64,6 @@ from bot.system import generate_key
 log = logging.getLogger(__name__)
 
 OIDC_PATH: Final = "/in/oidc"
-_PLAIN: Final = PlainMarkup()
 _MAX_LINK_LENGTH: Final = 250
 """Longer links are shortened, because email clients break them and recipients distrust them."""
 _DUPLICATE_PERIOD: Final = timedelta(minutes=5)
@@ -307,7 +306,7 @@ class SignInPages(Generic[T]):
         if not claims.user_key:
             return self.render_page(http_request, title, notice, address=address)
         hint = Text("If the address is wrong, go back, correct it and submit the form again.")
-        return self._layout.render_message(locale, title, format_text(notice, locale, _PLAIN), hint)
+        return self._layout.render_message(locale, title, format_plain_text(notice, locale), hint)
 
     def _claim_once(self, key: str) -> bool:
         """Record a key, and return whether it had not been seen within the duplicate period."""
@@ -378,7 +377,7 @@ class SignInPages(Generic[T]):
                 link = f"{self._links.url}/in/{code}"
             email = OutgoingEmail(
                 recipient_address=address,
-                subject=format_text(texts.subject, locale, _PLAIN),
+                subject=format_plain_text(texts.subject, locale),
                 locale=locale,
                 button_label=texts.button_label,
                 blocks=(Paragraph(texts.body), Paragraph(explanation)),
@@ -411,7 +410,7 @@ class SignInPages(Generic[T]):
             )
             email = OutgoingEmail(
                 recipient_address=address,
-                subject=format_text(summary, locale, _PLAIN),
+                subject=format_plain_text(summary, locale),
                 blocks=(Paragraph(summary), Paragraph(advice)),
                 locale=locale,
                 button_label=Text("Open my inbox"),

@@ -17,7 +17,7 @@ from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.interactions import UserLocale
 from bot.models.schemas import CsvCell, CursorPage, Exportable, FeedEntry, Listable, Schema, Tabular
-from bot.rendering.formatter import PlainMarkup, format_text, remove_isolates
+from bot.rendering.formatter import format_plain_text, remove_isolates
 
 JSON_CONTENT_TYPE: Final = "application/json; charset=utf-8"
 _ATOM_NAMESPACE: Final = "http://www.w3.org/2005/Atom"
@@ -167,6 +167,6 @@ def _render_csv(rows: Iterable[Sequence[str]], source: FeedSource) -> Response:
         writer.writerow(f"'{cell}" if cell.startswith(_FORMULA_PREFIXES) else cell for cell in cells)
     for url in source.continuation_urls:
         writer.writerow(
-            [format_text(Text("This file is incomplete. The list continues at:"), source.locale, PlainMarkup()), url]
+            [format_plain_text(Text("This file is incomplete. The list continues at:"), source.locale), url]
         )
     return Response(file.getvalue().encode("utf-8-sig"), media_type="text/csv; charset=utf-8")

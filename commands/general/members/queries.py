@@ -209,15 +209,15 @@ def _to_schemas(ctx: Context, members: Sequence[Member]) -> list[schemas.Member]
     return [
         schemas.Member(
             id=member.participant_number,
-            name=ctx.localize(verbatim_text(member.name)) or None,
+            name=ctx.localize_optional(member.name),
             stakeholder_group=refs.get(member.stakeholder_id) if member.stakeholder_id else None,
             state=_get_state(member),
             state_label=ctx.localize(_format_state(member)),
             role=member.role,
             role_label=ctx.localize(format_role(member.role)),
             can_vote=member.can_vote and member.role is not Role.OBSERVER,
-            affiliation=ctx.localize(verbatim_text(member.affiliation)) or None,
-            region=ctx.localize(verbatim_text(member.region)) or None,
+            affiliation=ctx.localize_optional(member.affiliation),
+            region=ctx.localize_optional(member.region),
             joined_at=member.joined_at,
             term_ends_at=member.term_ends_at,
             away_until=absences.get(member.id),

@@ -102,7 +102,9 @@ def list_objections(ctx: Context, command: ShowPoll, filters: Filters) -> schema
         else [
             schemas.TextChange(
                 item_number=change.item_number or None,
-                passages=[(_localize(ctx, old) or "", _localize(ctx, new) or "") for old, new in change.passages],
+                passages=[
+                    (ctx.localize_optional(old) or "", ctx.localize_optional(new) or "") for old, new in change.passages
+                ],
                 comments=[
                     _convert(ctx, groups, comment, (), available_buttons.list_objection_buttons(ctx, comment))
                     for comment in change.comments
@@ -146,15 +148,11 @@ def _list_hidden_comments(ctx: Context, poll_id: int) -> list[schemas.HiddenComm
     return [
         schemas.HiddenComments(
             count=batch.comment_count,
-            author_name=_localize(ctx, batch.hidden_by_name),
-            text=_localize(ctx, batch.reason),
+            author_name=ctx.localize_optional(batch.hidden_by_name),
+            text=ctx.localize_optional(batch.reason),
         )
         for batch in comments.list_hiding_rulings(ctx.tx, poll_id)
     ]
-
-
-def _localize(ctx: Context, text: str) -> str | None:
-    return ctx.localize(verbatim_text(text)) or None
 
 
 def _convert(
@@ -166,7 +164,7 @@ def _convert(
     replies: Sequence[Objection] = (),
 ) -> schemas.Objection:
     def make_statement(name: str, text: str) -> schemas.Statement:
-        return schemas.Statement(author_name=_localize(ctx, name), text=_localize(ctx, text))
+        return schemas.Statement(author_name=ctx.localize_optional(name), text=ctx.localize_optional(text))
 
     if row.is_removed:
         row = row.model_copy(update=_HIDDEN_FIELDS)
@@ -190,17 +188,17 @@ def _convert(
         poll_id=row.poll_short_id,
         question=ctx.localize(verbatim_text(row.question)),
         item_number=row.poll_item_number or None,
-        author_name=_localize(ctx, row.author_name),
+        author_name=ctx.localize_optional(row.author_name),
         stakeholder_group=groups.find(row.stakeholder) if shows_stakeholder and not row.is_anonymous else None,
         is_guest=row.is_guest and not row.is_anonymous,
         is_unconfirmed=row.is_unconfirmed,
-        organisation=_localize(ctx, row.organization),
+        organisation=ctx.localize_optional(row.organization),
         opinion_label=ctx.localize(opinion) if opinion else None,
         raised_at=row.raised_at,
-        text=_localize(ctx, row.text),
-        remedy=_localize(ctx, row.remedy),
+        text=ctx.localize_optional(row.text),
+        remedy=ctx.localize_optional(row.remedy),
         supporter_names=[
-            _localize(ctx, supporter.name)
+            ctx.localize_optional(supporter.name)
             for supporter in supporters
             if supporter.objection_id == row.id and not supporter.is_withdrawn
         ],

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.errors import not_found_error
 from bot.framework.resources import Mutation, Query, make_action
-from bot.i18n import Text, verbatim_text
+from bot.i18n import Text
 from bot.rendering.role_labels import format_role
 from commands.context import Context
 from commands.offices.elections import (
@@ -45,9 +45,9 @@ def get_election(ctx: Context, command: ShowPoll) -> schemas.Election:
             schemas.Candidate(
                 person=people[candidate.participant],
                 option=f"#{candidate.option_number}" if candidate.option_number else None,
-                organisation=ctx.localize(verbatim_text(candidate.organization)) or None,
+                organisation=ctx.localize_optional(candidate.organization),
                 term_number=candidate.term_number,
-                statement=(ctx.localize(verbatim_text(candidate.statement)) or None) if is_member else None,
+                statement=(ctx.localize_optional(candidate.statement)) if is_member else None,
                 is_elected=candidate.status == CandidateStatus.ELECTED,
                 has_withdrawn=candidate.status == CandidateStatus.WITHDRAWN or not (candidate.role or candidate.rank),
                 has_filled_vacancy=candidate.status == CandidateStatus.FILLED_VACANCY,

@@ -65,9 +65,9 @@ def get_meeting(ctx: Context, command: commands.ShowMeeting) -> schemas.Meeting:
     reason = "" if meeting.began_at else agenda_items.get_meeting_change_reason(ctx.tx, meeting)
     base = schemas.Meeting(
         **dict(_make_list_item(ctx, meeting)),
-        location=_localize(ctx, meeting.link) if has_location else None,
+        location=ctx.localize_optional(meeting.link) if has_location else None,
         facilitator_names=[],
-        change_reason=_localize(ctx, reason),
+        change_reason=ctx.localize_optional(reason),
         agenda=[],
         attending_count=0,
         rsvps=None,
@@ -141,7 +141,7 @@ def _describe_running(ctx: Context, meeting: Meeting) -> dict[str, object]:
         present_count=view.present_count,
         speakers=[
             schemas.Speaker(
-                name=_localize(ctx, speech.name),
+                name=ctx.localize_optional(speech.name),
                 is_guest=speech.is_guest,
                 is_point_of_order=speech.is_point_of_order,
                 has_floor=speech is queue.current_speech,
@@ -218,15 +218,11 @@ def _make_stored_item(ctx: Context, item: AgendaItem) -> schemas.AgendaItem:
     return schemas.AgendaItem(
         title=ctx.localize(cards.format_item_title(item)),
         detail=None,
-        author_name=_localize(ctx, item.author_name) if item.author_number else None,
+        author_name=ctx.localize_optional(item.author_name) if item.author_number else None,
         duration_minutes=item.duration_minutes or None if item.author_number else None,
         related_ids=item.short_ids.split(),
         is_current=False,
     )
-
-
-def _localize(ctx: Context, text: str) -> str | None:
-    return ctx.localize(verbatim_text(text)) or None
 
 
 def _make_list_item(ctx: Context, meeting: Meeting) -> MeetingListItem:

@@ -17,7 +17,7 @@ from typing import Any, Final
 
 from bot.i18n import Plural, Text
 from bot.models.interactions import UserLocale
-from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.formatter import format_plain_text
 from commands.polls.tally import outcomes
 from commands.polls.tally.elections import BallotSet, OptionIndex
 from commands.polls.tally.outcomes import Tally, VoteCount
@@ -130,7 +130,7 @@ def _serialize(value: Any, names: Sequence[str | int]) -> Any:
         case Fraction():
             return serialize_vote_count(value)
         case Text() | Plural():
-            return format_text(value, UserLocale(), PlainMarkup())
+            return format_plain_text(value, UserLocale())
         case tuple():
             return [_serialize(item, names) for item in value]
         case Mapping():

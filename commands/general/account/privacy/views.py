@@ -11,7 +11,7 @@ from bot.blocks import Block, ButtonRow, ButtonStyle, Heading, Paragraph, Status
 from bot.framework.calls import button_for
 from bot.i18n import Code, Plural, Text, join_and, verbatim_text
 from bot.models.interactions import Attachment, Reply, UserLocale
-from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.formatter import format_plain_text
 from commands.general.account.privacy.commands import ErasePersonalData, ExportPersonalData
 from commands.general.account.privacy.rules import ExportRow
 from commands.general.integrations.tokens.commands import ListTokens
@@ -83,7 +83,7 @@ def make_export_file(records: Sequence[ExportedRow], locale: UserLocale, email_l
     """Return a JSON attachment with all of a person's records, grouped by title."""
     rows: dict[str, list[Any]] = {}
     for record in records:
-        rows.setdefault(format_text(record.title, locale, PlainMarkup()), []).append(json.loads(record.values_json))
+        rows.setdefault(format_plain_text(record.title, locale), []).append(json.loads(record.values_json))
     caption = (Heading(Text("Export my data")), *_render_export_header(len(records), email_line))
     return Attachment("my-data.json", json.dumps(rows, ensure_ascii=False, indent=2), caption)
 

@@ -25,7 +25,7 @@ from bot.models.interactions import MessageContent, Request, RequestSource, Syst
 from bot.models.members import Group, Person
 from bot.models.schemas import Schema, WebhookEvent, WebhookGroup
 from bot.models.webhooks import WebhookRequest
-from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.formatter import format_plain_text
 from bot.rendering.phrases import with_group_name, with_label
 from bot.system import generate_key
 from commands.context import Context
@@ -84,9 +84,7 @@ def find_public_decision_summary(
 def describe_decision(decision: DecisionSummary, group: Group) -> str:
     """Return a decision's id, question and outcome in one line, in the group's language."""
     item = decision.list_item
-    return " ".join(
-        (item.short_id, *(format_text(text, group.locale, PlainMarkup()) for text in (item.title, item.text)))
-    )
+    return " ".join((item.short_id, *(format_plain_text(text, group.locale) for text in (item.title, item.text))))
 
 
 def hash_decision_state(decision: DecisionSummary, group: Group) -> str:

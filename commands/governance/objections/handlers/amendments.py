@@ -17,7 +17,7 @@ from bot.framework.feature import passes_guard
 from bot.framework.router import CommandRouter
 from bot.i18n import Code, LazyText, ShortDateTime, Text, verbatim_text
 from bot.models.interactions import Reply
-from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.formatter import format_plain_text
 from bot.rendering.phrases import join_lines
 from commands.context import Context
 from commands.governance.objections import lookup
@@ -105,7 +105,7 @@ def list_amendment_buttons(ctx: Context, objection: Objection) -> list[Button]:
 
 def _format_for_group(ctx: Context, text: LazyText) -> str:
     """Format a text for storage, in the group's language."""
-    return format_text(text, ctx.group.locale, PlainMarkup())
+    return format_plain_text(text, ctx.group.locale)
 
 
 def _record_response(ctx: Context, objection: Objection, text: LazyText, resolution: ResponseDisposition) -> None:

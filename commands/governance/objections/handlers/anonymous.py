@@ -12,7 +12,7 @@ from bot.errors import CommandError
 from bot.i18n import LazyText, Text
 from bot.models.auth import AuthLevel
 from bot.models.interactions import Suggestion
-from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.formatter import format_plain_text
 from commands.context import Context
 from commands.governance.objections.commands import (
     UNRESOLVED_STATUSES,
@@ -90,7 +90,7 @@ def add_pseudonymous_participant(ctx: Context, poll: Poll, attribution: AuthorAt
         if attribution is AuthorAttributionChoice.REGION
         else Text("An anonymous member")
     )
-    name = format_text(label, ctx.group.locale, PlainMarkup())
+    name = format_plain_text(label, ctx.group.locale)
     return memberships.add_guest(
         ctx.tx, ctx.group.id, people.add_placeholder_person(ctx.tx, name, ctx.now), name, ctx.now
     )

@@ -11,7 +11,7 @@ from bot.errors import CommandError
 from bot.framework.events import MembersChanged, PollEndReason
 from bot.i18n import Text
 from bot.models.members import Role
-from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.formatter import format_plain_text
 from commands.context import Context
 from commands.offices import offices, seat_limits
 from commands.offices.elections import (
@@ -119,7 +119,7 @@ def _open_vote(ctx: Context, call: PollBase, election: Election) -> None:
     try:
         opening.open_election_or_recall(
             ctx,
-            format_text(question, ctx.group.locale, PlainMarkup()) if is_single else call.question,
+            format_plain_text(question, ctx.group.locale) if is_single else call.question,
             purpose=elections.ELECTION_BINDING_POLL_KIND,
             subject=election.key,
             participants=[member.participant_number for member in members],

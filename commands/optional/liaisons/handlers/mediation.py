@@ -10,7 +10,7 @@ from typing import Any, Final
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
 from bot.models.interactions import FieldType, Form, FormField, Reply
-from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.formatter import format_plain_text
 from commands.action_items.commands import AddActionItem
 from commands.action_items.handlers import add_action_item
 from commands.context import Context
@@ -30,7 +30,7 @@ def customize_mediation_form(ctx: Context, arguments: Mapping[str, Any], form: F
         match field.name:
             case "text" if not field.value and arguments.get("request"):
                 text = _describe_dispute(ctx, arguments["request"])
-                return replace(field, value=format_text(text, ctx.group.locale, PlainMarkup()))
+                return replace(field, value=format_plain_text(text, ctx.group.locale))
             case "who" if not field.value:
                 return replace(field, field_type=FieldType.PEOPLE, choices=())
             case "due" if not field.value:

@@ -12,7 +12,7 @@ from bot.framework.router import CommandRouter
 from bot.i18n import Text
 from bot.models.interactions import Reply
 from bot.models.members import GroupStatus
-from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.formatter import format_plain_text
 from commands.context import Context
 from commands.general.account.privacy import views
 from commands.general.account.privacy.commands import (
@@ -115,8 +115,8 @@ def erase_person(ctx: Context, person_id: int, *, is_self_requested: bool) -> li
     for participation in participations:
         group = people.get_group(tx, participation.group_id)
         pseudonym = Text("participant {number}", number=participation.participant_number)
-        pseudonyms[participation.group_id, participation.participant_number] = format_text(
-            pseudonym, group.locale, PlainMarkup()
+        pseudonyms[participation.group_id, participation.participant_number] = format_plain_text(
+            pseudonym, group.locale
         )
         if group.status is not GroupStatus.CLOSED:
             _leave_group(
