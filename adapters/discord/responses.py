@@ -22,8 +22,8 @@ from adapters.discord.limits import MAX_ATTACHMENT_BYTES, MAX_CHOICE_LENGTH, MAX
 from adapters.discord.modals import render_modal
 from adapters.discord.previews import render_preview
 from adapters.discord.rendering import make_action_row, render_blocks, render_reply
-from bot.blocks import Button, ButtonRow, Paragraph
-from bot.framework.buttons import EDIT_DRAFT_PATH
+from bot.blocks import ButtonRow, Paragraph
+from bot.framework.buttons import make_edit_draft_button
 from bot.framework.pagination import make_pagination_buttons
 from bot.i18n import Text
 from bot.models.interactions import Attachment, Form, Reply, Response, Suggestions, UserLocale
@@ -184,6 +184,6 @@ def _make_files(response: Response) -> list[discord.File]:
 
 
 def _make_form_prompt(form: Form) -> tuple[Paragraph | ButtonRow, ...]:
-    button = Button(Text("Open form"), EDIT_DRAFT_PATH, (("draft", form.draft_key),))
+    button = make_edit_draft_button(Text("Open form"), form.draft_key)
     texts = [error.text for error in form.field_errors] or [Text("Please complete the form to continue.")]
     return *map(Paragraph, texts), ButtonRow((button,))

@@ -44,6 +44,7 @@ from bot.models.notifications import OPT_OUT_COMMAND
 from bot.ports import EMAIL_ADDRESS_NAMESPACE, CheckResult, Clock, MessageSearchUnsupportedError, SentEmail, T
 from bot.rendering.formatter import format_plain_text, sanitize_text
 from bot.rendering.plain_text import list_numbered_buttons, render_push_notification_text
+from bot.rendering.truncation import truncate_text
 from bot.settings import Settings
 
 SMTP_TIMEOUT_SECONDS: Final = 20.0
@@ -580,8 +581,7 @@ def _iter_dates(text: LazyText) -> Iterator[datetime]:
 
 def _truncate_subject(subject: str) -> str:
     """Collapse the subject to one line, and truncate it to the maximum length."""
-    line = " ".join(subject.split())
-    return line if len(line) <= MAX_SUBJECT_LENGTH else line[: MAX_SUBJECT_LENGTH - 1].rstrip() + "…"
+    return truncate_text(" ".join(subject.split()), MAX_SUBJECT_LENGTH)
 
 
 def get_command_for_main_link(

@@ -29,8 +29,8 @@ from adapters.slack.interaction import SlackInteraction
 from adapters.slack.modals import ModalOrigin, render_form_modal, render_loading_modal, render_reply_modal
 from adapters.slack.rendering import Json, RenderedMessage, render_blocks, render_message
 from adapters.slack.workspaces import NotInstalledError, WorkspaceRegistry
-from bot.blocks import Block, Button, ButtonRow, Paragraph
-from bot.framework.buttons import EDIT_DRAFT_PATH
+from bot.blocks import Block, ButtonRow, Paragraph
+from bot.framework.buttons import make_edit_draft_button
 from bot.framework.error_replies import render_internal_error
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text, verbatim_text
@@ -213,7 +213,7 @@ class PrivateResponder:
             explanation = (Paragraph(Text("The form took too long to open. Please try again.")),)
         elif failure.reference:
             explanation = render_internal_error(failure.reference, form.locale).blocks
-        button = Button(label, EDIT_DRAFT_PATH, (("draft", form.draft_key),))
+        button = make_edit_draft_button(label, form.draft_key)
         await self.send_reply(interaction, (*explanation, ButtonRow((button,))), form.locale)
 
     async def send_not_installed_notice(self, response_url: str) -> None:

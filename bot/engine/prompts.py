@@ -16,9 +16,9 @@ from bot.errors import ErrorCode
 from bot.framework import drafts
 from bot.framework.buttons import (
     CONTINUE_DRAFT_PATH,
-    EDIT_DRAFT_PATH,
     ButtonValues,
     make_details_button,
+    make_edit_draft_button,
     render_confirmation,
     render_entity_menu,
 )
@@ -227,9 +227,7 @@ def offer_corrections(ctx: CommandContext[T], reply: Reply, prepared: PreparedCo
             arguments = add_unbound_words_to_text_argument(signature, arguments, prepared.unbound_words) | {
                 UNBOUND_WORDS_ARGUMENT: prepared.unbound_words
             }
-        buttons.append(
-            Button(Text("Edit"), EDIT_DRAFT_PATH, (("draft", drafts.save_draft(ctx, signature, arguments)),))
-        )
+        buttons.append(make_edit_draft_button(Text("Edit"), drafts.save_draft(ctx, signature, arguments)))
     blocks: list[Block] = [*reply.blocks]
     if prepared.request.line and prepared.errors:
         blocks.append(render_usage(signature))

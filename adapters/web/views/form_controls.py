@@ -13,7 +13,7 @@ from datetime import UTC, date, datetime, time, timedelta
 from typing import Final
 
 from bot.dates.recurrence import parse_recurrence
-from bot.dates.timezones import get_timezone, get_weekend_days, local_to_utc
+from bot.dates.timezones import get_weekend_days, local_to_utc, to_local_date
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
 from bot.models.arguments import LIST_SEPARATORS, join_list, split_list
@@ -238,8 +238,8 @@ def make_week_control(field: FormField, inputs: SubmittedInputs, locale: UserLoc
     assert locale.now is not None, "the engine sets the time of every form"
     timezone = "UTC" if inputs.get(f"zone-{field.name}") == "UTC" else locale.timezone
     slots = sorted(filter(None, map(_parse_slot, split_list(field.value)[:_MAX_ROWS])))
-    today = locale.now.astimezone(get_timezone(timezone)).date()
-    day = slots[0][0].astimezone(get_timezone(timezone)).date() if slots else today + _WEEK
+    today = to_local_date(locale.now, timezone)
+    day = to_local_date(slots[0][0], timezone) if slots else today + _WEEK
     if requested := parse_local_time(inputs.get("week")):
         day = requested.date()
     monday = day - timedelta(days=day.weekday())

@@ -28,7 +28,7 @@ from bot.models.delivery_log import (
 )
 from bot.models.interactions import MessageContent, Reply
 from bot.models.members import Group, Person
-from bot.rendering.reply_json import deserialize_reply, serialize_reply
+from bot.rendering.reply_json import deserialize_reply, serialize_text
 from commands.context import Context
 from commands.delivery import planner
 from commands.general.account.handlers import email_updates
@@ -165,9 +165,7 @@ def collapse_handled_daily_message_item(ctx: Context, event: PrivateButtonClicke
     items = notifications.list_daily_message_items(tx, person_id)
     for item in items:
         if line is not None and not keys.isdisjoint((item.entity_key, item.entity_key.partition(" ")[0])):
-            notifications.set_replacement_text(
-                tx, person_id, item.entity_key, serialize_reply(Reply((Paragraph(line),)))
-            )
+            notifications.set_replacement_text(tx, person_id, item.entity_key, serialize_text(line))
     refresh_daily_messages(tx, items)
 
 

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from typing import Final
 
-from bot.dates.timezones import start_of_day
 from bot.errors import CommandError
 from bot.framework.drafts import make_sender_key
+from bot.framework.quotas import get_quota_day_start
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
 from bot.models.notifications import DAY
@@ -33,7 +33,7 @@ def require_can_report(ctx: Context) -> None:
             )
         )
     sender = make_sender_key(ctx, ctx.group.id)
-    today = start_of_day(ctx.now, ctx.group.timezone)
+    today = get_quota_day_start(ctx)
     # It is copied, because other writer threads may change it.
     recent = ctx.registry.recent_confidential_requests.copy().values()
     if sum(other == sender and sent_at >= today for other, sent_at in recent) >= MAX_REPORTS_PER_DAY:

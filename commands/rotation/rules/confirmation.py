@@ -6,7 +6,7 @@ from datetime import datetime, time, timedelta
 from enum import Enum
 from typing import Final
 
-from bot.dates.timezones import get_timezone, get_weekend_days, local_to_utc
+from bot.dates.timezones import get_timezone, get_weekend_days, local_to_utc, to_local_date
 from storage.rotation.pools import PoolMember
 from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignee, TurnStatus
 
@@ -20,7 +20,7 @@ def get_working_day_before(starts_at: datetime, days: int, timezone: str) -> dat
 
     If that day falls on a weekend, the last working day before it is used.
     """
-    day = starts_at.astimezone(get_timezone(timezone)).date() - days * DAY
+    day = to_local_date(starts_at, timezone) - days * DAY
     while day.weekday() in get_weekend_days(timezone):
         day -= DAY
     return local_to_utc(datetime.combine(day, time()), timezone)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from functools import partial
 
-from bot.addresses import ChannelRef
 from bot.blocks import Block, ButtonRow
 from bot.framework import hooks
 from bot.framework.buttons import undo_expired_error
@@ -28,7 +27,7 @@ from storage.audit import append_entry
 from storage.charters import charters
 from storage.engine import outbox
 from storage.groups import groups
-from storage.members import memberships
+from storage.members import memberships, role_mappings
 from storage.polls import voter_rolls
 from storage.services import activity
 
@@ -80,7 +79,7 @@ def show_group_list(ctx: Context, command: ListGroups) -> Reply:
     next_page = ButtonRow((button_for(Text("Next page"), partial(ListGroups, page=command.page + 1)),))
     own_groups = groups.list_joined_groups(tx, ctx.person.id) if ctx.person.id is not None else []
     public_groups = groups.list_public_in_workspace(
-        tx, str(ChannelRef(origin.platform, origin.workspace, "")), PAGE_SIZE + 1, offset
+        tx, role_mappings.get_workspace_address(origin), PAGE_SIZE + 1, offset
     )
     own_ids = {group.group_id for group in own_groups}
     blocks = views.render_group_list(

@@ -51,7 +51,7 @@ def list_mentioned_role_ids(tx: UnitOfWork, poll: PollBase, address: str) -> tup
     if not poll.mentions_roles:
         return ()
     channel = ChannelRef.parse(address)
-    workspace = str(ChannelRef(channel.platform, channel.workspace, ""))
+    workspace = role_mappings.get_workspace_address(channel)
     return tuple(
         mapping.platform_role_id
         for mapping in role_mappings.list_for_group(tx, poll.group_id)
