@@ -4,7 +4,7 @@ A task is a list with the items "Slack", "Discord" and "Browser". Ana carries ou
 of `guide_group.play`. These phrases are steps in the browser, and all other words are ignored:
 
 - `**Label**` selects a button, link, choice or collapsed section.
-- `**Label** to "value"` fills in a field. Dates are written as "3 January 2027" or "3 January 2027, 18:00".
+- `**Label** to "value"` fills in a field. Dates have no year, so that they stay valid: "Friday, 18:00".
 - `open "Title"` follows a link.
 """
 
@@ -18,7 +18,10 @@ from pathlib import Path
 
 from playwright.async_api import Locator, Page, expect
 
+from bot.dates import DayBoundary
 from bot.frozen import frozen
+from bot.models.interactions import UserLocale
+from bot.parse.dates import parse_instant
 from tests.support.browser import Browser
 from tests.support.documents import DOCUMENTS, ROOT, TASK, CodeBlock, play_block
 from tests.support.harness import World
@@ -31,8 +34,10 @@ OVERVIEW_PATH = "/~1"
 _GROUP_SCRIPT = ROOT / "tests" / "data" / "guide_group.play"
 _STEP = re.compile(r'\*\*(.+?)\*\*(?: to "(.+?)")?|\b[Oo]pen "(.+?)"')
 _PICTURE = re.compile(r'\s*<picture>\n.*\n<img src="../pictures/([\w-]+)\.webp"')
-_DATE_FORMATS = {"date": ("%d %B %Y", "%Y-%m-%d"), "datetime-local": ("%d %B %Y, %H:%M", "%Y-%m-%dT%H:%M")}
-"""How a guide and a browser write a value, by the type of its input."""
+_DATE_FORMATS = {"date": "%Y-%m-%d", "datetime-local": "%Y-%m-%dT%H:%M"}
+"""How a browser writes a value, by the type of its input."""
+_NOW = datetime(2026, 12, 8, 9, tzinfo=UTC)
+"""The time at the end of the group's script."""
 
 
 @frozen
@@ -106,8 +111,7 @@ async def _fill_field(fields: Locator, value: str) -> None:
             await fields.nth(index).fill(row)
         return
     if kind in _DATE_FORMATS:
-        written, native = _DATE_FORMATS[kind]
-        value = datetime.strptime(value, written).replace(tzinfo=UTC).strftime(native)
+        value = parse_instant(value, UserLocale("en"), _NOW, DayBoundary.START).strftime(_DATE_FORMATS[kind])
     async with _expect_refresh(field):
         if kind == "select-one":
             option = field.locator("option:enabled", has_text=re.compile(f"^{re.escape(value)}")).first
