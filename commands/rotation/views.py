@@ -642,7 +642,8 @@ def render_rotation_started(rotation: Rotation, turns: Sequence[Turn], *, has_st
     label = Bold(Text("Rotation started:"))
     (first, *rest) = turns
     text = Text("{started} {turn}", started=label, turn=_format_turn(first))
-    if successors := _format_successors(rest):
+    has_several_holders = len({holder.participant for turn in turns for holder in turn.holders}) > 1
+    if has_several_holders and (successors := _format_successors(rest)):
         text = Text("{text} Next: {next}.", text=text, next=successors)
     if not any(turn.holders for turn in turns):
         text = Text("{started} No one is available to take a turn yet.", started=label)

@@ -386,12 +386,9 @@ def end_rotation(ctx: Context, command: EndRotation) -> Reply:
             rotation_id=rotation.id, seq=audit_seq, turns=[(turn.id, turn.state, turn.ends_at) for turn in stopped]
         ),
     )
-    description = Text(
-        "{role}, {recurrence}.",
-        role=verbatim_text(rotation.role),
-        recurrence=rotation.series.recurrence.describe(),
+    blocks = render_undoable_change(
+        Text("Rotation ended:"), views.format_role_label(rotation.role), command.reason, undo
     )
-    blocks = render_undoable_change(Text("This rotation has ended."), description, command.reason, undo)
     return Reply((*blocks, *warnings))
 
 

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
 from bot.errors import CommandError, invalid_argument_error
 from bot.framework.router import CommandRouter
-from bot.i18n import Text
+from bot.i18n import Text, join_and
 from bot.models.audit_chain import AuditValue
-from bot.models.interactions import Reply
+from bot.models.interactions import Form, Reply
 from bot.models.random_draw import draw_random_order
 from bot.parse.draw_sources import (
     are_numbers_of_announced_sources,
@@ -33,7 +37,20 @@ MAX_DRAW_POOL_SIZE = 100
 """The maximum number of members in a draw, whose names are all published."""
 
 
-@router.command(guards={"rotation": require_active_rotation})
+def customize_draw_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Make the form ask for the sources' numbers once the sources have been announced."""
+    rotation: Rotation | None = arguments.get("rotation")
+    if rotation is None:
+        return form
+    if rotation.draw_values or not rotation.draw_sources:
+        return replace(form, submit_label=Text("Announce draw"))
+    hint = Text("{sources}", sources=join_and(*split_lines(rotation.draw_sources)))
+    return form.remove_fields("per_organisation").map_fields(
+        lambda field: replace(field, label=Text("Published numbers"), hint=hint) if field.name == "sources" else field
+    )
+
+
+@router.command(guards={"rotation": require_active_rotation}, customize_form=customize_draw_form)
 def draw_rotation_order(ctx: Context, command: DrawTurnOrderByLot) -> Reply:
     """Announce the public sources of a draw, or perform it once their numbers are known.
 
