@@ -291,6 +291,15 @@ listen("input", ({ target }) => {
   refreshForm(target.form);
 });
 
+// Enter in a filled row moves to the next one. It would otherwise post a poll with only some of its options.
+listen("keydown", (event) => {
+  const { target: row } = event;
+  if (event.key !== "Enter" || event.isComposing || !row.value) return;
+  if (!row.matches("[data-refresh] .rows input:not([list])")) return;
+  event.preventDefault();
+  row.closest("li").nextElementSibling?.querySelector("input").focus();
+});
+
 // An input would join the lines of a pasted list, so each further line is submitted as a row of its own.
 listen("paste", (event) => {
   const { target: row } = event;

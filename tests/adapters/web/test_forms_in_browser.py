@@ -66,6 +66,14 @@ async def test_options_survive_another_method_and_an_error(
         await expect(page.get_by_role("radio", name="Paris, France")).to_be_visible()
 
 
+async def test_enter_moves_to_the_next_option_instead_of_posting(chair: WebClient, browser: Browser) -> None:
+    async with open_journey(browser, chair, f"{NEW_POLL_PATH}?method=choice") as journey:
+        first = journey.page.get_by_role("textbox", name="Options: 1")
+        await first.fill("Geneva")
+        await first.press("Enter")
+        await expect(journey.page.get_by_role("textbox", name="Options: 2")).to_be_focused()
+
+
 async def test_pasted_lines_become_rows(chair: WebClient, browser: Browser) -> None:
     async with open_journey(browser, chair, f"{NEW_POLL_PATH}?method=choice") as journey:
         await journey.page.get_by_label("Background").fill("Nairobi\nGeneva\nLima")
