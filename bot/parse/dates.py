@@ -21,7 +21,7 @@ from bot.errors import (
     format_nonexistent_date_error,
 )
 from bot.framework.context import CommandContext
-from bot.i18n import Code, LazyText, ShortDateTime, ShortDay, Text, verbatim_text
+from bot.i18n import Code, LazyText, LongDate, ShortDateTime, ShortDay, Text, verbatim_text
 from bot.i18n.catalog import format_month_day
 from bot.i18n.input_words import compile_localized_pattern
 from bot.models.interactions import UserLocale
@@ -112,7 +112,7 @@ def make_ambiguity_prompt(
 
 def make_next_year_prompt(passed: datetime, next_year: datetime) -> tuple[Text, tuple[tuple[LazyText, str], ...]]:
     """Build the question whether a date that has just passed is meant for next year, and its button."""
-    day = Text("{day}", day=ShortDay(next_year))
+    day = Text("{day}", day=LongDate(next_year))  # A short date would omit the current year.
     question = Text("{passed} is in the past. Did you mean {day}?", passed=ShortDay(passed), day=day)
     return question, ((day, f"{next_year:%Y-%m-%dT%H:%MZ}"),)
 

@@ -144,8 +144,8 @@ async def test_ambiguous_line_opens_a_prefilled_form(world: World, line: str, fi
         ),
         (
             "/away until 25 november",
-            "Wed 25 Nov is in the past. Did you mean Thu 25 Nov 2027?",
-            ["Thu 25 Nov 2027"],
+            "Wed 25 Nov is in the past. Did you mean Thursday 25 November 2027?",
+            ["Thursday 25 November 2027"],
         ),
         ('/poll "Tea?" closes:01/02', "Do you mean 1 February or 2 January?", ["1 February", "2 January"]),
         (

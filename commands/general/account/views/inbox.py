@@ -182,7 +182,9 @@ def render_daily_message_blocks(
     `group_name` if the recipient has only one group.
     """
     pending_count = sum(isinstance(item, InboxItem) for item in items)
-    blocks: list[Block] = [Heading(format_inbox_title(pending_count))] if len(items) != 1 else []
+    # The inbox may have other items than those of this message.
+    title = format_inbox_title(pending_count) if pending_count else Text("Nothing left to do here")
+    blocks: list[Block] = [Heading(title)] if len(items) != 1 else []
     for item in items[:PAGE_SIZE]:
         blocks += _render_item(item) if isinstance(item, InboxItem) else (item,)
     match items:

@@ -25,6 +25,11 @@ def test_message_with_one_item_has_no_heading() -> None:
     assert views.format_push_notification_text([ACTION]) is None
 
 
+def test_finished_message_does_not_claim_that_the_inbox_is_empty() -> None:
+    blocks = views.render_daily_message_blocks([], GROUP, has_footer=False, is_chat=True)
+    assert expected_views.render_notation(blocks) == ["# Nothing left to do here"]
+
+
 def test_only_the_first_five_items_have_buttons() -> None:
     lines = expected_views.render_notation(
         views.render_daily_message_blocks([POLL] * 7, GROUP, has_footer=True, is_chat=True)
