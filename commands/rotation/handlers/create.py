@@ -386,9 +386,7 @@ def end_rotation(ctx: Context, command: EndRotation) -> Reply:
             rotation_id=rotation.id, seq=audit_seq, turns=[(turn.id, turn.state, turn.ends_at) for turn in stopped]
         ),
     )
-    blocks = render_undoable_change(
-        Text("Rotation ended:"), views.format_role_label(rotation.role), command.reason, undo
-    )
+    blocks = render_undoable_change(Text("Rotation ended:"), verbatim_text(rotation.role), command.reason, undo)
     return Reply((*blocks, *warnings))
 
 

@@ -115,7 +115,7 @@ async def test_rotation_forms_have_the_expected_fields(world: World) -> None:
 async def test_rotation_with_one_participant_starts_and_ends_in_plain_words(world: World) -> None:
     ana, *_ = await create_group(world)
     assert "Next:" not in (await ana.send('/rotation create "scribe" "every monday" pool:@ana')).text
-    assert (await ana.send("/rotation end R-1")).text.startswith("Rotation ended: Scribe\n")
+    assert (await ana.send("/rotation end R-1")).text.startswith("Rotation ended: scribe\n")
 
 
 async def test_pinned_card_follows_the_next_facilitator_but_not_the_votes(world: World) -> None:
