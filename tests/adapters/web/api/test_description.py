@@ -157,5 +157,6 @@ async def test_schemathesis_finds_no_server_error_and_no_response_outside_the_sc
         tmp_path,
         *(sys.executable, "-m", "schemathesis.cli", "run", f"{site.url}/openapi.json"),
         *("--header", f"Authorization: Bearer {token}", "--checks", checks, "--phases", "fuzzing"),
+        *("--request-timeout", "60"),  # The first request builds the routes, which is slow on a busy machine.
         *("--max-examples", examples, "--seed", str(seed), "--no-shrink", "--suppress-health-check", "all"),
     )
