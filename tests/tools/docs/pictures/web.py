@@ -79,7 +79,7 @@ async def _take_screenshots(chromium_url: str, folder: Path) -> None:
         browser = Browser(await driver.chromium.connect_over_cdp(chromium_url))
         async with serve_public_group() as group_url:
             await take_screenshots(browser, "register", group_url, max_height=960)
-            await take_screenshots(browser, "decision", f"{group_url}/D-1", max_height=1300)
+            await take_screenshots(browser, "decision", f"{group_url}/D-1", max_height=1170)
         seed = folder / "demo"
         seed.mkdir()
         await seed_demo(seed)
