@@ -117,7 +117,7 @@ def render_next_due_time(
 
 def _render_confirmation(reminder: Reminder, due: LazyText) -> Paragraph:
     if reminder.is_for_group:
-        return Paragraph(Text("Everyone in this channel will be reminded {due}: “{text}”", due=due, text=reminder.text))
+        return Paragraph(Text("The group will be reminded {due}: “{text}”", due=due, text=reminder.text))
     if reminder.is_for_others:
         return Paragraph(Text("Your reminder is set for {due}: “{text}”", due=due, text=reminder.text))
     return Paragraph(Text("You will be reminded {due}: “{text}”", due=due, text=reminder.text))

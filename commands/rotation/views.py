@@ -677,7 +677,7 @@ def _render_turn_list(turns: Sequence[Turn]) -> FieldList:
 
 def render_no_rotation(group_id: int, *, is_coordinator: bool) -> tuple[Block, ...]:
     """Render the notice that the group has no rotation, with a set-up button for coordinators."""
-    notice = Paragraph(Text("No rotation has been set up yet."))
+    notice = Paragraph(Text("This group has no rotation."))
     return (notice, ButtonRow((make_create_button(group_id),))) if is_coordinator else (notice,)
 
 

@@ -81,7 +81,7 @@ async def test_group_reminder_is_posted_in_every_channel_and_deleted_after_a_day
     ana, ben, cleo = await add_three_members(world)
     await ana.send("/group channel group:Tea", "#second")
     response = await ben.send('/remind "The report is due" "friday 15:00" to:group')
-    assert response.text.startswith("Everyone in this channel will be reminded Fri 4 Dec, 15:00")
+    assert response.text.startswith("The group will be reminded Fri 4 Dec, 15:00")
     assert (await cleo.send("/reminder cancel N-1", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
     response = await world.advance(days=4)
     assert response.get_post() == response.get_post("#second") == "Reminder from ben: The report is due"

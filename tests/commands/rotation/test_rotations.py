@@ -61,7 +61,7 @@ async def test_form_previews_the_turns_before_starting(world: World) -> None:
     form = await people["zed"].open_form("/rotation create")
     shown = await people["zed"].submit_form(form, role="facilitator", every="every monday", share="equal")
     assert "Mon 7 Dec" in shown.text
-    assert "No rotation has been set up yet." in (await people["ana"].send("/rotation show")).text
+    assert "This group has no rotation." in (await people["ana"].send("/rotation show")).text
     await people["zed"].click("Start rotation")
     order = await list_turn_holders(world)
     previewed = [line.split()[-1] for line in shown.text.splitlines() if "Dec" in line]
