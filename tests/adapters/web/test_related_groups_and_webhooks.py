@@ -45,10 +45,10 @@ async def test_sidebar_counts_open_liaison_requests(site: Site) -> None:
 @pytest.mark.slow
 async def test_members_see_only_the_host_of_a_webhook_and_coordinators_can_remove_it(site: Site) -> None:
     ana, *_ = await approve_subgroup(site.world)
-    await ana.send("/webhook add https://example.org/hooks/s3cret")
+    await ana.send("/webhook add https://receiver.example/hooks/s3cret")
     coordinator, member = await sign_in_as(site, "ana"), await sign_in_as(site, "ben")
     page = await member.get("/~1/settings/webhooks")
-    assert "example.org Active This webhook has no undelivered events." in page.visible_text
+    assert "receiver.example Active This webhook has no undelivered events." in page.visible_text
     assert not [text for text in ("s3cret", "whsec", "Add webhook", "Remove webhook") if text in page.text]
     confirmation = await coordinator.click("Remove webhook", await coordinator.get("/~1/settings/webhooks"))
     await coordinator.click("Remove webhook", confirmation)
