@@ -320,7 +320,7 @@ import pytest
 from storage.migrations.__main__ import main
 main("Add notes")
 plugins = "--disable-plugin-autoload -p pytest_asyncio.plugin -p pytest_timeout -p no:cacheprovider"
-sys.exit(pytest.main(["-q", *plugins.split(), *sys.argv[1:]]))
+sys.exit(pytest.main(["-q", "--timeout=0", *plugins.split(), *sys.argv[1:]]))  # The outer test has the time limit.
 """
 _TUTORIAL_TESTS = (
     "tests/commands/general/notes/test_notes.py",
