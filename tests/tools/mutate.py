@@ -60,7 +60,7 @@ OPERATORS = [
 ]
 """Mistakes that a person might make. Most of the other operators crash (`+` to `<<`) or do nothing (`is` to `==`)."""
 
-MAX_TESTS = 80
+MAX_TESTS = 50
 """The most tests that are run against one mutant."""
 BATCH_SIZE = 100
 
@@ -72,7 +72,7 @@ _items: dict[str, pytest.Item] = {}
 _functions: list[FunctionType] = []
 _tests_by_statement: dict[Statement, list[str]] = defaultdict(list)
 _reached: set[Statement] = set()
-_failures: list[str] = []
+_failures: dict[str, str] = {}
 
 
 class Mutant(NamedTuple):
@@ -98,6 +98,8 @@ def iter_mutants(path: Path) -> Iterator[Mutant]:
         operator = get_operator(f"core/{name}")()
         positions = [(node, line) for node in nodes for (line, _), _ in operator.mutation_positions(node)]
         for occurrence, (node, line) in enumerate(positions):
+            if name == "AddNot" and node.children[1].type == "namedexpr_test":
+                continue  # `if not x := y` does not compile.
             scope = node.get_first_leaf().search_ancestor("funcdef", "parameters", "assert_stmt")
             if scope is not None and scope.type == "funcdef":
                 yield Mutant(path, line, f"core/{name}", occurrence)
@@ -143,8 +145,8 @@ def add_probes() -> None:
         replace_functions(path, tree)
 
 
-def run_tests(tests: list[str]) -> tuple[dict[str, set[Statement]], list[str]]:
-    """Run tests until one fails, and return the statements that each reached, and the failures."""
+def run_tests(tests: list[str]) -> tuple[dict[str, set[Statement]], dict[str, str]]:
+    """Run tests until one fails, and return the statements that each reached, and the error by test."""
     statements = {}
     items = [_items[test] for test in tests]
     for item, next_item in zip_longest(items, items[1:]):
@@ -162,7 +164,7 @@ def run_baseline(tests: list[str]) -> Iterator[tuple[str, set[Statement]]]:
     with get_context("fork").Pool(initializer=add_probes) as pool:
         for number, (statements, failures) in enumerate(pool.imap(run_tests, batches), start=1):
             if failures:
-                pytest.exit(f"A test fails without any mutation: {failures[0]}")
+                pytest.exit(f"A test fails without any mutation: {failures}")
             print(f"Batch {number} of {len(batches)} passes without mutations.", flush=True)
             yield from statements.items()
 
@@ -179,19 +181,15 @@ def list_tests(mutant: Mutant) -> list[str]:
     return sorted(tests_by_line[first_line], key=lambda test: -relevance[test])
 
 
-def run_mutant(mutant: Mutant) -> tuple[str, str]:
-    """Apply a mutant to this process and test it. Return its outcome and a report."""
+def run_mutant(mutant: Mutant) -> tuple[str, dict[str, str]]:
+    """Apply a mutant to this process and test it. Return its description, and the error by test."""
     source = mutant.path.read_text()
     mutated = mutate_code(source, get_operator(mutant.operator)(), mutant.occurrence)
     replace_functions(mutant.path, mutated)
     tests = list_tests(mutant)
     ran, failures = run_tests(tests[:MAX_TESTS])
     change = list(unified_diff(source.splitlines(), mutated.splitlines(), n=0))[3:]
-    report = "\n".join([f"{mutant.path}:{mutant.line}, after {len(ran)} of {len(tests)} tests", *change, *failures])
-    if not failures:
-        return "survived", report
-    # A timeout can mean an endless loop, but also a busy machine.
-    return "timed out" if "Timeout" in failures[0] else "killed", report
+    return "\n".join([f"{mutant.path}:{mutant.line}, after {len(ran)} of {len(tests)} tests", *change]), failures
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -203,8 +201,8 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 def pytest_runtest_logreport(report: pytest.TestReport) -> None:
     """Record a failure with the first line of its error."""
     if report.failed:
-        errors = re.findall(r"^E +(.{0,200})", report.longreprtext, re.MULTILINE)
-        _failures.append(": ".join([report.nodeid, *errors[:1]]))
+        error = re.search(r"^E +(.*)", report.longreprtext, re.MULTILINE)
+        _failures.setdefault(report.nodeid, error[1] if error else report.longreprtext)
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -228,9 +226,19 @@ def pytest_runtestloop(session: pytest.Session) -> bool:
             _tests_by_statement[statement].append(test)
     mutants = draw_mutants(session.config.option.draw, session.config.option.mutants)
     outcomes: Counter[str] = Counter()
+    failed_tests: set[str] = set()
     with get_context("fork").Pool(maxtasksperchild=1) as pool:
-        for outcome, report in pool.imap(run_mutant, mutants):
+        for description, failures in pool.imap(run_mutant, mutants):
+            outcome = "survived"
+            for test, error in failures.items():
+                # A timeout can mean an endless loop, but also a busy machine.
+                outcome = "timed out" if "Timeout" in error else "killed"
+                description += f"\n{test}: {error:.200}"
+                failed_tests.add(test)
             outcomes[outcome] += 1
-            print(f"\n{outcome}: {report}", flush=True)
+            print(f"\n{outcome}: {description}", flush=True)
+        _, failures = pool.apply(run_tests, [sorted(failed_tests)])
+    if failures:
+        pytest.exit(f"The results are void, because a test also fails without its mutant: {failures}")
     print(f"\nOf {len(mutants)} mutants:", ", ".join(f"{count} {outcome}" for outcome, count in outcomes.most_common()))
     return True
