@@ -257,6 +257,14 @@ async def test_a_poll_of_a_day_or_less_has_no_reminder_and_the_guide_says_so(tea
         assert "open for a day or less" in (GUIDES / guide).read_text(encoding="utf-8")
 
 
+async def test_the_log_says_that_a_reminder_shared_an_earlier_message(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/poll open "Adopt?" closes:"4 december 12:00"')
+    await advance_to(tea, 2, 14)
+    await tea.send("ana", '/action add "Draft" who:@ben due:"18 december"')
+    await advance_to(tea, 3, 12)
+    assert await read_outcomes(tea, "ben", "P-1") == [("reminder", "sent", "shared_message")]
+
+
 async def test_a_change_of_settings_moves_a_held_reminder(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/poll open "Adopt?" closes:"4 december 12:00"')
     await tea.send("ben", "/settings at:7:00")

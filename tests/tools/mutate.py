@@ -199,10 +199,10 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_runtest_logreport(report: pytest.TestReport) -> None:
-    """Record a failure with the first line of its error."""
+    """Record a failure with its whole chain of errors, which may end in a timeout."""
     if report.failed:
-        error = re.search(r"^E +(.*)", report.longreprtext, re.MULTILINE)
-        _failures.setdefault(report.nodeid, error[1] if error else report.longreprtext)
+        errors = re.findall(r"^E +(.*)", report.longreprtext, re.MULTILINE)
+        _failures.setdefault(report.nodeid, " ".join(errors) or report.longreprtext)
 
 
 @pytest.hookimpl(tryfirst=True)

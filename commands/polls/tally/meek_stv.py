@@ -51,9 +51,8 @@ def _run_count(profile: PreferenceProfile, tie_breaker: TieBreaker) -> Tally:
             has_converged = surplus < _NEGLIGIBLE_SURPLUS or surplus >= previous_surplus
             if len(reached) > state.vacant_seat_count:
                 # Rounding can bring more options to the quota than there are seats. They tie, and one is
-                # excluded.
+                # excluded. The count has converged, because so many quotas leave no surplus.
                 reached = []
-                has_converged = True
             if reached or has_converged:
                 break
             previous_surplus = surplus

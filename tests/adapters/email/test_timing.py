@@ -7,8 +7,10 @@ from datetime import timedelta
 
 import pytest
 
-from tests.support.harness import Actor
+from tests.support.harness import Actor, World
 from tests.support.scenarios.email_updates import in_december
+from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.offices import cast_ballots
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.site import Site, get_email_text
 
@@ -165,3 +167,14 @@ async def test_public_call_says_that_it_sends_no_emails(site: Site) -> None:
         in (await ana.send('/poll open "Tea?" method:comments')).text
     )
     assert await count_emails(site, minutes=24 * 60) == 0
+
+
+async def test_vote_on_a_charter_in_a_chat_group_says_nothing_about_email(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/member import "Zoe, government"')
+    await ana.send('/poll "Tea?" closes:"in 1 hour"')
+    await cast_ballots("P-1", "yes", *world.get_actors("ana", "ben", "cleo", "dan"))
+    await world.advance(days=20)
+    confirmation = (await ana.send("/charter propose consent")).text
+    assert "P-2" in confirmation
+    assert "emailed" not in confirmation

@@ -70,3 +70,13 @@ def test_a_phrase_may_name_a_first_and_a_last_day(text: str, rule: str, starts: 
         phrase = parse_series_phrase(text)
         assert phrase == SeriesPhrase(parse_recurrence(rule), starts, until)
         assert parse_series_phrase(str(phrase)) == phrase
+
+
+def test_an_hourly_series_begins_at_its_first_hour() -> None:
+    series = Series(parse_recurrence("every 6 hours"), date(2027, 3, 1), first_hour=14)
+    assert series.find_first("UTC") == datetime(2027, 3, 1, 14, tzinfo=UTC)
+
+
+def test_a_weekly_series_without_a_weekday_begins_on_its_first_day() -> None:
+    series = Series(parse_recurrence("weekly 09:00"), date(2027, 3, 1))
+    assert series.find_first("UTC") == datetime(2027, 3, 1, 9, tzinfo=UTC)

@@ -196,3 +196,15 @@ async def test_comments_on_items_need_responses_after_closing(world: World) -> N
     for comment in ("O-1", "O-2"):
         await ana.send(f'/objection respond {comment} "Thank you." unchanged')
     await ana.send(again)
+
+
+async def test_poll_closes_early_only_when_every_item_is_certain(world: World) -> None:
+    ana, ben, cleo, _ = await create_group(world)
+    await ana.send('/poll "Adopt?" items:"1. Tea | 2. Cake" closes:"in 4 days"')
+    for member in (ana, ben, cleo):
+        await member.send("/vote P-1 yes")
+    await cleo.send("/vote P-1.2 no")
+    await world.advance(days=2)
+    assert "1 person has not voted yet" in (await ana.send("/poll P-1 close", expect="refusal")).text
+    await cleo.send("/vote P-1.2 yes")
+    await ana.send("/poll P-1 close")

@@ -34,6 +34,12 @@ async def test_the_command_completes_the_nearer_occurrence(world: World, ana: Ac
     assert next_day in (await ana.send("/reminder done N-1")).text
 
 
+async def test_the_command_completes_what_was_sent_today_although_the_next_is_nearer(world: World, ana: Actor) -> None:
+    await ana.send('/remind "Backup" every day 10:00')
+    await world.advance(hours=14)
+    assert "Wed 2 Dec, 10:00" in (await ana.send("/reminder done N-2")).text
+
+
 async def test_the_button_never_completes_the_next_occurrence(world: World, ana: Actor) -> None:
     await world.advance(days=9)
     assert "Fri 11 Dec" in (await ana.click("Done")).text

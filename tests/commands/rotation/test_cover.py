@@ -6,7 +6,16 @@ import pytest
 
 from storage.rotation import turns
 from tests.support.harness import Actor, InteractionResult, World
-from tests.support.scenarios.rotations import DAY, FIRST_TURN_START, list_turn_holders, read_inbox_text, start_rotation
+from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.rotations import (
+    CREATE_ROTATION_LINE,
+    DAY,
+    FIRST_TURN_START,
+    ROTATION_MEMBERS,
+    list_turn_holders,
+    read_inbox_text,
+    start_rotation,
+)
 from tests.support.snapshot import cached_setup
 
 
@@ -138,3 +147,46 @@ async def test_turn_is_implied_only_until_it_is_answered(world: World) -> None:
     _, (holder, *_) = await start_rotation(world)
     assert "Tue 8 Dec" in (await holder.send("/rotation accept")).text
     assert "Which rotation turn do you mean?" in (await holder.send("/rotation decline", expect="refusal")).text
+
+
+async def test_backup_is_asked_when_an_absence_begins_during_the_turn(world: World) -> None:
+    people, (holder, backup, *_) = await start_rotation(world)
+    await people["zed"].send('/rotation edit R-1 until:"14 december"')  # No later turn causes any planning.
+    await holder.send("/rotation accept T-1")
+    await world.advance_to(FIRST_TURN_START + DAY)
+    await holder.send("/away since:2026-12-13 until:2026-12-20")
+    assert "facilitator until Mon 14 Dec?" not in await read_inbox_text(backup)
+    await world.advance_to(FIRST_TURN_START + 5 * DAY)
+    assert "facilitator until Mon 14 Dec?" in await read_inbox_text(backup)
+
+
+@pytest.mark.parametrize(("away_count", "is_assigned"), [(1, False), (2, False), (2, True)])
+async def test_cover_replaces_only_the_first_absent_holder(world: World, away_count: int, *, is_assigned: bool) -> None:
+    actors = await create_group(world, members=ROTATION_MEMBERS)
+    await actors[0].send(f"{CREATE_ROTATION_LINE} holders:2")
+    await world.advance_to(FIRST_TURN_START + DAY)
+    (turn,) = await world.read_db(lambda tx: turns.list_in_state(tx, 1, turns.TurnStatus.RUNNING))
+    backup = actors[turn.backup_number - 1]
+    for holder in turn.holders[:away_count]:
+        await world.get_actor(holder.name).send("/away until:2026-12-20")
+    if is_assigned:
+        await actors[0].send(f"/rotation assign T-1 @{backup.name} reason:Away")
+    else:
+        await backup.send("/rotation accept T-1")
+    assert (await list_turn_holders(world))[0] == f"{turn.holders[1].name}+{backup.name}"
+
+
+async def test_accepting_twice_is_logged_once(world: World) -> None:
+    _, (holder, *_) = await start_rotation(world)
+    await holder.send("/rotation accept T-1")
+    log = (await holder.send("/audit show T-1")).text
+    await holder.send("/rotation accept T-1")
+    assert (await holder.send("/audit show T-1")).text == log
+
+
+@pytest.mark.parametrize("line", ['/rotation end R-1 reason:"Enough"', "/group close reason:Done confirmed:yes"])
+async def test_no_turn_outlasts_its_rotation_or_group(world: World, line: str) -> None:
+    people, _ = await start_first_turn(world)
+    await people["zed"].send(line)
+    await world.advance(days=7)
+    assert not await world.read_db(lambda tx: turns.list_unfinished(tx, 1))

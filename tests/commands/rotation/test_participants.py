@@ -269,3 +269,11 @@ async def test_turns_with_several_holders_are_separated_by_semicolons(world: Wor
     await people["zed"].send("/member add @eve @fay government")
     response = await people["zed"].send('/rotation create "scribe" "every monday" holders:2 confirmed:yes')
     assert re.search(r"Next: \w+ and \w+; \w+ and \w+", response.text), response.text
+
+
+async def test_member_can_name_only_themselves_to_opt_out_or_rejoin(world: World) -> None:
+    people, _ = await start_rotation(world)
+    for verb in ("optout", "add"):
+        refusal = await people["dan"].send(f"/rotation {verb} R-1 who:@ben", expect="refusal")
+        assert "Only a coordinator" in refusal.text
+        await people["dan"].send(f"/rotation {verb} R-1 who:@dan")

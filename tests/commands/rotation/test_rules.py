@@ -13,6 +13,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from bot.dates.recurrence import parse_recurrence
+from bot.dates.series import Series
 from commands.rotation.rules.confirmation import get_time_to_ask_backup
 from commands.rotation.rules.order import (
     FutureTurn,
@@ -22,7 +24,7 @@ from commands.rotation.rules.order import (
     TurnSharingRule,
     plan_turns,
 )
-from commands.rotation.rules.schedule import get_last_day
+from commands.rotation.rules.schedule import TurnSchedule, get_last_day
 from storage.rotation.pools import PoolMember, TurnHolder
 from storage.rotation.turns import Turn
 
@@ -450,3 +452,19 @@ def test_holder_is_never_their_own_backup() -> None:
         backup_participant_number=2,
     )
     assert plan_turns(make_pool(3), OrderOptions(), [], [turn])[0].backup_participant_number == 3
+
+
+def test_turn_without_a_next_occurrence_lasts_a_day() -> None:
+    starts_at = datetime(9999, 6, 1, 9, tzinfo=UTC)
+    schedule = TurnSchedule(Series(parse_recurrence("every 12 months"), starts_at.date()), "UTC", None)
+    assert schedule.make_period(starts_at).ends_at == starts_at + timedelta(days=1)
+
+
+def test_group_serves_first_if_its_only_member_is_busy_in_the_next_turn() -> None:
+    for busy in (1, 2):
+        future = [
+            FutureTurn(starts_at=START),
+            FutureTurn(starts_at=START + WEEK, busy_participant_numbers=frozenset({busy})),
+        ]
+        first, _ = plan_turns(make_pool(1, 1), OrderOptions(tiebreak_seed="seed"), [], future)
+        assert first.holders[0].participant_number == busy

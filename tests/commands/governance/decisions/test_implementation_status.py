@@ -87,3 +87,12 @@ async def test_action_items_are_suspended_while_a_decision_is_set_aside(world: W
     await determine_outcome(ana, "rough consensus")
     assert "Draft" in await read_reply(eve, "/inbox")
     assert "Keep them" not in await read_reply(ben, "/inbox")
+
+
+async def test_nothing_is_left_to_implement_once_the_only_adopted_item_is_superseded(world: World) -> None:
+    ana, *_ = people = await adopt_report(world, (1, 2), rejected_item="2")
+    await ana.send('/poll "A better plan?" closes:"in 1 hour"')
+    await cast_ballots("P-2", "yes", *people)
+    await world.advance(hours=1)
+    await ana.send("/decision supersede D-1.1 by:D-2")
+    assert "nothing to implement" in await read_refusal(ana, "/decision status D-1 implemented")

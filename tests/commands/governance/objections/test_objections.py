@@ -313,6 +313,17 @@ async def test_facilitator_cannot_respond_to_their_own_objection(world: World) -
     assert response.text == "You cannot respond to your own objection."
 
 
+async def test_objection_cannot_be_maintained_before_a_response(world: World) -> None:
+    _, _, cleo, *_ = await raise_first_objection(world)
+    assert "awaiting a response" in (await cleo.send("/objection maintain O-1", expect="refusal")).text
+
+
+async def test_removed_objector_can_still_withdraw(world: World) -> None:
+    ana, _, cleo, *_ = await raise_first_objection(world)
+    await ana.send('/member remove @cleo "Disruption"')
+    assert "Withdrawn." in (await cleo.send("/objection withdraw O-1")).text
+
+
 async def test_repeating_an_objection_after_an_edit_is_a_new_vote(world: World) -> None:
     ana, _, cleo, *_ = await raise_first_objection(world)
     await ana.send('/poll P-1 edit "Adopt the second draft?"')

@@ -114,3 +114,12 @@ async def test_sign_on_letter_lists_each_organization_once(world: World) -> None
     assert "Do you want to sign the revised letter?" in (await ben.send_dm("/inbox")).text
     await ben.click("Sign again")
     assert "Signed by 1 person." in read_poll_card(world)
+
+
+async def test_public_call_cannot_close_early_but_offers_the_form_to_cancel(world: World) -> None:
+    ana, _ = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
+    await publish_group(ana)
+    await ana.send('/call "Keep the network open" asks:signatures text:"We ask for it." closes:"in 7 days"')
+    assert "it can be cancelled but not closed early" in (await ana.send("/poll P-1 close", expect="refusal")).text
+    await ana.click("Cancel poll", expect="prompt")
+    assert isinstance(world.last_response, Form)

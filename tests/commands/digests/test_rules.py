@@ -1,0 +1,26 @@
+"""What a digest counts as news."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime
+
+from bot.framework.summaries import SummaryItem
+from bot.i18n import Text
+from commands.digests.rules import is_news
+
+
+def in_june(day: int) -> datetime:
+    return datetime(2027, 6, day, 9, tzinfo=UTC)
+
+
+def list_issues(item: SummaryItem) -> list[int]:
+    """List the days of the weekly issues that mention an item."""
+    return [day for day in (8, 15, 22) if is_news(item, in_june(day - 7), in_june(day), in_june(day + 7))]
+
+
+def test_event_at_the_time_of_an_issue_is_in_that_issue_only() -> None:
+    assert list_issues(SummaryItem(in_june(8), Text("Passed"))) == [8]
+
+
+def test_poll_is_news_when_it_opens_and_before_it_closes() -> None:
+    assert list_issues(SummaryItem(in_june(29), Text("Open"), opened_at=in_june(8))) == [8, 22]
