@@ -7,6 +7,7 @@ import re
 import pytest
 
 from bot.models.interactions import Form
+from storage.members import memberships
 from tests.support.expected_views import assert_matches_view
 from tests.support.scenarios.invitations import KAJA, collect_emails, send_invitations
 from tests.support.site import Site, get_email_link, get_email_text
@@ -126,3 +127,18 @@ async def test_members_whom_a_coordinator_made_up_do_not_hide_an_objector(site: 
     refused = await ben.send('/object P-1 "No" attribution:region', expect="refusal")
 
     assert "You cannot object anonymously in this poll" in refused.text
+
+
+async def test_rewording_an_anonymous_objection_to_an_item_does_not_reveal_a_listed_member(site: Site) -> None:
+    ana, ben = site.world.get_actors("ana", "ben")
+    for line in (
+        '/group create "Tea" rules:consent',
+        "/group settings stakeholders:government",
+        "/member import " + " | ".join(f"@{name}, government" for name in PEOPLE[1:]),
+        '/poll "Publish?" items:"1. Tea | 2. Cake" closes:"in 5 days"',
+    ):
+        await ana.send(line)
+    before = await site.world.read_db(lambda tx: memberships.find_by_number(tx, 1, 2))
+    await ben.send('/object P-1 "No" item:1 attribution:member')
+    await ben.send('/object P-1 "Not yet" item:1')
+    assert await site.world.read_db(lambda tx: memberships.find_by_number(tx, 1, 2)) == before

@@ -190,3 +190,11 @@ async def test_no_turn_outlasts_its_rotation_or_group(world: World, line: str) -
     await people["zed"].send(line)
     await world.advance(days=7)
     assert not await world.read_db(lambda tx: turns.list_unfinished(tx, 1))
+
+
+async def test_turn_in_another_role_gives_no_facilitator_permissions(world: World) -> None:
+    zed, *_ = await create_group(world, members=ROTATION_MEMBERS, charter="balanced")
+    await zed.send(CREATE_ROTATION_LINE.replace("facilitator", "scribe"))
+    await world.advance_to(FIRST_TURN_START + DAY)
+    scribe = world.get_actor((await list_turn_holders(world))[0])
+    await scribe.send('/poll open "May I?"', expect="refusal")
