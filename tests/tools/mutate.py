@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import ast
 import gc
+import os
 import re
 from collections import Counter, defaultdict
 from collections.abc import Iterator
@@ -18,6 +19,7 @@ from itertools import zip_longest
 from multiprocessing import get_context
 from pathlib import Path
 from random import Random  # noqa: TID251 - seeded, so each draw can be repeated
+from threading import Timer
 from types import CodeType, FunctionType
 from typing import NamedTuple
 
@@ -62,6 +64,8 @@ OPERATORS = [
 
 MAX_TESTS = 50
 """The most tests that are run against one mutant."""
+MAX_SECONDS = 90
+"""The time for all tests of one mutant. A test's own timeout is an exception, which an endless loop may catch."""
 BATCH_SIZE = 100
 
 Statement = tuple[str, int]
@@ -73,6 +77,7 @@ _functions: list[FunctionType] = []
 _tests_by_statement: dict[Statement, list[str]] = defaultdict(list)
 _reached: set[Statement] = set()
 _failures: dict[str, str] = {}
+_results = get_context("fork").SimpleQueue()
 
 
 class Mutant(NamedTuple):
@@ -181,15 +186,28 @@ def list_tests(mutant: Mutant) -> list[str]:
     return sorted(tests_by_line[first_line], key=lambda test: -relevance[test])
 
 
-def run_mutant(mutant: Mutant) -> tuple[str, dict[str, str]]:
-    """Apply a mutant to this process and test it. Return its description, and the error by test."""
+def run_mutant(mutant: Mutant) -> None:
+    """Apply a mutant to this process and test it. Queue its outcome, its description, and the error by test."""
     source = mutant.path.read_text()
     mutated = mutate_code(source, get_operator(mutant.operator)(), mutant.occurrence)
     replace_functions(mutant.path, mutated)
     tests = list_tests(mutant)
-    ran, failures = run_tests(tests[:MAX_TESTS])
     change = list(unified_diff(source.splitlines(), mutated.splitlines(), n=0))[3:]
-    return "\n".join([f"{mutant.path}:{mutant.line}, after {len(ran)} of {len(tests)} tests", *change]), failures
+    description = "\n".join([f"{mutant.path}:{mutant.line}, which {len(tests)} tests reach", *change])
+
+    def give_up() -> None:
+        _results.put(("timed out", description, {}))
+        os._exit(1)  # The pool replaces this process.
+
+    timer = Timer(MAX_SECONDS, give_up)
+    timer.start()
+    _, failures = run_tests(tests[:MAX_TESTS])
+    timer.cancel()
+    outcome = "survived"
+    for error in failures.values():
+        # A timeout can mean an endless loop, but also a busy machine.
+        outcome = "timed out" if "Timeout" in error else "killed"
+    _results.put((outcome, description, failures))
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -228,11 +246,12 @@ def pytest_runtestloop(session: pytest.Session) -> bool:
     outcomes: Counter[str] = Counter()
     failed_tests: set[str] = set()
     with get_context("fork").Pool(maxtasksperchild=1) as pool:
-        for description, failures in pool.imap(run_mutant, mutants):
-            outcome = "survived"
+        for mutant in mutants:
+            pool.apply_async(
+                run_mutant, [mutant], error_callback=lambda error: _results.put(("not run", repr(error), {}))
+            )
+        for outcome, description, failures in (_results.get() for _ in mutants):
             for test, error in failures.items():
-                # A timeout can mean an endless loop, but also a busy machine.
-                outcome = "timed out" if "Timeout" in error else "killed"
                 description += f"\n{test}: {error:.200}"
                 failed_tests.add(test)
             outcomes[outcome] += 1
