@@ -4,11 +4,10 @@ from __future__ import annotations
 
 from argparse import ArgumentParser
 from collections.abc import Callable
-from datetime import datetime
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, TypeVar
 
-from bot.framework.summaries import BEGINNING_OF_TIME
 from bot.frozen import frozen
 
 if TYPE_CHECKING:
@@ -22,6 +21,7 @@ R = TypeVar("R")
 HELP_TEXT: Final = "export a group to a .db file for another server, or its calendar to an .ics file"
 CALENDAR_SUFFIX: Final = ".ics"
 GROUP_SUFFIX: Final = ".db"
+_EPOCH: Final = datetime(1970, 1, 1, tzinfo=UTC)
 _MAX_LISTED_GROUPS: Final = 10
 """The number of groups that an error message lists."""
 
@@ -159,4 +159,4 @@ def _load_events(tx: UnitOfWork, name: str) -> tuple[Group, list[CalendarEvent]]
     calendars = hooks.calendar_events_hook.filter_contributions(
         hook for feature in load_features() for hook in feature.hooks
     )
-    return group, [event for calendar in calendars for event in calendar(tx, group.id, BEGINNING_OF_TIME)]
+    return group, [event for calendar in calendars for event in calendar(tx, group.id, _EPOCH)]
