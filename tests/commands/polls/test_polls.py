@@ -285,3 +285,11 @@ async def test_results_within_five_minutes_share_one_post(world: World) -> None:
     assert "Second?\nNo result." in post
     later = await world.advance(minutes=10)
     assert len([text for text in later.posts if text.startswith("Third?\nNo result.")]) == 1
+
+
+async def test_imported_observer_does_not_keep_the_next_newcomer_out_of_the_first_poll(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/poll "Tea?"')
+    await ana.send("/member import @hal, government, observer | @ivo, government")
+    await world.get_actor("hal").send("/vote P-1 yes", expect="refusal")
+    await world.get_actor("ivo").send("/vote P-1 yes")
