@@ -163,6 +163,7 @@ PLACEHOLDERS = {
 """What a reader would fill in, and what only a real server has."""
 INCOMPLETE_LINES = {
     "copy-database": "copy-database FROM TO",
+    "count": "count FILE --rule NAME",
     "export": "export 'Tea WG' --out group.db",
     "verify": "verify record.json",
 }
