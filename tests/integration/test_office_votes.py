@@ -428,7 +428,8 @@ async def test_candidate_cannot_break_a_tie_or_leave_it_unbroken(world: World, s
     assert "draw" not in await read_reply(ana, "/inbox")
     await read_refusal(ana, "/member role @chi coordinator")
     await read_refusal(ana, "/group close confirmed:yes")
-    await world.advance(days=14)
+    posts = (await world.advance(days=14)).step.posts
+    assert any(post.channel_name == "#main" and post.text.endswith("P-3") for post in posts), "the result is announced"
     assert "Elected:" in await read_reply(chi, "/poll show P-3")
     assert len(await list_audit_facts(world, "election.seat_assigned")) == 1
 

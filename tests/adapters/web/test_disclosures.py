@@ -115,6 +115,8 @@ async def test_capacity_is_in_the_availability_grid_and_in_ballot_files(site: Si
     ):
         await ana.send(line)
     await site.world.advance(days=8)
-    grid = (await amina.get("/harmattan/P-2")).text.partition('<table class="times">')[2]
+    page = await amina.get("/harmattan/P-2")
+    assert "Can attend 1 0 Stakeholder groups represented 1 of" in page.visible_text
+    grid = page.text.partition('<table class="times">')[2]
     assert "Under instruction" in grid.partition("</table>")[0]
     assert "(ana [instructed]) 1 3 2" in (await ana.send("/poll P-3 section:file")).text

@@ -295,7 +295,7 @@ async def test_manual_reminder_is_posted_in_the_channel_and_rate_limited(world: 
     again = await ana.send("/poll remind P-1", expect="refusal")
     assert again.error_code is ErrorCode.CONFLICT
     assert "The last reminder was posted" in again.text
-    await world.advance(days=2)
+    await world.advance(hours=24)
     await ana.send("/poll remind P-1")
     assert len(list_channel_reminders(world)) == 1, "the one before goes"
     await world.advance(days=7)

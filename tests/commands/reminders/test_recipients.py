@@ -14,6 +14,7 @@ from bot.i18n import verbatim_text
 from bot.models.interactions import UNSET_LOCALE
 from bot.models.notifications import NotificationSchedule
 from commands.delivery.planner import find_send_time
+from commands.reminders.permissions import MAX_UPCOMING_FOR_OTHERS
 from storage.account.notifications import NotificationSettings
 from tests.support.harness import START, World, make_app_with_quotas
 from tests.support.scenarios.groups import create_group
@@ -141,3 +142,16 @@ def test_arrival_is_the_first_hour_at_which_the_recipient_is_available(
     )
     item = InboxItem(verbatim_text("Slides"), announce_at=due_at, web_link_target=None)
     assert find_send_time(settings, item, due_at, absences) == expected
+
+
+@pytest.mark.slow
+async def test_facilitator_is_exempt_from_the_limit_on_reminders_for_others(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    for number in range(MAX_UPCOMING_FOR_OTHERS):
+        await ben.send(f'/remind "Chapter {number}" "in 30 days" to:@cleo')
+        await world.advance(days=1)
+    line = '/remind "Index" "in 30 days" to:@cleo'
+    refused = await ben.send(line, expect="refusal")
+    assert f"the limit of {MAX_UPCOMING_FOR_OTHERS} reminders" in refused.text
+    await ana.send("/member role @ben facilitator")
+    await ben.send(line)

@@ -287,3 +287,13 @@ async def test_personal_reminder_in_a_direct_message_needs_no_group(world: World
     listed = (await ana.send_dm("/reminder list")).text
     assert listed.index("Call") < listed.index("Grind")
     assert "Which group do you mean?" in (await ana.send_dm('/remind group "Call" tomorrow', expect="refusal")).text
+
+
+@pytest.mark.slow
+async def test_recurring_reminder_resumes_if_its_author_rejoins_soon(world: World) -> None:
+    _, ben, *_ = await create_group(world)
+    await ben.send('/remind "Slides" "every day 10:00"')
+    await ben.send("/member leave confirmed:yes")
+    assert "Slides" not in "".join((await world.advance(days=1)).list_dms("ben"))
+    await ben.send("/member join government")
+    assert "Slides" in "".join((await world.advance(days=1)).list_dms("ben"))

@@ -14,7 +14,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from bot.dates.recurrence import parse_recurrence
-from bot.dates.series import Series
+from bot.dates.series import DayRange, Series
 from commands.rotation.rules.confirmation import get_time_to_ask_backup
 from commands.rotation.rules.order import (
     FutureTurn,
@@ -468,3 +468,11 @@ def test_group_serves_first_if_its_only_member_is_busy_in_the_next_turn() -> Non
         ]
         first, _ = plan_turns(make_pool(1, 1), OrderOptions(tiebreak_seed="seed"), [], future)
         assert first.holders[0].participant_number == busy
+
+
+@pytest.mark.parametrize(("last_paused_day", "first_day"), [(6, 7), (7, 15)])
+def test_turn_starts_after_a_holiday_only_if_more_than_half_is_left(last_paused_day: int, first_day: int) -> None:
+    series = Series(parse_recurrence("every other tuesday 14:00"), START.date())
+    holiday = DayRange(START.date(), date(2026, 12, last_paused_day))
+    first = next(TurnSchedule(series, "UTC", holiday).iterate_periods(START))
+    assert first.starts_at == START.replace(day=first_day)
