@@ -319,6 +319,7 @@ async def test_manual_action_item_reminder_reaches_the_assignee_but_not_at_night
     assert tea.list_times("ben", "Draft") == ["Thu 3 09:00", "Fri 4 09:00"]
 
 
+@pytest.mark.slow
 async def test_repeated_changes_before_a_deadline_cause_one_message_an_hour(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/meet "Sync" "1 december 17:00"')
     for minute in range(1, 6):
@@ -664,6 +665,7 @@ async def test_a_rotation_leaves_out_people_who_cannot_be_reached(tea: ChatAndEm
 # Failures
 
 
+@pytest.mark.slow
 async def test_a_blocked_reminder_is_logged_and_kept_in_the_inbox(tea: ChatAndEmailWorld) -> None:
     tea.chat.queue_failures(make_permanent_error(DeliveryFailure.RECIPIENT_REFUSED), channel="@ben")
     await tea.send("ben", '/remind "Agenda" wednesday')
@@ -845,6 +847,7 @@ async def test_delivery_log_is_purged_after_thirty_days_except_held_entries(tea:
         assert [entry.short_id for entry in await tea.read_log("ben")] == short_ids
 
 
+@pytest.mark.slow
 async def test_delivery_log_is_exported_and_erased_with_the_person(tea: ChatAndEmailWorld) -> None:
     await tea.send("ben", '/remind "Agenda" wednesday')
     await advance_to(tea, 3)

@@ -206,6 +206,7 @@ async def test_party_cannot_remove_a_neutral_facilitator(answered: list[Actor], 
     assert "ben may have to rule on an appeal against D-1" in await read_refusal(answered[0], line)
 
 
+@pytest.mark.slow
 async def test_proposer_cannot_staff_an_appeal_against_anothers_determination(world: World) -> None:
     ana, ben, cleo, dan, eve = await create_closed_poll(world, IETF, dan="live")
     await determine_outcome(cleo, "rough consensus")
@@ -240,6 +241,7 @@ async def test_party_cannot_take_the_turn_of_a_neutral_facilitator(world: World)
 
 
 @pytest.mark.parametrize("role", ["facilitator", "coordinator"])
+@pytest.mark.slow
 async def test_office_by_a_platform_role_outlasts_other_changes(world: World, role: str) -> None:
     ana, _, _, dan, eve = await create_closed_poll(world, IETF, dan="live")
     await eve.add_platform_role("@staff")
@@ -304,6 +306,7 @@ async def test_facilitator_whom_a_party_chose_cannot_rule(
     await ben.send(CONFIRM)
 
 
+@pytest.mark.slow
 async def test_appeal_waits_until_the_members_elect_somebody_to_rule(world: World, determined: list[Actor]) -> None:
     ana, _, _, dan, eve = determined
     await ana.send('/member remove @ben @cleo reason:"Biased." confirmed:yes')

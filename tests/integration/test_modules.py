@@ -250,6 +250,7 @@ async def test_remedies_and_the_report_on_powers_need_no_module(ana: Actor, worl
     assert not await read_modules(world)
 
 
+@pytest.mark.slow
 async def test_appeal_without_a_neutral_facilitator_offers_to_switch_elections_on(ana: Actor, world: World) -> None:
     lifecycle = LIFECYCLES["decisions"]
     await play_steps(world, (*lifecycle.start[1:], *lifecycle.finish[:3], "ana: /inbox"))
@@ -264,6 +265,7 @@ async def test_appeal_without_a_neutral_facilitator_offers_to_switch_elections_o
         ('/poll open "When?" options:"20 dec 10:00 | 21 dec 10:00" method:availability', False),
     ],
 )
+@pytest.mark.slow
 async def test_poll_schedules_only_a_meeting_that_was_begun(
     ana: Actor, world: World, line: str, *, is_scheduled: bool
 ) -> None:
@@ -386,6 +388,7 @@ def list_mentions(texts: dict[str, str]) -> list[tuple[str, str]]:
 
 
 @pytest.mark.usefixtures("decided")
+@pytest.mark.slow
 async def test_chat_shows_nothing_of_a_module_that_is_off(ana: Actor) -> None:
     lines = (
         "/help",

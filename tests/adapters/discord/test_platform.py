@@ -237,11 +237,13 @@ async def test_delayed_command_sync_does_not_block_interactions(discord: FakeDis
     assert discord.commands == list_registered_commands()
 
 
+@pytest.mark.slow
 async def test_unchanged_commands_are_not_synced(discord: FakeDiscord, pooled_database_url: str) -> None:
     discord.commands = list_registered_commands()
     await assert_connects_and_responds(discord, pooled_database_url, 1, sync_count=0)
 
 
+@pytest.mark.slow
 async def test_refused_commands_are_registered_without_translations(
     discord: FakeDiscord, pooled_database_url: str
 ) -> None:

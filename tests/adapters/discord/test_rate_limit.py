@@ -170,6 +170,7 @@ async def test_interactions_are_answered_during_global_rate_limit(
     assert "Green tea?" in (await ana.run_command("poll list")).text
 
 
+@pytest.mark.slow
 async def test_canceled_request_does_not_block_later_requests(
     client: tuple[FakeDiscord, DiscordClient],
 ) -> None:

@@ -51,6 +51,7 @@ async def test_mentions_are_resolved_to_names(discord_bot: DiscordHarness) -> No
         assert "is a bot" in listed.text
 
 
+@pytest.mark.slow
 async def test_redelivered_command_gets_the_same_response(discord_bot: DiscordHarness) -> None:
     ana = discord_bot.add_user("ana", administrator=True)
     await ana.run_command("setup", name="Tea")
@@ -81,6 +82,7 @@ async def test_slow_response_is_deferred(discord_bot: DiscordHarness) -> None:
 
 
 @pytest.mark.logs_errors("invalid_event")
+@pytest.mark.slow
 async def test_forged_custom_id_gets_ephemeral_response(discord_bot: DiscordHarness, caplog: Any) -> None:
     ana = discord_bot.add_user("ana", administrator=True)
     await ana.run_command("setup", name="Tea")
@@ -132,6 +134,7 @@ async def test_redelivered_click_votes_once(discord_bot: DiscordHarness, ana: Di
     assert "You voted **no**." in (await ana.run_command("poll show", poll="P-1")).text
 
 
+@pytest.mark.slow
 async def test_button_acts_only_on_the_group_in_its_custom_id(discord_bot: DiscordHarness) -> None:
     ana, ben = discord_bot.add_user("ana", administrator=True), discord_bot.add_user("ben")
     await ana.run_command("setup", name="Tea")

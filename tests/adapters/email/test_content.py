@@ -72,6 +72,7 @@ async def test_secret_vote_is_never_part_of_a_link(site: Site) -> None:
     assert "Read and vote" in get_html(email)
 
 
+@pytest.mark.slow
 async def test_subject_names_the_most_urgent_item_and_counts_the_rest(site: Site) -> None:
     email = await receive_email(site, '/poll open "Tea?" closes:"in 9 days"', '/poll open "Cake?" closes:"in 5 days"')
     assert email["Subject"] == "Vote by Tue 8 Dec: Cake? (and 1 more)"

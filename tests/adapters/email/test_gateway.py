@@ -66,6 +66,7 @@ async def test_email_is_sent_after_smtp_outage(site: Site) -> None:
     assert "Shall we meet on Monday?" in email["Subject"]
 
 
+@pytest.mark.slow
 async def test_meeting_reminder_has_link_and_calendar_attachment(site: Site) -> None:
     await create_web_group(site)
     await add_web_member(site)

@@ -22,6 +22,7 @@ from tests.support.scenarios.web_members import create_web_group
 from tests.support.site import Site, get_email_link, get_email_text, open_site
 
 
+@pytest.mark.slow
 async def test_quotes_around_a_pasted_address_are_stripped(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)

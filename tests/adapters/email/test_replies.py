@@ -83,6 +83,7 @@ async def test_reply_is_counted_once_and_deleted(mailbox: ReplyMailbox) -> None:
     assert "Turnout: 1 of 3" in await show_poll(ana)
 
 
+@pytest.mark.slow
 async def test_responses_match_the_reference_designs(mailbox: ReplyMailbox) -> None:
     ana, invitation = await invite_kaja(mailbox.site)
     message_id = str(invitation["Message-ID"]).strip("<>").partition("@")[0]

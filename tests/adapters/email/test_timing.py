@@ -106,6 +106,7 @@ async def test_member_who_chose_no_emails_is_neither_counted_nor_emailed(site: S
     assert await count_emails(site) == 0
 
 
+@pytest.mark.slow
 async def test_member_can_be_emailed_at_once_except_on_quiet_days(site: Site) -> None:
     ana = await prepare_group(site, day=4, frequency="immediately")
     assert "1 person is being emailed now." in (await ana.send(OPEN_POLL)).text

@@ -68,6 +68,7 @@ async def test_only_coordinators_see_channels_and_can_change_settings(site: Site
     assert "(Console)" in (await amina.click("Channels", page)).visible_text
 
 
+@pytest.mark.slow
 async def test_overview_offers_pending_items_to_members_only(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send('/poll open "Meet on <b>Monday</b>?"')
     await site.world.get_actor("ana").send('/action add "Book the room" who:"Amina Diallo" due:tomorrow')

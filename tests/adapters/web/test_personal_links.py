@@ -289,6 +289,7 @@ async def test_rejected_join_form_creates_no_session(site: Site) -> None:
     await approve_applicant(site)
 
 
+@pytest.mark.slow
 async def test_coordinator_creates_link_and_code_for_member_without_account(site: Site) -> None:
     ana = await create_web_group(site)
     await ana.send('/member import "Kofi, civil society"')
@@ -378,6 +379,7 @@ async def test_vote_from_stale_page_is_rejected_after_edit(site: Site) -> None:
     assert "You voted yes." in (await phone.click("Yes", late)).visible_text
 
 
+@pytest.mark.slow
 async def test_visitor_can_request_reminder_before_poll_opens(site: Site) -> None:
     await create_web_group(site)
     phone = await add_web_member(site)
@@ -391,6 +393,7 @@ async def test_visitor_can_request_reminder_before_poll_opens(site: Site) -> Non
     assert posted.status == 200
 
 
+@pytest.mark.slow
 async def test_expired_form_is_rejected(site: Site) -> None:
     await create_web_group(site)
     await add_web_member(site)

@@ -54,6 +54,7 @@ async def test_local_url_blocks_invitations(url: str) -> None:
     assert is_trial == bool(url), "with a program that catches e-mail, where somebody chose the address"
 
 
+@pytest.mark.slow
 async def test_missing_public_url_is_reported_before_any_input(pooled_database_url: str) -> None:
     async with open_site(pooled_database_url, CONVENOR_WEB_URL="") as site:
         visitor = site.make_client()

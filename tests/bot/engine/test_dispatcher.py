@@ -293,6 +293,7 @@ async def test_internal_error_is_logged_with_a_reference_and_rolled_back(
     assert again.is_successful
 
 
+@pytest.mark.slow
 async def test_failing_command_does_not_affect_concurrent_ones(sample_world: World, sample_group: list[Actor]) -> None:
     _ana, ben = sample_group
     lines = [

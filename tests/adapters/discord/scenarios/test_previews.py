@@ -17,6 +17,7 @@ async def edit_part(user: Member, preview: BotResponse, part: str, **values: str
     return await user.submit_modal(await user.click(part, preview.data), **values)
 
 
+@pytest.mark.slow
 async def test_preview_is_edited_and_then_posted(simulation: Simulation, ana: Member) -> None:
     preview = await ana.run_command("poll open", question="Green tea?", preview=True)
     assert [*get_buttons(preview.data)][-4:] == ["Post poll", "Rules", "Schedule", "Background"]

@@ -47,6 +47,7 @@ async def test_token_has_owners_permissions(site: Site) -> None:
     assert (await client.get("polls")).problem == (401, "unauthenticated")
 
 
+@pytest.mark.slow
 async def test_token_cannot_join_a_public_group(site: Site) -> None:
     ana, *_ = await create_group(site.world)
     await ana.send("/group settings public:yes")

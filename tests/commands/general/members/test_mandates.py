@@ -201,6 +201,7 @@ async def send_as_administrator(actor: Actor, line: str, *, expect: Expectation 
 
 
 @pytest.mark.optional
+@pytest.mark.slow
 async def test_administrator_can_appoint_a_coordinator_only_if_none_is_left(
     world: World, steering_group: list[Actor]
 ) -> None:

@@ -338,6 +338,7 @@ async def test_unanswered_challenge_can_be_appealed_after_the_deadline(world: Wo
     assert "dan has submitted an appeal: Adopt?" in (await ben.send_dm("/inbox")).text
 
 
+@pytest.mark.slow
 async def test_nobody_can_decide_an_appeal_against_their_own_response(world: World) -> None:
     _, _, cleo, dan, _ = await create_determined_decision(world, IETF, "rough consensus")
     await dan.send('/decision challenge D-1 "Money"')

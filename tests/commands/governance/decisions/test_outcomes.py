@@ -110,6 +110,7 @@ async def test_challenge_changes_only_its_item_and_keeps_the_overall_reasons(wor
     assert "Dan is right" not in details
 
 
+@pytest.mark.slow
 async def test_reasons_for_single_items_are_not_shown_for_the_multipart_poll(world: World) -> None:
     ana, ben, *_ = await close_call_on_report(world)
     await ana.send('/outcome P-1.1 "full consensus" "First"')

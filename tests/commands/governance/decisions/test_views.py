@@ -59,6 +59,7 @@ async def determine_rough_consensus(world: World, *rules: str) -> list[Actor]:
     return actors
 
 
+@pytest.mark.slow
 async def test_outcome_card_and_announcement_match_expected_views(world: World) -> None:
     await determine_rough_consensus(world)
     assert_matches_view(

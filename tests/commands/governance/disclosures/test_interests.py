@@ -143,6 +143,7 @@ async def test_interest_declared_before_opening_prevents_scoring(world: World) -
 # Neutrality
 
 
+@pytest.mark.slow
 async def test_facilitator_with_an_interest_is_asked_to_reassign_the_poll(world: World) -> None:
     ana, _, _, dan = await open_tea_poll(world)
     await ana.send("/member role @ben facilitator")
@@ -172,6 +173,7 @@ async def test_former_facilitator_with_an_interest_is_asked_to_reassign_their_po
     await ben.send("/poll reassign P-1 @ana")
 
 
+@pytest.mark.slow
 async def test_invalid_reassignments_are_rejected(world: World) -> None:
     ana, _, cleo, _ = await open_tea_poll(world)
     await ana.send("/member role @cleo facilitator")

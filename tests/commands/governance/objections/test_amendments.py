@@ -131,6 +131,7 @@ async def test_amendment_vote_does_not_publish_text_from_before_the_group_was_pu
     )
 
 
+@pytest.mark.slow
 async def test_long_amendments_cannot_block_a_vote(world: World) -> None:
     ana, ben, _, dan = await propose_two_amendments(world)
     for actor in (ben, dan):

@@ -29,6 +29,7 @@ async def start_discussion(world: World) -> list[Actor]:
 
 
 @pytest.mark.postgres
+@pytest.mark.slow
 async def test_comments_add_up_and_replies_stay_on_one_level(world: World) -> None:
     _, ben, cleo, dan = await start_discussion(world)
     await ben.send('/comment P-1 "And when?"')

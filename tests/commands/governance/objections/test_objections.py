@@ -105,6 +105,7 @@ async def test_promised_change_stays_in_the_inbox_until_the_proposal_is_edited(w
     assert notice not in (await ana.send_dm("/inbox")).text
 
 
+@pytest.mark.slow
 async def test_object_vote_raises_an_objection_and_another_vote_withdraws_it(world: World) -> None:
     _, _, cleo, *_ = await open_poll_with_five_members(world)
     response = await cleo.send('/vote P-1 object reason:"Islands!"')
@@ -275,6 +276,7 @@ async def test_support_can_be_withdrawn_once_and_given_again(world: World) -> No
     await dan.send("/object O-1 support")
 
 
+@pytest.mark.slow
 async def test_objection_appears_in_the_daily_message_and_the_digest(world: World) -> None:
     ana, *_ = await raise_first_objection(world)
     response = await world.advance(days=1)
@@ -288,6 +290,7 @@ async def test_objection_appears_in_the_daily_message_and_the_digest(world: Worl
     )
 
 
+@pytest.mark.slow
 async def test_member_can_object_after_rejoining(world: World) -> None:
     _, _, cleo, *_ = await open_poll_with_five_members(world)
     await cleo.send("/member leave")

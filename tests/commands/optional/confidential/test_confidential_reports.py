@@ -527,6 +527,7 @@ async def test_visitor_reports_without_giving_an_address(site: Site) -> None:
     assert await list_changed_tables(site.world, before) == {"confidential_request"}
 
 
+@pytest.mark.slow
 async def test_repeated_form_is_recognized_whatever_the_instance_saw_before(site: Site) -> None:
     await create_web_group(site)
     await name_email_ombudsperson(site)

@@ -93,6 +93,7 @@ async def reopen_nominations(facilitator: Actor) -> None:
     await facilitator.submit_form(form, **values)
 
 
+@pytest.mark.slow
 async def test_reopened_nominations_keep_the_terms_of_the_failed_election(world: World) -> None:
     (ana,) = await import_electorate(world)
     await ana.send(OPEN_ELECTION_LINE.replace("coordinator seats", "facilitator per_organisation:1 seats"))

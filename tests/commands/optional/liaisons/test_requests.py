@@ -76,6 +76,7 @@ async def test_response_cites_a_poll_and_can_be_disputed(world: World) -> None:
     assert "Liaison request sent: Another group" in (await dan.send("/audit show Q-1", TEAM)).text
 
 
+@pytest.mark.slow
 async def test_interim_response_can_change_the_due_date(world: World) -> None:
     ana, _, dan, _ = await approve_subgroup(world)
     await ana.send(LIAISON_REQUEST_LINE)
@@ -285,6 +286,7 @@ async def test_undo_restores_the_end_of_a_mandate_and_its_reason(world: World) -
     assert (await ana.send("/subgroup list")).text == before
 
 
+@pytest.mark.slow
 async def test_parent_group_approves_only_the_mandate_it_has_seen(world: World) -> None:
     ana, dan = world.get_actors("ana", "dan")
     await ana.send('/group create "Council"')

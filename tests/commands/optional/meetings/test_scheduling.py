@@ -163,6 +163,7 @@ async def test_date_options_are_the_same_in_every_timezone(world: World) -> None
     )
 
 
+@pytest.mark.slow
 async def test_apologies_are_sent_for_the_named_meeting(world: World) -> None:
     ana, ben = world.get_actors("ana", "ben")
     await ana.send('/group create "Tea"')

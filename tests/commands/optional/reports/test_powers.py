@@ -71,6 +71,7 @@ async def test_reversing_an_act_does_not_hide_it(steering_group: list[Actor]) ->
     ]
 
 
+@pytest.mark.slow
 async def test_report_lists_what_a_chair_does_to_a_meeting(world: World, steering_group: list[Actor]) -> None:
     ana, ben, chi, *_ = steering_group
     await ana.send('/meeting schedule "Plenary" "in 2 hours"')

@@ -228,6 +228,7 @@ async def test_reports_cannot_be_used_to_spam_other_groups(world: World) -> None
     assert "Try again tomorrow." in (await ana.send('/report submit "Hello"', expect="refusal")).text
 
 
+@pytest.mark.slow
 async def test_pinned_card_links_to_last_years_report_in_january(world: World) -> None:
     ana, *_ = await create_group(world, members={"ana": GOVERNMENT, "ben": PRIVATE})
     await world.advance_to(noon_on(2027, 1, 4))
