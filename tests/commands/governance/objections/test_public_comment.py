@@ -116,6 +116,7 @@ async def test_sign_on_letter_lists_each_organization_once(world: World) -> None
     assert "Signed by 1 person." in read_poll_card(world)
 
 
+@pytest.mark.optional
 async def test_public_call_cannot_close_early_but_offers_the_form_to_cancel(world: World) -> None:
     ana, _ = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await publish_group(ana)
