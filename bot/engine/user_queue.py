@@ -3,14 +3,38 @@
 from __future__ import annotations
 
 import asyncio
-from collections import deque
+from collections import OrderedDict, deque
 from collections.abc import Hashable
-from typing import Self
+from typing import Final, Self
 
 from bot.models.interactions import SystemActor
 
 WaitQueues = dict[Hashable, deque[asyncio.Future[None]]]
 """The waiting requests, by key. A key is present while a request holds its slot, and that request is not listed."""
+_PAUSE_FACTOR: Final = 2
+"""The pause after a request, as a multiple of its duration."""
+
+
+class TimeBudget:
+    """A leaky bucket that limits each key to a third of the time, after a first burst.
+
+    Args:
+        burst_seconds: How long a key's requests can follow one another without a pause.
+    """
+
+    def __init__(self, burst_seconds: float) -> None:
+        self._tolerance = _PAUSE_FACTOR * burst_seconds
+        self._empty_at: OrderedDict[Hashable, float] = OrderedDict()
+        """When each key's bucket is empty again. The least recently used key comes first."""
+
+    def charge_request(self, key: Hashable, started_at: float, ended_at: float) -> float:
+        """Count a request's duration, and return the seconds for which the key must now pause."""
+        empty_at = max(self._empty_at.pop(key, started_at), started_at)
+        empty_at += (1 + _PAUSE_FACTOR) * (ended_at - started_at)
+        while self._empty_at and next(iter(self._empty_at.values())) <= started_at:
+            self._empty_at.popitem(last=False)
+        self._empty_at[key] = empty_at
+        return max(0, empty_at - ended_at - self._tolerance)
 
 
 class PerUserQueue:
@@ -20,27 +44,27 @@ class PerUserQueue:
     key can therefore take more than a third of the time.
 
     Args:
-        always_pause: Whether to pause even if no request is waiting.
+        budget: Also limits a key that waits for each response before it sends the next request.
     """
 
-    def __init__(self, *, always_pause: bool = False) -> None:
+    def __init__(self, budget: TimeBudget | None = None) -> None:
         self._queues: WaitQueues = {}
-        self._always_pause = always_pause
+        self._budget = budget
 
     def acquire(self, key: Hashable) -> QueueSlot:
         """Return an async context manager that waits for the key's slot. A `SystemActor` never waits."""
-        return QueueSlot(self._queues, key, always_pause=self._always_pause)
+        return QueueSlot(self._queues, key, self._budget)
 
 
 class QueueSlot:
     """One request's hold on its key in a `PerUserQueue`, as an async context manager."""
 
-    __slots__ = ("_always_pause", "_key", "_queues", "_started_at")
+    __slots__ = ("_budget", "_key", "_queues", "_started_at")
 
-    def __init__(self, queues: WaitQueues, key: Hashable, *, always_pause: bool) -> None:
+    def __init__(self, queues: WaitQueues, key: Hashable, budget: TimeBudget | None) -> None:
         self._queues = queues
         self._key = key
-        self._always_pause = always_pause
+        self._budget = budget
         self._started_at: float | None = None
 
     async def __aenter__(self) -> Self:
@@ -64,9 +88,12 @@ class QueueSlot:
     async def __aexit__(self, *exc_info: object) -> None:
         if self._started_at is None:
             return
-        if self._always_pause or self._queues[self._key]:
-            loop = asyncio.get_running_loop()
-            loop.call_later(2 * (loop.time() - self._started_at), self._wake_next)
+        loop = asyncio.get_running_loop()
+        pause = self._budget.charge_request(self._key, self._started_at, loop.time()) if self._budget else 0
+        if self._queues[self._key]:
+            pause = _PAUSE_FACTOR * (loop.time() - self._started_at)
+        if pause:
+            loop.call_later(pause, self._wake_next)
         else:
             self._wake_next()
 
