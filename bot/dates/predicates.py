@@ -50,6 +50,8 @@ _MAX_WORDS_AFTER_NUMBER: Final = 4
 _OR: Final = rf"\s+{{or}}\s+|(?<={CHINESE_CHARACTER_PATTERN}){{or}}"
 _SERIES_BOUND: Final = r",?\s+(?:(?P<until>{until}|till?|through|to)|starting(?: on| from)?|{since}|{from})\s+"
 """The keyword before the first or the last day of a series."""
+_SERIES_LENGTH: Final = r"by (?:the next )?\d+ (?:day|week|month|year)"
+_SERIES_LENGTH_WORD_COUNTS: Final = (3, 5)
 _FEW_HOURS: Final = r"(?:by |in )?[1-6] h(?: \d\d)?"
 _NTH_WEEKDAY_LIST: Final = rf"(?:the )?#\d and (?:the )?(?:#\d|last) {WEEKDAY_PATTERN}"
 _NTH_WEEKDAY_WORD_LIMIT: Final = 10
@@ -162,6 +164,8 @@ def is_recurrence(phrase: str) -> bool:
         rule, starts, until = split_series_phrase(phrase)
         if starts or until:
             return is_recurrence(rule)
+        if _is_recurrence_with_length(phrase):
+            return True
         # An ambiguous recurrence counts, so that the user is asked.
         return is_choice_of_two_recurrences(phrase) or not isinstance(error, UnknownRecurrenceError)
     return True
@@ -188,6 +192,18 @@ def is_choice_of_two_recurrences(phrase: str) -> bool:
     """
     first, *others = compile_localized_pattern(_OR).split(phrase)
     return len(others) == 1 and is_recurrence(first) and is_date_or_recurrence(others[0])
+
+
+def _is_recurrence_with_length(phrase: str) -> bool:
+    """Return whether a phrase is like "every monday for 4 weeks", which is kept together to be rejected as a whole."""
+    if len(phrase) > MAX_PHRASE_LENGTH:
+        return False
+    words = phrase.split()
+    for count in _SERIES_LENGTH_WORD_COUNTS:
+        ending = " ".join(words[-count:])
+        if any(re.fullmatch(_SERIES_LENGTH, terms) for terms in to_grammar_terms_per_language(ending)):
+            return is_recurrence(" ".join(words[:-count]))
+    return False
 
 
 def _is_nth_weekday_list(phrase: str) -> bool:
