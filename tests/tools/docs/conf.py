@@ -20,6 +20,8 @@ myst_enable_extensions = ["attrs_inline"]
 highlight_language = "text"
 html_theme = "furo"
 html_title = project
+html_static_path = ["static"]
+html_css_files = ["site.css"]
 html_copy_source = False
 html_show_copyright = False
 
