@@ -135,6 +135,8 @@ class SummaryItem:
     """The short id of the page that its title links to, in an email or on a page."""
     opened_at: datetime | None = None
     """When a poll opened or a meeting was announced. It is news then, and again just before its `timestamp`."""
+    is_call_for_nominations: bool = False
+    """Whether an open poll asks for candidates instead of votes."""
     overdue_days: int | None = None
     """For something overdue, the calendar days since it was due, in the group's time zone."""
     outcome: SummaryOutcome | None = None

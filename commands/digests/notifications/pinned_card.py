@@ -67,7 +67,9 @@ def render_pinned_card(context: MessageContext[UnitOfWork]) -> MessageContent | 
             texts.append(Text("and {count} more", count=len(items) - limit))
         return [Paragraph(join_lines(Text("{title}", title=Bold(title)), *texts))] if texts else []
 
-    polls = list_items(SummarySection.OPEN)
+    open_items = list_items(SummarySection.OPEN)
+    polls = [item for item in open_items if not item.is_call_for_nominations]
+    nominations = [item for item in open_items if item.is_call_for_nominations]
     assignments = list_items(SummarySection.ASSIGNMENTS)
     overdue = [item for item in assignments if item.is_urgent]
     to_do = [item for item in assignments if not item.is_urgent]
@@ -77,6 +79,7 @@ def render_pinned_card(context: MessageContext[UnitOfWork]) -> MessageContent | 
         *([Paragraph(join_lines(*serving))] if serving else []),
         *(Footnote(item.text) for item in list_items(SummarySection.NEXT_TURNS)),
         *render_section(Text("Vote now"), polls, MAX_POLLS_SHOWN),
+        *render_section(Text("Nominations"), nominations, MAX_POLLS_SHOWN),
         *(Paragraph(item.text) for item in list_items(SummarySection.ACTION_ITEMS)),
         *render_section(Text("Overdue"), overdue, overdue_shown),
         *render_section(Text("To do"), to_do, MAX_ASSIGNMENTS_SHOWN - overdue_shown),

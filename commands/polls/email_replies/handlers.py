@@ -77,7 +77,7 @@ def show_poll_text_for_email(ctx: Context, command: ShowPollTextForEmail) -> Rep
     member whom someone else added. A heading is the line above the question.
 
     Raises:
-        CommandError: The poll's text no longer has the digest `command.hash`.
+        CommandError: The poll is not a vote, or its text no longer has the digest `command.hash`.
     """
     poll = command.poll
     if command.hash not in ("", poll.current_text_digest):

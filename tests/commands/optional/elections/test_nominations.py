@@ -278,3 +278,11 @@ async def test_count_of_25_candidates_fits_every_platform(world: World, steering
     details = await read_reply(others[0], "/poll show P-3")
     assert details.count(f"{names[0]} beats") == 24
     assert "255 more head-to-head results are shown on the poll’s web page" in details
+
+
+async def test_call_for_nominations_is_not_presented_as_a_vote(world: World, steering_group: list[Actor]) -> None:
+    ana, ben, *_ = steering_group
+    await open_nominations(ana, role="facilitator")
+    await world.advance(minutes=10)
+    assert world.get_message("Steering\nNominations\nWho?").is_pinned
+    assert "Voting opens after that." in await read_refusal(ben, "/email show P-2")
