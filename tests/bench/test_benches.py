@@ -97,6 +97,7 @@ def test_vote_bench_prints_a_row_per_step(capsys: pytest.CaptureFixture[str]) ->
     assert capsys.readouterr().out.count("\n") == len(vote.STEPS) + 4
 
 
+@pytest.mark.fuzz
 @linux_only
 def test_abuse_bench_reports_votes_during_an_attack(capsys: pytest.CaptureFixture[str]) -> None:
     abuse.main(["silent"])

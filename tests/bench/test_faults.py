@@ -46,7 +46,7 @@ async def test_connection_cut_during_postgresql_commit_loses_nothing(postgres_ur
     assert_no_loss(await faults.simulate_cut_commits(postgres_url, 5), min_accepted=5)
 
 
-@pytest.mark.slow
+@pytest.mark.fuzz
 @pytest.mark.usefixtures("without_threads")
 async def test_restoring_a_backup_changes_no_result_silently(tmp_path: Path) -> None:
     assert_no_loss(await restores.simulate_restores(tmp_path, 3, restores.make_seeded_rng("short")), min_accepted=3)

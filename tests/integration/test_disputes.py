@@ -220,6 +220,7 @@ async def test_proposer_cannot_staff_an_appeal_against_anothers_determination(wo
     await ben.send(CONFIRM)
 
 
+@pytest.mark.slow
 async def test_party_cannot_take_the_turn_of_a_neutral_facilitator(world: World) -> None:
     ana, _, _, dan, eve = await create_closed_poll(world, IETF, dan="live")
     await ana.send('/rotation create facilitator "every month" starts:tomorrow pool:@eve')
@@ -258,6 +259,7 @@ async def test_office_by_a_platform_role_outlasts_other_changes(world: World, ro
     assert "eve" in (await read_refusal(ana, CONFIRM)).partition("can be decided by")[2]
 
 
+@pytest.mark.slow
 async def test_party_cannot_staff_an_appeal_as_an_administrator(answered: list[Actor]) -> None:
     ana, _, _, dan, eve = answered
     await dan.send(APPEAL)

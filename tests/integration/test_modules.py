@@ -240,6 +240,7 @@ def test_only_commands_that_start_work_are_refused() -> None:
     ]
 
 
+@pytest.mark.slow
 async def test_remedies_and_the_report_on_powers_need_no_module(ana: Actor, world: World) -> None:
     ben, cleo = world.get_actors("ben", "cleo")
     await ana.send('/poll open "Adopt the draft?" method:consent')

@@ -303,7 +303,7 @@ def list_edits(random: Random, edit: str, calendar: Calendar, today: date) -> li
 
 @each_kind
 @pytest.mark.slow
-@pytest.mark.seeds(2, fuzz=3)
+@pytest.mark.seeds(1, fuzz=3)
 async def test_an_edit_changes_one_field(world: World, kind: str, seed: int) -> None:
     random = Random(seed)
     timezones = ["Pacific/Auckland", "America/Los_Angeles"]

@@ -74,6 +74,7 @@ async def test_time_slots_in_an_email_are_readable(site: Site) -> None:
     assert "2027-01-12T" not in text
 
 
+@pytest.mark.slow
 async def test_closed_non_binding_poll_says_that_it_is_not_a_decision(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/poll open "Where?" options:"Lima | Oslo" advisory:yes')
@@ -126,6 +127,7 @@ async def test_comment_that_delays_the_outcome_says_so(world: World) -> None:
     )
 
 
+@pytest.mark.slow
 async def test_rejected_motion_is_a_decision_that_takes_minority_views(world: World) -> None:
     ana, *others = await create_group(world)
     await ana.send('/poll open "Tea?"')

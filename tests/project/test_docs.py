@@ -322,8 +322,9 @@ main("Add notes")
 plugins = "--disable-plugin-autoload -p pytest_asyncio.plugin -p pytest_timeout -p no:cacheprovider"
 sys.exit(pytest.main(["-q", "--timeout=0", *plugins.split(), *sys.argv[1:]]))  # The outer test has the time limit.
 """
-_TUTORIAL_TESTS = (
-    "tests/commands/general/notes/test_notes.py",
+_TUTORIAL_TESTS = ("tests/commands/general/notes/test_notes.py",)
+_TESTS_OF_EVERY_FEATURE = (
+    "tests/integration/test_reachability.py",
     "tests/project/test_source_tree.py::test_commands_with_the_same_noun_belong_to_related_features",
     "tests/commands/general/account/test_help_views.py",
     "tests/storage/test_migrations.py::test_the_recipe_for_a_release_fills_every_table",
@@ -333,8 +334,8 @@ _TUTORIAL_TESTS = (
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "tests",
-    [_TUTORIAL_TESTS, pytest.param(("tests/integration/test_reachability.py",), marks=pytest.mark.fuzz)],
-    ids=["feature", "reachability"],
+    [_TUTORIAL_TESTS, pytest.param(_TESTS_OF_EVERY_FEATURE, marks=pytest.mark.fuzz)],
+    ids=["feature", "project"],
 )
 def test_new_feature_tutorial_works(tmp_path: Path, tests: tuple[str, ...]) -> None:
     """Follow docs/development/new-feature.md in a copy of the project."""

@@ -27,7 +27,7 @@ from tests.support.parsing import parse_line
 from tests.support.site import Site
 from tests.support.snapshot import cached_setup
 
-pytestmark = [pytest.mark.slow, pytest.mark.parametrize("guide", GUIDES, ids=lambda guide: guide.stem)]
+pytestmark = pytest.mark.slow
 
 
 def convert_discord_command(command: str) -> str:
@@ -53,6 +53,7 @@ async def ana(world: World) -> Actor:
 
 
 @pytest.mark.parametrize("platform", ["slack", "discord"])
+@pytest.mark.parametrize("guide", GUIDES, ids=lambda guide: guide.stem)
 async def test_chat_commands_are_accepted(guide: Path, platform: str, ana: Actor) -> None:
     for task in list_tasks(guide):
         line = task.slack if platform == "slack" else convert_discord_command(task.discord)
@@ -60,6 +61,14 @@ async def test_chat_commands_are_accepted(guide: Path, platform: str, ana: Actor
         await ana.send(line + confirmation)
 
 
+@pytest.mark.parametrize(
+    "guide",
+    [
+        guide if guide.stem in ("polls", "reminders") else pytest.param(guide, marks=pytest.mark.fuzz)
+        for guide in GUIDES
+    ],
+    ids=lambda guide: guide.stem,
+)
 async def test_browser_steps_succeed(guide: Path, site: Site, browser: Browser) -> None:
     async with open_guide_group(site, browser) as page:
         for task in list_tasks(guide):

@@ -19,7 +19,7 @@ async def test_cost_does_not_grow_with_other_groups_and_old_cards(tmp_path: Path
     assert all(ratio <= MAX_COST_RATIO for ratio in ratios.values()), ratios
 
 
-@pytest.mark.slow
+@pytest.mark.fuzz
 async def test_cost_does_not_grow_with_five_years_of_history(tmp_path: Path) -> None:
     young, old = await measure_by_age(tmp_path)
     ratios = {name: old[name] / young[name] for name in young}

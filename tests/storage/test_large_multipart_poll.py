@@ -30,7 +30,7 @@ COPY_BALLOT = """
 """
 
 
-@pytest.mark.slow
+@pytest.mark.fuzz
 async def test_every_operation_on_a_large_multipart_poll_is_short(tmp_path: Path) -> None:
     with count_sqlite_steps(interval=1000) as count:
         hall, too_long = BenchGroup(tmp_path, PEOPLE), dict[str, int]()

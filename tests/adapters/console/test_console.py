@@ -146,12 +146,14 @@ async def test_new_message_is_printed_in_full_and_edit_shows_only_changes(termin
     assert "The simulated time is now Thursday 3 December 2026, 09:00 UTC" in closed
 
 
+@pytest.mark.slow
 async def test_any_user_can_click_a_button_by_number(console: ConsoleDriver) -> None:
     assert "You voted yes" in await console.click("Yes")
     assert "You voted no" in await console.click("No", actor="ben")
     assert "You voted abstain" in await console.click("Abstain", actor="cleo")
 
 
+@pytest.mark.slow
 async def test_another_users_private_button_requires_naming_that_user(console: ConsoleDriver) -> None:
     await console.click("Yes")
     await console.click("Yes", actor="cleo")

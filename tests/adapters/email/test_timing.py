@@ -45,6 +45,7 @@ async def test_emails_arrive_when_the_confirmation_says(site: Site, hour: int) -
     assert await count_emails(site, minutes=2) == 1
 
 
+@pytest.mark.slow
 async def test_only_a_manager_sends_the_emails_early_and_only_once(site: Site) -> None:
     ana = await prepare_group(site, day=6)
     ben = site.world.get_actor("ben")
@@ -99,6 +100,7 @@ async def test_undoing_a_meeting_cancels_the_invitations_that_were_sent(site: Si
     assert "cancelled" in get_email_text(email).lower()
 
 
+@pytest.mark.slow
 async def test_member_who_chose_no_emails_is_neither_counted_nor_emailed(site: Site) -> None:
     ana = await prepare_group(site, day=4, frequency="channel")
     assert "will be emailed" not in (await ana.send(OPEN_POLL)).text

@@ -204,6 +204,7 @@ SAMPLE_COMMANDS = [
 ]  # fmt: skip
 
 
+@pytest.mark.slow
 @contract.requires_contracts
 async def test_sample_session_matches_published_schemas(world: World) -> None:
     """tests/support/platform_limits.py checks limits in all scenarios. This adds the published schemas."""

@@ -65,6 +65,7 @@ async def test_new_item_does_not_shift_the_next_page(site: Site, amina: WebClien
     assert list_ids(await amina.click("Next page", first)) == ["A-2", "A-1"]
 
 
+@pytest.mark.slow
 async def test_change_returns_to_the_list_and_can_be_undone(amina: WebClient) -> None:
     page = await amina.get("/harmattan/actions?sort=id")
     assert page.text.count(">Mark as done</button>") == 1, "only for her own item"

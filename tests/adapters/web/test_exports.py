@@ -48,6 +48,7 @@ async def test_action_items_keep_the_filter_and_name_assignees_and_due_dates(sit
     assert (await amina.get("/harmattan/actions.csv?search=nothing")).text.count("assignees,due_at") == 1
 
 
+@pytest.mark.slow
 async def test_polls_have_their_deadline_and_turnout(site: Site, amina: WebClient) -> None:
     ana = site.world.get_actor("ana")
     await ana.send('/poll open "Tea?" closes:"2027-01-20 15:00 UTC"')

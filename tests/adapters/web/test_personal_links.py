@@ -269,6 +269,7 @@ async def test_plus_addresses_share_one_join_request(site: Site) -> None:
     assert refused.status == 429, "three e-mails an hour for a mailbox"
 
 
+@pytest.mark.slow
 async def test_rejected_join_form_creates_no_session(site: Site) -> None:
     await create_web_group(site)
     await submit_join_form(site.make_client())

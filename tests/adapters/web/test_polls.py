@@ -73,6 +73,7 @@ async def test_member_votes_on_the_page(site: Site, amina: WebClient, settings: 
         assert not re.search(r"\bleads\b|so far|[⟦│]", page.visible_text, re.IGNORECASE)
 
 
+@pytest.mark.slow
 async def test_names_and_reasons_appear_to_members_after_the_close(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send('/poll open "Adopt the draft?" text:"Read **this** <script>"')
     await site.world.get_actor("ben").send('/vote P-1 no reason:"Too costly"')
@@ -88,6 +89,7 @@ async def test_names_and_reasons_appear_to_members_after_the_close(site: Site, a
         assert "Too costly" not in (await site.make_client().get(path)).text
 
 
+@pytest.mark.slow
 async def test_small_stakeholder_groups_are_not_shown_to_the_public(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send('/poll open "Adopt the draft?"')
     await site.world.get_actor("ben").send("/vote P-1 no")

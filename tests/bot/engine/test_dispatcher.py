@@ -95,6 +95,7 @@ def list_roles_from(min_role: Role) -> list[Role]:
     return [role for role in Role if role.rank >= min_role.rank]
 
 
+@pytest.mark.slow
 async def test_permissions_follow_the_role(sample_world: World) -> None:
     await sample_world.get_actor("ana").send("/tea house Ceylon")
     for role in Role:
@@ -370,6 +371,7 @@ async def test_key_marker_cannot_be_typed(sample_world: World, sample_group: lis
     assert "tea.drunk" not in await list_sample_audit_kinds(sample_world)
 
 
+@pytest.mark.slow
 async def test_only_one_of_two_conflicting_requests_from_two_groups_succeeds(world: World) -> None:
     ana, _, dan, _ = await approve_subgroup(world)
     await ana.send(LIAISON_REQUEST_LINE)

@@ -31,6 +31,7 @@ from bot.parse.tokenizer import tokenize_line
 from bot.rendering.formatter import PlainMarkup, format_text, sanitize_text, translate_parameter_names
 from storage.session import UnitOfWork
 from tests.support.parsing import PARSER, REGISTRY, parse_line
+from tests.support.table_cases import mark_cases
 
 SIGNATURES = [
     signature for signature in PARSER.signatures.values() if signature.command.permission.is_requestable_by_users
@@ -69,6 +70,9 @@ LOCAL_WORDS = {
     "zh": "我, 和, 或, 要, 截止, 周五, 明天, 每周一, 90分钟, 是, 不用 谢谢, 关闭",
 }
 in_each_language = pytest.mark.parametrize("language", list_languages())
+in_sample_languages = pytest.mark.parametrize(
+    "language", mark_cases(list_languages(), pytest.mark.fuzz, except_for=("en", "fr"))
+)
 
 
 def draw_line(data: st.DataObject, signature: CommandSignature, language: str) -> str:
@@ -119,7 +123,7 @@ def test_parameters_are_translated_before_markup_escapes_the_quotes() -> None:
 
 
 @pytest.mark.slow
-@in_each_language
+@in_sample_languages
 @settings(max_examples=500)
 @given(data=st.data())
 def test_no_word_is_lost(language: str, data: st.DataObject) -> None:
@@ -151,7 +155,7 @@ def is_range(prepared: PreparedCommand[UnitOfWork]) -> bool:
 
 
 @pytest.mark.slow
-@in_each_language
+@in_sample_languages
 @settings(max_examples=500)
 @given(data=st.data())
 def test_no_text_is_saved_whose_ends_were_not_marked(language: str, data: st.DataObject) -> None:

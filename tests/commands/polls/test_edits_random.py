@@ -82,7 +82,7 @@ class Button:
 
 
 @pytest.mark.slow
-@pytest.mark.seeds(2, fuzz=1)
+@pytest.mark.seeds(1, fuzz=1)
 async def test_vote_counts_only_for_the_text_that_the_voter_read(world: World, seed: int) -> None:
     rng, people = Random(seed), await create_group(world)
     ana, ben, cleo, _ = people

@@ -38,6 +38,7 @@ async def test_agree_to_all_keeps_existing_objections(world: World) -> None:
     await dan.send("/decision show D-1.2", expect="refusal")
 
 
+@pytest.mark.slow
 async def test_items_can_be_chosen_in_a_form_or_by_number(world: World) -> None:
     ana, ben, cleo, dan = await open_multipart_poll(world, f'/poll "{REPORT}" items:"{FIVE_ITEMS}"')
     await ben.click("Choose", on="P-1", expect="prompt")
@@ -58,6 +59,7 @@ async def test_items_can_be_chosen_in_a_form_or_by_number(world: World) -> None:
     assert "3 of 5 items passed" in " ".join(response.posts)
 
 
+@pytest.mark.slow
 async def test_editing_an_item_asks_only_its_voters_to_vote_again(world: World) -> None:
     ana, ben, cleo, _ = await open_multipart_poll(world, f'/poll "{REPORT}" items:"{FIVE_ITEMS}"')
     await ben.send("/vote P-1 yes")

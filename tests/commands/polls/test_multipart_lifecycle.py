@@ -33,6 +33,7 @@ async def test_editing_the_heading_requires_new_votes_on_all_items(world: World)
     assert "D-1" not in (await ana.send("/decision list")).text
 
 
+@pytest.mark.slow
 async def test_edited_item_loses_only_its_own_votes(world: World) -> None:
     people = await open_multipart_poll(world, f'/call "{KEEP}" {THREE_ITEMS}')
     ana, ben, cleo, dan = people
@@ -70,6 +71,7 @@ async def test_item_edited_late_needs_the_higher_quorum(world: World) -> None:
     await ana.send("/decision show D-1.3", expect="refusal")
 
 
+@pytest.mark.slow
 async def test_call_cannot_close_early_right_after_an_item_changes(world: World) -> None:
     people = await open_multipart_poll(world, f'/call "{KEEP}" {THREE_ITEMS}')
     ana, ben, *_ = people
@@ -89,6 +91,7 @@ async def test_call_cannot_close_early_right_after_an_item_changes(world: World)
     await ana.send("/poll P-1 close")
 
 
+@pytest.mark.slow
 async def test_mixed_votes_are_not_shown_as_yes(world: World) -> None:
     people = await open_multipart_poll(world, f'/poll "{KEEP}" {THREE_ITEMS}')
     ana, ben, *_ = people
@@ -101,6 +104,7 @@ async def test_mixed_votes_are_not_shown_as_yes(world: World) -> None:
     assert "ana yes ben item by item" in table
 
 
+@pytest.mark.slow
 async def test_score_reply_uses_the_items_current_title(world: World) -> None:
     ana, ben, *_ = await open_multipart_poll(world, f'/poll "{KEEP}" {THREE_ITEMS} method:score')
     await ana.send('/poll P-1.3 edit "Salaries"')
@@ -109,6 +113,7 @@ async def test_score_reply_uses_the_items_current_title(world: World) -> None:
     assert "Export ballots" not in (await ben.send("/poll P-1")).text
 
 
+@pytest.mark.slow
 async def test_objection_survives_an_edit_and_agree_to_all(world: World) -> None:
     ana, ben, *_ = await open_multipart_poll(world, f'/call "{KEEP}" {THREE_ITEMS}')
     await ben.send('/object P-1.2 "Too much"')
@@ -121,6 +126,7 @@ async def test_objection_survives_an_edit_and_agree_to_all(world: World) -> None
     assert "Rejected: item 2." in read_poll_card(world)
 
 
+@pytest.mark.slow
 async def test_canceled_item_blocks_nothing_and_keeps_its_votes(world: World) -> None:
     ana, ben, cleo, dan = await open_multipart_poll(world, f'/call "{KEEP}" {THREE_ITEMS}')
     for voter in (ana, ben, cleo):
@@ -168,6 +174,7 @@ async def test_canceled_item_is_not_pending_and_the_last_item_cannot_be_canceled
     )
 
 
+@pytest.mark.slow
 async def test_recusal_from_an_item_survives_new_members_joining(world: World) -> None:
     ana, ben, cleo, _ = await open_multipart_poll(world, f'/call "{KEEP}" {THREE_ITEMS}')
     await ben.send("/vote P-1 agree")
@@ -182,6 +189,7 @@ async def test_recusal_from_an_item_survives_new_members_joining(world: World) -
     assert "Objection" not in read_poll_card(world)
 
 
+@pytest.mark.slow
 async def test_comments_on_items_need_responses_after_closing(world: World) -> None:
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await publish_group(ana)

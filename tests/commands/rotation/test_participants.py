@@ -87,6 +87,7 @@ async def test_member_who_accepted_keeps_the_turn_despite_an_absence(world: Worl
     assert (await list_turn_holders(world))[0] == first.name
 
 
+@pytest.mark.slow
 async def test_backup_is_asked_when_the_holder_goes_away_during_the_turn(world: World) -> None:
     _, (first, second, third, _) = await start_rotation(world)
     await world.advance_to(FIRST_TURN_START + timedelta(days=1))

@@ -22,7 +22,6 @@ from bot.app.http import create_http_app
 from bot.system import VirtualClock
 from tests.support.api_client import create_api_client, run_client_program
 from tests.support.browser import Browser
-from tests.support.fuzz_plugin import FUZZ_SEED
 from tests.support.harness import World
 from tests.support.scenarios.api_group import IDS, add_every_resource
 from tests.support.scenarios.groups import create_group
@@ -86,7 +85,7 @@ def test_every_list_has_a_cursor() -> None:
             assert "next_cursor" in schema["properties"], f"derive {name} from CursorPage or SinglePage"
 
 
-@pytest.mark.slow
+@pytest.mark.fuzz
 async def test_link_opens_an_operation_in_the_reference(site: Site, browser: Browser) -> None:
     async with browser.open_page() as page:
         await page.goto(f"{site.url}/api/docs#/polls/cast_vote")
@@ -136,7 +135,7 @@ async def test_generated_client_opens_a_poll_votes_and_reads_the_result(site: Si
     assert output == "closed True 4\n"
 
 
-@pytest.mark.slow
+@pytest.mark.fuzz
 @pytest.mark.seeds(1, fuzz=1)
 async def test_schemathesis_finds_no_server_error_and_no_response_outside_the_schema(
     unlimited_site: Site, tmp_path: Path, seed: int
@@ -151,12 +150,11 @@ async def test_schemathesis_finds_no_server_error_and_no_response_outside_the_sc
     (tmp_path / "schemathesis.toml").write_text(
         "[parameters]\n" + "".join(f'"{name}" = "{value}"\n' for name, value in values.items())
     )
-    examples = "2" if FUZZ_SEED is None else "8"
     checks = "not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance"
     await run_client_program(
         tmp_path,
         *(sys.executable, "-m", "schemathesis.cli", "run", f"{site.url}/openapi.json"),
         *("--header", f"Authorization: Bearer {token}", "--checks", checks, "--phases", "fuzzing"),
         *("--request-timeout", "60"),  # The first request builds the routes, which is slow on a busy machine.
-        *("--max-examples", examples, "--seed", str(seed), "--no-shrink", "--suppress-health-check", "all"),
+        *("--max-examples", "8", "--seed", str(seed), "--no-shrink", "--suppress-health-check", "all"),
     )

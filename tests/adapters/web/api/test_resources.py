@@ -161,6 +161,7 @@ async def test_repeated_creation_returns_the_same_resource(
     assert len((await client.get(path))["items"]) == 1
 
 
+@pytest.mark.slow
 async def test_liaison_request_is_returned_with_its_location(site: Site, client: ApiClient) -> None:
     await site.world.get_actor("ana").send('/group create "Coffee"', "#coffee")
     response = await client.post("requests", {"text": "Shall we share a kettle?", "who": "Coffee"})
@@ -202,6 +203,7 @@ async def test_determined_outcome_is_a_new_decision(site: Site, client: ApiClien
     ), created.text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("path", "body", "field"), [("reminders", {"text": "Tea"}, "due_at"), ("meetings", {}, "starts_at")]
 )
@@ -336,6 +338,7 @@ async def test_cursor_of_a_removed_item_is_refused(site: Site, client: ApiClient
         assert (await client.get(f"{path}?cursor=2")).problem == (422, "invalid", "cursor")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("path", "body", "field", "operation"),
     [

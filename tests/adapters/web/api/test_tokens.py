@@ -91,6 +91,7 @@ async def test_token_expires_and_shows_its_last_use(site: Site) -> None:
     await ana.send('/token add "Script"')  # An expired token does not hold its name.
 
 
+@pytest.mark.slow
 async def test_coordinators_token_cannot_grant_access_or_add_recipients(site: Site) -> None:
     ana, *_ = await create_group(site.world)
     client = await create_api_client(site, ana)
@@ -152,6 +153,7 @@ async def test_token_changes_no_membership_even_if_a_command_admits_it(
     assert await list_audit_kinds(world) == before
 
 
+@pytest.mark.slow
 async def test_token_does_not_accept_an_invitation(site: Site) -> None:
     world = site.world
     ana, *_ = await create_group(world)

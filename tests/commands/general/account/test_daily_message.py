@@ -171,6 +171,7 @@ async def test_each_item_is_notified_once(world: World) -> None:
     assert "Book the room" in message
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("friday", [date(2027, 3, 26), date(2027, 10, 29)])
 async def test_message_keeps_its_local_time_across_daylight_saving(world: World, friday: date) -> None:
     world.simulation.clock.advance_to(datetime.combine(friday, time(5), UTC))

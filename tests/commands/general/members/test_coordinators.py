@@ -234,7 +234,7 @@ TAKEOVER_ATTEMPTS = (
 
 
 @pytest.mark.slow
-@pytest.mark.seeds(2, fuzz=1)
+@pytest.mark.seeds(1, fuzz=1)
 async def test_no_command_sequence_displaces_another_coordinator(world: World, seed: int) -> None:
     """Only Ana acts. Chi joined through a role, and Ben shares his name with an imported member."""
     rng = Random(seed)

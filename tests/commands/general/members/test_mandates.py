@@ -323,6 +323,7 @@ async def test_recalled_coordinator_cannot_become_acting_coordinator(world: Worl
     await ben.send("/member role @dan observer")
 
 
+@pytest.mark.slow
 @pytest.mark.optional
 async def test_only_an_elected_coordinator_can_close_a_group_that_has_one(
     world: World, steering_group: list[Actor]

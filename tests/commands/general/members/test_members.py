@@ -99,6 +99,7 @@ async def test_applicant_has_no_rights_until_approved(world: World) -> None:
     assert "has asked to join" not in (await ana.send("/inbox")).text
 
 
+@pytest.mark.slow
 async def test_join_method_is_stored(world: World) -> None:
     """A member who joined without approval counts as new for seven days."""
     (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
@@ -148,6 +149,7 @@ async def test_stakeholder_group_can_change_once_in_90_days(world: World) -> Non
     assert (await read_memberships(world))["ben"].participant_number == 2
 
 
+@pytest.mark.slow
 async def test_stakeholder_group_change_takes_effect_only_after_approval(world: World) -> None:
     (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
     await activate_group(world, join_policy=JoinPolicy.APPROVED)

@@ -293,7 +293,11 @@ DECISIVE_BALLOTS = [
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("charters", [DECISIVE_BALLOTS[:10], DECISIVE_BALLOTS[10:]], ids=["first ten", "others"])
+@pytest.mark.parametrize(
+    "charters",
+    [DECISIVE_BALLOTS[:10], pytest.param(DECISIVE_BALLOTS[10:], marks=pytest.mark.fuzz)],
+    ids=["first ten", "others"],
+)
 async def test_one_ballot_changes_the_outcome_under_each_charter(
     world: World, charters: list[tuple[str, tuple[str, ...], str, str]]
 ) -> None:

@@ -104,6 +104,7 @@ async def test_secret_ballot_is_refused_if_the_affiliation_cap_would_have_to_be_
     )
 
 
+@pytest.mark.slow
 async def test_consent_charter_cannot_be_made_secret(world: World) -> None:
     actors = map_by_name(await create_group(world, members=TEN_MEMBERS, charter="roberts-majority"))
     response = await actors["ana"].send(
@@ -145,6 +146,7 @@ async def test_foundation_documents_need_a_three_to_one_majority(world: World) -
     assert "None of the above. Amend was preferred by 5 votes to 3, but needed a 3 to 1 majority to win." in shown
 
 
+@pytest.mark.slow
 async def test_poll_can_require_a_ratio_but_not_lower_the_charters(world: World) -> None:
     actors = map_by_name(await create_group(world, members=TEN_MEMBERS, charter="debian-resolution"))
     resolution = '/poll open "Amend it?" options:"Amend | None of the above"'
@@ -216,6 +218,7 @@ async def test_members_who_join_before_the_first_poll_closes_can_vote_in_it(worl
     assert "The audit log is intact (all 11 entries checked)" in (await ana.send("/audit verify")).text
 
 
+@pytest.mark.slow
 async def test_poll_can_require_votes_from_several_stakeholder_groups(world: World) -> None:
     people = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL, "cleo": PRIVATE})
     await people[0].send('/poll "Adopt?" friday groups:3')

@@ -121,7 +121,7 @@ async def test_rejected_proposal_has_no_implementation_status(world: World) -> N
     assert "Update status" not in (await ana.send("/poll P-1")).text
 
 
-@pytest.mark.slow
+@pytest.mark.fuzz
 async def test_icann_review_of_17_recommendations_is_tracked_over_11_updates(world: World) -> None:
     ana, ben, _ = await adopt_report(world, RECOMMENDATIONS)
     await ana.send("/digest schedule never")

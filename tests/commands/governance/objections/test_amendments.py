@@ -155,7 +155,7 @@ async def test_amendment_options_cannot_be_spoofed_or_translated(world: World) -
     )
 
 
-@pytest.mark.slow
+@pytest.mark.fuzz
 async def test_debian_init_system_vote_gives_the_published_result(world: World) -> None:
     """In 2019 there were eight options, the last being "Further Discussion". The second won on 425 ballots."""
     world.simulation.checks_limits = False
