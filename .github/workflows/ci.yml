@@ -30,6 +30,8 @@ jobs:
         with:
           persist-credentials: false
       - run: .ci/run
+        env:
+          PYTHON: python${{ matrix.python }}
 
   image:
     name: Container image
