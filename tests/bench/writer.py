@@ -41,12 +41,12 @@ ana: /poll open "Adopt the report?" items:"One | Two | Three"
 ana: /call "Publish the report"
 voter1: /object P-3 "It omits the islands."
 ana: /policy set member:"Whom do you represent?"
-zoe: /join government
 ana: /meet "in 2 days"
 ana: /meeting edit M-1 "3 hours later"
 ana: /action add "Ask them" who:@voter2
 ana: /rotation create "notes" "every monday"
-ana: /rotation assign T-1 @voter2 "Ill"
+zoe: /join government
+ana: /rotation assign T-1 @zoe "Ill"
 ana: /election open "Who?" facilitator until:2030-12-31 per_organisation:1
 voter2: /election nominate P-4 "Me"
 ana: /charter propose balanced

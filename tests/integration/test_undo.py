@@ -64,8 +64,8 @@ async def test_undo_in_a_direct_message_reverts_the_last_command_in_any_group(wo
             ),
         ),
         (
-            '/rotation create "facilitator" "every monday"',
-            ("ben", "/turn yes"),
+            '/rotation create "facilitator" "every monday" pool:@ben',
+            ("ben", "/rotation accept T-1"),
             (
                 "This cannot be undone, because a member has already accepted or declined a turn in the"
                 " rotation.\n[1] End rotation"

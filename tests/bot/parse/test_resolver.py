@@ -308,8 +308,9 @@ clean = st.text(
 
 
 @given(clean, clean)
+@example("@", "")
 def test_quoted_text_reaches_the_command(before: str, after: str) -> None:
-    title = f"{before}x{after}"
+    title = f"{before}x{after} "  # Without the space, a single word would get no quotes.
     assert parse_line(f"/tea brew 2 {quote_argument(title)}").converted_values["title_"] == title.strip()
 
 

@@ -74,7 +74,8 @@ class PromisedReminder:
     channel: str
     recipient: str
     times: list[datetime]
-    repeats: bool
+    schedule: tuple[set[int], time] | None
+    """The weekdays and the local time of a repeating reminder."""
 
 
 @dataclass(slots=True)
@@ -250,18 +251,18 @@ class RandomHistory:
         option = " to:group" if for_group else ""
         text = await self._send(name, f'/reminder add "{title}" "{when}"{option}', channel, expect="any")
         if text:
-            repeats = when.startswith("every")
-            times = self._list_times(timezone, {weekday}, time_of_day) if repeats else [self._read_time(text, name)]
+            schedule = ({weekday}, time_of_day) if when.startswith("every") else None
+            times = self._list_times(timezone, *schedule) if schedule else [self._read_time(text, name)]
             short_id = f"N-{1 + sum(reminder.channel == channel for reminder in self.reminders)}"
             self.reminders.append(
-                PromisedReminder(title, short_id, name, channel, channel if for_group else name, times, repeats)
+                PromisedReminder(title, short_id, name, channel, channel if for_group else name, times, schedule)
             )
 
     async def _snooze(self) -> None:
         arrived = [
             reminder
             for reminder in self.reminders
-            if not reminder.repeats
+            if not reminder.schedule
             and len(self.world.list_messages(reminder.author, reminder.title)) == len(reminder.times)
         ]
         if arrived:
@@ -330,6 +331,12 @@ class RandomHistory:
         timezone = self.random.choice(ZONES)
         if await self._send(name, f'/settings zone:"{timezone}"', self._list_channels(name)[0], expect="any"):
             self.settings[name].append(replace(self.settings[name][-1], since=self.now, timezone=timezone))
+            # A person's own repeating reminders keep their local time.
+            for reminder in self.reminders:
+                if reminder.schedule and reminder.recipient == name:
+                    past = [due for due in reminder.times if due <= self.now]
+                    upcoming = [due for due in self._list_times(timezone, *reminder.schedule) if due > self.now]
+                    reminder.times = past + upcoming
 
     async def _change_settings(self, name: str = "") -> None:
         name = name or self.random.choice(PEOPLE)
