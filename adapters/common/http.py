@@ -34,7 +34,7 @@ def get_client_ip(request: Request) -> str:
 def release_queue_slot(request: Request) -> None:
     """Let the next request from the same client start before this one is answered.
 
-    A client's requests are otherwise handled one at a time. Call this once the sender is authenticated, or
-    before a long wait.
+    A client's requests are otherwise handled one at a time. Call this only once the sender is authenticated,
+    because the request no longer counts towards the client's share of the time.
     """
     request.state.queue_slot.release()

@@ -19,7 +19,6 @@ from slack_bolt.response import BoltResponse
 from slack_sdk.oauth.token_rotation.async_rotator import AsyncTokenRotator
 from slack_sdk.web.async_client import AsyncWebClient
 
-from adapters.common.http import release_queue_slot
 from adapters.common.templating import create_environment
 from adapters.slack.errors import API_EXCEPTION_TYPES
 from adapters.slack.http_mode import BOLT_PAYLOAD_ERRORS
@@ -100,10 +99,7 @@ def create_oauth_router(get_flow: Callable[[], SlackOAuthFlow | None]) -> APIRou
     async def handle_oauth_request(request: Request) -> Response:
         if (flow := get_flow()) is None:
             return Response(status_code=503)
-        handle = flow.handle_installation
-        if request.url.path == REDIRECT_PATH:
-            handle = flow.handle_callback
-            release_queue_slot(request)  # The token exchange may be slow, so it must not hold up other requests.
+        handle = flow.handle_callback if request.url.path == REDIRECT_PATH else flow.handle_installation
         try:
             response = await handle(to_async_bolt_request(request, b""))
         except UnavailableError:

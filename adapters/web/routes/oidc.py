@@ -21,7 +21,7 @@ from httpx2 import AsyncClient, HTTPError
 from joserfc.errors import JoseError
 from pydantic import BaseModel, HttpUrl, ValidationError
 
-from adapters.common.http import get_query, release_queue_slot
+from adapters.common.http import get_query
 from adapters.common.links.sessions import SessionCookies
 from adapters.common.links.signing import LinkClaims, LinkSigner
 from adapters.web.routes.base import create_page_router, get_return_path, make_redirect
@@ -159,7 +159,6 @@ class OidcSignIn(Generic[T]):
     async def redirect_to_provider(self, request: Request) -> Response:
         """Start a sign-in."""
         key = generate_key()
-        release_queue_slot(request)
         try:
             authorization = await self._client.create_authorization_url(
                 self._redirect_uri,

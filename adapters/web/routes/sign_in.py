@@ -15,7 +15,7 @@ import fastapi
 
 from adapters.common.command_paths import CHANGE_EMAIL_PATH, LINK_ACCOUNT_PATH, SIGN_OUT_PATH
 from adapters.common.html.renderer import EMPTY_HTML, Html, get_title_from_blocks
-from adapters.common.http import get_client_ip, release_queue_slot
+from adapters.common.http import get_client_ip
 from adapters.common.links.sessions import FormSubmission, SessionCookies
 from adapters.common.links.short import add_short_link
 from adapters.common.links.signing import (
@@ -262,9 +262,6 @@ class SignInPages(Generic[T]):
             to = parse_email_address(address)
         except ValueError:
             return await reject(Text("This is not a valid email address. Please check it."), 409)
-        if not to.isascii():
-            # Free the client's queue slot, because the SMTP server may be slow.
-            release_queue_slot(http_request)
         if not await self._email.can_send_to(to):
             unsupported = Text(
                 "Our mail server cannot send to addresses that contain non-ASCII characters. Please use a"
