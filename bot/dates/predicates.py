@@ -50,8 +50,8 @@ _MAX_WORDS_AFTER_NUMBER: Final = 4
 _OR: Final = rf"\s+{{or}}\s+|(?<={CHINESE_CHARACTER_PATTERN}){{or}}"
 _SERIES_BOUND: Final = r",?\s+(?:(?P<until>{until}|till?|through|to)|starting(?: on| from)?|{since}|{from})\s+"
 """The keyword before the first or the last day of a series."""
-_SERIES_LENGTH: Final = r"by (?:the next )?\d+ (?:day|week|month|year)"
-_SERIES_LENGTH_WORD_COUNTS: Final = (3, 5)
+_SERIES_LENGTH: Final = r"by (?:the next|(?:the next )?\d+) (?:day|week|month|year)"
+_SERIES_LENGTH_WORD_COUNTS: Final = (3, 4, 5)
 _FEW_HOURS: Final = r"(?:by |in )?[1-6] h(?: \d\d)?"
 _NTH_WEEKDAY_LIST: Final = rf"(?:the )?#\d and (?:the )?(?:#\d|last) {WEEKDAY_PATTERN}"
 _NTH_WEEKDAY_WORD_LIMIT: Final = 10
