@@ -45,7 +45,9 @@ MAX_ROLE_NAME_LENGTH = 60
 MAX_REASON_LENGTH = 500
 MAX_DRAW_SOURCES_LENGTH = 1000
 
-_ROTATION_PARAM = EntityParam("rotation", description=Text("the rotation, such as R-1, or the name of its role"))
+_ROTATION_PARAM = EntityParam(
+    "rotation", description=Text("the rotation, such as R-1, or the name of its role"), label=Text("Rotation")
+)
 _FINAL_ROTATION_PARAM = replace(_ROTATION_PARAM, bare=True)
 """A rotation as the last argument, where a role of several words needs no quotes."""
 _TURN_PARAM = EntityParam("turn", description=Text("the rotation turn, such as T-1"), label=Text("Turn"))

@@ -26,7 +26,7 @@ def require_active_rotation(ctx: Context, rotation: Rotation) -> None:
 def require_unfinished_turn(ctx: Context, turn: Turn) -> None:
     """Check that the turn is upcoming or still running, so that its holders can be replaced."""
     if not turn.is_unfinished or ctx.now >= turn.ends_at:
-        raise CommandError(Text("This turn has already ended or been cancelled."))
+        raise CommandError(Text("This turn has already ended or been cancelled. Choose another turn."))
 
 
 def require_can_serve(ctx: Context, turn: Turn, member: PoolMember) -> None:
