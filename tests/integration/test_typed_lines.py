@@ -48,6 +48,23 @@ async def test_action_item_line_binds_assignee_and_due_date(
 
 
 @pytest.mark.parametrize(
+    ("text", "deadline", "due"),
+    [
+        ("send the report every friday", "", None),
+        ("send the report every other friday 15:00", "", None),
+        ("envoyer le rapport chaque vendredi", "", None),
+        ("read the log every day", "until friday", "2026-12-04"),
+    ],
+)
+async def test_day_of_a_recurrence_is_not_a_due_date(world: World, text: str, deadline: str, due: str | None) -> None:
+    ana, *_ = await create_group(world, members=MEMBERS)
+    await ana.send(f"/action @ben {text} {deadline}", expect="refusal")
+    await ana.click("Confirm")
+    (added,) = await list_audit_facts(world, "action.added")
+    assert (added["text"], str(added.get("due"))[:10]) == (text, str(due))
+
+
+@pytest.mark.parametrize(
     ("line", "options"),
     [
         ('/poll open "Which day?" Monday, Tuesday, Wednesday', ["Monday", "Tuesday", "Wednesday"]),
