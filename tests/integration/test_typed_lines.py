@@ -52,6 +52,10 @@ async def test_action_item_line_binds_assignee_and_due_date(
     [
         ("send the report every friday", "", None),
         ("send the report every other friday 15:00", "", None),
+        ("send the report every monday and friday", "", None),
+        ("send the report every monday to friday", "", None),
+        ("read the log every day at 9:00", "", None),
+        ("check every page", "friday", "2026-12-04"),
         ("envoyer le rapport chaque vendredi", "", None),
         ("read the log every day", "until friday", "2026-12-04"),
     ],
