@@ -1,1 +1,0 @@
-"""Closing polls, and determining and announcing their outcomes."""

@@ -1,1 +1,0 @@
-"""Opening, scheduling, editing and cancelling polls."""

@@ -1,1 +1,0 @@
-"""Voter eligibility, ballots and the casting of votes."""
