@@ -11,9 +11,9 @@ from tests.adapters.discord.fake_server import FakeDiscord
 from tests.adapters.discord.harness import DiscordHarness, FixedStartClock, InMemoryVault
 from tests.adapters.slack.fake_server import FakeSlack
 from tests.adapters.slack.harness import SlackRig, open_rig
-from tests.support.program import get_free_port
-from tests.support.site import Site, open_site
-from tests.support.webhook_receiver import WebhookReceiver
+from tests.support.processes.program import get_free_port
+from tests.support.web.site import Site, open_site
+from tests.support.web.webhook_receiver import WebhookReceiver
 
 
 @pytest.fixture

@@ -23,7 +23,7 @@ from tests.adapters.discord.users import BotResponse, DiscordUser, get_buttons
 from tests.adapters.slack.fake_server import FakeMessage, Json
 from tests.adapters.slack.harness import SlackRig
 from tests.adapters.slack.users import CHANNEL, SlackUser, add_slack_user, make_picker_value, set_user_group
-from tests.support.discord_roles import add_server_roles
+from tests.support.chat.discord_roles import add_server_roles
 
 
 @frozen

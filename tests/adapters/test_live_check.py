@@ -27,9 +27,9 @@ from tests.adapters.discord.fake_server import FakeDiscord, InjectedFault, refus
 from tests.adapters.discord.native_commands import list_registered_commands
 from tests.adapters.slack.fake_server import APP_TOKEN, BOT_TOKEN, FakeSlack
 from tests.adapters.slack.fake_server import InjectedFault as SlackFault
+from tests.support.chat.parsing import SIGNATURES
 from tests.support.harness import START
-from tests.support.parsing import SIGNATURES
-from tests.support.program import run_convenor
+from tests.support.processes.program import run_convenor
 
 ALL_PASSED = [
     "can post a card",

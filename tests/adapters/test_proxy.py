@@ -23,7 +23,7 @@ from bot.models.interactions import MessageContent, UserLocale
 from bot.models.webhooks import WebhookRequest
 from bot.settings import Settings
 from bot.system import SystemClock
-from tests.support.parsing import SIGNATURES
+from tests.support.chat.parsing import SIGNATURES
 
 Tunnels = dict[str, bytes]
 

@@ -8,10 +8,10 @@ import pytest
 
 from bot.system import VirtualClock
 from storage.groups import groups
-from tests.support import sample_feature
-from tests.support.flaky_gateway import FlakyGateway
+from tests.support.chat.flaky_gateway import FlakyGateway
+from tests.support.chat.outbox_harness import OutboxHarness
 from tests.support.harness import START
-from tests.support.outbox_harness import OutboxHarness
+from tests.support.samples import sample_feature
 
 
 @pytest.fixture

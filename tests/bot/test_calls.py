@@ -13,7 +13,7 @@ from bot.i18n import Text
 from commands import FEATURES
 from commands.general.members.commands import SetAbsence
 from commands.polls.commands import CastVote, OpenPoll
-from tests.tools.typed_buttons import list_untyped_lines
+from scripts.typed_buttons import list_untyped_lines
 
 LABEL = Text("Vote")
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from tests.support.fake_system_time import NOON, FakeSystemTime
+from tests.support.processes.fake_system_time import NOON, FakeSystemTime
 
 MONTH = timedelta(days=31)
 

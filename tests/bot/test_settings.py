@@ -10,7 +10,7 @@ import pytest
 from pydantic import SecretStr
 
 from bot.settings import FIELD_NAMES_BY_ENV_VARIABLE, InvalidSettingsError, Settings, read_settings
-from tests.support.program import run_convenor
+from tests.support.processes.program import run_convenor
 
 
 @pytest.fixture(autouse=True)

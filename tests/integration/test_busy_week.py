@@ -23,9 +23,9 @@ from bot.blocks import Paragraph
 from bot.models.interactions import MessageContent
 from bot.ports import Clock, Gateway
 from bot.rendering.plain_text import render_plain_text
-from tests.support import chat_preview
-from tests.support.browser import Browser
+from tests.support.chat import chat_preview
 from tests.support.harness import AppUnderTest, InteractionResult, World
+from tests.support.web.browser import Browser
 
 SLACK, DISCORD = ChannelRef("slack", "T1", "C1"), ChannelRef("discord", "300", "400")
 PEOPLE = "ana ben chloe dan esra fay gus hal ines jun kofi lea mia noor omar pia raj sara tom uma".split()

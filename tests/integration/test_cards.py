@@ -9,10 +9,10 @@ import pytest
 from bot.blocks import Paragraph, Tone, find_status_tone
 from bot.models.interactions import MessageContent
 from bot.rendering.plain_text import render_plain_text
-from tests.support.expected_views import assert_matches_view, list_payload_texts, render_notation
+from tests.support.chat.expected_views import assert_matches_view, list_payload_texts, render_notation
 from tests.support.harness import START, World
 from tests.support.scenarios.groups import create_group
-from tests.support.site import open_site
+from tests.support.web.site import open_site
 
 MONDAY = START + timedelta(days=6)
 

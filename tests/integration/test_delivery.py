@@ -17,7 +17,7 @@ from bot.models.delivery_log import DeliveryReason, DeliveryState, NotificationK
 from storage.account import delivery_log
 from storage.services import personal_data
 from storage.session import UnitOfWork
-from tests.support.flaky_gateway import make_outage_error
+from tests.support.chat.flaky_gateway import make_outage_error
 from tests.support.scenarios.chat_and_email import ChatAndEmailWorld, open_chat_and_email_world
 from tests.support.scenarios.groups import GOVERNMENT, create_group
 

@@ -13,13 +13,13 @@ from adapters.console.simulation import MAIN_CHANNEL, make_console_channel
 from bot.errors import ErrorCode
 from bot.models.interactions import Form, UserLocale
 from commands.governance.charters.lookup import load_presets
-from tests.support.api_client import create_api_client
+from tests.support.chat.parsing import REGISTRY
 from tests.support.harness import Actor, World
-from tests.support.parsing import REGISTRY
-from tests.support.program import run_play_script
+from tests.support.processes.program import run_play_script
 from tests.support.scenarios.groups import create_group, publish_group
 from tests.support.scenarios.web_members import add_web_member, create_web_group
-from tests.support.site import Site, WebClient, fetch_page_as
+from tests.support.web.api_client import create_api_client
+from tests.support.web.site import Site, WebClient, fetch_page_as
 
 pytestmark = pytest.mark.small
 

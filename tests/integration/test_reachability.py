@@ -12,7 +12,7 @@ from bot.blocks import Block, Button, ButtonRow, Select
 from bot.framework.buttons import COMMAND_MENU_PATH
 from bot.framework.payloads import decode_payload
 from bot.models.interactions import Reply
-from tests.support import new_features
+from tests.support.docs import new_features
 from tests.support.harness import Actor, World
 from tests.support.scenarios.consensus_group import GNSO, create_determined_decision
 

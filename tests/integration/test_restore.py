@@ -16,8 +16,8 @@ from storage.db.database import Database
 from storage.db.errors import StorageError, StorageErrorKind
 from storage.polls.secret_keys import KEY_FILE_SUFFIX
 from storage.services.restore_check import CHECKPOINT_SUFFIX
+from tests.support.database.postgres import DatabasePool
 from tests.support.harness import Actor, World
-from tests.support.postgres import DatabasePool
 from tests.support.scenarios.backups import create_backup, restore_from_backup
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 from tests.support.scenarios.offices import advance_past_poll, cast_ballots, list_holders, list_positions

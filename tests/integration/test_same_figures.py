@@ -7,13 +7,13 @@ import re
 import pytest
 
 from bot.rendering.phrases import round_percent
-from tests.support.api_client import create_api_client
 from tests.support.harness import World
 from tests.support.scenarios.consensus_group import IETF, create_determined_decision
 from tests.support.scenarios.elections import import_electorate
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 from tests.support.scenarios.poll_group import send_batch
-from tests.support.site import Site, fetch_page_as, fetch_response_as
+from tests.support.web.api_client import create_api_client
+from tests.support.web.site import Site, fetch_page_as, fetch_response_as
 
 
 def unwrap_lines(text: str) -> str:

@@ -21,11 +21,11 @@ from storage.groups import groups
 from storage.groups.tables import GroupRow
 from storage.members import people
 from storage.session import UnitOfWork
+from tests.support.database.statements import record_statements
+from tests.support.database.verification import assert_verified
 from tests.support.harness import START, World
 from tests.support.scenarios.groups import create_group
 from tests.support.snapshot import cached_setup
-from tests.support.statements import record_statements
-from tests.support.verification import assert_verified
 
 POLL_PAGE = GROUP + "/{poll:P}"
 POLLS_PER_ROUND = 4

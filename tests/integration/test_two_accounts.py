@@ -9,7 +9,7 @@ import pytest
 
 from bot.addresses import AccountRef
 from tests.support.harness import World, format_response
-from tests.support.sample_member_lists import make_civil_user_group
+from tests.support.samples.sample_member_lists import make_civil_user_group
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 from tests.support.scenarios.linked_accounts import (
     add_linked_account,

@@ -12,7 +12,7 @@ from bot.models.interactions import Form, Reply
 from bot.parse.values import MAX_COMMAND_LENGTH
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.plain_text import list_numbered_buttons
-from tests.support.database_dump import dump_cells, list_columns_containing
+from tests.support.database.database_dump import dump_cells, list_columns_containing
 from tests.support.harness import TIMEOUT_SECONDS, Actor, World, format_response
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 from tests.support.scenarios.poll_group import list_audit_facts

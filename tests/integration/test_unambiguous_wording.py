@@ -21,7 +21,7 @@ from tests.support.scenarios.consensus_group import GNSO
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group, publish_group
 from tests.support.scenarios.invitations import KAJA, open_draft_poll, send_invitations
 from tests.support.scenarios.web_members import create_web_group
-from tests.support.site import Site, get_email_text
+from tests.support.web.site import Site, get_email_text
 
 NON_BINDING = "The result is non-binding."
 

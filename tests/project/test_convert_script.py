@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from bot.parse.command_finder import map_names_to_implied_arguments
-from tests.support.parsing import PARSER
-from tests.tools.convert_script import convert_line, load_renames
+from scripts.convert_script import convert_line, load_renames
+from tests.support.chat.parsing import PARSER
 
 
 @pytest.mark.parametrize(

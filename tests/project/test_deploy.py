@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.program import ROOT, get_free_port, start_piped_program
+from tests.support.processes.program import ROOT, get_free_port, start_piped_program
 
 UNIT = ROOT / "deploy" / "convenor.service"
 STARTUP_TIMEOUT_SECONDS = 60

@@ -32,7 +32,15 @@ from adapters.console.simulation import Simulation, StepResult
 from bot.errors import ErrorCode
 from bot.settings import FIELD_NAMES_BY_ENV_VARIABLE, Settings
 from bot.system import VirtualClock
-from tests.support.documents import (
+from scripts.docs.commands import (
+    COMMANDS_PAGE,
+    NEW_APP_LINK_PATTERN,
+    SLACK_GUIDE,
+    make_new_app_url,
+    render_commands_page,
+)
+from tests.support.database.sqlite_pool import SqlitePool
+from tests.support.docs.documents import (
     DOCUMENTS,
     INLINE_CODE,
     ROOT,
@@ -45,17 +53,9 @@ from tests.support.documents import (
     read_prose,
 )
 from tests.support.harness import START, make_small_app
-from tests.support.postgres_plugin import ALL_ON_POSTGRES, REQUIRE_POSTGRES
-from tests.support.program import run_convenor
-from tests.support.sqlite_pool import SqlitePool
+from tests.support.plugins.postgres import ALL_ON_POSTGRES, REQUIRE_POSTGRES
+from tests.support.processes.program import run_convenor
 from tests.support.table_cases import parametrize_rows
-from tests.tools.docs.commands import (
-    COMMANDS_PAGE,
-    NEW_APP_LINK_PATTERN,
-    SLACK_GUIDE,
-    make_new_app_url,
-    render_commands_page,
-)
 
 _LINK = re.compile(r'!?\[[^\]]*\]\(([^)\s]+)\)|(?:href|src|srcset)="([^"]+)"|^\[[^\]]+\]: (\S+)', re.MULTILINE)
 RUNNABLE_BLOCKS = ("play", "console")
@@ -154,12 +154,12 @@ def test_console_examples_produce_the_shown_output(document: Path, tmp_path: Pat
 
 def test_command_reference_is_up_to_date() -> None:
     committed = COMMANDS_PAGE.read_text(encoding="utf-8")
-    assert committed == render_commands_page(), "to write the page: .venv/bin/python -m tests.tools.docs.commands"
+    assert committed == render_commands_page(), "to write the page: .venv/bin/python -m scripts.docs.commands"
 
 
 def test_slack_app_creation_link_is_up_to_date() -> None:
     (committed,) = NEW_APP_LINK_PATTERN.findall(SLACK_GUIDE.read_text(encoding="utf-8"))
-    assert committed == f"[new-app]: {make_new_app_url()}", "to write it: .venv/bin/python -m tests.tools.docs.commands"
+    assert committed == f"[new-app]: {make_new_app_url()}", "to write it: .venv/bin/python -m scripts.docs.commands"
     manifest = json.loads(unquote(committed.partition("manifest_json=")[2]))
     assert manifest["settings"]["socket_mode_enabled"]
 

@@ -8,8 +8,8 @@ import pytest
 
 from bot.blocks import Block, Button, ButtonRow, Chart, ChartRow, Footnote, Heading, Paragraph
 from bot.i18n import RelativeTime, Text, verbatim_text
-from tests.support import expected_views
-from tests.support.expected_views import assert_matches_view
+from tests.support.chat import expected_views
+from tests.support.chat.expected_views import assert_matches_view
 from tests.support.harness import START
 
 QUESTION = "Send the draft report?"

@@ -32,12 +32,12 @@ from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_server import FakeDiscord
 from tests.adapters.discord.native_commands import list_registered_commands
 from tests.adapters.slack.fake_server import APP_TOKEN, BOT_TOKEN, FakeSlack
-from tests.support.documents import DOCUMENTS, CodeBlock, iter_code, play_block
+from tests.support.chat.parsing import SIGNATURES, parse_line
+from tests.support.docs.documents import DOCUMENTS, CodeBlock, iter_code, play_block
 from tests.support.harness import World
-from tests.support.parsing import SIGNATURES, parse_line
-from tests.support.program import get_free_port, run_convenor, run_play_script, start_piped_program
-from tests.support.site import SECRET, FakeMailServer, fetch_public_page, start_smtp_server
+from tests.support.processes.program import get_free_port, run_convenor, run_play_script, start_piped_program
 from tests.support.snapshot import WorldSnapshot
+from tests.support.web.site import SECRET, FakeMailServer, fetch_public_page, start_smtp_server
 
 pytestmark = pytest.mark.slow
 

@@ -1,4 +1,4 @@
-"""Every task of the guides works as written. tests/support/guide_tasks.py describes their form.
+"""Every task of the guides works as written. tests/support/docs/guide_tasks.py describes their form.
 
 The chat commands are given to the engine. The adapters' own tests show how commands reach it.
 """
@@ -13,8 +13,8 @@ from playwright.async_api import expect
 
 from adapters.discord.manifest import LINE_COMMAND, OptionKind
 from tests.adapters.discord.native_commands import get_manifest
-from tests.support.browser import Browser
-from tests.support.guide_tasks import (
+from tests.support.chat.parsing import parse_line
+from tests.support.docs.guide_tasks import (
     GUIDES,
     OVERVIEW_PATH,
     create_guide_group,
@@ -23,9 +23,9 @@ from tests.support.guide_tasks import (
     open_guide_group,
 )
 from tests.support.harness import Actor, World
-from tests.support.parsing import parse_line
-from tests.support.site import Site
 from tests.support.snapshot import cached_setup
+from tests.support.web.browser import Browser
+from tests.support.web.site import Site
 
 pytestmark = pytest.mark.slow
 

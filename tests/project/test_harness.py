@@ -9,7 +9,7 @@ import pytest
 
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
-from tests.support.site import Site
+from tests.support.web.site import Site
 
 TESTS = Path(__file__).parents[1]
 

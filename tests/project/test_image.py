@@ -17,9 +17,9 @@ from pathlib import Path
 import pytest
 from aiohttp import ClientSession, CookieJar
 
-from tests.support.program import ROOT, get_free_port
-from tests.support.remote_site import open_remote_site
-from tests.support.site import WebClient
+from tests.support.processes.program import ROOT, get_free_port
+from tests.support.web.remote_site import open_remote_site
+from tests.support.web.site import WebClient
 
 INSTRUCTIONS: list[tuple[str, str]] = re.findall(
     r"^([A-Z]+) (.*)$", (ROOT / "Dockerfile").read_text("utf-8").replace("\\\n", ""), re.MULTILINE

@@ -3,7 +3,7 @@
 import re
 
 from commands import FEATURES
-from tests.support.program import ROOT
+from tests.support.processes.program import ROOT
 
 
 def test_core_names_no_optional_command() -> None:

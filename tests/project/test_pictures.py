@@ -7,8 +7,8 @@ from xml.etree import ElementTree as ET
 
 import pytest
 
-from tests.support.browser import Browser, measure_overflow
-from tests.tools.docs.pictures import canvas, languages, slack, terminal, web
+from scripts.docs.pictures import canvas, languages, slack, terminal, web
+from tests.support.web.browser import Browser, measure_overflow
 
 PICTURES = sorted(terminal.SCRIPTS_DIR.glob("*.play"))
 
@@ -22,7 +22,7 @@ def test_pictures_exist() -> None:
 def test_terminal_picture_is_up_to_date(play: Path) -> None:
     committed = terminal.get_picture_path(play).read_text(encoding="utf-8")
     current = terminal.render_terminal_picture(play)
-    hint = "to draw the pictures again: .venv/bin/python -m tests.tools.docs.pictures.terminal"
+    hint = "to draw the pictures again: .venv/bin/python -m scripts.docs.pictures.terminal"
     assert terminal.extract_terminal_lines(committed) == terminal.extract_terminal_lines(current), hint
     assert committed == current, hint
 
@@ -38,7 +38,7 @@ def test_terminal_picture_has_alternative_text(play: Path) -> None:
 
 @pytest.mark.slow
 def test_slack_pictures_are_up_to_date() -> None:
-    hint = "to draw the pictures again: .venv/bin/python -m tests.tools.docs.pictures.slack"
+    hint = "to draw the pictures again: .venv/bin/python -m scripts.docs.pictures.slack"
     for name, current in slack.render_pictures().items():
         committed = (terminal.PICTURES_DIR / name).read_text(encoding="utf-8")
         assert canvas.extract_text_lines(committed) == canvas.extract_text_lines(current), hint
@@ -81,7 +81,7 @@ def compute_luminance(colour: str) -> float:
 async def test_page_is_captured_in_light_and_dark_mode(
     browser: Browser, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """`python -m tests.tools.docs.pictures.web` does this for each of its pages."""
+    """`python -m scripts.docs.pictures.web` does this for each of its pages."""
     monkeypatch.setattr(web, "PICTURES_DIR", tmp_path)
     async with web.serve_public_group() as group:
         await web.take_screenshots(browser, "decision", f"{group}/D-1")

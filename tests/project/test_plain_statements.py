@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.tools.plain_statements import check_source
+from scripts.plain_statements import check_source
 
 
 @pytest.mark.parametrize(

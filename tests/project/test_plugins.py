@@ -20,8 +20,8 @@ from bot.engine.platform import PlatformSettingsError
 from bot.models.interactions import PlatformCapabilities
 from storage.db.base import EPOCH
 from storage.groups.tables import GroupRow
-from tests.support.program import PROGRAM_COMMAND, ROOT, get_free_port, make_environment
-from tests.support.site import SECRET
+from tests.support.processes.program import PROGRAM_COMMAND, ROOT, get_free_port, make_environment
+from tests.support.web.site import SECRET
 
 GUIDE = ROOT / "docs" / "development" / "extending.md"
 _FILE = re.compile(r"^\*\*`([\w/.]+)`\*\*\n\n```\w+\n(.*?)^```$", re.DOTALL | re.MULTILINE)

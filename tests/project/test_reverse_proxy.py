@@ -25,11 +25,11 @@ from bot.system import SystemClock
 from tests.adapters.discord.fake_server import FakeDiscord
 from tests.adapters.slack.fake_server import BOT_TOKEN, FakeSlack
 from tests.adapters.slack.users import SIGNING_SECRET, make_signature_headers
-from tests.support.certificates import make_certificate
-from tests.support.instance import START_TIMEOUT_SECONDS, Instance, run_instance
-from tests.support.program import ROOT, get_free_port
-from tests.support.remote_site import RemoteSite, open_remote_site
-from tests.support.site import WebClient
+from tests.support.processes.instance import START_TIMEOUT_SECONDS, Instance, run_instance
+from tests.support.processes.program import ROOT, get_free_port
+from tests.support.web.certificates import make_certificate
+from tests.support.web.remote_site import RemoteSite, open_remote_site
+from tests.support.web.site import WebClient
 
 DEPLOY = ROOT / "deploy"
 SEARCH_PATH = f"{os.environ['PATH']}:/usr/sbin"

@@ -11,7 +11,7 @@ import pytest
 
 from storage.services.store import Store
 from tests.storage.migration_fixtures import fill_database
-from tests.support.stores import StoreFactory
+from tests.support.database.stores import StoreFactory
 
 
 @pytest.fixture

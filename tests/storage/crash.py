@@ -21,6 +21,7 @@ from itertools import count
 from multiprocessing.process import BaseProcess
 from pathlib import Path
 
+from benchmarks.measure import FaultCounts
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.jobs import scheduler
 from bot.models import audit_chain
@@ -30,10 +31,9 @@ from bot.system import SystemClock, VirtualClock
 from storage import audit
 from storage.engine import outbox
 from storage.session import UnitOfWork
-from tests.bench.measure import FaultCounts
 from tests.storage.forks import fork_process
-from tests.support import sample_feature
 from tests.support.harness import TIMEOUT_SECONDS
+from tests.support.samples import sample_feature
 
 CONCURRENT_REQUESTS = 24
 """Requests in flight. Each is from a different user, because one user's requests are queued."""

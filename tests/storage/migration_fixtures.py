@@ -32,7 +32,7 @@ from storage.services import outages, retention, sent_emails
 from storage.services.database_vault import DatabaseVault
 from storage.services.migrate import upgrade_schema
 from storage.services.shard_leases import DatabaseShardLeases
-from tests.support import new_features
+from tests.support.docs import new_features
 from tests.support.harness import World
 from tests.support.scenarios.linked_accounts import add_linked_account, request_link_code
 

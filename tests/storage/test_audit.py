@@ -22,8 +22,8 @@ from storage.audit import AuditEntry, PersonalValueRow
 from storage.db.base import get_table
 from storage.engine.idempotency import HandledRequest
 from storage.session import UnitOfWork
-from tests.support import sample_feature
 from tests.support.harness import START, Actor, World, format_response
+from tests.support.samples import sample_feature
 from tests.support.scenarios.sample_group import get_sample_group_id
 
 pytestmark = pytest.mark.threads

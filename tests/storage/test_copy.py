@@ -23,11 +23,11 @@ from storage.services import copy
 from storage.services.copy import copy_database, copy_rows
 from storage.services.migrate import migrate_database
 from tests.storage import migration_fixtures
+from tests.support.database.postgres import DatabasePool
+from tests.support.database.verification import update_with_log
 from tests.support.harness import START, World
-from tests.support.postgres import DatabasePool
-from tests.support.program import run_convenor
+from tests.support.processes.program import run_convenor
 from tests.support.scenarios.groups import create_group
-from tests.support.verification import update_with_log
 
 
 def ignore_progress(done: int, total: int) -> None:

@@ -24,14 +24,14 @@ from storage.db.registry import metadata
 from storage.polls.polls import PollRow
 from storage.polls.states import PollStatus, VoteVisibility
 from storage.services import group_export
+from tests.support.database.verification import update_with_log
 from tests.support.harness import World
-from tests.support.page_crawl import list_page_paths, read_pages, sign_in_as
-from tests.support.program import ROOT, run_convenor
+from tests.support.processes.program import ROOT, run_convenor
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import list_audit_kinds
 from tests.support.scenarios.web_members import AMINA_EMAIL, add_web_member, create_web_group
-from tests.support.site import SECRET, Site, open_site
-from tests.support.verification import update_with_log
+from tests.support.web.page_crawl import list_page_paths, read_pages, sign_in_as
+from tests.support.web.site import SECRET, Site, open_site
 
 NEW_SECRET = "another-secret-of-more-than-thirty-two-letters"
 

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.bench.outbox import count_steps
-from tests.support.growth import measure_by_age, measure_by_size
+from benchmarks.outbox import count_steps
+from tests.support.database.growth import measure_by_age, measure_by_size
 
 MAX_COST_RATIO = 1.2
 

@@ -12,9 +12,9 @@ from bot.rendering.audit_report import format_problems
 from storage.db.database import Database
 from storage.db.errors import StorageError
 from storage.services import health
+from tests.support.database.pgbouncer import PgBouncer, start_pgbouncer
+from tests.support.database.postgres import DatabasePool
 from tests.support.harness import START, World
-from tests.support.pgbouncer import PgBouncer, start_pgbouncer
-from tests.support.postgres import DatabasePool
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import list_audit_kinds
 

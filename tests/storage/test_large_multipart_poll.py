@@ -10,13 +10,13 @@ from pathlib import Path
 
 import pytest
 
+from benchmarks.group_builder import CREATOR, BenchGroup, format_voter_name
 from bot.models.interactions import Reply
 from bot.rendering.plain_text import render_plain_reply
 from commands.polls.api.results import determination
 from storage.engine import outbox
 from storage.polls import polls
-from tests.bench.group_builder import CREATOR, BenchGroup, format_voter_name
-from tests.support.growth import count_sqlite_steps
+from tests.support.database.growth import count_sqlite_steps
 
 pytestmark = pytest.mark.threads
 

@@ -13,8 +13,8 @@ from bot.system import VirtualClock
 from storage.db.database import Database
 from storage.services.shard_leases import LEASE_DURATION, DatabaseShardLeases
 from storage.services.store import Store
+from tests.support.database.pgbouncer import start_pgbouncer
 from tests.support.harness import START
-from tests.support.pgbouncer import start_pgbouncer
 
 
 @dataclass

@@ -32,7 +32,7 @@ from bot.system import VirtualClock
 from storage.services.job_queue import DatabaseJobQueue
 from storage.services.store import Store
 from storage.session import UnitOfWork
-from tests.support.platform_limits import check_blocks, check_form
+from tests.support.chat.platform_limits import check_blocks, check_form
 
 R = TypeVar("R")
 START = datetime(2026, 12, 1, 9, 0, tzinfo=UTC)

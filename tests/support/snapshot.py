@@ -20,9 +20,9 @@ from adapters.console.gateway import RecordingGateway
 from adapters.console.users import ConsoleUsers
 from bot.i18n import input_words
 from bot.system import VirtualClock
+from tests.support.database.sqlite_pool import ACTIVE_POOLS
 from tests.support.harness import Actor, World
 from tests.support.keys import derive_keys_from
-from tests.support.sqlite_pool import ACTIVE_POOLS
 
 P = ParamSpec("P")
 R = TypeVar("R")

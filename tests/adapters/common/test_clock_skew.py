@@ -15,8 +15,8 @@ from bot.system import SystemClock
 from storage.session import UnitOfWork
 from tests.adapters.discord.fake_server import FakeDiscord
 from tests.adapters.slack.fake_server import BOT_TOKEN, FakeSlack
-from tests.support.fake_system_time import FakeSystemTime
-from tests.support.parsing import SIGNATURES
+from tests.support.chat.parsing import SIGNATURES
+from tests.support.processes.fake_system_time import FakeSystemTime
 
 
 @pytest.mark.parametrize("name", ["slack", "discord"])

@@ -25,9 +25,9 @@ from adapters.console.terminal import CompletionCandidate
 from bot.app.bootstrap import build_app
 from bot.models.interactions import UserLocale
 from bot.system import VirtualClock
-from tests.support.fake_terminal import CTRL_C, CTRL_D, FakeTerminal
-from tests.support.fork_server import ForkedProcess
-from tests.support.program import run_convenor, start_piped_program
+from tests.support.processes.fake_terminal import CTRL_C, CTRL_D, FakeTerminal
+from tests.support.processes.fork_server import ForkedProcess
+from tests.support.processes.program import run_convenor, start_piped_program
 
 START = datetime(2026, 12, 1, 9, 0, tzinfo=UTC)
 

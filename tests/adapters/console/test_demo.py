@@ -15,7 +15,7 @@ from bot.app import arguments
 from bot.rendering.text_width import display_width
 from bot.system import VirtualClock
 from tests.support.harness import World
-from tests.support.program import run_convenor
+from tests.support.processes.program import run_convenor
 
 
 @pytest.mark.slow

@@ -7,7 +7,7 @@ from dataclasses import replace
 from adapters.console.forms import prompt_form
 from bot.i18n import Text
 from tests.adapters import sample_forms
-from tests.support.fake_terminal import FakeTerminal
+from tests.support.processes.fake_terminal import FakeTerminal
 
 TEXT_FORM, CHOICE_FORM = sample_forms.make_sample_forms("console")
 

@@ -12,7 +12,7 @@ import pytest
 from adapters.console.script import ClickLine, CommandLine, RestartLine, ScriptLine, WaitLine, parse_script
 from adapters.console.users import parse_console_mentions
 from bot.errors import ErrorCode
-from tests.support.program import make_environment, run_convenor, run_play_script, start_program
+from tests.support.processes.program import make_environment, run_convenor, run_play_script, start_program
 
 # Parsing
 

@@ -14,7 +14,7 @@ from bot.framework.registry import Registry
 from bot.parse.parser import CommandParser
 from commands import FEATURES
 from tests.adapters.discord import payloads
-from tests.support.parsing import SIGNATURES
+from tests.support.chat.parsing import SIGNATURES
 
 TYPED_PATHS = [
     path

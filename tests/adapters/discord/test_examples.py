@@ -24,7 +24,7 @@ from tests.adapters.discord.native_commands import (
     get_command_mentions,
     get_manifest,
 )
-from tests.support.parsing import SIGNATURES
+from tests.support.chat.parsing import SIGNATURES
 
 EXAMPLES = [
     *dict.fromkeys(SIGNATURES[path].command.example for path in TYPED_PATHS),

@@ -18,7 +18,7 @@ from bot.rendering.formatter import PlainMarkup, format_text
 from tests.adapters.discord import request_schemas
 from tests.adapters.discord.contract import list_contract_violations, needs_contract
 from tests.adapters.discord.native_commands import TYPED_PATHS, get_command_payload, get_manifest
-from tests.support.parsing import SIGNATURES
+from tests.support.chat.parsing import SIGNATURES
 
 Json = dict[str, Any]
 

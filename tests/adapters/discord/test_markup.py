@@ -18,7 +18,7 @@ from bot.i18n import Code, Text, verbatim_text
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import format_text
 from tests.adapters.discord.limit_checks import assert_fits_discord, serialize_components
-from tests.support.strategies import CHARACTERS
+from tests.support.samples.strategies import CHARACTERS
 
 _ENGLISH = UserLocale("en")
 _URL = re.compile(r"https?://[^\s<]+[^<.,:;\"'\]\s]")

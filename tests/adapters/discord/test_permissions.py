@@ -21,7 +21,7 @@ from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_server import FakeDiscord, InjectedFault
 from tests.adapters.discord.harness import DiscordHarness
 from tests.adapters.discord.test_platform import discord, make_platform, run_checks
-from tests.support.program import run_convenor
+from tests.support.processes.program import run_convenor
 
 __all__ = ["discord"]
 

@@ -25,8 +25,8 @@ from tests.adapters.discord.harness import InMemoryVault
 from tests.adapters.discord.native_commands import list_registered_commands
 from tests.adapters.discord.test_manifest import walk_definitions
 from tests.adapters.discord.users import DiscordUser
-from tests.support.parsing import SIGNATURES
-from tests.support.program import run_convenor
+from tests.support.chat.parsing import SIGNATURES
+from tests.support.processes.program import run_convenor
 
 
 @pytest.fixture

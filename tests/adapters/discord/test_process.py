@@ -19,8 +19,8 @@ from bot.system import SystemClock
 from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_server import TIMEOUT_SECONDS, FakeDiscord
 from tests.adapters.discord.users import DiscordUser, get_text
-from tests.support.fork_server import ForkedProcess
-from tests.support.program import get_free_port, make_environment, start_program
+from tests.support.processes.fork_server import ForkedProcess
+from tests.support.processes.program import get_free_port, make_environment, start_program
 from tests.support.scenarios.rotations import list_names_in
 
 

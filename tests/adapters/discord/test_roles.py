@@ -10,7 +10,7 @@ import pytest
 from tests.adapters.discord.fake_server import TIMEOUT_SECONDS
 from tests.adapters.discord.harness import DiscordHarness
 from tests.adapters.discord.users import DiscordUser, get_text
-from tests.support.discord_roles import add_server_roles
+from tests.support.chat.discord_roles import add_server_roles
 
 VOTER_COUNT = 300
 

@@ -28,8 +28,8 @@ from pysasl import SASLAuth
 from pysasl.hashing import Cleartext
 
 from tests.support.harness import TIMEOUT_SECONDS
-from tests.support.program import get_free_port
-from tests.support.site import Site, open_site
+from tests.support.processes.program import get_free_port
+from tests.support.web.site import Site, open_site
 
 BOT_ADDRESS = "bot@example.org"
 _SASL_MECHANISMS = SASLAuth.defaults()

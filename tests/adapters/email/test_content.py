@@ -8,9 +8,9 @@ from typing import Literal
 
 import pytest
 
-from tests.support.browser import Browser, list_accessibility_violations
 from tests.support.scenarios.web_members import add_web_member, create_web_group
-from tests.support.site import Site, get_email_link, get_email_text
+from tests.support.web.browser import Browser, list_accessibility_violations
+from tests.support.web.site import Site, get_email_link, get_email_text
 
 
 @pytest.fixture(autouse=True)

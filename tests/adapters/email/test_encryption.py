@@ -14,7 +14,7 @@ from adapters.email.inbound import imap
 from bot.app.bootstrap import make_web_and_email_platforms
 from bot.settings import Settings
 from bot.system import SystemClock
-from tests.support.certificates import make_certificate
+from tests.support.web.certificates import make_certificate
 
 REMOTE_HOST = "127.1"
 """A loopback address that is not recognised as local."""

@@ -27,7 +27,7 @@ from tests.support.harness import Actor
 from tests.support.scenarios.invitations import KAJA, collect_emails, open_draft_poll, send_invitations
 from tests.support.scenarios.mailing_lists import add_mailing_list
 from tests.support.scenarios.web_members import create_web_group
-from tests.support.site import Site, WebPage, get_email_link, get_email_text, open_site
+from tests.support.web.site import Site, WebPage, get_email_link, get_email_text, open_site
 
 KAJA_SENDER, UNCONFIRMED_KAJA = f"Kaja Petersen <{KAJA}>", "Kaja Petersen ⟦by email, unconfirmed⟧"
 LINK_USED = "This link has already been used"

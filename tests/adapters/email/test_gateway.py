@@ -17,9 +17,9 @@ from bot.settings import Settings
 from bot.system import VirtualClock
 from storage.session import UnitOfWork
 from tests.support.harness import START
-from tests.support.program import get_free_port
+from tests.support.processes.program import get_free_port
 from tests.support.scenarios.web_members import add_web_member, create_web_group
-from tests.support.site import Site
+from tests.support.web.site import Site
 
 
 def make_email_platform(**variables: str) -> EmailPlatform[UnitOfWork]:

@@ -9,7 +9,7 @@ import pytest
 from bot.ports import EmailQuota
 from commands.general.members.handlers import invitations
 from storage.session import UnitOfWork
-from tests.support.expected_views import assert_matches_view
+from tests.support.chat.expected_views import assert_matches_view
 from tests.support.scenarios.invitations import (
     HLA,
     KAJA,
@@ -19,7 +19,7 @@ from tests.support.scenarios.invitations import (
     send_invitations,
 )
 from tests.support.scenarios.web_members import create_web_group
-from tests.support.site import Site, get_email_link, get_email_text, open_site
+from tests.support.web.site import Site, get_email_link, get_email_text, open_site
 
 
 @pytest.mark.slow

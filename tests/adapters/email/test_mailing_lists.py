@@ -7,11 +7,11 @@ import pytest
 from bot.models.interactions import Reply
 from tests.adapters.email.fake_mailing_list import LIST_ADDRESS, FakeMailingList
 from tests.adapters.email.imap_server import open_reply_mailbox
-from tests.support.expected_views import assert_matches_view, render_notation
+from tests.support.chat.expected_views import assert_matches_view, render_notation
 from tests.support.scenarios.invitations import KAJA, send_invitations
 from tests.support.scenarios.mailing_lists import add_mailing_list
 from tests.support.scenarios.web_members import create_web_group
-from tests.support.site import get_email_link, get_email_text
+from tests.support.web.site import get_email_link, get_email_text
 
 ZOE, MAL = "Zoe Adler <zoe@registry.example>", "Mal Okafor <mal@review.example>"
 LATE_COMMENT = "This is late, but it must say how fast to send after a loss."

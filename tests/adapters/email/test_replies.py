@@ -26,13 +26,13 @@ from storage.account import delivery_log
 from storage.db.base import EPOCH
 from storage.services.sent_emails import find_response as answer_of
 from tests.adapters.email.imap_server import BOT_ADDRESS, ReplyMailbox, open_reply_mailbox
-from tests.support.expected_views import assert_matches_view
+from tests.support.chat.expected_views import assert_matches_view
 from tests.support.harness import START, TIMEOUT_SECONDS, Actor
-from tests.support.program import get_free_port
+from tests.support.processes.program import get_free_port
 from tests.support.scenarios.invitations import HLA, KAJA, collect_emails, open_draft_poll, send_invitations
 from tests.support.scenarios.web_members import create_web_group
-from tests.support.site import Site, get_email_link, get_email_text, open_site
-from tests.support.site_snapshot import cached_site_setup
+from tests.support.web.site import Site, get_email_link, get_email_text, open_site
+from tests.support.web.site_snapshot import cached_site_setup
 
 OTHER_ADDRESS = "k@elsewhere.example"
 

@@ -12,7 +12,7 @@ from tests.support.scenarios.email_updates import in_december
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.offices import cast_ballots
 from tests.support.scenarios.web_members import add_web_member, create_web_group
-from tests.support.site import Site, get_email_text
+from tests.support.web.site import Site, get_email_text
 
 OPEN_POLL = '/poll open "Tea?" closes:"in 5 days"'
 

@@ -13,7 +13,6 @@ import pytest
 from adapters.console.users import MAIN_CHANNEL
 from bot.framework.payloads import encode_payload
 from bot.models.audit_export import parse_checkpoint
-from tests.support.browser import Browser, list_accessibility_violations
 from tests.support.scenarios.email_updates import GROUP, OTHERS, EmailUpdatesGroup, in_december
 from tests.support.scenarios.web_members import (
     AMINA_EMAIL,
@@ -21,7 +20,8 @@ from tests.support.scenarios.web_members import (
     create_web_group,
     open_emailed_poll,
 )
-from tests.support.site import Site, get_email_link, get_email_text
+from tests.support.web.browser import Browser, list_accessibility_violations
+from tests.support.web.site import Site, get_email_link, get_email_text
 
 
 def get_sent_time(email: EmailMessage) -> datetime:

@@ -12,8 +12,8 @@ import pytest
 
 from tests.adapters.slack.fake_server import APP_TOKEN, BOT_TOKEN, TIMEOUT_SECONDS, FakeSlack
 from tests.adapters.slack.users import SIGNING_SECRET
-from tests.support.fork_server import ForkedProcess
-from tests.support.program import get_free_port, make_environment, start_program
+from tests.support.processes.fork_server import ForkedProcess
+from tests.support.processes.program import get_free_port, make_environment, start_program
 
 OAUTH_SECRETS = ("hush", "a-long-random-text", "c0de")
 """Secrets used by the OAuth tests, which must never appear in the log."""

@@ -207,7 +207,7 @@ SAMPLE_COMMANDS = [
 @pytest.mark.slow
 @contract.requires_contracts
 async def test_sample_session_matches_published_schemas(world: World) -> None:
-    """tests/support/platform_limits.py checks limits in all scenarios. This adds the published schemas."""
+    """tests/support/chat/platform_limits.py checks limits in all scenarios. This adds the published schemas."""
     ana, _ = world.get_actors("ana", "ben")
     for line in SAMPLE_COMMANDS:
         await ana.send(line, expect="any")  # Refusals and forms must match the schemas too.

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from tests.support.page_crawl import sign_in_as
 from tests.support.scenarios.email_group import GROUP_PATH, PEOPLE, PURPOSE, EmailGroup, submit_web_form
 from tests.support.scenarios.web_members import add_web_member, create_web_group
-from tests.support.site import Site, WebClient, get_email_link
-from tests.support.site_snapshot import cached_site_setup
+from tests.support.web.page_crawl import sign_in_as
+from tests.support.web.site import Site, WebClient, get_email_link
+from tests.support.web.site_snapshot import cached_site_setup
 
 
 @pytest.fixture

@@ -8,7 +8,7 @@ import pytest
 
 from bot.models.schemas import PAGE_SIZE
 from tests.support.scenarios.web_members import create_web_group, join_by_email
-from tests.support.site import Site, WebClient, WebPage
+from tests.support.web.site import Site, WebClient, WebPage
 
 
 @pytest.fixture

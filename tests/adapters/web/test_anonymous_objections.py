@@ -8,9 +8,9 @@ import pytest
 
 from bot.models.interactions import Form
 from storage.members import memberships
-from tests.support.expected_views import assert_matches_view
+from tests.support.chat.expected_views import assert_matches_view
 from tests.support.scenarios.invitations import KAJA, collect_emails, send_invitations
-from tests.support.site import Site, get_email_link, get_email_text
+from tests.support.web.site import Site, get_email_link, get_email_text
 
 REASON = "It leaves out the islands"
 PEOPLE = ("ana", "ben", "chloe", "dev", "eun", "fan", "gita")

@@ -8,7 +8,7 @@ import pytest
 
 from tests.support.scenarios.groups import publish_group
 from tests.support.scenarios.web_members import create_web_group
-from tests.support.site import Site, WebPage, get_email_link, get_email_text
+from tests.support.web.site import Site, WebPage, get_email_link, get_email_text
 
 XSS_COMMENT = "<script>alert(1)</script> Clocks drift & stop."
 

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from tests.support.scenarios.web_members import create_web_group, join_by_email
-from tests.support.site import Site
+from tests.support.web.site import Site
 
 
 @pytest.mark.slow

@@ -15,12 +15,12 @@ from playwright.async_api import expect
 from adapters.common.command_paths import CREATE_GROUP_PATH
 from bot.addresses import AccountRef, ChannelRef
 from bot.models.interactions import Form, PlatformInfo, Request, RequestSource
-from tests.support.browser import Browser, list_accessibility_violations, measure_overflow
-from tests.support.expected_views import assert_matches_view
+from tests.support.chat.expected_views import assert_matches_view
 from tests.support.harness import TIMEOUT_SECONDS
-from tests.support.program import get_free_port, start_piped_program
+from tests.support.processes.program import get_free_port, start_piped_program
 from tests.support.scenarios.web_group_creation import ANA, KAJA, submit_start_form
-from tests.support.site import (
+from tests.support.web.browser import Browser, list_accessibility_violations, measure_overflow
+from tests.support.web.site import (
     SECRET,
     FakeMailServer,
     Site,

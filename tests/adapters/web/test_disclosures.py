@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from tests.support.api_client import create_api_client
 from tests.support.scenarios.web_members import add_web_member, create_web_group
-from tests.support.site import Site, WebClient, get_email_text
+from tests.support.web.api_client import create_api_client
+from tests.support.web.site import Site, WebClient, get_email_text
 
 HOSTILE = "<script>alert(1)</script>"
 

@@ -7,10 +7,10 @@ import re
 import pytest
 from playwright.async_api import expect
 
-from tests.support.browser import Browser
-from tests.support.journey import open_journey, with_and_without_scripts
 from tests.support.scenarios.web_members import add_web_member, create_web_group
-from tests.support.site import Site, WebClient, get_email_link, get_email_text
+from tests.support.web.browser import Browser
+from tests.support.web.journey import open_journey, with_and_without_scripts
+from tests.support.web.site import Site, WebClient, get_email_link, get_email_text
 
 
 @pytest.fixture

@@ -7,7 +7,7 @@ import pytest
 from tests.adapters.email.imap_server import open_reply_mailbox
 from tests.support.scenarios.invitations import KAJA, send_invitations
 from tests.support.scenarios.web_members import create_web_group
-from tests.support.site import Site, get_email_link, get_email_text
+from tests.support.web.site import Site, get_email_link, get_email_text
 
 
 @pytest.mark.slow

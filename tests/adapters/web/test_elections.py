@@ -6,12 +6,12 @@ import json
 
 import pytest
 
-from tests.support.sample_member_lists import OPENSLIDES
+from tests.support.samples.sample_member_lists import OPENSLIDES
 from tests.support.scenarios.invitations import HLA, KAJA, collect_emails, open_draft_poll
 from tests.support.scenarios.new_groups import activate_group
 from tests.support.scenarios.offices import advance_past_poll, cast_ballots, open_nominations, read_refusal
 from tests.support.scenarios.web_members import create_web_group
-from tests.support.site import Site, get_email_link, get_email_text
+from tests.support.web.site import Site, get_email_link, get_email_text
 
 
 @pytest.mark.slow

@@ -13,11 +13,11 @@ from adapters.common.links.signing import LinkClaims
 from bot.framework.buttons import CONTINUE_DRAFT_PATH
 from bot.framework.payloads import decode_payload
 from bot.i18n import Text
-from tests.support.page_crawl import sign_in_as
-from tests.support.parsing import SIGNATURES, parse_line
+from tests.support.chat.parsing import SIGNATURES, parse_line
 from tests.support.scenarios.groups import GOVERNMENT, create_group
-from tests.support.site import Site, WebClient, WebPage
 from tests.support.snapshot import WorldSnapshot
+from tests.support.web.page_crawl import sign_in_as
+from tests.support.web.site import Site, WebClient, WebPage
 
 SCRIPT = Path(__file__).with_name("endings.txt")
 MEMBERS = ("ana", "ben", "cleo", "dan")

@@ -13,7 +13,7 @@ import pytest
 from adapters.web.routes import public
 from bot.models.schemas import PAGE_SIZE
 from tests.support.scenarios.web_members import create_web_group, join_by_email
-from tests.support.site import Site, WebClient
+from tests.support.web.site import Site, WebClient
 
 
 @pytest.fixture

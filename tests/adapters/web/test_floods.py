@@ -25,7 +25,7 @@ from bot.settings import Settings
 from bot.system import VirtualClock
 from tests.support.harness import START, TIMEOUT_SECONDS
 from tests.support.scenarios.web_members import create_web_group
-from tests.support.site import Site, get_email_link, open_site
+from tests.support.web.site import Site, get_email_link, open_site
 
 MAX_PENDING_REQUESTS = 50
 

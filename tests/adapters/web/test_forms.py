@@ -18,7 +18,7 @@ from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME, parse_role
 from tests.support.harness import World
 from tests.support.scenarios.email_group import submit_web_form
 from tests.support.scenarios.poll_group import list_audit_facts
-from tests.support.site import Site, WebClient, WebPage
+from tests.support.web.site import Site, WebClient, WebPage
 
 CORE_MODULES = {f"commands.{name}.commands" for name in ("polls", "rotation", "action_items", "reminders", "digests")}
 REACHED_OTHERWISE = {

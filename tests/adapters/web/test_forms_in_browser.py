@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 from playwright.async_api import expect
 
-from tests.support.browser import Browser
-from tests.support.journey import Journey, open_journey, with_and_without_scripts
-from tests.support.site import Site, WebClient
+from tests.support.web.browser import Browser
+from tests.support.web.journey import Journey, open_journey, with_and_without_scripts
+from tests.support.web.site import Site, WebClient
 
 pytestmark = pytest.mark.slow
 

@@ -11,7 +11,7 @@ from sqlalchemy import Engine, event
 from bot.models.schemas import PAGE_SIZE
 from tests.support.scenarios.email_group import GROUP_PATH, EmailGroup, submit_web_form
 from tests.support.scenarios.web_members import add_web_member, create_web_group
-from tests.support.site import Site, WebClient, WebPage, get_email_link
+from tests.support.web.site import Site, WebClient, WebPage, get_email_link
 
 PUBLIC_PATHS = ("", "/rotation", "/rules", "/rules?preset=gnso-council")
 MEMBER_PATHS = (

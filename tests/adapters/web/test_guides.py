@@ -14,9 +14,9 @@ from adapters.web.routes.guides import (
     SERVER_SETUP_GUIDE_URL_PATH,
 )
 from adapters.web.views.guides import DOCS_DIR, get_table_of_contents, index_files
-from tests.support.browser import Browser, list_accessibility_violations, measure_overflow
 from tests.support.scenarios.email_updates import EmailUpdatesGroup
-from tests.support.site import Site
+from tests.support.web.browser import Browser, list_accessibility_violations, measure_overflow
+from tests.support.web.site import Site
 
 
 def test_the_server_shows_every_file_that_the_wheel_takes_from_docs() -> None:

@@ -9,9 +9,9 @@ from dataclasses import dataclass
 import pytest
 from playwright.async_api import Page, expect
 
-from tests.support.browser import Browser, list_accessibility_violations, measure_overflow
 from tests.support.scenarios.email_group import GROUP_PATH, REPORT, EmailGroup, add_group_activity
-from tests.support.site import Site, WebClient, get_email_link
+from tests.support.web.browser import Browser, list_accessibility_violations, measure_overflow
+from tests.support.web.site import Site, WebClient, get_email_link
 
 PHONE_WIDTH = 375
 

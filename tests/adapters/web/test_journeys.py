@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 from playwright.async_api import expect
 
-from tests.support.browser import Browser
 from tests.support.scenarios.web_members import add_web_member, create_web_group
-from tests.support.site import Site
+from tests.support.web.browser import Browser
+from tests.support.web.site import Site
 
 
 @pytest.mark.slow

@@ -9,7 +9,7 @@ import pytest
 
 from tests.support.scenarios.liaisons import LIAISON_REQUEST_LINE, TEAM, approve_subgroup
 from tests.support.scenarios.web_group_creation import KAJA, submit_start_form
-from tests.support.site import Site, WebPage, get_email_link, get_email_text
+from tests.support.web.site import Site, WebPage, get_email_link, get_email_text
 
 
 def find_email_to_kaja(site: Site, text: str) -> EmailMessage:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.support.scenarios.web_members import create_web_group, join_by_email
-from tests.support.site import Site, WebPage
+from tests.support.web.site import Site, WebPage
 
 
 @pytest.mark.slow

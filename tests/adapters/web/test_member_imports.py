@@ -15,7 +15,7 @@ from tests.support.harness import Actor
 from tests.support.scenarios.invitations import open_draft_poll
 from tests.support.scenarios.new_groups import get_main_group_id
 from tests.support.scenarios.web_members import create_web_group
-from tests.support.site import Site
+from tests.support.web.site import Site
 
 Member = tuple[str, str, str, str]
 

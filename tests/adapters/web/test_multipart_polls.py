@@ -11,7 +11,7 @@ import pytest
 
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 from tests.support.scenarios.invitations import send_invitations
-from tests.support.site import Site, get_email_link
+from tests.support.web.site import Site, get_email_link
 
 KAJA = "Kaja Petersen, kaja@example.org, civil society"
 

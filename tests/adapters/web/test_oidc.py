@@ -12,11 +12,11 @@ from yarl import URL
 
 from adapters.web.routes.oidc import check_provider, find_verified_address
 from bot.settings import OidcProvider, Settings
-from tests.support.oidc_provider import run_oidc_provider
-from tests.support.program import run_convenor
+from tests.support.processes.program import run_convenor
 from tests.support.scenarios.poll_group import list_audit_kinds
 from tests.support.scenarios.web_members import AMINA_EMAIL, create_web_group, join_by_email
-from tests.support.site import SECRET, Site, WebClient, WebPage, get_email_link, open_site
+from tests.support.web.oidc_provider import run_oidc_provider
+from tests.support.web.site import SECRET, Site, WebClient, WebPage, get_email_link, open_site
 
 # oidc-provider-mock uses deprecated parts of Authlib's server. A warning about our use of its client is still an error.
 pytestmark = pytest.mark.filterwarnings(

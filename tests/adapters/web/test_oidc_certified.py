@@ -12,11 +12,11 @@ import pytest
 
 from adapters.web.routes.oidc import OIDC_CALLBACK_PATH, check_provider
 from bot.settings import OidcProvider
-from tests.support.program import get_free_port
+from tests.support.processes.program import get_free_port
 from tests.support.scenarios.web_members import AMINA_EMAIL, create_web_group, join_by_email
-from tests.support.site import open_site
+from tests.support.web.site import open_site
 
-FOLDER = Path(__file__).parents[2] / "support" / "certified_provider"
+FOLDER = Path(__file__).parents[2] / "support" / "web" / "certified_provider"
 
 
 @asynccontextmanager

@@ -6,9 +6,9 @@ import re
 
 import pytest
 
-from tests.support.page_crawl import sign_in_as
 from tests.support.scenarios.web_members import create_web_group
-from tests.support.site import Site
+from tests.support.web.page_crawl import sign_in_as
+from tests.support.web.site import Site
 
 
 async def test_new_menu_begins_with_the_five_core_features(site: Site) -> None:

@@ -20,7 +20,7 @@ from tests.support.scenarios.web_members import (
     read_poll_result,
     submit_join_form,
 )
-from tests.support.site import Site, get_email_link, get_email_text, open_site
+from tests.support.web.site import Site, get_email_link, get_email_text, open_site
 
 _SUBMIT_BUTTON = re.compile(r'<button class="button primary">([^<]*)</button>\s*</p></form>')
 

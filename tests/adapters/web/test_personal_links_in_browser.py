@@ -10,8 +10,7 @@ import pytest
 from aiohttp import web
 from playwright.async_api import Error, Page
 
-from tests.support.browser import Browser, list_accessibility_violations, measure_overflow
-from tests.support.program import get_free_port
+from tests.support.processes.program import get_free_port
 from tests.support.scenarios.web_members import (
     add_web_member,
     create_web_group,
@@ -19,7 +18,8 @@ from tests.support.scenarios.web_members import (
     open_emailed_poll,
     read_poll_result,
 )
-from tests.support.site import Site, get_email_link, get_email_text
+from tests.support.web.browser import Browser, list_accessibility_violations, measure_overflow
+from tests.support.web.site import Site, get_email_link, get_email_text
 
 
 @pytest.mark.slow

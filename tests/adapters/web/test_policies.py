@@ -6,10 +6,10 @@ import re
 
 import pytest
 
-from tests.support.api_client import ApiClient
 from tests.support.scenarios.invitations import KAJA, send_invitations
 from tests.support.scenarios.web_members import create_web_group
-from tests.support.site import Site, get_email_link, get_email_text
+from tests.support.web.api_client import ApiClient
+from tests.support.web.site import Site, get_email_link, get_email_text
 
 TERMS, QUESTION = "https://example.org/terms", "Who is <b>affected</b>?"
 

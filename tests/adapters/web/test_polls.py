@@ -6,10 +6,10 @@ import re
 
 import pytest
 
-from tests.support.page_crawl import sign_in_as
 from tests.support.scenarios.web_members import create_web_group, join_by_email
-from tests.support.site import Site, WebClient, fetch_page_as
 from tests.support.table_cases import mark_cases
+from tests.support.web.page_crawl import sign_in_as
+from tests.support.web.site import Site, WebClient, fetch_page_as
 
 OPTIONS = 'options:"Accra, Lima, Oslo"'
 

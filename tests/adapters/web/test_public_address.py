@@ -15,10 +15,10 @@ from bot.settings import Settings
 from bot.system import VirtualClock
 from storage.session import UnitOfWork
 from tests.support.harness import START
-from tests.support.program import get_free_port, run_convenor
+from tests.support.processes.program import get_free_port, run_convenor
 from tests.support.scenarios.invitations import open_draft_poll
 from tests.support.scenarios.web_members import create_web_group
-from tests.support.site import SECRET, Site, get_email_link, open_site
+from tests.support.web.site import SECRET, Site, get_email_link, open_site
 
 PUBLIC_URL = "https://decisions.invalid"
 EMAIL_SETTINGS = {"CONVENOR_MAIL_FROM": "bot@example.org", "CONVENOR_SECRET_KEY": SECRET}

@@ -11,7 +11,7 @@ from bot.models.interactions import Form
 from commands.optional.letters.rules import match_organization_domain
 from storage.engine.vault import VaultEntry
 from tests.support.scenarios.web_members import create_web_group, submit_as_guest
-from tests.support.site import Site, open_site
+from tests.support.web.site import Site, open_site
 
 HOSTILE_TEXT = "<!channel> @everyone <b>[bank](https://evil.example)\u202e"
 """Text that tries to ping everyone, link to another site and reverse the writing direction."""

@@ -7,8 +7,8 @@ import pytest
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.invitations import collect_emails
 from tests.support.scenarios.recipients import BOARD, LIST, add_recipients
-from tests.support.site import Site
-from tests.support.webhook_receiver import WebhookReceiver, adopt_proposal
+from tests.support.web.site import Site
+from tests.support.web.webhook_receiver import WebhookReceiver, adopt_proposal
 
 pytestmark = pytest.mark.postgres(fuzz=True)
 

@@ -16,7 +16,7 @@ from tests.support.harness import World
 from tests.support.scenarios.consensus_group import GNSO, create_determined_decision
 from tests.support.scenarios.groups import publish_group
 from tests.support.scenarios.web_members import create_web_group, join_by_email
-from tests.support.site import Site, WebClient, fetch_public_page
+from tests.support.web.site import Site, WebClient, fetch_public_page
 
 
 @pytest.fixture

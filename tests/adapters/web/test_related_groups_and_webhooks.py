@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from tests.support.page_crawl import sign_in_as
 from tests.support.scenarios.liaisons import LIAISON_REQUEST_LINE, TEAM, approve_subgroup
-from tests.support.site import Site
+from tests.support.web.page_crawl import sign_in_as
+from tests.support.web.site import Site
 
 
 @pytest.mark.slow

@@ -7,11 +7,11 @@ import re
 import pytest
 from playwright.async_api import expect
 
-from tests.support.browser import Browser
-from tests.support.journey import open_journey, with_and_without_scripts
-from tests.support.page_crawl import sign_in_as
 from tests.support.scenarios.web_members import create_web_group
-from tests.support.site import Site, WebClient
+from tests.support.web.browser import Browser
+from tests.support.web.journey import open_journey, with_and_without_scripts
+from tests.support.web.page_crawl import sign_in_as
+from tests.support.web.site import Site, WebClient
 
 PATH = "/harmattan/reminders"
 

@@ -8,7 +8,7 @@ import pytest
 
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 from tests.support.scenarios.web_members import add_web_member, create_web_group, join_by_email
-from tests.support.site import Site, get_email_link, get_email_text
+from tests.support.web.site import Site, get_email_link, get_email_text
 
 
 @pytest.mark.slow

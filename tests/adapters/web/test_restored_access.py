@@ -8,15 +8,15 @@ from pathlib import Path
 import pytest
 
 from bot.app.restore import restore_backup
-from tests.support.api_client import create_api_client
 from tests.support.scenarios.backups import create_backup, replace_database_file
 from tests.support.scenarios.invitations import KAJA, collect_emails, open_draft_poll, send_invitations
 from tests.support.scenarios.linked_accounts import request_link_code
 from tests.support.scenarios.recipients import LIST, add_recipients
 from tests.support.scenarios.web_members import create_web_group
 from tests.support.scenarios.web_sessions import THIEF, change_address, revert_address_change, sign_in
-from tests.support.site import get_email_link, open_site
-from tests.support.webhook_receiver import WebhookReceiver
+from tests.support.web.api_client import create_api_client
+from tests.support.web.site import get_email_link, open_site
+from tests.support.web.webhook_receiver import WebhookReceiver
 
 
 @pytest.mark.slow

@@ -13,7 +13,7 @@ from bot.system import VirtualClock
 from tests.support.harness import START, Actor, World
 from tests.support.scenarios.invitations import KAJA, open_draft_poll, send_invitations
 from tests.support.scenarios.web_members import create_web_group, submit_as_guest
-from tests.support.site import Site, get_email_link, get_email_text, open_site
+from tests.support.web.site import Site, get_email_link, get_email_text, open_site
 
 WARNING = "Your name and linked accounts will be erased in 30 days"
 

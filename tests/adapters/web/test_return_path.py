@@ -10,7 +10,7 @@ from adapters.web.routes.public import PublicPages
 from tests.support.scenarios.invitations import KAJA, send_invitations
 from tests.support.scenarios.linked_accounts import request_link_code
 from tests.support.scenarios.web_members import create_web_group
-from tests.support.site import Site, fetch_public_page, get_email_link
+from tests.support.web.site import Site, fetch_public_page, get_email_link
 
 
 @pytest.mark.slow

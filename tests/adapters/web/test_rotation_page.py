@@ -5,11 +5,11 @@ from __future__ import annotations
 import pytest
 from playwright.async_api import expect
 
-from tests.support.browser import Browser
-from tests.support.journey import open_journey, with_and_without_scripts
-from tests.support.page_crawl import sign_in_as
 from tests.support.scenarios.web_members import create_web_group
-from tests.support.site import Site, WebClient, fetch_page_as
+from tests.support.web.browser import Browser
+from tests.support.web.journey import open_journey, with_and_without_scripts
+from tests.support.web.page_crawl import sign_in_as
+from tests.support.web.site import Site, WebClient, fetch_page_as
 
 PATH = "/harmattan/rotation"
 

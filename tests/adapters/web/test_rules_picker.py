@@ -13,9 +13,9 @@ from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import format_charter_title
 from commands.governance.charters.lookup import load_presets
 from storage.charters import charters
-from tests.support.browser import Browser
 from tests.support.scenarios.email_group import GROUP_PATH, EmailGroup, add_group_activity, submit_web_form
-from tests.support.site import Site
+from tests.support.web.browser import Browser
+from tests.support.web.site import Site
 
 
 async def get_preset_in_force(site: Site) -> str:

@@ -18,8 +18,8 @@ from adapters.web.http.server import SECURITY_HEADERS, HttpServer
 from bot.app.http import create_http_app
 from bot.engine.platform import PlatformSettingsError
 from tests.support.harness import TIMEOUT_SECONDS
-from tests.support.program import get_free_port, start_piped_program
-from tests.support.site import SECRET
+from tests.support.processes.program import get_free_port, start_piped_program
+from tests.support.web.site import SECRET
 
 PAGE = "A long page. " * 1000
 

@@ -13,7 +13,6 @@ from bot.ports import MAX_INVITATIONS_PER_DAY
 from bot.rendering.plain_text import render_plain_reply
 from storage import audit
 from tests.adapters.email.imap_server import open_reply_mailbox
-from tests.support.api_client import ApiClient
 from tests.support.harness import Actor
 from tests.support.scenarios.invitations import HLA, KAJA, collect_emails, open_draft_poll, send_invitations
 from tests.support.scenarios.linked_accounts import request_link_code
@@ -33,8 +32,9 @@ from tests.support.scenarios.web_sessions import (
     sign_in,
     submit_command,
 )
-from tests.support.site import Site, WebClient, get_email_link, get_email_text, open_site
-from tests.support.site_snapshot import cached_site_setup
+from tests.support.web.api_client import ApiClient
+from tests.support.web.site import Site, WebClient, get_email_link, get_email_text, open_site
+from tests.support.web.site_snapshot import cached_site_setup
 
 pytestmark = pytest.mark.postgres(fuzz=True)
 

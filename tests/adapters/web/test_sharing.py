@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from tests.support.api_client import create_api_client
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.web_members import create_web_group, join_by_email
-from tests.support.site import Site
+from tests.support.web.api_client import create_api_client
+from tests.support.web.site import Site
 
 
 @pytest.mark.slow

@@ -6,7 +6,7 @@ import pytest
 
 from bot.addresses import normalize_email
 from tests.support.scenarios.web_members import create_web_group, join_by_email, submit_join_form
-from tests.support.site import Site, get_email_link
+from tests.support.web.site import Site, get_email_link
 
 MEMBER_ADDRESS = "strasse@example.org"
 SIMILAR_ADDRESS = "straße@example.org"

@@ -6,7 +6,7 @@ import pytest
 
 from tests.support.scenarios.groups import GOVERNMENT, PRIVATE, create_group
 from tests.support.scenarios.invitations import send_invitations
-from tests.support.site import Site, get_email_link, get_email_text
+from tests.support.web.site import Site, get_email_link, get_email_text
 
 LEILA = '"name, e-mail, group, language\nLeila Haddad, leila@example.org, civil society, arabic"'
 TRANSLATIONS = {

@@ -6,10 +6,10 @@ import re
 
 import pytest
 
-from tests.support.page_crawl import sign_in_as
 from tests.support.scenarios.web_members import create_web_group
-from tests.support.site import Site, WebClient, WebPage
-from tests.support.site_snapshot import cached_site_setup
+from tests.support.web.page_crawl import sign_in_as
+from tests.support.web.site import Site, WebClient, WebPage
+from tests.support.web.site_snapshot import cached_site_setup
 
 
 @pytest.fixture

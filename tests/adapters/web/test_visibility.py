@@ -13,7 +13,7 @@ from bot.framework.commands import Permission
 from bot.models.interactions import Reply, Request, RequestSource
 from bot.rendering.plain_text import list_numbered_buttons, render_plain_reply
 from tests.support.harness import World
-from tests.support.site import fetch_public_page
+from tests.support.web.site import fetch_public_page
 
 PRIVATE_WORD, SOLO_STAKEHOLDER, ABSENT_MEMBER = "Zebrafish", "Lighthouse keepers", "gil"
 """A word in everything written before the group became public, a stakeholder group whose only member votes no,

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import pytest
 
-from tests.support.api_client import create_api_client
-from tests.support.page_crawl import sign_in_as
 from tests.support.scenarios.elections import OPEN_ELECTION_LINE
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import list_audit_facts, send_batch
 from tests.support.scenarios.proxies import grant_proxy
-from tests.support.site import Site
+from tests.support.web.api_client import create_api_client
+from tests.support.web.page_crawl import sign_in_as
+from tests.support.web.site import Site
 
 
 @pytest.mark.slow

@@ -6,7 +6,7 @@ import pytest
 from aiohttp import web
 
 from adapters.webhooks.alerts import send_alert
-from tests.support.program import get_free_port
+from tests.support.processes.program import get_free_port
 
 
 async def test_alert_is_posted_and_error_does_not_reveal_url() -> None:

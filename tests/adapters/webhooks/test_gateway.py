@@ -17,12 +17,12 @@ from bot.errors import GatewayError
 from bot.models.interactions import MessageContent, UserLocale
 from bot.models.webhooks import WebhookRequest, is_allowed_destination
 from bot.system import VirtualClock
-from tests.support.api_client import ApiClient
+from scripts.docs.api import OPENAPI_FILE
 from tests.support.harness import START
 from tests.support.scenarios.groups import create_group
-from tests.support.site import Site
-from tests.support.webhook_receiver import WebhookReceiver, adopt_proposal
-from tests.tools.docs.api import OPENAPI_FILE
+from tests.support.web.api_client import ApiClient
+from tests.support.web.site import Site
+from tests.support.web.webhook_receiver import WebhookReceiver, adopt_proposal
 
 SECRET = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
 

@@ -26,8 +26,8 @@ from storage.db.database import Database, get_latest_schema_version
 from storage.services.database_vault import DatabaseVault
 from storage.services.migrate import upgrade_schema
 from storage.services.store import Store
-from tests.support.fork_server import DROP_CAPABILITIES
-from tests.support.program import (
+from tests.support.processes.fork_server import DROP_CAPABILITIES
+from tests.support.processes.program import (
     PROGRAM_COMMAND,
     ROOT,
     get_free_port,

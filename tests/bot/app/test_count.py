@@ -16,7 +16,7 @@ import pytest
 from bot.app import count
 from bot.rendering.text_width import display_width
 from commands.polls.tally.methods import COUNTING_RULES
-from tests.support.poll_cases import PUBLISHED_DATA_DIR, load_examples
+from tests.support.samples.poll_cases import PUBLISHED_DATA_DIR, load_examples
 
 BALLOTS = """4 2
 -2

@@ -10,7 +10,7 @@ import pytest
 from bot.app import deliveries
 from bot.models.delivery_log import DeliveryReason, DeliveryState
 from bot.rendering.delivery_log import REASON_LABELS
-from tests.support.program import ROOT, run_convenor
+from tests.support.processes.program import ROOT, run_convenor
 
 SCRIPT = """
 ana: /group create "Tea"

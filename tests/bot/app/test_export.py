@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from icalendar import Calendar
 
-from tests.support.program import run_convenor, run_play_script
+from tests.support.processes.program import run_convenor, run_play_script
 
 SCRIPT = """ana: /group create "Tea WG" zone:Nairobi
 ana: /member join government

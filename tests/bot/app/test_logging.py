@@ -15,7 +15,7 @@ import pytest
 
 from bot.app.logs import LogFormatter, make_log_rate_limit_filter
 from tests.support.harness import World
-from tests.support.program import run_convenor
+from tests.support.processes.program import run_convenor
 from tests.support.scenarios.groups import create_group
 
 

@@ -13,10 +13,10 @@ from bot import __version__
 from bot.app.bootstrap import App
 from bot.app.http import create_http_app
 from bot.app.metrics import Metrics
-from tests.support.flaky_gateway import make_outage_error
+from tests.support.chat.flaky_gateway import make_outage_error
+from tests.support.chat.outbox_harness import OutboxHarness
 from tests.support.harness import World
-from tests.support.outbox_harness import OutboxHarness
-from tests.support.program import ROOT
+from tests.support.processes.program import ROOT
 
 
 @pytest.fixture

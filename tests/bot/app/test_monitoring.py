@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from bot.app.monitoring import Monitor
-from tests.support.flaky_gateway import make_outage_error, make_rejection_error
-from tests.support.outbox_harness import OutboxHarness
+from tests.support.chat.flaky_gateway import make_outage_error, make_rejection_error
+from tests.support.chat.outbox_harness import OutboxHarness
 
 
 async def test_persistent_problem_is_alerted_once(outbox: OutboxHarness) -> None:

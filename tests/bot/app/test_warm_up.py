@@ -18,9 +18,9 @@ from bot import file_cache
 from bot.app import warm_up
 from bot.file_cache import CacheEntry
 from bot.i18n import catalog
+from tests.support.database.statements import record_statements
 from tests.support.scenarios.web_members import create_web_group, join_by_email
-from tests.support.site import Site
-from tests.support.statements import record_statements
+from tests.support.web.site import Site
 
 
 @pytest.fixture

@@ -26,9 +26,9 @@ from bot.dates.keywords import get_date_keyword_table
 from bot.dates.timezones import CITY_ALIASES, get_timezone
 from bot.i18n.catalog import load_city_names
 from bot.i18n.input_words import set_input_languages, use_input_languages
-from tests.support.strategies import CHARACTERS
+from scripts.score_dates import read_corpus, score_corpus
+from tests.support.samples.strategies import CHARACTERS
 from tests.support.table_cases import parametrize_rows
-from tests.tools.score_dates import read_corpus, score_corpus
 
 T = TypeVar("T")
 
@@ -420,7 +420,7 @@ def test_free_text_only_accepts_certain_dates(text: str) -> None:
 
 @pytest.mark.parametrize("table", TABLES, ids=lambda table: table.stem)
 def test_corpus_meets_accuracy_target_without_wrong_results(table: Path) -> None:
-    """Run `python -m tests.tools.score_dates FILE` to list the failures."""
+    """Run `python -m scripts.score_dates FILE` to list the failures."""
     counts, failures = score_corpus(read_corpus(table))
     assert not any(count["wrong"] for count in counts.values()), "\n".join(failures)
     for language, count in counts.items():

@@ -18,8 +18,8 @@ from bot.models.members import Role
 from storage.groups import groups
 from storage.groups.tables import PersonRow
 from storage.session import UnitOfWork
-from tests.support import sample_feature
 from tests.support.harness import START, Actor, Expectation, World, format_response
+from tests.support.samples import sample_feature
 from tests.support.scenarios.liaisons import LIAISON_REQUEST_LINE, TEAM, approve_subgroup
 from tests.support.scenarios.sample_group import get_sample_group_id, list_sample_audit_kinds
 

@@ -17,8 +17,8 @@ from bot.i18n import Code, Text
 from bot.models.interactions import FieldType, Form, Reply, Request, RequestSource
 from storage import audit
 from storage.engine import idempotency
-from tests.support import sample_feature
 from tests.support.harness import START, Actor, World, format_response
+from tests.support.samples import sample_feature
 from tests.support.scenarios.sample_group import get_sample_group_id, list_sample_audit_kinds
 
 

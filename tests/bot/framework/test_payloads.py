@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.framework.payloads import MAX_PAYLOAD_LENGTH, PayloadTooLongError, decode_payload, encode_payload
 from bot.system import generate_key
-from tests.support.strategies import CHARACTERS
+from tests.support.samples.strategies import CHARACTERS
 
 path = st.lists(st.text(ascii_lowercase, min_size=1, max_size=8), min_size=1, max_size=3).map(" ".join)
 name = st.text(ascii_lowercase + "_", min_size=1, max_size=10)

@@ -23,7 +23,7 @@ from bot.i18n import (
 )
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
-from commands.locales.update import update_catalog
+from scripts.update_catalogs import update_catalog
 from tests.support.table_cases import parametrize_rows
 
 INSTANT = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)

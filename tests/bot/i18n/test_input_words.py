@@ -13,8 +13,8 @@ from bot.dates.timezone_lookup import find_timezone_by_place_name
 from bot.dates.timezones import DEFAULT_WEEKEND, WEEKENDS_BY_TIMEZONE, get_weekend_days
 from bot.i18n import catalog, input_words
 from bot.parse.command_finder import map_names_to_implied_arguments
-from tests.support.input_words import list_known_words
-from tests.support.parsing import PARSER, parse_line
+from tests.support.chat.input_words import list_known_words
+from tests.support.chat.parsing import PARSER, parse_line
 
 KNOWN_WORDS = list_known_words()
 TO_OR_UNTIL = ({"action assign", "action edit"}, {"poll reassign", "poll extend"})

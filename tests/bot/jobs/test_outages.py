@@ -10,9 +10,9 @@ from bot.errors import DeliveryOutcome
 from bot.jobs.outbox_dispatcher import MAX_SEND_ATTEMPTS
 from bot.ports import Outage
 from storage.services import outages
-from tests.support.flaky_gateway import ResponseLostError, make_outage_error
+from tests.support.chat.flaky_gateway import ResponseLostError, make_outage_error
+from tests.support.chat.outbox_harness import OutboxHarness
 from tests.support.harness import START
-from tests.support.outbox_harness import OutboxHarness
 
 TWO_DAYS_SECONDS = 2 * 24 * 3600
 

@@ -15,14 +15,14 @@ from bot.jobs.outbox_dispatcher import BATCH_SIZE, MAX_SEND_ATTEMPTS, OutboxDisp
 from bot.ports import QueuePriority, UnavailableError
 from storage.groups import dead_letters
 from storage.session import UnitOfWork
-from tests.support.flaky_gateway import (
+from tests.support.chat.flaky_gateway import (
     FlakyGateway,
     RequestLostError,
     ResponseLostError,
     make_rejection_error,
 )
+from tests.support.chat.outbox_harness import OutboxHarness
 from tests.support.harness import START, TIMEOUT_SECONDS
-from tests.support.outbox_harness import OutboxHarness
 
 LIBRARY_ERROR = RuntimeError("the vendor's library stumbled")
 TIMEOUT_ERROR = TimeoutError()

@@ -19,9 +19,9 @@ from bot.system import SystemClock
 from storage import audit
 from storage.engine import outbox
 from storage.session import UnitOfWork
-from tests.support import sample_feature
-from tests.support.flaky_gateway import FlakyGateway, make_rejection_error
+from tests.support.chat.flaky_gateway import FlakyGateway, make_rejection_error
 from tests.support.harness import START, TIMEOUT_SECONDS, Actor, World
+from tests.support.samples import sample_feature
 
 
 async def set_up_group(world: World) -> Actor:

@@ -18,8 +18,8 @@ from bot.models.random_draw import (
     normalize_source_numbers,
     parse_pool,
 )
-from tests.support.poll_cases import load_examples
-from tests.support.tally_cases import format_error
+from tests.support.samples.poll_cases import load_examples
+from tests.support.samples.tally_cases import format_error
 
 
 def test_draw_reproduces_published_results() -> None:

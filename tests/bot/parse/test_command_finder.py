@@ -20,10 +20,10 @@ from bot.parse.tokenizer import join_tokens_as_typed
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.system import SystemClock, generate_key
 from commands import FEATURES
+from scripts import score_lines as table
 from storage.session import UnitOfWork
-from tests.support import sample_feature
+from tests.support.samples import sample_feature
 from tests.support.table_cases import parametrize_rows
-from tests.tools import score_lines as table
 
 ENGINE: Engine[UnitOfWork] = Engine(Registry(FEATURES), None, SystemClock(), generate_key)  # type: ignore[arg-type]
 """Parsing does not need a store."""

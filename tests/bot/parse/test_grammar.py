@@ -30,7 +30,7 @@ from bot.parse.parser import PreparedCommand
 from bot.parse.tokenizer import tokenize_line
 from bot.rendering.formatter import PlainMarkup, format_text, sanitize_text, translate_parameter_names
 from storage.session import UnitOfWork
-from tests.support.parsing import PARSER, REGISTRY, parse_line
+from tests.support.chat.parsing import PARSER, REGISTRY, parse_line
 from tests.support.table_cases import mark_cases
 
 SIGNATURES = [

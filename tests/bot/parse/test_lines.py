@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from tests.support.sqlite_pool import SqlitePool
-from tests.tools.score_lines import Verdict, read_corpus, score_lines
+from scripts.score_lines import Verdict, read_corpus, score_lines
+from tests.support.database.sqlite_pool import SqlitePool
 
 TABLE = read_corpus()
 
@@ -13,7 +13,7 @@ TABLE = read_corpus()
 @pytest.mark.slow
 @pytest.mark.parametrize("state", TABLE.group_by_state())
 async def test_typed_lines_have_their_intended_effect(state: str, sqlite_pool: SqlitePool) -> None:
-    """Run `python -m tests.tools.score_lines` to see the result of each line."""
+    """Run `python -m scripts.score_lines` to see the result of each line."""
     lines = TABLE.group_by_state()[state]
     results = await score_lines(TABLE, state, lines, sqlite_pool)
     wrong = [result for result in results if result.verdict is not Verdict.RIGHT]

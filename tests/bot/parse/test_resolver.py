@@ -21,8 +21,8 @@ from bot.parse.values import require_valid_input
 from bot.rendering.plain_text import render_plain_reply
 from bot.system import SystemClock, generate_key
 from storage.session import UnitOfWork
-from tests.support import sample_feature
-from tests.support.strategies import CHARACTERS
+from tests.support.samples import sample_feature
+from tests.support.samples.strategies import CHARACTERS
 from tests.support.table_cases import parametrize_rows
 
 PARAMS = ("title", "notes", "sort", "sides", "with", "until", "spoons", "group", "milk")

@@ -31,7 +31,7 @@ from bot.i18n import (
 from bot.models.interactions import UserLocale
 from bot.rendering import phrases
 from bot.rendering.formatter import PlainMarkup, format_relative_date, format_text
-from tests.support.strategies import CHARACTERS
+from tests.support.samples.strategies import CHARACTERS
 
 INSTANT = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)
 END_OF_DAY = INSTANT.replace(hour=23, minute=59)

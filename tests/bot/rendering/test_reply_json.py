@@ -55,7 +55,7 @@ from bot.i18n import (
 )
 from bot.models.interactions import Reply
 from bot.rendering.reply_json import deserialize_reply, serialize_reply
-from tests.support.strategies import CHARACTERS
+from tests.support.samples.strategies import CHARACTERS
 
 TEXT = st.text(CHARACTERS, max_size=20)
 NAMES = st.text("abcn_", min_size=1, max_size=4) | st.just("self") | st.just("source")

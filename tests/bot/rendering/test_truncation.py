@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from bot.i18n import Code, LazyText, Plural, Text, join_or, verbatim_text
 from bot.models.interactions import UserLocale
 from bot.rendering.truncation import format_one_line
-from tests.support.strategies import CHARACTERS
+from tests.support.samples.strategies import CHARACTERS
 
 LONG = "Shall we adopt the second draft, with the changes of yesterday, as it stands?"
 

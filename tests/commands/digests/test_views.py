@@ -7,8 +7,8 @@ from datetime import timedelta
 import pytest
 
 from bot.models.audit_export import parse_checkpoint
-from tests.support import expected_views
-from tests.support.expected_views import assert_matches_view
+from tests.support.chat import expected_views
+from tests.support.chat.expected_views import assert_matches_view
 from tests.support.harness import START, Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, create_group
 from tests.support.scenarios.rotations import list_turn_holders

@@ -11,7 +11,7 @@ from adapters.web.routes.public import PublicPages
 from tests.support.harness import Actor, World
 from tests.support.scenarios.adopted_report import run_query
 from tests.support.scenarios.groups import create_group, publish_group
-from tests.support.site import fetch_public_page
+from tests.support.web.site import fetch_public_page
 
 
 async def hold_poll(members: list[Actor], arguments: str, votes: str) -> None:

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from bot.models.interactions import Form
-from tests.support import expected_views
-from tests.support.expected_views import assert_matches_view, render_notation
+from tests.support.chat import expected_views
+from tests.support.chat.expected_views import assert_matches_view, render_notation
 from tests.support.harness import Actor, World
 from tests.support.scenarios.twelve_members import DRAFT, click_vote_buttons
 

@@ -13,8 +13,8 @@ from tests.support.scenarios.groups import CIVIL, GOVERNMENT, TECHNICAL, create_
 from tests.support.scenarios.invitations import KAJA, send_invitations
 from tests.support.scenarios.offices import read_reply
 from tests.support.scenarios.poll_group import send_batch
-from tests.support.site import Site, WebPage, fetch_page_as, fetch_public_page, get_email_link, get_email_text
 from tests.support.snapshot import cached_setup
+from tests.support.web.site import Site, WebPage, fetch_page_as, fetch_public_page, get_email_link, get_email_text
 
 MEMBERS = {
     **dict.fromkeys(("ana", "ben", "cleo", "dan", "eve", "fay"), GOVERNMENT),

@@ -10,9 +10,9 @@ import pytest
 from bot.models.interactions import Reply, RequestSource
 from storage.polls import ballots, polls
 from storage.session import UnitOfWork
+from tests.support.database.verification import assert_verified
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import create_group
-from tests.support.verification import assert_verified
 
 HEADING, ITEMS = "P-1", ("P-1.1", "P-1.2", "P-1.3")
 MEANINGS = ("Keep the data secret", "Publish the data")

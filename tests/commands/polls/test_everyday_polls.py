@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from bot.models.interactions import Form, Reply
+from tests.support.database.verification import assert_verified
 from tests.support.harness import Actor, World, format_response
-from tests.support.verification import assert_verified
 
 OPTIONS = "Noodles, Tapas, Pizza"
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from bot.errors import ErrorCode
-from tests.support.database_dump import dump_database
+from tests.support.database.database_dump import dump_database
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 from tests.support.scenarios.poll_group import list_audit_facts, list_audit_kinds, send_batch

@@ -13,12 +13,12 @@ from bot.models.interactions import FieldType, Form, UserLocale
 from bot.rendering.plain_text import render_plain_text
 from storage.charters import charters
 from storage.polls import polls
+from tests.support.chat.platform_limits import check_form
 from tests.support.harness import World
-from tests.support.platform_limits import check_form
 from tests.support.scenarios.alternates import MEMBERS_AND_OBSERVER, appoint_alternate
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 from tests.support.scenarios.multipart_polls import FIVE_ITEMS, REPORT, open_multipart_poll
-from tests.support.site import fetch_public_page
+from tests.support.web.site import fetch_public_page
 
 
 async def test_agree_to_all_keeps_existing_objections(world: World) -> None:

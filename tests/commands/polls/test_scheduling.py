@@ -10,10 +10,10 @@ from storage import audit
 from storage.polls.polls import PollRow
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
+from tests.support.database.verification import assert_verified
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import list_audit_facts
-from tests.support.verification import assert_verified
 
 BUDGET_CALL = (
     '/poll "Budget call" options:"10 dec 14:00-15:30, 11 dec 9:00-9:45, 11 dec 16:00"'

@@ -11,7 +11,7 @@ from bot.errors import ErrorCode
 from storage.db.base import get_table
 from storage.polls.secret_ballots import BallotCipher, PollSecret, compute_ballot_tag
 from storage.session import UnitOfWork
-from tests.support.database_dump import Cell, dump_database, list_columns_containing
+from tests.support.database.database_dump import Cell, dump_database, list_columns_containing
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 from tests.support.scenarios.offices import cast_ballots, read_refusal

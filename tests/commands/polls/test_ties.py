@@ -11,7 +11,7 @@ import pytest
 from bot.app import count
 from bot.errors import ErrorCode
 from bot.models.random_draw import make_draw_key
-from tests.support.database_dump import dump_database
+from tests.support.database.database_dump import dump_database
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 from tests.support.scenarios.poll_group import list_audit_facts, list_audit_kinds, send_batch

@@ -11,7 +11,7 @@ from bot.delivery_failures import DeliveryFailure
 from bot.framework.delivery_status import add_undelivered_notes
 from bot.models.interactions import Reply
 from bot.ports import PendingDelivery
-from tests.support.expected_views import assert_matches_view, render_notation
+from tests.support.chat.expected_views import assert_matches_view, render_notation
 from tests.support.harness import Actor, World
 from tests.support.scenarios.twelve_members import DRAFT, VENUES, click_vote_buttons
 

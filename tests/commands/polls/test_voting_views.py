@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.errors import ErrorCode
 from bot.models.interactions import Form
-from tests.support.expected_views import assert_matches_view, render_notation
+from tests.support.chat.expected_views import assert_matches_view, render_notation
 from tests.support.harness import Actor, World
 from tests.support.scenarios.twelve_members import DRAFT, VENUES
 

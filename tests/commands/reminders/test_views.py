@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from tests.support.expected_views import assert_matches_view, render_notation
+from tests.support.chat.expected_views import assert_matches_view, render_notation
 from tests.support.harness import World
 from tests.support.scenarios.groups import GOVERNMENT, create_group
 

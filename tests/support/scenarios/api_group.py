@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from tests.support.harness import Actor
 from tests.support.scenarios.groups import create_group
-from tests.support.site import Site
+from tests.support.web.site import Site
 
 EARLY = "Zebrafish"
 """A word in everything from before the group became public."""

@@ -22,7 +22,7 @@ from storage.account import delivery_log
 from storage.account.delivery_log import Notification
 from storage.db.base import EPOCH
 from storage.services.database_vault import DatabaseVault
-from tests.support.flaky_gateway import FlakyGateway
+from tests.support.chat.flaky_gateway import FlakyGateway
 from tests.support.harness import AppUnderTest, Expectation, InteractionResult, World
 
 SECRET = "a-secret-of-more-than-thirty-two-letters"

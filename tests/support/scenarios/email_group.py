@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from tests.support.site import Site, WebClient, WebPage
+from tests.support.web.site import Site, WebClient, WebPage
 
 GROUP_PATH = "/coastal-data-wg"
 PURPOSE = "We agree on how coastal sensors publish their data."

@@ -10,7 +10,7 @@ from bot.addresses import AccountRef, ChannelRef
 from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource
 from bot.system import generate_key
 from tests.support.harness import format_response
-from tests.support.site import Site, WebClient, get_email_link, get_email_text
+from tests.support.web.site import Site, WebClient, get_email_link, get_email_text
 
 OTHERS = ("Ben", "Chloe", "Diego", "Efua", "Hana")
 GROUP = "Coastal Data WG"

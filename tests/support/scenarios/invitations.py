@@ -5,8 +5,8 @@ from __future__ import annotations
 from email.message import EmailMessage
 
 from tests.support.harness import Actor, InteractionResult
-from tests.support.site import Site
-from tests.support.site_snapshot import cached_site_setup
+from tests.support.web.site import Site
+from tests.support.web.site_snapshot import cached_site_setup
 
 KAJA, HLA = "kaja@pano.example", "hla@gov.example"
 MEMBER_LIST = f"Kaja Petersen <{KAJA}>, civil society | {HLA}, government, facilitator"

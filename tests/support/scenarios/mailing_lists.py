@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from tests.adapters.email.fake_mailing_list import LIST_ADDRESS, FakeMailingList
 from tests.support.harness import Actor
-from tests.support.site import get_email_text
+from tests.support.web.site import get_email_text
 
 
 async def add_mailing_list(mailing_list: FakeMailingList, coordinator: Actor, number: int = 1) -> None:

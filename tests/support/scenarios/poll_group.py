@@ -9,8 +9,8 @@ from datetime import datetime
 from bot.models.interactions import Reply, Response
 from storage import audit
 from storage.session import UnitOfWork
+from tests.support.chat.platform_limits import check_blocks
 from tests.support.harness import Actor, World
-from tests.support.platform_limits import check_blocks
 
 
 async def send_batch(world: World, lines: Iterable[tuple[Actor, str]]) -> None:

@@ -14,7 +14,7 @@ from itertools import count
 from random import Random  # noqa: TID251 - seeded, so each history can be replayed
 from zoneinfo import ZoneInfo
 
-from tests.support.flaky_gateway import FlakyGateway, make_outage_error
+from tests.support.chat.flaky_gateway import FlakyGateway, make_outage_error
 from tests.support.harness import Expectation
 from tests.support.scenarios.chat_and_email import ChatAndEmailWorld
 from tests.support.scenarios.groups import GOVERNMENT, create_group

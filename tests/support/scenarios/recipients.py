@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from tests.support.harness import Actor
 from tests.support.scenarios.invitations import collect_emails
-from tests.support.site import Site, get_email_text
+from tests.support.web.site import Site, get_email_text
 
 LIST, BOARD = "list@example.net", "board@example.net"
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from storage import audit
 from storage.session import UnitOfWork
-from tests.support import sample_feature
 from tests.support.harness import World
+from tests.support.samples import sample_feature
 
 
 async def get_sample_group_id(world: World, channel: str = "main") -> int:

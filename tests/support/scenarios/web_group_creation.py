@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from tests.support.site import Site, WebClient
+from tests.support.web.site import Site, WebClient
 
 ANA, KAJA = "ana@pano.example", "kaja@pano.example"
 

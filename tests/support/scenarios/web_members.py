@@ -6,8 +6,8 @@ import re
 
 from tests.support.harness import Actor
 from tests.support.scenarios.groups import GOVERNMENT, create_group, publish_group
-from tests.support.site import Site, WebClient, WebPage, get_email_link
-from tests.support.site_snapshot import cached_site_setup
+from tests.support.web.site import Site, WebClient, WebPage, get_email_link
+from tests.support.web.site_snapshot import cached_site_setup
 
 AMINA_EMAIL = "amina@example.org"
 

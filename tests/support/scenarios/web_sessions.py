@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping
 
 from tests.support.scenarios.invitations import collect_emails
-from tests.support.site import Site, WebClient, WebPage, get_email_link
+from tests.support.web.site import Site, WebClient, WebPage, get_email_link
 
 THIEF = "thief@example.net"
 

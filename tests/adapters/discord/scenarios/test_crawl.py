@@ -20,8 +20,8 @@ from bot.parse.binder import bind_tokens
 from tests.adapters.discord.native_commands import TYPED_PATHS, get_manifest
 from tests.adapters.discord.simulation import Json, Member, SimulatedResponse, Simulation
 from tests.adapters.discord.users import get_buttons, get_initial_value
-from tests.support.database_dump import dump_cells
-from tests.support.parsing import SIGNATURES
+from tests.support.chat.parsing import SIGNATURES
+from tests.support.database.database_dump import dump_cells
 
 SETUP_LINES = (
     'poll "Adopt the draft?" closes:"in 9 days"',

@@ -12,7 +12,7 @@ from bot.addresses import AccountRef, ChannelRef
 from storage.account import delivery_log
 from storage.session import UnitOfWork
 from tests.adapters.discord.simulation import Member, Simulation
-from tests.support.database_dump import dump_cells
+from tests.support.database.database_dump import dump_cells
 
 PENDING_NOTICE = ": you have pending items in your Convenor inbox."
 

@@ -6,7 +6,7 @@ from collections.abc import AsyncIterator
 
 import pytest
 
-from tests.support.site import Site, open_site
+from tests.support.web.site import Site, open_site
 
 
 @pytest.fixture

@@ -20,13 +20,13 @@ from adapters.web.http.problems import STATUS_BY_CODE
 from bot.addresses import AccountRef
 from bot.app.http import create_http_app
 from bot.system import VirtualClock
-from tests.support.api_client import create_api_client, run_client_program
-from tests.support.browser import Browser
+from scripts.docs.api import API_GUIDE, OPENAPI_FILE, render_files
 from tests.support.harness import World
 from tests.support.scenarios.api_group import IDS, add_every_resource
 from tests.support.scenarios.groups import create_group
-from tests.support.site import Site
-from tests.tools.docs.api import API_GUIDE, OPENAPI_FILE, render_files
+from tests.support.web.api_client import create_api_client, run_client_program
+from tests.support.web.browser import Browser
+from tests.support.web.site import Site
 
 _GENERATED_CLIENT_SCRIPT = """
 import sys

@@ -11,10 +11,10 @@ from adapters.web.http.middleware import MAX_BODY_BYTES
 from bot.framework.permissions import get_min_auth
 from bot.models.auth import AuthLevel
 from bot.models.schemas import PAGE_SIZE
-from tests.support.api_client import ApiClient, create_api_client
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import list_audit_kinds, send_batch
-from tests.support.site import Site
+from tests.support.web.api_client import ApiClient, create_api_client
+from tests.support.web.site import Site
 
 TEAS = ["Green", "Black, strong", "White"]
 TIMES = ["2026-12-20T10:00:00Z", "2026-12-21T10:00:00Z"]

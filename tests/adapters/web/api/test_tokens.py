@@ -15,11 +15,11 @@ from commands.general.members.commands import JoinGroup, LeaveGroup
 from storage.account import linking
 from storage.members import memberships
 from storage.services import personal_data
-from tests.support.api_client import ApiClient, create_api_client
 from tests.support.harness import World, format_response
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import list_audit_kinds
-from tests.support.site import Site
+from tests.support.web.api_client import ApiClient, create_api_client
+from tests.support.web.site import Site
 
 
 @pytest.mark.slow

@@ -7,7 +7,6 @@ from itertools import product
 
 import pytest
 
-from tests.support.api_client import ApiClient, ApiResponse, create_api_client
 from tests.support.scenarios.api_group import (
     ADDRESS,
     CLOSED_REASON,
@@ -20,7 +19,8 @@ from tests.support.scenarios.api_group import (
     add_every_resource,
 )
 from tests.support.scenarios.groups import create_group
-from tests.support.site import Site
+from tests.support.web.api_client import ApiClient, ApiResponse, create_api_client
+from tests.support.web.site import Site
 
 CALLERS = {"public": "", "outsider": "zoe", "observer": "olga", "member": "cleo", "coordinator": "ana"}
 INSIDERS = {"observer", "member", "coordinator"}

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from bot.models.notifications import NotificationSchedule, render_opt_in_prompt
 from commands.general.account.views import inbox as views
-from tests.support import expected_views
-from tests.support.expected_views import assert_matches_view
-from tests.support.sample_inbox_items import ACTION, GROUP, POLL, TURN, VALUES
+from tests.support.chat import expected_views
+from tests.support.chat.expected_views import assert_matches_view
+from tests.support.samples.sample_inbox_items import ACTION, GROUP, POLL, TURN, VALUES
 
 
 def test_message_with_three_items_matches_expected_view() -> None:

@@ -5,8 +5,9 @@ from __future__ import annotations
 import pytest
 
 from bot.models.interactions import Reply
-from tests.support import expected_views, new_features
-from tests.support.expected_views import assert_matches_view
+from tests.support.chat import expected_views
+from tests.support.chat.expected_views import assert_matches_view
+from tests.support.docs import new_features
 from tests.support.harness import World
 
 

@@ -9,10 +9,10 @@ from bot.i18n import verbatim_text
 from bot.models.members import Role
 from commands.general.account.views import inbox as views
 from storage.services.activity import GroupActivity
-from tests.support import expected_views
-from tests.support.expected_views import assert_matches_view
+from tests.support.chat import expected_views
+from tests.support.chat.expected_views import assert_matches_view
 from tests.support.harness import World
-from tests.support.sample_inbox_items import ACTION, GROUP, POLL, TURN, VALUES
+from tests.support.samples.sample_inbox_items import ACTION, GROUP, POLL, TURN, VALUES
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 
 WSIS = GroupActivity(

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.models.interactions import Form
-from tests.support.expected_views import assert_matches_view, format_language_menu
+from tests.support.chat.expected_views import assert_matches_view, format_language_menu
 from tests.support.harness import World
 from tests.support.scenarios.groups import GOVERNMENT, create_group
 

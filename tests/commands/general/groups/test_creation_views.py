@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.models.interactions import Form
-from tests.support.expected_views import assert_matches_view
+from tests.support.chat.expected_views import assert_matches_view
 from tests.support.harness import World
 
 CHANNEL = "#wsis-follow-up"

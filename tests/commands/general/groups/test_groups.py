@@ -15,7 +15,7 @@ from storage.session import UnitOfWork
 from tests.support.harness import Actor, Expectation, InteractionResult, World
 from tests.support.scenarios.groups import FOUNDER_ONLY, create_group
 from tests.support.scenarios.new_groups import get_main_group_id
-from tests.support.site import fetch_public_page
+from tests.support.web.site import fetch_public_page
 
 DEFAULT_STAKEHOLDERS = ["government", "private sector", "civil society", "technical community"]
 

@@ -5,8 +5,9 @@ from __future__ import annotations
 import pytest
 
 from bot.models.interactions import Form, Reply
-from tests.support import expected_views, new_features
-from tests.support.expected_views import assert_matches_view, format_language_menu, render_notation
+from tests.support.chat import expected_views
+from tests.support.chat.expected_views import assert_matches_view, format_language_menu, render_notation
+from tests.support.docs import new_features
 from tests.support.harness import World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 from tests.support.scenarios.new_groups import activate_group

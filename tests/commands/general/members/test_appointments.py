@@ -9,9 +9,9 @@ import pytest
 
 from bot.models.members import Role
 from bot.parse.member_lists import PastedMemberList
-from tests.support.database_dump import dump_cells, list_columns_containing
+from tests.support.database.database_dump import dump_cells, list_columns_containing
 from tests.support.harness import World
-from tests.support.sample_member_lists import OPENSLIDES
+from tests.support.samples.sample_member_lists import OPENSLIDES
 from tests.support.scenarios.groups import FOUNDER_ONLY, create_group
 from tests.support.scenarios.new_groups import read_memberships
 

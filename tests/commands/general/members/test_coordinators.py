@@ -10,7 +10,8 @@ from adapters.console.users import MAIN_CHANNEL, make_console_account, make_cons
 from bot.models.interactions import Form
 from bot.models.members import Role
 from storage.members import sync_state
-from tests.support.expected_views import assert_matches_view
+from tests.support.chat.expected_views import assert_matches_view
+from tests.support.database.verification import assert_verified
 from tests.support.harness import Actor, World
 from tests.support.scenarios.elections import (
     OPEN_ELECTION_LINE,
@@ -22,7 +23,6 @@ from tests.support.scenarios.elections import (
 from tests.support.scenarios.new_groups import activate_group, read_memberships
 from tests.support.scenarios.poll_group import list_audit_facts
 from tests.support.snapshot import cached_setup
-from tests.support.verification import assert_verified
 
 
 @pytest.mark.slow

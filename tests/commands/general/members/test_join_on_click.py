@@ -7,7 +7,7 @@ import sqlalchemy as sa
 from sqlmodel import col
 
 from storage.engine.idempotency import DraftRow
-from tests.support.expected_views import assert_matches_view, render_notation
+from tests.support.chat.expected_views import assert_matches_view, render_notation
 from tests.support.harness import World
 
 _VOTE_DRAFTS = sa.select(col(DraftRow.arguments)).where(col(DraftRow.command_path) == "poll vote")

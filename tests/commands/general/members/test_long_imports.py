@@ -10,9 +10,9 @@ import pytest
 from bot.framework.steps import BATCH_SIZE, INTERRUPTION_DELAY
 from bot.models.interactions import PlatformUserGroup, Response
 from commands.general.members.handlers.import_list import MAX_UNBATCHED_PEOPLE
-from tests.support.database_dump import dump_database
+from tests.support.database.database_dump import dump_database
 from tests.support.harness import World, format_response
-from tests.support.sample_member_lists import make_civil_user_group
+from tests.support.samples.sample_member_lists import make_civil_user_group
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import list_audit_facts
 

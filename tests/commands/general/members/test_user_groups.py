@@ -9,7 +9,7 @@ import pytest
 from bot.errors import ErrorCode
 from bot.models.interactions import PlatformUserGroup, UserGroupLookupFailure
 from tests.support.harness import InteractionResult, World
-from tests.support.sample_member_lists import make_civil_user_group
+from tests.support.samples.sample_member_lists import make_civil_user_group
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 from tests.support.scenarios.new_groups import read_memberships
 from tests.support.scenarios.poll_group import list_audit_facts

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.models.interactions import Form, Reply
 from bot.models.members import JoinPolicy
-from tests.support.expected_views import assert_matches_view, render_notation
+from tests.support.chat.expected_views import assert_matches_view, render_notation
 from tests.support.harness import World
 from tests.support.scenarios.groups import FOUNDER_ONLY, create_group
 from tests.support.scenarios.new_groups import activate_group

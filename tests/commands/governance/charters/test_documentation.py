@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 
 from commands.governance.charters.lookup import load_presets
+from scripts.docs import charters
 from tests.support.table_cases import parametrize_rows
-from tests.tools.docs import charters
 
 GUIDE = charters.CHARTERS_DIR.parent / "reference" / "decision-rules.md"
 
@@ -15,7 +15,7 @@ GUIDE = charters.CHARTERS_DIR.parent / "reference" / "decision-rules.md"
 def test_charter_page_is_up_to_date(name: str) -> None:
     committed = (charters.CHARTERS_DIR / f"{name}.md").read_text(encoding="utf-8")
     assert committed == charters.render_charter_page(load_presets()[name]), (
-        "to write the pages: .venv/bin/python -m tests.tools.docs.charters"
+        "to write the pages: .venv/bin/python -m scripts.docs.charters"
     )
 
 

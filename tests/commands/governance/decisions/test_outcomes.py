@@ -14,8 +14,8 @@ from tests.support.scenarios.consensus_group import (
 )
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, create_group
 from tests.support.scenarios.offices import read_reply
-from tests.support.site import fetch_page_as
 from tests.support.snapshot import cached_setup
+from tests.support.web.site import fetch_page_as
 
 PARTS = 'items:"1 Purpose | 2 Costs | 3 Review"'
 

@@ -12,7 +12,7 @@ from commands.polls.tally.ballot_files import parse_ballot_file
 from commands.polls.tally.elections import RankedBallot
 from storage.polls import polls
 from tests.support.harness import Actor, World
-from tests.support.poll_cases import PUBLISHED_DATA_DIR
+from tests.support.samples.poll_cases import PUBLISHED_DATA_DIR
 from tests.support.scenarios.elections import advance_past_election, import_electorate
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import list_audit_facts

@@ -21,9 +21,8 @@ from bot.models.interactions import FieldType, Form, Reply, RequestSource
 from storage import confidential
 from storage.db.database import Database
 from storage.services.copy import copy_database
-from tests.support.api_client import create_api_client
-from tests.support.database_dump import Cell, dump_database, list_columns_containing
-from tests.support.flaky_gateway import FlakyGateway, make_outage_error
+from tests.support.chat.flaky_gateway import FlakyGateway, make_outage_error
+from tests.support.database.database_dump import Cell, dump_database, list_columns_containing
 from tests.support.harness import START, World, format_response
 from tests.support.scenarios.backups import create_backup
 from tests.support.scenarios.groups import create_group
@@ -34,8 +33,9 @@ from tests.support.scenarios.web_members import (
     create_web_group,
     open_emailed_poll,
 )
-from tests.support.site import Site, get_email_text
 from tests.support.snapshot import cached_setup
+from tests.support.web.api_client import create_api_client
+from tests.support.web.site import Site, get_email_text
 
 TEXT = "The chair threatened me after the xylophone session."
 REPORT = f'/confidential "{TEXT}" to:@ben'

@@ -9,10 +9,10 @@ import pytest
 from bot.models.interactions import Form, Reply
 from bot.models.members import Role
 from bot.models.random_draw import draw_random_order
-from tests.support.database_dump import dump_cells, list_columns_containing
-from tests.support.expected_views import assert_matches_view
+from tests.support.chat.expected_views import assert_matches_view
+from tests.support.database.database_dump import dump_cells, list_columns_containing
 from tests.support.harness import Actor, World
-from tests.support.published_elections import KUBERNETES, parse_ballots
+from tests.support.samples.published_elections import KUBERNETES, parse_ballots
 from tests.support.scenarios.elections import (
     OPEN_ELECTION_LINE,
     advance_past_election,

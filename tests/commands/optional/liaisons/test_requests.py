@@ -13,7 +13,7 @@ from bot.models.interactions import Form, Reply, Request, RequestSource, SystemA
 from storage import audit
 from tests.support.harness import Actor, World, format_response
 from tests.support.scenarios.liaisons import BOARD, LIAISON_REQUEST_LINE, SPAM, TEAM, approve_subgroup
-from tests.support.site import fetch_public_page
+from tests.support.web.site import fetch_public_page
 
 
 async def read_public_page(world: World, address: str, path: str, **arguments: str) -> str:

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from tests.support.expected_views import assert_matches_view
+from tests.support.chat.expected_views import assert_matches_view
 from tests.support.harness import World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 

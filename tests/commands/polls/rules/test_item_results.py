@@ -10,7 +10,7 @@ from commands.polls.rules.methods import ABSTAIN, VotingMethod
 from commands.polls.rules.poll_rules import PollRules
 from commands.polls.rules.results import PollResult, ResultRow
 from commands.polls.rules.scores import ALL_LOWEST_RATINGS_CHOICE
-from tests.support.poll_cases import count_motion, make_roll
+from tests.support.samples.poll_cases import count_motion, make_roll
 
 RULES = PollRules(VotingMethod.VOTE)
 

@@ -16,7 +16,7 @@ from commands.polls.tally.json_output import serialize_tally
 from commands.polls.tally.meek_stv import split_equal_ranks
 from commands.polls.tally.methods import count_by_rule
 from commands.polls.tally.outcomes import TieBreakMethod, TransferRound
-from tests.support.tally_cases import (
+from tests.support.samples.tally_cases import (
     MULTI_SEAT_RULES,
     RANKED_RULES,
     ReferenceMeekCount,

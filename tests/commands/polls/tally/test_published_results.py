@@ -34,8 +34,8 @@ from commands.polls.tally.outcomes import (
     TransferRound,
 )
 from commands.polls.tally.ties import TieBreaker
-from tests.support.poll_cases import PUBLISHED_DATA_DIR, load_examples
-from tests.support.tally_cases import (
+from tests.support.samples.poll_cases import PUBLISHED_DATA_DIR, load_examples
+from tests.support.samples.tally_cases import (
     RANKED_RULES,
     format_error,
     get_round_votes,

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from bot.models.interactions import Form
-from tests.support.expected_views import assert_matches_view
+from tests.support.chat.expected_views import assert_matches_view
 from tests.support.harness import World
 from tests.support.scenarios.groups import GOVERNMENT, create_group
 from tests.support.scenarios.poll_group import list_audit_kinds

@@ -1,0 +1,113 @@
+"""Restoring a backup taken at a random point, to check that no poll result changes silently."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Sequence
+from hashlib import sha256
+from itertools import count
+from pathlib import Path
+
+from benchmarks.measure import ZERO_COUNTS, FaultCounts
+from bot.models.interactions import UserLocale
+from bot.rendering.formatter import PlainMarkup, format_text
+from commands.polls.selectors import result_json
+from commands.polls.views.result import make_outcome_from_vote_count
+from storage.db.database import Database
+from storage.polls import polls
+from storage.polls.states import PollStatus
+from storage.session import UnitOfWork
+from tests.support.harness import Actor, InteractionResult, World
+from tests.support.scenarios.backups import create_backup, restore_from_backup
+from tests.support.scenarios.groups import CIVIL, create_group
+
+NAMES = ("ana", "ben", "cleo", "dan", "eve")
+STEPS = 30
+"""The number of actions in a round. The backup is taken between two of them."""
+REVOTE_SUFFIX = " (after a repeat vote)"
+_OUTCOMES = "Passed|Rejected|In favour|Against|Tie|No result"
+_RESULT = re.compile(rf"^(Number \d+\?)\n(?:[✓✗!–] )?({_OUTCOMES})({re.escape(REVOTE_SUFFIX)})?[.,:]", re.MULTILINE)
+RandomRange = Callable[[float, float], float]
+"""A function that returns a random number between two bounds."""
+
+
+def make_seeded_rng(seed: str) -> RandomRange:
+    """Return a deterministic random number function for a seed."""
+    numbers = (int.from_bytes(sha256(f"{seed} {index}".encode()).digest()[:8]) / 2**64 for index in count())
+    return lambda low, high: low + (high - low) * next(numbers)
+
+
+async def simulate_restores(folder: Path, times: int, rng: RandomRange) -> FaultCounts:
+    """Restore a backup in each of several rounds, and count what happens to the announced results.
+
+    A result is lost if it changed without a notice, and repeated if it was announced again without the
+    revote suffix.
+    """
+    counts = ZERO_COUNTS
+    for index in range(times):
+        url = f"sqlite:///{folder / f'{index}.db'}"
+        Database(url).create_or_check_schema()
+        world = World(url)
+        world.simulation.checks_limits = False
+        await world.simulation.open()
+        try:
+            counts += await _run_round(world, rng)
+        finally:
+            await world.simulation.close()
+    return counts
+
+
+async def _run_round(world: World, rng: RandomRange) -> FaultCounts:
+    people = await create_group(world, members=dict.fromkeys(NAMES, CIVIL))
+    numbers, before = count(1), dict[str, str]()
+    steps = int(rng(0, STEPS))
+    for _ in range(steps):
+        before |= _parse_announced_results(await _perform_random_action(people, numbers, rng))
+    backup = create_backup(world)
+    for _ in range(STEPS - steps):
+        before |= _parse_announced_results(await _perform_random_action(people, numbers, rng))
+    reply = await restore_from_backup(world, backup)
+    was_announced = any("have been lost." in post for post in reply.posts)
+    after = await world.read_db(_load_stored_results)
+    # A poll that is open again or missing has lost its result, which must be announced.
+    silent = [
+        question
+        for question in before
+        if after.get(question, before[question] if was_announced else "") != before[question]
+    ]
+    repeated = [
+        question
+        for post in (await world.advance(days=20)).posts
+        for question, _, suffix in _RESULT.findall(post)
+        if question in before and not suffix
+    ]
+    return FaultCounts(len(before), len(silent), len(repeated))
+
+
+async def _perform_random_action(people: Sequence[Actor], numbers: count[int], rng: RandomRange) -> InteractionResult:
+    """Open a poll, cast a vote or advance the clock."""
+    actor, kind = people[int(rng(0, len(people)))], rng(0, 1)
+    if kind < 0.2:
+        secret = " secret:yes" if rng(0, 1) < 0.3 else ""
+        return await actor.send(f'/poll "Number {next(numbers)}?" "in {int(rng(2, 5))} days"{secret}', expect="any")
+    if kind < 0.75:
+        vote = "yes" if rng(0, 1) < 0.5 else "no"
+        return await actor.send(f"/vote P-{int(rng(1, 8))} {vote}", expect="any")
+    return await actor.world.advance(hours=rng(3, 40))
+
+
+def _parse_announced_results(reply: InteractionResult) -> dict[str, str]:
+    """Return the outcome announced in the channel for each question."""
+    return {question: outcome for post in reply.posts for question, outcome, _ in _RESULT.findall(post)}
+
+
+def _load_stored_results(tx: UnitOfWork) -> dict[str, str]:
+    """Return the outcome stored in the database for each question."""
+    return {
+        poll.question: format_text(
+            make_outcome_from_vote_count(poll, result_json.load_result(poll.result)).label,
+            UserLocale(),
+            PlainMarkup(),
+        )
+        for poll in polls.list_polls(tx, 1, PollStatus.CLOSED, None, 100)
+    }

@@ -1,0 +1,130 @@
+"""A minimal Slack that sends commands over HTTP. It validates nothing, so that it costs little time."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from itertools import count
+from typing import Self
+from urllib.parse import urlencode
+
+from aiohttp import ClientSession, TCPConnector, web
+
+from benchmarks.slack_floor import SECRET
+from tests.adapters.slack.users import make_signature_headers
+
+
+class SlackLoad:
+    """The Web API and the sender of slash commands of the workspace T1."""
+
+    def __init__(self) -> None:
+        self._numbers = count(1)
+        self._replies: dict[str, asyncio.Future[str]] = {}
+
+    async def __aenter__(self) -> Self:
+        app = web.Application()
+        app.router.add_post("/respond/{trigger}", self._handle_response)
+        app.router.add_route("*", "/api/{method}", self._handle_api_call)
+        self._runner = web.AppRunner(app, access_log=None)
+        await self._runner.setup()
+        await web.TCPSite(self._runner, "127.0.0.1", 0).start()
+        self.url = f"http://127.0.0.1:{self._runner.addresses[0][1]}"
+        # An idle connection is dropped before the server closes it, which would reset the next request.
+        self._session = ClientSession(connector=TCPConnector(limit=0, keepalive_timeout=1))
+        return self
+
+    async def __aexit__(self, *exc_info: object) -> None:
+        await self._session.close()
+        await self._runner.cleanup()
+
+    @property
+    def settings(self) -> dict[str, str]:
+        """The environment variables that connect Convenor to this workspace."""
+        return {
+            "SLACK_BOT_TOKEN": "xoxb-1",
+            "SLACK_SIGNING_SECRET": SECRET,
+            "CONVENOR_SLACK_API_URL": f"{self.url}/api",
+        }
+
+    async def run_command(self, bot_url: str, line: str, user: str, channel: str) -> tuple[str, float]:
+        """Send a command, and return its reply as JSON and the seconds until it was acknowledged."""
+        trigger = str(next(self._numbers))
+        reply = self._replies[trigger] = asyncio.get_running_loop().create_future()
+        start = time.perf_counter()
+        acknowledgement = await self.send_command(bot_url, line, user, channel, trigger)
+        latency = time.perf_counter() - start
+        text = acknowledgement or await reply
+        del self._replies[trigger]
+        return text, latency
+
+    async def send_command(self, bot_url: str, line: str, user: str, channel: str, trigger: str = "") -> str:
+        """Send a command, and return its acknowledgement, which is either empty or the reply."""
+        body = urlencode(
+            {
+                "command": "/wg",
+                "text": line,
+                "team_id": "T1",
+                "user_id": user,
+                "user_name": user,
+                "channel_id": channel,
+                "response_url": f"{self.url}/respond/{trigger}",
+                "trigger_id": trigger,
+            }
+        ).encode()
+        headers = {
+            "Content-Type": "application/x-www-form-urlencoded",
+            **make_signature_headers(body, secret=SECRET),
+        }
+        async with self._session.post(f"{bot_url}/slack/events", data=body, headers=headers) as response:
+            response.raise_for_status()
+            return await response.text()
+
+    async def _handle_api_call(self, request: web.Request) -> web.Response:
+        as_json = request.content_type == "application/json"
+        params = {**request.query, **(await request.json() if as_json else await request.post())}
+        user = params.get("user", "")
+        return web.json_response(
+            {
+                "ok": True,
+                "team_id": "T1",
+                "user_id": "UBOT",
+                "bot_id": "B1",
+                "user": {"id": user, "team_id": "T1", "name": user, "profile": {"display_name": user}},
+                "channel": params.get("channel"),
+                "ts": params.get("ts", f"{next(self._numbers)}.0"),
+            }
+        )
+
+    async def _handle_response(self, request: web.Request) -> web.Response:
+        text = await request.text()
+        if (reply := self._replies.get(request.match_info["trigger"])) and not reply.done():
+            reply.set_result(text)
+        return web.Response(text="ok")
+
+
+class Voter:
+    """A member who keeps changing their vote in the poll P-1, so that every command writes."""
+
+    def __init__(self, slack: SlackLoad, user: str, channel: str) -> None:
+        self.slack, self.user, self.channel = slack, user, channel
+        self._votes = count()
+
+    async def run_command(self, bot_url: str, line: str) -> str:
+        """Send a command, and return its reply as JSON."""
+        reply, _ = await self.slack.run_command(bot_url, line, self.user, self.channel)
+        return reply
+
+    async def vote(self, bot_url: str) -> None:
+        """Vote, and check that the vote was stored."""
+        reply = await self.run_command(bot_url, f"vote P-1 {('yes', 'no')[next(self._votes) % 2]}")
+        assert "You voted" in reply or "has been changed" in reply, reply
+
+
+async def create_voters(slack: SlackLoad, bot_url: str, channel: str, size: int) -> list[Voter]:
+    """Create a group of `size` members with an open poll."""
+    voters = [Voter(slack, f"U{channel}X{number}", channel) for number in range(size)]
+    await voters[0].run_command(bot_url, f"group create {channel}")
+    for voter in voters:
+        await voter.run_command(bot_url, "member join government")
+    await voters[0].run_command(bot_url, 'poll open "Adopt the draft?"')
+    return voters

@@ -1,0 +1,94 @@
+"""Startup time and idle memory of whole processes."""
+
+from __future__ import annotations
+
+import asyncio
+import subprocess
+import sys
+import time
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+from resource import RUSAGE_CHILDREN, getrusage
+from statistics import median
+
+from aiohttp import ClientError, ClientSession
+
+from benchmarks.group_builder import temporary_folder
+from benchmarks.measure import (
+    ROUNDS,
+    Measurement,
+    Timings,
+    compare_timings,
+    compare_to_limit,
+    get_cpu_seconds,
+)
+from benchmarks.slack_load import SlackLoad
+from tests.support.processes.instance import START_TIMEOUT_SECONDS
+from tests.support.processes.program import PROGRAM_COMMAND, ROOT, get_free_port, make_environment
+
+MAX_READY_SECONDS = 3.5
+MAX_IDLE_MIB = 200
+
+
+def run_benchmark() -> Iterator[Measurement]:
+    empty = _time_python("-c", "pass")
+    yield compare_timings("startup.help_s", _time_python("-m", "bot", "--help"), empty)
+    ready = Timings()
+    memory = [asyncio.run(_measure_start(ready)) for _ in range(ROUNDS)]
+    yield compare_timings("startup.ready_s", ready, MAX_READY_SECONDS)
+    yield compare_to_limit("memory.idle_mib", median(memory), "MiB", MAX_IDLE_MIB)
+
+
+def _time_python(*arguments: str) -> Timings:
+    timings = Timings()
+    for _ in range(ROUNDS):
+        start, before = time.perf_counter(), getrusage(RUSAGE_CHILDREN)
+        subprocess.run([sys.executable, *arguments], cwd=ROOT, check=True, capture_output=True)
+        after = getrusage(RUSAGE_CHILDREN)
+        timings.wall.append(time.perf_counter() - start)
+        timings.cpu.append(after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime)
+    return timings
+
+
+async def _measure_start(timings: Timings) -> float:
+    """Record the time until `convenor run`, with a new database, answers its first Slack command.
+
+    Returns:
+        The memory in use after it has also served a page and the API's description, in MiB.
+    """
+    port = get_free_port()
+    url = f"http://127.0.0.1:{port}"
+    async with SlackLoad() as slack, ClientSession(url, raise_for_status=True) as http:
+        with temporary_folder() as folder:
+            env = make_environment(folder, **slack.settings, CONVENOR_WEB_PORT=str(port), CONVENOR_WEB_URL=url)
+            start = time.perf_counter()
+            process = await asyncio.create_subprocess_exec(
+                *PROGRAM_COMMAND,
+                "run",
+                cwd=folder,
+                env=env,
+                stdout=subprocess.DEVNULL,
+                stderr=subprocess.DEVNULL,
+            )
+            try:
+                async with asyncio.timeout(START_TIMEOUT_SECONDS):
+                    while True:
+                        with suppress(ClientError):
+                            await slack.run_command(url, "group create Bench", "U1", "C1")
+                            break
+                        await asyncio.sleep(0.02)
+                timings.wall.append(time.perf_counter() - start)
+                timings.cpu.append(get_cpu_seconds(process.pid))
+                for path in ("/", "/openapi.json", "/api/v1/groups"):
+                    async with http.get(path) as response:
+                        await response.read()
+                return _read_resident_mib(process.pid)
+            finally:
+                process.terminate()
+                await process.wait()
+
+
+def _read_resident_mib(pid: int) -> float:
+    status = Path(f"/proc/{pid}/status").read_text(encoding="ascii")
+    return int(status.partition("VmRSS:")[2].split()[0]) / 1024

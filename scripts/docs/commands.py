@@ -1,0 +1,146 @@
+"""Generator of the command reference, and of the link that creates the Slack app.
+
+Run it with `.venv/bin/python -m scripts.docs.commands`.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator
+from urllib.parse import quote
+
+from bot.app.bootstrap import render_platform_manifest
+from bot.framework.commands import Command, Permission
+from bot.framework.params import BoolParam, ChoiceParam
+from bot.framework.signature import Param, get_signature
+from bot.models.interactions import UserLocale
+from bot.rendering.formatter import PlainMarkup, format_text
+from bot.settings import Settings
+from commands import FEATURES
+from tests.support.docs.documents import ROOT, make_anchor
+
+COMMANDS_PAGE = ROOT / "docs" / "reference" / "commands.md"
+SLACK_GUIDE = ROOT / "docs" / "how-to" / "slack.md"
+NEW_APP_LINK_PATTERN = re.compile(r"^\[new-app\]: .*$", re.MULTILINE)
+INTRODUCTION = """\
+# Commands
+
+This page lists every command. Most commands are also available as buttons.
+
+- In Slack, put `/wg` first: `/wg poll close P-1`.
+- On Discord, select the command from the list and fill in its options: `/poll close poll:P-1`.
+  If the list lacks a command or an option, select **/convenor** and type the whole command.
+- Enter required values in order, and optional values anywhere as `name:value`. Put text in quotation marks:
+  `/poll "Adopt the draft?" friday secret:yes`. [The grammar](grammar.md) has the details.
+- For help with one command, enter its name after `/help`, as in `/help poll`.
+- Coordinators can use every command that facilitators can use.
+"""
+PERMISSION_LABELS = {
+    Permission.ANYONE: "anyone",
+    Permission.OBSERVER: "members and observers",
+    Permission.MEMBER: "members",
+    Permission.FACILITATOR: "facilitators",
+    Permission.COORDINATOR: "coordinators",
+}
+_PROPOSER = "the proposer; facilitators"
+_ASSIGNEE = "the assignee or creator; facilitators"
+AUDIENCE_OVERRIDES = {
+    "manage": "facilitators and coordinators; anyone in a channel without a group",
+    "group create": "anyone in a channel without a group",
+    **dict.fromkeys(("poll open", "call", "meeting schedule"), "facilitators; members, if the rules allow"),
+    "poll vote": "eligible voters",
+    "member leave": "members and observers",
+    **{
+        f"poll {verb}": _PROPOSER
+        for verb in ("edit", "series", "extend", "close", "cancel", "reopen", "remind", "reassign", "translate")
+    },
+    "poll add": f"{_PROPOSER}; voters, if the proposer allows",
+    **dict.fromkeys(("poll remove", "poll reschedule", "poll choose"), _PROPOSER),
+    "poll recuse": "eligible voters",
+    "objection raise": "eligible voters; others can comment",
+    "objection respond": _PROPOSER,
+    "objection resolve": "the objector",
+    "objection maintain": "the objector",
+    "objection withdraw": "the objector or a supporter",
+    "objection overrule": "neutral facilitators",
+    "decision determine": "facilitators, subject to the decision rules",
+    "decision respond": "the facilitator who determined the outcome",
+    "decision accept": "the challenger",
+    "decision appeal": "the challenger",
+    "appeal decide": "neutral facilitators",
+    "rotation accept": "the member who is offered the turn",
+    "rotation decline": "the member who is offered the turn",
+    "rotation swap": "the holder of the turn",
+    **{f"action {verb}": _ASSIGNEE for verb in ("edit", "done", "assign", "reopen")},
+    "reminder dismiss": "a recipient",
+    "reminder mute": "a recipient",
+    "action note": "the assignee",
+    "action decline": "the assignee",
+    "action cancel": "the creator; facilitators",
+    **dict.fromkeys(
+        ("reminder edit", "reminder snooze", "reminder done", "reminder cancel"), "the creator; coordinators"
+    ),
+    **dict.fromkeys(
+        ("meeting edit", "meeting series", "meeting cancel", "meeting confirm"), "the organiser; facilitators"
+    ),
+    **dict.fromkeys(("minutes remove", "glossary edit", "glossary remove"), "the author; facilitators"),
+    **dict.fromkeys(("liaison respond", "liaison decline"), "the member who claimed it; facilitators"),
+    "liaison withdraw": "the member who offered help; facilitators",
+}
+"""Who may run a command whose handler checks more than the declared permission, by command path."""
+
+
+def render_commands_page() -> str:
+    """Render the command reference as Markdown."""
+    sections = {
+        feature.description.source.partition(":")[0]: commands
+        for feature in FEATURES
+        if (commands := [handler.command for handler in feature.commands if _is_listed(handler.command)])
+    }
+    lines = [INTRODUCTION, "On this page:", "", *(f"- [{title}](#{make_anchor(title)})" for title in sections)]
+    for title, commands in sections.items():
+        lines += ["", f"## {title}"]
+        for command in commands:
+            lines += _describe_command(command)
+    return "\n".join(lines) + "\n"
+
+
+def _is_listed(command: type[Command]) -> bool:
+    return command.permission.is_requestable_by_users and not command.hidden
+
+
+def _describe_command(command: type[Command]) -> Iterator[str]:
+    audience = AUDIENCE_OVERRIDES.get(command.path, PERMISSION_LABELS[command.permission])
+    yield f"\n### /{command.path}\n\n{command.description.source}. **Who can use it:** {audience}."
+    if command.get_slash_name() not in ("", command.path):
+        yield f"Its short form is `/{command.get_slash_name()}`."
+    params = [param for param in get_signature(command).declared_params if not param.type.hidden]
+    if params:
+        yield "\n| Parameter | Value | Description |\n|---|---|---|"
+    for param in params:
+        name = f"`{param.name}` (required)" if param.required else f"`{param.name}`"
+        description = format_text(param.type.description, UserLocale("en"), PlainMarkup()).replace("|", "&#124;")
+        yield f"| {name} | {_describe_value(param)} | {description} |"
+
+
+def _describe_value(param: Param) -> str:
+    if isinstance(param.type, ChoiceParam):
+        return "; ".join(f"`{choice.value}`" for choice in param.type.choices)
+    return "`yes`; `no`" if isinstance(param.type, BoolParam) else param.syntax.value
+
+
+def make_new_app_url() -> str:
+    """Build the URL that opens Slack's app creation form with Convenor's manifest filled in."""
+    app_manifest = json.loads(render_platform_manifest("slack", Settings(), None))
+    return "https://api.slack.com/apps?new_app=1&manifest_json=" + quote(
+        json.dumps(app_manifest, separators=(",", ":"))
+    )
+
+
+if __name__ == "__main__":
+    COMMANDS_PAGE.write_text(render_commands_page(), encoding="utf-8")
+    guide = SLACK_GUIDE.read_text(encoding="utf-8")
+    SLACK_GUIDE.write_text(
+        NEW_APP_LINK_PATTERN.sub(lambda _: f"[new-app]: {make_new_app_url()}", guide), encoding="utf-8"
+    )

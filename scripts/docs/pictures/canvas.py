@@ -1,0 +1,223 @@
+"""An SVG canvas for drawing Slack's messages and forms."""
+
+from __future__ import annotations
+
+import re
+import textwrap
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from enum import StrEnum
+from html import escape, unescape
+
+from bot.frozen import frozen
+from scripts.docs.pictures.terminal import PICTURES_DIR
+
+FONT = "'Lato', 'Noto Sans', 'Helvetica Neue', 'DejaVu Sans', system-ui, sans-serif"
+MONOSPACE_FONT = "ui-monospace, Menlo, Consolas, 'DejaVu Sans Mono', monospace"
+WIDTH, PADDING, LINE_HEIGHT = 500, 16, 22
+"""The picture's width, the space around its content, and the height of a line, in pixels."""
+AVATAR_SIZE = 36
+CHARS_PER_LINE = 52
+"""The number of characters at which a line wraps."""
+_SPAN_END = chr(0xE000)
+
+
+@frozen
+class Palette:
+    """The colours of a chat platform in light or dark mode."""
+
+    text: str
+    muted_text: str
+    background: str
+    border: str
+    button_background: str
+    badge_background: str
+    badge_text: str
+
+
+@frozen
+class ChatTheme:
+    """The appearance of an app's messages on a chat platform."""
+
+    light: Palette
+    dark: Palette
+    avatar_radius: int
+    """The corner radius of the avatar, in pixels."""
+
+
+SLACK_THEME = ChatTheme(
+    Palette("#1d1c1d", "#616061", "#ffffff", "#bbbabb", "#ffffff", "#e8e8e8", "#454447"),
+    Palette("#d1d2d3", "#ababad", "#1a1d21", "#565856", "#1a1d21", "#35373b", "#d1d2d3"),
+    avatar_radius=6,
+)
+
+
+class TextStyle(StrEnum):
+    """A text style, whose value is its SVG attributes."""
+
+    PLAIN = ""
+    BOLD = 'font-weight="700"'
+    CODE = f'font-family="{MONOSPACE_FONT}" font-size="13"'
+
+
+TextSpan = tuple[TextStyle, str]
+
+
+class ChatCanvas:
+    """A canvas on which each element is drawn below the previous one."""
+
+    def __init__(self, title: str, theme: ChatTheme, *, is_message: bool = True) -> None:
+        """Start a picture. A message begins with the app's name and avatar; a form does not."""
+        self._title, self._theme = title, theme
+        self._parts: list[str] = []
+        self._left, self._y = PADDING, PADDING + LINE_HEIGHT
+        if is_message:
+            self._draw_author()
+
+    def _draw_author(self) -> None:
+        middle = PADDING + AVATAR_SIZE // 2
+        self._parts.append(
+            f'<rect x="{PADDING}" y="{PADDING}" width="{AVATAR_SIZE}" height="{AVATAR_SIZE}"'
+            f' rx="{self._theme.avatar_radius}"'
+            ' fill="#00593c"/>'
+        )
+        self._draw_text(middle, middle + 7, "C", 'text-anchor="middle" font-size="19" font-weight="700" fill="#fff"')
+        self._left += AVATAR_SIZE + 12
+        self._draw_text(
+            self._left,
+            PADDING + 13,
+            "Convenor",
+            f'{TextStyle.BOLD} textLength="72" lengthAdjust="spacingAndGlyphs"',
+        )
+        badge_x = self._left + 79
+        self._parts.append(f'<rect class="tag" x="{badge_x}" y="{PADDING}" width="31" height="16" rx="4"/>')
+        self._draw_text(badge_x + 15, PADDING + 12, "APP", 'class="tagged" text-anchor="middle" font-size="10.5"')
+        self._draw_text(badge_x + 39, PADDING + 12, "09:00", 'class="quiet" font-size="12"')
+        self._y = PADDING + 2 * LINE_HEIGHT - 4
+
+    def add_gap(self, pixels: int = 8) -> None:
+        """Leave vertical space before the next element."""
+        self._y += pixels
+
+    def draw_heading(self, text: str) -> None:
+        """Draw a heading in large bold type."""
+        self._draw_text(self._left, self._y, escape(text), 'font-size="18" font-weight="700"')
+        self._y += LINE_HEIGHT + 6
+
+    def draw_line(self, spans: Iterable[TextSpan]) -> None:
+        """Draw a line of styled text, wrapping it if it is too long."""
+        for piece in _wrap_spans(spans):
+            self._draw_text(self._left, self._y, piece)
+            self._y += LINE_HEIGHT
+
+    def draw_overflow_menu(self) -> None:
+        """Draw a closed overflow menu to the right of the next line."""
+        x = WIDTH - PADDING - 32
+        self._draw_box(x, self._y - 20, 32, 'class="button"')
+        self._draw_text(x + 16, self._y, "⋯", 'text-anchor="middle"')
+
+    def draw_footnote(self, text: str) -> None:
+        """Draw wrapped text in small, muted type."""
+        for piece in textwrap.wrap(text, CHARS_PER_LINE + 8):
+            self._draw_text(self._left, self._y, escape(piece), 'class="quiet" font-size="12.5"')
+            self._y += 18
+
+    def draw_buttons(self, labels: Sequence[str], *, primary: str = "") -> None:
+        """Draw a row of buttons. The one labelled `primary` is filled with colour."""
+        x = self._left
+        for label in labels:
+            width = 8 * len(label) + 26
+            is_primary = label == primary
+            self._draw_box(x, self._y - 20, width, 'fill="#00593c"' if is_primary else 'class="button"')
+            fill = ' fill="#fff"' if is_primary else ""
+            middle = x + width // 2
+            attributes = f'text-anchor="middle" font-size="14" font-weight="600"{fill}'
+            self._draw_text(middle, self._y, escape(label), attributes)
+            x += width + 8
+        self._y += LINE_HEIGHT + 14
+
+    def draw_field(self, label: str, hint: str, value: str, *, is_select: bool = False) -> None:
+        """Draw a form field with its label, value and hint. A select field gets a drop-down arrow."""
+        self._draw_text(self._left, self._y, escape(label), TextStyle.BOLD)
+        self._draw_box(self._left, self._y + 8, WIDTH - 2 * PADDING, 'class="button"')
+        if value:
+            self._draw_text(self._left + 12, self._y + 28, escape(value))
+        if is_select:
+            self._draw_text(WIDTH - 2 * PADDING, self._y + 28, "▾", 'class="quiet"')
+        if hint:
+            self._draw_text(self._left, self._y + 56, escape(hint), 'class="quiet" font-size="13"')
+        self._y += 88 if hint else 68
+
+    def draw_checkboxes(self, label: str, options: Sequence[str]) -> None:
+        """Draw a labelled group of empty checkboxes."""
+        self._draw_text(self._left, self._y, escape(label), TextStyle.BOLD)
+        for option in options:
+            self._y += LINE_HEIGHT + 4
+            box = f'x="{self._left}" y="{self._y - 13}" width="16" height="16" rx="3"'
+            self._parts.append(f'<rect class="button" {box}/>')
+            self._draw_text(self._left + 26, self._y, escape(option))
+        self._y += LINE_HEIGHT
+
+    def render_svg(self) -> str:
+        """Return the finished SVG, which follows the viewer's light or dark mode.
+
+        Its title and full text are available to screen readers. Call this method only once.
+        """
+        description, y = "\n".join(extract_text_lines("".join(self._parts))), self._y
+        size = f'width="{WIDTH}" height="{y}" viewBox="0 0 {WIDTH} {y}"'
+        return (
+            f'<svg xmlns="http://www.w3.org/2000/svg" {size} role="img">\n'
+            f"<title>{escape(self._title)}</title>\n<desc>{escape(description)}</desc>\n"
+            f"<style>{_render_css(self._theme.light)}\n"
+            f"@media (prefers-color-scheme: dark) {{{_render_css(self._theme.dark)}}}</style>\n"
+            f'<rect class="paper" x=".5" y=".5" width="{WIDTH - 1}" height="{y - 1}" rx="8"/>\n'
+            f'<g font-family="{FONT}" font-size="15">\n' + "\n".join(self._parts) + "\n</g>\n</svg>\n"
+        )
+
+    def _draw_text(self, x: int, y: int, markup: str, attributes: str = "") -> None:
+        suffix = f" {attributes}" if attributes else ""
+        self._parts.append(f'<text x="{x}" y="{y}"{suffix}>{markup}</text>')
+
+    def _draw_box(self, x: int, y: int, width: int, attributes: str) -> None:
+        self._parts.append(f'<rect {attributes} x="{x}" y="{y}" width="{width}" height="30" rx="6"/>')
+
+
+def _render_css(palette: Palette) -> str:
+    stroke = f"stroke: {palette.border}"
+    return (
+        f"g {{fill: {palette.text}}} .quiet {{fill: {palette.muted_text}}}"
+        f" .paper {{fill: {palette.background}; {stroke}}}"
+        f" .button {{fill: {palette.button_background}; {stroke}}}"
+        f" .tag {{fill: {palette.badge_background}}} .tagged {{fill: {palette.badge_text}}}"
+    )
+
+
+def write_pictures(pictures: Mapping[str, str]) -> None:
+    """Write SVG pictures, keyed by file name, to this module's directory."""
+    for name, svg in pictures.items():
+        (PICTURES_DIR / name).write_text(svg, encoding="utf-8")
+        print(f"drawn: {name}")
+
+
+def extract_text_lines(svg: str) -> list[str]:
+    """Extract the lines of text from a picture, without their markup."""
+    lines = re.findall(r"<text [^>]*>(.*?)</text>", svg)
+    return [unescape(re.sub(r"<[^>]*>", "", line)) for line in lines]
+
+
+def _wrap_spans(spans: Iterable[TextSpan]) -> Iterator[str]:
+    """Wrap styled spans into lines of SVG markup.
+
+    During wrapping, a private-use character stands in for each style.
+    """
+    styles = list(TextStyle)
+    plain = "".join(
+        text if style is TextStyle.PLAIN else f"{chr(ord(_SPAN_END) + styles.index(style))}{text}{_SPAN_END}"
+        for style, text in spans
+    )
+    for piece in textwrap.wrap(plain, CHARS_PER_LINE) or [""]:
+        markup = escape(piece)
+        for number, style in enumerate(styles):
+            if style is not TextStyle.PLAIN:
+                styled = re.compile(f"{chr(ord(_SPAN_END) + number)}([^{_SPAN_END}]*)({_SPAN_END}|$)")
+                markup = styled.sub(rf"<tspan {style}>\1</tspan>", markup)
+        yield markup.replace(_SPAN_END, "")

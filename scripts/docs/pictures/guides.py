@@ -1,0 +1,57 @@
+"""Generator of the guides' screenshots, which it takes while it follows their steps in the browser.
+
+A picture whose name ends in "-form" shows its task before the last step. Any other shows the result.
+Run it with `.venv/bin/python -m scripts.docs.pictures.guides`. Install the font Inter first.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from playwright.async_api import Page, async_playwright
+
+from scripts.docs.pictures.web import fit_viewport, save_screenshots
+from tests.support.docs.guide_tasks import GUIDES, OVERVIEW_PATH, Task, follow_step, list_tasks, open_guide_group
+from tests.support.web.browser import Browser, run_chromium
+from tests.support.web.site import open_site
+
+_WIDTH = 1200
+_DIALOG_HEIGHT = 780
+_MAX_HEIGHT = 1300
+
+
+async def _picture_task(page: Page, task: Task) -> None:
+    name = task.picture or ""
+    await page.set_viewport_size({"width": _WIDTH, "height": _DIALOG_HEIGHT})
+    pictured_step = task.steps[-2 if name.endswith("-form") else -1]
+    for step in task.steps:
+        await follow_step(page, step)
+        if name and step is pictured_step:
+            await page.mouse.move(0, 0)
+            await page.evaluate("scrollTo(0, 0)")
+            if not await page.locator("dialog").is_visible():
+                await fit_viewport(page, _WIDTH, _MAX_HEIGHT)
+            await save_screenshots(page, name)
+
+
+async def _take_screenshots(chromium_url: str, folder: Path) -> None:
+    async with async_playwright() as driver:
+        browser = Browser(await driver.chromium.connect_over_cdp(chromium_url))
+        for guide in GUIDES:
+            tasks = list_tasks(guide)
+            while tasks and tasks[-1].picture is None:
+                tasks.pop()
+            async with (
+                open_site(f"sqlite:///{folder}/{guide.stem}.db") as site,
+                open_guide_group(site, browser) as page,
+            ):
+                for task in tasks:
+                    await page.goto(site.url + OVERVIEW_PATH)
+                    await _picture_task(page, task)
+
+
+if __name__ == "__main__":
+    with TemporaryDirectory() as folder, run_chromium(Path(folder, "chromium")) as address:
+        asyncio.run(_take_screenshots(address, Path(folder)))

@@ -1,0 +1,116 @@
+"""Generator of SVG pictures of messages and a modal, drawn from the blocks that are sent to Slack.
+
+Run it with `.venv/bin/python -m scripts.docs.pictures.slack`.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from datetime import UTC, datetime
+from html import unescape
+from typing import Any
+
+from adapters.console.users import MAIN_CHANNEL, make_console_channel
+from adapters.slack.markup import WORD_JOINER
+from adapters.slack.modals import ModalOrigin, render_form_modal
+from adapters.slack.pagination import render_post_pages
+from bot.models.interactions import Form
+from scripts.docs.pictures.canvas import SLACK_THEME, ChatCanvas, TextSpan, TextStyle, write_pictures
+from scripts.docs.pictures.terminal import create_sample_poll, open_simulation
+
+_MRKDWN_PATTERN = re.compile(r"\*([^*\n]+)\*|`([^`\n]+)`|<!date\^[^|>]*\|([^>]*)>|<([^>]*)>")
+Json = dict[str, Any]
+
+
+def main() -> None:
+    """Write the Slack pictures."""
+    write_pictures(render_pictures())
+
+
+def render_pictures() -> dict[str, str]:
+    """Render the Slack pictures as SVG, keyed by file name."""
+    card, pinned, modal = asyncio.run(_make_sample_blocks())
+    return {
+        "slack-card.svg": _render_svg("A card of a poll in Slack", card),
+        "slack-pinned.svg": _render_svg("The pinned card of a group in Slack", pinned),
+        "slack-modal.svg": _render_svg("The window that asks for a new poll in Slack", modal),
+    }
+
+
+async def _make_sample_blocks() -> tuple[list[Json], ...]:
+    """Return the Slack blocks of a poll card with votes, the pinned card and the new-poll modal."""
+    async with open_simulation() as simulation:
+        card = await create_sample_poll(simulation)
+        request = simulation.users.make_command_request("ana", "/poll open", make_console_channel("ana", MAIN_CHANNEL))
+        info = replace(request.platform_info, can_refresh_forms=True)
+        form = await simulation.app.engine.handle(replace(request, platform_info=info))
+        assert isinstance(form, Form)
+        modal = render_form_modal(form, ModalOrigin(""))
+        await simulation.send_command("ana", '/action add "Book the interpreters" who:@ben due:friday', MAIN_CHANNEL)
+        await simulation.send_command("ana", '/action add "Translate the summary" who:@esra due:monday', MAIN_CHANNEL)
+        pinned = next(message.content for message in simulation.recorder.messages.values() if message.content.is_pinned)
+        modal_blocks = [{"type": "header", "text": modal["title"]}, *modal["blocks"]]
+        return *(render_post_pages(content, 1)[0].blocks for content in (card, pinned)), modal_blocks
+
+
+def _render_svg(title: str, blocks: Sequence[Json]) -> str:
+    canvas = ChatCanvas(title, SLACK_THEME, is_message=all(block["type"] != "input" for block in blocks))
+    for block in blocks:
+        match block["type"]:
+            case "header":
+                canvas.draw_heading(block["text"]["text"])
+                canvas.add_gap(6)
+            case "section":
+                if "accessory" in block:
+                    canvas.draw_overflow_menu()
+                for line in block["text"]["text"].replace(WORD_JOINER, "").split("\n"):
+                    canvas.draw_line(_parse_mrkdwn(line))
+                canvas.add_gap()
+            case "actions":
+                buttons = {button["text"]["text"]: button.get("style") for button in block["elements"]}
+                primary = next((label for label, style in buttons.items() if style == "primary"), "")
+                canvas.draw_buttons(list(buttons), primary=primary)
+            case "context":
+                (element,) = block["elements"]
+                for line in element["text"].splitlines():
+                    canvas.draw_footnote("".join(text for _, text in _parse_mrkdwn(line)))
+                canvas.add_gap()
+            case "input":
+                _draw_input(block, canvas)
+            case other:
+                raise ValueError(f"cannot draw {other}")
+    return canvas.render_svg()
+
+
+def _draw_input(block: Json, canvas: ChatCanvas) -> None:
+    label = block["label"]["text"] + (" (optional)" if block["optional"] else "")
+    hint = block["hint"]["text"] if "hint" in block else ""
+    match block["element"]:
+        case {"type": "plain_text_input"}:
+            canvas.draw_field(label, hint, "")
+        case {"type": "static_select", "initial_option": chosen}:
+            canvas.draw_field(label, hint, chosen["text"]["text"], is_select=True)
+        case {"type": "datetimepicker", "initial_date_time": timestamp}:
+            canvas.draw_field(label, hint, f"{datetime.fromtimestamp(timestamp, UTC):%d %B %Y, %H:%M}", is_select=True)
+        case {"type": "checkboxes", "options": options}:
+            canvas.draw_checkboxes(label, [option["text"]["text"] for option in options])
+        case other:
+            raise ValueError(f"cannot draw {other}")
+
+
+def _parse_mrkdwn(line: str) -> Iterator[TextSpan]:
+    """Split a line of Slack's mrkdwn into styled spans."""
+    end = 0
+    for match in _MRKDWN_PATTERN.finditer(line):
+        yield TextStyle.PLAIN, unescape(line[end : match.start()])
+        bold, code, date, other = (unescape(text) if text else "" for text in match.groups())
+        yield ((TextStyle.BOLD, bold) if bold else (TextStyle.CODE, code) if code else (TextStyle.PLAIN, date or other))
+        end = match.end()
+    yield TextStyle.PLAIN, unescape(line[end:])
+
+
+if __name__ == "__main__":
+    main()

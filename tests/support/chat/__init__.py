@@ -1,0 +1,1 @@
+"""Helpers for typed lines, chat messages and their delivery."""

@@ -1,0 +1,1 @@
+"""Test databases, and helpers that fill or inspect them."""

@@ -1,0 +1,1 @@
+"""Helpers that read the documentation and follow its examples."""

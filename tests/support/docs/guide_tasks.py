@@ -1,0 +1,130 @@
+"""Read the tasks of the guides, and follow their steps in a browser.
+
+A task is a list with the items "Slack", "Discord" and "Browser". Ana carries out a guide's tasks in order, in the group
+of `guide_group.play`. These phrases are steps in the browser, and all other words are ignored:
+
+- `**Label**` selects a button, link, choice or collapsed section.
+- `**Label** to "value"` fills in a field. Dates have no year, so that they stay valid: "Friday, 18:00".
+- `open "Title"` follows a link.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from datetime import UTC, datetime
+from pathlib import Path
+
+from playwright.async_api import Locator, Page, expect
+
+from bot.dates import DayBoundary
+from bot.frozen import frozen
+from bot.models.interactions import UserLocale
+from bot.parse.dates import parse_instant
+from tests.support.docs.documents import DOCUMENTS, ROOT, TASK, CodeBlock, play_block
+from tests.support.harness import World
+from tests.support.web.browser import Browser
+from tests.support.web.journey import open_journey
+from tests.support.web.page_crawl import sign_in_as
+from tests.support.web.site import Site
+
+GUIDES = [document for document in DOCUMENTS if TASK.search(document.read_text(encoding="utf-8"))]
+OVERVIEW_PATH = "/~1"
+_GROUP_SCRIPT = ROOT / "tests" / "data" / "guide_group.play"
+_STEP = re.compile(r'\*\*(.+?)\*\*(?: to "(.+?)")?|\b[Oo]pen "(.+?)"')
+_PICTURE = re.compile(r'\s*<picture>\n.*\n<img src="../pictures/([\w-]+)\.webp"')
+_DATE_FORMATS = {"date": "%Y-%m-%d", "datetime-local": "%Y-%m-%dT%H:%M"}
+"""How a browser writes a value, by the type of its input."""
+_NOW = datetime(2026, 12, 8, 9, tzinfo=UTC)
+"""The time at the end of the group's script."""
+
+
+@frozen
+class Step:
+    """A control to select, or a field and its value."""
+
+    label: str
+    value: str | None
+
+
+@frozen
+class Task:
+    """One task on each platform, and the name of the screenshot that follows it in the guide."""
+
+    slack: str
+    discord: str
+    steps: list[Step]
+    picture: str | None
+
+
+def list_tasks(guide: Path) -> list[Task]:
+    """List a guide's tasks, in order."""
+    text = guide.read_text(encoding="utf-8")
+    tasks = []
+    for task in TASK.finditer(text):
+        steps = [Step(step[1] or step[3], step[2]) for step in _STEP.finditer(task["browser"])]
+        picture = _PICTURE.match(text, task.end())
+        tasks.append(Task(task["slack"], task["discord"], steps, picture[1] if picture else None))
+    assert len(tasks) == text.count("- **Browser:**"), f"{guide.name} has a malformed task"
+    return tasks
+
+
+async def create_guide_group(world: World) -> None:
+    """Create the group that the guides describe. It has no modules."""
+    world.app.engine.registry.initial_modules = frozenset()
+    await play_block(world.simulation, CodeBlock("play", _GROUP_SCRIPT.read_text(encoding="utf-8"), 1), _GROUP_SCRIPT)
+
+
+@asynccontextmanager
+async def open_guide_group(site: Site, browser: Browser) -> AsyncIterator[Page]:
+    """Create the guides' group, and provide a page on which Ana is signed in."""
+    await create_guide_group(site.world)
+    async with open_journey(browser, await sign_in_as(site, "Ana"), OVERVIEW_PATH) as journey:
+        yield journey.page
+
+
+async def follow_step(page: Page, step: Step) -> None:
+    """Carry out a step in the open dialog or menu, or else on the page, and wait for the response."""
+    scope = page.locator("dialog[open], :popover-open, body:not(:has(dialog[open], :popover-open))")
+    name = re.compile(rf"^\s*{re.escape(step.label.replace('⋯', 'Options for'))}(?!\w)")
+    if step.value is not None:
+        await _fill_field(scope.get_by_label(name).and_(page.locator("input, textarea, select")), step.value)
+        return
+    choices = scope.get_by_role("radio", name=name).or_(scope.get_by_role("checkbox", name=name))
+    if await choices.count():
+        async with _expect_refresh(choices.first):
+            await choices.first.press("Space")
+        return
+    controls = scope.get_by_role("button", name=name).or_(scope.get_by_role("link", name=name))
+    await controls.or_(scope.locator("summary", has_text=name)).first.click()
+    await expect(page.locator("[aria-busy]")).to_have_count(0)
+    await page.wait_for_load_state()
+
+
+async def _fill_field(fields: Locator, value: str) -> None:
+    """Fill in the first of some fields, or for a list one row with each comma-separated value."""
+    field = fields.first
+    kind = await field.evaluate("field => field.closest('.rows') ? 'rows' : field.type")
+    if kind == "rows":
+        for index, row in enumerate(value.split(", ")):
+            await fields.nth(index).fill(row)
+        return
+    if kind in _DATE_FORMATS:
+        value = parse_instant(value, UserLocale("en"), _NOW, DayBoundary.START).strftime(_DATE_FORMATS[kind])
+    async with _expect_refresh(field):
+        if kind == "select-one":
+            option = field.locator("option:enabled", has_text=re.compile(f"^{re.escape(value)}")).first
+            await field.select_option(await option.get_attribute("value"))
+        else:
+            await field.fill(value)
+            await field.blur()
+
+
+@asynccontextmanager
+async def _expect_refresh(field: Locator) -> AsyncIterator[None]:
+    """Wait, after a field has changed, until a form that follows its values has been redrawn."""
+    # The script removes the attributes that the server did not send.
+    await field.evaluate("field => field.closest('[data-refresh]')?.setAttribute('data-stale', '')")
+    yield
+    await expect(field.page.locator("[data-stale]")).to_have_count(0)

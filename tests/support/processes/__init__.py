@@ -1,0 +1,1 @@
+"""Helpers that run the `convenor` program and simulate its environment."""

@@ -1,0 +1,1 @@
+"""Sample values, Hypothesis strategies and reference implementations."""

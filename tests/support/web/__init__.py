@@ -1,0 +1,1 @@
+"""The web platform on loopback, with its clients and peers."""

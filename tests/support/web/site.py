@@ -1,0 +1,362 @@
+"""The web platform on a loopback port, with an HTTP client and an SMTP server that records emails."""
+
+from __future__ import annotations
+
+import asyncio
+import re
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
+from contextlib import asynccontextmanager
+from dataclasses import dataclass, field
+from email import message_from_bytes
+from email.message import EmailMessage
+from email.policy import default
+from html import unescape
+from http import HTTPStatus
+from typing import Any, Protocol
+
+import httpx
+from aiohttp import ClientSession, CookieJar, DummyCookieJar
+from aiosmtpd.smtp import SMTP, Envelope
+from fastapi import Request
+
+from adapters.console.users import make_console_account
+from adapters.email.platform import EmailPlatform
+from adapters.web.http.server import HttpServer
+from adapters.web.platform import WebPlatform
+from adapters.web.routes.public import PageSession, PublicPages
+from adapters.webhooks.gateway import WebhookGateway
+from bot.app.bootstrap import build_app, make_web_and_email_platforms
+from bot.app.http import create_http_app
+from bot.engine.platform import PlatformServices
+from bot.ports import Clock, Gateway
+from bot.settings import Settings
+from storage.services.database_vault import DatabaseVault
+from storage.session import UnitOfWork
+from tests.support.harness import TIMEOUT_SECONDS, Actor, AppUnderTest, World
+from tests.support.processes.program import get_free_port
+
+SECRET = "a-secret-of-more-than-thirty-two-letters"
+_FREE_PORTS: list[tuple[int, int]] = []
+"""The ports of closed sites. Reusing an address lets the next site restore a snapshot (see site_snapshot.py)."""
+_FIELD = re.compile(r'<input type="hidden" name="([^"]+)" value="([^"]*)">')
+_BUTTON = re.compile(r'<button[^>]*name="([^"]+)" value="([^"]*)"[^>]*>([^<]*)')
+_INLINE_BUTTON = re.compile(r'<button[^>]*form="opens".*?</button>')
+_FORM = re.compile(r'<form[^>]*action="([^"]+)"[^>]*>(.*?)</form>', re.DOTALL)
+
+
+# No slots: aiosmtpd calls `inspect.getmembers`, which fails for such a dataclass on Python 3.11.2.
+@dataclass
+class FakeMailServer:
+    """An aiosmtpd handler that records the emails it receives."""
+
+    received: list[EmailMessage] = field(default_factory=list)
+    rejected_addresses: set[str] = field(default_factory=set)
+    is_down: bool = False
+    port: int = 0
+    mailboxes: dict[str, Callable[[bytes], Awaitable[None]]] = field(default_factory=dict)
+    """Callbacks that take the emails for an address instead of `received`."""
+    arrival: asyncio.Event = field(default_factory=asyncio.Event)
+
+    async def handle_EHLO(  # noqa: N802
+        self, server: Any, session: Any, envelope: Envelope, name: str, responses: list[str]
+    ) -> list[str]:
+        """Greet the client, or report a temporary failure while the server is down."""
+        session.host_name = name
+        return ["421 come back later"] if self.is_down else responses
+
+    async def handle_RCPT(  # noqa: N802 - the library's name
+        self, server: Any, session: Any, envelope: Envelope, address: str, options: Any
+    ) -> str:
+        """Accept a recipient unless the address is in `rejected_addresses`."""
+        if address in self.rejected_addresses:
+            return "550 nobody here"
+        envelope.rcpt_tos.append(address)
+        return "250 OK"
+
+    async def handle_DATA(self, server: Any, session: Any, envelope: Envelope) -> str:  # noqa: N802
+        """Record an email, or pass it to its recipient's callback."""
+        assert b"=?utf-8?q?=3C" not in (envelope.original_content or b""), "an address in a header is MIME-encoded"
+        if deliver := self.mailboxes.get(envelope.rcpt_tos[0]):
+            await deliver(envelope.original_content or b"")
+            return "250 OK"
+        email = message_from_bytes(envelope.original_content or b"", policy=default)
+        assert isinstance(email, EmailMessage)
+        self.received.append(email)
+        self.arrival.set()
+        return "250 OK"
+
+    async def wait_for_email(self) -> EmailMessage:
+        """Wait for the next email and remove it. Use this with a program that runs on the real clock."""
+        while not self.received:
+            self.arrival.clear()
+            await asyncio.wait_for(self.arrival.wait(), TIMEOUT_SECONDS)
+        return self.received.pop(0)
+
+    def take_emails(self) -> list[EmailMessage]:
+        """Return and clear the emails received so far."""
+        emails, self.received = self.received, []
+        return emails
+
+
+def get_email_text(email: EmailMessage) -> str:
+    """Return the plain-text body of an email."""
+    body = email.get_body(("plain",))
+    assert body is not None
+    return str(body.get_content()).replace("\r\n", "\n")
+
+
+def get_email_link(email: EmailMessage) -> str:
+    """Return the first personal link in an email."""
+    match = re.search(r"https?://\S+/in/\S+", get_email_text(email))
+    assert match, get_email_text(email)
+    return match[0]
+
+
+@dataclass(slots=True)
+class WebPage:
+    """An HTTP response with helpers for reading its HTML."""
+
+    status: int
+    text: str
+    headers: Mapping[str, str]
+    url: str = ""
+
+    @property
+    def visible_text(self) -> str:
+        """The text of the page's body, without tags and with whitespace collapsed.
+
+        Badges and quotations get the markers of plain text, so that a test can tell them from user text.
+        """
+        body = re.sub(r'<span class="avatar[^>]*>[^<]*</span>', "", self.text.partition("</head>")[2])
+        body = re.sub(r'<mark class="badge">(.*?)</mark>', r"⟦\1⟧", body)
+        body = re.sub(r"<q .*?</q>", lambda quote: quote[0].replace("<br>", " &gt; "), body)
+        body = re.sub(r"</?(?:strong|bdi|time|a|span|code)\b[^>]*>", "", body)
+        return " ".join(unescape(re.sub(r"<[^>]+>", " ", body)).split())
+
+    @property
+    def html_without_icons(self) -> str:
+        """The page's HTML, in which each link and button contains only its label."""
+        html = re.sub(
+            r'<svg class="(?:icon|logo)".*?</svg>'
+            r'|<span class="avatar[^>]*>[^<]*</span>| <span class="count">\d+</span>',
+            "",
+            self.text,
+        )
+        return re.sub(r"<span>([^<]*)(?:<small>[^<]*</small>)?</span>(?=</a>|</button>)", r"\1", html)
+
+    def get_submission(self, label: str, **fields: str) -> tuple[str, dict[str, str]]:
+        """Return the URL and form data that clicking a button would submit, with `fields` added."""
+        inline_buttons = "".join(
+            _INLINE_BUTTON.findall(self.html_without_icons)
+        )  # Inline buttons belong to the page's first form.
+        for action, form in _FORM.findall(self.text.replace("</form>", f"{inline_buttons}</form>", 1)):
+            hidden = {name: unescape(value) for name, value in _FIELD.findall(form)}
+            for name, value, button_label in _BUTTON.findall(form):
+                if unescape(button_label) == label:
+                    formaction = re.search(rf'formaction="([^"]+)"[^>]*>{re.escape(button_label)}<', form)
+                    action = formaction[1] if formaction else action
+                    return action, {**hidden, name: unescape(value), **fields}
+            if f">{label}</button>" in form:
+                return action, {**hidden, **fields}
+        raise AssertionError(f"no button {label!r} in: {self.visible_text}")
+
+
+async def fetch_public_page(pages: PublicPages[UnitOfWork], address: str, **headers: str) -> httpx.Response:
+    """Request a page without a server. Redirects are not followed."""
+    transport = httpx.ASGITransport(create_http_app([pages.router]))
+    async with httpx.AsyncClient(transport=transport) as client:
+        return await client.get(f"http://127.0.0.1{address}", headers=headers)
+
+
+async def fetch_page_as(actor: Actor, address: str) -> str:
+    """Return the visible text of a page as a chat user would see it after signing in."""
+    response = await fetch_response_as(actor, address)
+    return WebPage(200, response.text, response.headers).visible_text
+
+
+async def fetch_response_as(actor: Actor, address: str) -> httpx.Response:
+    """Request a page or a file as a chat user who has signed in, and follow redirects."""
+
+    async def find_session(request: Request, group: str) -> PageSession:
+        return PageSession(make_console_account(actor.name), "token")
+
+    response = await fetch_public_page(PublicPages(actor.world.app.engine, "", find_session), address)
+    if response.is_redirect:
+        return await fetch_response_as(actor, response.headers["Location"])
+    assert response.status_code == 200, address
+    return response
+
+
+def check_status(expect: str, status: int, url: str, text: str) -> None:
+    """Fail the test unless an HTTP status is a "success" (below 400) or a "refusal", as expected.
+
+    `expect` may also be "any". It is declared as `str` so that mypy accepts `**fields` beside it.
+    """
+    __tracebackhide__ = True
+    outcome = "success" if status < HTTPStatus.BAD_REQUEST else "refusal"
+    if expect not in (outcome, "any"):
+        raise AssertionError(f"Expected {expect}, but {url} answered with status {status}:\n{text}")
+
+
+class ServedSite(Protocol):
+    """A running web application that a `WebClient` can visit."""
+
+    @property
+    def url(self) -> str:
+        """The base URL."""
+
+    async def run_pending(self) -> None:
+        """Wait until the background work that follows a response has finished."""
+
+
+@dataclass(slots=True)
+class WebClient:
+    """An HTTP client that behaves like a browser without JavaScript."""
+
+    site: ServedSite
+    http: ClientSession
+
+    async def get(self, url: str, method: str = "GET", **headers: str) -> WebPage:
+        """Fetch a page by path or absolute URL, following redirects."""
+        async with self.http.request(method, self._make_absolute(url), headers=headers) as response:
+            return WebPage(response.status, await response.text(), response.headers, str(response.url))
+
+    async def click(self, label: str, page: WebPage, /, *, expect: str = "success", **fields: str) -> WebPage:
+        """Follow the link with a label on a page, or else submit that button's form with `fields` added.
+
+        `check_status` describes `expect`.
+        """
+        if link := re.search(
+            r'<a (?:class="[^"]*" )?(?:rel="next" )?href="([^"]+)"[^>]*>'
+            rf"(?:(?:(?!</a>).)*<bdi>)?{re.escape(label)}(?:</bdi>(?:</span>)?)?</a>",  # A name follows its avatar.
+            page.html_without_icons,
+        ):
+            target = await self.get(unescape(link[1]))
+            check_status(expect, target.status, link[1], target.visible_text)
+            return target
+        action, data = page.get_submission(label, **fields)
+        return await self.post(action, data, expect=expect)
+
+    async def post(self, url: str, data: Mapping[str, str], *, expect: str = "success", **headers: str) -> WebPage:
+        """Post form data, and wait for the background work that it causes. `check_status` describes `expect`."""
+        async with self.http.post(self._make_absolute(url), data=data, headers=headers) as response:
+            page = WebPage(response.status, await response.text(), response.headers, str(response.url))
+        await self.site.run_pending()
+        check_status(expect, page.status, url, page.visible_text)
+        return page
+
+    def _make_absolute(self, url: str) -> str:
+        return url if url.startswith("http") else f"{self.site.url}{url}"
+
+
+@dataclass(slots=True)
+class Site:
+    """A `World` with the web platform and email."""
+
+    url: str
+    """The base URL of the pages, such as `http://127.0.0.1:8000`."""
+    world: World
+    mail_server: FakeMailServer
+    platform: WebPlatform[UnitOfWork]
+    email: EmailPlatform[UnitOfWork]
+    settings: Mapping[str, str]
+    _sessions: list[ClientSession] = field(default_factory=list)
+
+    def make_client(self, *, cookies: bool = True) -> WebClient:
+        """Create a web client with its own cookie jar, or one that ignores cookies."""
+        jar = CookieJar(unsafe=True) if cookies else DummyCookieJar()
+        self._sessions.append(ClientSession(cookie_jar=jar))
+        return WebClient(self, self._sessions[-1])
+
+    async def run_pending(self) -> None:
+        """Wait for the web platform's background work, and run the jobs that are due."""
+        await self.platform.flush_deferred_emails()
+        await self.world.app.scheduler.run_until_idle()
+
+    async def close(self) -> None:
+        """Close the sessions of all clients."""
+        for session in self._sessions:
+            await session.close()
+
+
+def make_page_server(pages: PublicPages[UnitOfWork]) -> HttpServer:
+    """Create a server for the public pages alone, on a free port."""
+    return HttpServer(create_http_app([pages.router]))
+
+
+async def start_smtp_server(mail_server: FakeMailServer, port: int, *, smtputf8: bool = True) -> asyncio.Server:
+    """Start an SMTP server on a loopback port. `smtputf8` enables non-ASCII addresses."""
+    loop = asyncio.get_running_loop()
+    return await loop.create_server(
+        lambda: SMTP(mail_server, hostname="localhost", loop=loop, enable_SMTPUTF8=smtputf8),
+        "127.0.0.1",
+        port,
+    )
+
+
+@asynccontextmanager
+async def open_site(database_url: str, *, smtputf8: bool = True, **settings: str) -> AsyncIterator[Site]:
+    """Run a site on a database.
+
+    Args:
+        database_url: The database's URL.
+        smtputf8: Whether the mail server accepts non-ASCII addresses.
+        **settings: Environment variables that override the defaults. An empty value removes one.
+    """
+    port, mail_port = ports = _FREE_PORTS.pop() if _FREE_PORTS else (get_free_port(), get_free_port())
+    mail_server = FakeMailServer(port=mail_port)
+    smtp_server = await start_smtp_server(mail_server, mail_port, smtputf8=smtputf8)
+    variables = {
+        "CONVENOR_WEB_URL": f"http://127.0.0.1:{port}",
+        "CONVENOR_SECRET_KEY": SECRET,
+        "CONVENOR_SMTP_URL": f"smtp://127.0.0.1:{mail_port}",
+        "CONVENOR_MAIL_FROM": "Convenor <bot@example.org>",
+        "CONVENOR_WEB_PORT": str(port),
+        **settings,
+    }
+    variables = {name: value for name, value in variables.items() if value}
+    secret_key = variables.get("CONVENOR_SECRET_KEY", SECRET)
+    platforms: list[tuple[WebPlatform[UnitOfWork], EmailPlatform[UnitOfWork]]] = []
+
+    def make_site_app(url: str, gateways: Mapping[str, Gateway], clock: Clock) -> AppUnderTest:
+        parsed_settings = Settings.model_validate(variables)
+        web, email = make_web_and_email_platforms(parsed_settings, clock)
+        platforms.append((web, email))
+        gateways = {
+            **gateways,
+            "web": email.gateway,
+            "webhook": WebhookGateway(web.links.webhook_networks, clock),
+        }
+        return build_app(
+            url,
+            gateways,
+            clock=clock,
+            web=web.links,
+            retention_period=parsed_settings.forget,
+            secret_key=secret_key,
+            all_modules=True,
+        )
+
+    world = World(database_url, make_site_app)
+    await world.simulation.open()
+    vault = DatabaseVault(world.app.store, secret_key)
+    services = PlatformServices(engine=world.app.engine, vault=vault, clock=world.simulation.clock)
+    web, email = platforms[-1]
+    web.links.vault = vault
+    http_app = create_http_app([web.create_router(services)], trusted_proxy=variables.get("CONVENOR_TRUSTED_PROXY"))
+    server = HttpServer(http_app, port=port)
+    server.start()
+    tasks = [asyncio.create_task(platform.run(services)) for platform in (web, email)]
+    await asyncio.sleep(0)
+    site = Site(f"http://127.0.0.1:{port}", world, mail_server, web, email, variables)
+    try:
+        yield site
+    finally:
+        await site.close()
+        await server.stop()
+        for task in tasks:
+            task.cancel()
+        await asyncio.gather(*tasks, return_exceptions=True)
+        smtp_server.close()
+        _FREE_PORTS.append(ports)
+        await world.simulation.close()
