@@ -1,7 +1,4 @@
-"""Create the initial schema.
-
-Versions up to 0064 were development schemas. They cannot be migrated, and their numbers are not used again.
-"""
+"""Create the initial schema."""
 
 from __future__ import annotations
 
@@ -10,7 +7,7 @@ from alembic import op
 
 from storage.db.base import UtcDateTime
 
-revision = "0065"
+revision = "0001"
 down_revision = None
 branch_labels = None
 depends_on = None
