@@ -134,7 +134,7 @@ def add_ballots(tx: UnitOfWork, poll_id: int, size: int) -> None:
     """Insert one ballot per member into a poll."""
     poll = polls.find_by_id(tx, poll_id)
     assert poll is not None
-    digest = poll.parsed_text_versions.get_voter_digest(())
+    digest = poll.parsed_text_versions.ballot_digest
     ballots = [
         {
             "poll_id": poll_id,

@@ -40,7 +40,6 @@ _ENGLISH_LOCALE = "en_IE"
 """The locale for international English: "1 December", the 24-hour clock and no serial comma."""
 _LANGUAGE_CODE = re.compile(r"[a-z]{2,3}(_[a-z0-9]{2,8})*")
 _RIGHT_TO_LEFT = frozenset(("ar", "ckb", "dv", "fa", "he", "ks", "ps", "sd", "syr", "ug", "ur", "yi"))
-_WIDELY_SPOKEN = "bn de fa hi id it ja ko nl pl sw tr uk ur vi"
 _MAX_NAME_LENGTH = 64
 """The longest language or country name that is looked up, in characters."""
 
@@ -238,32 +237,6 @@ def find_supported_language(text: str) -> str | None:
     return _find_by_code(LOCALES_DIR, text) or (
         _index_supported_names(LOCALES_DIR).get(fold_case_and_accents(text)) if len(text) <= _MAX_NAME_LENGTH else None
     )
-
-
-def find_any_language(text: str) -> str | None:
-    """Return the code of a language even if it is not supported, or None if the name is unknown.
-
-    For example, "Swahili", "souahéli" and "Kiswahili" all give "sw".
-    """
-    if (supported := find_supported_language(text)) or len(text) > _MAX_NAME_LENGTH:
-        return supported
-    name = fold_case_and_accents(text)
-    return _index_all_names().get(name) or _index_native_names().get(name)
-
-
-@lru_cache
-def _index_all_names() -> Mapping[str, str]:
-    from babel import localedata
-
-    named = [(name, code) for language in list_languages() for code, name in _parse_locale(language).languages.items()]
-    codes = {code for _, code in named if code.isalpha() and localedata.exists(code)}
-    return {fold_case_and_accents(name): code for name, code in named if code in codes} | {code: code for code in codes}
-
-
-@lru_cache
-def _index_native_names() -> Mapping[str, str]:
-    """Map the native names of widely spoken languages to their codes. Loading all would take seconds."""
-    return {fold_case_and_accents(get_native_language_name(code)): code for code in _WIDELY_SPOKEN.split()}
 
 
 @lru_cache(maxsize=512)

@@ -41,7 +41,6 @@ from bot.i18n import (
     catalog,
     get_source_text,
 )
-from bot.i18n.translated import select_translation
 from bot.models.interactions import UserLocale
 from bot.models.members import SELECTABLE_STAKEHOLDER_NAMES
 from bot.rendering.text_width import FIRST_WIDE_CHARACTER
@@ -247,9 +246,7 @@ def _should_omit_space(last: str, first: str, locale: UserLocale) -> bool:
 def _render_argument(arg: TextArg, locale: UserLocale, markup: Markup) -> str:
     match arg:
         case str():
-            text = sanitize_text(
-                arg if type(arg) is str else select_translation(arg, locale.unsupported_locale, locale.language)
-            )
+            text = sanitize_text(arg)
             return _isolate_direction(text, markup.render_user_text(text), locale)
         case int():
             return markup.render_trusted_text(catalog.format_number(arg, locale.language), locale)

@@ -19,7 +19,6 @@ from bot.i18n import (
     make_text_from_trusted_source,
     verbatim_text,
 )
-from bot.i18n.translated import combine_translations
 from bot.models.charters import Charter
 from bot.rendering.role_labels import capitalize_first
 from bot.rendering.text_width import FIRST_WIDE_CHARACTER
@@ -95,15 +94,7 @@ def prevent_url_autolinking(text: str) -> str:
 
 
 def ensure_full_stop(text: str) -> str:
-    """Add a full stop to user text and its translations if they end in a letter or digit."""
-    return (
-        _add_full_stop(text)
-        if type(text) is str
-        else combine_translations(lambda texts: _add_full_stop(*texts), (text,))
-    )
-
-
-def _add_full_stop(text: str) -> str:
+    """Add a full stop to user text if it ends in a letter or digit."""
     if not text[-1:].isalnum():
         return text
     return f"{text}。" if text[-1] > FIRST_WIDE_CHARACTER else f"{text}."

@@ -21,7 +21,6 @@ from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.blocks import Paragraph
 from bot.errors import ErrorCode, FieldError
 from bot.i18n import LazyText, Plural, Text
-from bot.i18n.translated import TranslatedString
 from bot.models.interactions import Reply
 
 # ASCII output survives any database, even with a lone surrogate. Values have no cycles.
@@ -67,7 +66,6 @@ _TYPES_BY_TAG: Final[Mapping[str, type]] = {
     "stakeholder": i18n.StakeholderName,
     "quoted": i18n.Quoted,
     "badge": i18n.Badge,
-    "translated": TranslatedString,
     "a": AccountRef,
     "in": ChannelRef,
     "to": MessageRef,
@@ -89,7 +87,6 @@ _ENCODERS: Final[Mapping[type, Callable[[Any], Iterable[Any]]]] = {
     datetime: lambda instant: (instant.isoformat(),),
     timedelta: lambda delta: (delta.days, delta.seconds, delta.microseconds),
     Fraction: Fraction.as_integer_ratio,
-    TranslatedString: lambda text: (str(text), text.translations),
 }
 """Functions that return the fields of types that are not plain dataclasses."""
 _DECODERS: Final[Mapping[type, Callable[..., Any]]] = {

@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Final
 
-from bot.i18n import LazyText, Text, TextArg, map_text_args, replace_text_args
-from bot.i18n.translated import select_translation
+from bot.i18n import LazyText, Text, TextArg, replace_text_args
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import format_plain_text
 
@@ -22,8 +21,6 @@ def format_one_line(message: LazyText, locale: UserLocale, max_length: int) -> s
     line = _format_line(message, locale)
     if len(line) <= max_length:
         return line
-    languages = locale.unsupported_locale, locale.language
-    message = map_text_args(message, lambda arg: select_translation(arg, *languages) if isinstance(arg, str) else arg)
     longest = max(_iter_user_texts(message), key=len, default="")
     available = max_length - len(line) + len(longest)
     if available >= _MIN_TITLE_LENGTH:

@@ -11,7 +11,6 @@ from bot.framework.calls import button_for
 from bot.framework.feature import SuggestionFilter
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Text
-from bot.i18n.translated import list_original_and_translations
 from bot.models.arguments import SHORT_ID_ITEM_SUFFIX_PATTERN
 from bot.models.interactions import Suggestion, SystemActor
 from commands.context import Context
@@ -80,7 +79,7 @@ def suggest_polls(ctx: Context, raw: str, is_suitable: SuggestionFilter) -> Sequ
         if not query
         or (match and str(poll.number).startswith(match[1]))
         or poll.short_id.casefold().startswith(query)
-        or any(query in normalize_name(question) for question in list_original_and_translations(poll.question))
+        or query in normalize_name(poll.question)
     ]
     matches = [poll for poll in matches if is_suitable(poll)]
     matches.sort(key=lambda poll: (poll.state != PollStatus.OPEN, poll.has_voted or poll.voter is None, -poll.number))

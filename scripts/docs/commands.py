@@ -53,7 +53,7 @@ AUDIENCE_OVERRIDES = {
     "member leave": "members and observers",
     **{
         f"poll {verb}": _PROPOSER
-        for verb in ("edit", "series", "extend", "close", "cancel", "reopen", "remind", "reassign", "translate")
+        for verb in ("edit", "series", "extend", "close", "cancel", "reopen", "remind", "reassign")
     },
     "poll add": f"{_PROPOSER}; voters, if the proposer allows",
     **dict.fromkeys(("poll remove", "poll reschedule", "poll choose"), _PROPOSER),

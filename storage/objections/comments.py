@@ -24,7 +24,7 @@ from storage.objections.objections import (
     is_about_poll_condition,
     select_public_comment_poll_ids,
 )
-from storage.polls.polls import IS_TOP_LEVEL_CONDITION, PUBLIC_COMMENT_METHOD, TRANSLATED_QUESTION_COLUMN, PollRow
+from storage.polls.polls import IS_TOP_LEVEL_CONDITION, PUBLIC_COMMENT_METHOD, PollRow
 from storage.polls.states import PollStatus
 
 OPINION_GOOD = "good"
@@ -222,7 +222,7 @@ _POLL_COLUMNS = (
     col(PollRow.key),
     col(PollRow.number),
     col(PollRow.group_id),
-    TRANSLATED_QUESTION_COLUMN,
+    col(PollRow.question),
     col(PollRow.closes_at),
 )
 _ITEM = aliased(PollRow, name="item")

@@ -20,7 +20,7 @@ from storage.groups.tables import (
     select_rows_in_person_groups,
 )
 from storage.members.memberships import make_participant_name_expression
-from storage.polls.polls import TRANSLATED_QUESTION_COLUMN, PollRow
+from storage.polls.polls import PollRow
 
 
 class PollReassignmentRow(Model, table=True):
@@ -121,7 +121,7 @@ _TO_REASSIGN = (
         col(GroupRow.name),
         col(PollRow.key),
         make_short_id_expression(PollRow, "P"),
-        TRANSLATED_QUESTION_COLUMN,
+        col(PollRow.question),
     )
     .join_from(MembershipRow, PollRow, col(PollRow.group_id) == MembershipRow.group_id)
     .join(GroupRow, col(GroupRow.id) == PollRow.group_id)

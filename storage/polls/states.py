@@ -38,7 +38,6 @@ class PollChangeKind(StrEnum):
     """Only the spelling was changed, and the votes were kept."""
     OPTIONS_ADDED = "options_added"
     OPTIONS_REMOVED = "options_removed"
-    TRANSLATED = "translated"
     EXTENDED = "extended"
     POSTPONED = "postponed"
     """The close was postponed because of an objection on the last day."""

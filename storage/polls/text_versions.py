@@ -1,19 +1,16 @@
 """Text versions. A ballot stores a digest of the texts that its voter read, and counts while its poll lists it.
 
-Everyone reads the original text, and the card in the group's language. A voter also reads the translation into their
-own language, if there is one, so a poll lists one digest per language. An item is read with its poll's heading.
-
-A button does not know who will click it, so it carries one digest of the poll's texts in all languages.
+An item is read with its poll's heading. The buttons of a multipart poll vote on all of its items, so they carry
+a second digest, which covers the items too.
 """
 
 from __future__ import annotations
 
 import json
 from base64 import urlsafe_b64encode
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Sequence
 from functools import lru_cache
 from hashlib import sha256
-from itertools import islice
 from typing import Any, Final
 
 import sqlalchemy as sa
@@ -25,10 +22,7 @@ from sqlmodel import Field
 from bot.frozen import frozen
 from storage.db.base import Model, RetainedStrings, RetainedText, enum_column, strings_column
 from storage.polls.states import PollStatus
-from storage.polls.translations import Translations, parse_translations
 
-ALL_LANGUAGES_CODE: Final = ""
-"""The language code for the texts that all voters read."""
 _MAX_BUTTON_VERSIONS: Final = 20
 """The number of later edits after which a button expires, even if none of them changed its meaning."""
 _as_json: Final = json.JSONEncoder(sort_keys=True, check_circular=False).encode
@@ -44,68 +38,39 @@ def compute_digest(*texts: object) -> str:
 class TextVersions:
     """The digests that a poll lists."""
 
-    current_digests: Mapping[str, str]
-    """By language, the digest for a vote that is cast now."""
-    older_digests: Mapping[str, str]
-    """Earlier digests that still count, with their language: a spelling was corrected, or a translation added."""
-    button_digests: Mapping[str, Sequence[str]]
-    """The digests on buttons, newest first, each with the languages whose translation has changed since."""
+    ballot_digests: Sequence[str] = ()
+    """The digests of the ballots that count, newest first. Earlier ones remain after an edit that keeps the votes."""
+    button_digests: Sequence[str] = ()
+    """The digests on the buttons, forms and emails that are still valid, newest first."""
 
     @property
-    def languages_by_digest(self) -> dict[str, str]:
-        """The language of each digest that counts."""
-        return {**self.older_digests, **{digest: language for language, digest in self.current_digests.items()}}
+    def ballot_digest(self) -> str:
+        """The digest for a vote that is cast now."""
+        return self.ballot_digests[0]
 
     def is_digest_counted(self, digest: str) -> bool:
         """Return whether a ballot with this digest counts."""
-        return digest in self.current_digests.values() or digest in self.older_digests
+        return digest in self.ballot_digests
 
-    def get_voter_digest(self, languages: Iterable[str]) -> str:
-        """Return the digest for a voter who reads these languages, in order of preference."""
-        for language in languages:
-            if language in self.current_digests:
-                return self.current_digests[language]
-        return self.current_digests[ALL_LANGUAGES_CODE]
-
-    def is_button_current(self, shown: str, languages: Iterable[str]) -> bool:
-        """Return whether a button with this digest still means the same to a reader of these languages."""
-        return shown in self.button_digests and set(self.button_digests[shown]).isdisjoint(languages)
-
-    def after_edit(self, current: Mapping[str, str], shown: str, changed: str | None) -> TextVersions:
-        """Return the digests after an edit.
-
-        `changed` is the language whose readers must vote again, `ALL_LANGUAGES_CODE` for all voters, or None for none.
-        """
-        if changed == ALL_LANGUAGES_CODE:
-            return TextVersions(current, {}, {shown: ()})
-        older = {
-            digest: language
-            for digest, language in self.languages_by_digest.items()
-            if language != changed and digest not in current.values()
-        }
-        buttons = {
-            digest: sorted({*since, changed}) if changed else since
-            for digest, since in islice(self.button_digests.items(), _MAX_BUTTON_VERSIONS)
-            if digest != shown
-        }
-        return TextVersions(current, older, {shown: (), **buttons})
+    def after_edit(self, ballot_digest: str, button_digest: str, *, keeps_votes: bool) -> TextVersions:
+        """Return the digests after an edit, given those of the new texts."""
+        if not keeps_votes:
+            return TextVersions((ballot_digest,), (button_digest,))
+        return TextVersions(
+            tuple(dict.fromkeys((ballot_digest, *self.ballot_digests))),
+            tuple(dict.fromkeys((button_digest, *self.button_digests[:_MAX_BUTTON_VERSIONS]))),
+        )
 
 
 @lru_cache(maxsize=1024)  # Many people read the same poll, and its hundred items.
 def parse_text_versions(stored: str) -> TextVersions:
     """Parse the `text_versions` column, which is empty until the poll opens."""
-    return TextVersions(**json.loads(stored)) if stored else TextVersions({}, {}, {})
+    return TextVersions(**json.loads(stored or "{}"))
 
 
 def format_text_versions(versions: TextVersions) -> str:
     """Serialize digests for the `text_versions` column."""
-    return _as_stored(
-        {
-            "current_digests": versions.current_digests,
-            "older_digests": versions.older_digests,
-            "button_digests": versions.button_digests,
-        }
-    )
+    return _as_stored({"ballot_digests": versions.ballot_digests, "button_digests": versions.button_digests})
 
 
 class ExtraPollTexts(Model):
@@ -135,15 +100,8 @@ class PollTexts(ExtraPollTexts):
     question: RetainedText
     options: RetainedStrings = strings_column()
     """Empty if the method defines the options."""
-    translations: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
-    """The texts in other languages, as JSON: see `translations.py`."""
     text_versions: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The digests of the texts for which votes count, as JSON: see `TextVersions`."""
-
-    @property
-    def parsed_translations(self) -> Translations:
-        """The texts in other languages."""
-        return parse_translations(self.translations)
 
     @property
     def parsed_text_versions(self) -> TextVersions:
@@ -154,6 +112,10 @@ class PollTexts(ExtraPollTexts):
     def current_text_digest(self) -> str:
         """The digest of all current texts, for buttons and the audit log. Empty until the poll opens."""
         return next(iter(self.parsed_text_versions.button_digests), "")
+
+    def is_current_text(self, digest: str) -> bool:
+        """Return whether a button, form or email showed the current text. A typed command has the digest ""."""
+        return not digest or digest in self.parsed_text_versions.button_digests
 
 
 class _Position(FunctionElement[int]):

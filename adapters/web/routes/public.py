@@ -59,7 +59,6 @@ from bot.framework.resources import InvalidFiltersError
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.i18n.catalog import find_supported_language
-from bot.i18n.translated import get_language_code
 from bot.models.auth import AuthLevel
 from bot.models.interactions import (
     PlatformInfo,
@@ -199,7 +198,7 @@ class PublicPages(Generic[T]):
             # Only members are sent such links, so ask them to sign in.
             page = PageContext(negotiate_locale(http_request.headers), return_path=get_return_path(http_request))
             return make_redirect(page.make_sign_in_url())
-        language = get_language_code(parse_accept_language(http_request.headers))
+        language = find_supported_language(parse_accept_language(http_request.headers)) or ""
         timezone = parse_timezone_cookie(http_request.headers)
         key = get_path(http_request), language, timezone, *map("=".join, sorted(query.items()))
         cached = self._cache.get(key)

@@ -162,7 +162,7 @@ def _find_obstacle(ctx: Context, email: SentEmail, poll: Poll) -> Reply | None:
             poll,
             results.get_outcome(ctx.tx, poll).label_with_explanation if poll.state == PollStatus.CLOSED else None,
         )
-    if not voting.is_current_text(ctx, poll, email.quoted_poll_hash):
+    if not poll.is_current_text(email.quoted_poll_hash):
         return views.render_question_changed(poll)
     if not voting.list_email_vote_choices(poll):
         return views.render_web_vote_required(

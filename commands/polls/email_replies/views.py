@@ -12,7 +12,6 @@ from bot.blocks import Block, ButtonRow, Footnote, Heading, Paragraph, Quote
 from bot.errors import ErrorCode
 from bot.framework.calls import button_for
 from bot.i18n import Bold, LazyText, ShortDateTime, Text, verbatim_text
-from bot.i18n.translated import combine_translations, list_original_and_translations
 from bot.models.interactions import Reply
 from bot.rendering.phrases import join_lines, prevent_url_autolinking
 from bot.rendering.truncation import truncate_text
@@ -44,7 +43,7 @@ def list_poll_paragraphs(poll: Poll, items: Sequence[Poll]) -> list[str]:
     Time slots are left out, because they are formatted for each reader.
     """
     options = (
-        _prefix_number(str(number), option)
+        f"{number} {option}"
         for number, option in enumerate(voting.list_custom_options(poll.options), 1)
         if not voting.is_time_slot(option)
     )
@@ -52,25 +51,21 @@ def list_poll_paragraphs(poll: Poll, items: Sequence[Poll]) -> list[str]:
         paragraph
         for item in items
         if item.state != PollStatus.CANCELLED
-        for paragraph in (_prefix_number(item.item_number, item.question), item.text, item.link)
+        for paragraph in (f"{item.item_number} {item.question}", item.text, item.link)
     )
     return [*filter(None, (poll.text, poll.link, *options, *item_texts))]
 
 
-def _prefix_number(number: str, text: str) -> str:
-    return combine_translations(lambda texts: f"{number} {texts[0]}", (text,))
-
-
 def render_poll_text(poll: Poll, items: Sequence[Poll], max_words: int, *, allow_links: bool) -> tuple[Block, ...]:
-    """Render a poll's text, cut to `max_words` in each language. Only a complete text has answers.
+    """Render a poll's text, cut to `max_words`. Only a complete text has answers.
 
     Links are disabled unless `allow_links` is set, because the recipient may not know the sender.
     """
-    full_text = combine_translations("\n".join, list_poll_paragraphs(poll, items))
-    shown = combine_translations(lambda texts: _truncate_words(texts[0], max_words), (full_text,))
-    is_complete = list_original_and_translations(shown) == list_original_and_translations(full_text)
+    full_text = "\n".join(list_poll_paragraphs(poll, items))
+    shown = _truncate_words(full_text, max_words)
+    is_complete = shown == full_text
     if not allow_links:
-        shown = combine_translations(lambda texts: prevent_url_autolinking(texts[0]), (shown,))
+        shown = prevent_url_autolinking(shown)
     blocks: list[Block] = [Quote(verbatim_text(shown))] if shown else []
     if slots := [
         Text("{number}. {label}", number=number, label=voting.format_option(option))

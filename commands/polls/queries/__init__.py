@@ -34,6 +34,5 @@ RESOURCES = (
     Mutation("polls/{poll}/reopen", commands.ReopenPoll, returns="polls/{poll}"),
     Mutation("polls/{poll}/reschedule", commands.ReschedulePoll, returns="polls/{poll}"),
     Mutation("polls/{poll}/tiebreak", commands.BreakTie, returns="polls/{poll}"),
-    Mutation("polls/{poll}/translations", commands.TranslatePoll, returns="polls/{poll}"),
     Mutation("calls", commands.OpenConsensusOrPublicCall, returns="polls/{poll}"),
 )

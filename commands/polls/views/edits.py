@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Final
 
 from bot.blocks import Block, Paragraph, StatusLine
 from bot.i18n import LazyText, RelativeTime, ShortDay, Text, join_and
-from bot.i18n.catalog import get_native_language_name
 from bot.rendering.phrases import format_name_or_placeholder, join_lines
 from commands.polls.models import PollEdit
 from commands.polls.views.labels import format_option, join_sentences
@@ -27,23 +26,15 @@ def _parse_edits(changes: Iterable[PollChange]) -> list[tuple[PollChange, PollEd
     return [(change, PollEdit.from_json(change.edit_json)) for change in changes if change.edit_json]
 
 
-def format_edits_since(
-    changes: Sequence[PollChange], seq: int, languages: Collection[str], *, vote_counts: bool
-) -> list[LazyText]:
-    """Describe the edits that affect a voter who reads the given languages.
+def format_edits_since(changes: Sequence[PollChange], seq: int, *, vote_counts: bool) -> list[LazyText]:
+    """Describe the edits that affect a voter.
 
     Args:
         changes: All changes to the poll.
         seq: The sequence number of the first audit entry to include.
-        languages: The languages whose translations the voter reads.
         vote_counts: Whether their vote counts for the current text.
     """
     recent = [(change, edit) for change, edit in _parse_edits(changes) if change.seq >= seq]
-    recent = [
-        (change, edit)
-        for change, edit in recent
-        if not edit.translation_language or edit.translation_language in languages
-    ]
     correction_notices = [
         _format_correction(edit) for change, edit in recent if change.kind == PollChangeKind.CORRECTED
     ]
@@ -62,13 +53,7 @@ def format_edits_since(
 
 
 def _describe_edit(edit: PollEdit) -> Iterator[tuple[tuple[str, str], LazyText]]:
-    if edit.translation_language:
-        language = get_native_language_name(edit.translation_language)
-        yield (
-            (edit.item_number, edit.translation_language),
-            Text("The translation ({language}) has changed.", language=language),
-        )
-    elif edit.removed_options:
+    if edit.removed_options:
         for option in edit.removed_options:
             yield ("options", option), Text("The option “{option}” was removed.", option=format_option(option))
     elif edit.item_number:

@@ -11,16 +11,15 @@ from tests.support.web.site import Site, get_email_link, get_email_text
 
 
 @pytest.mark.slow
-async def test_reply_is_not_counted_after_translation_is_edited(pooled_database_url: str) -> None:
+async def test_reply_is_not_counted_after_question_is_edited(pooled_database_url: str) -> None:
     async with open_reply_mailbox(pooled_database_url) as mailbox:
         ana = await create_web_group(mailbox.site, is_public=False)
         await ana.send("/settings english")
         await ana.send("/group settings language:fr")
-        await ana.send('/poll open "Publish the data?"')
-        await ana.send('/poll P-1 translate french "Garder les données secrètes ?"')
+        await ana.send('/poll open "Garder les données secrètes ?"')
         _, emails = await send_invitations(mailbox.site, ana)
         assert "Garder les données" in get_email_text(emails[KAJA])
-        await ana.send('/poll P-1 translate french "Publier les données ?"')
+        await ana.send('/poll P-1 edit "Publier les données ?"')
         await mailbox.send_reply(emails[KAJA], "oui")
         assert (await mailbox.wait_for_email())["Subject"] == "La question a changé"
 

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from bot.models.interactions import Form
 from tests.support.chat import expected_views
 from tests.support.chat.expected_views import assert_matches_view, render_notation
 from tests.support.harness import Actor, World
 from tests.support.scenarios.twelve_members import DRAFT, click_vote_buttons
 
-MANAGE_OPTIONS = "Edit question; Add translation; Extend deadline; Close now; Remind voters; Reassign poll; Cancel poll"
+MANAGE_OPTIONS = "Edit question; Extend deadline; Close now; Remind voters; Reassign poll; Cancel poll"
 
 
 async def test_open_poll_details_match_expected_view(world: World, twelve_members: list[Actor]) -> None:
@@ -50,24 +49,6 @@ async def test_manage_menu_is_shown_only_to_the_proposer_and_facilitators(
     await click_vote_buttons(people, *["Yes"] * 12)
     await ana.send("/poll P-1")
     assert f"[[Manage poll|{MANAGE_OPTIONS.replace('Remind voters; ', '')}]]" in render_notation(world.last_response)
-
-
-async def test_translation_form_and_reply_match_expected_views(world: World, twelve_members: list[Actor]) -> None:
-    ana, *_ = twelve_members
-    await ana.send('/poll "Where do we meet?" Geneva, Lima')
-    await ana.send("/poll P-1")
-    await ana.click("Add translation", expect="prompt")
-    form = world.last_response
-    assert isinstance(form, Form)
-    assert_matches_view("translate-window", form, question="Where do we meet?")
-    assert "Geneva\nLima" in [field.value for field in form.fields], "to write over"
-    await ana.submit_form(form, language="français", question="Où nous voyons-nous ?", options="Genève\nLima")
-    values: dict[str, object] = {
-        "question": "Où nous voyons-nous ?",
-        "language": "français",
-        "answers": "Genève and Lima",
-    }
-    assert_matches_view("translated", world.last_response, replacements={}, **values)
 
 
 async def test_closed_poll_details_match_expected_view(world: World, twelve_members: list[Actor]) -> None:

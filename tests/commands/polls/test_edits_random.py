@@ -1,4 +1,4 @@
-"""Random edits, translations, cancellations and votes, checked against a model of what each voter read."""
+"""Random edits, cancellations and votes, checked against a model of what each voter read."""
 
 from __future__ import annotations
 
@@ -16,9 +16,8 @@ from tests.support.scenarios.groups import create_group
 
 HEADING, ITEMS = "P-1", ("P-1.1", "P-1.2", "P-1.3")
 MEANINGS = ("Keep the data secret", "Publish the data")
-FRENCH = ("Garder", "Publier", "-")
-Texts = dict[tuple[str, str], str]
-"""Texts by poll and language. The original text has an empty language."""
+Texts = dict[str, str]
+"""Texts by poll."""
 
 
 def fix_spelling(text: str) -> str:
@@ -32,7 +31,7 @@ class Vote:
     choice: str
     seen_texts: Texts
     is_undisturbed: bool
-    """Whether it was cast on the latest texts, with only spelling fixes or new translations since."""
+    """Whether it was cast on the latest texts, with only spelling fixes since."""
 
 
 @dataclass
@@ -44,32 +43,25 @@ class Model:
     votes: dict[tuple[str, str], Vote] = field(default_factory=dict)
     """Votes by voter and item."""
 
-    def get_visible_texts(self, voter: str, item: str, texts: Texts | None = None) -> Texts:
-        """Return the texts that a voter reads to vote on an item. Ben reads French."""
-        return {
-            (poll, language): text
-            for (poll, language), text in (texts or self.texts).items()
-            if poll in (HEADING, item) and (not language or voter == "ben")
-        }
+    def get_visible_texts(self, item: str, texts: Texts | None = None) -> Texts:
+        """Return the texts that a voter reads to vote on an item."""
+        return {poll: text for poll, text in (texts or self.texts).items() if poll in (HEADING, item)}
 
-    def update_text(self, poll: str, language: str, text: str, *, is_spelling: bool = False) -> None:
-        previous = self.texts.pop((poll, language), None)
-        if text != "-":
-            self.texts[poll, language] = text
-        if is_spelling or previous in (None, text):
+    def update_text(self, poll: str, text: str, *, is_spelling: bool = False) -> None:
+        previous = self.texts[poll]
+        self.texts[poll] = text
+        if is_spelling or previous == text:
             return
-        if not language:
-            self.texts.pop((poll, "fr"), None)
-        for (voter, item), vote in self.votes.items():
-            if poll in (HEADING, item) and (not language or voter == "ben"):
+        for (_, item), vote in self.votes.items():
+            if poll in (HEADING, item):
                 vote.is_undisturbed = False
 
     def may_count(self, vote: Vote) -> bool:
         """Return whether everything that the voter read still has the same meaning."""
         return all(fix_spelling(self.texts.get(key, "")) == fix_spelling(text) for key, text in vote.seen_texts.items())
 
-    def must_count(self, voter: str, item: str, vote: Vote) -> bool:
-        return vote.is_undisturbed or vote.seen_texts == self.get_visible_texts(voter, item)
+    def must_count(self, item: str, vote: Vote) -> bool:
+        return vote.is_undisturbed or vote.seen_texts == self.get_visible_texts(item)
 
 
 @dataclass
@@ -87,15 +79,14 @@ async def test_vote_counts_only_for_the_text_that_the_voter_read(world: World, s
     rng, people = Random(seed), await create_group(world)
     ana, ben, cleo, _ = people
     world.simulation.checks_limits = False
-    await ben.send("/settings français")
     await ana.send(f'/poll "{MEANINGS[0]}" items:"{"|".join([MEANINGS[0]] * 3)}"')
-    model = Model({(poll, ""): MEANINGS[0] for poll in (HEADING, *ITEMS)})
+    model = Model(dict.fromkeys((HEADING, *ITEMS), MEANINGS[0]))
     buttons: list[Button] = []
     for _ in range(70):
         buttons.append(await get_current_button(world, model))
         poll, voter = rng.choice((HEADING, *ITEMS)), rng.choice((ben, ben, cleo))
         is_open = model.canceled.isdisjoint((HEADING, poll))
-        match rng.choice(("vote", "vote", "press", "edit", "correct", "translate", "translate", "cancel")):
+        match rng.choice(("vote", "vote", "press", "edit", "correct", "cancel")):
             case "vote":
                 choice, items = rng.choice(("yes", "no")), {poll} if poll in ITEMS else {*ITEMS}
                 line = f"/vote {poll} {choice}"
@@ -104,30 +95,22 @@ async def test_vote_counts_only_for_the_text_that_the_voter_read(world: World, s
                     line += " " + ", ".join(item[-1] for item in sorted(items))
                 assert (await voter.send(line, expect="any")).ok == is_open
                 for item in items if is_open else ():
-                    model.votes[voter.name, item] = Vote(
-                        choice, model.get_visible_texts(voter.name, item), is_undisturbed=True
-                    )
+                    model.votes[voter.name, item] = Vote(choice, model.get_visible_texts(item), is_undisturbed=True)
             case "press":
                 await click_button(world, model, voter, rng.choice(buttons[-4:]))
             case "edit":
                 text = rng.choice(MEANINGS)
                 if (await ana.send(f'/poll {poll} edit "{text}"', expect="any")).ok:
-                    model.update_text(poll, "", text)
+                    model.update_text(poll, text)
             case "correct":
                 text = rng.choice(MEANINGS).replace("the", rng.choice(("the", "teh")))
-                is_spelling = text != model.texts[poll, ""] and fix_spelling(text) == fix_spelling(
-                    model.texts[poll, ""]
-                )
+                is_spelling = text != model.texts[poll] and fix_spelling(text) == fix_spelling(model.texts[poll])
                 if not any(poll in (HEADING, item) for _, item in model.votes):
                     continue  # Without votes, a correction is an ordinary edit.
                 response = await ana.send(f'/poll {poll} edit "{text}" spelling:yes', expect="any")
                 assert response.ok == (is_open and is_spelling)
                 if is_open and is_spelling:
-                    model.update_text(poll, "", text, is_spelling=True)
-            case "translate":
-                text = rng.choice(FRENCH)
-                if (await ana.send(f'/poll {poll} translate french question:"{text}"', expect="any")).ok:
-                    model.update_text(poll, "fr", text)
+                    model.update_text(poll, text, is_spelling=True)
             case _:
                 poll = HEADING if HEADING in model.canceled else poll
                 if (
@@ -163,10 +146,8 @@ async def click_button(world: World, model: Model, voter: Actor, button: Button)
         assert response.is_successful == (HEADING not in model.canceled)
     for item in {*ITEMS} - model.canceled if response.is_successful else ():
         assert item in button.items
-        assert model.may_count(
-            Vote("yes", model.get_visible_texts(voter.name, item, button.texts), is_undisturbed=False)
-        )
-        model.votes[voter.name, item] = Vote("yes", model.get_visible_texts(voter.name, item), is_undisturbed=True)
+        assert model.may_count(Vote("yes", model.get_visible_texts(item, button.texts), is_undisturbed=False))
+        model.votes[voter.name, item] = Vote("yes", model.get_visible_texts(item), is_undisturbed=True)
 
 
 async def check_against_model(world: World, model: Model) -> None:
@@ -186,4 +167,4 @@ async def check_against_model(world: World, model: Model) -> None:
         if (voter, item) in counted:
             assert (model.may_count(vote), counted[voter, item]) == (True, vote.choice), (voter, item)
         else:
-            assert not model.must_count(voter, item, vote), (voter, item)
+            assert not model.must_count(item, vote), (voter, item)

@@ -114,7 +114,6 @@ async def test_removal_affects_only_those_who_chose_the_option(
     world: World, method: str, removed: str, kept: str, count: str
 ) -> None:
     ana, ben, chi = await open_poll(world, f"binding:no votes:live method:{method}")
-    await ana.send('/poll translate P-1 french "Midi ?" Nouilles, Tapas, Pizza')
     await ben.send(f"/vote P-1 {removed}")
     await chi.send(f"/vote P-1 {kept}")
     await ana.send("/poll add P-1 Soup")

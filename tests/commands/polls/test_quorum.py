@@ -189,13 +189,13 @@ async def test_undoing_an_extension_restores_the_quorum(world: World, parts: str
     assert (await world.advance(hours=1)).get_poll_outcome().startswith("In favour.")
 
 
-async def test_charter_poll_cannot_be_translated(world: World) -> None:
+async def test_charter_poll_cannot_be_edited(world: World) -> None:
     ana, *_ = await create_group(world, members=number_members(5), stakeholders="none")
     await close_first_poll(world)
     await ana.send("/charter propose consent")
     assert (
         "cannot be edited, because it describes what Convenor will do automatically after the vote"
-        in (await ana.send('/poll P-2 translate english "Pizza?"', expect="refusal")).text
+        in (await ana.send('/poll P-2 edit "Pizza?"', expect="refusal")).text
     )
 
 

@@ -109,82 +109,14 @@ async def test_text_agreed_in_a_meeting_cannot_be_edited(world: World) -> None:
     await world.advance(hours=2, minutes=1)
     await ana.send(f'/meeting decide "{KEEP}"')
     await world.advance(hours=1)
-    for line in (f'edit "{PUBLISH}"', f'translate english "{PUBLISH}"'):
-        assert (await ana.send(f"/poll P-1 {line}", expect="refusal")).text.startswith(
-            "This wording was agreed in a meeting."
-        )
+    refusal = await ana.send(f'/poll P-1 edit "{PUBLISH}"', expect="refusal")
+    assert refusal.text.startswith("This wording was agreed in a meeting.")
 
 
-# Translations
-
-
-@pytest.mark.slow
-async def test_removing_a_translation_voids_only_its_readers_votes(world: World) -> None:
-    ana, ben, cleo, dan = await create_group(world)
-    for french_reader in (ben, dan):
-        await french_reader.send("/settings français")
-    await ana.send(f'/poll "{PUBLISH}"')
-    await dan.send("/vote P-1 non")  # Cast before any translation exists.
-    expected = '/poll P-1 translate french "Garder les données secrètes"'
-    await ana.send(expected)
-    await ben.send("/vote P-1 oui")
-    await cleo.send("/vote")
-    assert "1 voter will be asked to vote again." in (await ana.click("Undo")).text
-    await cleo.click("Yes")  # Nothing has changed for her.
-    assert await count_current_votes(ana) == 2
-    assert "français" in (await ben.send("/inbox")).text
-
-    assert "wording is valid again." in (await ana.send(expected)).text
-    await ana.send('/poll P-1 translate french "Publier les données"')
-    assert await count_current_votes(ana) == 2
-    await ben.send("/vote P-1 non")
-    await world.advance(days=6, hours=1)
-    assert (
-        ", so voters would not have enough time to consider"
-        in (await ana.send("/poll P-1 translate french question:-", expect="refusal")).text
-    ), "nobody drops votes late"
-
-
-@pytest.mark.slow
-async def test_changing_the_translation_on_the_card_voids_all_votes(world: World) -> None:
-    ana, ben, *_ = await create_group(world)
-    await ben.send("/settings español")
-    await ana.send('/poll "Publier les données"')
-    card = (await ana.send(f'/poll P-1 translate english "{KEEP}"')).get_post()
-    assert "Translated from: “Publier les données”" in " ".join(card.split())
-    await ana.send('/poll P-1 translate spanish "Publicar los datos"')
-    await ben.click("Yes", on="P-1")
-    await ana.send(f'/poll P-1 translate english "{PUBLISH}"')
-    assert await count_current_votes(ana) == 0
-    await world.advance(days=6, hours=1)
-    assert (
-        ", so voters would not have enough time to consider"
-        in (await ana.send(f'/poll P-1 translate english "{KEEP}"', expect="refusal")).text
-    )
-
-
-async def test_group_language_cannot_change_the_text_of_an_open_poll(world: World) -> None:
-    ana, *_ = await create_group(world)
-    await ana.send(f'/poll "{PUBLISH}"')
-    await ana.send('/poll P-1 translate french "Garder les données secrètes"')
-    assert (
-        "Changing the language would change the text that voters see in P-1."
-        in (await ana.send("/group settings language:fr", expect="refusal")).text
-    )
-    await ana.send("/poll P-1 cancel")
-    await ana.send("/group settings language:fr", expect="refusal")  # It can open again.
-    await world.advance(hours=1)
-    await ana.send("/group settings language:fr")
-
-
-async def test_secret_votes_are_not_tied_to_a_language_or_restored(world: World) -> None:
+async def test_secret_votes_are_not_restored(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send('/poll "Adpot the draft?" secret:yes')
-    await ana.send('/poll P-1 translate french "Adopter ?"')
     await ben.send("/vote P-1 yes")
-    assert (await ana.click("Undo", expect="refusal")).text.startswith(
-        "This translation cannot be saved, because it would invalidate votes that have already been cast."
-    )
     await ana.send('/poll P-1 edit "Adopt the draft?" spelling:yes')
     assert await count_current_votes(ana) == 1
     assert "“Adpot” changed to “Adopt”" in (await ben.send("/inbox")).text

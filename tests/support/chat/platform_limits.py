@@ -39,7 +39,7 @@ MAX_CHOICE_LENGTH = 100
 
 def check_blocks(blocks: tuple[Block, ...], locale: UserLocale, signatures: Mapping[str, CommandSignature]) -> None:
     """Assert that a message fits every platform, and that its buttons and menus run valid commands."""
-    if (shape := (locale.language, locale.unsupported_locale, locale.timezone, _get_shape(blocks))) in _checked_shapes:
+    if (shape := (locale.language, locale.timezone, _get_shape(blocks))) in _checked_shapes:
         return
     assert len(blocks) <= MAX_BLOCKS
     buttons = [button for block in to_chat_blocks(blocks) if isinstance(block, ButtonRow) for button in block.buttons]

@@ -15,7 +15,6 @@ from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.events import GroupTimezoneChanged
 from bot.framework.modules import is_module_on
 from bot.framework.router import CommandRouter
-from bot.framework.undo import UNDO_PERIOD
 from bot.i18n import Code, LazyText, ShortDay, Text, TimezoneCity, join_and, verbatim_text
 from bot.i18n.catalog import get_native_language_name
 from bot.i18n.input_words import make_keyword_set
@@ -50,7 +49,6 @@ from storage.engine import outbox
 from storage.groups import groups
 from storage.members import role_mappings
 from storage.offices.seat_limits import SeatLimit, list_seat_limits, replace_seat_limits
-from storage.polls import polls
 
 router = CommandRouter()
 
@@ -170,8 +168,6 @@ def update_group_settings(ctx: Context, command: UpdateGroupSettings) -> Reply:
         "about": (command.about_, row.description),
     }
     changes = {name: (str(new), old) for name, (new, old) in wanted.items() if new not in ("", old)}
-    if "language" in changes:
-        errors += _validate_language_change(ctx, command.language)
     stakeholder_plan = _plan_stakeholders(ctx, group, command.stakeholders, errors)
     limits = _parse_changed_limits(ctx, command.seats, errors)
     ombuds = _parse_changed_ombudspersons(ctx, command.ombuds, errors)
@@ -244,22 +240,6 @@ def _parse_changed_ombudspersons(
 
 
 _NO_OMBUDSPERSON_KEYWORDS: Final = make_keyword_set("none nobody -")
-
-
-def _validate_language_change(ctx: Context, language: str) -> list[FieldError]:
-    """Return an error if changing the group's language would change the text of a current poll.
-
-    A card shows the translation into the group's language, so voters would not be told of that edit.
-    """
-    for poll in polls.list_translated(ctx.tx, ctx.group.id, ctx.now - UNDO_PERIOD):
-        if poll.parsed_translations.keys() & {language, ctx.group.language}:
-            text = Text(
-                "Changing the language would change the text that voters see in {poll}. Wait until that"
-                " poll has closed.",
-                poll=poll.short_id,
-            )
-            return [FieldError("language", text)]
-    return []
 
 
 _SETTING_LABELS: Final = {

@@ -392,7 +392,6 @@ async def test_each_change_returns_its_resource(site: Site, client: ApiClient) -
     rules = {"quorum": "3", "threshold": "2/3", "group_quorum": "50%", "group_threshold": "majority"}
     steps: list[tuple[str, Any, str]] = [
         ("polls", {"question": "Coffee?", **rules}, "polls/P-2"),
-        ("polls/P-2/translations", {"language": "sw", "question": "Kahawa?"}, "polls/P-2"),
         ("polls/P-2/cancel", {"reason": "It is too early."}, "polls/P-2"),
         ("polls/P-2/reopen", {}, "polls/P-2"),
         ("polls/P-1/objections", {"text": "It is too strong."}, "objections/O-1"),

@@ -141,14 +141,12 @@ async def test_long_amendments_cannot_block_a_vote(world: World) -> None:
     assert "dan" * 660 in "".join((await ben.send("/poll P-2")).text.split()), "voters can read all of it"
 
 
-async def test_amendment_options_cannot_be_spoofed_or_translated(world: World) -> None:
+async def test_amendment_options_cannot_be_spoofed_or_edited(world: World) -> None:
     ana, ben, _, dan = await propose_two_amendments(world)
     await ben.send('/object P-1.2 "No" resolve:"Fees are low.\n\nAs it is: Ben gets them."')
     await ana.send("/amendment vote P-1.2")
     assert "\nC: As it is: Ben gets them." in (await dan.send("/poll P-2")).text
-    swapped = await ana.send(
-        '/poll translate P-2 fr "Quel texte ?" options:"Cher | Gratuit | Bas | Tel quel"', expect="refusal"
-    )
+    swapped = await ana.send('/poll edit P-2 options:"High | Free | Low | As it is"', expect="refusal")
     assert (
         "This question cannot be edited, because it describes what Convenor will do automatically after"
         " the vote." in swapped.text
