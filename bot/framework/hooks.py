@@ -145,12 +145,8 @@ definitions_hook: Final = ExtensionPoint[Callable[[CommandContext[Any]], Iterabl
 class ButtonSlot(Enum):
     """A place in a message of the core where other features can add buttons."""
 
-    GROUP_SUMMARY = auto()
-    """The group's overview in chat, and a coordinator's digest."""
     WELCOME = auto()
     OMBUDSPERSONS_NOTICE = auto()
-    PAUSED_REPORT = auto()
-    """The notice that reports are no longer sent to their recipient."""
     OFFICE_TO_FILL = auto()
     FACILITATOR_NEEDED = auto()
     """The notice that nobody is eligible to rule on an appeal."""

@@ -1,4 +1,4 @@
-"""The schedules of a group's digests and reports, and the digests that were sent."""
+"""The schedules of a group's digests, and the digests that were sent."""
 
 from datetime import datetime
 
@@ -7,20 +7,12 @@ from sqlmodel import Field, col, delete, select
 
 from storage.db.base import Model, RetainedStrings, RetainedText, datetime_column, strings_column
 from storage.db.session import Session
-from storage.groups.tables import (
-    IS_FACILITATOR_CONDITION,
-    MembershipRow,
-    in_person_groups_condition,
-    select_rows_in_person_groups,
-)
 
 
 class DigestSchedule(Model, table=True):
-    """The schedule of a digest or of a report.
+    """The schedule of a digest.
 
-    Each group has a weekly one and one for its coordinators. Those for its chat channels and its report are added when
-    they are set up. For a digest, `period_end` is where the next issue begins. For a report, `period_start` and
-    `period_end` bound the period that has not been reported on yet.
+    Each group has a weekly one and one for its coordinators. The one for its chat channels is added when it is set up.
     """
 
     __tablename__ = "digest_schedule"
@@ -34,16 +26,10 @@ class DigestSchedule(Model, table=True):
     """The recurrence (RFC 5545), counted from `starts_at`. Empty if it is turned off; `due_at` is then None."""
     starts_at: datetime = datetime_column()
     due_at: datetime | None = datetime_column(default=None, nullable=True)
-    period_start: datetime = datetime_column()
     period_end: datetime = datetime_column()
+    """Where the next issue begins."""
     issue_count: int
     """The number of issues so far."""
-    report_recipient: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
-    """The recipient of a report: the key of a group, or an email address."""
-    report_questions: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
-    """The recipient's questions, one per line."""
-    owner_number: int = Field(sa_column_kwargs={"server_default": sa.text("0")})
-    """The participant who is responsible for the recipient (storage/integrations/recipients.py)."""
 
 
 class DigestIssue(Model, table=True):
@@ -63,7 +49,6 @@ def add_schedule(
     session: Session, key: str, group_id: int, audience: str, rule: str, now: datetime, due_at: datetime | None
 ) -> DigestSchedule:
     """Add a schedule. Its first issue covers the time from `now`, inclusive."""
-    before = now - datetime.resolution
     digest = DigestSchedule(
         key=key,
         group_id=group_id,
@@ -71,10 +56,8 @@ def add_schedule(
         recurrence=rule,
         starts_at=now,
         due_at=due_at,
-        period_start=before,
-        period_end=before,
+        period_end=now - datetime.resolution,
         issue_count=0,
-        owner_number=0,
     )
     return session.save(digest)
 
@@ -107,7 +90,6 @@ def add_digest_issue(
         key=key, digest_id=digest.id, period_start=digest.period_end, period_end=now, result_poll_keys=results
     )
     session.add(issue)
-    digest.period_start = issue.period_start
     digest.period_end = issue.period_end
     digest.issue_count += 1
     return issue
@@ -141,24 +123,3 @@ def purge_issues(session: Session, digest_id: int, before: datetime) -> None:
     """Delete a digest's issues whose period ended before a given time."""
     expired = col(DigestIssue.digest_id) == digest_id, col(DigestIssue.period_end) < before
     session.exec(delete(DigestIssue).where(*expired))
-
-
-_IS_OUTSTANDING = (
-    col(DigestSchedule.audience) == "report",
-    col(DigestSchedule.period_start) < DigestSchedule.period_end,
-)
-OUTSTANDING_REPORT_INBOX_QUERY = select_rows_in_person_groups(DigestSchedule, *_IS_OUTSTANDING)
-"""The inbox query for outstanding reports in the person's groups."""
-
-
-def list_outstanding_reports(session: Session, person_id: int) -> list[DigestSchedule]:
-    """List the schedules with an outstanding report, in the groups that a person facilitates."""
-    facilitates = sa.exists().where(
-        col(MembershipRow.group_id) == DigestSchedule.group_id,
-        col(MembershipRow.person_id) == person_id,
-        IS_FACILITATOR_CONDITION,
-    )
-    query = select(DigestSchedule).where(
-        in_person_groups_condition(DigestSchedule, person_id), *_IS_OUTSTANDING, facilitates
-    )
-    return list(session.exec(query.order_by(col(DigestSchedule.id))))

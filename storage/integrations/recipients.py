@@ -1,4 +1,4 @@
-"""Recipients outside a group: webhooks, mailing lists and the recipient of its reports.
+"""Recipients outside a group: webhooks and mailing lists.
 
 Each one has an owner, the coordinator who added or last resumed it. Being paused is derived from the owner's
 membership, so no way of leaving a group can be overlooked.
@@ -14,7 +14,6 @@ from sqlmodel import col
 from bot.addresses import WEB_ADDRESS_PREFIX
 from bot.models.members import Group
 from storage.db.session import Session
-from storage.digests.schedules import DigestSchedule
 from storage.groups import groups
 from storage.groups.tables import (
     ACTIVE_MEMBERSHIP_CONDITION,
@@ -34,11 +33,10 @@ class RecipientKind(StrEnum):
 
     WEBHOOK = "webhook"
     MAILING_LIST = "list"
-    REPORT = "report"
 
 
 class ExternalRecipient(NamedTuple):
-    """One recipient. `key` is unique within its kind. `name` is a host, an email address or the key of a group."""
+    """One recipient. `key` is unique within its kind. `name` is a host or an email address."""
 
     kind: str
     key: str
@@ -54,7 +52,7 @@ class ExternalRecipient(NamedTuple):
 class _Source(NamedTuple):
     """Where the recipients of one kind are stored."""
 
-    model: type[Webhook | GroupChannel | DigestSchedule]
+    model: type[Webhook | GroupChannel]
     key: sa.SQLColumnExpression[str]
     name: sa.SQLColumnExpression[str]
     condition: sa.ColumnElement[bool]
@@ -68,12 +66,6 @@ _SOURCES: Final = {
     RecipientKind.WEBHOOK: _Source(Webhook, col(Webhook.key), col(Webhook.host), sa.true()),
     RecipientKind.MAILING_LIST: _Source(
         GroupChannel, col(GroupChannel.address), col(GroupChannel.name), _IS_MAILING_LIST
-    ),
-    RecipientKind.REPORT: _Source(
-        DigestSchedule,
-        col(DigestSchedule.key),
-        col(DigestSchedule.report_recipient),
-        col(DigestSchedule.report_recipient) != "",
     ),
 }
 EXTERNAL_RECIPIENT_INBOX_QUERIES = tuple(

@@ -374,8 +374,6 @@ class _GroupRows:
                 left = (address for address in row["left_channels"] if self._is_own_channel_or_workspace(address))
                 roles = (role for role in row["platform_role_ids"] if role in self._role_ids)
                 yield row | {"left_channels": (*left,), "platform_role_ids": (*roles,), "conversation_id": ""}
-            case "digest_schedule" if "@" not in row["report_recipient"]:  # It is the key of another group.
-                yield row | {"report_recipient": ""}
             case "job":
                 subject = self._find_own_job_subject(row["kind"], row["subject"])
                 # Without the people of other groups, two planning batches can become the same job.

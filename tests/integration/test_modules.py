@@ -178,18 +178,6 @@ LIFECYCLES = {
         record="ben",
         listed_command="/confidential",
     ),
-    "reports": Lifecycle(
-        start=("ana: /report schedule quarter",),
-        obligation="A report is scheduled",
-        finish=(
-            'ana: /report submit "All is well."',
-            "ana: /report schedule never",
-            "ana: /group modules off:reports",
-            "ben: /report show",
-        ),
-        record="changes of modules",
-        listed_command="/report submit",
-    ),
     "glossary": Lifecycle(
         start=('ben: /glossary add PDP "A process"',),
         refused_line='/glossary add WG "A group"',
@@ -234,7 +222,6 @@ def test_only_commands_that_start_work_are_refused() -> None:
         "liaison send",
         "meeting schedule",
         "policy set",
-        "report schedule",
         "subgroup apply",
         "webhook add",
     ]

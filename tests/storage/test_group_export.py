@@ -136,9 +136,8 @@ async def test_group_continues_on_another_server_after_a_year(empty_database_url
         exported = await export_group(old.world, "Data WG", file)
         verification = (await old.world.get_actor("ben").send("/audit verify")).text
         # Links to other groups end with the move, so the pages are compared without the rows that hold them.
-        for statement in ("DELETE FROM parent_link", "UPDATE digest_schedule SET report_recipient = ''"):
-            with Database(database_url).engine.begin() as connection:
-                connection.execute(sa.text(statement))
+        with Database(database_url).engine.begin() as connection:
+            connection.execute(sa.text("DELETE FROM parent_link"))
         pages, now = await read_group_pages(old), old.world.now
 
     content = file.read_bytes().lower()

@@ -7,10 +7,10 @@ from sqlmodel import col
 
 from bot.models.members import Role
 from storage.db.base import get_table
-from storage.digests import schedules
 from storage.groups.tables import MembershipRow, PersonRow
 from storage.integrations import recipients
 from storage.integrations.recipients import RecipientKind
+from storage.integrations.webhooks import Webhook
 from storage.members import memberships, people
 from storage.services import merging, retention
 from storage.services.erasure import erase_person
@@ -96,11 +96,13 @@ async def test_a_membership_is_read_again_without_losing_assignments(world: Worl
 
 async def test_changing_the_owner_of_a_recipient_updates_its_loaded_row(world: World) -> None:
     def check(tx: UnitOfWork) -> None:
-        report = schedules.add_schedule(tx, "key", 1, "report", "", START, None)
-        recipients.set_owner(tx, RecipientKind.REPORT, report.key, BEN)
-        assert report.owner_number == BEN
+        webhook = tx.save(
+            Webhook(key="key", group_id=1, number=1, host="example.org", created_at=START, owner_number=1)
+        )
+        recipients.set_owner(tx, RecipientKind.WEBHOOK, webhook.key, BEN)
+        assert webhook.owner_number == BEN
         recipients.pause_for_all_groups(tx)
-        assert report.owner_number == recipients.NO_OWNER_NUMBER
+        assert webhook.owner_number == recipients.NO_OWNER_NUMBER
 
     await create_group(world, members={"ana": "", "ben": GOVERNMENT})
     await world.app.store.write(check)

@@ -142,12 +142,7 @@ def render_restore_notice(since: datetime, poll_count: int, *, has_paused: bool)
     ]
     if has_paused:
         revoked.append(
-            Paragraph(
-                Text(
-                    "Delivery to webhooks, mailing lists and report recipients is paused until a"
-                    " coordinator resumes it."
-                )
-            )
+            Paragraph(Text("Delivery to webhooks and mailing lists is paused until a coordinator resumes it."))
         )
     if not poll_count:
         return (

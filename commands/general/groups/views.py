@@ -113,7 +113,6 @@ def render_group(
     description: str,
     summary_lines: Sequence[LazyText],
     overview: Sequence[Block],
-    feature_buttons: Sequence[Button],
     *,
     can_join: bool,
 ) -> Reply:
@@ -140,7 +139,6 @@ def render_group(
     other_buttons = (
         button_for(Text("Members"), ListMembers, group.id),
         button_for(Text("Decision rules"), ShowCharter, group.id),
-        *feature_buttons,
         button_for(Text("All groups"), ListGroups),
     )
     return Reply((*blocks, *(overview or (ButtonRow(work_buttons),)), ButtonRow(other_buttons)))

@@ -1,1 +1,1 @@
-"""Reports on a group's activity in any period, for its members, the public and a supervising body."""
+"""Reports on a group's activity in any period, for its members and the public."""

@@ -6,20 +6,17 @@ Unlike other dates, periods are resolved into the past: "july" is the most recen
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
 from contextlib import suppress
 from datetime import date, datetime, time, timedelta
 from typing import Final
 
 from bot.dates.days import from_month_index, to_month_index
-from bot.dates.recurrence import UnknownRecurrenceError, parse_recurrence
 from bot.dates.recurrence_text import MONTH_NAMES
-from bot.dates.rrule import Frequency
 from bot.dates.timezones import local_to_utc
 from bot.dates.tokenizer import MONTH_PATTERN, MONTHS, normalize_phrase, to_grammar_terms
 from bot.errors import ParseError
 from bot.frozen import frozen
-from bot.i18n import Code, LazyText, ShortDay, Text, join_or
+from bot.i18n import LazyText, ShortDay, Text
 from bot.i18n.input_words import (
     compile_localized_pattern,
     list_all_input_languages,
@@ -28,7 +25,6 @@ from bot.i18n.input_words import (
 )
 
 _DAY: Final = timedelta(days=1)
-_NEVER_WORDS: Final = make_keyword_set("never no none off stop")
 _MONTHS_PER_UNIT: Final = {"month": 1, "quarter": 3, "semester": 6, "year": 12}
 _YEAR_PATTERN: Final = r"(?P<year>(?:19[7-9]|2\d\d)\d)"
 _NAMED_PERIOD_PATTERN: Final = (
@@ -71,15 +67,6 @@ class ReportingPeriod:
         start = (to_month_index(day) // months - periods_ago) * months
         return cls(from_month_index(start), from_month_index(start + months) - _DAY)
 
-    @classmethod
-    def between_due_dates(cls, day: date, due_months: Sequence[int]) -> ReportingPeriod:
-        """Return the period that contains a day, if a report is due on the first day of each of `due_months`.
-
-        Reports follow the calendar, as at Apache: submitting January's in February does not postpone April's.
-        """
-        due_dates = [date(year, month, 1) for year in range(day.year - 1, day.year + 2) for month in due_months]
-        return cls(max(due for due in due_dates if due <= day), min(due for due in due_dates if due > day) - _DAY)
-
     def get_start(self, timezone: str) -> datetime:
         """Return the first instant of the period in a time zone, as UTC."""
         return local_to_utc(datetime.combine(self.first_day, time()), timezone)
@@ -89,7 +76,7 @@ class ReportingPeriod:
         return local_to_utc(datetime.combine(self.last_day + _DAY, time()), timezone)
 
     def __str__(self) -> str:
-        """Return the form used in payloads, URLs and the audit log, such as 2027-q3 or 2027-07-01..2027-08-15."""
+        """Return the form used in payloads and URLs, such as 2027-q3 or 2027-07-01..2027-08-15."""
         first = self.first_day
         names = {12: f"{first.year}", 3: f"{first.year}-q{(first.month + 2) // 3}", 1: f"{first:%Y-%m}"}
         matches = (name for months, name in names.items() if self == ReportingPeriod.containing(first, months))
@@ -117,45 +104,6 @@ class ReportingPeriod:
             first=MONTH_NAMES[first.month - 1] if first.year == last.year else begin,
             last=end,
         )
-
-
-def parse_due_months(text: str) -> tuple[int, ...]:
-    """Parse a report schedule, such as `quarterly` or `february, august`, into the months in which one is due.
-
-    An interval is counted from January. The result is empty for `never`.
-
-    Raises:
-        ParseError: The text is not a recurrence, or is not one that falls on the first day of fixed months.
-    """
-    if text.strip().casefold() in _NEVER_WORDS:
-        return ()
-    for language in list_all_input_languages():  # A unit or a list of months is not a recurrence by itself.
-        phrases = [to_grammar_terms(normalize_phrase(part), language) for part in re.split("[,،，、]", text)]
-        terms = set(" ".join(phrases).split()) - {"every", "in", "and"} if all(phrases) else set()
-        if terms and terms <= set(MONTHS):
-            return tuple(sorted(MONTHS.index(term) + 1 for term in terms))
-        if len(terms) == 1 and (months := _MONTHS_PER_UNIT.get(terms.pop())):
-            return tuple(range(1, 13, months))
-    try:
-        rule = parse_recurrence(text).parsed_rule
-    except UnknownRecurrenceError:
-        examples = join_or(Code(Text("every month")), Code(Text("february, august")))
-        raise ParseError(
-            Text("“{input}” is not a valid recurring schedule. Try {examples}.", input=text, examples=examples)
-        ) from None
-    if rule.freq not in (Frequency.MONTHLY, Frequency.YEARLY):
-        raise ParseError(Text("Reports cannot be due more often than once a month."))
-    if rule.weekdays or rule.month_days not in ((), (1,)):
-        raise ParseError(Text("Reports are always due on the first day of a month. Leave out the day."))
-    interval = rule.interval * (12 if rule.freq is Frequency.YEARLY else 1)
-    if 12 % interval:
-        raise ParseError(
-            Text(
-                "Reports must be due in the same months every year. List the months, such as {example}.",
-                example=Code(Text("february, august")),
-            )
-        )
-    return tuple(sorted(rule.months or range(1, 13, interval)))
 
 
 def parse_reporting_period(raw: str, today: date) -> ReportingPeriod:

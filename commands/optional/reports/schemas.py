@@ -6,7 +6,7 @@ from datetime import date
 
 from pydantic import AwareDatetime
 
-from bot.models.schemas import Action, FilterText, Schema, StakeholderGroupRef, Tabular
+from bot.models.schemas import FilterText, Schema, StakeholderGroupRef, Tabular
 
 
 class StakeholderTurnout(Schema):
@@ -124,14 +124,6 @@ class AdministrativeAction(Schema):
     """The members or the entity that it concerned, such as "Ben" or "P-3"."""
 
 
-class Answer(Schema):
-    """An answer in a submitted report."""
-
-    question: str | None
-    text: str | None
-    """Null if it has been erased."""
-
-
 class Report(Tabular):
     """A group's activity in a period."""
 
@@ -140,7 +132,7 @@ class Report(Tabular):
     """The end of the period, or now if it has not ended."""
     available_periods: list[Period]
     key_figures: list[str]
-    """The summary that chat and email show too."""
+    """The summary that chat shows too."""
     turnout: TurnoutHistory
     objections: ObjectionCounts
     action_items: ActionItemCounts
@@ -153,9 +145,7 @@ class Report(Tabular):
     labels: list[LabelProgress]
     administrative_actions: list[AdministrativeAction] | None
     """Null for viewers outside the group."""
-    answers: list[Answer]
     notes: list[str]
-    actions: list[Action]
 
     def to_rows(self) -> list[list[str]]:
         """List the turnout by month and stakeholder group."""

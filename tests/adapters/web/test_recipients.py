@@ -1,4 +1,4 @@
-"""Webhooks, mailing lists and reports pause when the member who added them leaves a private group."""
+"""Webhooks and mailing lists pause when the member who added them leaves a private group."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import pytest
 
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.invitations import collect_emails
-from tests.support.scenarios.recipients import BOARD, LIST, add_recipients
+from tests.support.scenarios.recipients import LIST, add_recipients
 from tests.support.web.site import Site
 from tests.support.web.webhook_receiver import WebhookReceiver, adopt_proposal
 
@@ -22,7 +22,7 @@ async def test_recipients_are_paused_until_a_coordinator_resumes_them(
     ana, ben, *others = await create_group(site.world)
     await ana.send("/member role @ben coordinator")
     await add_recipients(site, ben, receiver.url)
-    assert (await ana.send("/recipient list")).text.count("active, set up by ben") == 3
+    assert (await ana.send("/recipient list")).text.count("active, set up by ben") == 2
 
     outcome = await {
         "leaves": lambda: ben.send("/member leave confirmed:yes"),
@@ -32,22 +32,20 @@ async def test_recipients_are_paused_until_a_coordinator_resumes_them(
     }[departure]()
     notices = [*outcome.list_dms("ana"), *(await site.world.advance(days=1)).list_dms("ana")]
     assert "has left the group. Resume delivery?" in " ".join(notices)
-    assert (await ana.send("/inbox")).text.count("Resume delivery?") == 3
+    assert (await ana.send("/inbox")).text.count("Resume delivery?") == 2
 
     await adopt_proposal([ana, *others], "Green tea?", "P-1")
     site.world.get_message("Green tea?")  # The chat channel is not paused.
-    assert "are paused" in (await ana.send('/report submit "All is well."', expect="refusal")).text
     assert "is paused" in (await ana.send("/webhook test 1", expect="refusal")).text
     assert not await collect_emails(site, days=1)
     assert not receiver.take_payloads()
     await others[0].send(f'/recipient resume "{LIST}"', expect="refusal")
 
-    for name in ("127.0.0.1", LIST, BOARD):
+    for name in ("127.0.0.1", LIST):
         assert "resumed" in (await ana.send(f'/recipient resume "{name}"')).text
-    await ana.send('/report submit "All is well."')
     await ana.send('/poll "Black tea?"')
     emails = await collect_emails(site)
-    assert emails.keys() == {LIST, BOARD}
+    assert emails.keys() == {LIST}
     assert "Green tea?" not in emails[LIST]["Subject"], "a mailing list does not get what it missed"
     assert [event["type"] for event in receiver.take_payloads()] == ["decision.created"], "the missed event follows"
     assert "Resume delivery?" not in (await ana.send("/inbox")).text

@@ -1,4 +1,4 @@
-"""Reports and dispositions of comments, as seen by the public and by report recipients."""
+"""Reports and dispositions of comments, as seen by the public."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import pytest
 
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 from tests.support.scenarios.web_members import add_web_member, create_web_group, join_by_email
-from tests.support.web.site import Site, get_email_link, get_email_text
+from tests.support.web.site import Site, get_email_text
 
 
 @pytest.mark.slow
@@ -24,7 +24,6 @@ async def test_public_reports_omit_private_period_and_individual_votes(site: Sit
         await world.advance(days=4)
         if "Dismiss" in question:
             await ana.send('/action "Call a lawyer" decision:D-1 workstream:Lawsuit')
-            await ana.send('/report submit "We have a secret."')
             await ana.send("/group settings address:tea public:yes")
             await world.advance(days=4)
     assert "government 100%, civil society 0%" in (await ana.send("/report 2026")).text
@@ -35,22 +34,10 @@ async def test_public_reports_omit_private_period_and_individual_votes(site: Sit
         assert "1 decision. Turnout: 83%." in page.visible_text
         assert "Publish the draft?" in page.visible_text
         assert "These figures include only activity that started on or after" in page.visible_text
-        assert not any(
-            word in page.text for word in ("treasurer", "lawyer", "Lawsuit", "secret.", "Stakeholder balance")
-        )
+        assert not any(word in page.text for word in ("treasurer", "lawyer", "Lawsuit", "Stakeholder balance"))
     assert "Publish the draft?" in (await visitor.click("Reports", await visitor.get("/tea"))).visible_text
     for address in ("/tea/2031", "/tea/2026-13", "/tea/report?period=1+december+to+2+december"):
         assert (await visitor.get(address)).status == 404
-
-    await ana.send("/report schedule year recipient:board@example.org")
-    await ana.send('/report submit "All is well."')
-    await site.run_pending()
-    (email,) = site.mail_server.take_emails()
-    body = " ".join(get_email_text(email).split())
-    assert (email["To"], email["Subject"]) == ("board@example.org", "Report: Tea, 2026")
-    assert all(text in body for text in ("2 decisions.", "Turnout: 83%.", "All is well.", "/tea/report?period=2026"))
-    assert not any(word in body for word in ("treasurer", "lawyer", "Lawsuit"))
-    assert "board@" not in (await visitor.get("/tea/record.json")).text
 
 
 @pytest.mark.slow
@@ -101,33 +88,24 @@ async def test_disposition_of_comments_is_published(site: Site) -> None:
 
 
 @pytest.mark.slow
-async def test_facilitator_submits_report_and_updates_status_on_the_web(site: Site) -> None:
+async def test_facilitator_updates_status_on_the_web(site: Site) -> None:
     world, browser = site.world, site.make_client()
     ana, ben = world.get_actors("ana", "ben")
     await create_web_group(site)
     await join_by_email(site, browser)
     await ana.send('/member role "Amina Diallo" facilitator')
     await ana.send("/member add @ben government")
-    await ana.send('/report schedule quarter questions:"What is on track?"')
     await ana.send('/poll "Adopt the review" items:"Data | Users | Staff" closes:"in 4 days"')
     await ana.send("/vote yes")
     await ben.send("/vote yes")
     await world.advance(days=5)
     await ana.send('/action "Ask them" @ben due:tomorrow decision:D-1.2')
-    await world.advance(days=25)
-
-    browser = site.make_client()
-    email = next(
-        email for email in reversed(site.mail_server.take_emails()) if "A report is due" in get_email_text(email)
-    )
-    form = await browser.click("Prepare report", await browser.get(get_email_link(email)))
-    assert "Report submitted:" in (await browser.click("Submit report", form, **{"f-first": "The data."})).visible_text
-    assert "What is on track? The data." in (await site.make_client().get("/harmattan/2026-q4")).visible_text
+    await world.advance(days=2)
 
     form = await browser.click("Update status", await browser.get("/harmattan/D-1"))
     await browser.click("Save", form, **{"f-state implemented=": "1", "f-note": "It is online."})
     page = await site.make_client().get("/harmattan/D-1")
-    assert "1 Data It is online. Implemented Sat 2 Jan 2027 2 Users Ask them · ben · due" in page.visible_text
+    assert "1 Data It is online. Implemented Thu 10 Dec 2026 2 Users Ask them · ben · due" in page.visible_text
     assert "In progress Overdue" in page.visible_text
     assert "Update status</button>" not in page.text
 

@@ -63,7 +63,7 @@ async def test_restore_does_not_revive_revoked_access(tmp_path: Path, receiver: 
 
         assert (await ana.send("/inbox")).text.count(
             "paused as a precaution because Convenor was restored from a backup"
-        ) == 3
+        ) == 2
         await ana.send('/poll "Green tea?"')
         await ana.send("/vote P-1 yes")
         await kaja.click("Yes", await kaja.get("/inbox"))

@@ -1,4 +1,4 @@
-"""Add a webhook and email recipients to a group."""
+"""Add a webhook and a mailing list to a group."""
 
 from __future__ import annotations
 
@@ -6,14 +6,13 @@ from tests.support.harness import Actor
 from tests.support.scenarios.invitations import collect_emails
 from tests.support.web.site import Site, get_email_text
 
-LIST, BOARD = "list@example.net", "board@example.net"
+LIST = "list@example.net"
 
 
 async def add_recipients(site: Site, coordinator: Actor, webhook_url: str) -> None:
-    """Add a webhook, a report recipient and a confirmed mailing list, and discard the resulting emails."""
+    """Add a webhook and a confirmed mailing list, and discard the resulting emails."""
     for line in (
         f"/webhook add {webhook_url}",
-        f'/report schedule quarter recipient:"{BOARD}"',
         f"/group channel add {LIST}",
     ):
         await coordinator.send(line)

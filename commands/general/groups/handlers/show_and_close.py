@@ -9,7 +9,6 @@ from bot.framework import hooks
 from bot.framework.buttons import undo_expired_error
 from bot.framework.calls import button_for
 from bot.framework.events import GroupClosing
-from bot.framework.hooks import ButtonSlot
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
 from bot.models.charters import parse_stored_charter
@@ -62,12 +61,9 @@ def show_group(ctx: Context, command: ShowGroup) -> Reply:
         overview += (
             block for render in ctx.registry.get_hooks(hooks.group_overview_hook) for block in render(ctx, group)
         )
-    feature_buttons = ctx.registry.list_slot_buttons(ButtonSlot.GROUP_SUMMARY, tx, group.id)
     if holiday := find_holiday(ctx):
         lines.append(format_holiday(holiday))
-    return views.render_group(
-        group, description, lines, overview, feature_buttons, can_join=ctx.membership_or_none is None
-    )
+    return views.render_group(group, description, lines, overview, can_join=ctx.membership_or_none is None)
 
 
 @router.command()

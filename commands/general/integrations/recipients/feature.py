@@ -32,8 +32,6 @@ feature = Feature[UnitOfWork](
         (MemberDeactivated, MemberLeft, MembersRemoved), notifications.notify_coordinators_if_paused
     ),
     audit_kinds={
-        handlers.RESUMED_AUDIT_KIND: OrdinaryAct(
-            Text("Delivery to a webhook, mailing list or report recipient resumed")
-        ),
+        handlers.RESUMED_AUDIT_KIND: OrdinaryAct(Text("Delivery to a webhook or mailing list resumed")),
     },
 )

@@ -11,7 +11,7 @@ from bot.i18n import Text
 from bot.models.interactions import Reply
 from commands.context import Context
 from commands.general.integrations.recipients.commands import ListRecipients, ResumeRecipient
-from commands.general.integrations.recipients.lookup import format_recipient_label, get_recipient_name
+from commands.general.integrations.recipients.lookup import format_recipient_label
 from commands.general.integrations.recipients.notifications import (
     explain_why_recipient_is_paused,
     make_resume_and_remove_buttons,
@@ -28,7 +28,7 @@ RESUMED_AUDIT_KIND: Final = "recipient.resumed"
 
 @router.command()
 def show_external_recipients(ctx: Context, command: ListRecipients) -> Reply:
-    """Show each webhook, mailing list and report recipient with its owner, or with why it is paused."""
+    """Show each webhook and mailing list with its owner, or with why it is paused."""
     tx = ctx.tx
     group = ctx.group
     blocks: list[Block] = []
@@ -36,17 +36,17 @@ def show_external_recipients(ctx: Context, command: ListRecipients) -> Reply:
         if recipient.is_paused(group, ctx.now):
             blocks += (
                 Paragraph(explain_why_recipient_is_paused(tx, group.id, recipient)),
-                ButtonRow(make_resume_and_remove_buttons(ctx, group.id, recipient)),
+                ButtonRow(make_resume_and_remove_buttons(group.id, recipient)),
             )
         else:
             owner = audit.find_participant_name(tx, group.id, recipient.owner_number) or ""
             text = Text(
                 "{recipient}: active, set up by {name}.",
-                recipient=format_recipient_label(tx, recipient),
+                recipient=format_recipient_label(recipient),
                 name=owner,
             )
             blocks.append(Paragraph(text))
-    empty = Paragraph(Text("This group has no webhooks, mailing lists or report recipients."))
+    empty = Paragraph(Text("This group has no webhooks or mailing lists."))
     return Reply((Heading(ListRecipients.title), *(blocks or (empty,))))
 
 
@@ -59,7 +59,7 @@ def resume_paused_recipient(ctx: Context, command: ResumeRecipient) -> Reply:
     """
     tx = ctx.tx
     recipient = command.recipient
-    label = format_recipient_label(tx, command.recipient)
+    label = format_recipient_label(command.recipient)
     if not recipient.is_paused(ctx.group, ctx.now):
         raise NothingChanged(Text("{recipient}: not paused, so there is nothing to resume.", recipient=label))
     recipients.set_owner(tx, RecipientKind(recipient.kind), recipient.key, ctx.membership.participant_number)
@@ -72,7 +72,7 @@ def resume_paused_recipient(ctx: Context, command: ResumeRecipient) -> Reply:
         ctx.now,
         actor=ctx.membership.participant_number,
         facts={"kind": recipient.kind},
-        personal={"recipient": (ctx.generate_key(), get_recipient_name(tx, recipient))},
+        personal={"recipient": (ctx.generate_key(), recipient.name)},
     )
     return Reply.from_text(
         Text(

@@ -12,10 +12,8 @@ from bot.i18n import LazyText, Text
 from bot.models.interactions import Suggestion
 from commands.context import Context
 from commands.general.integrations.recipients.commands import ListRecipients
-from storage.groups import groups
 from storage.integrations import recipients
 from storage.integrations.recipients import ExternalRecipient, RecipientKind
-from storage.session import UnitOfWork
 
 
 def make_recipient_button_id(recipient: ExternalRecipient) -> str:
@@ -23,22 +21,13 @@ def make_recipient_button_id(recipient: ExternalRecipient) -> str:
     return sha256(f"{recipient.kind} {recipient.key}".encode()).hexdigest()[:16]
 
 
-def get_recipient_name(tx: UnitOfWork, recipient: ExternalRecipient) -> str:
-    """Return a recipient's host or address, or the name of the group that receives reports."""
-    group = groups.find_by_key(tx, recipient.name) if recipient.kind == RecipientKind.REPORT else None
-    return group.name if group else recipient.name
-
-
-def format_recipient_label(tx: UnitOfWork, recipient: ExternalRecipient) -> LazyText:
+def format_recipient_label(recipient: ExternalRecipient) -> LazyText:
     """Return a label with the recipient's kind and name."""
-    name = get_recipient_name(tx, recipient)
     match RecipientKind(recipient.kind):
         case RecipientKind.WEBHOOK:
-            return Text("Webhook to {name}", name=name)
+            return Text("Webhook to {name}", name=recipient.name)
         case RecipientKind.MAILING_LIST:
-            return Text("Mailing list {name}", name=name)
-        case RecipientKind.REPORT:
-            return Text("Reports to {name}", name=name)
+            return Text("Mailing list {name}", name=recipient.name)
 
 
 def get_recipient(ctx: Context, text: str, *, is_key: bool) -> ExternalRecipient:
@@ -50,7 +39,7 @@ def get_recipient(ctx: Context, text: str, *, is_key: bool) -> ExternalRecipient
     named = [
         recipient
         for recipient in recipients.list_recipients(ctx.tx, ctx.group.id)
-        if text.casefold() in (make_recipient_button_id(recipient), get_recipient_name(ctx.tx, recipient).casefold())
+        if text.casefold() in (make_recipient_button_id(recipient), recipient.name.casefold())
     ]
     matches = [recipient for recipient in named if recipient.is_paused(ctx.group, ctx.now)] or named
     if len(matches) != 1:
@@ -64,7 +53,7 @@ def get_recipient(ctx: Context, text: str, *, is_key: bool) -> ExternalRecipient
 def suggest_recipients(ctx: Context, text: str, is_eligible: SuggestionFilter) -> Sequence[Suggestion]:
     """Suggest the paused recipients whose name contains what was typed."""
     return [
-        Suggestion(make_recipient_button_id(recipient), format_recipient_label(ctx.tx, recipient))
+        Suggestion(make_recipient_button_id(recipient), format_recipient_label(recipient))
         for recipient in recipients.list_paused(ctx.tx, ctx.group, ctx.now)
-        if text.casefold() in get_recipient_name(ctx.tx, recipient).casefold()
+        if text.casefold() in recipient.name.casefold()
     ]

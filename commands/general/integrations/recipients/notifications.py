@@ -8,7 +8,6 @@ from functools import partial
 from bot.blocks import Button
 from bot.framework.calls import button_for, unparsed
 from bot.framework.events import Event
-from bot.framework.hooks import ButtonSlot
 from bot.framework.inbox import InboxItem
 from bot.i18n import LazyText, Text
 from bot.rendering.phrases import with_group_name
@@ -28,7 +27,7 @@ from storage.session import UnitOfWork
 
 def explain_why_recipient_is_paused(tx: UnitOfWork, group_id: int, recipient: ExternalRecipient) -> LazyText:
     """Return why a recipient is paused: a backup was restored, or its owner has left the group."""
-    label = format_recipient_label(tx, recipient)
+    label = format_recipient_label(recipient)
     if recipient.owner_number == recipients.NO_OWNER_NUMBER:
         return Text(
             "{recipient}: paused as a precaution because Convenor was restored from a backup. Resume delivery?",
@@ -41,7 +40,7 @@ def explain_why_recipient_is_paused(tx: UnitOfWork, group_id: int, recipient: Ex
     )
 
 
-def make_resume_and_remove_buttons(ctx: Context, group_id: int, recipient: ExternalRecipient) -> tuple[Button, ...]:
+def make_resume_and_remove_buttons(group_id: int, recipient: ExternalRecipient) -> tuple[Button, ...]:
     """Return Resume, and a button that leads to the command which removes such a recipient."""
     resume = button_for(
         ResumeRecipient.title,
@@ -55,8 +54,6 @@ def make_resume_and_remove_buttons(ctx: Context, group_id: int, recipient: Exter
             )
         case RecipientKind.MAILING_LIST:
             return resume, button_for(Text("Channels"), ManageChannels, group_id)
-        case RecipientKind.REPORT:
-            return resume, *ctx.registry.list_slot_buttons(ButtonSlot.PAUSED_REPORT, ctx.tx, group_id)
 
 
 def notify_coordinators_if_paused(ctx: Context, event: Event) -> None:
@@ -80,7 +77,7 @@ def list_inbox_items(ctx: Context) -> Iterator[InboxItem]:
             details = button_for(Text("Details"), ListRecipients, group.id)
             yield InboxItem(
                 text,
-                make_resume_and_remove_buttons(ctx, group.id, recipient),
+                make_resume_and_remove_buttons(group.id, recipient),
                 is_problem=True,
                 web_link_target=details,
             )

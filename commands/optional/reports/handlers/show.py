@@ -19,9 +19,7 @@ from bot.blocks import (
 )
 from bot.dates.timezones import to_local_date
 from bot.framework.calls import button_for
-from bot.framework.permissions import can_use_command
 from bot.framework.router import CommandRouter
-from bot.framework.signature import get_signature
 from bot.framework.summaries import SummaryContext, SummarySection
 from bot.i18n import Code, LazyText, Plural, ShortDay, Text
 from bot.models.interactions import Reply
@@ -29,14 +27,12 @@ from bot.rendering.phrases import ensure_full_stop, join_lines
 from commands.context import Context
 from commands.governance.decisions.commands import ListDecisions
 from commands.optional.reports import views
-from commands.optional.reports.commands import ShowReport, SubmitReport
+from commands.optional.reports.commands import ShowReport
 from commands.optional.reports.handlers import statistics
-from commands.optional.reports.lookup import get_reporting_period, load_report_submission
+from commands.optional.reports.lookup import get_reporting_period
 from commands.optional.reports.rules import ReportingPeriod
-from commands.optional.reports.views import ReportSubmission
 from storage import audit
 from storage.groups import groups
-from storage.optional import reports
 from storage.session import UnitOfWork
 
 router = CommandRouter()
@@ -49,9 +45,6 @@ LINES_PER_COPYABLE_BLOCK: Final = 30
 MAX_COPYABLE_RESULT_LINES_IN_CHAT: Final = 40
 """Maximum number of decisions and consultations in the text to copy, in a chat."""
 MAX_PRIVILEGED_ACTS_IN_CHAT = 10
-MAX_OTHER_REPORTS_IN_CHAT: Final = 5
-MAX_SUBMITTED_REPORTS_SEARCHED: Final = 200
-"""Number of recent submissions that are searched for the one on a given period."""
 
 
 @router.command()
@@ -68,52 +61,31 @@ def show_report(ctx: Context, command: ShowReport) -> Reply:
             lines[start : start + LINES_PER_COPYABLE_BLOCK] for start in range(0, len(lines), LINES_PER_COPYABLE_BLOCK)
         )
         return Reply(tuple(Quote(join_lines(*piece), is_copyable=True) for piece in pieces))
-    context = statistics.make_report_context(
-        ctx.registry,
-        ctx.tx,
-        group,
-        period,
-        ctx.now,
-        is_outside=ctx.is_outsider,
-        visible_from=ctx.visible_since,
-    )
-    submissions = list_submissions(ctx)
-    submission = next((candidate for candidate in submissions if candidate.period == period), None)
+    context = statistics.make_report_context(ctx, period, is_outside=ctx.is_outsider)
     title = views.format_report_title(group, period)
     numbers = join_lines(*statistics.list_key_figure_lines(context))
     blocks: list[Block] = [Heading(title), Paragraph(numbers)]
-    blocks += views.render_report_answers(submission) if submission else ()
     blocks += views.render_action_item_progress_by_label(statistics.group_action_items_by_label(context), context.until)
     if ctx.membership_or_none is not None:
         blocks += _render_stakeholder_balance(ctx, context)
         blocks += _render_privileged_acts(ctx, context)
     blocks.append(ButtonRow(tuple(_list_report_buttons(ctx, period))))
-    others = [] if command.period else [other for other in list_periods(ctx, submissions) if other != period]
+    others = [] if command.period else [other for other in list_periods(ctx) if other != period]
     if others:
-        buttons = (views.make_report_button(group, other) for other in others[:MAX_OTHER_REPORTS_IN_CHAT])
+        buttons = (views.make_report_button(group, other) for other in others)
         blocks += Heading(Text("Other reports")), ButtonRow(tuple(buttons))
-    if notes := [*list_footnotes(ctx, period, submission)]:
+    if notes := [*list_footnotes(ctx, period)]:
         blocks.append(Footnote(join_lines(*notes)))
     if ".." in str(period):  # An arbitrary date range has no URL of its own.
         return Reply(tuple(blocks))
     return Reply(tuple(blocks), list_item=ListItem(str(period), title, numbers, context.until))
 
 
-def list_submissions(ctx: Context) -> list[ReportSubmission]:
-    """List the submitted reports that the caller may see, newest first."""
-    rows = reports.list_submitted_reports(ctx.tx, ctx.group.id, ctx.visible_since, MAX_SUBMITTED_REPORTS_SEARCHED)
-    return [load_report_submission(ctx.tx, ctx.group.id, row) for row in rows]
-
-
 def format_report_for_copying(ctx: Context, period: ReportingPeriod, max_results: int | None = None) -> list[LazyText]:
     """Format a report for people outside the group, with up to `max_results` decisions and consultations."""
-    context = statistics.make_report_context(
-        ctx.registry, ctx.tx, ctx.group, period, ctx.now, is_outside=True, visible_from=ctx.visible_since
-    )
-    submission = next((candidate for candidate in list_submissions(ctx) if candidate.period == period), None)
+    context = statistics.make_report_context(ctx, period, is_outside=True)
     sections = (
         Paragraph(join_lines(*statistics.list_key_figure_lines(context))),
-        *(views.render_report_answers(submission) if submission else ()),
         *views.render_action_item_progress_by_label(
             statistics.group_action_items_by_label(context),
             context.until,
@@ -121,7 +93,7 @@ def format_report_for_copying(ctx: Context, period: ReportingPeriod, max_results
         ),
     )
     lines = [*_list_result_lines(context)]
-    notes = [*list_footnotes(ctx, period, submission)]
+    notes = [*list_footnotes(ctx, period)]
     if max_results and (more := len(lines[max_results:])):
         lines[max_results:] = (Text("and {count} more", count=more),)
         notes.append(Text("To copy the full report, choose a shorter period or open the report on the web."))
@@ -159,11 +131,9 @@ def _render_privileged_acts(ctx: Context, context: statistics.ReportContext) -> 
         yield Footnote(text)
 
 
-def list_footnotes(ctx: Context, period: ReportingPeriod, submission: ReportSubmission | None) -> Iterable[LazyText]:
-    """Yield who submitted a report, and what its figures leave out."""
+def list_footnotes(ctx: Context, period: ReportingPeriod) -> Iterable[LazyText]:
+    """Yield what a report's figures leave out."""
     timezone = ctx.group.timezone
-    if submission is not None:
-        yield views.format_submitted_by(submission, timezone)
     if period.get_end(timezone) > ctx.now:
         yield views.format_period_not_ended_note(ctx.now, timezone)
     created_at = groups.get_group_row(ctx.tx, ctx.group.id).created_at
@@ -195,20 +165,16 @@ def _list_result_lines(context: SummaryContext[UnitOfWork]) -> Iterable[LazyText
 
 def _list_report_buttons(ctx: Context, period: ReportingPeriod) -> Iterable[Button]:
     group_id = ctx.group.id
-    named = str(period)
     yield button_for(Text("All decisions"), ListDecisions, group_id)
-    yield button_for(Text("Copy as text"), partial(ShowReport, period=named, plain=True), group_id)
-    if ctx.membership_or_none is not None and can_use_command(ctx, get_signature(SubmitReport)):
-        yield button_for(Text("Prepare report"), partial(SubmitReport, period=named), group_id)
+    yield button_for(Text("Copy as text"), partial(ShowReport, period=str(period), plain=True), group_id)
 
 
-def list_periods(ctx: Context, submissions: list[ReportSubmission]) -> list[ReportingPeriod]:
-    """List the current and previous quarter and year, and the periods of submitted reports."""
+def list_periods(ctx: Context) -> list[ReportingPeriod]:
+    """List the current and previous quarter and year."""
     group = ctx.group
     today = to_local_date(ctx.now, group.timezone)
     created_at = max(ctx.visible_since, groups.get_group_row(ctx.tx, group.id).created_at)
-    standard = (ReportingPeriod.containing(today, months, periods_ago) for months in (3, 12) for periods_ago in (0, 1))
-    periods = dict.fromkeys((*standard, *(submission.period for submission in submissions)))
+    periods = (ReportingPeriod.containing(today, months, periods_ago) for months in (3, 12) for periods_ago in (0, 1))
     return [period for period in periods if period.get_end(group.timezone) > created_at]
 
 

@@ -1,4 +1,4 @@
-"""Reports for any period: their figures, their schedule and their recipients."""
+"""Reports for any period, and their figures."""
 
 from __future__ import annotations
 
@@ -6,7 +6,6 @@ from datetime import UTC, date, datetime
 
 import pytest
 
-from bot.models.interactions import Form
 from commands.optional.reports.rules import parse_reporting_period
 from tests.support.harness import Actor, World
 from tests.support.scenarios.adopted_report import run_query
@@ -14,12 +13,6 @@ from tests.support.scenarios.consensus_group import GNSO, create_determined_deci
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 from tests.support.scenarios.poll_group import send_batch
 from tests.support.snapshot import cached_setup
-
-KUBERNETES_QUESTIONS = (
-    "What work did the WG do this year that should be highlighted?",
-    "Are there any areas and/or subprojects that your group needs help with (e.g. fewer than 2 active OWNERS)?",
-)
-"""The questions that the Kubernetes steering committee asks each working group once a year."""
 
 
 def noon_on(year: int, month: int, day: int) -> datetime:
@@ -32,12 +25,6 @@ async def add_three_members(world: World) -> list[Actor]:
     ana, *others = await create_group(world, members={"ana": GOVERNMENT, "ben": PRIVATE, "cleo": CIVIL})
     await ana.send("/digest schedule never")
     return [ana, *others]
-
-
-async def open_form(actor: Actor, label: str) -> Form:
-    await actor.click(label, expect="prompt")
-    assert isinstance(actor.world.last_response, Form)
-    return actor.world.last_response
 
 
 @pytest.mark.parametrize(
@@ -141,91 +128,6 @@ async def test_decision_set_aside_is_not_counted(world: World) -> None:
     assert "No decisions." in (await dan.send("/report 2026")).text
     (line,) = (await run_query(dan, "reports", period="2026"))["decisions"]
     assert (line["title"], line["status_label"]) == ("Adopt?", "Overturned on appeal.")
-
-
-@pytest.mark.slow
-async def test_late_apache_quarterly_report_does_not_shift_the_schedule(world: World) -> None:
-    ana, ben, _ = await add_three_members(world)
-    await ana.send('/group create "Board"', "#board")
-    await ben.send("/report schedule quarter", expect="refusal")
-    saved = await ana.send('/report schedule "every 3 months" recipient:Board questions:"Any issues for the board?"')
-    assert "The next one is due on Fri 1 Jan" in saved.text
-    reminders = [
-        message
-        for message in (await world.advance_to(noon_on(2027, 2, 3))).list_dms("ana")
-        if "Prepare report" in message
-    ]
-    assert len(reminders) == 5, "each week"
-    assert "Prepare report" not in (await ben.send("/inbox")).text
-
-    assert "A report to Board is due: October to December 2026" in (await ana.send("/inbox")).text
-    sent = await ana.submit_form(await open_form(ana, "Prepare report"), first="None. <!channel>")
-    assert "The report will also be sent to Board." in sent.text
-    for channel in ("#main", "#board"):
-        (post,) = (
-            candidate.text
-            for candidate in sent.step.posts
-            if candidate.channel_name == channel and "Any issues" in candidate.text
-        )
-        assert post.startswith(
-            "Tea, October to December 2026\nNo decisions.\nMembers: 3.\nAny issues for the board?\nNone."
-        )
-    assert "Submitted by ana" in (await ben.send('/report "q4 2026"')).text
-    assert "Report sent" in (await ben.send("/audit show")).text
-
-    assert not any(
-        "Prepare report" in message for message in (await world.advance_to(noon_on(2027, 3, 31))).list_dms("ana")
-    )
-    await world.advance_to(noon_on(2027, 4, 1))
-    assert "January to March 2027" in (await ana.send("/inbox")).text
-    await world.advance_to(noon_on(2027, 7, 1))
-    assert "January to June 2027" in (await ana.send("/inbox")).text, "no quarter is lost"
-    await ana.send("/report schedule never")
-    assert "Prepare report" not in (await ana.send("/inbox")).text
-
-
-@pytest.mark.slow
-async def test_kubernetes_annual_report_asks_two_questions(world: World) -> None:
-    ana, ben, _ = await add_three_members(world)
-    await ana.send("/manage")
-    await ana.submit_form(await open_form(ana, "Report"), every="year", questions="\n".join(KUBERNETES_QUESTIONS))
-    await world.advance_to(noon_on(2027, 1, 4))
-    await ana.send("/inbox")
-    form = await open_form(ana, "Prepare report")
-    assert len(form.fields) == 2
-    await ana.send('/report submit "Only one answer"', expect="refusal")
-
-    await ana.send('/report schedule year questions:"Why? | Why not?"')
-    assert (
-        "The questions for this report have changed."
-        in (await ana.submit_form(form, first="A new guide", second="No", expect="refusal")).text
-    )
-    await ana.send(f'/report schedule year questions:"{" | ".join(KUBERNETES_QUESTIONS)}"')
-    await ana.submit_form(form, first="A new guide", second="No")
-    assert (
-        f"{KUBERNETES_QUESTIONS[0]}\nA new guide\n{KUBERNETES_QUESTIONS[1]}\nNo"
-        in (await ben.send("/report 2026")).text
-    )
-    assert not any(
-        "Prepare report" in message for message in (await world.advance_to(noon_on(2027, 12, 31))).list_dms("ana")
-    )
-    await world.advance_to(noon_on(2028, 1, 3))
-    assert "A report is due: 2027" in (await ana.send("/inbox")).text
-
-
-async def test_reports_cannot_be_used_to_spam_other_groups(world: World) -> None:
-    ana, _, _ = await add_three_members(world)
-    await world.get_actor("zoe").send('/group create "Secret"', "#secret")
-    await ana.send("/report schedule quarter recipient:Secret", expect="refusal")
-    await world.get_actor("zoe").send("/group settings public:yes", "#secret")
-    await world.advance(days=3)
-    assert (
-        "is not related to your group"
-        in (await ana.send("/report schedule quarter recipient:Secret", expect="refusal")).text
-    )
-    for line in ('/report submit "Hello"',) * 3:
-        await ana.send(line)
-    assert "Try again tomorrow." in (await ana.send('/report submit "Hello"', expect="refusal")).text
 
 
 @pytest.mark.slow

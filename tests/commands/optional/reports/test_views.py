@@ -19,6 +19,3 @@ async def test_status_and_report_match_expected_views(world: World) -> None:
     await world.advance(days=21)
     await ben.send("/report last quarter")
     assert_matches_view("report", world.last_response, group="Tea")
-    await ana.send("/manage")
-    await ana.click("Report", expect="prompt")
-    assert_matches_view("report-settings", world.last_response)
