@@ -21,8 +21,6 @@ class Span:
     """Further fields of the line. They must come from the program, never from a user or a platform."""
     outcome: str = "error"
     level: int = logging.INFO
-    is_confidential: bool = False
-    """Whether it writes no line, because even its time could identify a person."""
     duration_seconds: float = 0.0
     """Set when the span ends."""
 
@@ -43,6 +41,5 @@ def trace(log: logging.Logger, event: str, **fields: str | int) -> Iterator[Span
     finally:
         span.duration_seconds = time.perf_counter() - started_at
         result = {"outcome": span.outcome, "duration_ms": round(span.duration_seconds * 1000, 1)}
-        if not span.is_confidential:
-            log.log(span.level, event, extra=span.fields | result)
+        log.log(span.level, event, extra=span.fields | result)
         reset_contextvars(**tokens)

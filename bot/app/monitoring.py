@@ -9,7 +9,6 @@ from datetime import datetime, timedelta
 
 from bot.engine.dispatcher import Engine
 from bot.ports import Clock, Outage, UnavailableError
-from storage import confidential
 from storage.services import outages
 from storage.services.outages import QueueBacklog
 from storage.session import UnitOfWork
@@ -19,10 +18,6 @@ log = logging.getLogger(__name__)
 MIN_FAILURE_DURATION_FOR_ALERT = timedelta(minutes=10)
 """How long a failure must last before the operator is alerted."""
 CHECK_INTERVAL_SECONDS = 60.0
-_WRONG_KEY_ALERT = (
-    "A confidential message cannot be decrypted, and is being kept. Give all instances the previous"
-    " CONVENOR_SECRET_KEY."
-)
 SendAlert = Callable[[str], Awaitable[None]]
 
 
@@ -60,8 +55,6 @@ class Monitor:
                 alerts["The system clock is wrong. No scheduled job runs until it is corrected."] = (
                     "The system clock is correct again."
                 )
-            if await self._has_undecryptable_message():
-                alerts[_WRONG_KEY_ALERT] = "No confidential message is waiting for another key any more."
             lines = [alert for alert in alerts if alert not in self._active_alerts]
             lines += [recovery for alert, recovery in self._active_alerts.items() if alert not in alerts]
             if backlog.old_dead_letter_count > self._stuck_count:
@@ -75,10 +68,6 @@ class Monitor:
             self._stuck_count = backlog.old_dead_letter_count
         except (UnavailableError, OSError) as error:
             log.warning("cannot send alert: %s", error, extra={"action": "alert_failed"})
-
-    async def _has_undecryptable_message(self) -> bool:
-        get_secret_key = self._engine.registry.get_secret_key
-        return await self._engine.store.read(lambda tx: confidential.has_undecryptable_message(tx, get_secret_key))
 
     async def _read_backlog(self, before: datetime) -> tuple[QueueBacklog, list[Outage]]:
         def read(tx: UnitOfWork) -> tuple[QueueBacklog, list[Outage]]:

@@ -129,15 +129,10 @@ class Engine(Generic[T]):
             if request.actor is SystemActor.PLATFORM:  # A member sync reports every member.
                 span.level = logging.DEBUG
             yield span
-            signature = self.signatures.get(str(span.fields["command"]))
-            span.is_confidential = signature is not None and signature.command.confidential
-        if not span.is_confidential:
-            self.on_command_handled(str(span.fields["command"]), span.outcome, span.duration_seconds)
+        self.on_command_handled(str(span.fields["command"]), span.outcome, span.duration_seconds)
 
     async def run_command(self, prepared: PreparedCommand[T]) -> Response:
         """Take a parsed command through steps 2 to 5, keeping the caller's profile up to date. It never raises."""
-        if prepared.signature.command.confidential:
-            return await self._run_confidential_command(prepared)
         try:
             if not prepared.is_card_click:
                 await self.profile_sync.sync_before_command(prepared)
@@ -151,13 +146,6 @@ class Engine(Generic[T]):
         except Exception as error:  # noqa: BLE001 - an error must end only this request
             response = await self._report_error(error, prepared.request, prepared.signature.path)
         return response
-
-    async def _run_confidential_command(self, prepared: PreparedCommand[T]) -> Response:
-        """Run a command without storing anything about its caller."""
-        try:
-            return await self._run_steps(prepared)
-        except Exception as error:  # noqa: BLE001 - an error must end only this request
-            return await self._report_error(error, prepared.request, prepared.signature.path)
 
     async def _run_steps(self, prepared: PreparedCommand[T]) -> Response:
         result: ExecutionResult | CommandError | FormRequired
@@ -230,8 +218,7 @@ class Engine(Generic[T]):
                 return prompts.ask_which_entity(make_context(), prepared)
             if prepared.needs_confirmation:
                 return prompts.ask_confirmation(make_context(), prepared, self.signatures)
-            ctx = make_context() if prepared.signature.command.confidential else sync_membership(make_context)
-            return prompts.ask_with_form(ctx, prepared)
+            return prompts.ask_with_form(sync_membership(make_context), prepared)
 
         return await self.store.write(ask, lane=get_lane(prepared))
 

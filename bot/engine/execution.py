@@ -46,7 +46,6 @@ def execute_idempotently(
 
     A writing command first applies the membership status that the platform reports, and greets a caller who
     acts for the first time. If anything was written, the reply is stored for redeliveries and for `undo`.
-    None of this applies to a confidential command.
     `last_step` takes the place of a handler that has raised `StepsRequired`.
 
     Returns:
@@ -57,11 +56,6 @@ def execute_idempotently(
     """
     command = prepared.signature.command
     first_message = len(tx.queued_messages)
-    if command.confidential:
-        ctx = make_context()
-        reply = execute_prepared_command(ctx, prepared)
-        tx.delete_encrypted_draft(prepared.request.draft_key)
-        return _add_context(ctx, command, reply), tx.queued_messages[first_message:]
     ctx = make_context() if command.read_only else sync_membership(make_context)
     if not command.read_only and (stored := tx.find_stored_reply(prepared.request.id)) is not None:
         reply = (

@@ -229,9 +229,6 @@ class Command:
         scope: Whether it concerns a group.
         read_only: It changes nothing, and runs on a reading connection.
         long_running: It may take long, and runs in a transaction of its own instead of in a batch.
-        confidential: Nothing may show that someone has used it. The engine stores no reply, undo history or profile
-            change for it, encrypts its drafts, and leaves it out of logs and metrics. The handler must recognise a
-            repeated request by itself.
         survives_role_loss: A member who has lost their platform role can still use it, as a party to a procedure or in
             order to leave. The handler checks their standing.
         form: The form that asks for its arguments.
@@ -251,7 +248,6 @@ class Command:
     scope: ClassVar[GroupScope] = GroupScope.GROUP
     read_only: ClassVar[bool] = False
     long_running: ClassVar[bool] = False
-    confidential: ClassVar[bool] = False
     survives_role_loss: ClassVar[bool] = False
     form: ClassVar[FormSpec] = FormSpec()
     confirm: ClassVar[Confirm] = Confirm(when=ConfirmWhen.NEVER)

@@ -71,8 +71,7 @@ def save_draft(
     """
     key = ctx.request.draft_key or ctx.generate_key()
     values = make_draft_values(ctx.request, signature, arguments) | dict(hidden_values)
-    save = ctx.tx.save_encrypted_draft if signature.command.confidential else ctx.tx.save_draft
-    save(key, Draft(str(ctx.request.actor), signature.path, values), ctx.now)
+    ctx.tx.save_draft(key, Draft(str(ctx.request.actor), signature.path, values), ctx.now)
     return key
 
 
@@ -222,9 +221,9 @@ def save_last_undo_button(ctx: CommandContext[T], reply: Reply) -> None:
 class LastChange:
     """A caller's most recent change."""
 
-    buttons: tuple[Button, ...] = ()
+    buttons: tuple[Button, ...]
     """The button that reverses it, if there is one."""
-    summary: tuple[Block, ...] = ()
+    summary: tuple[Block, ...]
     """The text of its reply, if it can be undone and the reply is still stored."""
 
 
@@ -241,13 +240,6 @@ def find_last_change(ctx: CommandContext[T], group_ids: tuple[int | None, ...]) 
     if not drafts:
         return None
     last = max(drafts, key=lambda draft: draft.saved_at or ctx.now)
-    # A confidential command stores nothing, so it has not replaced the draft of the command before it.
-    senders = {make_sender_key(ctx, group_id) for group_id in group_ids if group_id is not None}
-    if any(
-        sender in senders and sent_at >= (last.saved_at or ctx.now)
-        for sender, sent_at in ctx.registry.recent_confidential_requests.copy().values()
-    ):
-        return LastChange()
     (block,) = deserialize_reply(last.arguments["step"]).blocks
     assert isinstance(block, ButtonRow)
     stored = ctx.tx.find_stored_reply(last.arguments["request"]) if "request" in last.arguments else None
@@ -258,15 +250,6 @@ def _summarize_reply(reply: Reply) -> tuple[Block, ...]:
     """Return the text above the first **Undo** button. A reply to several ids continues below it."""
     above = takewhile(lambda block: find_undo_button((block,)) is None, reply.blocks)
     return tuple(block for block in above if isinstance(block, StatusLine | Paragraph))
-
-
-def make_sender_key(ctx: CommandContext[T], group_id: int) -> str:
-    """Make the key that identifies the caller in `Registry.recent_confidential_requests`.
-
-    Each authentication level has its own, so that the holder of a token or a forwarded link learns nothing about what
-    the member sent after signing in.
-    """
-    return f"{group_id} {ctx.person.id or ctx.account} {ctx.auth_level.name}"
 
 
 def _make_undo_key(account: str, group_id: int | None) -> str:

@@ -146,7 +146,6 @@ class ButtonSlot(Enum):
     """A place in a message of the core where other features can add buttons."""
 
     WELCOME = auto()
-    OMBUDSPERSONS_NOTICE = auto()
     OFFICE_TO_FILL = auto()
     FACILITATOR_NEEDED = auto()
     """The notice that nobody is eligible to rule on an appeal."""

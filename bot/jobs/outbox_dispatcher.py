@@ -18,7 +18,6 @@ from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import Footnote
 from bot.delivery_failures import RECOVERABLE_DELIVERY_FAILURES, DeliveryFailure
 from bot.errors import DeliveryOutcome, GatewayError
-from bot.framework.context import MessageContext
 from bot.framework.messages import MIN_CARD_EDIT_INTERVAL, render_message
 from bot.framework.registry import Registry
 from bot.i18n import Text
@@ -283,7 +282,6 @@ class OutboxDispatcher(Generic[T]):
             message_id=message.id,
             attempt=message.attempts,
         ) as span:
-            span.is_confidential = self._is_confidential(message)
             return await self._send(message, span)
 
     async def _send(self, message: OutboxMessage, span: Span) -> datetime | None:
@@ -297,7 +295,7 @@ class OutboxDispatcher(Generic[T]):
         channel = ChannelRef.parse(message.address)
         was_sent = False
         try:
-            if channel.is_private and isinstance(gateway, ConversationGateway) and not self._is_confidential(message):
+            if channel.is_private and isinstance(gateway, ConversationGateway):
                 async with asyncio.timeout(self._timeout_seconds):
                     await gateway.open_conversation(channel)
             content = await self._store.read(lambda tx: render_message(tx, self._registry, message, started_at))
@@ -311,8 +309,6 @@ class OutboxDispatcher(Generic[T]):
             async with asyncio.timeout(self._timeout_seconds):
                 message_ref = await self._post_or_edit(message, content)
             was_sent = True
-            if await self._finish_if_confidential(message, is_delivered=True):
-                return None
             now = self._clock.now()
             next_edit_at = now + self._card_edit_interval if message.is_card else now
             await self._jobs.mark_sent(message, message_ref, content, now, next_edit_at)
@@ -335,26 +331,6 @@ class OutboxDispatcher(Generic[T]):
             bug = GatewayError("an internal error; see the log", outcome=outcome)
             return await self._handle_failure(message, bug, started_at)
 
-    def _is_confidential(self, message: OutboxMessage) -> bool:
-        message_type = self._registry.messages.get(message.kind)
-        return message_type is not None and message_type.finish_confidential is not None
-
-    async def _finish_if_confidential(self, message: OutboxMessage, *, is_delivered: bool) -> bool:
-        """Let a confidential message's feature delete it, and return whether it is such a message."""
-        message_type = self._registry.messages.get(message.kind)
-        now = self._clock.now()
-        if message_type is None or (finish := message_type.finish_confidential) is None:
-            return False
-
-        def run(tx: T) -> None:
-            context = MessageContext(
-                tx=tx, now=now, subject=message.subject, address=message.address, registry=self._registry
-            )
-            finish(context, is_delivered=is_delivered)
-
-        await self._store.write(run)
-        return True
-
     async def _post_or_edit(self, message: OutboxMessage, content: MessageContent) -> MessageRef:
         """Edit the posted message or post a new one, searching first if an earlier attempt may have arrived."""
         gateway = self._get_gateway(message)
@@ -363,7 +339,7 @@ class OutboxDispatcher(Generic[T]):
         outgoing = replace(content, nonce=message.nonce, is_card=is_card, may_be_duplicate=is_uncertain)
         if message.message_ref is not None:
             return await gateway.edit(message.message_ref, outgoing)
-        channel = content.confidential_recipient or ChannelRef.parse(message.address)
+        channel = ChannelRef.parse(message.address)
         channel = replace(channel, thread=outgoing.thread or channel.thread)
         if message.first_uncertain_attempt_at is not None:
             try:
@@ -402,8 +378,7 @@ class OutboxDispatcher(Generic[T]):
                 )
             return None
         level = logging.ERROR if error.failure is DeliveryFailure.INVALID_MESSAGE else logging.WARNING
-        if not self._is_confidential(message):  # The platform's error may name the recipient.
-            log.log(level, "not sent: %s", error, extra={"action": "message_failed", "kind": message.kind})
+        log.log(level, "not sent: %s", error, extra={"action": "message_failed", "kind": message.kind})
         if error.retry_after is not None and not error.permanent and error.outcome is DeliveryOutcome.NOT_SENT:
             until = now + timedelta(seconds=max(error.retry_after, MIN_RETRY_SECONDS))
             await self._jobs.postpone_message(message, until, uncertain_at, counted=False)
@@ -433,8 +408,7 @@ class OutboxDispatcher(Generic[T]):
             await self._jobs.repost_card(message, now)
             return None
         if error.permanent or message.attempts >= MAX_SEND_ATTEMPTS:
-            if not await self._finish_if_confidential(message, is_delivered=False):
-                await self._jobs.mark_dead_letter(message, error.failure_reason, now)
+            await self._jobs.mark_dead_letter(message, error.failure_reason, now)
             return None
         delay_seconds = max(min(2.0**message.attempts, MAX_RETRY_SECONDS), error.retry_after or 0.0)
         until = now + timedelta(seconds=delay_seconds)

@@ -34,7 +34,7 @@ from commands.offices import procedures, terms_of_office
 from commands.offices.procedures import Dispute
 from commands.offices.terms_of_office import Office
 from commands.polls.commands import ShowPoll
-from storage import audit, confidential
+from storage import audit
 from storage.account import delegations, delivery_log, erased_accounts, linking
 from storage.engine import outbox
 from storage.groups import groups
@@ -699,29 +699,16 @@ def require_can_reassign_membership(ctx: Context, member: Member, person_id: int
     `person_id` is the new holder, if they are known. Their earlier membership is checked for a disqualification.
 
     Raises:
-        CommandError: `require_can_remove` or `require_not_party` refuses, the member is an ombudsperson, or
-            `require_can_appoint` refuses the role.
+        CommandError: `require_can_remove` or `require_not_party` refuses, or `require_can_appoint` refuses the role.
     """
     require_can_remove(ctx, member)
     if member.person_id != ctx.person.id:
         require_not_party(ctx, member)
-        _require_not_ombudsperson(ctx, member)
     require_can_appoint(
         ctx,
         member.role,
         memberships.find_latest_for_person(ctx.tx, member.group_id, person_id) if person_id else None,
     )
-
-
-def _require_not_ombudsperson(ctx: Context, member: Member) -> None:
-    ombudspersons = confidential.list_ombudspersons(ctx.tx, member.group_id)
-    if any(person.participant_number == member.participant_number for person in ombudspersons):
-        text = Text(
-            "{name} is an ombudsperson, so no one else can be given access to their membership. A coordinator"
-            " must first change the ombudspersons, which is announced to the group.",
-            name=member.name,
-        )
-        raise permission_denied_error(text)
 
 
 def merge_offices(ctx: Context, ended: Member, kept: Member) -> None:

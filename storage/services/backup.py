@@ -7,7 +7,6 @@ from contextlib import closing
 from datetime import datetime
 from pathlib import Path
 
-from storage import confidential
 from storage.db.database import (
     PRIVATE_FILE_MODE,
     Database,
@@ -20,13 +19,6 @@ from storage.services import restore_check
 
 SECRET_BALLOT_TABLES = ("poll_secret", "secret_ballot")
 """The tables with the keys and ballots of open secret polls."""
-_DELETE_CONFIDENTIAL_ROWS = (
-    "DELETE FROM confidential_message",
-    "DELETE FROM confidential_request",
-    f"DELETE FROM outbox WHERE kind = '{confidential.MESSAGE_KIND}'",  # noqa: S608 - the kind is a constant
-    "DELETE FROM draft WHERE account = ''",
-)
-"""A backup would keep a waiting report, or its encrypted draft, long after its delivery."""
 _PAGES_PER_STEP = 1000
 
 
@@ -44,8 +36,7 @@ def create_backup(
         database: The SQLite database.
         destination: The path of the backup.
         now: The time with which the backup is marked.
-        include_secrets: Whether to copy open secret ballots and waiting confidential reports. Use it
-            only for rolling back a migration.
+        include_secrets: Whether to copy open secret ballots. Use it only for rolling back a migration.
         on_progress: Receives the numbers of pages.
 
     Raises:
@@ -86,8 +77,6 @@ def create_backup(
                 target.execute("PRAGMA secure_delete=ON")
                 for table in SECRET_BALLOT_TABLES:
                     target.execute(f"DELETE FROM {table}")  # noqa: S608 - the table name is a constant
-                for statement in _DELETE_CONFIDENTIAL_ROWS:
-                    target.execute(statement)
             check_result = target.execute("PRAGMA quick_check(1)").fetchone()[0]
             if check_result != "ok":
                 raise StorageError(

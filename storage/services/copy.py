@@ -14,7 +14,6 @@ import sqlalchemy as sa
 from sqlmodel import col, func, select
 
 from bot.frozen import frozen
-from storage import confidential
 from storage.db.database import (
     INCOMPLETE_COPY_TABLE,
     Database,
@@ -80,9 +79,7 @@ def copy_database(source: Database, target: Database, on_progress: ProgressCallb
 
         with source.read_snapshot() as reader:
             selection = select_all_rows(reader)
-            result = copy_into_empty_database(source, reader, target, selection, on_progress, verify=require_unchanged)
-        confidential.copy_fallback_key(source, target)
-        return result
+            return copy_into_empty_database(source, reader, target, selection, on_progress, verify=require_unchanged)
 
 
 def copy_into_empty_database(

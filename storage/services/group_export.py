@@ -51,7 +51,6 @@ EXCLUDED_TABLES: Final = frozenset(
         # Secret votes. An export is refused while there are any.
         "secret_ballot",
         # The server's own state, which is shared between its groups.
-        *("confidential_message", "confidential_request"),
         *("draft", "email_response", "erased_account", "erasure_secret"),
         *("handled_request", "invitation_quota", "outage", "sent_email", "server_email_quota", "shard_lease"),
     )

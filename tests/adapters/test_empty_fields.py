@@ -191,8 +191,8 @@ SETUP_COMMANDS = (
     'remind tomorrow "Tea"',
     'meet "in 4 days"',
 )
-UNAVAILABLE_FORMS = {"group create", "confidential", "group remap"}
-"""The channel already has a group, and that has no ombudsperson or deleted role. Other tests submit these forms."""
+UNAVAILABLE_FORMS = {"group create", "group remap"}
+"""The channel already has a group, and that has no deleted role. Other tests submit these forms."""
 DESTRUCTIVE_COMMANDS = ("member remove", "member leave", "group close", "privacy erase")
 """These run last, because Ana can do little afterwards."""
 

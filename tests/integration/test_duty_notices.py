@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 
@@ -13,29 +11,12 @@ async def read_messages(world: World, name: str) -> str:
     return "\n".join((await world.advance(days=4)).list_dms(name))
 
 
-@pytest.mark.parametrize(
-    ("grant", "gained", "revoke", "lost"),
-    [
-        (
-            "/member role @ben facilitator",
-            "Your role in Tea is facilitator.",
-            "/member role @ben member",
-            "Your role in Tea is member.",
-        ),
-        (
-            "/group settings ombuds:@ben",
-            "You are now an ombudsperson",
-            "/group settings ombuds:@cleo",
-            "You are no longer an ombudsperson",
-        ),
-    ],
-)
-async def test_gain_and_loss_are_announced_once(world: World, grant: str, gained: str, revoke: str, lost: str) -> None:
+async def test_gain_and_loss_of_a_role_are_announced_once(world: World) -> None:
     ana, *_ = await create_group(world)
-    await ana.send(grant)
-    assert (await read_messages(world, "ben")).count(gained) == 1
-    await ana.send(revoke)
-    assert (await read_messages(world, "ben")).count(lost) == 1
+    await ana.send("/member role @ben facilitator")
+    assert (await read_messages(world, "ben")).count("Your role in Tea is facilitator.") == 1
+    await ana.send("/member role @ben member")
+    assert (await read_messages(world, "ben")).count("Your role in Tea is member.") == 1
     assert not await read_messages(world, "ben")
 
 

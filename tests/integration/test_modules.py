@@ -24,7 +24,7 @@ from tests.support.web.site import Site, WebClient, fetch_page_as
 pytestmark = pytest.mark.small
 
 MODULE_WORDS = re.compile(
-    r"meeting|/meet\b|agenda|election|nominat|liaison|subgroup|glossary|library|webhook|ombuds|confidential|sign-on"
+    r"meeting|/meet\b|agenda|election|nominat|liaison|subgroup|glossary|library|webhook|sign-on"
     r"|public comment|participation policy|minority view|supersede|review date|update status|mediat|appeal",
     re.IGNORECASE,
 )
@@ -171,13 +171,6 @@ LIFECYCLES = {
         record="Growers",
         listed_command="/signature add",
     ),
-    "confidential": Lifecycle(
-        start=("ana: /group settings ombuds:@ben",),
-        obligation="The group has named an ombudsperson.",
-        finish=('dan: /confidential "I was threatened." to:@ben',),
-        record="ben",
-        listed_command="/confidential",
-    ),
     "glossary": Lifecycle(
         start=('ben: /glossary add PDP "A process"',),
         refused_line='/glossary add WG "A group"',
@@ -320,7 +313,6 @@ async def test_form_replaces_a_mistyped_name_and_can_be_undone(ana: Actor, world
     [
         ("/member role @ben facilitator until:2028-01-31", "elections"),
         ("/member add @zoe until:2028-01-31", "elections"),
-        ("/group settings ombuds:@ben", "confidential"),
     ],
 )
 async def test_obligation_switches_its_module_on_and_locks_it(ana: Actor, world: World, line: str, name: str) -> None:

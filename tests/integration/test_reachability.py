@@ -35,7 +35,6 @@ SUBGROUP_COMMANDS = {"subgroup approve", "subgroup extend", "subgroup remove"}
 """Commands that need a second group. The tests of liaison requests click their buttons."""
 TESTED_ELSEWHERE = {
     "charter quorum",  # Not offered under presets that define their own quorum.
-    "confidential",  # Offered once a group has an ombudsperson.
     "group resend",
     *("group resume", "meeting series", "poll series"),  # See test_series.py.
     *("poll choose", "poll reschedule"),  # See polls/test_scheduling.py.

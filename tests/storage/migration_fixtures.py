@@ -22,7 +22,6 @@ from adapters.console.script import parse_script
 from bot import __version__
 from bot.addresses import WEB_PLATFORM, AccountRef
 from bot.ports import EmailQuota, SentEmail, ShardAssignment
-from storage import confidential
 from storage.account import delegations, email_changes, revocations
 from storage.db.database import Database
 from storage.digests import mentions
@@ -63,10 +62,6 @@ async def _add_remaining_rows(world: World) -> None:
     await request_link_code(world.get_actor("ana"))
     await world.get_actor("mia").send_dm("/account link AAAA-BBBB-CCCC", expect="refusal")
     await DatabaseVault(world.app.store, "secret").put("slack", "T1", "token")
-    await world.get_actor("ana").send("/group settings ombuds:@ben", "#tea")
-    waiting = confidential.ConfidentialMessageRow(key="w41t", ciphertext="")
-    await world.app.store.write(lambda tx: tx.add(waiting))
-    await world.app.store.write(lambda tx: confidential.add_request(tx, "request", "secret", world.now))
     await DatabaseShardLeases(world.app.store, world.simulation.clock, "1nstance").renew(ShardAssignment(1, ()))
     await world.app.store.write(lambda tx: mentions.add_card_mention(tx, 1, 2))
     await world.app.store.write(lambda tx: outages.record_outage(tx, "slack:T1/", "no route", world.now, world.now))

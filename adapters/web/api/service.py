@@ -105,9 +105,6 @@ class ApiService(Generic[T]):
         self._can_create_group = can_create_group
         self._rate_limiter = SlidingWindowRateLimiter(clock, MAX_REQUESTS_PER_MINUTE, _MINUTE)
         self._key_locks = WeakValueDictionary[str, asyncio.Lock]()
-        self._confidential_path_suffixes = tuple(
-            f"/{path}" for path, mutation in engine.registry.mutations.items() if mutation.command.confidential
-        )
 
     async def authenticate(self, http_request: fastapi.Request) -> Caller:
         """Identify the caller by their bearer token, and count the request. Cookies are ignored.
@@ -118,10 +115,7 @@ class ApiService(Generic[T]):
         header = http_request.headers.get("authorization", "")
         scheme, _, secret = header.partition(" ")
         secret = secret.strip()
-        is_confidential = get_path(http_request).endswith(self._confidential_path_suffixes)
-        grant = (
-            await self._find_grant(secret, records_use=not is_confidential) if scheme.casefold() == "bearer" else None
-        )
+        grant = await self._find_grant(secret) if scheme.casefold() == "bearer" else None
         key = str(grant.account) if grant else f"network {get_client_network(get_client_ip(http_request))}"
         if self._rate_limiter.is_exhausted(key):
             detail = f"The limit is {MAX_REQUESTS_PER_MINUTE} requests a minute. Try again in a minute."
@@ -140,12 +134,12 @@ class ApiService(Generic[T]):
         language = parse_accept_language({"accept-language": http_request.headers.get("accept-language", "")})
         return Caller(grant, secret, language)
 
-    async def _find_grant(self, secret: str, *, records_use: bool) -> TokenGrant | None:
+    async def _find_grant(self, secret: str) -> TokenGrant | None:
         """Look up a token and record its use, with at most one write a minute."""
         store = self._engine.store
         now = self._clock.now()
         grant = await store.read(lambda tx: tx.find_token_grant(secret, now))
-        if grant and records_use and (grant.last_used_at is None or now - grant.last_used_at >= _MINUTE):
+        if grant and (grant.last_used_at is None or now - grant.last_used_at >= _MINUTE):
             await store.write(lambda tx: tx.set_token_used(grant.key, now))
         return grant
 

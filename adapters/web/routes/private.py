@@ -421,7 +421,7 @@ class PrivatePages(Generic[T]):
                 Text("This page is only available to members of {group}", group=ctx.group.name),
                 status=403,
             )
-        if not (claims.user_key or self._sign_in.can_email_sign_in_links or signature.command.confidential):
+        if not (claims.user_key or self._sign_in.can_email_sign_in_links):
             names = await self._engine.store.read(lambda tx: tx.list_officer_names(ctx.group.id, Role.COORDINATOR))
             advice = Text("To join this group, contact {names}.", names=join_and(*names))
             return self._sign_in.render_page(http_request, Text("Join {group}", group=ctx.group.name), advice)
@@ -445,7 +445,7 @@ class PrivatePages(Generic[T]):
 
     async def _load_form(self, claims: LinkClaims, request: Request) -> Response:
         response = await self._engine.open_form(request, save_draft=False)
-        if not claims.user_key and isinstance(response, Form) and not self._is_confidential(request.path):
+        if not claims.user_key and isinstance(response, Form):
             return _add_identity_fields(response, self._engine.signatures[request.path])
         return response
 
@@ -465,7 +465,7 @@ class PrivatePages(Generic[T]):
             request = parse_submission(submission.fields, self._make_request(claims, http_request))
             if submission.get_field_value(REFRESH_INPUT):
                 return await self._refresh_form(request, submission, http_request)
-            request = replace(request, id=self._make_request_id(submission, request.path))
+            request = replace(request, id=self._make_request_id(submission))
         except LinkExpiredError as error:
             return await self._handle_expired_page(error.claims, http_request)
         except FieldTooLongError:
@@ -477,8 +477,6 @@ class PrivatePages(Generic[T]):
                 status=403,
                 footer=_render_submitted_text(http_request),
             )
-        if self._is_confidential(request.path) and (claims.visitor_name or not claims.user_key):
-            return await self._execute_anonymously(request, submission, http_request)
         if not claims.user_key:
             return await self._send_confirmation_link(request, claims, http_request)
         if not claims.visitor_name:
@@ -505,22 +503,6 @@ class PrivatePages(Generic[T]):
         resolved = await self._scope.resolve_menu_choice_or_draft(request) or request
         response = await self._engine.refresh_form(request)
         return await self._render_sheet(response, resolved, claims, submission, is_restricted=is_restricted)
-
-    async def _execute_anonymously(
-        self, request: Request, submission: FormSubmission, http_request: fastapi.Request
-    ) -> fastapi.Response:
-        """Execute a visitor's confidential command without a confirmation link, which would store its text.
-
-        Visitors from one network act as the same unnamed account, so that they share its daily limit.
-        """
-        network = get_client_network(get_client_ip(http_request))
-        account = AccountRef.from_email_account_key(self._links.make_keyed_digest(f"visitor {network}"))
-        request = replace(request, actor=account, platform_info=replace(request.platform_info, name="", email=""))
-        claims = LinkClaims("", group_slug=submission.page_claims.group_slug)
-        response = await self._call_engine(request, claims)
-        return await self._responses.render_page(
-            claims, response, request, footer=_render_rejected_text(response, submission)
-        )
 
     async def _sign_in_and_redirect(
         self, submission: FormSubmission, http_request: fastapi.Request
@@ -629,9 +611,7 @@ class PrivatePages(Generic[T]):
                 self._links.join_request_tracker.record_request(
                     str(claims.account), get_client_network(get_client_ip(http_request))
                 )
-            # The notice would name a confidential command in its subject. That command sends its own receipt.
-            is_silent = response.is_user_erased or self._is_confidential(request.path)
-            if session.needs_email_after_first_change and not is_silent:
+            if session.needs_email_after_first_change and not response.is_user_erased:
                 summary = response.summary_line or get_title_from_blocks(
                     response.blocks_for_repeated_request or response.blocks
                 )
@@ -868,15 +848,12 @@ class PrivatePages(Generic[T]):
         )
         return Request(id, claims.account, channel, source, path=path, arguments=arguments or {}, platform_info=info)
 
-    def _make_request_id(self, submission: FormSubmission, path: str) -> str:
+    def _make_request_id(self, submission: FormSubmission) -> str:
         """Return an id that is the same for a repeated submission.
 
-        Submitting Yes, No and Yes again from one page gives three different ids. That relies on this instance's memory,
-        so a confidential report, which every instance must recognise, is identified by its page and fields alone.
+        Submitting Yes, No and Yes again from one page gives three different ids. That relies on this instance's memory.
         """
         digest = sha256(repr(submission.fields).encode()).hexdigest()[:16]
-        if self._is_confidential(path):
-            return f"web {submission.page_claims.token_id} {digest}"
         last_digest, number = self._last_submissions.get(submission.page_claims.token_id, ("", 0))
         number += digest != last_digest
         self._last_submissions[submission.page_claims.token_id] = digest, number
@@ -887,10 +864,6 @@ class PrivatePages(Generic[T]):
     def _is_read_only(self, path: str) -> bool:
         signature = self._engine.signatures.get(path)
         return path != CONTINUE_DRAFT_PATH if signature is None else signature.command.read_only
-
-    def _is_confidential(self, path: str) -> bool:
-        signature = self._engine.signatures.get(path)
-        return signature is not None and signature.command.confidential
 
     def _has_entity_page(self, path: str) -> bool:
         signature = self._engine.signatures.get(path)

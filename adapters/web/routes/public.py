@@ -407,9 +407,6 @@ class PublicPages(Generic[T]):
         def get_button_url(button: Button) -> str:
             if not page.path:  # A visitor who arrived by link has no session, and must submit every button.
                 return ""
-            signature = self._engine.signatures.get(button.path)
-            if group_path and signature and signature.command.confidential:  # Its form needs no session.
-                return f"{group_path}/ask/{button.path.replace(' ', '.')}"
             return self._link_buttons.get_list_page_url(button, group_path) or (
                 self._link_buttons.get_command_url(button) if page.form_token else ""
             )

@@ -18,7 +18,6 @@ from commands.general.groups.handlers import (
     settings,
     show_and_close,
 )
-from storage import confidential
 from storage.groups import dead_letters
 from storage.groups import modules as stored_modules
 from storage.services import outages
@@ -56,7 +55,6 @@ feature = Feature[UnitOfWork](
             is_sent_to_mailing_lists=True,
         ),
         OutboxMessageType(notifications.VISIBILITY_CHANGED_MESSAGE, notifications.render_public_page_change_notice),
-        OutboxMessageType(confidential.OMBUDSPERSONS_CHANGED_MESSAGE_KIND, notifications.render_ombudspersons_notice),
         OutboxMessageType(stored_modules.MODULES_CHANGED_MESSAGE_KIND, notifications.render_modules_changed),
         OutboxMessageType(notifications.GROUP_CLOSED_MESSAGE, notifications.render_group_closed),
     ),
@@ -73,10 +71,6 @@ feature = Feature[UnitOfWork](
         "group.created": OrdinaryAct(Text("Group created")),
         "group.setting_changed": OrdinaryAct(Text("Setting changed")),
         "group.stakeholder_renamed": OrdinaryAct(Text("Stakeholder group renamed")),
-        confidential.OMBUDSPERSONS_CHANGED_AUDIT_KIND: PrivilegedAct(
-            Text("Ombudspersons changed"),
-            lambda n: Plural("{n} change of ombudspersons", "{n} changes of ombudspersons", n=n),
-        ),
         "group.channels_changed": PrivilegedAct(
             Text("Channels changed"),
             lambda n: Plural("{n} change of channels", "{n} changes of channels", n=n),

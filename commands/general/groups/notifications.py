@@ -8,20 +8,19 @@ from functools import partial
 from typing import Final
 
 from bot.addresses import ChannelRef
-from bot.blocks import Block, Button, ButtonRow, Paragraph
+from bot.blocks import Button, Paragraph
 from bot.framework.calls import button_for, unparsed
 from bot.framework.context import MessageContext
 from bot.framework.delivery_status import can_be_posted_again, explain_delivery_failure
-from bot.framework.hooks import ButtonSlot
 from bot.framework.inbox import InboxItem
-from bot.i18n import Bold, Code, Text, join_and, verbatim_text
+from bot.i18n import Bold, Code, Text, verbatim_text
 from bot.models.interactions import MessageContent, OptionalPermission
 from bot.rendering.phrases import join_lines
 from commands.context import Context
 from commands.general.groups import views
 from commands.general.groups.commands import ChannelChangeChoice, ManageChannels, ResendFailedMessages, ShowManageMenu
 from commands.general.groups.lookup import make_channel_button_key
-from storage import audit, confidential
+from storage import audit
 from storage.audit import find_personal_value
 from storage.groups import dead_letters, groups, mailing_lists
 from storage.members import memberships, people
@@ -107,22 +106,6 @@ def render_public_page_change_notice(context: MessageContext[UnitOfWork]) -> Mes
     since = group.public_from
     text = Text("This group no longer has a public page.") if since is None else views.format_public_page_notice(since)
     return MessageContent((Paragraph(text),), group.locale)
-
-
-def render_ombudspersons_notice(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """Render the notice that names the group's ombudspersons, or says that it no longer has any."""
-    group = groups.find_by_key(context.tx, context.subject)
-    if group is None:
-        return None
-    names = [person.name for person in confidential.list_ombudspersons(context.tx, group.id)]
-    if not names:
-        text = Text("This group no longer has an ombudsperson, so it cannot receive confidential reports.")
-        return MessageContent((Paragraph(text),), group.locale)
-    text = Text("Confidential reports about conduct in this group can now be sent to {names}.", names=join_and(*names))
-    blocks: tuple[Block, ...] = (Paragraph(text),)
-    if buttons := context.registry.list_slot_buttons(ButtonSlot.OMBUDSPERSONS_NOTICE, context.tx, group.id):
-        blocks += (ButtonRow(buttons),)
-    return MessageContent(blocks, group.locale)
 
 
 def render_modules_changed(context: MessageContext[UnitOfWork]) -> MessageContent | None:

@@ -189,8 +189,8 @@ def _format_own_status(group: JoinedGroup) -> LazyText:
 # Settings
 
 
-def render_group_settings(group: Group, seat_limits: LazyText | None, ombudspersons: LazyText | None = None) -> Reply:
-    """Render a group's language, time zone, public page, seat limits and ombudspersons, with buttons to change them."""
+def render_group_settings(group: Group, seat_limits: LazyText | None) -> Reply:
+    """Render a group's language, time zone, public page and seat limits, with buttons to change them."""
     timezone = Text("{label} {zone}", label=Bold(Text("Time zone:")), zone=TimezoneCity(group.timezone))
     visibility: LazyText = Text("none", context="public page")
     if group.public_from is not None:
@@ -202,7 +202,6 @@ def render_group_settings(group: Group, seat_limits: LazyText | None, ombudspers
         ),
         (Text("Public page"), visibility),
         *(((Text("Seats"), seat_limits),) if seat_limits else ()),
-        *(((Text("Ombudspersons"), ombudspersons),) if ombudspersons else ()),
     )
     change_button = button_for(Text("Change settings"), UpdateGroupSettings, group.id, open_form=True)
     is_public = group.public_from is not None

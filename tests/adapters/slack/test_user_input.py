@@ -94,19 +94,6 @@ async def test_mentions_in_modal_input_become_names(ana: SlackUser) -> None:
     assert "Shall @Ana &amp; @here meet in #tea?" in reply.text
 
 
-async def test_confidential_report_mentions_no_one(slack: FakeSlack, rig: SlackRig, ana: SlackUser) -> None:
-    await ana.run_command('group settings ombuds:"<@U0ANA|ana>"')
-    ben = add_slack_user(slack, rig.deliver, "ben")
-    view = await ben.open_modal("confidential")
-    (recipient,) = next(block for block in view["blocks"] if block.get("block_id") == "to")["element"]["options"]
-    inputs = {"text": "Ask <!channel> and <@U0ANA> about the kettle.", "to": recipient["value"]}
-    assert "without your name" in (await ben.submit_modal(view, inputs)).text
-    await rig.run_pending()
-    (report,) = [message for message in slack.messages if "kettle" in str(message.blocks)]
-    assert report.channel != CHANNEL
-    assert not any(mention in f"{report.text} {report.blocks}" for mention in ("<!channel", "<@U0ANA", "Ben"))
-
-
 async def test_formatting_markers_are_stripped_from_mentions(ana: SlackUser) -> None:
     reply = await ana.mention_bot('poll "Which *one*, snake_case or 2*3*4?" *Red*, _Green_')
     assert "Which one, snake" in reply.text

@@ -15,8 +15,6 @@ from storage.db.registry import metadata
 
 FULL_SCAN_ADVICE: Final = "give these an index, or a condition that names the group or the person"
 GROWING_TABLES: Final = metadata.tables.keys() - {
-    "confidential_message",
-    "confidential_request",
     "outage",
     "erasure_secret",
     "link_code",

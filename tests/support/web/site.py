@@ -333,7 +333,6 @@ async def open_site(database_url: str, *, smtputf8: bool = True, **settings: str
             clock=clock,
             web=web.links,
             retention_period=parsed_settings.forget,
-            secret_key=secret_key,
             all_modules=True,
         )
 

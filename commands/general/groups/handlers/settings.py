@@ -13,11 +13,9 @@ from bot.blocks import Button
 from bot.errors import CommandError, ErrorCode, FieldError, FormRequired, NothingChanged, require_valid_fields
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.events import GroupTimezoneChanged
-from bot.framework.modules import is_module_on
 from bot.framework.router import CommandRouter
 from bot.i18n import Code, LazyText, ShortDay, Text, TimezoneCity, join_and, verbatim_text
 from bot.i18n.catalog import get_native_language_name
-from bot.i18n.input_words import make_keyword_set
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, FormField, Reply, RequestSource
 from bot.models.members import Group, JoinPolicy, SpeakerOrder
@@ -27,13 +25,10 @@ from commands.general.groups import views
 from commands.general.groups.commands import (
     DESCRIPTION_LABEL,
     MAX_DESCRIPTION_LENGTH,
-    MAX_OMBUDSPERSONS_LENGTH,
     MAX_STAKEHOLDER_NAME_LENGTH,
-    OMBUDSPERSONS_HINT,
-    OMBUDSPERSONS_LABEL,
     UpdateGroupSettings,
 )
-from commands.general.groups.handlers import ombudspersons, seat_limits
+from commands.general.groups.handlers import seat_limits
 from commands.general.groups.notifications import VISIBILITY_CHANGED_MESSAGE
 from commands.general.groups.rules import (
     StakeholderChangePlan,
@@ -41,7 +36,6 @@ from commands.general.groups.rules import (
     make_page_slug,
     plan_stakeholder_changes,
 )
-from storage import confidential
 from storage.audit import append_entry
 from storage.db.normalize import make_confusable_skeleton, normalize_name
 from storage.digests import pinned_card
@@ -113,7 +107,7 @@ def customize_settings_form(ctx: Context, arguments: Mapping[str, Any], form: Fo
         if stakeholders or field.name != "seats"
     )
     form = replace(form, title=Text("Group settings"), fields=tuple(fields))
-    # A chat form has no room for the description and the ombudspersons.
+    # A chat form has no room for the description.
     if not ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages:
         return form
     description_field = FormField(
@@ -124,18 +118,6 @@ def customize_settings_form(ctx: Context, arguments: Mapping[str, Any], form: Fo
         max_length=MAX_DESCRIPTION_LENGTH,
     )
     by_name = {field.name: field for field in form.fields}
-    if is_module_on(ctx, "confidential"):
-        by_name.setdefault(
-            "ombuds",
-            FormField(
-                "ombuds",
-                OMBUDSPERSONS_LABEL,
-                hint=OMBUDSPERSONS_HINT,
-                value=ombudspersons.format_as_input(ctx),
-                max_length=MAX_OMBUDSPERSONS_LENGTH,
-                is_advanced=True,
-            ),
-        )
     first = [by_name.pop(name) for name in ("name",) if name in by_name]
     return replace(form, fields=(*first, by_name.pop("about", description_field), *by_name.values()))
 
@@ -153,8 +135,7 @@ def update_group_settings(ctx: Context, command: UpdateGroupSettings) -> Reply:
     tx = ctx.tx
     group = ctx.group
     if command == UpdateGroupSettings():
-        named = ombudspersons.format_names(confidential.list_ombudspersons(tx, group.id))
-        return views.render_group_settings(group, seat_limits.format_seat_limits(ctx), named)
+        return views.render_group_settings(group, seat_limits.format_seat_limits(ctx))
     if command.address and command.public is None and group.public_from:
         command = replace(command, public=True)
     errors = validate_group_name(ctx, command.name, group.id) if command.name else []
@@ -170,7 +151,6 @@ def update_group_settings(ctx: Context, command: UpdateGroupSettings) -> Reply:
     changes = {name: (str(new), old) for name, (new, old) in wanted.items() if new not in ("", old)}
     stakeholder_plan = _plan_stakeholders(ctx, group, command.stakeholders, errors)
     limits = _parse_changed_limits(ctx, command.seats, errors)
-    ombuds = _parse_changed_ombudspersons(ctx, command.ombuds, errors)
     address = _resolve_page_slug(ctx, command, errors)
     if command.joining is JoinPolicy.ROLES and not group.role_sync_mode:
         example = Code("/member add @delegates")
@@ -187,7 +167,7 @@ def update_group_settings(ctx: Context, command: UpdateGroupSettings) -> Reply:
     require_no_field_errors(errors)
     is_public = group.public_from is not None
     changes_visibility = command.public not in (None, is_public) or address != group.slug
-    if not changes and stakeholder_plan is None and limits is None and ombuds is None and not changes_visibility:
+    if not changes and stakeholder_plan is None and limits is None and not changes_visibility:
         raise NothingChanged
     if changes.get("joining", ("",))[0] == JoinPolicy.EVERYBODY and ctx.request.source is not RequestSource.CLICK:
         confirm_button = button_for(
@@ -211,9 +191,6 @@ def update_group_settings(ctx: Context, command: UpdateGroupSettings) -> Reply:
         replace_seat_limits(tx, group.id, limits)
         _log_setting_change(ctx, "seats", seat_limits.format_seat_limits_as_input(ctx))
         rows.append((Text("Seats"), seat_limits.format_seat_limits(ctx) or Text("no limit")))
-    if ombuds is not None:
-        ombudspersons.save_ombudspersons(ctx, ombuds)
-        rows.append((OMBUDSPERSONS_LABEL, ombudspersons.format_names(ombuds) or Text("no one")))
     if changes_visibility:
         rows.append((Text("Public page"), _update_visibility(ctx, address, public=bool(command.public))))
     pinned_card.refresh_pinned_card(tx, group.id)
@@ -227,19 +204,6 @@ def _parse_changed_limits(ctx: Context, text: str, errors: list[FieldError]) -> 
         return None
     limits = seat_limits.parse_seat_limits(ctx, text, errors)
     return None if limits == list_seat_limits(ctx.tx, ctx.group.id) else limits
-
-
-def _parse_changed_ombudspersons(
-    ctx: Context, text: str, errors: list[FieldError]
-) -> list[confidential.Ombudsperson] | None:
-    """Return the new ombudspersons, or None if they are unchanged. An emptied form field removes them all."""
-    if not text and ctx.request.arguments.get("ombuds") != "":
-        return None
-    is_cleared = text.casefold() in _NO_OMBUDSPERSON_KEYWORDS
-    return ombudspersons.parse_changed_ombudspersons(ctx, "" if is_cleared else text, errors)
-
-
-_NO_OMBUDSPERSON_KEYWORDS: Final = make_keyword_set("none nobody -")
 
 
 _SETTING_LABELS: Final = {

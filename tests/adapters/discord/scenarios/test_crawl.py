@@ -192,6 +192,6 @@ async def test_every_command_and_button_gets_a_valid_response(
         await crawler.follow(await member.run_command(row, private=False, **values))
     for path in sorted(TYPED_PATHS, key=FINAL_PATHS.__contains__):
         response = await member.run_line(get_example(path))
-        assert crawler.paths[-1] == path or SIGNATURES[path].command.confidential
+        assert crawler.paths[-1] == path
         await crawler.follow(response)
     assert len(crawler.seen) > (250 if member is ana else 50), "the crawl ended early"

@@ -12,7 +12,6 @@ from bot.addresses import AccountRef, ChannelRef
 from storage.account import delivery_log
 from storage.session import UnitOfWork
 from tests.adapters.discord.simulation import Member, Simulation
-from tests.support.database.database_dump import dump_cells
 
 PENDING_NOTICE = ": you have pending items in your Convenor inbox."
 
@@ -76,32 +75,6 @@ async def test_member_with_consent_gets_direct_message(simulation: Simulation) -
     assert str(ben.actor.user.dm_channel.id) in simulation.env.http_requests[-1].path
     opened = [request for request in simulation.env.http_requests if request.path == "/users/@me/channels"]
     assert len(opened) == 1, "the DM channel id is stored"
-
-
-@pytest.mark.slow
-async def test_confidential_report_is_complete_mentions_no_one_and_stores_no_conversation(
-    simulation: Simulation,
-) -> None:
-    ana = simulation.add_user("ana", can_manage_channels=True)
-    ben, cleo = simulation.add_user("ben"), simulation.add_user("cleo")
-    await ana.run_command("setup", name="Tea")
-    for member in (ben, cleo):
-        await member.run_command("join", stakeholder="government")
-    assert "Ombudspersons" in (await ana.run_line(f"group settings ombuds:{ben.actor.mention}")).text
-    modal = await cleo.run_line("confidential")
-    text = f"@everyone {ana.actor.mention} {'*_ word ' * 360}The end."
-    assert (
-        "being sent to Ben"
-        in (await cleo.submit_modal(modal, text=text, to=modal.fields["to"]["options"][0]["value"])).text
-    )
-    assert simulation.has_message("has been delivered", cleo.actor.user.dm_channel)
-    assert simulation.has_message("The end.", ben.actor.user.dm_channel)
-    assert not simulation.has_message(f"{ana.actor.mention}", ben.actor.user.dm_channel)
-    # After a restart, the search for an unconfirmed message is the first to open its conversation.
-    unopened = ChannelRef.for_private_conversation(AccountRef("discord", "", str(ana.actor.id)))
-    assert await simulation.gateway.find(unopened, "a" * 24, datetime(2020, 1, 1, tzinfo=UTC)) is None
-    cells = await simulation.app.store.read(dump_cells)
-    assert not [cell for cell in cells if cell.column == "conversation_id" and cell.value]
 
 
 @pytest.mark.slow

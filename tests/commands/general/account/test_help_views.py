@@ -80,4 +80,3 @@ async def test_help_omits_the_settings_of_modules_that_are_off(world: World) -> 
     await ana.send("/group modules on:meetings")
     text = (await ana.send("/help group settings")).text
     assert "speakers:" in text
-    assert "ombuds:" not in text

@@ -33,7 +33,6 @@ async def list_reported_acts(actor: Actor) -> list[tuple[str, ...]]:
             ("Rotation started", "ana", "R-1"),
             "1 rotation started",
         ),
-        ("/group settings ombuds:@ben", ("Ombudspersons changed", "ana", "ben"), "1 change of ombudspersons"),
     ],
 )
 async def test_report_lists_a_use_of_power(
