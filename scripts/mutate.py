@@ -42,8 +42,8 @@ AREAS = {
         | commands/polls/handlers/(opening/recurring|opening/scheduled|voting/reminders)
     """,
     "rotation": r"""
-        commands/rotation/(jobs | rules/(confirmation|draw|order|plan|schedule))
-        | commands/rotation/handlers/(draw|participants|planning|turns)
+        commands/rotation/(jobs | rules/(confirmation|order|plan|schedule))
+        | commands/rotation/handlers/(participants|planning|turns)
     """,
     "disclosure": r"""
         bot/framework/visibility | commands/governance/objections/handlers/anonymous

@@ -30,18 +30,13 @@ def parse_sources(text: str) -> tuple[str, ...]:
     return sources
 
 
-def make_source_announcement_example(command: str) -> Code:
-    """Build an example line that announces a source with the given command."""
-    return Code(Text('{command} "Next Friday’s EuroMillions draw"', command=command))
-
-
-def are_numbers_of_announced_sources(values: Sequence[str], announced: Sequence[str], example: Code) -> bool:
+def are_numbers_of_announced_sources(values: Sequence[str], announced: Sequence[str], command: str) -> bool:
     """Return whether the values are the numbers of the announced sources, rather than new sources.
 
     Args:
         values: The items that the user entered.
         announced: The sources that were announced earlier.
-        example: A line that announces sources, for the error message.
+        command: The start of a line that announces sources, for the error message.
 
     Raises:
         CommandError: They are numbers, but no sources or a different number of sources were announced.
@@ -54,7 +49,7 @@ def are_numbers_of_announced_sources(values: Sequence[str], announced: Sequence[
             Text(
                 "These numbers cannot be verified, because their sources, such as lotteries, were not"
                 " announced in advance. Announce the sources first: {example}",
-                example=example,
+                example=Code(Text('{command} "Next Friday’s EuroMillions draw"', command=command)),
             ),
         )
     if len(values) != len(announced):

@@ -38,7 +38,6 @@ _ROTATION_AUDIT_KINDS: Final = (
     "rotation.created",
     "rotation.edited",
     "rotation.resumed",
-    "rotation.drawn",
     "rotation.opted_in",
     "rotation.opted_out",
     "turn.declined",

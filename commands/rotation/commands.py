@@ -43,7 +43,6 @@ from storage.rotation.turns import Turn
 
 MAX_ROLE_NAME_LENGTH = 60
 MAX_REASON_LENGTH = 500
-MAX_DRAW_SOURCES_LENGTH = 1000
 
 _ROTATION_PARAM = EntityParam(
     "rotation", description=Text("the rotation, such as R-1, or the name of its role"), label=Text("Rotation")
@@ -378,35 +377,6 @@ class OptOutOfRotation(Command):
             description=Text("the members, if not yourself (coordinators only)"), label=Text("Members"), multiple=True
         ),
     ] = None
-
-
-class DrawTurnOrderByLot(Command):
-    path = "rotation draw"
-    description = Text("Set the order of turns by a publicly verifiable random draw")
-    title = Text("Hold random draw")
-    permission = Permission.COORDINATOR
-    long_running = True
-    example = Text('/rotation draw R-1 "EuroMillions draw on 4 December"')
-    form = FormSpec(Text("Run draw"), ("per_organisation",))
-
-    rotation: Annotated[Rotation, _ROTATION_PARAM]
-    sources: Annotated[
-        str,
-        TextParam(
-            description=Text("the public sources of random numbers, or the numbers themselves once published"),
-            label=Text("Public sources of random numbers"),
-            hint=Text("Name a source whose numbers no one can know yet, such as a future lottery draw."),
-            max_length=MAX_DRAW_SOURCES_LENGTH,
-        ),
-    ]
-    per_organisation: Annotated[
-        int,
-        IntParam(
-            description=Text("the maximum number of seats per organisation"),
-            label=Text("Seat limit per organisation"),
-            max_value=100,
-        ),
-    ] = 0
 
 
 class EndRotation(Command):

@@ -10,7 +10,7 @@ from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
 from commands.rotation import jobs, lookup, notifications, queries, summaries
-from commands.rotation.handlers import create, draw, edit, participants, platform_role, show, turns
+from commands.rotation.handlers import create, edit, participants, platform_role, show, turns
 from storage.rotation import rotations
 from storage.rotation import turns as stored_turns
 from storage.session import UnitOfWork
@@ -20,7 +20,7 @@ feature = Feature[UnitOfWork](
     description=Text("Rotations: take turns as facilitator or in other roles"),
     resources=queries.RESOURCES,
     commands=collect_handlers(
-        create.router, edit.router, show.router, turns.router, participants.router, draw.router, platform_role.router
+        create.router, edit.router, show.router, turns.router, participants.router, platform_role.router
     ),
     jobs=(
         Job(platform_role.CHECK_ROLE_SYNC_JOB, "rotation", jobs.report_failed_role_sync),
@@ -51,7 +51,6 @@ feature = Feature[UnitOfWork](
     ),
     message_types=(
         OutboxMessageType(notifications.HANDOVER_MESSAGE, notifications.render_handover_message),
-        OutboxMessageType(notifications.DRAW_ANNOUNCEMENT_MESSAGE, notifications.render_draw_message),
         OutboxMessageType(notifications.ASSIGN_PLATFORM_ROLE_MESSAGE, notifications.render_platform_role_update),
     ),
     listeners={
@@ -96,16 +95,6 @@ feature = Feature[UnitOfWork](
             Text("Member rejoined a rotation"),
             lambda n: Plural("{n} member put back in a rotation", "{n} members put back in a rotation", n=n),
             only_on_others=True,
-            visibility=AuditVisibility.PUBLIC,
-        ),
-        "rotation.draw_announced": PrivilegedAct(
-            Text("Random draw announced"),
-            lambda n: Plural("{n} draw for a rotation announced", "{n} draws for rotations announced", n=n),
-            visibility=AuditVisibility.PUBLIC,
-        ),
-        "rotation.drawn": PrivilegedAct(
-            Text("Rotation order set by random draw"),
-            lambda n: Plural("{n} rotation order drawn", "{n} rotation orders drawn", n=n),
             visibility=AuditVisibility.PUBLIC,
         ),
         "rotation.ended": PrivilegedAct(

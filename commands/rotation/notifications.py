@@ -8,7 +8,7 @@ from datetime import datetime
 from functools import partial
 
 from bot.addresses import ChannelRef
-from bot.blocks import Block, Paragraph
+from bot.blocks import Paragraph
 from bot.framework.calls import button_for, unparsed
 from bot.framework.context import MessageContext
 from bot.framework.inbox import InboxItem
@@ -28,21 +28,16 @@ from commands.rotation.rules.confirmation import (
     needs_coordinator,
     needs_cover,
 )
-from commands.rotation.rules.draw import split_lines
 from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.summaries import find_next_facilitator_turn
-from storage import audit
 from storage.account import delivery_log, linking, notifications
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import memberships, people
 from storage.rotation import rotations, turns
-from storage.rotation.rotations import Rotation, parse_numbers
 from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignee, TurnStatus
 from storage.session import UnitOfWork
 
-DRAW_ANNOUNCEMENT_MESSAGE = "rotation draw"
-"""The kind of the message that announces a draw or its result."""
 HANDOVER_MESSAGE = "rotation handover"
 """The kind of the message that names a new facilitator. Its subject is the key of the turn."""
 ASSIGN_PLATFORM_ROLE_MESSAGE = "rotation sync"
@@ -253,48 +248,6 @@ def render_platform_role_update(context: MessageContext[UnitOfWork]) -> MessageC
         people.get_group(tx, rotation.group_id).locale,
         accounts_to_hold_role=role_accounts,
     )
-
-
-def render_draw_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """Render the channel message about a rotation's latest draw, or return None if there is no draw."""
-    rotation = rotations.find_by_key(context.tx, context.subject)
-    if rotation is None or not rotation.draw_sources:
-        return None
-    return MessageContent(
-        render_current_draw(context.tx, rotation),
-        people.get_group(context.tx, rotation.group_id).locale,
-        is_silent=True,
-    )
-
-
-def render_current_draw(tx: UnitOfWork, rotation: Rotation) -> tuple[Block, ...]:
-    """Render a rotation's announced or completed draw, with the participants' names.
-
-    A participant's number is added if their name is not unique or has been erased.
-    """
-    names = audit.get_participant_names(tx, rotation.group_id)
-    pool_names = [names.get(number, "") for number in parse_numbers(rotation.draw_participant_numbers)]
-    pool = {
-        number: name if name and pool_names.count(name) == 1 else f"{name} #{number}".strip()
-        for number, name in zip(parse_numbers(rotation.draw_participant_numbers), pool_names, strict=True)
-    }
-    drawn = [pool.get(number, "") for number in rotation.drawn_numbers]
-    affiliations = [
-        [pool[number] for number in parse_numbers(line)] for line in split_lines(rotation.draw_affiliations)
-    ]
-    limit = (
-        (views.render_affiliation_limit(rotation.affiliation_limit, affiliations),)
-        if rotation.affiliation_limit
-        else ()
-    )
-    blocks = views.render_draw(
-        rotation.short_id,
-        tuple(pool.values()),
-        split_lines(rotation.draw_sources),
-        split_lines(rotation.draw_values),
-        drawn,
-    )
-    return (*blocks, *limit)
 
 
 def notify_of_changed_turns(ctx: Context, before: Sequence[Turn], after: Sequence[Turn]) -> None:

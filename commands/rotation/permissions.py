@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-
 from bot.errors import CommandError
 from bot.framework.buttons import undo_expired_error
 from bot.i18n import ShortDay, Text
 from commands.context import Context
 from commands.rotation import views
 from commands.rotation.rules.confirmation import find_turn_offer_kind
-from commands.rotation.rules.draw import list_affiliation_shortages
-from storage.rotation import pools, rotations
 from storage.rotation.pools import PoolMember
 from storage.rotation.rotations import Rotation
-from storage.rotation.turns import Turn, TurnAssignee
+from storage.rotation.turns import Turn
 
 
 def require_active_rotation(ctx: Context, rotation: Rotation) -> None:
@@ -38,28 +34,10 @@ def require_can_serve(ctx: Context, turn: Turn, member: PoolMember) -> None:
         raise CommandError(views.format_newcomer_wait(member.name, member.waits_until))
 
 
-def require_room_in_turn(ctx: Context, turn: Turn, member: PoolMember, replaced: Sequence[TurnAssignee]) -> None:
-    """Check that a member can join a turn in place of some holders without exceeding the affiliation limit."""
+def require_not_assigned(turn: Turn, member: PoolMember) -> None:
+    """Check that a member does not hold a turn already."""
     if turn.find_holder(member.participant_number):
         raise CommandError(Text("{name} is already assigned to this turn.", name=member.name))
-    rotation = rotations.get_by_id(ctx.tx, turn.rotation_id)
-    if not rotation.affiliation_limit:
-        return
-    others = (
-        other
-        for holder in turn.holders
-        if holder not in replaced and (other := pools.find_pool_member(ctx.tx, rotation, ctx.now, holder.participant))
-    )
-    if list_affiliation_shortages(rotation.affiliation_limit, others, [member]):
-        raise CommandError(
-            Text(
-                "{name} cannot take this turn, because {organisation} has reached the rotation’s limit of {n}"
-                " per turn. Choose someone from another organisation.",
-                name=member.name,
-                organisation=member.affiliation,
-                n=rotation.affiliation_limit,
-            )
-        )
 
 
 def require_can_accept_or_decline(ctx: Context, turn: Turn) -> None:

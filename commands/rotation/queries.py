@@ -139,9 +139,6 @@ def _list_rotation_buttons(ctx: Context, rotation: Rotation) -> Iterator[Button]
         else:
             yield button_for(Text("Pause rotation"), partial(commands.PauseRotation, rotation=rotation), group_id)
         yield views.make_skip_button(rotation)
-        yield button_for(
-            Text("Hold random draw"), partial(commands.DrawTurnOrderByLot, rotation=unparsed(key)), group_id
-        )
         yield views.make_end_button(group_id, key)
 
 

@@ -33,7 +33,6 @@ from bot.framework.inbox import InboxItem
 from bot.framework.undo import render_undoable_change
 from bot.i18n import (
     Bold,
-    Code,
     LazyText,
     Plural,
     ShortDateTime,
@@ -51,7 +50,6 @@ from commands.rotation.commands import (
     ConfirmTurn,
     CreateRotation,
     DeclineTurn,
-    DrawTurnOrderByLot,
     EditRotation,
     EndRotation,
     OptOutOfRotation,
@@ -739,7 +737,6 @@ def render_rotation(
     if turns:
         menu.append(button_for(Text("Assign turn"), partial(OverrideTurn, turn=turns[0]), turns[0].group_id))
         menu.append(make_skip_button(rotation))
-        menu.append(button_for(Text("Hold random draw"), partial(DrawTurnOrderByLot, rotation=unparsed(key)), group_id))
     return *blocks, make_command_menu(Text("Manage this rotation"), (*menu, make_end_button(group_id, key)))
 
 
@@ -899,55 +896,3 @@ def explain_choice_of_holders(turn: Turn, reason: str) -> LazyText:
             )
         case _:
             return Text("This turn went to {name}, next in the rotation order.", name=names)
-
-
-def render_affiliation_limit(limit: int, affiliations: Sequence[Sequence[str]]) -> Paragraph:
-    """Render a draw's affiliation limit, with the names from each organisation that exceeds it."""
-    rule = Plural(
-        "The limit is {n} person per organisation. Anyone else drawn from that organisation moves to the"
-        " end of the rotation order.",
-        "The limit is {n} people per organisation. Anyone else drawn from that organisation moves to the"
-        " end of the rotation order.",
-        n=limit,
-    )
-    return Paragraph(
-        join_lines(
-            rule,
-            *(Text("From the same organisation: {names}.", names=join_and(*names)) for names in affiliations),
-        )
-    )
-
-
-def render_draw(
-    short_id: str, pool: Sequence[str], sources: Sequence[str], values: Sequence[str], order: Sequence[str]
-) -> tuple[Block, ...]:
-    """Render a draw with everything that is needed to verify it.
-
-    `values` and `order` are empty while the draw has only been announced.
-    """
-    numbered = join_and(*(Text("{n} {name}", n=n, name=name) for n, name in enumerate(pool, 1)))
-    rows = [
-        (Text("Participants"), Text("{pool}", pool=numbered)),
-        (Text("Public sources of random numbers"), Text("{sources}", sources=join_and(*sources))),
-    ]
-    if not values:
-        example = Code(f'/rotation draw {short_id} "{" | ".join(["…"] * len(sources))}"')
-        instructions = Text(
-            "Once the random numbers have been published, a coordinator completes the draw with {draw}.",
-            draw=example,
-        )
-        return (
-            Heading(Text("The rotation order will be set by random draw")),
-            FieldList(tuple(rows)),
-            Paragraph(instructions),
-        )
-    source_options = " ".join(f'--source "{value}"' for value in values)
-    rows.insert(0, (Text("Order of the draw"), Text("{order}", order=join_and(*order))))
-    rows.append((Text("Published numbers"), Text("{values}", values=join_and(*values))))
-    command = Text("convenor draw --pool FILE {numbers} --pick {n}", numbers=source_options, n=len(pool))
-    instructions = Text(
-        "This order breaks ties between members who have had the same number of turns. Anyone can verify"
-        " the draw by running {command}",
-        command=Code(command),
-    )
-    return Heading(Text("Result of the random draw")), FieldList(tuple(rows)), Paragraph(instructions)

@@ -52,7 +52,6 @@ class PoolMember(NamedTuple):
     is_opted_out: bool = False
     is_reachable: bool = True
     """False if they have neither a chat account nor email notifications, and would not learn of a turn."""
-    affiliation: str = ""
     absences: tuple[tuple[datetime, datetime], ...] = ()
     """The start and end of each absence."""
     waits_until: datetime | None = None
@@ -104,7 +103,6 @@ def get_pool_members(
             col(MembershipRow.region),
             func.coalesce(col(RotationOptOut.is_opted_out), sa.false()),
             sa.case((IS_UNREACHABLE_CONDITION, sa.false()), else_=sa.true()),  # Only CASE skips needless subqueries.
-            col(MembershipRow.affiliation),
             sa.case((is_new_member_condition(now - NEW_MEMBER_PERIOD), col(MembershipRow.joined_at))),
             sa.exists().where(col(StakeholderRow.group_id) == rotation.group_id, ~col(StakeholderRow.is_closed)),
         )

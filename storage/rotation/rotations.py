@@ -1,4 +1,4 @@
-"""Rotations: the role, the recurrence, the participants, and public draws of their order."""
+"""Rotations: the role, the recurrence and the participants."""
 
 from collections.abc import Iterable
 from datetime import datetime
@@ -47,18 +47,6 @@ class Rotation(Model, table=True):
     platform_role_name: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     participant_numbers: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The numbers of the participants, if they were named individually. Otherwise `stakeholder_group_ids` applies."""
-    draw_participant_numbers: RetainedText = ""
-    """The participants of the latest draw, in their announced order."""
-    draw_sources: RetainedText = ""
-    """The sources of randomness of the latest draw, one on each line."""
-    draw_values: RetainedText = ""
-    """The numbers from those sources, or empty until they are known."""
-    drawn_order: RetainedText = ""
-    """The order that resulted from the latest completed draw."""
-    affiliation_limit: int = Field(default=0, sa_column_kwargs={"server_default": sa.text("0")})
-    """How many people of one organisation may share a turn, or lead the drawn order, or 0 for no limit."""
-    draw_affiliations: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
-    """The participants of each organisation that exceeds `affiliation_limit`, one organisation on each line."""
 
     @property
     def short_id(self) -> str:
@@ -74,16 +62,6 @@ class Rotation(Model, table=True):
     def pool_stakeholder_ids(self) -> tuple[int, ...]:
         """The parsed `stakeholder_group_ids`."""
         return parse_numbers(self.stakeholder_group_ids)
-
-    @property
-    def drawn_numbers(self) -> tuple[int, ...]:
-        """The parsed `drawn_order`."""
-        return parse_numbers(self.drawn_order)
-
-    @property
-    def affiliated_participant_numbers(self) -> list[tuple[int, ...]]:
-        """The parsed lines of `draw_affiliations`: one tuple for each organisation."""
-        return [parse_numbers(line) for line in self.draw_affiliations.splitlines()]
 
 
 @lru_cache(maxsize=64)  # It is called for each of thousands of members.

@@ -20,7 +20,7 @@ from commands.rotation.handlers.planning import mark_planned_turn_as_assigned, r
 from commands.rotation.lookup import get_member_available_for_turn, get_pool_member, list_members_available_for_turn
 from commands.rotation.permissions import (
     require_active_rotation,
-    require_room_in_turn,
+    require_not_assigned,
     require_unfinished_turn,
 )
 from commands.rotation.rules.confirmation import list_replaceable_holders
@@ -58,7 +58,7 @@ def override_turn(ctx: Context, command: OverrideTurn) -> Reply:
         return skip_period(ctx, rotation, TurnPeriod(turn.starts_at, turn.ends_at), command.reason)
     member = get_member_available_for_turn(ctx, turn, command.who)
     former = _list_replaced_holders(ctx, turn, command.replaces)
-    require_room_in_turn(ctx, turn, member, former)
+    require_not_assigned(turn, member)
     facts: dict[str, AuditValue] = {
         "previous": [holder.participant for holder in former],
         "new": member.participant_number,

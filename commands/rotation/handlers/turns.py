@@ -29,7 +29,7 @@ from commands.rotation.permissions import (
     require_can_receive_turn_in_swap,
     require_can_serve,
     require_can_swap,
-    require_room_in_turn,
+    require_not_assigned,
 )
 from commands.rotation.rules.confirmation import (
     TurnOfferKind,
@@ -103,7 +103,7 @@ def _take_over(ctx: Context, turn: Turn, kind: TurnOfferKind) -> None:
     replaced = list_replaceable_holders(turn, ctx.now)[:1] if kind is TurnOfferKind.BACKUP else turn.holders[-1:]
     if has_vacancy(turn):
         replaced = []
-    require_room_in_turn(ctx, turn, member, replaced)
+    require_not_assigned(turn, member)
     audit.log_event(
         ctx, "turn.taken_over", turn, {"previous": [holder.participant for holder in replaced], "new": number}
     )
@@ -272,7 +272,7 @@ def _accept_swap(ctx: Context, turn: Turn) -> Reply:
 def _hand_over(ctx: Context, turn: Turn, holder: TurnAssignee, number: int, status: AssigneeStatus) -> None:
     member = get_pool_member(ctx, turn.rotation_id, number)
     require_can_serve(ctx, turn, member)
-    require_room_in_turn(ctx, turn, member, [holder])
+    require_not_assigned(turn, member)
     mark_planned_turn_as_assigned(ctx, turn)
     turns.release_assignee(ctx.tx, holder, status, ctx.now)
     turns.assign_turn(ctx.tx, turn, member.as_turn_holder, AssigneeStatus.CONFIRMED, ctx.now)

@@ -1,1 +1,1 @@
-"""Pure rules for rotations: the order, confirmations, draws and role names."""
+"""Pure rules for rotations: the order, confirmations and role names."""

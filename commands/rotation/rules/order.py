@@ -4,17 +4,16 @@
 while another can serve.
 2. Within a group, its regions serve in rounds, and so do the members within a region.
 Of those who are still due in a round, the one whose last turn was longest ago is chosen.
-3. Remaining ties are broken by lot: by a public draw (RFC 3797), or else by the rotation's seed.
+3. Remaining ties are broken by lot, which is computed from the rotation's seed.
 
 Nobody makes up for rounds that they missed. Absent members and waiting newcomers cannot serve. Members who have
-another role at the time serve only if nobody else can. No turn has more holders from one organisation than a
-draw's limit.
+another role at the time serve only if nobody else can.
 """
 
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from datetime import UTC, datetime
 from enum import StrEnum
 from hashlib import sha256
@@ -22,7 +21,6 @@ from itertools import chain
 from typing import Any, NamedTuple, TypeVar
 
 from bot.frozen import frozen
-from commands.rotation.rules.draw import list_affiliation_shortages
 from storage.rotation.pools import PoolMember, TurnHolder
 
 CandidateT = TypeVar("CandidateT")
@@ -52,11 +50,7 @@ class OrderOptions:
     sharing_rule: TurnSharingRule = TurnSharingRule.EQUAL
     holders_per_turn: int = 1
     tiebreak_seed: str = ""
-    """The seed that breaks the ties that a public draw does not."""
-    drawn_participant_numbers: tuple[int, ...] = ()
-    """Participant numbers in the order of a public draw. Empty if there was none."""
-    affiliation_limit: int = 0
-    """How many holders of a turn may belong to one organisation, or 0 for any number."""
+    """The seed that breaks ties."""
 
 
 class PastTurn(NamedTuple):
@@ -179,9 +173,8 @@ class _Planner:
     def __init__(self, members: Iterable[PoolMember], options: OrderOptions) -> None:
         self._options = options
         self._sometimes_unavailable: list[PoolMember] = []
-        self._members = [*members]
         by_group = defaultdict[int, defaultdict[str, list[PoolMember]]](lambda: defaultdict(list))
-        for member in self._members:
+        for member in members:
             by_group[member.stakeholder_id][member.region].append(member)
             if member.absences or member.waits_until:
                 self._sometimes_unavailable.append(member)
@@ -235,23 +228,7 @@ class _Planner:
             if not member.can_serve_at(turn.starts_at)
         }
         numbers = {holder.participant_number for holder in chosen}
-        return _exclude(
-            self._groups, turn.excluded_participant_numbers | away | numbers | self._find_over_limit(numbers)
-        )
-
-    def _find_over_limit(self, chosen: Collection[int]) -> set[int]:
-        """Return the members whose organisation has no room beside the chosen holders of a turn."""
-        limit = self._options.affiliation_limit
-        members = self._members
-        if not 0 < limit < self._options.holders_per_turn:
-            return set()
-        holders = (member for member in members if member.participant_number in chosen)
-        return {
-            members[index].participant_number
-            for shortage in list_affiliation_shortages(limit, holders, members)
-            if not shortage.free_seats
-            for index in shortage.applicant_indexes
-        }
+        return _exclude(self._groups, turn.excluded_participant_numbers | away | numbers)
 
     def _choose_holder(
         self,
@@ -305,7 +282,7 @@ class _Planner:
         return _choose_lowest(
             candidates,
             load_by_key.__getitem__,
-            lambda group: self._get_lot(f"stakeholder {group}", pools[group]),
+            lambda group: self._get_lot(f"stakeholder {group}"),
         )
 
     def _choose_region(
@@ -327,9 +304,7 @@ class _Planner:
         ]
         candidates = _list_lowest(candidates, lambda region: load_by_key[region][0])
         candidates = _list_unreserved(candidates, reserved, len(self._groups) * len(pools))
-        return _choose_lowest(
-            candidates, load_by_key.__getitem__, lambda region: self._get_lot(f"region {region}", pools[region])
-        )
+        return _choose_lowest(candidates, load_by_key.__getitem__, lambda region: self._get_lot(f"region {region}"))
 
     def _choose_member(
         self,
@@ -341,7 +316,7 @@ class _Planner:
     ) -> int:
         pool = self._regions[group][region]
         if pool not in self._by_lot:
-            self._by_lot[pool] = sorted(pool, key=lambda number: self._get_lot(f"participant {number}", (number,)))
+            self._by_lot[pool] = sorted(pool, key=lambda number: self._get_lot(f"participant {number}"))
         by_lot = self._by_lot[pool]
         round_length = len(self._groups) * len(self._regions[group]) * len(pool)
         have_turns = {holder.participant_number for _, holder in served}
@@ -359,14 +334,9 @@ class _Planner:
         candidates = _list_unreserved(candidates, reserved, round_length)
         return min(candidates, key=load_by_key.__getitem__)
 
-    def _get_lot(self, name: str, numbers: Collection[int]) -> tuple[int, bytes]:
-        """Return a reproducible tie-break key: the best position of `numbers` in the draw, or a seeded hash."""
-        for position, number in enumerate(self._options.drawn_participant_numbers):
-            if number in numbers:
-                return position, b""
-        return len(self._options.drawn_participant_numbers), sha256(
-            f"{self._options.tiebreak_seed}|{name}".encode()
-        ).digest()
+    def _get_lot(self, name: str) -> bytes:
+        """Return a reproducible tie-break key."""
+        return sha256(f"{self._options.tiebreak_seed}|{name}".encode()).digest()
 
 
 def _exclude(available: AvailableNumbersByStakeholder, numbers: frozenset[int]) -> AvailableNumbersByStakeholder:

@@ -73,8 +73,6 @@ class RotationState:
             sharing_rule=TurnSharingRule(self.rotation.turn_sharing),
             holders_per_turn=self.rotation.holders_per_turn,
             tiebreak_seed=self.rotation.tiebreak_seed,
-            drawn_participant_numbers=self.rotation.drawn_numbers,
-            affiliation_limit=self.rotation.affiliation_limit,
         )
 
     def make_future_turn(self, turn: Turn, now: datetime) -> FutureTurn:

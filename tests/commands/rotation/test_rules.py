@@ -370,15 +370,13 @@ def test_backup_is_asked_on_a_working_day_before_the_turn(
 # Breaking ties
 
 
-def test_seed_breaks_ties_unless_an_order_was_drawn() -> None:
+def test_seed_breaks_ties() -> None:
     people = make_pool(4)
     by_seed = {
         simulate_turns(people, OrderOptions(tiebreak_seed=str(n)), 1)[0].holders[0].participant_number
         for n in range(40)
     }
     assert by_seed == {1, 2, 3, 4}
-    drawn = simulate_turns(people, OrderOptions(tiebreak_seed="x", drawn_participant_numbers=(3, 1, 4, 2)), 8)
-    assert [slot.holders[0].participant_number for slot in drawn] == [3, 1, 4, 2, 3, 1, 4, 2]
 
 
 # Planning

@@ -92,24 +92,6 @@ async def test_rotation_forms_have_the_expected_fields(world: World) -> None:
         "Reason*: <text>",
         "> Save",
     ]
-    await zed.send("/rotation show")
-    await zed.click("Hold random draw", expect="prompt")
-    assert expected_views.render_notation(world.last_response) == [
-        "= Hold random draw",
-        "Public sources of random numbers*: <text>",
-        "? Name a source whose numbers no one can know yet, such as a future lottery draw.",
-        "Seat limit per organisation: <text>",
-        "> Announce draw",
-    ]
-    await zed.send('/rotation draw R-1 "The next lottery"')
-    await zed.send("/rotation show")
-    await zed.click("Hold random draw", expect="prompt")
-    assert expected_views.render_notation(world.last_response) == [
-        "= Hold random draw",
-        "Published numbers*: <text>",
-        "? The next lottery",
-        "> Run draw",
-    ]
 
 
 async def test_rotation_with_one_participant_starts_and_ends_in_plain_words(world: World) -> None:

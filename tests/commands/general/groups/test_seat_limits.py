@@ -11,7 +11,6 @@ from hypothesis import strategies as st
 from commands.offices.seat_limits import list_shortages
 from storage.db.normalize import strip_legal_suffixes
 from storage.offices.seat_limits import SeatHolder, SeatLimit, SeatLimitKind
-from storage.rotation import turns
 from tests.support.harness import World
 from tests.support.scenarios.elections import (
     OPEN_ELECTION_LINE,
@@ -204,25 +203,3 @@ async def test_percentage_limit_in_an_election_does_not_grow_with_the_candidates
     await world.advance(hours=1)
     await cast_election_votes("ben > chi > dan > eve", *world.get_actors("a1", "a2", "b1"))
     assert (await world.advance(hours=1)).get_poll_outcome().startswith("Elected: ben and dan.")
-
-
-@pytest.mark.slow
-async def test_no_turn_of_a_drawn_rotation_exceeds_the_limit(world: World) -> None:
-    ana, *_ = await import_electorate(world, "ben Acme", "chi Acme Inc.", "dan ACME Ltd", "eve Acme", "fay Bolt")
-    await ana.send('/rotation create "chair" every:monday holders:2')
-    first = (await world.read_db(lambda tx: turns.list_for_rotation(tx, 1)))[0]
-    acme = {"ben", "chi", "dan", "eve"}
-    names_before = {holder.name for holder in first.holders}
-    for new, old in zip(sorted(acme - names_before), names_before - acme, strict=False):
-        await ana.send(f"/rotation assign T-1 @{new} replaces:@{old} reason:Holiday")
-    await ana.send('/rotation draw R-1 "EuroMillions of friday" per_organisation:1')
-    await ana.send('/rotation draw R-1 "2 5 12 8 10"')
-    planned = await world.read_db(lambda tx: turns.list_for_rotation(tx, 1))
-    names = [{holder.name for holder in turn.holders} for turn in planned]
-    assert all(len(holders) == 2 and len(holders & acme) <= 1 for holders in names), names
-    turn, holders = next(pair for pair in zip(planned[1:], names[1:], strict=True) if pair[1] & acme)
-    refused = await ana.send(
-        f"/rotation assign {turn.short_id} @{min(acme - holders)} replaces:@{min(holders - acme)} reason:Holiday",
-        expect="refusal",
-    )
-    assert "has reached the rotation’s limit of 1 per turn" in refused.text

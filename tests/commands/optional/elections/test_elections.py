@@ -354,20 +354,3 @@ async def test_election_with_700_voters_handles_a_tie_a_withdrawal_and_a_departu
     assert await get_term_ends(world, Role.FACILITATOR) == dict.fromkeys(("m2", "m4", lucky), "2028")
     await others[1].send("/member leave")
     assert f"offered to the runner-up, {unlucky}." in (await ana.send("/inbox")).text
-
-
-async def test_rotation_draw_respects_the_affiliation_limit(world: World) -> None:
-    """RFC 8713, section 4.17."""
-    names = ("ben Acme", "chi Acme", "dan Acme", "eve Acme", "fay Bolt")
-    ana, *_ = await import_electorate(world, *names)
-    await ana.send('/rotation create "facilitator" every:monday')
-    announced = await ana.send('/rotation draw R-1 "EuroMillions of friday" per_organisation:2')
-    assert "From the same organisation: ben, chi, dan and eve." in announced.get_post()
-    await ana.send(f'/rotation draw R-1 "{DRAW_SEED}" per_organisation:1', expect="refusal")
-    await ana.send(f'/rotation draw R-1 "{DRAW_SEED}"')
-    plain = [*draw_random_order([DRAW_SEED], 6)]
-    late = [number for number in plain if 2 <= number <= 5][2:]
-    assert plain[-2:] != late, "else this would prove nothing"
-    assert (await list_audit_facts(world, "rotation.drawn"))[0]["order"] == [
-        participant for participant in plain if participant not in late
-    ] + late
