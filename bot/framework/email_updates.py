@@ -9,6 +9,7 @@ from bot.blocks import Block, Button
 from bot.framework.summaries import SummarySection
 from bot.frozen import frozen
 from bot.i18n import LazyText, Link, TextArg
+from bot.models.delivery_log import Speed
 
 
 @frozen(kw_only=True)
@@ -34,6 +35,11 @@ class EmailUpdate:
     """The short id of its web page, such as D-2."""
     poll_short_id: str = ""
     """The short id of the poll whose result it is. The delivery log lists it under that id."""
+    speed: Speed = Speed.DAILY
+    sender_number: int | None = None
+    """As for an `InboxItem`."""
+    voting_period: tuple[datetime, datetime] | None = None
+    """When its poll opened and was to close. If the poll could not wait for the daily message, nor does its result."""
     is_public: bool = False
     """Whether all of it is public, so that the email can safely be forwarded."""
     digest_section: SummarySection | None = None

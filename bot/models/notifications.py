@@ -7,12 +7,14 @@ from enum import StrEnum
 from typing import Final
 
 from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph
+from bot.dates.series import DayRange
 from bot.dates.timezones import get_weekend_days, local_to_utc, to_local_date
 from bot.frozen import frozen
 from bot.i18n import Text, TimezoneCity
 
 DAY = timedelta(days=1)
 WEEKEND: Final = frozenset((5, 6))
+MAX_HOLIDAY: Final = 14 * DAY
 DEFAULT_NOTIFICATION_HOUR: Final = 9
 DEFAULT_EVENING_TIME: Final = time(18)
 OPT_OUT_COMMAND: Final = ("settings", {"messages": "channel"})
@@ -23,7 +25,7 @@ class NotificationFrequency(StrEnum):
     """How often a person gets their regular private message."""
 
     IMMEDIATE = "immediately"
-    """Whenever something is new. Changes and reminders still come with a daily message."""
+    """Daily items are sent at once. Reminders of deadlines still come with the daily message."""
     DAILY = "daily"
     WEEKLY = "weekly"
     CHANNEL_ONLY = "channel"
@@ -39,6 +41,8 @@ class NotificationSchedule:
     hour: int = DEFAULT_NOTIFICATION_HOUR
     quiet_weekdays: frozenset[int] = WEEKEND
     """The weekdays without messages. Monday is 0."""
+    holiday: DayRange | None = None
+    """The holiday of the group that a message is about. Only its first `MAX_HOLIDAY` counts."""
 
     def get_local_date(self, when: datetime) -> date:
         """Return the date in the person's time zone.
@@ -55,7 +59,7 @@ class NotificationSchedule:
             after: Exclusive lower bound, timezone-aware.
         """
         day = self.get_local_date(after)
-        while not self._has_message(day) or self._get_send_time(day) <= after:
+        while not self.has_message(day) or self._get_send_time(day) <= after:
             day += DAY
         return self._get_send_time(day)
 
@@ -65,15 +69,32 @@ class NotificationSchedule:
         Args:
             day: A date in the person's time zone.
         """
-        while not self._has_message(day):
+        while not self.has_message(day):
             day -= DAY
         return self._get_send_time(day)
 
-    def _has_message(self, day: date) -> bool:
-        """Return whether a message is sent on a day. If all days are quiet, Monday has one."""
-        weekday = day.weekday()
-        working_days = [number for number in range(7) if number not in self.quiet_weekdays] or [0]
-        return weekday == working_days[0] if self.frequency is NotificationFrequency.WEEKLY else weekday in working_days
+    def is_working_day(self, day: date) -> bool:
+        """Return whether a day is neither quiet nor a holiday. If all weekdays are quiet, Monday counts as working.
+
+        Args:
+            day: A date in the person's time zone.
+        """
+        if self.holiday is not None and day in self.holiday and day < self.holiday.first + MAX_HOLIDAY:
+            return False
+        return day.weekday() in self._list_working_weekdays()
+
+    def has_message(self, day: date) -> bool:
+        """Return whether the person accepts messages on a day: every working day, or one a week.
+
+        Args:
+            day: A date in the person's time zone.
+        """
+        if self.frequency is NotificationFrequency.WEEKLY and day.weekday() != self._list_working_weekdays()[0]:
+            return False
+        return self.is_working_day(day)
+
+    def _list_working_weekdays(self) -> list[int]:
+        return [number for number in range(7) if number not in self.quiet_weekdays] or [0]
 
     def _get_send_time(self, day: date) -> datetime:
         return local_to_utc(datetime.combine(day, time(self.hour)), self.timezone)

@@ -1,14 +1,12 @@
-"""The wording of the delivery log, and of confirmations that say who will not be notified."""
+"""The wording of the delivery log."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from typing import Final
 
-from bot.blocks import Block, Footnote
 from bot.i18n import Text
 from bot.models.delivery_log import DeliveryReason
-from bot.rendering.phrases import join_with_overflow_count
 
 MAX_LISTED_NAMES: Final = 5
 
@@ -17,8 +15,8 @@ REASON_LABELS: Final[Mapping[DeliveryReason, Text]] = {
     DeliveryReason.NEXT_MESSAGE: Text("with the next scheduled message"),
     DeliveryReason.BEFORE_DEADLINE: Text("with the last scheduled message before the day of the deadline"),
     DeliveryReason.DEADLINE_NEAR: Text("the deadline was too close to wait for the next scheduled message"),
-    DeliveryReason.URGENT: Text("the notification was urgent"),
-    DeliveryReason.SHARED_MESSAGE: Text("brought forward to share another message"),
+    DeliveryReason.AT_ONCE: Text("without waiting for the next scheduled message"),
+    DeliveryReason.SENDER_LIMIT: Text("the sender had reached the daily limit of immediate messages"),
     DeliveryReason.AWAY: Text("the recipient was marked as away"),
     DeliveryReason.DOWNTIME: Text("Convenor was offline at the scheduled time"),
     DeliveryReason.OUTAGE: Text("delayed by an outage or a backlog"),
@@ -33,17 +31,3 @@ REASON_LABELS: Final[Mapping[DeliveryReason, Text]] = {
     DeliveryReason.NO_SHARED_SERVER: Text("the account is not in any Discord server that uses Convenor"),
     DeliveryReason.REJECTED: Text("the platform rejected the message"),
 }
-
-
-def render_no_email_notice(names: Sequence[str]) -> tuple[Block, ...]:
-    """Render a footnote that names the members who will not be emailed, without individual reasons.
-
-    At most `MAX_LISTED_NAMES` are named and the rest are counted. Without names, the result is empty.
-    """
-    if not names:
-        return ()
-    text = Text(
-        "{names} will not be emailed about this, because they have not accepted their invitation or cannot be reached.",
-        names=join_with_overflow_count(names, MAX_LISTED_NAMES),
-    )
-    return (Footnote(text),)

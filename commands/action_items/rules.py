@@ -11,8 +11,6 @@ UNDO_HOURS: Final = 24
 """How long a change to an action item can be undone."""
 INBOX_DUE_OR_NEW_PERIOD: Final = timedelta(days=4)
 """Items that are due or were assigned within this time are in the inbox. It spans a weekend."""
-ASSIGNMENT_NOTICE_DELAY: Final = timedelta(minutes=2)
-"""How long the notice of an assignment waits, so that further ones can share its message and Undo can prevent it."""
 
 
 def get_next_overdue_reminder_time(due_at: datetime, after: datetime) -> datetime:

@@ -21,7 +21,7 @@ from storage.db.normalize import normalize_name
 from storage.members import people
 from storage.polls import participation, polls
 from storage.polls.polls import Poll
-from storage.polls.states import PollStatus
+from storage.polls.states import PollStatus, VoteVisibility
 
 _SHORT_ID_PATTERN = rf"(?i)(?:p[-\s]?)?([0-9]{{1,9}})((?:{SHORT_ID_ITEM_SUFFIX_PATTERN})?)"
 
@@ -109,12 +109,19 @@ def list_awaiting_and_proposed_polls(
         _make_awaiting_poll(ctx, poll)
         for poll in on_roll
         if (
-            not poll.has_voted or (poll.voter and poll.voter.entered_by_number) or (include_edited and _is_edited(poll))
+            needs_call_to_vote(ctx, poll)
+            or (poll.voter and poll.voter.entered_by_number)
+            or (include_edited and _is_edited(poll))
         )
         and ctx.now < poll.closes_at
         and poll.id not in objected_ids
     ]
     return awaiting, proposed
+
+
+def needs_call_to_vote(ctx: Context, poll: Poll) -> bool:
+    """Return whether the caller is asked to vote. A secret ballot's notifications ask those who have voted too."""
+    return not poll.has_voted or (ctx.is_planning_notifications and poll.visibility == VoteVisibility.SECRET)
 
 
 def _make_awaiting_poll(ctx: Context, poll: Poll) -> AwaitingPoll:

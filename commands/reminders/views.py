@@ -22,6 +22,7 @@ from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.inbox import InboxItem
 from bot.frozen import frozen
 from bot.i18n import LazyText, RelativeTime, ShortDateTime, Text, verbatim_text
+from bot.models.delivery_log import Speed
 from bot.rendering.phrases import join_lines, with_group_name, with_label
 from commands.reminders.commands import (
     CancelReminder,
@@ -158,7 +159,7 @@ def make_inbox_item(reminder: Reminder, lifetime: timedelta) -> InboxItem:
         due_at=reminder.fired_at,
         expires_at=reminder.fired_at and reminder.fired_at + lifetime,
         mention_if_unreachable=True,
-        notify_immediately=False,
+        speed=Speed.DIGEST,
         web_link_target=details,
     )
 
@@ -175,7 +176,8 @@ def make_received_inbox_item(reminder: Reminder, author: LazyText, group_name: s
             button_for(Text("Mark as done"), partial(DismissReminder, reminder=reminder), reminder.group_id),
             make_mute_button(reminder),
         ),
-        announce_at=reminder.fired_at,
+        speed=Speed.AT_ONCE,
+        sender_number=reminder.author_number,
         change_fingerprint=reminder.fired_at.isoformat(),
         mention_if_unreachable=True,
         web_link_target=button_for(Text("Details"), ListReminders, reminder.group_id),

@@ -14,6 +14,7 @@ from bot.framework.context import MessageContext
 from bot.framework.inbox import InboxItem
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text, join_and
+from bot.models.delivery_log import Speed
 from bot.models.interactions import MessageContent
 from bot.models.members import Membership
 from bot.rendering.phrases import with_group_name
@@ -79,10 +80,6 @@ def _find_inbox_item(ctx: Context, turn: Turn, member: Membership) -> InboxItem 
         return views.make_vacancy_notice(turn, ctx.now)
     if holder is not None:
         return _find_holder_item(ctx, turn, holder)
-    if turn.is_unfinished and turn.backup_number == number:
-        if ctx.is_planning_notifications and _was_only_asked_for_cover(ctx, turn):
-            return None
-        return _keep_while_recent(ctx, views.make_backup_notice(turn), turn.changed_at)
     return _find_loss_notice(ctx, turn, number)
 
 
@@ -98,9 +95,8 @@ def _find_holder_item(ctx: Context, turn: Turn, holder: TurnAssignee) -> InboxIt
         )
         if ctx.now >= expires_at:
             return None
-        return replace(
-            _make_start_notice(ctx, turn), expires_at=expires_at, notify_immediately=not has_read, is_informational=True
-        )
+        speed = Speed.DIGEST if has_read else Speed.AT_ONCE
+        return replace(_make_start_notice(ctx, turn), expires_at=expires_at, speed=speed, is_informational=True)
     if holder.state == AssigneeStatus.AWAITING_CONFIRMATION:
         return replace(views.make_turn_confirmation_inbox_item(turn), needs_deadline_reminder=True)
     changed_at = None
@@ -109,7 +105,7 @@ def _find_holder_item(ctx: Context, turn: Turn, holder: TurnAssignee) -> InboxIt
     elif turn.former_holder is not None and turn.former_holder.state == AssigneeStatus.SWAPPED:
         changed_at = holder.changed_at
     reminder = replace(
-        views.make_turn_reminder(turn), notify_immediately=changed_at is not None, needs_deadline_reminder=True
+        views.make_turn_reminder(turn), speed=Speed.DAILY if changed_at else Speed.DIGEST, needs_deadline_reminder=True
     )
     is_soon = ctx.now >= get_working_day_before(turn.starts_at, 1, ctx.locale.timezone)
     is_changed = changed_at is not None and ctx.now < changed_at + DAY
@@ -136,37 +132,23 @@ def _make_start_notice(ctx: Context, turn: Turn) -> InboxItem:
 
 
 def _find_loss_notice(ctx: Context, turn: Turn, number: int) -> InboxItem | None:
-    """Return the notice that a participant no longer holds a turn or backs it up, unless they gave that up."""
+    """Return the notice that a participant no longer holds a turn, unless they gave it up."""
     assignment = turn.find_assignment(number)
-    is_backup = turn.backup_number == number
-    if turn.is_called_off and turn.rescheduled_at and (is_backup or (assignment and assignment.holds_turn)):
-        notice = _keep_while_recent(ctx, views.make_called_off_notice(turn), turn.rescheduled_at)
-    elif assignment and assignment.state == AssigneeStatus.RELEASED_AS_BACKUP:
-        is_backup = True
-        notice = _keep_while_recent(ctx, views.make_backup_released_notice(turn), assignment.changed_at)
-    elif assignment and assignment.state in _ANNOUNCED_LOSSES:
-        notice = _keep_while_recent(ctx, views.make_holder_replaced_notice(turn), assignment.changed_at)
-    else:
+    if assignment is None:
         return None
-    # Somebody who was the backup, or had an offer, only between two daily messages hears of neither change.
-    was_only_offered = assignment is not None and assignment.state == AssigneeStatus.AWAITING_CONFIRMATION
-    may_be_unaware = is_backup or (was_only_offered and turn.changed_at < turn.starts_at)
-    return None if notice and may_be_unaware and not _list_notified_items(ctx, turn) else notice
+    if assignment.state in _ANNOUNCED_LOSSES:
+        return _keep_while_recent(ctx, views.make_holder_replaced_notice(turn), assignment.changed_at)
+    if not (turn.is_called_off and turn.rescheduled_at and assignment.holds_turn):
+        return None
+    # Somebody who had an offer only between two daily messages hears of neither change.
+    was_only_offered = assignment.state == AssigneeStatus.AWAITING_CONFIRMATION and turn.changed_at < turn.starts_at
+    if was_only_offered and not _has_heard(ctx, turn):
+        return None
+    return _keep_while_recent(ctx, views.make_called_off_notice(turn), turn.rescheduled_at)
 
 
-def _list_notified_items(ctx: Context, turn: Turn) -> list[notifications.NotifiedItem]:
-    items = notifications.list_notified_items(ctx.tx, ctx.person_id)
-    return [item for item in items if item.entity_key.startswith(turn.key)]
-
-
-def _was_only_asked_for_cover(ctx: Context, turn: Turn) -> bool:
-    """Return whether a request for cover, rather than a notice, has told the caller that they back a turn up."""
-    items = _list_notified_items(ctx, turn)
-    return bool(items) and all(
-        item.text_hash.startswith(views.COVER_FINGERPRINT_PREFIX)
-        and (turn.rescheduled_at is None or turn.rescheduled_at <= item.notified_at)
-        for item in items
-    )
+def _has_heard(ctx: Context, turn: Turn) -> bool:
+    return any(item.entity_key == turn.key for item in notifications.list_notified_items(ctx.tx, ctx.person_id))
 
 
 def _keep_while_recent(ctx: Context, notice: InboxItem, changed_at: datetime) -> InboxItem | None:
@@ -258,27 +240,19 @@ def notify_of_changed_turns(ctx: Context, before: Sequence[Turn], after: Sequenc
     old_turns = {turn.id: turn for turn in before}
     for turn in after:
         old = old_turns.pop(turn.id, None)
-        is_uncovered = needs_cover(turn, ctx.now)
-        if turn == old and not is_uncovered:
+        if turn == old and not needs_cover(turn, ctx.now):
             continue
-        old_holders = _get_serving_numbers(old)
-        holders = _get_serving_numbers(turn)
-        is_urgent = turn != old and turn.starts_at <= ctx.now + DAY
-        asked = {turn.swap_partner_number, turn.backup_number} if is_uncovered else {turn.swap_partner_number}
-        if old is None or old.state == TurnStatus.RUNNING:
-            asked |= holders ^ old_holders
-        elif turn.is_upcoming:
-            asked.update(holder.participant for holder in turn.holders if not old.find_holder(holder.participant))
-        _wake_planners(
-            ctx, turn, _get_involved_numbers(turn) | _get_involved_numbers(old), asked if is_urgent else set()
-        )
+        involved = _get_involved_numbers(turn) | _get_involved_numbers(old)
+        delivery_log.schedule_participant_notification_planning(ctx.tx, turn.group_id, involved, ctx.now)
         if needs_coordinator(turn, ctx.now):
-            delivery_log.schedule_coordinator_notification_planning(ctx.tx, turn.group_id, ctx.now, urgent=is_urgent)
-        if holders - old_holders:
+            delivery_log.schedule_coordinator_notification_planning(ctx.tx, turn.group_id, ctx.now)
+        if _get_serving_numbers(turn) - _get_serving_numbers(old):
             _announce_handover(ctx, turn)
     for old in old_turns.values():
         if old.ends_at > ctx.now:
-            _wake_planners(ctx, old, _get_involved_numbers(old), _get_serving_numbers(old))
+            delivery_log.schedule_participant_notification_planning(
+                ctx.tx, old.group_id, _get_involved_numbers(old), ctx.now
+            )
 
 
 def _get_serving_numbers(turn: Turn | None) -> set[int]:
@@ -290,16 +264,6 @@ def _get_involved_numbers(turn: Turn | None) -> set[int]:
         return set()
     holders = () if turn.state == TurnStatus.PLANNED else turn.holders
     return {turn.backup_number, turn.swap_partner_number, *(holder.participant for holder in holders)} - {0}
-
-
-def _wake_planners(ctx: Context, turn: Turn, numbers: set[int], urgent_numbers: set[int]) -> None:
-    if ctx.membership_or_none is not None:  # The caller has just read the reply.
-        urgent_numbers -= {ctx.membership.participant_number}
-    for selected, is_urgent in ((numbers & urgent_numbers, True), (numbers - urgent_numbers, False)):
-        if selected:
-            delivery_log.schedule_participant_notification_planning(
-                ctx.tx, turn.group_id, selected, ctx.now, urgent=is_urgent
-            )
 
 
 def _announce_handover(ctx: Context, turn: Turn) -> None:

@@ -43,6 +43,7 @@ from bot.i18n import (
     join_and,
     verbatim_text,
 )
+from bot.models.delivery_log import Speed
 from bot.rendering.phrases import join_lines, with_label
 from commands.general.account.commands import ShowHelp
 from commands.polls.commands import OpenPoll
@@ -354,14 +355,11 @@ def make_turn_confirmation_inbox_item(turn: Turn) -> InboxItem:
     )
 
 
-COVER_FINGERPRINT_PREFIX = "cover "
-
-
 def make_backup_takeover_inbox_item(turn: Turn, now: datetime) -> InboxItem:
     """Build the inbox item that asks the backup to take a turn that needs cover."""
     text = Text("{reason} {request}", reason=Bold(_format_cover_reason(turn, now)), request=_format_request(turn))
     item = _make_inbox_item(turn, text, *_make_answer_buttons(turn, Text("No")))
-    return replace(item, change_fingerprint=f"{COVER_FINGERPRINT_PREFIX}{_identify_cover_need(turn, now)}")
+    return replace(item, speed=Speed.AT_ONCE, change_fingerprint=f"cover {_identify_cover_need(turn, now)}")
 
 
 def _identify_cover_need(turn: Turn, now: datetime) -> str:
@@ -376,26 +374,8 @@ def _make_notice(turn: Turn, text: LazyText, fingerprint: str) -> InboxItem:
     return replace(item, change_fingerprint=fingerprint, mention_if_unreachable=False, is_informational=True)
 
 
-def _make_backup_notice(turn: Turn, text: LazyText, fingerprint: str) -> InboxItem:
-    # Under the turn's own key it would delay a request for cover, because an item is expedited once a day.
-    return replace(_make_notice(turn, text, fingerprint), entity_key_override=f"{turn.key} backup")
-
-
-def make_backup_notice(turn: Turn) -> InboxItem:
-    """Build the inbox item that tells a member that they are a turn's backup."""
-    text = Text("{turn} You are the backup, and will be asked if cover is needed.", turn=_format_turn(turn))
-    if turn.former_holder and turn.former_holder.participant == turn.backup_number:
-        text = Text("{turn} This turn is no longer assigned to you, but you are its backup.", turn=_format_turn(turn))
-    return _make_backup_notice(turn, text, f"backup {turn.rescheduled_at}")
-
-
-def make_backup_released_notice(turn: Turn) -> InboxItem:
-    """Build the inbox item that tells a member that they are no longer a turn's backup."""
-    return _make_backup_notice(turn, Text("{turn} You are no longer the backup.", turn=_format_turn(turn)), "released")
-
-
 def make_called_off_notice(turn: Turn) -> InboxItem:
-    """Build the inbox item that tells the holders and the backup that a turn is skipped or cancelled."""
+    """Build the inbox item that tells the holders that a turn is skipped or cancelled."""
     text = Text(
         "{role} from {day}: this turn has been called off, so you are not needed.",
         role=format_role_label(turn.role),

@@ -8,12 +8,12 @@ import sqlalchemy as sa
 from sqlmodel import Field, col, delete, func, select, update
 
 from bot.i18n import Text
-from bot.models.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW
+from bot.models.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW, Speed
 from bot.models.members import Group, Person
 from storage.account import delivery_log
 from storage.account.notifications import NotifiedItemRow
 from storage.audit import AuditEntry, make_personal_text_expression
-from storage.db.base import Model, ReadModel, RetainedText, datetime_column, personal_column
+from storage.db.base import Model, ReadModel, RetainedText, datetime_column, enum_column, personal_column
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore
 from storage.members.memberships import make_participant_name_expression
@@ -38,6 +38,7 @@ class ChangeNoticeRow(Model, table=True):
     """The title of what was changed."""
     headline: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     """A serialised reply whose paragraph replaces the audit log's wording and the title, or an empty string."""
+    speed: Speed = enum_column(Speed)
     is_undone: bool
     buttons: RetainedText
     """A serialised reply whose buttons are shown below the notice, or an empty string."""
@@ -51,10 +52,12 @@ class ChangeNotice(ReadModel):
     group_id: int
     title: str
     headline: str
+    speed: Speed
     is_undone: bool
     buttons: str
     audit_kind: str
     audit_subject: str
+    actor_number: int | None
     actor_name: str
     reason: str
 
@@ -86,6 +89,7 @@ def add_change_notice(
     buttons: str = "",
     *,
     headline: str = "",
+    speed: Speed = Speed.DAILY,
 ) -> None:
     """Store a notice of the audit entry `seq` for each person except the caller.
 
@@ -109,6 +113,7 @@ def add_change_notice(
         "seq": seq,
         "title": title,
         "headline": headline,
+        "speed": speed,
         "is_undone": False,
         "buttons": buttons,
         "created_at": ctx.now,
@@ -121,7 +126,7 @@ def add_change_notice(
 
 
 def retract_change_notice(session: Session, group_id: int, seq: int, now: datetime) -> None:
-    """Mark a change as undone, and schedule urgent notification planning for those who heard of it.
+    """Mark a change as undone, and tell those who heard of it at once.
 
     The notices of people who have not been notified yet are deleted, so they hear of neither.
     """
@@ -131,9 +136,9 @@ def retract_change_notice(session: Session, group_id: int, seq: int, now: dateti
         col(NotifiedItemRow.entity_key) == ChangeNoticeRow.entity_key,
     )
     session.exec(delete(ChangeNoticeRow).where(is_about, ~was_notified))
-    session.exec(update(ChangeNoticeRow).where(is_about).values(is_undone=True))
+    session.exec(update(ChangeNoticeRow).where(is_about).values(is_undone=True, speed=Speed.AT_ONCE))
     notified = session.exec(select(ChangeNoticeRow.person_id).where(is_about)).all()
-    delivery_log.schedule_bulk_notification_planning(session, notified, now, urgent=True)
+    delivery_log.schedule_bulk_notification_planning(session, notified, now)
 
 
 def delete_change_notices(
@@ -169,6 +174,7 @@ def list_change_notices(session: Session, person_id: int, since: datetime, limit
         col(ChangeNoticeRow.group_id),
         col(ChangeNoticeRow.title),
         col(ChangeNoticeRow.headline),
+        col(ChangeNoticeRow.speed),
         col(ChangeNoticeRow.is_undone),
         col(ChangeNoticeRow.buttons),
     )
@@ -178,6 +184,7 @@ def list_change_notices(session: Session, person_id: int, since: datetime, limit
             *own,
             col(AuditEntry.kind).label("audit_kind"),
             col(AuditEntry.subject).label("audit_subject"),
+            col(AuditEntry.actor_number),
             name,
             reason,
         )

@@ -66,8 +66,6 @@ class AssigneeStatus(StrEnum):
     """Somebody took it over at their request, with nothing in return."""
     WITHDRAWN = "withdrawn"
     """They lost it through an opt-out or an absence, of whose effect they were told then."""
-    RELEASED_AS_BACKUP = "released_as_backup"
-    """They were only the backup, and can no longer serve."""
     DECLINED = "declined"
     DECLINED_AS_BACKUP = "declined_as_backup"
     """They were only the backup, and declined."""
@@ -86,7 +84,6 @@ _HOLDING_STATUSES: Final = (
     AssigneeStatus.AWAY,
     AssigneeStatus.STEPPING_DOWN,
 )
-_BACKUP_STATUSES: Final = (AssigneeStatus.DECLINED_AS_BACKUP, AssigneeStatus.RELEASED_AS_BACKUP)
 
 
 class TurnBase(Model):
@@ -201,7 +198,7 @@ class Turn(TurnBase, ReadModel):
         former_holders = (
             assignee
             for assignee in self.assignees
-            if not assignee.holds_turn and assignee.state not in _BACKUP_STATUSES
+            if not assignee.holds_turn and assignee.state != AssigneeStatus.DECLINED_AS_BACKUP
         )
         return max(former_holders, key=lambda assignee: (assignee.changed_at, assignee.id), default=None)
 

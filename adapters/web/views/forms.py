@@ -20,7 +20,6 @@ from bot.frozen import frozen
 from bot.i18n import Code, LazyText, RelativeTime, Text, TimezoneCity, verbatim_text
 from bot.i18n.catalog import format_full_date
 from bot.models.arguments import join_list
-from bot.models.form_previews import NoticeKind
 from bot.models.interactions import (
     FieldType,
     Form,
@@ -38,7 +37,6 @@ NO_INPUTS = SubmittedInputs()
 _CHANGING_FIELD_TYPES = frozenset(
     (FieldType.DATETIME, FieldType.DAY, FieldType.LIST, FieldType.PEOPLE, FieldType.SCHEDULE)
 )
-_EMAIL_FIELD_NAME = "+email_now"
 
 
 def add_form_errors(form: Form, errors: Sequence[FieldError]) -> Form:
@@ -75,8 +73,6 @@ class FormView:
     inputs: SubmittedInputs = NO_INPUTS
     """What the browser has just submitted, if the form is shown again."""
     cancel_path: str = ""
-    email_field: FormField | None = None
-    """The checkbox that stands beside the preview's notice of emails, instead of in the form."""
 
     @property
     def follows_values(self) -> bool:
@@ -139,11 +135,7 @@ def render_html_form(
 ) -> Html:
     """Render a form with its values, its errors and its preview. `level` is that of the heading, or 0 for none."""
     form = form.map_fields(lambda field: _adapt_field(field, inputs))
-    email_field = None
-    if form.preview and any(notice.kind is NoticeKind.EMAIL for notice in form.preview.notices):
-        email_field = form.find_field(_EMAIL_FIELD_NAME)
-        form = form.remove_fields(*list_param_names_of_field(_EMAIL_FIELD_NAME))
-    view = FormView(form, renderer, inputs, cancel_path, email_field)
+    view = FormView(form, renderer, inputs, cancel_path)
     with use_locale(renderer.locale, renderer.markup):
         return Html(
             get_macro(TEMPLATES, "macros/forms.html", "command_form")(view, renderer.hidden_inputs, level, action)

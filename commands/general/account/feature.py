@@ -28,12 +28,6 @@ feature = Feature[UnitOfWork](
             subject_table="person",
         ),
         Job(
-            delivery_log.URGENT_NOTIFICATION_PLANNING_JOB_KIND,
-            commands.NOTIFICATION_SETTINGS_ENTITY,
-            jobs.run_urgent_notification_planning,
-            subject_table="person",
-        ),
-        Job(
             delivery_log.NOTIFICATION_PLANNING_BATCH_JOB_KIND,
             None,
             jobs.schedule_notification_planning_for_batch,

@@ -25,10 +25,10 @@ from storage.rotation import rotations
 from storage.session import UnitOfWork
 
 
-def run_notification_planning(ctx: Context, settings: NotificationSettings, *, urgent: bool = False) -> None:
+def run_notification_planning(ctx: Context, settings: NotificationSettings) -> None:
     """Plan a person's notifications, and mention them on pinned cards for what cannot be delivered.
 
-    With `urgent`, new items do not wait for the person's daily message. An email member's next run is
+    An email member's next run is
     scheduled for their weekly digest. For others, today's message is refreshed if it shows items that are
     no longer pending.
     """
@@ -36,9 +36,9 @@ def run_notification_planning(ctx: Context, settings: NotificationSettings, *, u
     now = ctx.now
     pending = collect_pending_inbox_items(ctx.registry, tx, now, settings)
     updates = email_updates.list_updates_for_email_member(ctx.registry, tx, settings, now)
-    undelivered = planner.plan_notifications(ctx, settings, pending, updates, urgent=urgent)
+    undelivered = planner.plan_notifications(ctx, settings, pending, updates)
     _mention_on_pinned_cards(tx, now, settings, [pending[key] for key in undelivered if key in pending])
-    if settings.is_reachable_by_email(now) and memberships.list_absence_ends_by_group(tx, settings.person_id, now):
+    if settings.is_reachable_by_email(now) and memberships.get_availability_by_group(tx, settings.person_id, now):
         # The weekly digest is due at the recipient's own hour, which no group's job knows.
         delivery_log.schedule_notification_planning(
             tx, settings.person_id, settings.weekly_digest_schedule.get_next_send_time(now)
@@ -52,11 +52,6 @@ def run_notification_planning(ctx: Context, settings: NotificationSettings, *, u
                 if _is_stale(item, pending)
             ),
         )
-
-
-def run_urgent_notification_planning(ctx: Context, settings: NotificationSettings) -> None:
-    """Run a person's notification planner so that new items do not wait for their daily message."""
-    run_notification_planning(ctx, settings, urgent=True)
 
 
 def schedule_notification_planning_for_batch(ctx: Context, subject: str) -> None:

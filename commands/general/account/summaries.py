@@ -10,7 +10,7 @@ from bot.framework.inbox import InboxItem
 from bot.framework.registry import Registry
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import Text, join_and
-from bot.models.delivery_log import MAX_REMINDER_LEAD_TIME
+from bot.models.delivery_log import MAX_REMINDER_LEAD_TIME, Speed
 from commands.general.account.notifications import collect_pending_inbox_items
 from storage.account import linking, notifications
 from storage.digests import mentions
@@ -23,7 +23,7 @@ MAX_PINNED_CARD_MENTIONS = 10
 def is_pinned_card_mention_due(item: InboxItem, now: datetime) -> bool:
     """Return whether a pending item justifies a mention now. The planner also sees items that are far off."""
     return item.mention_if_unreachable and (
-        item.notify_immediately or (item.due_at is not None and item.due_at <= now + MAX_REMINDER_LEAD_TIME)
+        item.speed is not Speed.DIGEST or (item.due_at is not None and item.due_at <= now + MAX_REMINDER_LEAD_TIME)
     )
 
 

@@ -14,6 +14,7 @@ from bot.framework.context import MessageContext
 from bot.framework.delivery_status import can_be_posted_again, explain_delivery_failure
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, Text, verbatim_text
+from bot.models.delivery_log import Speed
 from bot.models.interactions import MessageContent, OptionalPermission
 from bot.rendering.phrases import join_lines
 from commands.context import Context
@@ -168,7 +169,7 @@ def list_missing_permission_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         and ctx.is_coordinator
         and ctx.tx.is_group_channel(group.id, ctx.request.channel.without_thread)
     ):
-        yield InboxItem(views.format_missing_permissions(missing), notify_immediately=False, web_link_target=None)
+        yield InboxItem(views.format_missing_permissions(missing), speed=Speed.DIGEST, web_link_target=None)
 
 
 def list_platform_outage_inbox_items(ctx: Context) -> Iterable[InboxItem]:
@@ -176,7 +177,7 @@ def list_platform_outage_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     for outage in outages.list_for_coordinator(ctx.tx, ctx.person_id):
         problem = Bold(Text("{platform} is not responding.", platform=outage.platform_display_name))
         text = Text("{problem} Messages to that platform will be delayed.", problem=problem)
-        yield InboxItem(text, is_problem=True, notify_immediately=False, web_link_target=None)
+        yield InboxItem(text, is_problem=True, speed=Speed.DIGEST, web_link_target=None)
 
 
 def _make_remove_button(group_id: int, channel: ChannelRef) -> Button:

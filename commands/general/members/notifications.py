@@ -15,7 +15,7 @@ from bot.framework.context import MessageContext
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Plural, ShortDay, Text, join_and
 from bot.i18n.catalog import fold_case_and_accents, list_languages, translate_text
-from bot.models.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW
+from bot.models.delivery_log import NEWS_PERIOD
 from bot.models.interactions import MessageContent
 from bot.models.members import GroupStatus, InvitationStatus, Role, resolve_locale
 from bot.rendering.phrases import (
@@ -60,7 +60,7 @@ VOTES_VOIDED_MESSAGE = "members voided"
 
 Its subject is the group's id, the actor and the removed participants.
 """
-MEMBERSHIP_CHANGE_INBOX_PERIOD = NEW_ITEM_NOTIFICATION_WINDOW
+MEMBERSHIP_CHANGE_INBOX_PERIOD = NEWS_PERIOD
 """How long the inbox shows that others have changed or ended a person's membership."""
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 from functools import partial
 
 from bot.blocks import Button
@@ -51,7 +52,8 @@ def _list_nominations(ctx: Context, election: Election) -> Iterator[InboxItem]:
                 nominator = audit.find_participant_name(tx, election.group_id, entry.actor_number) or ""
             reason = audit.find_personal_value(tx, election.group_id, seq, "reason") or ""
             other_group = groups.get_name_unless_current_group(tx, ctx.group_or_none, election.group_id)
-            yield views.render_nomination_inbox_item(poll, nominator, reason, other_group)
+            item = views.render_nomination_inbox_item(poll, nominator, reason, other_group)
+            yield replace(item, sender_number=entry.actor_number)
 
 
 def _list_calls_to_stand(ctx: Context, election: Election) -> Iterable[InboxItem]:

@@ -20,6 +20,7 @@ from bot.i18n import (
     join_and,
     verbatim_text,
 )
+from bot.models.delivery_log import Speed
 from bot.models.interactions import Reply
 from bot.rendering.phrases import (
     ensure_full_stop,
@@ -206,8 +207,8 @@ def render_invitation_to_stand_for_election(poll: PollBase, other_group: str) ->
         with_group_name(other_group, text),
         buttons,
         due_at=poll.closes_at,
-        notify_immediately=False,
-        is_announced_by_channel_card=True,
+        sender_number=poll.proposer_number,
+        ignores_holiday=True,
         web_link_target=list_item,
     )
 
@@ -224,6 +225,8 @@ def render_nomination_inbox_item(poll: PollBase, nominator: str, reason: str, ot
         with_group_name(other_group, join_lines(text, format_text_or_erased_placeholder(reason)) if reason else text),
         make_accept_and_decline_buttons(poll),
         due_at=poll.closes_at,
+        speed=Speed.AT_ONCE,
+        ignores_holiday=True,
         needs_deadline_reminder=True,
         entity_key_override=f"{poll.key} nomination",
         web_link_target=poll.short_id,
@@ -266,6 +269,8 @@ def render_seat_offer(poll: PollBase, election: Election, deadline: datetime, ot
         with_group_name(other_group, text),
         make_accept_and_decline_buttons(poll),
         due_at=deadline,
+        speed=Speed.AT_ONCE,
+        ignores_holiday=True,
         needs_deadline_reminder=True,
         mention_if_unreachable=True,
         entity_key_override=f"{poll.key} offer",

@@ -14,7 +14,7 @@ from bot.framework.email_updates import EmailUpdate
 from bot.framework.inbox import InboxItem
 from bot.framework.summaries import SummaryContext, SummarySection
 from bot.i18n import verbatim_text
-from bot.models.delivery_log import MAX_ITEMS_FOR_NOTIFICATION_PLANNING, NEW_ITEM_NOTIFICATION_WINDOW
+from bot.models.delivery_log import MAX_ITEMS_FOR_NOTIFICATION_PLANNING, NEW_ITEM_NOTIFICATION_WINDOW, NEWS_PERIOD
 from bot.models.interactions import MessageContent, UserLocale
 from bot.rendering.phrases import join_lines, with_group_name
 from commands.context import Context
@@ -69,7 +69,7 @@ def _make_inbox_item(
     is_recent = request.changed_at > now - _get_new_window(ctx)
     is_sender = request.sender_group_id == group_id
     # Members without a chat do not see the offer's card.
-    is_offered = state == LiaisonStatus.OFFERED and request.changed_at > now - NEW_ITEM_NOTIFICATION_WINDOW
+    is_offered = state == LiaisonStatus.OFFERED and request.changed_at > now - NEWS_PERIOD
     is_offered = is_offered and people.is_email_only(tx, ctx.person_id)
     is_urgent = (
         state in (LiaisonStatus.WAITING, LiaisonStatus.DISPUTED)
@@ -128,7 +128,6 @@ def _make_inbox_item(
         buttons,
         due_at=due,
         mention_if_unreachable=is_personal,
-        is_announced_by_channel_card=is_offered,
         entity_key_override=key,
         web_link_target=list_item,
     )

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.i18n import LazyText
-from bot.models.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW
+from bot.models.delivery_log import NEWS_PERIOD
 from bot.models.interactions import Form
 from commands.context import Context
 from commands.polls.views import edits
@@ -36,7 +36,7 @@ def describe_edits_since_vote(ctx: Context, poll: Poll) -> list[LazyText]:
         # It is not known who voted before an edit, so everyone is told.
         if not poll.has_voted:
             return describe_edits(ctx, poll, 0, is_counted=False) if poll.edited_at else []
-        if poll.corrected_at is None or ctx.now - poll.corrected_at > NEW_ITEM_NOTIFICATION_WINDOW:
+        if poll.corrected_at is None or ctx.now - poll.corrected_at > NEWS_PERIOD:
             return []
         changes = [change for change in polls.list_changes(ctx.tx, poll.id) if change.kind == PollChangeKind.CORRECTED]
         return edits.format_edits_since(changes, 0, vote_counts=True)

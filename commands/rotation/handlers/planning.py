@@ -6,7 +6,7 @@ A turn that is only planned follows the order. Once it is offered, it stays with
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from datetime import datetime
@@ -87,8 +87,7 @@ def replan_turns(ctx: Context, group_id: int, before: Sequence[Turn]) -> None:
     for state in states:
         for turn in state.turns:
             if turn.state == TurnStatus.RUNNING:
-                holder_numbers = [holder.participant for holder in turn.holders]
-                _set_backup(ctx, turn, choose_backup_for_running_turn(state, turn, ctx.now), holder_numbers)
+                _set_backup(ctx, turn, choose_backup_for_running_turn(state, turn, ctx.now))
     after = turns.list_unfinished(tx, group_id)
     if _get_running_roles(before) != _get_running_roles(after):
         _update_temporary_facilitator_roles(ctx, group_id)
@@ -201,7 +200,7 @@ def _apply_assignment(ctx: Context, turn: Turn, assignment: PlannedAssignment) -
     if not is_offered:
         return
     backup_number = assignment.backup_participant_number
-    _set_backup(ctx, turn, backup_number, numbers)
+    _set_backup(ctx, turn, backup_number)
     if is_planned or added:
         turns.get_row_for_edit(tx, turn.id, now).state = TurnStatus.ASSIGNED
         facts: dict[str, AuditValue] = {
@@ -216,14 +215,9 @@ def _apply_assignment(ctx: Context, turn: Turn, assignment: PlannedAssignment) -
         audit.log_event(ctx, "turn.started", turn, {"holders": [*numbers]}, actor=None)
 
 
-def _set_backup(ctx: Context, turn: Turn, number: int, holder_numbers: Collection[int]) -> None:
-    """Store a turn's backup, and record that the previous one was released unless they now hold the turn."""
-    if number == turn.backup_number:
-        return
-    if turn.backup_number and turn.backup_number not in holder_numbers:
-        previous = TurnHolder(turn.backup_number, stakeholder_id=0)
-        turns.assign_turn(ctx.tx, turn, previous, AssigneeStatus.RELEASED_AS_BACKUP, ctx.now)
-    turns.get_row_for_edit(ctx.tx, turn.id, ctx.now).backup_number = number
+def _set_backup(ctx: Context, turn: Turn, number: int) -> None:
+    if number != turn.backup_number:
+        turns.get_row_for_edit(ctx.tx, turn.id, ctx.now).backup_number = number
 
 
 # Roles

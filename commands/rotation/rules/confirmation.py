@@ -76,17 +76,16 @@ def needs_cover(turn: Turn, now: datetime) -> bool:
 def find_time_to_tell_coordinators(turn: Turn, now: datetime) -> datetime | None:
     """Return from when the coordinators are asked to find cover for a turn, or None if they are not needed.
 
-    They are asked at once if it has no holder, or no backup. For a running turn they are also asked
-    when the backup has had a day to answer.
+    They are asked at once if it has no holder, or no backup. Otherwise the backup can answer until the working
+    day before the turn, or for a day if it is running.
     """
     if not needs_cover(turn, now):
         return None
-    replaceable = list_replaceable_holders(turn, now)
     if not turn.holders or not turn.backup_number:
         return now
-    if replaceable and turn.state == TurnStatus.RUNNING:
-        return min(holder.changed_at for holder in replaceable) + DAY
-    return None
+    if turn.state != TurnStatus.RUNNING:
+        return get_working_day_before(turn.starts_at, 1, turn.timezone)
+    return min((holder.changed_at + DAY for holder in list_replaceable_holders(turn, now)), default=None)
 
 
 def needs_coordinator(turn: Turn, now: datetime) -> bool:

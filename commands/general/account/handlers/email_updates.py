@@ -15,7 +15,7 @@ from bot.framework.registry import Registry
 from bot.framework.signature import GROUP_PARAM
 from bot.framework.summaries import SummaryContext
 from bot.i18n import LazyText, Plural, Text
-from bot.models.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW
+from bot.models.delivery_log import NEWS_PERIOD
 from bot.models.interactions import MessageContent
 from bot.models.members import GroupStatus
 from bot.rendering.phrases import split_lines, with_group_name
@@ -49,7 +49,7 @@ def list_updates_for_email_member(
             now=now,
             group=people.get_group(tx, group.group_id),
             person_id=settings.person_id,
-            since=max(now - NEW_ITEM_NOTIFICATION_WINDOW, membership.joined_at),
+            since=max(now - NEWS_PERIOD, membership.joined_at),
             until=now,
             is_for_coordinator=membership.is_coordinator,
         )
@@ -82,7 +82,7 @@ def append_updates_to_daily_email(
         group_ids.update(own_group_ids)  # The item does not say which group it is from.
     content = replace(content, group_ids=tuple(sorted(group_ids)), notification_text=_format_subject(items, included))
     match items:
-        case [InboxItem(is_announced_by_channel_card=True, web_link_target=ListItem() as entry)]:
+        case [InboxItem(web_link_target=ListItem() as entry) as item] if item.push_notification_text:
             # The email stands in for the card, so it has the card's title.
             header: tuple[Block, ...] = (Heading(entry.title), Paragraph(entry.text))
             content = replace(content, blocks=header + content.blocks[1:])

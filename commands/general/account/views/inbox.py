@@ -12,6 +12,7 @@ from bot.framework.buttons import make_command_menu
 from bot.framework.calls import button_for
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Plural, Text, verbatim_text
+from bot.models.delivery_log import Speed
 from bot.models.interactions import Reply
 from bot.models.notifications import NotificationFrequency
 from bot.rendering.phrases import (
@@ -216,7 +217,7 @@ def make_unreachable_warning_item() -> InboxItem:
         Text("Convenor cannot send you direct messages."),
         (help_button,),
         is_problem=True,
-        notify_immediately=False,
+        speed=Speed.DIGEST,
         web_link_target=help_button,
     )
 
@@ -269,6 +270,9 @@ def make_change_notice_item(notice: ChangeNotice, event_label: Text, group_name:
     return InboxItem(
         with_group_name(group_name, text),
         buttons,
+        speed=notice.speed,
+        sender_number=notice.actor_number,
         entity_key_override=notice.entity_key,
+        group_id_override=notice.group_id,
         web_link_target=page,
     )

@@ -59,7 +59,7 @@ def announce_backup_restore(ctx: Context) -> None:
                 tx, audit.BACKUP_RESTORED_AUDIT_KIND, f"{group.id}/{entry.seq}", channel, entry.created_at
             )
         if recipients.list_paused(tx, group, ctx.now):
-            delivery_log.schedule_coordinator_notification_planning(tx, group.id, ctx.now, urgent=True)
+            delivery_log.schedule_coordinator_notification_planning(tx, group.id, ctx.now)
 
 
 def explain_entity_lost_in_restore(ctx: Context, event: ClickedEntityNotFound) -> Text | None:

@@ -59,7 +59,7 @@ def make_resume_and_remove_buttons(group_id: int, recipient: ExternalRecipient) 
 def notify_coordinators_if_paused(ctx: Context, event: Event) -> None:
     """Notify the coordinators if a departure has left a recipient paused."""
     if recipients.list_paused(ctx.tx, ctx.group, ctx.now):
-        delivery_log.schedule_coordinator_notification_planning(ctx.tx, ctx.group.id, ctx.now, urgent=True)
+        delivery_log.schedule_coordinator_notification_planning(ctx.tx, ctx.group.id, ctx.now)
 
 
 def list_inbox_items(ctx: Context) -> Iterator[InboxItem]:

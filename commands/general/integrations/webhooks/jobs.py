@@ -69,7 +69,7 @@ def check_webhook_delivery(ctx: Context, key: str) -> None:
         return
     backlog = webhooks.get_backlog(ctx.tx, webhook.outbox_address)
     if backlog.is_failing:
-        delivery_log.schedule_coordinator_notification_planning(ctx.tx, webhook.group_id, ctx.now, urgent=True)
+        delivery_log.schedule_coordinator_notification_planning(ctx.tx, webhook.group_id, ctx.now)
     elif backlog.undelivered_count:
         outbox.cancel_jobs(ctx.tx, CHECK_DELIVERY_JOB, webhook.key)
         schedule_delivery_check(ctx, webhook)

@@ -117,7 +117,7 @@ def _approve_joining(ctx: Context, member: Member) -> Reply:
     ctx.emit_event(MembersChanged((member.participant_number,)))
     joining.run_deferred_commands(ctx, linking.list_accounts(ctx.tx, member.person_id))
     # They are waiting for the answer.
-    delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now, urgent=True)
+    delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
     return views.render_approved(member)
 
 

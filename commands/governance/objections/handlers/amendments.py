@@ -227,7 +227,7 @@ def open_amendment_vote(ctx: Context, command: VoteOnAmendments) -> Reply:
             StatusLine(Text("Posted:"), verbatim_text(ranking.question)),
             Paragraph(join_lines(*lines)),
             ButtonRow(undo),
-            *opening.plan_poll_emails(ctx, ranking),
+            *opening.render_opening_forecast(ctx, ranking),
         ),
         list_item=ListItem(ranking.short_id, verbatim_text(ranking.question), Text("Posted:"), ranking.opens_at),
     )

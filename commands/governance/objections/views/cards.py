@@ -11,6 +11,7 @@ from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, Select, re
 from bot.framework.calls import SELECTED, button_for, select_for, unparsed
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Plural, StakeholderName, Text, join_and, verbatim_text
+from bot.models.delivery_log import Speed
 from bot.rendering.phrases import (
     format_name_or_placeholder,
     format_text_or_erased_placeholder,
@@ -276,12 +277,15 @@ def render_withdrawal_confirmation(objection: Objection, buttons: tuple[Button, 
 # Inbox items
 
 
-def _make_inbox_item(objection: Objection, text: LazyText, *buttons: Button) -> InboxItem:
+def _make_inbox_item(objection: Objection, text: LazyText, *buttons: Button, sender: int | None = None) -> InboxItem:
+    """Build an item that is sent at once. Its sender is the objection's author, unless another is given."""
     list_item = ListItem(objection.short_id, verbatim_text(objection.question), text, objection.closes_at)
     return InboxItem(
         text,
         buttons,
         due_at=objection.closes_at,
+        speed=Speed.AT_ONCE,
+        sender_number=sender or (None if objection.is_anonymous else objection.author_number),
         mention_if_unreachable=True,
         entity_key_override=objection.key,
         web_link_target=list_item,
@@ -302,6 +306,7 @@ def render_multipart_poll_response_request(parent: Poll, count: int) -> InboxIte
         with_label(text, parent.question),
         (show,),
         due_at=parent.closes_at,
+        speed=Speed.AT_ONCE,
         entity_key_override=f"{parent.key} objections",
         web_link_target=parent.short_id,
     )
@@ -359,6 +364,7 @@ def render_resolve_or_maintain_prompt(objection: Objection) -> InboxItem:
         objection,
         join_lines(with_label(label, format_text_or_erased_placeholder(objection.response)), prompt),
         *make_resolve_or_maintain_buttons(objection),
+        sender=objection.responder_number,
     )
 
 
@@ -373,7 +379,8 @@ def render_overruled_notice(objection: Objection) -> InboxItem:
     """Render the inbox item that tells an author that their objection was overruled, and why."""
     label = Text("{name} has overruled your objection:", name=format_name_or_placeholder(objection.ruled_by_name))
     text = with_label(label, format_text_or_erased_placeholder(objection.ruling))
-    return replace(_make_inbox_item(objection, text, _make_details_button(objection)), is_informational=True)
+    item = _make_inbox_item(objection, text, _make_details_button(objection), sender=objection.ruled_by_number)
+    return replace(item, is_informational=True)
 
 
 def render_objection_ended_notice_for_supporter(objection: Objection) -> InboxItem:

@@ -14,6 +14,7 @@ from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import ShortDateTime, Text
+from bot.models.delivery_log import Speed
 from bot.models.interactions import Form, Reply
 from bot.models.members import TERM_RENEWAL_PERIOD, GroupStatus, Role
 from commands.context import Context
@@ -185,7 +186,7 @@ def _open_nominations(ctx: Context, election: Election, question: str, closes_at
     if invited:  # Nobody is invited to stand for a lower role.
         officers = memberships.list_facilitators(tx, group.id)
         invited -= {member.person_id for member in officers if member.role.rank > election.awarded_role.rank}
-    emails = forecast.render_email_forecast(ctx, forecast.make_card_item(poll.key, poll.closes_at), invited, ctx.now)
+    emails = forecast.make_forecast(ctx, invited, Speed.DAILY, deadline=poll.closes_at, ignores_holiday=True).render()
     reply = views.render_election_opened(poll, election, outgoing)
     return replace(reply, blocks=(*reply.blocks, *emails))
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from bot.blocks import Footnote, Paragraph
+from bot.blocks import Paragraph
 from bot.errors import CommandError, FormRequired, invalid_argument_error
 from bot.framework.feature import passes_guard
 from bot.framework.params import PersonRef
@@ -15,12 +15,13 @@ from bot.framework.router import CommandRouter
 from bot.i18n import Text, verbatim_text
 from bot.models.interactions import Form, Reply
 from commands.context import Context
+from commands.delivery import forecast
 from commands.optional.elections import lookup, permissions, views
 from commands.optional.elections.commands import WithdrawCandidacy
 from commands.optional.elections.handlers import candidacy, vacancies
 from commands.polls.commands import NominateCandidate
 from storage import audit
-from storage.account import delivery_log, notifications
+from storage.account import delivery_log
 from storage.members import memberships
 from storage.offices import elections
 from storage.offices.elections import CandidateStatus
@@ -103,19 +104,12 @@ def _nominate_other(ctx: Context, poll: Poll, person: PersonRef, reason: str) ->
         else elections.add_candidate(tx, election, member.participant_number, ctx.now)
     )
     row.nomination_seq = entry
-    delivery_log.schedule_notification_planning(tx, member.person_id, ctx.now, urgent=True)
+    delivery_log.schedule_notification_planning(tx, member.person_id, ctx.now)
     confirmation = Text("{name} has been nominated and will be listed as a candidate if they accept.", name=member.name)
-    settings = notifications.find_settings(tx, member.person_id)
-    is_away = dict(memberships.list_absence_ends_by_group(tx, member.person_id, ctx.now)).get(poll.group_id) is not None
-    if settings is not None and settings.is_reachable(ctx.now) and not is_away:
-        return Reply.from_text(confirmation)
-    # A nomination is private, so the channel cannot name the nominee instead.
-    warning = Text(
-        "{name} is not receiving direct messages at the moment. Ask them to look for the nomination in"
-        " their Convenor inbox.",
-        name=member.name,
+    notified = forecast.render_participant_forecast(
+        ctx, [member.participant_number], deadline=poll.closes_at, ignores_holiday=True
     )
-    return Reply((Paragraph(confirmation), Footnote(warning)))
+    return Reply((Paragraph(confirmation), *notified))
 
 
 @router.command(

@@ -23,10 +23,10 @@ from bot.frozen import frozen
 from bot.i18n import Code, Text
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
+from bot.models.delivery_log import MAX_REMINDER_LEAD_TIME, Speed
 from bot.models.interactions import Form, Reply
 from bot.parse.schedule import ParsedSchedule
 from bot.parse.series import NO_DATE_LEFT_TEXT, edit_series, get_next_occurrence
-from bot.rendering.delivery_log import render_no_email_notice
 from commands.context import Context
 from commands.delivery import forecast
 from commands.optional.meetings.commands import (
@@ -114,12 +114,9 @@ def schedule_meeting(ctx: Context, command: ScheduleMeeting) -> Reply:
         series=schedule.series,
         created_by=ctx.membership.participant_number,
     )
-    unreachable = notifications.list_unreachable_names(
-        ctx.tx, group.id, has_channel=bool(groups.list_channel_addresses(ctx.tx, group.id))
-    )
     confirmation = cards.render_scheduling_confirmation(meeting, group.name, _find_overlap(upcoming, meeting))
     return Reply(
-        (*confirmation, *_render_planned_emails(ctx, meeting), *render_no_email_notice(unreachable)),
+        (*confirmation, *_render_planned_emails(ctx, meeting)),
         list_item=cards.render_list_item(meeting, group.name),
     )
 
@@ -132,11 +129,10 @@ def _avoid_holiday(ctx: Context, schedule: ParsedSchedule) -> ParsedSchedule:
 
 
 def _render_planned_emails(ctx: Context, meeting: Meeting) -> tuple[Block, ...]:
-    """Say how many members hear of a new meeting by email, and when. That is with its reminder at the latest."""
-    item = replace(
-        forecast.make_card_item(meeting.key, meeting.starts_at), never_triggers_email=True, needs_deadline_reminder=True
-    )
-    return forecast.render_email_forecast(ctx, item, people.list_email_only_person_ids(ctx.tx, ctx.group.id), ctx.now)
+    """Say when the members without a chat hear of a new meeting."""
+    person_ids = people.list_email_only_person_ids(ctx.tx, ctx.group.id)
+    start = max(ctx.now, meeting.starts_at - MAX_REMINDER_LEAD_TIME)
+    return forecast.make_forecast(ctx, person_ids, Speed.DAILY, deadline=meeting.starts_at, start=start).render()
 
 
 def _find_overlap(upcoming: Sequence[Meeting], meeting: Meeting) -> Meeting | None:

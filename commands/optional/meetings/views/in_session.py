@@ -13,6 +13,7 @@ from bot.framework.calls import Call, button_for, by_number, undo_buttons_for
 from bot.framework.inbox import InboxItem
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Plural, StakeholderName, Text, join_and, verbatim_text
+from bot.models.delivery_log import Speed
 from bot.rendering.phrases import format_name_or_placeholder, join_lines, with_badge, with_label
 from bot.rendering.role_labels import capitalize_first
 from commands.action_items.commands import AddActionItem, ListActionItems
@@ -338,7 +339,7 @@ def render_chair_inbox_item(meeting: Meeting) -> InboxItem:
         (button_for(Text("Go to meeting"), partial(ShowMeeting, meeting=meeting), meeting.group_id),),
         due_at=meeting.ends_at,
         expires_at=meeting.ends_at,
-        notify_immediately=False,
+        speed=Speed.DIGEST,
         entity_key_override=f"{meeting.key} chair",
         web_link_target=meeting.short_id,
     )

@@ -38,7 +38,7 @@ async def queue_urgent_notification(simulation: Simulation, ben: Member) -> None
     def schedule_notification(tx: UnitOfWork) -> None:
         person = tx.list_matching_people(1, "Ben", None)[0].person_id
         assert person is not None
-        delivery_log.schedule_notification_planning(tx, person, simulation.clock.now(), urgent=True)
+        delivery_log.schedule_notification_planning(tx, person, simulation.clock.now())
 
     await simulation.app.store.write(schedule_notification)
     await simulation.advance()

@@ -219,7 +219,7 @@ async def test_member_without_direct_messages_is_mentioned_on_the_pinned_card(wo
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await ben.send("/settings messages:channel")
     await ana.send('/action add "Book the room" who:@ben due:tomorrow')
-    await schedule_notification(world, "ben", urgent=True)
+    await schedule_notification(world, "ben")
     response = await world.advance(minutes=2)
     assert response.list_dms("ben") == []
     assert ": you have pending items in your Convenor inbox." in response.get_post()
