@@ -88,7 +88,7 @@ async def _perform_random_action(people: Sequence[Actor], numbers: count[int], r
     """Open a poll, cast a vote or advance the clock."""
     actor, kind = people[int(rng(0, len(people)))], rng(0, 1)
     if kind < 0.2:
-        secret = " secret:yes" if rng(0, 1) < 0.3 else ""
+        secret = " votes:secret" if rng(0, 1) < 0.3 else ""
         return await actor.send(f'/poll "Number {next(numbers)}?" "in {int(rng(2, 5))} days"{secret}', expect="any")
     if kind < 0.75:
         vote = "yes" if rng(0, 1) < 0.5 else "no"

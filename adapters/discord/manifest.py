@@ -71,7 +71,7 @@ _ROWS: Final = (
     _Row(
         "poll open",
         required=("question",),
-        optional=("options", "method", "closes", "threshold", "votes", "advisory", "preview"),
+        optional=("options", "method", "closes", "threshold", "votes", "binding", "preview"),
     ),
     _Row("poll list", optional=("state", "search")),
     _Row("poll show", required=("poll",)),

@@ -87,9 +87,6 @@ def generate_form(
     spec = signature.command.form
     is_page = ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages
     is_full = is_page or (spec.is_full_in_chat and ctx.request.platform_info.can_refresh_forms)
-    cleared = {name: "" for name in spec.shorthands if is_full and arguments.get(name)}
-    if is_full:
-        arguments, errors = _expand_shorthands(signature, arguments, errors)
     offered = (
         signature.full_form_params if is_full else [param for param in signature.form_params if not param.type.hidden]
     )
@@ -115,7 +112,6 @@ def generate_form(
         field_errors=tuple(errors),
         is_full=is_full,
         parts=spec.parts,
-        hidden_values=tuple(cleared.items()),
         draft_values=tuple(
             (param.name, value)
             for param in signature.params
@@ -136,29 +132,6 @@ def generate_form(
         field for field in form.fields if field.value and any(map(arguments.get, list_param_names_of_field(field.name)))
     ]
     return _restore_fields(handler.customize_form(ctx, values, form), typed_fields)
-
-
-def _expand_shorthands(
-    signature: CommandSignature, arguments: Mapping[str, str], errors: Sequence[FieldError]
-) -> tuple[dict[str, str], list[FieldError]]:
-    """Move the values and errors of `FormSpec.shorthands` to the parameters for which they stand."""
-    shorthands = signature.command.form.shorthands
-    flags = convert_arguments(signature, {name: arguments.get(name, "") for name in shorthands})[0]
-    expanded = {name: value for name, value in arguments.items() if name not in shorthands}
-    expanded.update(argument for name, argument in shorthands.items() if flags.get(name))
-    return expanded, expand_shorthand_errors(shorthands, errors)
-
-
-def expand_shorthand_errors(
-    shorthands: Mapping[str, tuple[str, str]], errors: Sequence[FieldError]
-) -> list[FieldError]:
-    """Move the errors of `FormSpec.shorthands` to the fields that a full form has instead."""
-    moved = []
-    for error in errors:
-        name, value = shorthands.get(error.field, (error.field, ""))
-        suggestions = tuple((label, value or own_value) for label, own_value in error.suggestions)
-        moved.append(replace(error, field=name, suggestions=suggestions))
-    return moved
 
 
 def _complete_full_form(builder: _FormBuilder[T], form: Form) -> Form:

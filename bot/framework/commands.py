@@ -165,8 +165,6 @@ class FormSpec:
 
     A full form hides an unused field and keeps its value, which the command does not receive.
     """
-    shorthands: Mapping[str, tuple[str, str]] = field(default_factory=dict)
-    """The flags that a full form shows as another parameter and its value: `{"secret": ("votes", "never")}`."""
     is_full_in_chat: bool = False
     """Whether a chat gets the full form too, given `PlatformInfo.can_refresh_forms`."""
     parts: tuple[tuple[Text, tuple[str, ...]], ...] = ()

@@ -62,6 +62,8 @@ class BaseParam:
     """A line must give it as `name:value`, because a value without a name would be taken for another parameter."""
     syntax: ValueSyntax | None = None
     """Overrides how its values are recognised in a line."""
+    flags: tuple[tuple[str, str], ...] = ()
+    """Words that set it on their own, each with its argument: `("advisory", "no")`. They need the flag syntax."""
 
 
 @frozen(kw_only=True)
@@ -156,8 +158,6 @@ class BoolParam(BaseParam):
 
     checkbox_label: Text | None = None
     """Shows it in a form as a checkbox with this text. Checkboxes with the same `label` share a field."""
-    aliases: tuple[str, ...] = ()
-    """Other names that people may type for it. They are never listed."""
 
 
 @frozen(kw_only=True)

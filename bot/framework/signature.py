@@ -254,20 +254,22 @@ class CommandSignature:
         return self.accepts_pasted_table or any(param.type.allow_colons for param in self.params)
 
     @cached_property
-    def _names_by_alias(self) -> Mapping[str, str]:
-        return {
-            alias: param.name
-            for param in self.params
-            if isinstance(param.type, BoolParam)
-            for alias in param.type.aliases
-        }
+    def _flags_by_word(self) -> Mapping[str, tuple[Param, str]]:
+        return {word: (param, argument) for param in self.params for word, argument in param.type.flags}
+
+    def find_flag(self, word: str) -> tuple[Param, str] | None:
+        """Return the parameter that a lower-case word sets on its own, in any active language, and its argument."""
+        param = self.find_param(word)
+        if param and isinstance(param.type, BoolParam):
+            return param, "yes"
+        words = (word, *to_english_keywords(fold_case_and_accents(word)))
+        return next((self._flags_by_word[word] for word in words if word in self._flags_by_word), None)
 
     def find_param(self, name: str) -> Param | None:
         """Return the parameter with this name in any active language: `closes` for the French `clôture`."""
         if not name or name in self.params_by_name:
             return self.params_by_name.get(name)
         names = (
-            self._names_by_alias.get(name, ""),
             _translate_names(tuple(self.params_by_name)).get(fold_case_and_accents(name), ""),
             *to_english_keywords(fold_case_and_accents(name)),
         )

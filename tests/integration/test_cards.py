@@ -53,7 +53,7 @@ async def test_only_a_first_open_vote_warns_that_names_will_be_shown(world: Worl
     for line in (
         '/poll open "Tea?"',
         "/poll open question:Text? items:'One | Two'",
-        '/poll open "Secret?" secret:yes',
+        '/poll open "Secret?" votes:secret',
     ):
         assert "after the poll closes" not in (await ana.send(line)).get_post()
     results = [await ana.send(f"/vote P-{n} {answer}") for n in (1, 2, 3) for answer in ("yes", "no")]

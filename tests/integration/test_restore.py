@@ -85,7 +85,7 @@ async def test_restore_discards_votes_in_open_polls(world: World) -> None:
         world, members=dict.fromkeys(("ana", "ben", "cleo", "dan", "eve"), CIVIL)
     )
     await ana.send('/poll "Green tea?" closes:"in 9 days"')
-    await ana.send('/poll "Who leads?" Ada, Bob secret:yes closes:"in 9 days"')
+    await ana.send('/poll "Who leads?" Ada, Bob votes:secret closes:"in 9 days"')
     for actor in (ana, ben, cleo, dan, eve):
         await actor.send("/vote P-1 yes")
         await actor.send("/vote P-2 Ada")
@@ -211,7 +211,7 @@ async def test_undetected_dump_is_restored_once_for_all_instances(databases: Dat
         await restore_backup(old.url, None, clock)
     await old.simulation.open()
     ana, ben = await create_group(old, members={"ana": GOVERNMENT, "ben": CIVIL})
-    await ana.send('/poll "Green tea?" closes:"in 2 days" secret:yes')
+    await ana.send('/poll "Green tea?" closes:"in 2 days" votes:secret')
     await ben.send("/vote P-1 yes")
     await ana.send('/token add "Script"')
     url = dump_and_load(databases, old.url)

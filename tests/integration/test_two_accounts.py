@@ -44,7 +44,7 @@ async def test_linked_accounts_share_one_ballot(world: World) -> None:
     await add_linked_account(world, "ben", "ben2")
     other = world.get_actor("ben2")
     await ana.send('/poll open "Open?"')
-    await ana.send('/poll open "Secret?" secret:yes')
+    await ana.send('/poll open "Secret?" votes:secret')
     await ana.send('/poll open "Consent?" method:consent')
     for poll in ("P-1", "P-2"):
         await ben.send(f"/poll vote {poll} yes")
@@ -102,7 +102,7 @@ async def test_concurrent_votes_from_linked_accounts_leave_one_ballot(world: Wor
     joined = await send(f"/account link {await request_link_code(ben)} confirm:yes", account=on_discord)
     assert "are now linked" in " ".join(joined.split())
     await ana.send('/poll open "Open?"')
-    await ana.send('/poll open "Secret?" secret:yes')
+    await ana.send('/poll open "Secret?" votes:secret')
     for poll in ("P-1", "P-2"):
         replies = await asyncio.gather(send(f"/vote {poll} yes"), send(f"/vote {poll} no", account=on_discord))
         assert all(" no" in reply or " yes" in reply for reply in replies), replies

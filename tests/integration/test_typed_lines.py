@@ -110,7 +110,15 @@ async def test_ambiguous_list_offers_both_interpretations(world: World, button: 
 async def test_a_secret_poll_is_never_public_by_mistake(world: World) -> None:
     ana, *_ = await create_group(world, members=MEMBERS)
     fields = {field.name: field.value for field in (await ana.open_form('/poll "Chair?" @ana, @ben secret')).fields}
-    assert (fields["options"], fields["+secret+advisory+live+add_options+mention"]) == ("@ana\n@ben", "secret")
+    assert (fields["options"], fields["votes"]) == ("@ana\n@ben", "never")
+
+
+async def test_bare_words_set_the_visibility_and_the_result(world: World) -> None:
+    ana, *_ = await create_group(world, members=MEMBERS)
+    for word, expected in (("secret", "never"), ("anonymous", "never"), ("live", "live")):
+        form = await ana.open_form(f"/poll open {word} advisory")
+        assert (form.get_value("votes"), form.get_value("binding")) == (expected, "no")
+    await ana.send('/poll "Chair?" advisory live secret', expect="prompt")
 
 
 async def test_poll_with_25_long_options_fits_in_a_menu(world: World) -> None:

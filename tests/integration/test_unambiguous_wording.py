@@ -44,7 +44,7 @@ def test_plain_text_prefixes_further_lines_of_user_text() -> None:
 
 async def test_non_binding_poll_says_so_before_the_vote(world: World) -> None:
     ana, ben, *_ = await create_group(world)
-    await ana.send('/poll open "Tea?" advisory:yes')
+    await ana.send('/poll open "Tea?" binding:no')
     assert NON_BINDING in (await ben.send("/vote P-1", expect="prompt")).text
     assert NON_BINDING in (await ben.send("/poll show P-1")).text
     await ana.send('/poll open "Coffee?"')
@@ -56,7 +56,7 @@ async def test_invitation_names_the_group_and_says_that_the_poll_is_non_binding(
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
     await ana.send("/poll cancel P-1")
-    await ana.send('/poll open "Tea?" advisory:yes')
+    await ana.send('/poll open "Tea?" binding:no')
     email = (await send_invitations(site, ana))[1][KAJA]
     assert "Harmattan" in email["Subject"]
     assert email["From"].addresses[0].display_name == "Convenor"
@@ -77,7 +77,7 @@ async def test_time_slots_in_an_email_are_readable(site: Site) -> None:
 @pytest.mark.slow
 async def test_closed_non_binding_poll_says_that_it_is_not_a_decision(world: World) -> None:
     ana, *_ = await create_group(world)
-    await ana.send('/poll open "Where?" options:"Lima | Oslo" advisory:yes')
+    await ana.send('/poll open "Where?" options:"Lima | Oslo" binding:no')
     await ana.send("/vote P-1 Lima")
     assert (await world.advance(days=7)).get_post() == "Where?\nLima, 1 of 1 vote. The result is non-binding."
 

@@ -86,12 +86,12 @@ async def test_undo_offers_an_alternative_after_others_have_acted(
     ).text == f"This action can no longer be undone. {expected}"
 
 
-@pytest.mark.parametrize("secret", ["no", "yes"])
-async def test_undo_never_skips_to_an_older_command(world: World, secret: str) -> None:
+@pytest.mark.parametrize("votes", ["after", "never"])
+async def test_undo_never_skips_to_an_older_command(world: World, votes: str) -> None:
     """A vote has no undo, and the command before it must not be undone instead."""
     await create_group(world, members=MEMBERS, stakeholders="none")
     ana, ben = world.get_actors("ana", "ben")
-    await ana.send(f'/poll "Green tea?" friday secret:{secret}')
+    await ana.send(f'/poll "Green tea?" friday votes:{votes}')
     await ben.send("/away 3 weeks")
     await ben.send("/vote no")
     expected = "Your last action cannot be undone with this command.\n[1] Withdraw vote"

@@ -73,7 +73,6 @@ from adapters.web.views.layout import PageContext, PageLayout
 from adapters.web.views.link_buttons import ButtonUrlResolver
 from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef, is_same_email_address, to_canonical_mailbox
 from bot.blocks import Button, ButtonRow, Heading, Paragraph
-from bot.engine.forms import expand_shorthand_errors
 from bot.engine.platform import PlatformServices
 from bot.engine.queries import load_subject
 from bot.engine.user_queue import PerUserQueue
@@ -947,8 +946,7 @@ class PrivatePages(Generic[T]):
         form = await self._engine.handle(edit_request)
         if not isinstance(form, Form):
             return reply
-        shorthands = self._engine.signatures[form.path].command.form.shorthands
-        return add_form_errors(form, expand_shorthand_errors(shorthands, reply.field_errors))
+        return add_form_errors(form, reply.field_errors)
 
 
 def _get_next_path(submission: FormSubmission) -> str:

@@ -74,7 +74,7 @@ def test_modules_and_plugins_add_no_rows() -> None:
 def test_options_have_native_types() -> None:
     poll = get_options("poll open")
     assert (poll["question"]["type"], poll["question"]["max_length"]) == (OptionType.STRING, 300)
-    assert poll["advisory"]["type"] == OptionType.BOOLEAN
+    assert poll["binding"]["type"] == OptionType.BOOLEAN
     assert poll["method"]["choices"]
     assert poll["closes"]["autocomplete"]
     assert [name for name, option in poll.items() if option["required"]] == ["question"]

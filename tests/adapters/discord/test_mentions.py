@@ -29,7 +29,7 @@ def make_command_mentions(*, synced: bool = True) -> CommandMentions:
         ("/inbox", "</inbox:75>"),
         ("/vote P-1 yes", "</vote:74> `poll:P-1 choice:yes`"),
         ('/poll vote P-1 yes reason:"It is time."', "</vote:74> `poll:P-1 choice:yes reason:It is time.`"),
-        ('/poll "Lunch?" advisory', "</poll open:74> `question:Lunch? advisory:True`"),
+        ('/poll "Lunch?" advisory', "</poll open:74> `question:Lunch? binding:False`"),
         ('/poll "Lunch?" quorum:3', '</convenor:78> `command:poll "Lunch?" quorum:3`'),
         ("/join government", "</join:74> `stakeholder:government`"),
         ("/poll list closed", "</poll list:74> `state:closed`"),

@@ -67,7 +67,7 @@ async def test_answer_link_preselects_but_never_votes(site: Site, options: str, 
 
 
 async def test_secret_vote_is_never_part_of_a_link(site: Site) -> None:
-    email = await receive_email(site, '/poll open "Tea?" closes:"in 5 days" secret:yes')
+    email = await receive_email(site, '/poll open "Tea?" closes:"in 5 days" votes:secret')
     assert not get_answer_links(email)
     assert "Read and vote" in get_html(email)
 

@@ -260,7 +260,7 @@ async def test_reply_to_edited_multiple_secret_or_closed_polls_is_not_counted(ma
     )
     assert "Turnout: 0 of 3" in await show_poll(ana, "P-2")
 
-    await ana.send('/poll "Whom do we send?" options:"Ana|Ben" secret:yes closes:"in 4 days"')
+    await ana.send('/poll "Whom do we send?" options:"Ana|Ben" votes:secret closes:"in 4 days"')
     secret = (await collect_emails(mailbox.site, days=1))[KAJA]
     await mailbox.send_reply(secret, "P-4 1")
     assert (await mailbox.wait_for_email())["Subject"] == "Please vote on the web page"

@@ -79,7 +79,7 @@ async def test_incomplete_preview_cannot_be_posted(ana: SlackUser) -> None:
 
 
 async def test_typed_option_expands_the_form(ana: SlackUser) -> None:
-    inputs = get_inputs(await ana.open_modal("poll open advisory:yes secret:yes"))
+    inputs = get_inputs(await ana.open_modal("poll open advisory secret"))
     assert [inputs[name]["initial_option"]["value"] for name in ("binding", "votes")] == ["no", "never"]
 
 

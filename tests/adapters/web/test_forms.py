@@ -41,8 +41,7 @@ async def test_every_parameter_of_the_core_features_has_a_field(world: World) ->
         for path, signature in world.app.engine.signatures.items()
         if signature.command.__module__ in CORE_MODULES and not signature.command.read_only
         for param in signature.declared_params
-        if not (param.type.hidden or param in signature.full_form_params)
-        and param.name not in (*signature.command.form.shorthands, SKIP_CONFIRMATION_PARAM)
+        if not (param.type.hidden or param in signature.full_form_params) and param.name != SKIP_CONFIRMATION_PARAM
     }
     assert missing == REACHED_OTHERWISE.keys()
 
@@ -110,7 +109,7 @@ async def test_refresh_executes_nothing_whatever_is_sent(site: Site, chair: WebC
 
 
 @pytest.mark.slow
-async def test_error_of_a_shorthand_stands_beside_its_field(chair: WebClient) -> None:
+async def test_error_of_a_setting_stands_beside_its_field(chair: WebClient) -> None:
     form = await chair.get("/harmattan/ask/poll.open")
     for values, field in (({"f-method": "consent", "f-votes": "never"}, "votes"), ({"f-votes": "live"}, "binding")):
         page = await chair.click(

@@ -30,7 +30,7 @@ def list_selected(html: str) -> list[str]:
 
 BALLOTS = {
     "": {"f-choice": "yes"},
-    "secret:yes": {"f-choice": "no"},
+    "votes:secret": {"f-choice": "no"},
     "method:consent": {"f-choice": "stand-aside"},
     "method:gradients": {"f-choice": "step-2"},
     "method:fist": {"f-choice": "fist-4"},
@@ -101,7 +101,7 @@ async def test_small_stakeholder_groups_are_not_shown_to_the_public(site: Site, 
 
 @pytest.mark.slow
 async def test_non_binding_poll_says_so_before_anyone_votes(site: Site, amina: WebClient) -> None:
-    await site.world.get_actor("ana").send('/poll open "Adopt the draft?" advisory:yes')
+    await site.world.get_actor("ana").send('/poll open "Adopt the draft?" binding:no')
     await site.world.get_actor("ana").send('/poll open "Adopt the budget?"')
     assert "This poll is non-binding." in (await amina.get("/harmattan/P-1")).visible_text
     assert "This poll is non-binding." not in (await amina.get("/harmattan/P-2")).visible_text

@@ -63,7 +63,7 @@ async def make_group(site: Site) -> GroupFixture:
     await site.world.get_actor("ben").send("/join government")
     await ana.send('/member import "Kofi, civil society"')
     await ana.send("/group settings public:yes")
-    await ana.send('/poll open "Dismiss the editor?" secret:yes closes:"in 20 days"')
+    await ana.send('/poll open "Dismiss the editor?" votes:secret closes:"in 20 days"')
     _, emails = await send_invitations(site, ana, f'"Kaja <{KAJA}>, civil society"')
     return GroupFixture(ana, get_email_link(emails[KAJA]))
 
@@ -201,7 +201,7 @@ async def test_an_attached_address_neither_reads_nor_changes_an_earlier_secret_v
     )
     assert [(await kofi.get(path)).status for path in (link, "/inbox")] == [403, 403]
 
-    await ana.send('/poll open "Later?" secret:yes')
+    await ana.send('/poll open "Later?" votes:secret')
     await submit_command(mailbox, "poll vote", poll="P-2", choice="yes")
     assert "You voted yes." in (await submit_command(mailbox, "poll show", poll="P-2")).visible_text
     assert "You voted" not in await read_poll(mailbox)

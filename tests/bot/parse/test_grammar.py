@@ -253,7 +253,7 @@ def test_every_language_has_a_vocabulary_for_these_tests() -> None:
         ('/poll close "P-1"', "/poll close poll:P-1"),
         ("/vote P-1 close", "/poll vote poll:P-1 choice:close"),
         ("/object P-1 withdraw", "/objection withdraw objection:P-1"),
-        ("/poll “Adopt?” friday secret", "/poll open closes:friday secret:yes question:Adopt?"),
+        ("/poll “Adopt?” friday secret", "/poll open closes:friday votes:never question:Adopt?"),
         ('/poll "Where?" Rome, Lima', '/poll open question:Where? options:"Rome | Lima"'),
         ('/poll "When?" Monday, Tuesday', '/poll open question:When? options:"Monday | Tuesday"'),
         (
@@ -317,7 +317,7 @@ def test_exact_lines(line: str, printed: str) -> None:
         ('/poll "Tea?" monday to friday', {"question": "Tea?", "every": "monday to friday"}),
         ('/comment P-1 "Nice" "good"', {"poll": "P-1", "kind": "comment", "text": "Nice", "opinion": "good"}),
         ('/poll "Tea?" friday, secret', {"question": "Tea?", "options": "friday | secret"}),
-        ('/poll "Tea?" Public, Top secret', {"question": "Tea?", "options": "Public | Top", "secret": "yes"}),
+        ('/poll "Tea?" Public, Top secret', {"question": "Tea?", "options": "Public | Top", "votes": "never"}),
         ('/poll "Tea?" "Online" "Monday"', {"question": "Tea?", "options": "Online", "closes": "Monday"}),
         ('/meet "next friday" "monday 9:00"', {"about": "next friday", "when": "monday 9:00"}),
         (

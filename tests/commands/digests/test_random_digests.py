@@ -65,7 +65,7 @@ async def run_random_command(world: World, history: History, random: Random) -> 
             votes = {name: random.choice(["yes", "yes", "no"]) for name in MEMBERS if random.random() < 0.65}
             poll = Poll(f"Question {number}?", world.now, deadline, random.random() < 0.25, votes)
             history.polls.append(poll)
-            await ana.send(f'/poll open "{poll.title}" closes:{typed}' + " secret:yes" * poll.is_secret)
+            await ana.send(f'/poll open "{poll.title}" closes:{typed}' + " votes:secret" * poll.is_secret)
             for name, choice in votes.items():
                 await world.get_actor(name).send(f"/vote P-{number} {choice}")
         case "task":

@@ -52,7 +52,7 @@ async def read_page(world: World, path: str) -> str:
 
 @pytest.mark.slow
 async def test_bloc_vote_stays_secret_from_the_chair(world: World) -> None:
-    ana = await hold_poll(world, "secret:yes", "no no no no no no yes yes yes yes yes no")
+    ana = await hold_poll(world, "votes:secret", "no no no no no no yes yes yes yes yes no")
     details = await read_reply(ana, "/poll show P-1")
     assert "Yes: 5. No: 7." in details
     assert "Government: 6 of 6" in details
@@ -61,7 +61,7 @@ async def test_bloc_vote_stays_secret_from_the_chair(world: World) -> None:
 
 
 async def test_secret_rejection_names_no_stakeholder_group(world: World) -> None:
-    arguments = "secret:yes group_threshold:majority advisory:yes"
+    arguments = "votes:secret group_threshold:majority binding:no"
     ana = await hold_poll(world, arguments, "no no no no yes yes yes yes yes yes yes yes")
     details = await read_reply(ana, "/poll show P-1")
     assert "There was not enough support." in details
@@ -71,7 +71,7 @@ async def test_secret_rejection_names_no_stakeholder_group(world: World) -> None
 
 
 async def test_secret_choice_without_enough_support_has_no_winner(world: World) -> None:
-    arguments = 'secret:yes group_threshold:majority advisory:yes options:"Accra | Lima | Oslo"'
+    arguments = 'votes:secret group_threshold:majority binding:no options:"Accra | Lima | Oslo"'
     ana = await hold_poll(world, arguments, "1 1 1 1 2 2 1 1 1 2 3 3")
     assert "No winner. There was not enough support." in await read_reply(ana, "/poll show P-1")
 
@@ -89,7 +89,7 @@ async def test_small_secret_recall_shows_no_totals_anywhere(world: World) -> Non
 
 async def test_secret_ballot_that_could_need_all_votes_of_a_group_is_refused(world: World) -> None:
     ana, *_ = await publish_twelve_members(world)
-    refused = await ana.send('/poll open "Adopt?" secret:yes group_threshold:90% advisory:yes', expect="refusal")
+    refused = await ana.send('/poll open "Adopt?" votes:secret group_threshold:90% binding:no', expect="refusal")
     assert "could reveal how its members voted" in " ".join(refused.text.split())
 
 
@@ -188,7 +188,7 @@ async def test_outsider_in_the_channel_sees_no_figure_of_a_one_person_group(worl
 
 async def test_outsider_sees_no_live_count_of_a_one_person_group(world: World) -> None:
     ana, *_, lea = await publish_twelve_members(world)
-    await ana.send('/poll open "Is the chair doing well?" live:yes advisory:yes')
+    await ana.send('/poll open "Is the chair doing well?" votes:live binding:no')
     await ana.send("/vote P-1 yes")
     await lea.send("/vote P-1 no")
     assert "Technical community" in await read_reply(ana, "/poll show P-1")
@@ -204,7 +204,7 @@ async def test_outsider_sees_no_totals_if_a_small_group_blocked_the_proposal(wor
 
 
 async def test_public_turnout_of_a_poll_combines_what_the_report_combines(world: World) -> None:
-    ana = await hold_poll(world, "secret:yes", "no no no no no no yes yes yes yes yes -")
+    ana = await hold_poll(world, "votes:secret", "no no no no no no yes yes yes yes yes -")
     await ana.send('/poll open "Still open?"')
     await world.get_actor("lea").send("/vote P-2 yes")
     listed = json.loads(await read_page(world, "/tea/polls.json"))["polls"]["items"]

@@ -16,9 +16,9 @@ async def open_poll(world: World, arguments: str) -> list[Actor]:
     return actors
 
 
-@pytest.mark.parametrize("secret", ["no", "yes"])
-async def test_ballot_cannot_exceed_five_dots(world: World, secret: str) -> None:
-    ana, ben = await open_poll(world, f"Access, Skills, Languages method:dots secret:{secret}")
+@pytest.mark.parametrize("votes", ["after", "never"])
+async def test_ballot_cannot_exceed_five_dots(world: World, votes: str) -> None:
+    ana, ben = await open_poll(world, f"Access, Skills, Languages method:dots votes:{votes}")
     assert "You have 5 dots to distribute" in format_response(Reply(world.get_message("Which topic?").blocks))
     assert "You have 5 dots and used 15." in (await ben.send("/vote 5, 5, 5", expect="prompt")).text
     assert "0 of 2 voted" in format_response(Reply(world.get_message("Which topic?").blocks))

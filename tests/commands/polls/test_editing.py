@@ -147,7 +147,7 @@ async def test_quorum_can_be_edited_until_the_first_vote(world: World) -> None:
 
 async def test_editing_a_secret_poll_requires_new_votes(world: World) -> None:
     ana, ben, *_ = await create_group(world)
-    await ana.send('/poll open "Adopt?" secret:yes')
+    await ana.send('/poll open "Adopt?" votes:secret')
     await ben.send("/poll vote P-1 yes")
     response = await ana.send("/poll edit P-1 question:Other?")
     assert "1 voter will be asked to vote again" in response.text

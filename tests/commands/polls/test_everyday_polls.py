@@ -52,7 +52,6 @@ async def test_invalid_settings_are_explained(world: World) -> None:
     for settings, explanation in {
         "votes:live": "A non-binding poll allows it",
         "add_options:yes": "A non-binding poll allows it",
-        "binding:no votes:live secret:yes": "only one of these",
         "method:hum votes:live": "determines when votes are shown",
         "max:4": "cannot choose 4 of only 3",
         "max:2 method:ranked": "Only a multiple-choice poll",

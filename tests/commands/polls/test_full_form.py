@@ -93,12 +93,6 @@ async def test_choices_that_would_be_refused_are_unavailable(world: World) -> No
     assert "never" in list_unavailable_choices(await refresh_with_values(ana, method="consent"))
 
 
-async def test_typed_flags_appear_as_the_choices_for_which_they_stand(world: World) -> None:
-    ana, *_ = await create_group(world)
-    form = await refresh_with_values(ana, options="Rome, Lima", secret="yes", advisory="yes")
-    assert [form.get_value(name) for name in ("method", "votes", "binding")] == ["choice", "never", "no"]
-
-
 async def test_default_deadline_gives_way_to_meeting_times_and_schedules(world: World) -> None:
     ana, *_ = await create_group(world)
     form = await refresh_with_values(ana, method="availability", options="in 3 days | in 4 days")

@@ -28,7 +28,7 @@ async def vote_through_link(member: Actor, choice: str) -> None:
 async def test_single_independent_vote_gives_no_result(world: World) -> None:
     """The coordinator splits the other votes, so that even the outcome would be Ben's vote."""
     ana, ben, *delegates = await create_group(world, members=dict.fromkeys(("ana", "ben", *DELEGATES), CIVIL))
-    await ana.send('/poll "Is the chair doing well?" secret:yes closes:"in 1 hour"')
+    await ana.send('/poll "Is the chair doing well?" votes:secret closes:"in 1 hour"')
     for delegate, choice in zip(delegates, ("yes", "yes", "no", "no"), strict=True):
         await vote_through_link(delegate, choice)
     await ben.send("/vote P-1 no")
@@ -42,7 +42,7 @@ async def test_single_independent_vote_gives_no_result(world: World) -> None:
 
 async def test_votes_through_links_count_once_enough_others_have_voted(world: World) -> None:
     members = await create_group(world, members=dict.fromkeys(("ana", "ben", *DELEGATES), CIVIL))
-    await members[0].send('/poll "Is the chair doing well?" secret:yes closes:"in 1 hour"')
+    await members[0].send('/poll "Is the chair doing well?" votes:secret closes:"in 1 hour"')
     for member in members[:4]:
         await member.send("/vote P-1 yes")
     for member in members[4:]:
@@ -69,7 +69,7 @@ async def test_secret_ballot_needs_two_voters_with_their_own_account(world: Worl
     (ana,) = await create_group(world, members={"ana": GOVERNMENT})
     await ana.send(f'/member import "{MADE_UP_NAMES}"')
 
-    refused = await ana.send('/poll "Tea?" secret:yes', expect="refusal")
+    refused = await ana.send('/poll "Tea?" votes:secret', expect="refusal")
 
     assert "at least two voters with their own chat account or email address" in refused.text
 
@@ -78,7 +78,7 @@ async def test_made_up_members_do_not_enlarge_a_stakeholder_group(world: World) 
     ana, *_ = await create_group(world, members={**dict.fromkeys(("ana", *DELEGATES), GOVERNMENT), "ben": CIVIL})
     await ana.send(f'/member import "{MADE_UP_NAMES}"')
 
-    refused = await ana.send('/poll "Tea?" secret:yes group_threshold:majority', expect="refusal")
+    refused = await ana.send('/poll "Tea?" votes:secret group_threshold:majority', expect="refusal")
 
     assert "very small groups" in refused.text
 
@@ -87,6 +87,6 @@ async def test_stakeholder_group_without_any_own_account_is_too_small(world: Wor
     ana, *_ = await create_group(world, members=dict.fromkeys(("ana", *DELEGATES), GOVERNMENT))
     await ana.send(f'/member import "Delegate A, {CIVIL}"')
 
-    refused = await ana.send('/poll "Tea?" secret:yes group_threshold:majority', expect="refusal")
+    refused = await ana.send('/poll "Tea?" votes:secret group_threshold:majority', expect="refusal")
 
     assert "very small groups" in refused.text

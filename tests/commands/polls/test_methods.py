@@ -121,7 +121,7 @@ async def test_hum_stores_no_individual_ballots(world: World) -> None:
 @pytest.mark.parametrize("publish", ["", " publish:yes"])
 async def test_secret_rankings_are_published_only_if_announced(world: World, publish: str) -> None:
     actors = await add_five_members(world)
-    await actors[0].send(f'/poll open "Board?" {RANKED} secret:yes{publish}')
+    await actors[0].send(f'/poll open "Board?" {RANKED} votes:secret{publish}')
     for actor, choice in zip(actors, ("1>2", "1>3", "1>2", "2>3>1", "2"), strict=True):
         await actor.send(f"/poll vote P-1 {choice}")
     await world.advance(days=7)
@@ -181,7 +181,7 @@ async def test_availability_poll_takes_night_hours_into_account(world: World) ->
 async def test_arguments_unsupported_by_the_method_are_rejected(world: World) -> None:
     ana, *_ = await add_five_members(world)
     for arguments, expected in [
-        ("method:gradients secret:yes", "method does not allow a secret ballot"),
+        ("method:gradients votes:secret", "method does not allow a secret ballot"),
         ('threshold:"2/3 each"', "To set a threshold for each house, use method:houses"),
         ('method:hum options:"A | B" threshold:1/2', "voting method does not support a threshold"),
         (f"{RANKED} seats:2", "rule:scottish-stv"),

@@ -196,7 +196,7 @@ async def test_scheduled_poll_is_posted_and_gets_its_roll_at_opening(world: Worl
 
 async def test_scheduled_secret_poll_is_canceled_with_too_few_voters(world: World) -> None:
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": GOVERNMENT})
-    await ana.send('/poll open "Adopt?" opens:"in 2 days" secret:yes')
+    await ana.send('/poll open "Adopt?" opens:"in 2 days" votes:secret')
     await ben.send("/member leave")
     message = (await world.advance(days=2)).get_post()
     assert "Cancelled. There were too few eligible voters for a secret ballot." in message
@@ -251,7 +251,7 @@ async def test_facilitator_can_enter_a_vote_for_an_offline_member(world: World) 
     assert "Turnout: 1 of 5" in response.get_post()
     assert (await list_audit_kinds(world, "P-1"))[-1] == "ballot.entered"
     await ana.send("/vote P-1 no for:Amina")  # A slip can be mended.
-    await ana.send('/poll "Who chairs?" Ben, Cleo secret:yes')
+    await ana.send('/poll "Who chairs?" Ben, Cleo votes:secret')
     for line, expected in (
         (
             "/vote P-1 yes for:@ben",

@@ -244,7 +244,7 @@ async def test_votes_entered_by_the_proposer_do_not_count_towards_the_quorum(wor
 async def test_secret_counts_are_withheld_without_a_quorum(world: World) -> None:
     people = await create_group(world, members=number_members(12), stakeholders="none")
     await close_first_poll(world)
-    await people[0].send(f'/poll "Adopt?" {CLOSES_IN_AN_HOUR} secret:yes')
+    await people[0].send(f'/poll "Adopt?" {CLOSES_IN_AN_HOUR} votes:secret')
     for person in people[:2]:
         await person.click("Yes")
     assert (

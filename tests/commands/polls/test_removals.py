@@ -61,7 +61,7 @@ async def test_readmitted_member_can_change_their_vote(world: World) -> None:
 async def test_votes_of_illegitimate_members_are_removed_from_open_polls(world: World) -> None:
     ana, ben, _, hal, ivo = await add_two_newcomers(world)
     await ana.send(f'/poll open "Adopt?" {OPEN_FOR_HOURS}')
-    await ana.send('/poll open "In secret?" secret:yes closes:"in 3 days"')
+    await ana.send('/poll open "In secret?" votes:secret closes:"in 3 days"')
     closes = world.now + timedelta(days=1)
     for actor, choice in ((ana, "yes"), (ben, "yes"), (hal, "no"), (ivo, "no")):
         for poll in ("P-1", "P-2"):
@@ -82,7 +82,7 @@ async def test_votes_of_illegitimate_members_are_removed_from_open_polls(world: 
 
 async def test_audit_log_does_not_reveal_whether_a_secret_vote_was_removed(world: World) -> None:
     ana, _, _, hal, _ = await add_two_newcomers(world)
-    await ana.send('/poll open "Adopt?" secret:yes')
+    await ana.send('/poll open "Adopt?" votes:secret')
     await hal.send("/vote P-1 no")
     before = await list_audit_kinds(world)
     await ana.send('/member remove @hal, @ivo "Spam." ineligible:yes confirmed:yes')

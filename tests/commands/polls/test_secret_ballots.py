@@ -19,7 +19,7 @@ from tests.support.scenarios.poll_group import list_audit_facts, list_audit_kind
 from tests.support.snapshot import cached_setup
 
 OPTIONS = "A | B | C | D | E | F | G | H | I | J | Zanzibar | Quito"
-OPEN_SECRET_POLL = f'/poll open "Where?" options:"{OPTIONS}" secret:yes closes:"in 3 days"'
+OPEN_SECRET_POLL = f'/poll open "Where?" options:"{OPTIONS}" votes:secret closes:"in 3 days"'
 VOTES = {
     "ana": "zanzibar",
     "ben": "quito",
@@ -197,7 +197,7 @@ async def test_secret_poll_must_be_non_binding_if_small_stakeholder_groups_need_
     people = await create_group(world, members={"ana": GOVERNMENT, "ben": GOVERNMENT, "cleo": CIVIL, "dan": PRIVATE})
     ana = people[0]
     await ana.send("/charter propose balanced")
-    rejected = await ana.send('/poll "Adopt?" secret:yes closes:"in 3 days"', expect="refusal")
+    rejected = await ana.send('/poll "Adopt?" votes:secret closes:"in 3 days"', expect="refusal")
     assert "To keep the ballot secret, make the poll non-binding." in rejected.text
     response = await ana.click("Post as non-binding")
     assert "Requires a majority in each stakeholder group that votes" not in response.get_post()
@@ -232,7 +232,7 @@ async def test_voters_get_a_day_to_retract_after_others_are_removed(world: World
     await ana.send('/group create "Steering" stakeholders:none')
     for newcomer in (ben, chi, dan):
         await newcomer.send("/join")
-    await ana.send('/poll "Dismiss the editor?" secret:yes closes:"in 1 hour"')
+    await ana.send('/poll "Dismiss the editor?" votes:secret closes:"in 1 hour"')
     await cast_ballots("P-1", "no", ana, ben, chi, dan)
     removed = await ana.send('/member remove @chi @dan "Strangers" ineligible:yes confirmed:yes')
     assert any("chi" in post and "dan" in post for post in removed.posts)

@@ -115,7 +115,7 @@ async def test_text_agreed_in_a_meeting_cannot_be_edited(world: World) -> None:
 
 async def test_secret_votes_are_not_restored(world: World) -> None:
     ana, ben, *_ = await create_group(world)
-    await ana.send('/poll "Adpot the draft?" secret:yes')
+    await ana.send('/poll "Adpot the draft?" votes:secret')
     await ben.send("/vote P-1 yes")
     await ana.send('/poll P-1 edit "Adopt the draft?" spelling:yes')
     assert await count_current_votes(ana) == 1

@@ -222,7 +222,7 @@ async def close_tied_secret_poll(world: World) -> list[Actor]:
             "fay": CIVIL,
         },
     )
-    await actors[0].send(f"{ELECTION} secret:yes")
+    await actors[0].send(f"{ELECTION} votes:secret")
     for actor, choice in zip(actors, ("1>3", "2>1", "1>2", "2>3", "1", "2"), strict=True):
         await actor.send(f"/poll vote P-1 {choice}")
     await world.advance(days=7)

@@ -87,7 +87,7 @@ async def test_availability_card_matches_expected_view(world: World, twelve_memb
 
 async def test_secret_card_matches_expected_view(world: World, twelve_members: list[Actor]) -> None:
     people = twelve_members
-    await people[0].send('/poll "Who facilitates until summer?" options:"Ben, Fay" secret:yes')
+    await people[0].send('/poll "Who facilitates until summer?" options:"Ben, Fay" votes:secret')
     assert_matches_view("poll-secret", world.get_message("P-1"), n=0, replacements=QUORUM_NOTICE, **OPEN_PLACEHOLDERS)
 
 

@@ -21,7 +21,7 @@ async def test_only_members_can_see_names(world: World) -> None:
 
 async def test_secret_votes_are_never_listed(world: World) -> None:
     ana, ben, *_ = await create_group(world)
-    await ana.send('/poll open "Adopt?" secret:yes')
+    await ana.send('/poll open "Adopt?" votes:secret')
     await ben.send("/poll vote P-1 no")
     assert "You voted no." in (await ben.send("/poll P-1")).text
     await world.advance(days=7)

@@ -40,7 +40,7 @@ async def test_reason_is_saved_with_the_vote_and_shown_after_closing(world: Worl
 
 async def test_secret_vote_is_confirmed_and_takes_no_reason(world: World, twelve_members: list[Actor]) -> None:
     ana, ben, *_ = twelve_members
-    await ana.send('/poll "Who facilitates until summer?" options:"Ben, Fay" secret:yes')
+    await ana.send('/poll "Who facilitates until summer?" options:"Ben, Fay" votes:secret')
     await ben.click("Ben", on="P-1")
     assert render_notation(world.last_response) == ["Your secret vote has been recorded: **Ben**."]
     rejected = await ben.send('/vote P-1 Ben reason:"I know him."', expect="refusal")

@@ -44,6 +44,7 @@ def list_known_words() -> set[str]:
     handlers = [handler for feature in FEATURES for handler in feature.commands]
     params = [param for handler in handlers for param in get_signature(handler.command).params]
     words |= {param.name for param in params}
+    words |= {word for param in params for word, _ in param.type.flags}
     for choice in (AUDIENCE_KEYWORDS, *(param.type for param in params if isinstance(param.type, ChoiceParam))):
         words |= {re.sub("[-_]", " ", member.value) for member in choice.choices}
         words |= {word for _, listed in choice.aliases for word in listed.split(", ")}

@@ -40,7 +40,7 @@ ana: /poll close P-2 confirmed:yes
 ana: /poll "Black tea?"
 ben: /vote P-3 no reason:"{OPEN_REASON}"
 dan: /objection raise P-3 "Too strong"
-ana: /poll "White tea?" secret:yes
+ana: /poll "White tea?" votes:secret
 all: /vote P-4 yes
 ana: /poll close P-4 confirmed:yes
 ana: /action add "Buy tea"

@@ -55,7 +55,7 @@ eva: /vote P-5 5 0 3
 ben: /poll "Quand ?" "5 janvier 14:00", "6 janvier 23:00" method:availability closes:vendredi
 eva: press "Choisir des horaires" on P-6
 eva: /vote P-6 1
-ben: /poll "Qui anime ?" Ben, Eva secret:oui closes:vendredi
+ben: /poll "Qui anime ?" Ben, Eva votes:secret closes:vendredi
 eva: press "Eva" on P-7
 ben: /poll "Adopter le plan ?" method:consent closes:vendredi
 chloe: press "D’accord" on P-8

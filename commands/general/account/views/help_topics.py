@@ -55,12 +55,12 @@ HELP_TERMS = (
     HelpTerm(
         Text("Secret"),
         Text("In a secret ballot, no one in the group can ever see how you voted."),
-        Text('/poll "Who should facilitate?" Ben, Fay secret:yes'),
+        Text('/poll "Who should facilitate?" Ben, Fay votes:secret'),
     ),
     HelpTerm(
         Text("Non-binding"),
         Text("A non-binding poll gathers the group’s views without committing anyone to the result."),
-        Text('/poll "Where should we meet?" Nairobi, Geneva advisory:yes'),
+        Text('/poll "Where should we meet?" Nairobi, Geneva binding:no'),
         ("advisory", "non-binding"),
     ),
     HelpTerm(

@@ -42,7 +42,7 @@ async def test_preview_is_edited_and_then_posted(simulation: Simulation, ana: Me
 async def test_form_leads_to_the_preview_with_its_secrecy(simulation: Simulation, ana: Member) -> None:
     for name in ("ben", "cho"):
         await simulation.add_user(name).run_command("join", stakeholder="government")
-    form = await ana.run_line("poll open secret:yes")
+    form = await ana.run_line("poll open votes:secret")
     preview = await ana.submit_modal(form, question="Green tea?")
     assert "Posted:" in (await ana.click("Post poll", preview.data)).text
     assert "secret" in get_text(simulation.get_message("# Green tea?")).lower()

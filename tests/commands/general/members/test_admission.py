@@ -100,7 +100,7 @@ async def test_claimed_invitation_keeps_its_role_and_one_ballot_per_poll(world: 
     await ana.send("/member import Kaja Petersen, government, facilitator")
     await world.get_actor("Ben").send("/join civil society")  # A secret ballot needs two voters with accounts.
     await ana.send('/poll "Now?"')
-    await ana.send('/poll "In secret?" secret:yes')
+    await ana.send('/poll "In secret?" votes:secret')
     await kaja.send("/join civil society")
     for poll in ("P-1", "P-2"):
         await kaja.send(f"/vote {poll} yes")

@@ -247,7 +247,7 @@ async def test_member_can_take_over_the_alternates_objection(world: World) -> No
 
 
 async def test_alternates_secret_ballot_is_void_when_the_member_returns(world: World) -> None:
-    _, ben, _, eve = await open_poll_while_ben_is_away(world, "secret:yes advisory:yes")
+    _, ben, _, eve = await open_poll_while_ben_is_away(world, "votes:secret binding:no")
     await eve.send("/poll vote P-1 no")
     await ben.send("/back")
     details = (await ben.send("/poll P-1")).text

@@ -40,7 +40,7 @@ async def test_pending_secret_vote_is_not_stored(world: World) -> None:
     ana, ben = world.get_actors("ana", "ben")
     await ana.send('/group create "Tea" rules:majority')
     await world.get_actor("cat").send("/join")
-    await ana.send('/poll "Who?" options:"Fay|Gus" secret:yes')
+    await ana.send('/poll "Who?" options:"Fay|Gus" votes:secret')
     assert (await ben.click("Gus", on="P-1", expect="refusal")).text.startswith(
         "You are voting Gus. Join Tea to continue."
     )

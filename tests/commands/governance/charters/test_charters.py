@@ -170,7 +170,7 @@ async def test_poll_cannot_loosen_the_charter(world: World) -> None:
                 " only 9 days."
             ),
         ),
-        ("secret:yes", "Your decision rules require votes:live"),
+        ("votes:secret", "Your decision rules require votes:live"),
         (
             'options:"a | b" binding:yes',
             "Your decision rules require vote for this decision (two-thirds vote)",

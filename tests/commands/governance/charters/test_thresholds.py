@@ -90,7 +90,7 @@ async def test_evenly_split_affiliation_casts_no_vote(world: World) -> None:
 
 async def test_secret_ballot_is_refused_if_the_affiliation_cap_would_have_to_be_applied(world: World) -> None:
     actors = map_by_name(await create_group(world, members=TEN_MEMBERS, charter="w3c-vote"))
-    response = await actors["ana"].send('/poll open "Adopt?" secret:yes', expect="refusal")
+    response = await actors["ana"].send('/poll open "Adopt?" votes:secret', expect="refusal")
     assert response.error_code is ErrorCode.MALFORMED
     assert (
         "at most 1 voting member (section 5.2.3: one organisation, one vote). These have more: LEAF LTD."
