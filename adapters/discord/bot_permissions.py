@@ -52,7 +52,7 @@ OPTIONAL_PERMISSIONS: Final[Mapping[int, OptionalPermission]] = {
     ),
     MENTION_EVERYONE_PERMISSION: OptionalPermission(
         "Mention @everyone, @here and All Roles",
-        Text("Poll announcements can only notify Discord roles that everyone is allowed to mention."),
+        Text("Notifications for large groups can only mention Discord roles that everyone is allowed to mention."),
         is_used_on_request=True,
     ),
 }

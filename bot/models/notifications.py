@@ -6,11 +6,11 @@ from datetime import date, datetime, time, timedelta
 from enum import StrEnum
 from typing import Final
 
-from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph
+from bot.blocks import Block, Button, ButtonRow, Heading
 from bot.dates.series import DayRange
 from bot.dates.timezones import get_weekend_days, local_to_utc, to_local_date
 from bot.frozen import frozen
-from bot.i18n import Text, TimezoneCity
+from bot.i18n import Text
 
 DAY = timedelta(days=1)
 WEEKEND: Final = frozenset((5, 6))
@@ -30,6 +30,33 @@ class NotificationFrequency(StrEnum):
     WEEKLY = "weekly"
     CHANNEL_ONLY = "channel"
     """Never. They are mentioned in the channel instead."""
+    OFF = "off"
+    """Never, and they are not mentioned either."""
+
+    @property
+    def allows_private_messages(self) -> bool:
+        """Whether the person gets direct messages or emails."""
+        return self not in (NotificationFrequency.CHANNEL_ONLY, NotificationFrequency.OFF)
+
+
+class MemberState(StrEnum):
+    """Whether and how a member of a group is notified."""
+
+    DIRECT = "direct"
+    """Direct messages or emails work."""
+    MENTION = "mention"
+    """Only a mention in the group's channel works."""
+    INVITED = "invited"
+    """They have not accepted their invitation yet."""
+    OFF = "off"
+    """They have stopped all messages."""
+    UNREACHABLE = "unreachable"
+    """They have no address, it has bounced, or a limit holds their messages."""
+
+    @property
+    def is_notified(self) -> bool:
+        """Whether notifications reach a member in this state."""
+        return self not in (MemberState.OFF, MemberState.UNREACHABLE)
 
 
 @frozen
@@ -135,20 +162,3 @@ def render_unsubscribe_prompt() -> tuple[Block, ...]:
     stop = Button(Text("Stop all emails"), "settings", (("messages", NotificationFrequency.CHANNEL_ONLY.value),))
     weekly = Button(Text("Email me weekly"), "settings", (("messages", NotificationFrequency.WEEKLY.value),))
     return Heading(Text("Unsubscribe from all emails?")), ButtonRow((stop, weekly))
-
-
-def render_opt_in_prompt(schedule: NotificationSchedule) -> tuple[Block, ...]:
-    """Render the offer of a daily message, shown after a first vote on platforms that require an opt-in.
-
-    Args:
-        schedule: The schedule that would apply.
-    """
-    question = Text(
-        "Would you like a daily message at {hour} ({city} time) when you have pending items?",
-        hour=f"{schedule.hour}:00",
-        city=TimezoneCity(schedule.timezone),
-    )
-    yes = Button(Text("Yes, notify me"), "settings", (("messages", "daily"),))
-    other = Button(Text("Choose another time"), "settings", (("window", "yes"),))
-    no = Button(Text("No"), "settings", (("messages", "channel"),))
-    return Paragraph(question), ButtonRow((yes, other, no))

@@ -148,11 +148,12 @@ class UpdatePersonalSettings(Command):
                 (NotificationFrequency.DAILY, Text("Once a day")),
                 (NotificationFrequency.WEEKLY, Text("Once a week")),
                 (NotificationFrequency.CHANNEL_ONLY, Text("In the channel only")),
+                (NotificationFrequency.OFF, Text("No notifications")),
             ),
             aliases=(
                 (NotificationFrequency.DAILY, "on, every day, yes"),
                 (NotificationFrequency.WEEKLY, "every week"),
-                (NotificationFrequency.CHANNEL_ONLY, "off, never, none, no, mute"),
+                (NotificationFrequency.OFF, "never, none, no, mute"),
             ),
         ),
     ] = None

@@ -32,11 +32,7 @@ feature = Feature[UnitOfWork](
             None,
             jobs.schedule_notification_planning_for_batch,
         ),
-        Job(
-            notification_storage.MESSAGE_REFUSED_JOB_KIND,
-            commands.NOTIFICATION_SETTINGS_ENTITY,
-            jobs.mark_person_unreachable,
-        ),
+        Job(notification_storage.MESSAGE_REFUSED_JOB_KIND, None, jobs.record_refused_message),
         Job(
             commands.PRUNE_PINNED_CARD_MENTIONS_JOB,
             commands.JOB_SUBJECT_GROUP_ENTITY,

@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 from datetime import datetime
 
+from bot.addresses import ChannelRef
 from bot.framework.inbox import InboxItem
 from bot.models.members import Group
 from bot.models.notifications import DAY
@@ -20,7 +21,7 @@ from storage.account.delivery_log import NotificationPlanningBatch
 from storage.account.notifications import NotificationSettings, NotifiedItem
 from storage.digests import mentions, pinned_card
 from storage.engine import outbox
-from storage.members import memberships
+from storage.members import memberships, people
 from storage.rotation import rotations
 from storage.session import UnitOfWork
 
@@ -59,14 +60,19 @@ def schedule_notification_planning_for_batch(ctx: Context, subject: str) -> None
     delivery_log.schedule_notification_planning_for_batch(ctx.tx, NotificationPlanningBatch.parse(subject), ctx.now)
 
 
-def mark_person_unreachable(ctx: Context, settings: NotificationSettings) -> None:
-    """Record that a person blocks the bot or that their address bounces, and mention them on pinned cards instead."""
+def record_refused_message(ctx: Context, address: str) -> None:
+    """Record that a private address blocks the bot or bounces, and send what it missed by the next route."""
     tx = ctx.tx
-    now = ctx.now
-    settings = replace(settings, notified_at=None, refused_at=now)
-    notifications.save_settings(tx, settings)
-    rotations.schedule_replanning_for_person(tx, settings.person_id, now)
-    _mention_on_pinned_cards(tx, now, settings, collect_pending_inbox_items(ctx.registry, tx, now, settings).values())
+    account = ChannelRef.parse(address).recipient_account
+    person_id = people.find_person_id(tx, account)
+    if person_id is None or (settings := notifications.lock_and_find_settings(tx, person_id)) is None:
+        return
+    notifications.record_refusal(tx, account, ctx.now)
+    notifications.save_settings(tx, replace(settings, notified_at=None))
+    rotations.schedule_replanning_for_person(tx, person_id, ctx.now)
+    _mention_on_pinned_cards(
+        tx, ctx.now, settings, collect_pending_inbox_items(ctx.registry, tx, ctx.now, settings).values()
+    )
 
 
 def prune_pinned_card_mentions(ctx: Context, group: Group) -> None:

@@ -12,13 +12,12 @@ from storage.members import people
 
 
 def get_locked_notification_settings(ctx: Context, subject: str, *, is_key: bool) -> NotificationSettings:
-    """Return a person's notification settings by id or private address, locked against other instances' jobs.
+    """Return a person's notification settings by id, locked against other instances' jobs.
 
     Raises:
         CommandError: There is no such person.
     """
-    person_id = int(subject) if subject.isdecimal() else people.find_person_id_by_address(ctx.tx, subject)
-    settings = notifications.lock_and_find_settings(ctx.tx, person_id) if person_id is not None else None
+    settings = notifications.lock_and_find_settings(ctx.tx, int(subject))
     if settings is None:
         raise not_found_error(Text("That person was not found."))
     return settings

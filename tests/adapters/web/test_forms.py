@@ -70,7 +70,7 @@ async def test_pages_draw_the_declared_fields(site: Site, chair: WebClient) -> N
         for query in variants:
             missing -= list_offered_params(await chair.get(f"/harmattan/ask/{path.replace(' ', '.')}?{query}"))
         # These decision rules name no types of poll, and the group has no chat role to mention.
-        assert missing <= {"kind", "mention"}, path
+        assert missing <= {"kind"}, path
 
 
 @pytest.mark.parametrize(

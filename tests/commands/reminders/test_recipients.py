@@ -136,7 +136,6 @@ def test_arrival_is_the_first_hour_at_which_the_recipient_is_available(
         None,
         schedule,
         has_chosen_frequency=True,
-        was_asked_to_opt_in=False,
         notified_at=None,
         refused_at=None,
     )

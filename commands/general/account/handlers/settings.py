@@ -78,15 +78,25 @@ def update_personal_settings(ctx: Context, command: UpdatePersonalSettings) -> R
         if command.messages or command.at or command.quiet or is_from_form
         else current
     )
-    person = ctx.person
-    require_change(
-        (current, person.language, person.timezone),
-        (
-            wanted,
-            person.language if language is None else language,
-            person.timezone if timezone is None else timezone,
-        ),
+    # Choosing when to get messages is consent to them, and a reason to try a refused account again.
+    is_opting_in = (
+        wanted is not current
+        and wanted.schedule.frequency.allows_private_messages
+        and (notifications.needs_opt_in(ctx.tx, ctx.account) or notifications.has_refused_message(ctx.tx, person_id))
     )
+    person = ctx.person
+    if is_opting_in:
+        notifications.opt_in(ctx.tx, ctx.account)
+        notifications.clear_refusals(ctx.tx, person_id)
+    else:
+        require_change(
+            (current, person.language, person.timezone),
+            (
+                wanted,
+                person.language if language is None else language,
+                person.timezone if timezone is None else timezone,
+            ),
+        )
     if wanted is not current:
         notifications.save_settings(ctx.tx, wanted)
         rotations.schedule_replanning_for_person(ctx.tx, person_id, ctx.now)
@@ -148,7 +158,7 @@ def _apply_schedule(
         hour=int(command.at) if command.at else settings.schedule.hour,
         quiet_weekdays=days if days or ctx.request.source is RequestSource.FORM else settings.schedule.quiet_weekdays,
     )
-    return replace(settings, schedule=schedule, has_chosen_frequency=True, was_asked_to_opt_in=True, refused_at=None)
+    return replace(settings, schedule=schedule, has_chosen_frequency=True)
 
 
 def _get_stored_settings(ctx: Context, person_id: int) -> NotificationSettings:
@@ -222,6 +232,8 @@ def format_frequency(schedule: NotificationSchedule, *, is_email_only: bool) -> 
             return Text("once a week at {hour}", hour=hour)
         case NotificationFrequency.CHANNEL_ONLY:
             return Text("no emails") if is_email_only else Text("in the channel only")
+        case NotificationFrequency.OFF:
+            return Text("no emails") if is_email_only else Text("no notifications")
 
 
 def format_quiet_days(schedule: NotificationSchedule) -> Text:
@@ -235,5 +247,6 @@ def _relabel_channel_choice(field: FormField) -> FormField:
     choices = (
         replace(choice, label=Text("No emails")) if choice.value == NotificationFrequency.CHANNEL_ONLY else choice
         for choice in field.choices
+        if choice.value != NotificationFrequency.OFF or choice.value == field.value
     )
     return replace(field, choices=tuple(choices))

@@ -168,8 +168,9 @@ def _resume_emails(tx: UnitOfWork, person_id: int, now: datetime) -> None:
     """Send emails again after a bounce, or after someone switched them off."""
     if settings := notifications.find_settings(tx, person_id):
         schedule = settings.schedule
-        if schedule.frequency is NotificationFrequency.CHANNEL_ONLY:
+        if not schedule.frequency.allows_private_messages:
             schedule = replace(schedule, frequency=NotificationFrequency.DAILY)
-        notifications.save_settings(tx, replace(settings, schedule=schedule, refused_at=None))
+        notifications.save_settings(tx, replace(settings, schedule=schedule))
+        notifications.clear_refusals(tx, person_id)
         rotations.schedule_replanning_for_person(tx, person_id, now)
         delivery_log.schedule_notification_planning(tx, person_id, now)

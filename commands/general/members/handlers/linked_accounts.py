@@ -36,7 +36,7 @@ from commands.general.members.rules import (
 )
 from commands.general.members.views import accounts as views
 from commands.offices import offices
-from storage.account import delegations, delivery_log, erased_accounts, linking
+from storage.account import delegations, delivery_log, erased_accounts, linking, notifications
 from storage.account.linking import LinkCode
 from storage.engine import outbox
 from storage.groups import groups
@@ -165,6 +165,7 @@ def _redirect_messages(ctx: Context) -> Reply:
     account = ctx.account
     person_id = tx.get_or_create_person(account, ctx.person.name, ctx.now)
     linking.set_preferred_account(tx, person_id, account)
+    notifications.opt_in(tx, account)
     linking.redirect_pending_messages(tx, person_id, account, ctx.now)
     for other in linking.list_accounts(tx, person_id):
         delivery_log.readdress_queued_notifications(

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from bot.models.notifications import NotificationSchedule, render_opt_in_prompt
 from commands.general.account.views import inbox as views
 from tests.support.chat import expected_views
 from tests.support.chat.expected_views import assert_matches_view
@@ -37,10 +36,3 @@ def test_only_the_first_five_items_have_buttons() -> None:
     assert lines[0] == "# 7 items need your attention"
     assert (lines.count(lines[1]), lines.count(lines[2])) == (7, 5)
     assert lines[-3:] == ["[Open inbox]", f"-# {GROUP}", "[Settings]"]
-
-
-def test_invitation_asks_for_consent_to_daily_messages() -> None:
-    assert expected_views.render_notation(render_opt_in_prompt(NotificationSchedule("Africa/Nairobi"))) == [
-        "Would you like a daily message at 9:00 (Nairobi time) when you have pending items?",
-        "[Yes, notify me] [Choose another time] [No]",
-    ]

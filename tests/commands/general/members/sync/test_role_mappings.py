@@ -217,25 +217,6 @@ async def test_deleted_role_can_be_remapped(world: World, ana: Actor) -> None:
 
 
 @pytest.mark.slow
-async def test_facilitator_can_mention_all_voters_once_a_day(world: World, ana: Actor) -> None:
-    await ana.send('/poll "Adopt?" mention:yes')
-    assert world.simulation.recorder.messages
-    assert world.get_message("Adopt?\nPasses with").notified_role_ids == ("@delegates", "@ngo")
-    assert "once a day" in (await ana.send('/poll "Again?" mention:yes', expect="refusal")).text
-    await ana.send('/poll "Adopt?" mention:yes')
-    await world.advance(days=1)
-    await ana.send('/poll "Again?" mention:yes')
-
-
-async def test_recurring_poll_mentions_all_voters_only_in_its_first_round(world: World, ana: Actor) -> None:
-    await ana.send('/poll "Are you well?" every:"every monday" mention:yes')
-    await world.advance(days=9)
-    await ana.send('/poll "Adopt?" mention:yes')  # The scheduled round does not count towards the daily limit.
-    await world.advance(days=7)
-    assert world.get_message("Are you well?").notified_role_ids == ()
-
-
-@pytest.mark.slow
 async def test_removed_member_cannot_rejoin_through_a_role(world: World, ana: Actor) -> None:
     (nia,) = world.get_actors("n0")
     await ana.send('/poll "Adopt?"')

@@ -1,0 +1,174 @@
+"""How each member of a group can be notified. Every surface takes a member's state from `get_member_states`."""
+
+from collections.abc import Collection
+from datetime import datetime
+from functools import cache
+from typing import Any
+
+import sqlalchemy as sa
+from sqlmodel import col
+
+from bot.addresses import AccountRef, ChannelRef
+from bot.frozen import frozen
+from bot.models.delivery_log import DeliveryReason
+from bot.models.members import InvitationStatus
+from bot.models.notifications import MemberState, NotificationFrequency
+from storage.account import notifications
+from storage.account.notifications import NotificationSettings
+from storage.db.session import Session
+from storage.groups.tables import (
+    ACTIVE_MEMBERSHIP_CONDITION,
+    MEMBERSHIP_NOT_ENDED_CONDITION,
+    REACHABLE_ACCOUNT_CONDITION,
+    Account,
+    GroupChannel,
+    GroupRow,
+    MembershipRow,
+    PersonRow,
+)
+from storage.members.sync_state import AccountPresence
+
+_IN_GROUP = col(MembershipRow.group_id) == sa.bindparam("group_id")
+_IS_LISTED = col(MembershipRow.person_id).in_(sa.bindparam("person_ids", expanding=True))
+
+
+@frozen
+class MentionRoute:
+    """The channel in which a member of a group can be mentioned."""
+
+    person_id: int
+    group_id: int
+    account: AccountRef
+    channel: ChannelRef
+    timezone: str
+    """The group's time zone, which its daily post follows."""
+    platform_role_ids: tuple[str, ...]
+    """The account's roles that any group has mapped."""
+
+
+_ACCOUNTS_AND_CHANNELS = (
+    sa.select(
+        col(MembershipRow.person_id),
+        col(MembershipRow.group_id),
+        col(Account.ref),
+        col(Account.left_channels),
+        col(Account.platform_role_ids),
+        col(GroupChannel.address),
+        col(GroupRow.timezone),
+    )
+    .join_from(MembershipRow, Account, col(Account.person_id) == MembershipRow.person_id)
+    .join(GroupRow, col(GroupRow.id) == MembershipRow.group_id)
+    .join(GroupChannel, col(GroupChannel.group_id) == MembershipRow.group_id)
+    .where(ACTIVE_MEMBERSHIP_CONDITION)
+    .order_by(col(Account.is_preferred).desc(), col(Account.id), col(GroupChannel.added_at), col(GroupChannel.address))
+)
+_CHANNELS_IN_GROUP = _ACCOUNTS_AND_CHANNELS.where(_IN_GROUP, _IS_LISTED)
+_CHANNELS_IN_ALL_GROUPS = _ACCOUNTS_AND_CHANNELS.where(_IS_LISTED)
+
+
+def _list_mention_routes(session: Session, query: sa.Select[*tuple[Any, ...]], **params: Any) -> list[MentionRoute]:
+    """List a route for each membership: the group's oldest channel that one of the member's accounts has not left."""
+    routes: dict[tuple[int, int], MentionRoute] = {}
+    for row in session.read_all(query, **params):
+        presence = AccountPresence(AccountRef.parse(row.ref), row.left_channels)
+        channel = ChannelRef.parse(row.address)
+        can_mention = channel.is_on_chat_platform and session.capabilities.get(channel).has_mentions
+        if can_mention and presence.can_access_workspace(channel) and not presence.has_left(channel):
+            route = MentionRoute(
+                row.person_id, row.group_id, presence.account, channel, row.timezone, row.platform_role_ids
+            )
+            routes.setdefault((row.person_id, row.group_id), route)
+    return list(routes.values())
+
+
+def get_mention_routes(session: Session, group_id: int, person_ids: Collection[int]) -> dict[int, MentionRoute]:
+    """Return where some members can be mentioned, by person id, whether or not they need it."""
+    if not person_ids:
+        return {}
+    routes = _list_mention_routes(session, _CHANNELS_IN_GROUP, group_id=group_id, person_ids=tuple(person_ids))
+    return {route.person_id: route for route in routes}
+
+
+def get_own_mention_routes(session: Session, settings: NotificationSettings, now: datetime) -> dict[int, MentionRoute]:
+    """Return a person's routes by group id, for the groups in which their state is `MemberState.MENTION`."""
+    if not _needs_mention(settings, now):
+        return {}
+    routes = _list_mention_routes(session, _CHANNELS_IN_ALL_GROUPS, person_ids=(settings.person_id,))
+    return {route.group_id: route for route in routes}
+
+
+def _needs_mention(settings: NotificationSettings, now: datetime) -> bool:
+    return not settings.is_reachable(now) and settings.schedule.frequency is not NotificationFrequency.OFF
+
+
+@frozen
+class MemberReach:
+    """A member's state, with what it was derived from."""
+
+    state: MemberState
+    settings: NotificationSettings
+    mention_route: MentionRoute | None
+    """None unless the state is `MemberState.MENTION`."""
+
+
+@cache
+def _select_members(opt_in_platforms: tuple[str, ...], *, is_listed: bool) -> sa.Select[*tuple[Any, ...]]:
+    has_address = sa.exists().where(
+        col(Account.person_id) == PersonRow.id, REACHABLE_ACCOUNT_CONDITION, col(Account.refused_at).is_(None)
+    )
+    query = (
+        notifications.select_all_settings(opt_in_platforms)
+        .add_columns(col(MembershipRow.invitation_status), has_address.correlate(PersonRow))
+        .join(MembershipRow, col(MembershipRow.person_id) == PersonRow.id)
+        .where(_IN_GROUP, MEMBERSHIP_NOT_ENDED_CONDITION)
+        .order_by(col(MembershipRow.number))
+    )
+    return query.where(_IS_LISTED) if is_listed else query
+
+
+def get_member_reach(
+    session: Session, group_id: int, now: datetime, person_ids: Collection[int] | None = None
+) -> dict[int, MemberReach]:
+    """Return how a group's current members, or some of them, are notified. The keys are person ids.
+
+    It takes one statement, and a second if private messages do not reach somebody.
+    """
+    query = _select_members(session.capabilities.list_opt_in_platforms(), is_listed=person_ids is not None)
+    rows = session.read_all(query, group_id=group_id, person_ids=tuple(person_ids or ()))
+    members = [
+        (notifications.make_settings(session, columns), invitation, has_address)
+        for *columns, invitation, has_address in rows
+    ]
+    mentioned_ids = [settings.person_id for settings, *_ in members if _needs_mention(settings, now)]
+    routes = get_mention_routes(session, group_id, mentioned_ids)
+    reach = {}
+    for settings, invitation, has_address in members:
+        route = routes.get(settings.person_id)
+        state = _derive_state(settings, route, invitation, now, has_address=has_address)
+        reach[settings.person_id] = MemberReach(state, settings, route)
+    return reach
+
+
+def get_member_states(
+    session: Session, group_id: int, now: datetime, person_ids: Collection[int] | None = None
+) -> dict[int, MemberState]:
+    """Return the states of a group's current members, or of some of them, by person id."""
+    return {person_id: reach.state for person_id, reach in get_member_reach(session, group_id, now, person_ids).items()}
+
+
+def _derive_state(
+    settings: NotificationSettings,
+    route: MentionRoute | None,
+    invitation: InvitationStatus,
+    now: datetime,
+    *,
+    has_address: bool,
+) -> MemberState:
+    if route is not None:
+        return MemberState.MENTION
+    reason = settings.find_unreachable_reason(now)
+    if reason is DeliveryReason.OPTED_OUT:
+        return MemberState.OFF
+    if invitation is not InvitationStatus.NONE:
+        return MemberState.INVITED if has_address else MemberState.UNREACHABLE
+    return MemberState.DIRECT if reason is None else MemberState.UNREACHABLE
