@@ -6,9 +6,8 @@ here first if a discord.py upgrade breaks something. The Slack adapter uses no p
 
 from __future__ import annotations
 
-import asyncio
 import logging
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Mapping
 from typing import Any, Final
 
 import discord
@@ -17,7 +16,6 @@ from discord import app_commands
 from discord.http import Route
 
 __all__ = [
-    "OnDemandShardsClient",
     "Route",
     "dispatch_interaction",
     "get_role_ids",
@@ -45,72 +43,6 @@ _DATA_DEFAULTS: Final = {"custom_id": "", "component_type": 0, "components": []}
 # The bot does not use voice. This silences the warnings logged at every start.
 discord.VoiceClient.warn_nacl = False
 discord.VoiceClient.warn_dave = False
-
-
-class OnDemandShardsClient(discord.AutoShardedClient):
-    """A client whose shards can be opened and closed one by one while `connect` runs.
-
-    discord.py fixes a client's shards when it connects. Replacing the client to change them would interrupt
-    the other shards and the messages that are being sent.
-    """
-
-    def __init__(self, **options: Any) -> None:
-        super().__init__(**options)
-        self.has_connected = False
-        """Whether any shard has ever become ready."""
-        self._allowed_ids: Sequence[int] = ()
-        self._opened_ids: set[int] = set()
-        self._closed_ids: set[int] = set()
-        self._gateway_url = yarl.URL()
-
-    async def launch_shards(self) -> None:
-        """Open no shard when `connect` begins."""
-
-    async def fetch_recommended_shard_count(self) -> int:
-        """Ask Discord how many shards the bot needs, and where to open them."""
-        shard_count, url, _ = await self.http.get_bot_gateway()
-        self._gateway_url = yarl.URL(url)
-        return shard_count
-
-    async def limit_shards(self, shard_count: int, shard_ids: Sequence[int]) -> None:
-        """Close all shards except these, which `open_missing_shards` opens. A new count closes all of them."""
-        self._allowed_ids = shard_ids
-        unwanted = self._opened_ids - set(shard_ids if shard_count == self.shard_count else ())
-        await asyncio.gather(*map(self._close_shard, unwanted))
-        self.shard_count = shard_count
-        self._connection.shard_count = shard_count
-
-    async def open_missing_shards(self) -> None:
-        """Open the allowed shards that are not open, five seconds apart as Discord requires."""
-        is_first = True
-        while missing := set(self._allowed_ids) - self._opened_ids:
-            shard_id = min(missing)
-            shard_count = self.shard_count
-            self._closed_ids.discard(shard_id)
-            await self.launch_shard(self._gateway_url, shard_id, initial=is_first)
-            self._opened_ids.add(shard_id)
-            if shard_id not in self._allowed_ids or shard_count != self.shard_count:
-                await self._close_shard(shard_id)
-            is_first = False
-
-    async def _close_shard(self, shard_id: int) -> None:
-        self._opened_ids.discard(shard_id)
-        self._closed_ids.add(shard_id)
-        # Unlike `ShardInfo.disconnect`, this also stops a shard that is waiting to reconnect.
-        await self.shards[shard_id]._parent.close()
-        for guild in [guild for guild in self.guilds if guild.shard_id == shard_id]:
-            self._connection._remove_guild(guild)  # No event would keep its roles and channels up to date.
-
-    async def on_shard_connect(self, shard_id: int) -> None:
-        """Close a shard that was reconnecting when it was given up."""
-        if shard_id in self._closed_ids:
-            await self._close_shard(shard_id)
-
-    on_shard_resumed = on_shard_connect
-
-    async def on_shard_ready(self, shard_id: int) -> None:
-        """Record that Discord has accepted a connection."""
-        self.has_connected = True
 
 
 def guard_event_parsers(client: discord.Client) -> None:

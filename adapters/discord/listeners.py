@@ -36,10 +36,10 @@ _COMMAND_INTERACTION_TYPES: Final = (
 )
 
 
-class DiscordClient(internals.OnDemandShardsClient):
+class DiscordClient(discord.AutoShardedClient):
     """A client that receives only guild events, caches no members or messages, and pings nobody by default.
 
-    `ShardConnections` opens its shards, each of which serves up to 2,500 guilds.
+    It opens as many shards as Discord recommends, each of which serves up to 2,500 guilds.
     """
 
     def __init__(self, clock: Clock | None = None) -> None:
@@ -155,6 +155,14 @@ class EventListeningClient(DiscordClient):
 
         A response that could not be delivered is only logged.
         """
+        if isinstance(error, discord.HTTPException) and error.code == ALREADY_ACKNOWLEDGED_ERROR_CODE and self.shards:
+            # Discord sends an interaction to every connection of its shard, and accepts the first response.
+            log.warning(
+                "Another process answered first, so it probably holds a gateway connection with the same"
+                " DISCORD_TOKEN. Stop it, or set DISCORD_PUBLIC_KEY on every instance to use HTTP mode.",
+                extra={"action": "duplicate_gateway_connection"},
+            )
+            return
         if (
             isinstance(error, discord.HTTPException)
             and error.status == 400

@@ -9,7 +9,7 @@ from bot.addresses import ChannelRef
 from bot.engine.dispatcher import Engine
 from bot.frozen import frozen
 from bot.models.interactions import MessageContent, Response
-from bot.ports import CheckResult, Clock, Gateway, ShardLeases, T, Vault
+from bot.ports import CheckResult, Clock, Gateway, T, Vault
 
 
 class PlatformSettingsError(Exception):
@@ -23,8 +23,6 @@ class PlatformServices(Generic[T]):
     engine: Engine[T]
     vault: Vault
     clock: Clock
-    shard_leases: ShardLeases | None = None
-    """None if the database allows only one instance."""
     add_readiness_check: Callable[[str, Callable[[], Awaitable[str]]], None] = lambda name, check: None
     """`(name, check)`: registers a check for `/readyz`. The check returns a description of the problem, or ""."""
 

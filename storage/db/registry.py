@@ -16,7 +16,6 @@ for _name in (
     "services.outages",
     "services.retention",
     "services.sent_emails",
-    "services.shard_leases",
 ):
     import_module(f"storage.{_name}")
 for _module in walk_packages(storage.__path__, "storage."):

@@ -21,7 +21,7 @@ from adapters.console.play import run_script_line
 from adapters.console.script import parse_script
 from bot import __version__
 from bot.addresses import WEB_PLATFORM, AccountRef
-from bot.ports import EmailQuota, SentEmail, ShardAssignment
+from bot.ports import EmailQuota, SentEmail
 from storage.account import delegations, email_changes, revocations
 from storage.db.database import Database
 from storage.digests import mentions
@@ -30,7 +30,6 @@ from storage.integrations import webhooks
 from storage.services import outages, retention, sent_emails
 from storage.services.database_vault import DatabaseVault
 from storage.services.migrate import upgrade_schema
-from storage.services.shard_leases import DatabaseShardLeases
 from tests.support.docs import new_features
 from tests.support.harness import World
 from tests.support.scenarios.linked_accounts import add_linked_account, request_link_code
@@ -62,7 +61,6 @@ async def _add_remaining_rows(world: World) -> None:
     await request_link_code(world.get_actor("ana"))
     await world.get_actor("mia").send_dm("/account link AAAA-BBBB-CCCC", expect="refusal")
     await DatabaseVault(world.app.store, "secret").put("slack", "T1", "token")
-    await DatabaseShardLeases(world.app.store, world.simulation.clock, "1nstance").renew(ShardAssignment(1, ()))
     await world.app.store.write(lambda tx: mentions.add_card_mention(tx, 1, 2))
     await world.app.store.write(lambda tx: outages.record_outage(tx, "slack:T1/", "no route", world.now, world.now))
     await world.app.store.write(lambda tx: mailing_lists.save_request(tx, "tea@example.org", "c0de", 1, 1, world.now))

@@ -14,8 +14,7 @@ from bot.app.bootstrap import App, build_app, get_command_signatures
 from bot.engine.platform import PlatformServices
 from bot.ports import Gateway
 from bot.settings import Settings
-from bot.system import OffsetClock, generate_key
-from storage.services.shard_leases import DatabaseShardLeases
+from bot.system import OffsetClock
 from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_server import TIMEOUT_SECONDS, FakeDiscord
 from tests.adapters.discord.native_commands import list_registered_commands
@@ -72,15 +71,13 @@ class DiscordHarness:
     clock: OffsetClock
     gateways: Mapping[str, Gateway] = field(default_factory=dict)
     """The gateways of any other platforms."""
-    lease_duration: timedelta | None = None
-    """If it is set, the bot shares the shards with other instances."""
     readiness_checks: dict[str, Callable[[], Awaitable[str]]] = field(default_factory=dict)
     gateway: Gateway = field(init=False)
     app: App | None = None
     task: asyncio.Task[None] | None = None
 
     async def start(self, defer_after_seconds: float = TIMEOUT_SECONDS, sync_interval_seconds: float = 0.1) -> None:
-        """Start the bot and, unless it shares the shards, wait until it has connected.
+        """Start the bot, and wait until it has connected.
 
         A small `defer_after_seconds` makes it defer responses, as it would on a busy machine.
         """
@@ -113,15 +110,11 @@ class DiscordHarness:
             engine=self.app.engine,
             vault=self.vault,
             clock=self.clock,
-            shard_leases=None
-            if self.lease_duration is None
-            else DatabaseShardLeases(self.app.store, self.clock, generate_key(), self.lease_duration),
             add_readiness_check=self.readiness_checks.__setitem__,
         )
         before = self.server.identify_count
         self.task = asyncio.create_task(platform.run(services))
-        if self.lease_duration is None:
-            await self.server.wait_until(lambda: self.server.identify_count > before)
+        await self.server.wait_until(lambda: self.server.identify_count > before)
 
     async def stop(self) -> None:
         """Stop the bot. The fake server keeps running."""

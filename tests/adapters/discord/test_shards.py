@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import asyncio
 from typing import Any
 
 import discord
 import pytest
 
 from tests.adapters.discord import payloads
+from tests.adapters.discord.fake_server import InjectedFault
 from tests.adapters.discord.harness import DiscordHarness
 from tests.adapters.discord.users import BotResponse, DiscordUser, get_text
 
@@ -67,3 +69,17 @@ async def test_bot_opens_more_shards_when_required(
     for shard, guild in last.items():
         assert f"Question{shard}?" in await run_in_guild(discord_bot, ana, guild, "poll list")
     assert (server.identify_count, server.resume_count) == (4, 1)
+
+
+async def test_operator_is_warned_if_another_instance_answers_first(
+    discord_bot: DiscordHarness, caplog: pytest.LogCaptureFixture
+) -> None:
+    server = discord_bot.server
+    refusal = {"message": "Interaction has already been acknowledged.", "code": 40060}
+    server.faults.append(InjectedFault(path="/interactions", status=400, body=refusal))
+    command = asyncio.create_task(discord_bot.add_user("ana").run_command("inbox"))
+    await server.wait_until(lambda: any(request.path.endswith("/callback") for request in server.requests))
+    await discord_bot.stop()  # It waits for the interaction's listener.
+    command.cancel()
+    assert "set DISCORD_PUBLIC_KEY on every instance" in caplog.text
+    await discord_bot.start()

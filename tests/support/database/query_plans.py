@@ -19,7 +19,6 @@ GROWING_TABLES: Final = metadata.tables.keys() - {
     "erasure_secret",
     "link_code",
     "link_attempt",
-    "shard_lease",
 }
 """All tables except those whose rows are short-lived."""
 FULL_SCAN_FUNCTIONS: Final = {
