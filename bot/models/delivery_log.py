@@ -120,7 +120,7 @@ def get_send_time(
     """
     regular = schedule.get_next_send_time(after)
     soon = after + UNDO_DELAY
-    working_days = replace(schedule, frequency=NotificationFrequency.DAILY)
+    working_days = schedule.as_daily()
     times = []
     is_available = is_daytime(schedule, soon) and schedule.has_message(schedule.get_local_date(soon))
     is_at_once = speed is Speed.AT_ONCE or schedule.frequency is NotificationFrequency.IMMEDIATE
@@ -162,7 +162,7 @@ def find_reminder_time(
     """
     # A deadline at midnight belongs to the day that it ends.
     day_before = schedule.get_local_date(deadline - datetime.resolution) - DAY
-    working_days = replace(schedule, frequency=NotificationFrequency.DAILY)
+    working_days = schedule.as_daily()
     times = [working_days.get_last_send_time_on_or_before(day_before)]
     regular = schedule.get_last_send_time_on_or_before(day_before)
     if regular > deadline - MAX_REMINDER_LEAD_TIME:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import date, datetime, time, timedelta
 from enum import StrEnum
 from typing import Final
@@ -70,6 +71,10 @@ class NotificationSchedule:
     """The weekdays without messages. Monday is 0."""
     holiday: DayRange | None = None
     """The holiday of the group that a message is about. Only its first `MAX_HOLIDAY` counts."""
+
+    def as_daily(self) -> NotificationSchedule:
+        """Return this schedule with a message on every working day."""
+        return replace(self, frequency=NotificationFrequency.DAILY)
 
     def get_local_date(self, when: datetime) -> date:
         """Return the date in the person's time zone.

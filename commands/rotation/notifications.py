@@ -19,6 +19,7 @@ from bot.models.interactions import MessageContent
 from bot.models.members import Membership
 from bot.rendering.phrases import with_group_name
 from commands.context import Context
+from commands.delivery import forecast
 from commands.rotation import views
 from commands.rotation.commands import RotationSection, ShowRotation, SyncPlatformRole
 from commands.rotation.rules.confirmation import (
@@ -98,7 +99,8 @@ def _find_holder_item(ctx: Context, turn: Turn, holder: TurnAssignee) -> InboxIt
         speed = Speed.DIGEST if has_read else Speed.AT_ONCE
         return replace(_make_start_notice(ctx, turn), expires_at=expires_at, speed=speed, is_informational=True)
     if holder.state == AssigneeStatus.AWAITING_CONFIRMATION:
-        return replace(views.make_turn_confirmation_inbox_item(turn), needs_deadline_reminder=True)
+        speed = Speed.AT_ONCE if turn.former_holder else Speed.DAILY  # A successor is asked for cover.
+        return replace(views.make_turn_confirmation_inbox_item(turn), speed=speed, needs_deadline_reminder=True)
     changed_at = None
     if turn.rescheduled_at is not None and turn.rescheduled_at >= holder.changed_at:
         changed_at = turn.rescheduled_at
@@ -253,6 +255,19 @@ def notify_of_changed_turns(ctx: Context, before: Sequence[Turn], after: Sequenc
             delivery_log.schedule_participant_notification_planning(
                 ctx.tx, old.group_id, _get_involved_numbers(old), ctx.now
             )
+
+
+def make_cover_forecast(ctx: Context, turn: Turn) -> forecast.Forecast:
+    """Work out when those who are now asked to cover a turn hear of it: its successor, backup or coordinators."""
+    if not needs_cover(turn, ctx.now):
+        successors = turn.holders[-1:] if turn.former_holder and turn.state != TurnStatus.PLANNED else ()
+        numbers = [holder.participant for holder in successors]
+    elif turn.backup_number:
+        numbers = [turn.backup_number]
+    else:
+        numbers = [member.participant_number for member in memberships.list_coordinators(ctx.tx, turn.group_id)]
+    person_ids = notifications.list_person_ids_for_participants(ctx.tx, turn.group_id, numbers)
+    return forecast.make_forecast(ctx, person_ids, Speed.AT_ONCE, deadline=turn.starts_at, has_sender=False)
 
 
 def _get_serving_numbers(turn: Turn | None) -> set[int]:

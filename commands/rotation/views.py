@@ -371,7 +371,10 @@ def _identify_cover_need(turn: Turn, now: datetime) -> str:
 def _make_notice(turn: Turn, text: LazyText, fingerprint: str) -> InboxItem:
     """Build an item that needs no answer. It is announced again only if its `fingerprint` changes."""
     item = _make_inbox_item(turn, text, _make_explain_button(turn.group_id, Text("Explain turn order"), turn.key))
-    return replace(item, change_fingerprint=fingerprint, mention_if_unreachable=False, is_informational=True)
+    speed = Speed.AT_ONCE if turn.starts_at <= turn.changed_at else Speed.DAILY
+    return replace(
+        item, speed=speed, change_fingerprint=fingerprint, mention_if_unreachable=False, is_informational=True
+    )
 
 
 def make_called_off_notice(turn: Turn) -> InboxItem:
@@ -402,7 +405,11 @@ def make_vacancy_notice(turn: Turn, now: datetime) -> InboxItem:
     item = _make_inbox_item(
         turn, text, button_for(Text("Assign turn"), partial(OverrideTurn, turn=turn), turn.group_id)
     )
-    return replace(item, change_fingerprint=f"vacancy {_identify_cover_need(turn, now)} {bool(turn.backup_number)}")
+    return replace(
+        item,
+        speed=Speed.AT_ONCE,
+        change_fingerprint=f"vacancy {_identify_cover_need(turn, now)} {bool(turn.backup_number)}",
+    )
 
 
 def make_turn_started_notice(turn: Turn) -> InboxItem:
@@ -450,7 +457,8 @@ def make_swap_request_inbox_item(turn: Turn, other: Turn | None) -> InboxItem:
     text = Text("{reason} {request}", reason=handover, request=_format_request(turn))
     if other is not None:
         text = Text("{request} {turns}", request=headline, turns=_format_exchange(turn, other, name))
-    return _make_inbox_item(turn, text, *_make_answer_buttons(turn, Text("No")))
+    item = _make_inbox_item(turn, text, *_make_answer_buttons(turn, Text("No")))
+    return replace(item, speed=Speed.AT_ONCE, sender_number=turn.swap_requester_number)
 
 
 def _format_exchange(turn: Turn, other: Turn, name: str) -> LazyText:
@@ -471,7 +479,7 @@ def _format_exchange(turn: Turn, other: Turn, name: str) -> LazyText:
 def render_turn_confirmed(turn: Turn, now: datetime) -> tuple[Block, ...]:
     """Render the reply to a confirmation, promising a reminder if the turn is more than a day away."""
     is_soon = turn.starts_at - now <= DAY
-    text = Text("Thank you.") if is_soon else Text("Thank you. You will be reminded the day before your turn starts.")
+    text = Text("Thank you.") if is_soon else Text("Thank you. You will be reminded before your turn starts.")
     swap = make_swap_button(turn)
     return Paragraph(text), ButtonRow((swap, _make_explain_button(turn.group_id, Text("Why was I chosen?"), turn.key)))
 

@@ -165,3 +165,34 @@ def accept_request(session: Session, alternate: Alternate, now: datetime) -> Non
 def end_request(session: Session, alternate: Alternate, now: datetime) -> None:
     """End a request, whether or not it was accepted."""
     session.get_one(AlternateRow, alternate.id).ended_at = now
+
+
+_PERSON = sa.bindparam("person", type_=sa.Integer)
+_LAPSED_AT = sa.func.coalesce(col(_HOLDER.ended_at), col(_OTHER.ended_at))
+_LAPSED = _ALTERNATES.where(
+    ~_BOTH_CURRENT,
+    col(AlternateRow.accepted_at).is_not(None),
+    col(AlternateRow.proxy_until).is_(None) | (col(AlternateRow.proxy_until) > _LAPSED_AT),
+)
+LAPSED_INBOX_QUERIES = tuple(
+    _LAPSED.where(col(side.person_id) == _PERSON, col(side.ended_at).is_(None)) for side in (_HOLDER, _OTHER)
+)
+"""The inbox queries for a person whose alternate or proxy has left, and for one whose represented member has."""
+
+
+def list_lapsed(session: Session, person_id: int, since: datetime, *, is_stand_in: bool) -> list[Alternate]:
+    """List a person's arrangements that lapsed after `since` because the other member left.
+
+    `is_stand_in` selects those in which the person was the alternate or proxy, instead of being represented.
+    """
+    query = LAPSED_INBOX_QUERIES[is_stand_in].where(since < _LAPSED_AT)
+    return [Alternate(*row) for row in session.exec(query, params={"person": person_id})]
+
+
+def list_partner_numbers(session: Session, group_id: int, number: int) -> list[int]:
+    """List the participants whose arrangements with a participant have lapsed."""
+    query = _LAPSED.where(
+        col(_HOLDER.group_id) == group_id, (col(_HOLDER.number) == number) | (col(_OTHER.number) == number)
+    )
+    pairs = session.exec(query.with_only_columns(col(_HOLDER.number), col(_OTHER.number)))
+    return [partner for pair in pairs for partner in pair if partner != number]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.framework import hooks
-from bot.framework.events import GroupTimezoneChanged, MembersChanged, PrivateButtonClicked
+from bot.framework.events import GroupHolidayChanged, GroupTimezoneChanged, MembersChanged, PrivateButtonClicked
 from bot.framework.feature import EntityLookup, Feature, Job, OutboxMessageType
 from bot.framework.member_events import MemberDeactivated, ProfileReported
 from bot.framework.router import collect_handlers
@@ -55,7 +55,8 @@ feature = Feature[UnitOfWork](
     message_types=(OutboxMessageType(notification_storage.DAILY_MESSAGE_KIND, notifications.render_daily_message),),
     listeners={
         PrivateButtonClicked: notifications.collapse_handled_daily_message_item,
-        GroupTimezoneChanged: notifications.replan_notifications_for_timezone,
+        GroupTimezoneChanged: notifications.replan_group_notifications,
+        GroupHolidayChanged: notifications.replan_group_notifications,
         MembersChanged: notifications.replan_changed_members_notifications,
         MemberDeactivated: notifications.refresh_deactivated_members_daily_message,
         ProfileReported: settings.sync_platform_profile,

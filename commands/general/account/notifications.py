@@ -15,7 +15,7 @@ from bot.addresses import AccountRef
 from bot.blocks import Paragraph, StatusLine
 from bot.framework.calls import button_for
 from bot.framework.context import MessageContext
-from bot.framework.events import GroupTimezoneChanged, MembersChanged, PrivateButtonClicked
+from bot.framework.events import GroupHolidayChanged, GroupTimezoneChanged, MembersChanged, PrivateButtonClicked
 from bot.framework.inbox import InboxItem
 from bot.framework.member_events import MemberDeactivated
 from bot.framework.payloads import ENTITY_KEY_PREFIX
@@ -53,8 +53,8 @@ def replan_changed_members_notifications(ctx: Context, event: MembersChanged) ->
     delivery_log.schedule_participant_notification_planning(ctx.tx, ctx.group.id, event.participant_numbers, ctx.now)
 
 
-def replan_notifications_for_timezone(ctx: Context, event: GroupTimezoneChanged) -> None:
-    """Schedule notification planning for all members, since some follow the group's time zone."""
+def replan_group_notifications(ctx: Context, event: GroupTimezoneChanged | GroupHolidayChanged) -> None:
+    """Schedule notification planning for all members, since their working hours may have changed."""
     delivery_log.schedule_member_notification_planning(ctx.tx, ctx.group.id, ctx.now)
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.audit_kinds import AuditVisibility, OrdinaryAct, PrivilegedAct
-from bot.framework.events import FirstCommandUsed
+from bot.framework.events import FirstCommandUsed, MemberLeft
 from bot.framework.feature import EntityLookup, Feature, Job, OutboxMessageType
 from bot.framework.router import collect_handlers
 from bot.i18n import Plural, Text
@@ -30,6 +30,7 @@ from commands.polls.api.opening import BindingPollEnded
 from storage.account import notifications as notification_storage
 from storage.members import alternates as alternate_storage
 from storage.members import memberships
+from storage.members.alternates import LAPSED_INBOX_QUERIES
 from storage.polls import interests as interest_storage
 from storage.session import UnitOfWork
 
@@ -101,6 +102,7 @@ feature = Feature[UnitOfWork](
         OutboxMessageType(notifications.ACCOUNT_LINKED_MESSAGE, notifications.render_account_linked),
     ),
     hooks=(
+        hooks.make_inbox_hook(notifications.list_lapsed_arrangement_items, precheck=LAPSED_INBOX_QUERIES),
         hooks.make_inbox_hook(
             notifications.list_inbox_items,
             precheck=(
@@ -121,7 +123,11 @@ feature = Feature[UnitOfWork](
         hooks.permission_grant_hook(permissions.is_command_granted_to_officer),
         hooks.permission_grant_hook(permissions.is_recall_command_granted_to_voter),
     ),
-    listeners={FirstCommandUsed: join.greet_added_member, BindingPollEnded: recall.apply_passed_recall},
+    listeners={
+        FirstCommandUsed: join.greet_added_member,
+        BindingPollEnded: recall.apply_passed_recall,
+        MemberLeft: notifications.notify_of_lapsed_arrangements,
+    },
     audit_kinds={
         offices.APPOINTED_AUDIT_KIND: PrivilegedAct(
             Text("Office holder appointed"), lambda n: Plural("{n} appointment", "{n} appointments", n=n)

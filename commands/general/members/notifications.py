@@ -12,11 +12,12 @@ from bot.addresses import AccountRef
 from bot.blocks import ButtonStyle, Footnote, Paragraph, StatusLine
 from bot.framework.calls import button_for, by_number, unparsed
 from bot.framework.context import MessageContext
+from bot.framework.events import MemberLeft
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Plural, ShortDay, Text, join_and
 from bot.i18n.catalog import fold_case_and_accents, list_languages, translate_text
-from bot.models.delivery_log import NEWS_PERIOD
-from bot.models.interactions import MessageContent
+from bot.models.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW, NEWS_PERIOD, Speed
+from bot.models.interactions import MessageContent, Reply
 from bot.models.members import GroupStatus, InvitationStatus, Role, resolve_locale
 from bot.rendering.phrases import (
     format_name_or_placeholder,
@@ -27,7 +28,8 @@ from bot.rendering.phrases import (
 )
 from bot.rendering.role_labels import format_role, with_term_end
 from commands.context import Context
-from commands.general.members.commands import AlternateActionChoice, ManageAlternate, ShowMember
+from commands.delivery import forecast
+from commands.general.members.commands import AlternateActionChoice, ListMembers, ManageAlternate, ShowMember
 from commands.general.members.lookup import find_unclaimed_membership_with_same_name, get_email_address
 from commands.general.members.permissions import count_daily_joins_if_limit_reached
 from commands.general.members.views import accounts as account_views
@@ -98,6 +100,13 @@ def notify_coordinators_of_request(ctx: Context, participant: int) -> list[str]:
     return [other.name for other in coordinators]
 
 
+def add_request_forecast(ctx: Context, reply: Reply) -> Reply:
+    """Extend a reply by when the coordinators hear of the caller's request."""
+    person_ids = [member.person_id for member in memberships.list_coordinators(ctx.tx, ctx.group.id)]
+    planned = forecast.make_forecast(ctx, person_ids, Speed.AT_ONCE, has_sender=False)
+    return replace(reply, blocks=(*reply.blocks, *planned.render()))
+
+
 def announce_member_event_in_channels(ctx: Context, kind: str, participant: int, seq: int) -> None:
     """Queue a message about a participant and the audit entry numbered `seq` for each of the group's channels."""
     for channel in groups.list_channel_addresses(ctx.tx, ctx.group.id):
@@ -149,9 +158,9 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     own_groups = groups.list_joined_groups(tx, person_id)
     for joined in own_groups:
         if joined.is_coordinator:
-            yield from _list_join_items(ctx, joined)
+            yield from (replace(item, speed=Speed.AT_ONCE) for item in _list_join_items(ctx, joined))
             yield from _list_unreachable_items(ctx, joined)
-    since = ctx.now - MEMBERSHIP_CHANGE_INBOX_PERIOD
+    since = _get_start_of_recent_changes(ctx)
     for member in memberships.list_changed_by_others(tx, person_id, since):
         group = people.get_group(tx, member.group_id)
         if member.ended_at is not None and any(other.group_id == group.id and other.is_active for other in own_groups):
@@ -286,8 +295,42 @@ def list_alternate_request_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         yield InboxItem(
             text,
             (accept, decline),
+            speed=Speed.AT_ONCE,
+            sender_number=request.member_participant_number,
             web_link_target=button_for(Text("Details"), partial(ShowMember, who=requester), group.id),
         )
+
+
+def _get_start_of_recent_changes(ctx: Context) -> datetime:
+    return ctx.now - (NEW_ITEM_NOTIFICATION_WINDOW if ctx.is_planning_notifications else MEMBERSHIP_CHANGE_INBOX_PERIOD)
+
+
+def notify_of_lapsed_arrangements(ctx: Context, event: MemberLeft) -> None:
+    """Notify those for whom a former member was the alternate or proxy, and whoever was theirs."""
+    numbers = alternates.list_partner_numbers(ctx.tx, ctx.group.id, event.participant_number)
+    delivery_log.schedule_participant_notification_planning(ctx.tx, ctx.group.id, numbers, ctx.now)
+
+
+def list_lapsed_arrangement_items(ctx: Context) -> Iterable[InboxItem]:
+    """Yield a notice of each alternate or proxy arrangement that has lapsed because the other member left."""
+    since = _get_start_of_recent_changes(ctx)
+    for is_stand_in in (False, True):
+        for lapsed in alternates.list_lapsed(ctx.tx, ctx.person_id, since, is_stand_in=is_stand_in):
+            if is_stand_in:
+                text = Text("{name} has left the group, so you no longer vote for them.", name=lapsed.member_name)
+            elif lapsed.proxy_until:
+                text = Text("{name} has left the group, and no longer holds your proxy.", name=lapsed.alternate_name)
+            else:
+                text = Text("{name} has left the group, and is no longer your alternate.", name=lapsed.alternate_name)
+            other_group = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, lapsed.group_id)
+            members = button_for(Text("Members"), ListMembers, lapsed.group_id)
+            yield InboxItem(
+                with_group_name(other_group, text),
+                (members,),
+                is_informational=True,
+                entity_key_override=f"alternate {lapsed.id}",
+                web_link_target=members,
+            )
 
 
 def list_conflict_of_interest_items(ctx: Context) -> Iterable[InboxItem]:

@@ -10,6 +10,7 @@ from bot.errors import CommandError, ErrorCode
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Text
+from bot.models.delivery_log import Speed
 from bot.rendering.phrases import (
     join_lines,
 )
@@ -107,6 +108,7 @@ def make_sign_again_inbox_item(
         join_lines(text, *edit_notices, prompt),
         (sign, read_button, decline),
         mention_if_unreachable=not signature_counts,
+        speed=Speed.DAILY if signature_counts else Speed.AT_ONCE,
         entity_key_override=f"sign {poll.key}",
         web_link_target=poll.short_id,
     )

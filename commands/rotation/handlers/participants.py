@@ -12,12 +12,14 @@ from bot.framework.router import CommandRouter
 from bot.i18n import LazyText, Text
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Form, Reply
+from bot.rendering.phrases import join_lines
 from commands.context import Context
 from commands.rotation import views
 from commands.rotation.commands import OptOutOfRotation, OverrideTurn
 from commands.rotation.handlers.edit import add_to_pool, skip_period
 from commands.rotation.handlers.planning import mark_planned_turn_as_assigned, replan_turns, replanning
 from commands.rotation.lookup import get_member_available_for_turn, get_pool_member, list_members_available_for_turn
+from commands.rotation.notifications import make_cover_forecast
 from commands.rotation.permissions import (
     require_active_rotation,
     require_not_assigned,
@@ -174,5 +176,6 @@ def replan_turns_for_changed_members(ctx: Context, event: MembersChanged | Membe
     for turn in (turns.get_by_id(ctx.tx, turn.id) for turn in held):
         holders = (holder for holder in turn.holders if holder.participant in changed)
         if turn.is_unfinished and all(holder.state == AssigneeStatus.AWAY for holder in holders):
-            return views.format_turn_takeover(turn, ctx.now, is_own=is_own)
+            takeover = views.format_turn_takeover(turn, ctx.now, is_own=is_own)
+            return join_lines(takeover, *make_cover_forecast(ctx, turn).format_lines())
     return None

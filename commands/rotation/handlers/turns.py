@@ -13,8 +13,10 @@ from bot.framework.calls import button_for
 from bot.framework.params import PersonRef
 from bot.framework.router import CommandRouter
 from bot.i18n import Code, ShortDay, Text
+from bot.models.delivery_log import Speed
 from bot.models.interactions import FieldType, Form, FormField, Reply, Suggestion
 from commands.context import Context
+from commands.delivery import forecast
 from commands.rotation import views
 from commands.rotation.commands import ConfirmTurn, DeclineTurn, SwapTurn
 from commands.rotation.handlers.planning import mark_planned_turn_as_assigned, replanning
@@ -24,6 +26,7 @@ from commands.rotation.lookup import (
     is_callers_next_turn,
     list_members_available_for_turn,
 )
+from commands.rotation.notifications import make_cover_forecast
 from commands.rotation.permissions import (
     require_can_accept_or_decline,
     require_can_receive_turn_in_swap,
@@ -134,7 +137,7 @@ def decline_turn(ctx: Context, command: DeclineTurn) -> Reply:
         if kind is TurnOfferKind.SWAP:
             turns.cancel_swap_requests(tx, turn.id)
             requester = notifications.list_person_ids_for_participants(tx, turn.group_id, [turn.swap_requester_number])
-            change_notices.add_change_notice(ctx, audit_seq, turn.role, requester)
+            change_notices.add_change_notice(ctx, audit_seq, turn.role, requester, speed=Speed.AT_ONCE)
         elif holder and turn.state == TurnStatus.RUNNING:
             turns.set_assignment_status(tx, holder.id, AssigneeStatus.STEPPING_DOWN, ctx.now)
         elif holder:
@@ -145,9 +148,10 @@ def decline_turn(ctx: Context, command: DeclineTurn) -> Reply:
             turns.assign_turn(tx, turn, member.as_turn_holder, AssigneeStatus.DECLINED_AS_BACKUP, ctx.now)
             turns.get_row_for_edit(tx, turn.id, ctx.now).backup_number = 0
     turn = turns.get_by_id(tx, turn.id)
+    notified = () if kind is TurnOfferKind.SWAP else make_cover_forecast(ctx, turn).render()
     if holder:
-        return Reply(views.render_turn_declined(turn, command.reason))
-    return Reply.from_text(views.format_swap_or_backup_declined(turn))
+        return Reply.from_parts(*views.render_turn_declined(turn, command.reason), *notified)
+    return Reply.from_parts(views.format_swap_or_backup_declined(turn), *notified)
 
 
 # Swaps
@@ -225,7 +229,8 @@ def request_swap(ctx: Context, command: SwapTurn) -> Reply:
     with replanning(ctx):
         row = turns.get_row_for_edit(ctx.tx, turn.id, ctx.now)
         row.swap_requester_number, row.swap_partner_number, row.swap_turn_id = offer
-    return Reply.from_text(confirmation)
+    planned = forecast.make_participant_forecast(ctx, [member.participant_number], deadline=turn.starts_at)
+    return Reply.from_parts(confirmation, *planned.render())
 
 
 def _find_return_turn(ctx: Context, turn: Turn, number: int, who: PersonRef, requested: Turn | None) -> Turn | None:

@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, date, datetime, timedelta
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from bot.dates.series import DayRange
 from bot.models import delivery_log as rules
-from bot.models.delivery_log import DeliveryReason
+from bot.models.delivery_log import DeliveryReason, Speed
 from bot.models.notifications import NotificationFrequency, NotificationSchedule
 
 SCHEDULES = st.builds(
@@ -18,6 +19,7 @@ SCHEDULES = st.builds(
     frequency=st.sampled_from(NotificationFrequency),
     hour=st.sampled_from((7, 8, 9, 10, 12, 18)),
     quiet_weekdays=st.frozensets(st.integers(0, 6)),
+    holiday=st.sampled_from((None, DayRange(date(2027, 1, 4), date(2027, 6, 30)))),
 )
 TIMES = st.integers(0, 365 * 48).map(lambda step: datetime(2027, 1, 1, tzinfo=UTC) + step * timedelta(minutes=30))
 SPANS = st.timedeltas(timedelta(seconds=1), timedelta(days=20))
@@ -28,108 +30,85 @@ def make_december_time(day: int, hour: int, minute: int = 0) -> datetime:
     return datetime(2026, 12, day, hour, minute, tzinfo=UTC)
 
 
+SPEEDS = st.sampled_from((Speed.AT_ONCE, Speed.DAILY))
+
+
 @given(SCHEDULES, TIMES, SPANS)
-def test_a_reminder_is_between_now_and_the_deadline(
+def test_there_is_one_reminder_and_it_leaves_time_to_act(
     schedule: NotificationSchedule, now: datetime, time_left: timedelta
 ) -> None:
-    send_at, _ = rules.get_reminder_time(schedule, now, now + time_left)
-    assert now <= send_at < now + time_left
-    assert send_at == now or (
-        send_at <= now + time_left - rules.MIN_NOTICE_BEFORE_DEADLINE and rules.is_daytime(schedule, send_at)
-    )
-    assert rules.counts_as_reminder(schedule, send_at, now + time_left)
-
-
-@given(SCHEDULES, TIMES, SPANS)
-def test_planning_again_does_not_move_a_reminder(
-    schedule: NotificationSchedule, now: datetime, time_left: timedelta
-) -> None:
-    send_at, _ = rules.get_reminder_time(schedule, now, now + time_left)
-    if send_at > now:
-        assert rules.get_reminder_time(schedule, send_at - datetime.resolution, now + time_left)[0] == send_at
-
-
-@given(SCHEDULES, TIMES, SPANS, SPANS)
-def test_an_announcement_is_within_the_window_and_before_the_deadline(
-    schedule: NotificationSchedule, now: datetime, time_left: timedelta, since_last: timedelta
-) -> None:
-    regular = rules.get_regular_send_time(schedule, now, rest_after=now - since_last)
-    assert now < regular[0] < now + rules.NEW_ITEM_NOTIFICATION_WINDOW
-    assert now <= rules.get_send_time_before_deadline(schedule, now, now + time_left, regular)[0] < now + time_left
-
-
-@given(SCHEDULES, TIMES, SPANS)
-def test_without_a_deadline_messages_are_sent_by_day_and_within_a_week(
-    schedule: NotificationSchedule, now: datetime, since_last: timedelta
-) -> None:
-    for rule in (rules.get_urgent_send_time, rules.get_result_send_time, rules.get_overdue_repeat_time):
-        send_at, _ = rule(schedule, now, now - since_last)
-        assert now <= send_at < now + rules.NEW_ITEM_NOTIFICATION_WINDOW
+    deadline = now + time_left
+    time = rules.find_reminder_time(schedule, now, deadline, None)
+    assert time is not None
+    send_at, _ = time
+    assert rules.find_reminder_time(schedule, send_at, deadline, send_at) is None
+    if send_at != now:
+        assert now < send_at <= deadline - rules.MIN_NOTICE_BEFORE_DEADLINE
         assert rules.is_daytime(schedule, send_at)
+        again = rules.find_reminder_time(schedule, send_at - datetime.resolution, deadline, None)
+        assert again is not None
+        assert again[0] <= send_at, "planning again does not postpone it"
+
+
+@given(SCHEDULES, SPEEDS, TIMES, SPANS)
+def test_an_item_is_sent_immediately_or_leaves_time_to_act(
+    schedule: NotificationSchedule, speed: Speed, now: datetime, time_left: timedelta
+) -> None:
+    send_at, _ = rules.get_send_time(schedule, speed, now, now + time_left)
+    assert send_at == now or now < send_at <= now + time_left - rules.MIN_NOTICE_BEFORE_DEADLINE
+
+
+@given(SCHEDULES, SPEEDS, TIMES)
+def test_without_a_deadline_an_item_is_sent_in_working_hours_while_it_is_new(
+    schedule: NotificationSchedule, speed: Speed, now: datetime
+) -> None:
+    send_at, _ = rules.get_send_time(schedule, speed, now)
+    assert now < send_at < now + rules.NEW_ITEM_NOTIFICATION_WINDOW
+    assert rules.is_daytime(schedule, send_at)
+    assert schedule.is_working_day(schedule.get_local_date(send_at))
+
+
+@pytest.mark.parametrize(
+    ("speed", "now", "deadline", "expected"),
+    [
+        (Speed.AT_ONCE, (1, 7), (20, 0), (1, 7, 2)),
+        (Speed.AT_ONCE, (1, 22), (20, 0), (2, 9)),
+        (Speed.AT_ONCE, (5, 12), (20, 0), (7, 9)),
+        (Speed.AT_ONCE, (1, 10), (1, 11), (1, 10)),
+        (Speed.DAILY, (4, 10), (7, 11), (7, 9)),
+        (Speed.DAILY, (4, 10), (7, 10), (4, 10)),
+        (Speed.DAILY, (4, 23), (6, 12), (5, 9)),
+        (Speed.DAILY, (4, 23), (5, 10), (4, 23)),
+    ],
+)
+def test_an_item_takes_the_first_time_that_applies(
+    speed: Speed, now: tuple[int, ...], deadline: tuple[int, ...], expected: tuple[int, ...]
+) -> None:
+    send_at, _ = rules.get_send_time(
+        NotificationSchedule("UTC"), speed, make_december_time(*now), make_december_time(*deadline)
+    )
+    assert send_at == make_december_time(*expected)
 
 
 @pytest.mark.parametrize(
     ("frequency", "now", "deadline", "expected", "reason"),
     [
-        (
-            NotificationFrequency.WEEKLY,
-            make_december_time(1, 10),
-            make_december_time(11, 12),
-            make_december_time(7, 9),
-            DeliveryReason.BEFORE_DEADLINE,
-        ),
-        (
-            NotificationFrequency.WEEKLY,
-            make_december_time(8, 10),
-            make_december_time(11, 12),
-            make_december_time(10, 9),
-            DeliveryReason.BEFORE_DEADLINE,
-        ),
-        (
-            NotificationFrequency.DAILY,
-            make_december_time(1, 10),
-            make_december_time(7, 12),
-            make_december_time(4, 9),
-            DeliveryReason.BEFORE_DEADLINE,
-        ),
-        (
-            NotificationFrequency.DAILY,
-            make_december_time(1, 10),
-            make_december_time(10, 0),
-            make_december_time(8, 9),
-            DeliveryReason.BEFORE_DEADLINE,
-        ),
-        (
-            NotificationFrequency.DAILY,
-            make_december_time(4, 10),
-            make_december_time(7, 12),
-            make_december_time(7, 9),
-            DeliveryReason.DEADLINE_NEAR,
-        ),
-        (
-            NotificationFrequency.DAILY,
-            make_december_time(4, 10),
-            make_december_time(7, 10),
-            make_december_time(6, 9),
-            DeliveryReason.DEADLINE_NEAR,
-        ),
-        (
-            NotificationFrequency.DAILY,
-            make_december_time(6, 23),
-            make_december_time(7, 10),
-            make_december_time(6, 23),
-            DeliveryReason.DEADLINE_NEAR,
-        ),
+        (NotificationFrequency.WEEKLY, (1, 10), (11, 12), (7, 9), DeliveryReason.BEFORE_DEADLINE),
+        (NotificationFrequency.WEEKLY, (8, 10), (11, 12), (10, 9), DeliveryReason.BEFORE_DEADLINE),
+        (NotificationFrequency.DAILY, (1, 10), (7, 12), (4, 9), DeliveryReason.BEFORE_DEADLINE),
+        (NotificationFrequency.DAILY, (1, 10), (10, 0), (8, 9), DeliveryReason.BEFORE_DEADLINE),
+        (NotificationFrequency.DAILY, (4, 10), (7, 12), (7, 9), DeliveryReason.NEXT_MESSAGE),
+        (NotificationFrequency.DAILY, (4, 10), (7, 10), (4, 10), DeliveryReason.DEADLINE_NEAR),
+        (NotificationFrequency.DAILY, (6, 23), (7, 10), (6, 23), DeliveryReason.DEADLINE_NEAR),
     ],
 )
 def test_a_reminder_takes_the_first_time_that_applies(
     frequency: NotificationFrequency,
-    now: datetime,
-    deadline: datetime,
-    expected: datetime,
+    now: tuple[int, int],
+    deadline: tuple[int, int],
+    expected: tuple[int, int],
     reason: DeliveryReason,
 ) -> None:
-    assert rules.get_reminder_time(NotificationSchedule("UTC", frequency), now, deadline) == (
-        expected,
-        reason,
-    )
+    schedule = NotificationSchedule("UTC", frequency)
+    time = rules.find_reminder_time(schedule, make_december_time(*now), make_december_time(*deadline), None)
+    assert time == (make_december_time(*expected), reason)

@@ -271,6 +271,7 @@ def make_change_notice_item(notice: ChangeNotice, event_label: Text, group_name:
         with_group_name(group_name, text),
         buttons,
         speed=notice.speed,
+        ignores_holiday=notice.speed is Speed.AT_ONCE,  # These include recalls and rulings on appeals.
         sender_number=notice.actor_number,
         entity_key_override=notice.entity_key,
         group_id_override=notice.group_id,

@@ -86,6 +86,7 @@ def _set_holiday(ctx: Context, holiday: DayRange | None) -> Reply:
         if before is not None:
             lines.append(Text("This replaces the pause {period}.", period=before.describe()))
         lines.append(Text("Personal reminders, open polls, due dates and digests are not affected."))
+        lines.append(Text("Notifications wait for up to 14 days, unless a deadline comes first."))
         buttons += (button_for(Text("End the pause"), ResumeGroup, ctx.group.id),)
     paragraphs = tuple(map(Paragraph, lines))
     return Reply((*paragraphs, *render_button_row(buttons)))

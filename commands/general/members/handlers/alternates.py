@@ -17,15 +17,17 @@ from bot.framework.router import CommandRouter
 from bot.i18n import LazyText, Plural, ShortDay, Text
 from bot.models.audit_chain import AuditValue, format_timestamp
 from bot.models.charters import parse_stored_charter
+from bot.models.delivery_log import Speed
 from bot.models.interactions import Reply
 from bot.models.members import Role
 from commands.context import Context
+from commands.delivery import forecast
 from commands.general.members.commands import AlternateActionChoice, ManageAlternate
 from commands.general.members.handlers.changes import log_member_event
 from commands.general.members.lookup import get_member
 from storage.account import change_notices, delivery_log
 from storage.charters import charters
-from storage.members import alternates
+from storage.members import alternates, memberships
 from storage.members.memberships import Member
 
 router = CommandRouter()
@@ -107,14 +109,16 @@ def _request_alternate(ctx: Context, caller: Member, other: Member, until: datet
         raise invalid_argument_error("who", text)
     if earlier is not None:
         alternates.end_request(tx, earlier, ctx.now)
+        replaced = memberships.find_by_number(tx, ctx.group.id, earlier.alternate_participant_number)
+        if replaced and replaced.id != other.id and earlier.accepted_at and not earlier.has_lapsed(ctx.now):
+            _log(ctx, "member.alternate_ended", caller, replaced, earlier.proxy_until)
     alternates.add_request(tx, caller.id, other.id, ctx.now, until)
     _log(ctx, "member.alternate_requested", caller, other, until)
     delivery_log.schedule_notification_planning(tx, other.person_id, ctx.now)
+    text = Text("{name} has been asked to be your alternate.", name=other.name)
     if until is not None:
-        return Reply.from_text(
-            Text("{name} has been asked to hold your proxy until {day}.", name=other.name, day=ShortDay(until))
-        )
-    return Reply.from_text(Text("{name} has been asked to be your alternate.", name=other.name))
+        text = Text("{name} has been asked to hold your proxy until {day}.", name=other.name, day=ShortDay(until))
+    return Reply.from_parts(text, *forecast.make_forecast(ctx, [other.person_id], Speed.AT_ONCE).render())
 
 
 def _log(ctx: Context, kind: str, member: Member, stand_in: Member, proxy_until: datetime | None) -> None:

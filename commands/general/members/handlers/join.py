@@ -29,7 +29,11 @@ from commands.general.members.handlers.identity_match import render_invitation_c
 from commands.general.members.handlers.invitations import accept_invitation
 from commands.general.members.lookup import find_own_membership
 from commands.general.members.models import PlannedMembership
-from commands.general.members.notifications import format_newcomer_guide_hint, notify_coordinators_of_request
+from commands.general.members.notifications import (
+    add_request_forecast,
+    format_newcomer_guide_hint,
+    notify_coordinators_of_request,
+)
 from commands.general.members.permissions import needs_approval_to_join, require_not_recently_declined
 from commands.general.members.rules import MIN_STAKEHOLDER_CHANGE_INTERVAL, find_next_stakeholder_change_time
 from commands.general.members.views import admission
@@ -164,9 +168,12 @@ def _welcome_member(ctx: Context, participant: int, stakeholder: str, role: Role
         else []
     )
     if pending:
-        return admission.render_awaiting_approval(
-            coordinators, joining.defer_attempted_command(ctx), can_read=can_read_pages(ctx)
+        can_read = can_read_pages(ctx)
+        reply = admission.render_awaiting_approval(
+            coordinators, joining.defer_attempted_command(ctx), can_read=can_read
         )
+        # A stranger must not learn the coordinators' hours or absences.
+        return add_request_forecast(ctx, reply) if can_read else reply
     resumed_reply = joining.resume_after_join(ctx)
     claim_question = render_invitation_claim_question(ctx, participant)
     if resumed_reply is not None:
@@ -248,7 +255,8 @@ def _update_own_membership(ctx: Context, command: JoinGroup, member: Member) -> 
     )
     if needs_review and (stakeholder is not None or role.rank > member.role.rank):
         changes.request_stakeholder_or_role_change(ctx, member, stakeholder, role)
-        return views.render_change_requested(notify_coordinators_of_request(ctx, member.participant_number))
+        coordinators = notify_coordinators_of_request(ctx, member.participant_number)
+        return add_request_forecast(ctx, views.render_change_requested(coordinators))
     if stakeholder is not None:
         changes.set_stakeholder(
             ctx,

@@ -14,9 +14,11 @@ from bot.framework.router import CommandRouter
 from bot.i18n import Text
 from bot.models import audit_chain
 from bot.models.charter_values import DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT, AppealStage
+from bot.models.delivery_log import Speed
 from bot.models.interactions import Reply
 from bot.rendering import phrases
 from commands.context import Context
+from commands.delivery import forecast
 from commands.governance.decisions.commands import (
     AcceptChallengeResponse,
     AppealOutcome,
@@ -85,10 +87,10 @@ def challenge_outcome(ctx: Context, command: ChallengeOutcome) -> Reply:
     seq = audit.log_event(ctx, "decision.challenged", decision, reason=command.reason)
     _add_appeal_case(ctx, decision, seq, 0, AppealStage(""), due_at)
     recompute_decision_status(ctx, decision, seq)
-    delivery_log.schedule_participant_notification_planning(
-        tx, decision.group_id, list_challenge_responder_numbers(tx, decision), ctx.now
-    )
-    return Reply.from_text(cards.format_challenge_confirmation(decision, due_at))
+    responders = list_challenge_responder_numbers(tx, decision)
+    delivery_log.schedule_participant_notification_planning(tx, decision.group_id, responders, ctx.now)
+    planned = forecast.make_participant_forecast(ctx, responders, deadline=due_at, ignores_holiday=True)
+    return Reply.from_parts(cards.format_challenge_confirmation(decision, due_at), *planned.render())
 
 
 @router.command(guards={"decision": require_can_respond_to_challenge}, customize_form=customize_challenge_response_form)
@@ -239,11 +241,14 @@ def decide_appeal(ctx: Context, command: DecideAppeal) -> Reply:
     decisions.get_row_for_edit(tx, decision, seq, ctx.now).appeal_until = until
     recompute_decision_status(ctx, decision, seq)
     appellant = memberships.find_latest_by_number(tx, decision.group_id, appeal.appellant_number)
-    if appellant is not None and appellant.keeps_standing:
-        change_notices.add_change_notice(ctx, seq, decision.question, [appellant.person_id])
+    person_ids = [appellant.person_id] if appellant is not None and appellant.keeps_standing else []
+    change_notices.add_change_notice(ctx, seq, decision.question, person_ids, speed=Speed.AT_ONCE)
     if not confirmed:
         results.announce_changed_outcome(ctx, get_decision_poll(tx, decision))
-    return Reply.from_text(cards.format_appeal_ruling_confirmation(appeal.appellant_name, confirmed=confirmed))
+    return Reply.from_parts(
+        cards.format_appeal_ruling_confirmation(appeal.appellant_name, confirmed=confirmed),
+        *forecast.make_forecast(ctx, person_ids, Speed.AT_ONCE, ignores_holiday=True).render(),
+    )
 
 
 # Helpers

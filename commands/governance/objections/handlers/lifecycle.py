@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any
 
 from bot.addresses import MessageRef
-from bot.blocks import Button, ButtonRow, ListItem, Paragraph
+from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph
 from bot.errors import CommandError, invalid_argument_error, permission_denied_error, require_change
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import button_for, undo_buttons_for
@@ -25,6 +25,7 @@ from bot.models.interactions import Form, Reply
 from bot.models.members import GroupStatus, Role
 from bot.rendering import phrases
 from commands.context import Context
+from commands.delivery import forecast
 from commands.general.members.commands import JoinGroup
 from commands.governance.objections import lookup, permissions
 from commands.governance.objections.commands import (
@@ -220,7 +221,7 @@ def raise_objection(ctx: Context, command: RaiseObjection) -> Reply:
     )
     if is_vote:
         voting.cast_objection_vote(ctx, poll, command.text)
-    responder = _get_responder_name(ctx, poll, participant)
+    request = _describe_request(ctx, poll, participant)
     # Someone who used the form has just seen the remedy there.
     remedy = command.resolve if ctx.is_typed_command else ""
     posted = cards.render_posting_confirmation(
@@ -229,7 +230,7 @@ def raise_objection(ctx: Context, command: RaiseObjection) -> Reply:
         key,
         command.text,
         remedy,
-        responder,
+        request,
         delays_outcome=not poll.is_open_call and determination.is_determined_by_person(poll),
         vote_notices=vote_notices,
     )
@@ -427,7 +428,7 @@ def _store_objection(
     if kind is ObjectionKind.OBJECTION:
         voting.postpone_deadline_for_objection(ctx, poll)
     delivery_log.schedule_participant_notification_planning(
-        tx, poll.group_id, {poll.proposer_number} - {participant}, ctx.now
+        tx, poll.group_id, _list_responder_numbers(ctx, poll, participant), ctx.now
     )
     return key
 
@@ -437,6 +438,31 @@ def _get_stakeholder(ctx: Context, poll: Poll) -> str:
     if poll.voter is not None:
         return voter_rolls.get_stakeholder(ctx.tx, poll.id, poll.voter.membership_id)
     return ctx.membership_or_none.stakeholder if ctx.membership_or_none else ""
+
+
+def _list_responder_numbers(ctx: Context, poll: Poll, author: int) -> set[int]:
+    """List who should respond to an objection: the proposer, or else the other facilitators."""
+    if _get_responder_name(ctx, poll, author):
+        return {poll.proposer_number}
+    return {member.participant_number for member in memberships.list_facilitators(ctx.tx, poll.group_id)} - {author}
+
+
+def _describe_request(ctx: Context, poll: Poll, author: int) -> LazyText:
+    """Say who is asked to respond to an objection. A member also learns when they will hear of it."""
+    request = cards.format_response_request(_get_responder_name(ctx, poll, author))
+    if ctx.membership_or_none is None or poll.is_open_call:
+        return request
+    planned = forecast.make_participant_forecast(
+        ctx, _list_responder_numbers(ctx, poll, author), deadline=poll.closes_at
+    )
+    return phrases.join_lines(request, *planned.format_lines())
+
+
+def _render_author_forecast(ctx: Context, objection: Objection) -> tuple[Block, ...]:
+    """Say when an objector hears of an answer. For an anonymous one, the time could tell who they are."""
+    if objection.is_anonymous or objection.mailing_list_post:
+        return ()
+    return forecast.make_participant_forecast(ctx, [objection.author_number], deadline=objection.closes_at).render()
 
 
 def _get_responder_name(ctx: Context, poll: Poll, participant: int) -> str:
@@ -477,7 +503,7 @@ def sync_objection_with_vote(ctx: Context, event: VoteChanged) -> LazyText | Non
         reason,
         objection.remedy if objection else "",
     )
-    return cards.format_posting_confirmation(reason, _get_responder_name(ctx, poll, participant))
+    return cards.format_posting_confirmation(reason, _describe_request(ctx, poll, participant))
 
 
 # Acting on an objection
@@ -552,7 +578,9 @@ def respond_to_objection(ctx: Context, command: RespondToObjection) -> Reply:
             ctx.now,
         )
     _notify(ctx, objection, lookup.find_author_participant_number(ctx, objection), actor)
-    return Reply(cards.render_response_sent(objection, resolution, command.text))
+    return Reply(
+        (*cards.render_response_sent(objection, resolution, command.text), *_render_author_forecast(ctx, objection))
+    )
 
 
 def undo_objection_settlement(ctx: Context, saved: Settlement) -> Reply:
@@ -657,13 +685,14 @@ def overrule_objection(ctx: Context, command: OverruleObjection) -> Reply:
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
     _notify(ctx, objection, lookup.find_author_participant_number(ctx, objection), actor)
     confirmation = Text(
-        "The objection has been overruled. {name} will be notified of your ruling and reasons.",
+        "The objection has been overruled. {name} can read your ruling and reasons.",
         name=phrases.format_name_or_placeholder(objection.author_name),
     )
     undo = _make_restore_buttons(ctx, OverruleObjection, objection)
     return Reply(
         (
             Paragraph(confirmation),
+            *_render_author_forecast(ctx, objection),
             *render_undoable_change(
                 Text("Objection:"),
                 phrases.format_text_or_erased_placeholder(objection.text),

@@ -184,18 +184,18 @@ def render_posting_confirmation(
     key: str,
     reason: str,
     remedy: str,
-    responder: str,
+    request: LazyText,
     *,
     vote_notices: Sequence[LazyText],
     delays_outcome: bool = False,
 ) -> tuple[Block, ...]:
     """Render the confirmation of an objection or comment, with buttons to edit and withdraw it.
 
-    `responder` is the name of the person who should respond, or "" for any facilitator. `vote_notices` say
+    `request` says who is asked to respond. `vote_notices` say
     what an objection means for its author's vote. `delays_outcome` says that the outcome is
     determined by a person, who has to wait for the response to a comment.
     """
-    text = format_posting_confirmation(reason, responder, kind)
+    text = format_posting_confirmation(reason, request, kind)
     if kind is ObjectionKind.COMMENT and delays_outcome:
         text = join_lines(text, Text("At least one comment needs a response before the outcome is determined."))
     elif kind is ObjectionKind.COMMENT:
@@ -223,14 +223,21 @@ def make_withdraw_button(poll: Poll, key: str) -> Button:
     return button_for(Text("Withdraw"), partial(WithdrawObjection, objection=unparsed(key)), poll.group_id)
 
 
-def format_posting_confirmation(reason: str, responder: str, kind: ObjectionKind = ObjectionKind.OBJECTION) -> LazyText:
-    """Format the confirmation of an objection or comment. An empty `responder` means any facilitator."""
+def format_posting_confirmation(
+    reason: str, request: LazyText, kind: ObjectionKind = ObjectionKind.OBJECTION
+) -> LazyText:
+    """Format the confirmation of an objection or comment. `request` says who is asked to respond."""
     saved = Text("Objection posted: “{reason}”", reason=reason)
     if kind is ObjectionKind.COMMENT:
         saved = Text("Comment posted: “{reason}”", reason=reason)
+    return join_lines(saved, request)
+
+
+def format_response_request(responder: str) -> LazyText:
+    """Say who is asked to respond to an objection. An empty `responder` means any facilitator."""
     if not responder:
-        return join_lines(saved, Text("A facilitator has been asked to respond."))
-    return join_lines(saved, Text("{name} has been asked to respond.", name=responder))
+        return Text("A facilitator has been asked to respond.")
+    return Text("{name} has been asked to respond.", name=responder)
 
 
 def render_response_sent(objection: Objection, resolution: ResponseDisposition, reply: str) -> tuple[Block, ...]:

@@ -106,10 +106,10 @@ def _nominate_other(ctx: Context, poll: Poll, person: PersonRef, reason: str) ->
     row.nomination_seq = entry
     delivery_log.schedule_notification_planning(tx, member.person_id, ctx.now)
     confirmation = Text("{name} has been nominated and will be listed as a candidate if they accept.", name=member.name)
-    notified = forecast.render_participant_forecast(
+    notified = forecast.make_participant_forecast(
         ctx, [member.participant_number], deadline=poll.closes_at, ignores_holiday=True
     )
-    return Reply((Paragraph(confirmation), *notified))
+    return Reply((Paragraph(confirmation), *notified.render()))
 
 
 @router.command(

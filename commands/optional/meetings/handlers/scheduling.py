@@ -449,7 +449,12 @@ def _apply_edit(ctx: Context, meeting: Meeting, after: MeetingSnapshot, reason: 
     notified_count = _save_edit(ctx, meeting, after, reason)
     overlap = _find_overlap(meetings.list_upcoming(ctx.tx, ctx.group.id, MAX_PLANNED_MEETINGS), meeting)
     undo = _make_undo_buttons(ctx, EditMeeting, before, meeting, rsvps)
-    return Reply(cards.render_edit_confirmation(before, meeting, ctx.group.name, reason, notified_count, overlap, undo))
+    blocks = cards.render_edit_confirmation(before, meeting, ctx.group.name, reason, notified_count, overlap, undo)
+    if notified_count:
+        person_ids = meetings.list_person_ids_with_blank_rsvp(ctx.tx, meeting.group_id, meeting.id)
+        deadline = min(before.starts_at, meeting.starts_at)
+        blocks += forecast.make_forecast(ctx, person_ids, Speed.AT_ONCE, deadline=deadline).render()
+    return Reply(blocks)
 
 
 def _save_edit(ctx: Context, meeting: Meeting, after: MeetingSnapshot, reason: str = "") -> int:

@@ -27,6 +27,7 @@ def announce_result(tx: UnitOfWork, poll: Poll, now: datetime) -> None:
     channels = list(groups.list_channel_addresses(tx, poll.group_id))
     last_deadline = polls.find_latest_deadline(tx, poll.group_id, now + RESULT_BATCH_PERIOD)
     delivery_log.schedule_email_only_notification_planning(tx, poll.group_id, max(now, last_deadline or now))
+    delivery_log.schedule_participant_notification_planning(tx, poll.group_id, [poll.proposer_number], now)
     for key in polls.list_keys_with_result_post_since(tx, poll.group_id, now - RESULT_BATCH_PERIOD):
         if any(get_card_thread(tx, key, channel) != get_card_thread(tx, poll.key, channel) for channel in channels):
             continue
@@ -49,7 +50,7 @@ def get_card_thread(tx: UnitOfWork, key: str, channel: str) -> str:
 def announce_changed_outcome(ctx: Context, poll: Poll) -> None:
     """Queue a separate result message for an outcome that was determined, changed, set aside or superseded.
 
-    Notification planning is also scheduled for members who only use email. An earlier message that is still
+    The proposer and the members without a chat are notified. An earlier message that is still
     pending leaves the poll out, so nothing is announced twice.
 
     Args:
@@ -59,5 +60,6 @@ def announce_changed_outcome(ctx: Context, poll: Poll) -> None:
     subject = ctx.generate_key()
     polls.get_poll_row(ctx.tx, poll.id).result_message_subject = subject
     delivery_log.schedule_email_only_notification_planning(ctx.tx, poll.group_id, ctx.now)
+    delivery_log.schedule_participant_notification_planning(ctx.tx, poll.group_id, [poll.proposer_number], ctx.now)
     for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
         outbox.enqueue_message(ctx.tx, RESULT_MESSAGE_KIND, subject, channel, ctx.now)

@@ -1,0 +1,159 @@
+"""Whoever has a stake in something hears of it at the promised time, and nobody can use that to pester them."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator
+from datetime import UTC, datetime
+
+import pytest
+
+from tests.support.scenarios.chat_and_email import ChatAndEmailWorld, open_chat_and_email_world
+from tests.support.scenarios.groups import GOVERNMENT, create_group
+
+
+@pytest.fixture
+async def tea(pooled_database_url: str) -> AsyncIterator[ChatAndEmailWorld]:
+    """Provide a group of Ana, who coordinates it, Ben, Cleo and Dan, on Tuesday 1 December at 10:00 UTC."""
+    async with open_chat_and_email_world(pooled_database_url, datetime(2026, 12, 1, 10, tzinfo=UTC)) as tea:
+        await create_group(tea.world, members={"ana": GOVERNMENT})
+        for name in ("ben", "cleo", "dan"):
+            await tea.send(name, '/member join "civil society"')
+        yield tea
+
+
+async def advance_to(tea: ChatAndEmailWorld, day: int, hour: int = 0) -> None:
+    """Advance the clock to a time in December 2026."""
+    await tea.world.advance_to(datetime(2026, 12, day, hour, tzinfo=UTC))
+
+
+@pytest.mark.parametrize(
+    ("line", "text"),
+    [
+        ('/action done A-1 note:"In the folder"', "In the folder"),
+        ('/action note A-1 "Half done"', "Half done"),
+        ("/action decline A-1", "declined"),
+    ],
+)
+async def test_the_creator_hears_what_became_of_an_action_item(tea: ChatAndEmailWorld, line: str, text: str) -> None:
+    await tea.send("ana", '/action add "Draft the survey" who:"@ben, @cleo"')
+    await tea.send("ben", line)
+    await advance_to(tea, 4)
+    assert tea.list_times("ana", "Draft the survey") == tea.list_times("ana", text) == ["Wed 2 09:00"]
+    assert tea.list_times("ben", text) == []
+
+
+async def test_an_overdue_action_item_is_announced_three_times(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ben", '/action add "Draft" due:"today 17:00"')
+    await advance_to(tea, 31)
+    assert tea.list_times("ben", "Draft") == ["Wed 2 09:00", "Wed 9 09:00", "Wed 16 09:00"]
+
+
+async def test_an_objection_and_its_response_arrive_at_once(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/call "Approve the budget" closes:"10 december"')
+    await advance_to(tea, 2, 10)
+    assert "ana will be notified within two minutes." in (await tea.send("dan", '/object P-1 "Too dear"')).text
+    await advance_to(tea, 2, 23)
+    response = await tea.send("ana", '/objection respond O-1 unchanged "It is cheap"')
+    assert "dan will be notified by Thu 3 Dec, 09:00." in response.text
+    await advance_to(tea, 4)
+    assert tea.list_times("ana", "Too dear") == ["Wed 2 10:02"]
+    assert tea.list_times("dan", "It is cheap") == ["Thu 3 09:00"]
+
+
+async def test_voters_hear_of_a_binding_poll_and_its_proposer_of_the_result(tea: ChatAndEmailWorld) -> None:
+    opened = await tea.send("ana", '/poll open "Adopt?" closes:"4 december 12:00"')
+    assert "3 people will be notified by Wed 2 Dec, 09:00." in opened.text
+    await tea.send("ana", "/vote yes")
+    await advance_to(tea, 5)
+    assert tea.list_times("ben", "Adopt?") == ["Wed 2 09:00", "Thu 3 09:00"]
+    assert tea.list_times("ana", "Adopt?") == ["Fri 4 12:02"]
+
+
+async def test_a_short_poll_and_its_result_are_sent_immediately(tea: ChatAndEmailWorld) -> None:
+    await tea.publish_page("ana", "tea")
+    await tea.invite("ana", "eve")
+    await tea.send("ana", '/poll open "Adopt?" closes:"today 16:00"')
+    await advance_to(tea, 3)
+    assert tea.list_times("eve", "Adopt?") == ["Tue 1 10:00", "Tue 1 16:00"]
+
+
+async def test_remind_voters_reaches_only_those_who_have_not_voted(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/poll "Adopt?" "in 14 days" binding:no votes:live')
+    await tea.send("ben", "/vote yes")
+    await advance_to(tea, 2, 12)
+    assert "will be reminded by Thu 3 Dec, 09:00." in (await tea.send("ana", "/poll remind P-1")).text
+    await advance_to(tea, 5)
+    assert [tea.list_times(name, "Adopt?") for name in ("ana", "ben", "dan")] == [[], [], ["Thu 3 09:00"]]
+    assert tea.list_times("#main", "Adopt?") == ["Tue 1 10:00"]
+
+
+async def test_notifications_of_a_secret_ballot_do_not_depend_on_voting(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/poll open "Adopt?" votes:secret closes:"9 december 12:00"')
+    await tea.send("ben", "/vote yes")
+    await advance_to(tea, 2, 12)
+    await tea.send("ana", "/poll remind P-1")
+    await advance_to(tea, 8, 12)
+    await tea.send("ana", '/poll cancel P-1 reason:"Withdrawn"')
+    await advance_to(tea, 10)
+    expected = ["Wed 2 09:00", "Thu 3 09:00", "Tue 8 09:00", "Wed 9 09:00"]
+    assert tea.list_times("ben", "Adopt?") == tea.list_times("dan", "Adopt?") == expected
+
+
+async def test_coordinators_hear_of_an_unconfirmed_turn_on_the_working_day_before(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/rotation create facilitator "every monday" pool:"@ben, @cleo, @dan"')
+    await advance_to(tea, 6)
+    assert tea.list_times("ana", "no response") == ["Fri 4 09:00"]
+
+
+@pytest.mark.parametrize(("leaver", "reader"), [("ben", "cleo"), ("cleo", "ben")])
+async def test_a_member_and_their_alternate_hear_if_the_other_leaves(
+    tea: ChatAndEmailWorld, leaver: str, reader: str
+) -> None:
+    await tea.send("ana", "/member role @cleo observer")
+    await tea.send("ben", "/member alternate @cleo")
+    await tea.send("cleo", "/member alternate @ben accept")
+    await advance_to(tea, 2, 12)
+    await tea.send(leaver, "/member leave confirmed:yes")
+    await advance_to(tea, 5)
+    assert tea.list_times(reader, f"{leaver} has left the group") == ["Thu 3 09:00"]
+
+
+async def test_a_holiday_delays_a_reminder_but_not_a_nomination(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/group pause "1 december to 13 december"')
+    assert "by Mon 14 Dec, 09:00." in (await tea.send("ana", '/remind @ben "in 1 hour" "Slides"')).text
+    await tea.send("ana", '/election open "Who?" facilitator until:2028-12-31 closes:"18 december"')
+    await tea.send("ana", "/election nominate @ben")
+    await advance_to(tea, 15)
+    assert tea.list_times("ben", "Slides") == ["Mon 14 09:00"]
+    assert tea.list_times("ben", "nominated you") == ["Tue 1 10:02"]
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        '/action add "Task {n}" who:@ben',
+        '/action add "Task {n}" who:@ben due:"in 1 hour"',
+        "/action remind A-1",
+        '/remind @ben "in 1 minute" "Task {n}"',
+        '/poll open "Task {n}?" closes:"today 18:00"',
+    ],
+)
+async def test_one_sender_causes_three_immediate_messages_a_day(tea: ChatAndEmailWorld, line: str) -> None:
+    await tea.send("ana", '/action add "Task" who:@ben')
+    for n in range(4):
+        await tea.world.advance(minutes=5)
+        reply = await tea.send("ana", line.format(n=n))
+    assert "ben will be notified by Wed 2 Dec, 09:00." in reply.text or "not be notified in time" in reply.text
+    await tea.send("cleo", '/action add "Other" who:@ben')
+    await advance_to(tea, 2)
+    assert len(tea.list_times("ben", "Task")) == 3
+    assert tea.list_times("ben", "Other") == ["Tue 1 10:22"], "another sender has a limit of their own"
+
+
+async def test_items_beyond_the_limit_come_with_the_daily_message(tea: ChatAndEmailWorld) -> None:
+    for n in range(5):  # None has been sent yet when the limit is reached.
+        await tea.send("ana", f'/action add "Task {n}" who:@ben')
+        await tea.world.advance(seconds=10)
+    await advance_to(tea, 3)
+    assert len(tea.list_messages("ben")) == 4
+    assert tea.list_times("ben", "Task 3") == tea.list_times("ben", "Task 4") == ["Wed 2 09:00"]
