@@ -171,6 +171,7 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             if member.is_pending_approval:
                 yield InboxItem(
                     Text("Your request to join {group} has been declined.", group=Bold(group.name)),
+                    speed=Speed.AT_ONCE,
                     web_link_target=None,
                 )
                 continue
@@ -184,7 +185,7 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             if member.role_changed_at > since:
                 yield member_views.make_role_changed_item(group, member, offices.get_office_role(member))
         elif member.reviewed_at is not None:
-            item = member_views.make_membership_reviewed_item(group, member)
+            item = replace(member_views.make_membership_reviewed_item(group, member), speed=Speed.AT_ONCE)
             yield (_append_guide(tx, member, item) if member.joined_at > since else item)
         else:
             inviter = memberships.find_by_number(tx, member.group_id, member.added_by_participant_number)

@@ -56,7 +56,7 @@ async def approve_applicant(site: Site, email_address: str = AMINA_EMAIL) -> Non
         prompt,
     )
     await ana.click("Approve")
-    await site.world.advance(minutes=1)
+    await site.world.advance(minutes=2)
     (email,) = site.mail_server.take_emails()
     assert (email["Subject"], email["To"]) == (
         "Your stakeholder group in Harmattan is civil society.",

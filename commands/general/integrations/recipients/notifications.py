@@ -10,6 +10,7 @@ from bot.framework.calls import button_for, unparsed
 from bot.framework.events import Event
 from bot.framework.inbox import InboxItem
 from bot.i18n import LazyText, Text
+from bot.models.delivery_log import Speed
 from bot.rendering.phrases import with_group_name
 from commands.context import Context
 from commands.general.groups.commands import ManageChannels
@@ -79,5 +80,6 @@ def list_inbox_items(ctx: Context) -> Iterator[InboxItem]:
                 text,
                 make_resume_and_remove_buttons(group.id, recipient),
                 is_problem=True,
+                speed=Speed.AT_ONCE,
                 web_link_target=details,
             )

@@ -21,6 +21,7 @@ from bot.framework.inbox import InboxItem
 from bot.framework.registry import Registry
 from bot.framework.summaries import DecisionSummary
 from bot.i18n import Text
+from bot.models.delivery_log import Speed
 from bot.models.interactions import MessageContent, Request, RequestSource, SystemActor
 from bot.models.members import Group, Person
 from bot.models.schemas import Schema, WebhookEvent, WebhookGroup
@@ -194,5 +195,6 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
                     text,
                     make_webhook_buttons(webhook, ResendEvents, RemoveWebhook),
                     is_problem=True,
+                    speed=Speed.AT_ONCE,
                     web_link_target=details,
                 )

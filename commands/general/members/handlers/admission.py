@@ -116,7 +116,6 @@ def _approve_joining(ctx: Context, member: Member) -> Reply:
     changes.approve_membership(ctx, member, JoinMethod.APPROVED)
     ctx.emit_event(MembersChanged((member.participant_number,)))
     joining.run_deferred_commands(ctx, linking.list_accounts(ctx.tx, member.person_id))
-    # They are waiting for the answer.
     delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
     return views.render_approved(member)
 
