@@ -36,8 +36,7 @@ class RequestInstallationResolver:
 
         The sender may be from another workspace. A click therefore belongs to the workspace of the message,
         and a modal to the workspace of the channel where it was opened. For an org-wide installation, the
-        workspace's stored data is merged into the organisation's, and the sender's team id in `body` is
-        replaced by the enterprise id.
+        workspace's stored data is merged into the organisation's.
 
         Raises:
             UnavailableError: Installations cannot be looked up at the moment.
@@ -47,22 +46,11 @@ class RequestInstallationResolver:
         enterprise_id = str(context.enterprise_id or "")
         if enterprise_id and await self._workspaces.resolve_team_or_enterprise_id(team, enterprise_id) == enterprise_id:
             await self._merge_workspace(team, enterprise_id)
-            _set_sender_team(body, enterprise_id)
             team = enterprise_id
         message = get_nested_object(body, "message")
         if message_team := str(message.get("team") or ""):
             return await find(message_team) or await find(str(message.get("user") or ""))
         return await find(_get_modal_team(get_nested_object(body, "view")) or team or enterprise_id)
-
-
-def _set_sender_team(body: dict[str, Any], enterprise_id: str) -> None:
-    """Attribute the sender to the organisation instead of one of its workspaces."""
-    user = body.get("user")
-    event = body.get("event")
-    if isinstance(user, dict):
-        user["team_id"] = enterprise_id
-    if isinstance(event, dict) and (event.get("user_team") or event.get("team")) == body.get("team_id"):
-        event["user_team"] = enterprise_id
 
 
 def _get_modal_team(view: Payload) -> str:

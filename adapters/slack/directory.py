@@ -1,4 +1,4 @@
-"""Looking up Slack users' names, locales and roles, with a one-hour cache."""
+"""Looking up Slack users' accounts, names, locales and roles, with a one-hour cache."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from bot.dates import find_timezone
 from bot.frozen import frozen
 from bot.models.interactions import PlatformInfo, assign_mention_handle
 from bot.models.member_sync import MemberStatus
-from bot.ports import UnavailableError
+from bot.ports import ChatOperations, Store, UnavailableError
 from bot.rendering.formatter import sanitize_text
 
 log = logging.getLogger(__name__)
@@ -52,13 +52,19 @@ class UserProfile:
     timezone: str = ""
     is_admin: bool = False
     is_lookup_successful: bool = False
-    """False if the lookup failed, in which case all other fields have their defaults."""
+    """False if the lookup failed, in which case only `is_external` can be set."""
     is_bot: bool = False
     is_deactivated: bool = False
+    is_guest: bool = False
+    is_external: bool = False
+    """Whether the user is outside the workspace that was queried, and can see only the channels that it shares."""
     team_id: str = ""
-    """The id of the user's own workspace, which may differ from the channel's in a shared channel."""
-    enterprise_id: str = ""
-    """The id of the Enterprise Grid organisation of the user's workspace, or ""."""
+    """The id of one of the user's own workspaces."""
+
+    @property
+    def is_full_member(self) -> bool:
+        """Whether the user is known to belong to the workspace, and not as a guest."""
+        return self.is_lookup_successful and not (self.is_guest or self.is_external or self.is_deactivated)
 
     def to_platform_info(self, status: MemberStatus | None = None) -> PlatformInfo:
         """Convert the profile, and optionally a member status, to `PlatformInfo` for the engine."""
@@ -118,10 +124,32 @@ class TextWithMentions:
 class UserDirectory:
     """A cache of Slack user profiles, filled from `users.info` and `users.list`."""
 
-    def __init__(self, workspaces: WorkspaceRegistry) -> None:
+    def __init__(self, workspaces: WorkspaceRegistry, store: Store[ChatOperations]) -> None:
+        self._store = store
         self._workspaces = workspaces
         self._cache: OrderedDict[tuple[str, str], tuple[float, UserProfile]] = OrderedDict()
         self._pending: dict[tuple[str, str], asyncio.Task[UserProfile]] = {}
+
+    async def resolve_accounts(self, team: str, users: Collection[str]) -> dict[str, AccountRef]:
+        """Return the account of each user, by user id.
+
+        The user id alone identifies a person. On Enterprise Grid and in shared channels, the workspace that comes with
+        it depends on the kind of payload (https://github.com/slackapi/bolt-js/issues/1875). An account therefore
+        belongs to the installation `team`, unless another installation has met the user before.
+
+        Raises:
+            UnavailableError: There can be several installations, and the database cannot be read.
+        """
+        accounts = {user: AccountRef(PLATFORM, team, user) for user in users}
+        if accounts and self._workspaces.installation_finder is not None:
+            accounts.update(await self._store.read(lambda tx: tx.get_accounts_by_user_id(PLATFORM, list(users))))
+        return accounts
+
+    async def resolve_account(self, team: str, user: str, own_team: str = "") -> AccountRef:
+        """Return one user's account. A new one belongs to their `own_team` if the app is installed there too."""
+        own_installation = await self._workspaces.find_installation(own_team) if own_team else None
+        accounts = await self.resolve_accounts(own_installation.team_id if own_installation else team, [user])
+        return accounts[user]
 
     async def has_oauth_scope(self, team: str, scope: str) -> bool | None:
         """Return whether a workspace granted an OAuth scope, or None if that is unknown."""
@@ -171,6 +199,8 @@ class UserDirectory:
                 # A deactivated user may be reactivated soon.
                 cache_seconds = _SHORT_CACHE_SECONDS if profile.is_deactivated else PROFILE_CACHE_SECONDS
         except (NotInstalledError, UnavailableError, *API_EXCEPTION_TYPES) as error:
+            # Slack hides a partner who shares no channel with the workspace any more.
+            profile = UserProfile(is_external=get_error_code(error) in ("user_not_found", "user_not_visible"))
             log.info(
                 "profile lookup failed: %s",
                 get_error_code(error) or type(error).__name__,
@@ -276,25 +306,20 @@ class UserDirectory:
         profiles = dict(
             zip(users, await asyncio.gather(*(self.fetch_profile(team, user) for user in users)), strict=True)
         )
-        teams = {
-            user: await self._workspaces.resolve_team_or_enterprise_id(profile.team_id, profile.enterprise_id)
-            for user, profile in profiles.items()
-        }
+        by_user = {user: await self.resolve_account(team, user, profile.team_id) for user, profile in profiles.items()}
+        by_user |= await self.resolve_accounts(team, {match[1] for match in _MENTION.finditer(text)} - by_user.keys())
         accounts: dict[str, AccountRef] = {}
         names: dict[AccountRef, str] = {}
 
-        def make_account(user: str) -> AccountRef:
-            return AccountRef(PLATFORM, teams.get(user) or team, user)
-
         def replace_mention(match: re.Match[str]) -> str:
-            account = make_account(match[1])
+            account = by_user[match[1]]
             name = (profiles[match[1]].name if match[1] in profiles else "") or match[2] or ""
             if name:
                 names[account] = name
             return assign_mention_handle(account, name, accounts, reserved)
 
         def filter_accounts(predicate: Callable[[UserProfile], bool]) -> frozenset[AccountRef]:
-            return frozenset(make_account(user) for user in users if predicate(profiles[user]))
+            return frozenset(by_user[user] for user in users if predicate(profiles[user]))
 
         return TextWithMentions(
             _MENTION.sub(replace_mention, text),
@@ -324,17 +349,22 @@ def parse_profile(user: Mapping[str, object], team: str) -> UserProfile:
     profile = get_nested_object(user, "profile")
     name = profile.get("display_name") or profile.get("real_name") or user.get("real_name") or user.get("name") or ""
     locale = str(user.get("locale") or "")
+    own_team = str(user.get("team_id") or team)
+    # `is_stranger` is set only for those partners who share no channel with the app.
+    own_teams = (own_team, enterprise_id, *(enterprise_user.get("teams") or ()))
+    is_external = team not in own_teams or bool(user.get("is_stranger"))
     return UserProfile(
         sanitize_text(str(name)).strip()[:100],
         locale,
         str(user.get("tz") or ""),
         # An external user in a shared channel is an administrator of their own workspace only.
-        is_admin=bool(roles.get("is_admin") or roles.get("is_owner")) and not user.get("is_stranger"),
+        is_admin=bool(roles.get("is_admin") or roles.get("is_owner")) and not is_external,
         is_lookup_successful=bool(user),
         is_bot=bool(user.get("is_bot")) or user.get("id") == "USLACKBOT",
         is_deactivated=bool(user.get("deleted")),
-        team_id=str(user.get("team_id") or ""),
-        enterprise_id=enterprise_id,
+        is_guest=bool(user.get("is_restricted") or user.get("is_ultra_restricted")),
+        is_external=is_external,
+        team_id=own_team,
     )
 
 

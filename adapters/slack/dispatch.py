@@ -40,6 +40,7 @@ from adapters.slack.rendering import (
 )
 from adapters.slack.responses import PrivateResponder, make_modal_origin
 from adapters.slack.user_groups import UserGroupResolver, replace_user_group_mentions
+from bot.addresses import ChannelRef
 from bot.blocks import Paragraph
 from bot.engine.adapter_support import list_mentioned_user_groups, save_paged_request
 from bot.engine.dispatcher import Engine
@@ -110,7 +111,7 @@ class InteractionDispatcher:
 
     async def _run_command_line(self, interaction: SlackInteraction, raw: str, source: RequestSource) -> None:
         line = unescape_entities(convert_slack_links_to_text(_MENTION_PATTERN.sub("@someone", raw)))
-        unresolved = self._make_request(interaction, source, line=line, platform_info=PlatformInfo())
+        unresolved = await self._make_request(interaction, source, line=line, platform_info=PlatformInfo())
         timing = choose_modal_timing(self._engine, unresolved)
         await self._execute_and_show(interaction, timing, self._execute_line(interaction, raw, source))
 
@@ -123,7 +124,7 @@ class InteractionDispatcher:
         )
         line = unescape_entities(resolved.text).strip()
         info = resolved.add_mentions_to_platform_info(await self._fetch_platform_info(interaction))
-        request = self._make_request(interaction, source, line=line, platform_info=info)
+        request = await self._make_request(interaction, source, line=line, platform_info=info)
         return await self._execute(await self._add_user_groups(interaction, request, groups.user_group_ids_by_handle))
 
     # Block actions, shortcuts and the Home tab
@@ -146,7 +147,7 @@ class InteractionDispatcher:
             locale = _negotiate_locale(await self._fetch_platform_info(interaction))
             await self._responder.send_reply(interaction, (notice,), locale)
             return
-        request = self._make_request(
+        request = await self._make_request(
             interaction, RequestSource.CLICK, path=path, arguments=arguments, platform_info=PlatformInfo()
         )
 
@@ -185,14 +186,16 @@ class InteractionDispatcher:
             permalink = await self._responder.fetch_permalink(interaction)
             info = replace(resolved.add_mentions_to_platform_info(info), permalink=permalink)
         response = await self._engine.open_form(
-            self._make_request(interaction, RequestSource.SHORTCUT, path=path, arguments=arguments, platform_info=info)
+            await self._make_request(
+                interaction, RequestSource.SHORTCUT, path=path, arguments=arguments, platform_info=info
+            )
         )
         return response, None
 
     async def refresh_home_tab(self, interaction: SlackInteraction) -> None:
         """Publish the user's inbox and groups on their Home tab."""
         info = await self._fetch_platform_info(interaction)
-        request = self._make_request(
+        request = await self._make_request(
             replace(interaction, channel_id="", is_from_home_tab=True),
             RequestSource.CLICK,
             path=HOME_COMMAND_PATH,
@@ -281,7 +284,7 @@ class InteractionDispatcher:
         if len(values) == len(arguments):
             arguments = dict(zip(arguments, values, strict=True))
         info = resolved.add_mentions_to_platform_info(await self._fetch_platform_info(interaction))
-        request = self._make_request(
+        request = await self._make_request(
             interaction, RequestSource.FORM, path=origin.command_path, arguments=arguments, platform_info=info
         )
         request = await self._add_user_groups(interaction, request, texts.user_group_ids_by_handle)
@@ -375,7 +378,9 @@ class InteractionDispatcher:
         names = await list_mentioned_user_groups(self._engine, request)
         if not names:
             return request
-        return await self._user_groups.resolve_user_groups(request, names, ids, interaction.workspace_id)
+        return await self._user_groups.resolve_user_groups(
+            request, names, ids, interaction.team_id, interaction.workspace_id
+        )
 
     async def _fetch_platform_info(self, interaction: SlackInteraction) -> PlatformInfo:
         profile = await self._directory.fetch_profile(interaction.team_id, interaction.user_id)
@@ -396,7 +401,7 @@ class InteractionDispatcher:
             can_refresh_forms=True,
         )
 
-    def _make_request(
+    async def _make_request(
         self,
         interaction: SlackInteraction,
         source: RequestSource,
@@ -406,10 +411,14 @@ class InteractionDispatcher:
         path: str = "",
         arguments: Mapping[str, str] | None = None,
     ) -> Request:
+        account = await self._directory.resolve_account(
+            interaction.team_id, interaction.user_id, interaction.user_team_id
+        )
+        channel = interaction.channel_ref
         return Request(
             id=interaction.idempotency_key,
-            actor=interaction.account,
-            channel=interaction.channel_ref,
+            actor=account,
+            channel=ChannelRef.for_private_conversation(account) if channel.is_private else channel,
             source=source,
             line=line,
             path=path,

@@ -29,7 +29,7 @@ class SlackInteraction:
     """The id of the workspace or organisation that installed the app."""
     user_id: str
     user_team_id: str = ""
-    """The id of the user's own workspace, which may differ from `team_id` in a shared channel."""
+    """One of the user's own workspaces. Payloads differ in which they name, so it does not identify the user."""
     workspace_id: str = ""
     """The workspace of the interaction. An organisation has several, each with its own user groups."""
     channel_id: str = ""
@@ -51,15 +51,10 @@ class SlackInteraction:
     """An event that is set once the request's transaction has finished."""
 
     @property
-    def account(self) -> AccountRef:
-        """The account of the user who sent the request."""
-        return AccountRef(PLATFORM, self.user_team_id or self.team_id, self.user_id)
-
-    @property
     def channel_ref(self) -> ChannelRef:
         """The channel of the interaction, or the user's direct messages with the bot."""
         if not self.channel_id or self.channel_id.startswith("D"):
-            return ChannelRef.for_private_conversation(self.account)
+            return ChannelRef.for_private_conversation(AccountRef(PLATFORM, self.team_id, self.user_id))
         return ChannelRef(PLATFORM, self.team_id, self.channel_id, self.thread_ts)
 
 

@@ -57,13 +57,13 @@ class SlackMemberEvents:
             case "member_joined_channel" if interaction.user_id == installation.bot_user_id:
                 await self._send_request(interaction, "workspace open", interaction.channel_ref)
             case "member_joined_channel":
-                await self._report_presence(interaction, interaction.account, interaction.channel_ref, is_present=True)
+                await self._report_presence(interaction, is_present=True)
             # A user who leaves a public channel can still read it.
             case "member_left_channel" if await self._is_private_channel(interaction, event):
-                await self._report_presence(interaction, interaction.account, interaction.channel_ref, is_present=False)
+                await self._report_presence(interaction, is_present=False)
             case "user_change":
                 user = get_nested_object(event, "user")
-                account = AccountRef(PLATFORM, installation.team_id, str(user.get("id") or ""))
+                account = await self._directory.resolve_account(installation.team_id, str(user.get("id") or ""))
                 workspace = ChannelRef(PLATFORM, installation.team_id, "")
                 self._directory.invalidate_profile(installation.team_id, account.user)
                 info = parse_profile(user, installation.team_id).to_platform_info(
@@ -111,7 +111,7 @@ class SlackMemberEvents:
         role = str(event.get("subteam_id") or "")
         for name, was_added in (("added_users", True), ("removed_users", False)):
             for user in event.get(name) or ():
-                account = AccountRef(PLATFORM, installation.team_id, str(user))
+                account = await self._directory.resolve_account(installation.team_id, str(user))
                 roles = frozenset((role,))
                 profile = await self._directory.fetch_profile(installation.team_id, account.user)
                 status = (
@@ -125,13 +125,12 @@ class SlackMemberEvents:
                         platform_info=profile.to_platform_info(status),
                     )
 
-    async def _report_presence(
-        self, interaction: SlackInteraction, account: AccountRef, channel: ChannelRef, *, is_present: bool
-    ) -> None:
+    async def _report_presence(self, interaction: SlackInteraction, *, is_present: bool) -> None:
+        account = await self._directory.resolve_account(interaction.team_id, interaction.user_id)
         await self._send_request(
             interaction,
             "workspace seen",
-            channel,
+            interaction.channel_ref,
             platform_info=PlatformInfo(member_status=MemberStatus(account, is_present)),
         )
 

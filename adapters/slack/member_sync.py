@@ -15,7 +15,7 @@ from adapters.slack.directory import UserDirectory, UserProfile, call_with_retry
 from adapters.slack.errors import API_EXCEPTION_TYPES, get_error_code
 from adapters.slack.markup import PLATFORM
 from adapters.slack.workspaces import NotInstalledError, WorkspaceRegistry
-from bot.addresses import AccountRef, ChannelRef
+from bot.addresses import ChannelRef
 from bot.models.interactions import PlatformInfo
 from bot.models.member_sync import MemberStatus, MemberSyncRequest
 from bot.ports import UnavailableError
@@ -63,17 +63,22 @@ class SlackMemberSource:
                 request, lambda web: web.usergroups_users_list, workspace, usergroup=group_id
             )
             group_members[group_id] = set(response["users"])
-        accounts = {user: AccountRef(PLATFORM, team, user) for users in group_members.values() for user in users}
+        accounts = await self._directory.resolve_accounts(team, set[str]().union(*group_members.values()))
         accounts |= {account.user: account for account in request.accounts}
-        # A shared channel can have external users, whose profiles only their own workspace provides.
-        local_users = sorted(user for user, account in accounts.items() if account.workspace == team)
+        # External users are missing from `users.list`. For them, only the channel's members count.
+        local_users = sorted(
+            user for user in accounts if not self._directory.get_cached_profile(team, user).is_external
+        )
         profiles = await self._directory.fetch_profiles(team, local_users, workspace, refresh=True)
-        # Anyone can read a public channel, including one that used to be private.
+        profiles = {user: profile for user, profile in profiles.items() if not profile.is_external}
+        # Anyone in the workspace can read a public channel, including one that used to be private.
         channel_members = None
         is_public = False
         try:
-            is_public = not (await self._fetch_channel(request)).get("is_private")
-            channel_members = None if is_public else await self._fetch_channel_members(request)
+            channel = await self._fetch_channel(request)
+            is_public = not channel.get("is_private")
+            if channel and (not is_public or len(profiles) < len(accounts)):
+                channel_members = await self._fetch_channel_members(request)
         except UnavailableError as error:
             failure = error
         for user, account in accounts.items():
@@ -90,7 +95,7 @@ class SlackMemberSource:
                 )
             elif user in profiles and not profile.is_lookup_successful:
                 failure = UnavailableError("some Slack profiles could not be loaded")
-            if channel_members is not None and not profile.is_deactivated:
+            if channel_members is not None and not profile.is_deactivated and not (is_public and user in profiles):
                 yield (
                     request.channel,
                     PlatformInfo(member_status=MemberStatus(account, user in channel_members)),

@@ -13,7 +13,6 @@ from slack_sdk.errors import SlackClientError
 from adapters.slack.directory import MentionMap, UserDirectory
 from adapters.slack.errors import API_EXCEPTION_TYPES, AUTH_ERROR_CODES, get_error_code
 from adapters.slack.limits import MAX_SELECT_OPTIONS
-from adapters.slack.markup import PLATFORM
 from adapters.slack.workspaces import NotInstalledError, WorkspaceRegistry
 from bot.addresses import AccountRef
 from bot.frozen import frozen
@@ -78,7 +77,7 @@ class UserGroupResolver:
         self._directory = directory
 
     async def resolve_user_groups(
-        self, request: Request, words: Sequence[str], ids: Mapping[str, str], workspace: str
+        self, request: Request, words: Sequence[str], ids: Mapping[str, str], team: str, workspace: str
     ) -> Request:
         """Return the request with the members of the user groups that `words` name.
 
@@ -86,7 +85,6 @@ class UserGroupResolver:
         real mentions to user group ids.
         """
         user_groups: dict[str, PlatformUserGroup] = {}
-        team = request.actor.workspace if isinstance(request.actor, AccountRef) else ""
         for word in words:
             if word in ids or (word not in request.platform_info.mentions and _HANDLE.fullmatch(word)):
                 user_group = await self._find_user_group(team, workspace, word, ids.get(word, ""))
@@ -97,7 +95,7 @@ class UserGroupResolver:
             name for word in words if word not in user_groups for name in split_list(word) if name not in info.mentions
         ]
         users = await self._directory.find_users_by_name(team, workspace, names) if names else {}
-        accounts = {name: AccountRef(PLATFORM, team, user) for name, (user, _) in users.items()}
+        accounts = {name: await self._directory.resolve_account(team, user) for name, (user, _) in users.items()}
         display_names = {accounts[name]: profile.name for name, (_, profile) in users.items()}
         mentions = MentionMap(team, {**info.mentions, **accounts})
         return replace(
@@ -178,8 +176,7 @@ class UserGroupResolver:
         accounts: dict[AccountRef, str] = {}
         excluded: list[str] = []
         unknown_count = 0
-        for user in users:
-            account = AccountRef(PLATFORM, team, user)
+        for user, account in (await self._directory.resolve_accounts(team, users)).items():
             profile = profiles[user]
             if not profile.is_lookup_successful:
                 unknown_count += 1

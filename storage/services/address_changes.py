@@ -104,6 +104,7 @@ def change_account_id(session: Session, old: AccountRef, new: AccountRef) -> Non
     """Move an account and its private conversation to a new id."""
     for column in (col(Account.ref), *_LINK_COLUMNS):
         session.exec(_replace_address(column, str(old), str(new)))
+    session.exec(sa.update(Account).where(col(Account.ref) == str(new)).values(platform_user_id=new.user))
     for column in _CHANNEL_COLUMNS:
         session.exec(
             _replace_address(

@@ -156,7 +156,7 @@ class SlackPlatformDriver(PlatformDriver):
 
     async def open(self) -> SlackPlatformDriver:
         self.rig.slack.private_channels = {CHANNEL}
-        source = SlackMemberSource(self.rig.workspaces, UserDirectory(self.rig.workspaces))
+        source = SlackMemberSource(self.rig.workspaces, UserDirectory(self.rig.workspaces, self.rig.app.store))
         await MemberSync(self.app.engine, self.app.clock, source).start()
         return self
 

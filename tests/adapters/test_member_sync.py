@@ -274,7 +274,10 @@ async def test_sync_loop_continues_after_unexpected_error(rig: SlackRig, caplog:
             else:
                 raise ValueError
 
-    has_continued, source = asyncio.Event(), SlackMemberSource(rig.workspaces, UserDirectory(rig.workspaces))
+    has_continued, source = (
+        asyncio.Event(),
+        SlackMemberSource(rig.workspaces, UserDirectory(rig.workspaces, rig.app.store)),
+    )
     running = asyncio.create_task(FailingSync(rig.app.engine, rig.app.clock, source).run(0))
     await asyncio.wait({running, asyncio.create_task(has_continued.wait())}, return_when=asyncio.FIRST_COMPLETED)
     assert running.cancel()

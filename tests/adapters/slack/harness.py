@@ -78,7 +78,7 @@ async def open_rig(slack: FakeSlack, database_url: str) -> AsyncIterator[SlackRi
 async def attach_rig(slack: FakeSlack, workspaces: WorkspaceRegistry, app: App) -> AsyncIterator[SlackRig]:
     """Connect the fake Slack to an existing app, which may also serve other platforms."""
     responder = PrivateResponder(workspaces, TIMEOUT_SECONDS)
-    directory = UserDirectory(workspaces)
+    directory = UserDirectory(workspaces, app.store)
     dispatcher = InteractionDispatcher(app.engine, directory, responder, UserGroupResolver(workspaces, directory))
     listeners = SlackListeners(
         workspaces,
