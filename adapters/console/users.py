@@ -123,6 +123,8 @@ class ConsoleUsers:
             timezone=self.timezone,
             channel_name=channel_name,
             mentions=parse_console_mentions(text),
+            can_alert_channel=True,
+            assignable_role_ids=frozenset(self.accounts_by_role),
         )
 
     def get_member_status(self, name: str) -> MemberStatus:

@@ -52,7 +52,7 @@ OPTIONAL_PERMISSIONS: Final[Mapping[int, OptionalPermission]] = {
     ),
     MENTION_EVERYONE_PERMISSION: OptionalPermission(
         "Mention @everyone, @here and All Roles",
-        Text("Notifications for large groups can only mention Discord roles that everyone is allowed to mention."),
+        Text("Reminders cannot alert @here or @everyone."),
         is_used_on_request=True,
     ),
 }
@@ -68,3 +68,16 @@ def list_missing_optional_permissions(
         return ()
     unused = (PIN_MESSAGES_PERMISSION | CREATE_THREADS_PERMISSION) if is_forum else MANAGE_THREADS_PERMISSION
     return tuple(permission for bit, permission in OPTIONAL_PERMISSIONS.items() if not (granted.value | unused) & bit)
+
+
+def list_missing_author_permissions(
+    author: discord.Permissions, bot: discord.Permissions, *, is_forum: bool
+) -> tuple[str, ...]:
+    """Name the permissions that the bot would use for any group in a channel or forum, and that a user lacks."""
+    if author.administrator:
+        return ()
+    used = SEND_MESSAGES_PERMISSION | (MANAGE_THREADS_PERMISSION if is_forum else PIN_MESSAGES_PERMISSION)
+    if not bot.administrator:
+        used &= bot.value
+    names = REQUIRED_PERMISSION_NAMES | {bit: permission.name for bit, permission in OPTIONAL_PERMISSIONS.items()}
+    return tuple(name for bit, name in names.items() if bit & used & ~author.value)

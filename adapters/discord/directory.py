@@ -27,6 +27,7 @@ from bot.models.interactions import (
     assign_mention_handle,
     format_mention_handle,
 )
+from bot.models.member_sync import MemberStatus
 from bot.rendering.formatter import sanitize_text
 
 log = logging.getLogger(__name__)
@@ -146,6 +147,21 @@ class DiscordDirectory:
             return True  # Keep the role field. At worst, its list is empty.
         return any(not role.is_default() and not role.managed for role in roles)
 
+    async def add_assignable_roles(self, request: Request) -> Request:
+        """Record which of the request's roles its author may give to people. If the lookup fails, there are none."""
+        info = request.platform_info
+        if self.client is None or info.member_status is None or not info.user_groups:
+            return request
+        try:
+            async with asyncio.timeout(LOOKUP_TIMEOUT_SECONDS):
+                guild = await _get_guild(self.client, request.channel.workspace)
+                roles = guild.roles or await guild.fetch_roles()
+        except _LOOKUP_ERRORS as error:
+            log.warning("role lookup failed: %s", type(error).__name__, extra={"action": "role_lookup_failed"})
+            return request
+        role_ids = frozenset(str(role.id) for role in roles if _can_assign_role(info.member_status, role, roles))
+        return replace(request, platform_info=replace(info, assignable_role_ids=role_ids))
+
     async def resolve_user_names(self, request: Request, words: Sequence[str]) -> Request:
         """Resolve user names that were typed without a mention.
 
@@ -236,6 +252,19 @@ async def _list_roles(client: discord.Client, guild_id: str) -> Sequence[discord
     """
     guild = await _get_guild(client, guild_id)
     return guild.roles or await guild.fetch_roles()
+
+
+def _can_assign_role(member: MemberStatus, role: discord.Role, guild_roles: Sequence[discord.Role]) -> bool:
+    """Apply https://discord.com/developers/docs/topics/permissions#permission-hierarchy.
+
+    An interaction's permissions would not do: in a channel, Manage Roles only allows editing that channel.
+    """
+    if role.is_default() or role.managed:
+        return False
+    if str(role.guild.owner_id) == member.account.user:
+        return True
+    held = [own for own in guild_roles if own.is_default() or str(own.id) in member.role_ids]
+    return any(own.permissions.administrator or own.permissions.manage_roles for own in held) and role < max(held)
 
 
 def _read_name(entity: Mapping[str, Any]) -> str:

@@ -8,7 +8,11 @@ from typing import Any
 import discord
 
 from adapters.discord import internals
-from adapters.discord.bot_permissions import REQUIRED_PERMISSION_NAMES, list_missing_optional_permissions
+from adapters.discord.bot_permissions import (
+    REQUIRED_PERMISSION_NAMES,
+    list_missing_author_permissions,
+    list_missing_optional_permissions,
+)
 from adapters.discord.markup import PLATFORM
 from bot.addresses import AccountRef, ChannelRef
 from bot.frozen import frozen
@@ -72,6 +76,13 @@ def parse_interaction(interaction: discord.Interaction) -> InteractionInfo:
         locale=get_locale_code(interaction),
         is_admin=user_permissions.administrator or user_permissions.manage_guild,
         can_create_group=user_permissions.administrator or user_permissions.manage_channels,
+        missing_author_permissions=list_missing_author_permissions(
+            user_permissions, bot_permissions, is_forum=is_in_forum
+        ),
+        can_create_events=user_permissions.administrator or user_permissions.create_events,
+        can_alert_channel=all(
+            granted.administrator or granted.mention_everyone for granted in (user_permissions, bot_permissions)
+        ),
         channel_name=sanitize_text(getattr(channel, "name", None) or ""),
         missing_post_permission=missing,
         # Without this permission, mentioning a non-mentionable role notifies nobody.

@@ -1,45 +1,53 @@
-"""Assignment of a guild role to whoever has the current turn in a rotation.
-
-The outbox treats an assignment as a message, whose id lists the users who last received the role.
-"""
+"""Assignment of a guild role to whoever has the current turn in a rotation."""
 
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Iterable
 from typing import Any, Final
 
+from adapters.common.role_grants import RoleGrants
 from adapters.discord.errors import DiscordApiError
 from adapters.discord.internals import Route
 from bot.addresses import ROLE_CHANNEL_PREFIX, AccountRef, ChannelRef, MessageRef
 from bot.delivery_failures import DeliveryFailure
 
-_MEMBER_ROLE_ROUTE: Final = "/guilds/{guild_id}/members/{user_id}/roles/{role_id}"
-_ID_SEPARATOR: Final = "+"
+_MEMBER_ROUTE: Final = "/guilds/{guild_id}/members/{user_id}"
+_MEMBER_ROLE_ROUTE: Final = f"{_MEMBER_ROUTE}/roles/{{role_id}}"
 _UNKNOWN_MEMBER: Final = 10007
 
 ApiCall = Callable[[Route], Awaitable[Any]]
 
 
 async def replace_role_holders(
-    call_api: ApiCall, role: ChannelRef, accounts: Iterable[AccountRef], previous: MessageRef | None
+    call_api: ApiCall, grants: RoleGrants, role: ChannelRef, accounts: Iterable[AccountRef], previous: MessageRef | None
 ) -> MessageRef:
-    """Add a role to the given accounts, and remove it from the others in the previous assignment.
+    """Add a role to the given accounts, and remove it from the others to whom the bot gave it.
 
     Users who have left the guild are skipped.
 
-    The returned reference lists the new holders, and is `previous` for the next call.
+    The returned reference is `previous` for the next call.
 
     Raises:
         GatewayError: A request failed.
     """
-    user_ids = [account.user for account in accounts]
-    previous_ids = previous.message.split(_ID_SEPARATOR) if previous is not None and previous.message else []
-    for user_id in previous_ids:
-        if user_id not in user_ids:
-            await _update_member_role(call_api, "DELETE", role, user_id)
-    for user_id in user_ids:
-        await _update_member_role(call_api, "PUT", role, user_id)
-    return MessageRef(role, _ID_SEPARATOR.join(user_ids))
+    wanted = {account.user for account in accounts}
+    for user_id in sorted(grants.get_user_ids(role, previous) - wanted):
+        await _update_member_role(call_api, "DELETE", role, user_id)
+    for user_id in sorted(wanted):
+        if await _is_member_without_role(call_api, role, user_id):
+            with grants.track_attempt(role, [user_id]):
+                await _update_member_role(call_api, "PUT", role, user_id)
+    return grants.finish_assignment(role, grants.get_user_ids(role, previous) & wanted)
+
+
+async def _is_member_without_role(call_api: ApiCall, role: ChannelRef, user_id: str) -> bool:
+    try:
+        member = await call_api(Route("GET", _MEMBER_ROUTE, guild_id=role.workspace, user_id=user_id))
+    except DiscordApiError as error:
+        if error.code == _UNKNOWN_MEMBER:
+            return False
+        raise
+    return role.channel.removeprefix(ROLE_CHANNEL_PREFIX) not in member["roles"]
 
 
 async def _update_member_role(call_api: ApiCall, method: str, role: ChannelRef, user_id: str) -> None:

@@ -16,7 +16,7 @@ from adapters.slack.errors import API_EXCEPTION_TYPES, find_retry_after, get_err
 from adapters.slack.interaction import get_nested_object
 from adapters.slack.markup import PLATFORM
 from adapters.slack.workspaces import NotInstalledError, WorkspaceRegistry
-from bot.addresses import AccountRef
+from bot.addresses import AccountRef, ChannelRef
 from bot.dates import find_timezone
 from bot.frozen import frozen
 from bot.models.interactions import PlatformInfo, assign_mention_handle
@@ -26,6 +26,7 @@ from bot.rendering.formatter import sanitize_text
 
 log = logging.getLogger(__name__)
 
+UNKNOWN_USER_ERROR_CODES = ("user_not_found", "user_not_visible")
 PROFILE_CACHE_SECONDS = 3600.0
 _SHORT_CACHE_SECONDS = 60.0
 """The cache lifetime of a failed lookup or of a deactivated user's profile."""
@@ -40,6 +41,7 @@ _MAX_LIST_PAGES = 100
 _MAX_SEARCH_PAGES = 5
 _PAGE_SIZE = 1000
 _MAX_RETRY_AFTER_SECONDS = 60.0
+_CHANNEL_ID = re.compile(r"[CG][A-Z0-9]{2,20}")
 _MENTION = re.compile(r"<@([A-Z0-9]{2,20})(?:\|([^<>]*))?>")
 
 
@@ -155,6 +157,22 @@ class UserDirectory:
         """Return whether a workspace granted an OAuth scope, or None if that is unknown."""
         return await self._workspaces.has_oauth_scope(team, scope)
 
+    async def can_post_in_channel(self, user: str, channel: ChannelRef) -> bool:
+        """Return whether Slack confirms that a user is in a channel, and that it does not limit who posts there."""
+        if not _CHANNEL_ID.fullmatch(channel.channel):
+            return False
+        try:
+            client = await self._workspaces.get_client(channel.workspace, retry=True)
+            details = (await client.conversations_info(channel=channel.channel))["channel"]
+            if details.get("is_read_only") or get_nested_object(details, "properties").get("posting_restricted_to"):
+                return False
+            async for page in await client.conversations_members(channel=channel.channel, limit=_PAGE_SIZE):
+                if user in page["members"]:
+                    return True
+        except (NotInstalledError, UnavailableError, *API_EXCEPTION_TYPES) as error:
+            log.info("channel lookup failed: %s", get_error_code(error), extra={"action": "channel_lookup_failed"})
+        return False
+
     def invalidate_profile(self, team: str, user: str) -> None:
         """Remove a user's profile from the cache."""
         self._cache.pop((team, user), None)
@@ -200,7 +218,7 @@ class UserDirectory:
                 cache_seconds = _SHORT_CACHE_SECONDS if profile.is_deactivated else PROFILE_CACHE_SECONDS
         except (NotInstalledError, UnavailableError, *API_EXCEPTION_TYPES) as error:
             # Slack hides a partner who shares no channel with the workspace any more.
-            profile = UserProfile(is_external=get_error_code(error) in ("user_not_found", "user_not_visible"))
+            profile = UserProfile(is_external=get_error_code(error) in UNKNOWN_USER_ERROR_CODES)
             log.info(
                 "profile lookup failed: %s",
                 get_error_code(error) or type(error).__name__,

@@ -40,9 +40,9 @@ from adapters.slack.rendering import (
 )
 from adapters.slack.responses import PrivateResponder, make_modal_origin
 from adapters.slack.user_groups import UserGroupResolver, replace_user_group_mentions
-from bot.addresses import ChannelRef
+from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Paragraph
-from bot.engine.adapter_support import list_mentioned_user_groups, save_paged_request
+from bot.engine.adapter_support import find_picked_channel, list_mentioned_user_groups, save_paged_request
 from bot.engine.dispatcher import Engine
 from bot.errors import ErrorCode, FieldError
 from bot.framework.pagination import get_requested_page
@@ -333,6 +333,9 @@ class InteractionDispatcher:
 
         A reply that is too long for one message is reduced to the requested page.
         """
+        if isinstance(request.actor, AccountRef) and (channel := await find_picked_channel(self._engine, request)):
+            can_post = await self._directory.can_post_in_channel(request.actor.user, channel)
+            request = replace(request, platform_info=replace(request.platform_info, can_use_picked_channel=can_post))
         response = await self._engine.handle(request)
         if isinstance(response, Form):
             return response, None
@@ -393,6 +396,7 @@ class InteractionDispatcher:
             profile.to_platform_info(),
             name=profile.name or interaction.user_name,
             is_admin=profile.is_admin,
+            can_alert_channel=profile.is_admin,  # Slack does not tell apps who else may use @channel.
             channel_name=interaction.channel_name,
             missing_view_permission="" if can_see_members else PRIVATE_CHANNELS_OAUTH_SCOPE,
             can_pin=await self._directory.has_oauth_scope(interaction.team_id, "pins:write") is not False,

@@ -13,11 +13,15 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any, Final
 
+from slack_sdk.web.async_client import AsyncWebClient
+
 from adapters.common.pagination import EMPTIED_PAGE_NOTICE, MAX_MESSAGE_PAGES, mark_errors_as_partial_delivery
-from adapters.slack.errors import API_EXCEPTION_TYPES, find_retry_after, to_gateway_error
+from adapters.common.role_grants import RoleGrants
+from adapters.slack.directory import UNKNOWN_USER_ERROR_CODES, parse_profile
+from adapters.slack.errors import API_EXCEPTION_TYPES, find_retry_after, get_error_code, to_gateway_error
 from adapters.slack.markup import PLATFORM
 from adapters.slack.page_ids import PageIds
-from adapters.slack.pagination import add_user_group_mentions, render_post_pages
+from adapters.slack.pagination import add_channel_alert, add_user_group_mentions, render_post_pages
 from adapters.slack.rate_limit import MESSAGE_INTERVAL_SECONDS, RateLimiter
 from adapters.slack.rendering import RenderedMessage, render_message
 from adapters.slack.workspaces import NotInstalledError, WorkspaceRegistry
@@ -38,6 +42,7 @@ class SlackGateway:
     def __init__(self, workspaces: WorkspaceRegistry, rate_limiter: RateLimiter) -> None:
         self._workspaces = workspaces
         self._rate_limiter = rate_limiter
+        self._role_grants = RoleGrants()
 
     def get_outage_address_prefix(self, channel: ChannelRef) -> str:
         """Return the address of the channel's workspace. Each has its own token, so each can fail separately."""
@@ -50,13 +55,13 @@ class SlackGateway:
             await (await self._workspaces.get_client(channel.workspace)).auth_test()
 
     async def post(self, channel: ChannelRef, content: MessageContent) -> MessageRef:
-        """Post a message, or set a user group's members if the address is a role.
+        """Post a message, or add people to a user group if the address is a role.
 
         Further pages go into the message's thread. A reply to a thread that rejects it goes into the
         channel. The message is pinned if the content asks for that.
         """
         if channel.is_platform_role:
-            return await self._set_user_group_members(channel, content.accounts_to_hold_role)
+            return await self._update_user_group(channel, content.accounts_to_hold_role, None)
         self._check_rate_limit(str(channel.without_thread))
         with self._translate_errors(channel, f"{channel.workspace} auth.test"):
             await self._workspaces.load_workspace_url(channel.workspace)
@@ -66,6 +71,8 @@ class SlackGateway:
         pages = render_post_pages(content, 1 if parent_ts else MAX_MESSAGE_PAGES)
         if content.notified_role_ids:
             pages[0] = add_user_group_mentions(pages[0], content.notified_role_ids)
+        if content.channel_alert:
+            pages[0] = add_channel_alert(pages[0], content.channel_alert)
         try:
             conversation, first_ts = await self._post_page(channel, pages, 0, parent_ts)
         except GatewayError as error:
@@ -95,21 +102,31 @@ class SlackGateway:
             client = await self._workspaces.get_client(channel.workspace)
             await client.pins_add(channel=channel.channel, timestamp=PageIds.parse(message.message).first_message_ts)
 
-    async def _set_user_group_members(self, role: ChannelRef, accounts: Sequence[AccountRef]) -> MessageRef:
-        """Replace the members of a user group. Slack forbids empty groups, so an empty list changes nothing."""
-        if accounts:
-            try:
-                with self._translate_errors(role, f"{role.workspace} usergroups.users.update"):
-                    client = await self._workspaces.get_client(role.workspace)
-                    users = ",".join(account.user for account in accounts)
-                    await client.usergroups_users_update(
-                        usergroup=role.channel.removeprefix(ROLE_CHANNEL_PREFIX), users=users
-                    )
-            except GatewayError as error:
-                if error.permanent:  # A workspace administrator can grant the permission.
-                    error.failure = DeliveryFailure.NO_ACCESS
-                raise
-        return MessageRef(role, "")
+    async def _update_user_group(
+        self, role: ChannelRef, accounts: Sequence[AccountRef], previous: MessageRef | None
+    ) -> MessageRef:
+        """Add the accounts to a user group, and remove the others whom the bot has added.
+
+        Slack forbids empty user groups, so the last members stay until they have a successor.
+        """
+        group_id = role.channel.removeprefix(ROLE_CHANNEL_PREFIX)
+        limit_key = f"{role.workspace} usergroups.users.update"
+        wanted = {account.user for account in accounts}
+        granted = self._role_grants.get_user_ids(role, previous)
+        try:
+            with self._translate_errors(role, limit_key):
+                client = await self._workspaces.get_client(role.workspace)
+                current = set((await client.usergroups_users_list(usergroup=group_id))["users"])
+                added = {user for user in wanted - current if await _can_join_user_groups(client, role.workspace, user)}
+            members = ((current - (granted - wanted)) | added) or current
+            if members != current:
+                with self._role_grants.track_attempt(role, added), self._translate_errors(role, limit_key):
+                    await client.usergroups_users_update(usergroup=group_id, users=",".join(sorted(members)))
+        except GatewayError as error:
+            if error.permanent:  # A workspace administrator can grant the permission.
+                error.failure = DeliveryFailure.NO_ACCESS
+            raise
+        return self._role_grants.finish_assignment(role, (granted | added) & members)
 
     async def edit(self, message: MessageRef, content: MessageContent) -> MessageRef:
         """Update a posted message and its continuation pages, or a user group's members.
@@ -117,7 +134,7 @@ class SlackGateway:
         The returned reference includes any pages that were added.
         """
         if message.channel.is_platform_role:
-            return await self._set_user_group_members(message.channel, content.accounts_to_hold_role)
+            return await self._update_user_group(message.channel, content.accounts_to_hold_role, message)
         ids = PageIds.parse(message.message)
         pages = render_post_pages(content, 1 if ids.is_limited_to_one_page else MAX_MESSAGE_PAGES)
         await self._update_page(message.channel, ids, ids.first_message_ts, pages[0])
@@ -139,11 +156,12 @@ class SlackGateway:
         return MessageRef(message.channel, str(ids))
 
     async def delete(self, message: MessageRef) -> None:
-        """Delete a message and its continuation pages. A user group's members are left unchanged.
+        """Delete a message and its continuation pages, or remove from a user group those whom the bot added.
 
-        Permanent errors, such as a missing message, are ignored.
+        Permanent errors, such as a missing message, are ignored for messages.
         """
         if message.channel.is_platform_role:
+            await self._update_user_group(message.channel, (), message)
             return
         ids = PageIds.parse(message.message)
         channel = message.channel
@@ -253,3 +271,14 @@ class SlackGateway:
 
 def _render_blank_page(content: MessageContent) -> RenderedMessage:
     return render_message((Paragraph(EMPTIED_PAGE_NOTICE),), content.locale)
+
+
+async def _can_join_user_groups(client: AsyncWebClient, team: str, user: str) -> bool:
+    """Return False for a guest or a partner, because of whom Slack would reject the whole update."""
+    try:
+        response = await client.users_info(user=user)
+    except API_EXCEPTION_TYPES as error:
+        if get_error_code(error) in UNKNOWN_USER_ERROR_CODES:
+            return False
+        raise
+    return parse_profile(response["user"], team).is_full_member

@@ -18,7 +18,10 @@ from bot.settings import Settings
 
 REQUIRED_OAUTH_SCOPES = ("app_mentions:read", "chat:write", "commands", "groups:read", "users:read")
 OPTIONAL_OAUTH_SCOPE_CONSEQUENCES = {
-    "channels:read": "queued messages are posted with a delay after Convenor is invited to a channel",
+    "channels:read": (
+        "queued messages are posted with a delay after Convenor is invited to a channel,"
+        " and a group cannot be created in a public channel from the Home tab"
+    ),
     "usergroups:read": "user groups cannot vote",
     "usergroups:write": "a rotation cannot update a user group",
     "im:history": "the Messages tab accepts only commands that begin with /wg",

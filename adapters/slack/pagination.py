@@ -35,7 +35,7 @@ from bot.blocks import (
     render_button_row,
 )
 from bot.framework.pagination import make_pagination_buttons
-from bot.models.interactions import MessageContent, UserLocale
+from bot.models.interactions import ChannelAlert, MessageContent, UserLocale
 
 
 def render_post_pages(content: MessageContent, max_pages: int) -> list[RenderedMessage]:
@@ -85,6 +85,15 @@ def add_user_group_mentions(page: RenderedMessage, user_groups: Iterable[str]) -
         page,
         blocks=[*page.blocks[: limits.MAX_BLOCKS - 1], line],
         fallback_text=f"{mentions} {page.fallback_text}",
+    )
+
+
+def add_channel_alert(page: RenderedMessage, alert: ChannelAlert) -> RenderedMessage:
+    """Return the page with @here or @channel. Slack looks for mentions in the blocks, so it is added there too."""
+    mention = f"<!{alert.value}>"
+    line: Json = {"type": "section", "text": {"type": "mrkdwn", "text": mention}}
+    return replace(
+        page, blocks=[line, *page.blocks[: limits.MAX_BLOCKS - 1]], fallback_text=f"{mention} {page.fallback_text}"
     )
 
 

@@ -9,7 +9,7 @@ import logging
 from collections.abc import Callable
 from dataclasses import replace
 
-from bot.addresses import AccountRef
+from bot.addresses import AccountRef, ChannelRef
 from bot.engine.dispatcher import Engine
 from bot.engine.execution import get_lane
 from bot.engine.forms import list_allowed_suggestions
@@ -73,9 +73,7 @@ async def list_mentioned_user_groups(engine: Engine[T], request: Request) -> tup
     ):
         return ()
     try:
-        if request.source is RequestSource.FORM and not request.draft_key:
-            request = replace(request, arguments=fields_to_arguments(request.arguments))
-        prepared = await engine.parse_request(request)
+        prepared = await _parse_request(engine, request)
         names = _list_possible_user_groups(prepared)
         if names:
             signature = prepared.signature
@@ -90,6 +88,12 @@ async def list_mentioned_user_groups(engine: Engine[T], request: Request) -> tup
     return names
 
 
+async def _parse_request(engine: Engine[T], request: Request) -> PreparedCommand[T]:
+    if request.source is RequestSource.FORM and not request.draft_key:
+        request = replace(request, arguments=fields_to_arguments(request.arguments))
+    return await engine.parse_request(request)
+
+
 def _list_possible_user_groups(prepared: PreparedCommand[T]) -> tuple[str, ...]:
     names: list[str] = []
     for param in prepared.signature.params:
@@ -99,6 +103,19 @@ def _list_possible_user_groups(prepared: PreparedCommand[T]) -> tuple[str, ...]:
             is_single_name = isinstance(param.type, PersonParam) and len(words) == 1
             names += [word for word in words if is_single_name or word.startswith("@")]
     return tuple(names)
+
+
+async def find_picked_channel(engine: Engine[T], request: Request) -> ChannelRef | None:
+    """Return the channel that a request from a private conversation names, so that the adapter can check access."""
+    if not request.channel.is_private:
+        return None
+    try:
+        prepared = await _parse_request(engine, request)
+    except (CommandError, UnavailableError):
+        return None  # The engine reports it when it handles the request.
+    channel_id = prepared.raw_arguments.get("channel")
+    workspace = request.platform_info.channel_picker_workspace
+    return ChannelRef(request.channel.platform, workspace, channel_id) if channel_id else None
 
 
 async def save_paged_request(engine: Engine[T], request: Request) -> str:

@@ -13,6 +13,7 @@ from enum import Enum, auto
 from functools import partial
 from typing import Final
 
+from bot.addresses import ChannelRef
 from bot.blocks import Button
 from bot.errors import CommandError, permission_denied_error
 from bot.framework.calls import button_for, by_number, unparsed
@@ -905,3 +906,14 @@ def _enqueue_announcement(tx: UnitOfWork, group_id: int, entries: Sequence[int],
     subject = _make_announcement_subject(group_id, entries)
     for address in groups.list_channel_addresses(tx, group_id):
         outbox.enqueue_message(tx, OFFICE_CHANGE_MESSAGE_KIND, subject, address, not_before)
+
+
+def is_workspace_administrator(ctx: Context) -> bool:
+    """Return whether the caller administers a workspace in which the group has a channel.
+
+    Anybody can administer a workspace of their own, and name one of their groups from there.
+    """
+    if not ctx.request.platform_info.is_admin or ctx.group_or_none is None:
+        return False
+    channels = map(ChannelRef.parse, groups.list_channel_addresses(ctx.tx, ctx.group.id))
+    return any(channel.is_in_workspace_of(ctx.request.channel) for channel in channels)

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from bot.frozen import frozen
+from bot.models.interactions import ChannelAlert
 from storage.reminders import Reminder
 
 
 @frozen(kw_only=True)
 class Audience:
-    """Who is reminded. At most one of the fields after `argument` is set; without any, it is the author."""
+    """Who is reminded. It is the group, members, a stakeholder group, a rotation, or else the author."""
 
     argument: str
     """What a person would type for it."""
@@ -16,6 +17,8 @@ class Audience:
     member_numbers: tuple[int, ...] = ()
     stakeholder_id: int | None = None
     rotation_id: int | None = None
+    alert: ChannelAlert | None = None
+    """With `is_group`: the mention that should notify the channel."""
 
     def apply_to(self, reminder: Reminder) -> None:
         """Address a reminder to this audience."""
@@ -29,6 +32,7 @@ class Audience:
     def _columns(self) -> dict[str, object]:
         return {
             "is_for_group": self.is_group,
+            "alert": self.alert,
             "member_numbers": " ".join(map(str, self.member_numbers)),
             "stakeholder_id": self.stakeholder_id,
             "rotation_id": self.rotation_id,

@@ -220,11 +220,7 @@ def render_platform_role_update(context: MessageContext[UnitOfWork]) -> MessageC
         for holder in holders
         for account in linking.list_participant_accounts(tx, rotation.group_id, holder.participant)
     )
-    role_accounts = tuple(
-        account
-        for account in accounts
-        if account.platform == role_address.platform and account.workspace in ("", role_address.workspace)
-    )
+    role_accounts = tuple(account for account in accounts if account.platform == role_address.platform)
     names = join_and(*(holder.name for holder in holders)) if holders else Text("No one")
     text = Text("{role}: {names}", role=rotation.platform_role_name, names=names)
     return MessageContent(

@@ -8,6 +8,8 @@ from bot.i18n import ShortDay, Text
 from commands.context import Context
 from commands.rotation import views
 from commands.rotation.rules.confirmation import find_turn_offer_kind
+from commands.rotation.rules.plan import is_in_pool
+from storage.rotation import rotations
 from storage.rotation.pools import PoolMember
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import Turn
@@ -26,7 +28,19 @@ def require_unfinished_turn(ctx: Context, turn: Turn) -> None:
 
 
 def require_can_serve(ctx: Context, turn: Turn, member: PoolMember) -> None:
-    """Check that a member is neither away nor a waiting newcomer when they would begin to serve in a turn."""
+    """Check that a member is neither away nor a waiting newcomer when they would begin to serve in a turn.
+
+    A turn with a platform role must also stay in the pool, because only those who may assign the role can change that.
+    """
+    rotation = rotations.get_by_id(ctx.tx, turn.rotation_id)
+    if rotation.platform_role_address and not is_in_pool(rotation, member):
+        raise CommandError(
+            Text(
+                "Only the rotation’s participants can receive {role}. {name} must be added to the rotation first.",
+                role=rotation.platform_role_name,
+                name=member.name,
+            )
+        )
     starts_at = max(turn.starts_at, ctx.now)
     if until := member.find_absence_end(starts_at):
         raise CommandError(Text("{name} is away until {day}.", name=member.name, day=ShortDay(until)))

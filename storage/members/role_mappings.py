@@ -34,7 +34,7 @@ class RoleMappingRow(Model, table=True):
     id: int = Field(default=None, primary_key=True)
     group_id: int = Field(foreign_key="group.id")
     workspace: RetainedText = Field(index=True)
-    platform_role_id: RetainedText
+    platform_role_id: RetainedText = Field(index=True)
     name: RetainedText
     """As it is mentioned: "@delegates"."""
     stakeholder_id: int | None = Field(default=None, foreign_key="stakeholder.id")
@@ -125,6 +125,18 @@ def find_by_platform_role(session: Session, group_id: int, platform_role_id: str
         col(RoleMappingRow.group_id) == group_id, col(RoleMappingRow.platform_role_id) == platform_role_id
     )
     return next(iter(_list_mappings(session, query)), None)
+
+
+def is_role_mapped(session: Session, platform_role_id: str) -> bool:
+    """Return whether any group has mapped a platform role."""
+    query = select(RoleMappingRow.id).where(RoleMappingRow.platform_role_id == platform_role_id)
+    return session.exec(query.limit(1)).first() is not None
+
+
+def lock_platform_role(session: Session, platform_role_id: str) -> None:
+    """Lock a role until the transaction ends, so that one group cannot map it while another begins to rotate it."""
+    if session.is_writable and session.is_postgresql:
+        session.scalar(sa.select(func.pg_advisory_xact_lock(func.hashtext(platform_role_id))))
 
 
 def list_voting_role_names(session: Session, group_id: int) -> list[str]:

@@ -128,6 +128,30 @@ def schedule_replanning_for_person(session: Session, person_id: int, now: dateti
         _schedule_replanning(session, group_id, now)
 
 
+class RotatedRole(Model, table=True):
+    """A platform role that a rotation assigns, or once assigned.
+
+    The row outlives the assignment, because holders can too: Slack never removes a user group's last member.
+    """
+
+    __tablename__ = "rotated_role"
+
+    rotation_id: int = Field(foreign_key="rotation.id", primary_key=True)
+    platform_role_id: RetainedText = Field(primary_key=True, index=True)
+
+
+def add_rotated_role(session: Session, rotation_id: int, platform_role_id: str) -> None:
+    """Record that a rotation assigns a platform role, unless that is known."""
+    if session.get(RotatedRole, (rotation_id, platform_role_id)) is None:
+        session.add(RotatedRole(rotation_id=rotation_id, platform_role_id=platform_role_id))
+
+
+def is_role_rotated(session: Session, platform_role_id: str) -> bool:
+    """Return whether a rotation of any group assigns a platform role, or ever has."""
+    query = select(RotatedRole.rotation_id).where(RotatedRole.platform_role_id == platform_role_id)
+    return session.exec(query.limit(1)).first() is not None
+
+
 class FailedRoleSync(NamedTuple):
     """A platform role that the bot was not allowed to assign."""
 

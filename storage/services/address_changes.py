@@ -7,7 +7,7 @@ that are already loaded keep their old address.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Any, Final
 
 import sqlalchemy as sa
 from sqlalchemy.orm import Mapped
@@ -22,6 +22,8 @@ from storage.groups.tables import Account, GroupChannel, MembershipRow, address_
 from storage.integrations.tokens import ApiToken
 from storage.members import people
 from storage.members.role_mappings import RoleMappingRow
+from storage.reminders import Reminder
+from storage.rotation.rotations import Rotation
 
 if TYPE_CHECKING:
     from storage.db.session import Session
@@ -31,6 +33,7 @@ _CHANNEL_COLUMNS: Final = (
     col(OutboxRow.address),
     col(OutboxRow.message_ref),
     col(NotificationRow.address),
+    col(Reminder.alert_address),
 )
 _LINK_COLUMNS: Final = (
     col(LinkedAccountRow.account),
@@ -40,7 +43,7 @@ _LINK_COLUMNS: Final = (
 )
 
 
-def _replace_prefix(attribute: Mapped[str], old: str, new: str) -> sa.Update:
+def _replace_prefix(attribute: Mapped[Any], old: str, new: str) -> sa.Update:
     """Build the update that replaces the start of an address. It skips a unique value whose replacement exists."""
     column = get_column(attribute)
     address = new + func.substr(column, len(old) + 1, type_=sa.String)
@@ -51,7 +54,7 @@ def _replace_prefix(attribute: Mapped[str], old: str, new: str) -> sa.Update:
     return statement
 
 
-def _replace_address(attribute: Mapped[str], old: str, new: str) -> sa.Update:
+def _replace_address(attribute: Mapped[Any], old: str, new: str) -> sa.Update:
     """Build the update that replaces a complete address, which a thread or a message id may follow."""
     is_complete = func.substr(attribute, len(old) + 1, 1).in_(("", "/", "#"))
     return _replace_prefix(attribute, old, new).where(is_complete)
@@ -66,6 +69,7 @@ def move_workspace_to_organization(session: Session, platform: str, workspace: s
             *_CHANNEL_COLUMNS,
             *_LINK_COLUMNS,
             col(RoleMappingRow.workspace),
+            col(Rotation.platform_role_address),
             col(GroupChannel.listed_workspace),
             col(ApiToken.account),
         ):

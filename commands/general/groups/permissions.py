@@ -19,11 +19,20 @@ MAX_UNFINISHED_POLLS_LISTED = 5
 
 
 def require_usable_channel(ctx: Context) -> None:
-    """Check that the bot can see the members of the request's channel, and that it is not a bare forum.
+    """Check that a group can use the request's channel.
 
     Raises:
-        CommandError: The bot cannot see the channel's members, or the channel is a forum rather than a post in one.
+        CommandError: The caller lacks a permission that the bot would use there, the bot cannot see the channel's
+            members, or the channel is a forum rather than a post in one.
     """
+    if missing := ctx.request.platform_info.missing_author_permissions:
+        raise permission_denied_error(
+            Text(
+                "Convenor would post and pin messages here for you. Ask an administrator to give you these"
+                " permissions first: {permissions}.",
+                permissions=", ".join(missing),
+            )
+        )
     if permission := ctx.request.platform_info.missing_view_permission:
         raise CommandError(
             Text(
@@ -75,4 +84,4 @@ def can_remove_channel_as_admin(ctx: Context, path: str) -> bool:
 
     This lets an administrator remove a channel from a group that they do not coordinate.
     """
-    return path == commands.ManageChannels.path and ctx.request.platform_info.is_admin
+    return path == commands.ManageChannels.path and offices.is_workspace_administrator(ctx)

@@ -45,7 +45,7 @@ def is_command_granted_to_admin(ctx: Context, path: str) -> bool:
 
     An administrator can appoint a coordinator, and can see the members in order to choose one.
     """
-    return path in (ListMembers.path, ShowMember.path, SetMemberRole.path) and ctx.request.platform_info.is_admin
+    return path in (ListMembers.path, ShowMember.path, SetMemberRole.path) and offices.is_workspace_administrator(ctx)
 
 
 def is_command_granted_to_officer(ctx: Context, path: str) -> bool:

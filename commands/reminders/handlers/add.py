@@ -11,6 +11,7 @@ from bot.parse.schedule import parse_schedule
 from bot.parse.series import get_next_occurrence
 from commands.context import Context
 from commands.reminders import recipients, views
+from commands.reminders.alerts import authorize_alert
 from commands.reminders.commands import AddReminder
 from commands.reminders.forms import customize_add_form
 from commands.reminders.handlers.changes import log_group_reminder
@@ -47,6 +48,7 @@ def add_reminder(ctx: Context, command: AddReminder) -> Reply:
         due_at=schedule.due_at,
     )
     command.to.apply_to(reminder)
+    authorize_alert(ctx, reminder)
     require_reminder_quota(ctx)
     require_can_remind_audience(ctx, reminder)
     if not reminder.is_personal and schedule.series is not None:

@@ -14,6 +14,7 @@ from bot.parse.series import change_time_of_day, edit_series, make_series
 from bot.parse.values import ArgumentConversionError
 from commands.context import Context
 from commands.reminders import recipients, rules, views
+from commands.reminders.alerts import authorize_alert
 from commands.reminders.commands import NEW_TIME_PARAM, EditReminder
 from commands.reminders.forms import customize_edit_form, format_time_field
 from commands.reminders.handlers.changes import save_change, spend_audience_quota, undo_reminder_change
@@ -43,6 +44,7 @@ def edit_reminder(ctx: Context, command: EditReminder) -> Reply:
         require_reminder_quota(ctx)
     before = ReminderSnapshot.model_validate(reminder)
     edited = _make_edited_copy(ctx, command)
+    authorize_alert(ctx, edited)
     after = ReminderSnapshot.model_validate(edited)
     require_change(before, after)
     is_readdressed = command.to is not None and not command.to.is_audience_of(reminder)

@@ -13,6 +13,7 @@ from bot.i18n import Text, verbatim_text
 from bot.models.interactions import Reply
 from commands.context import Context
 from commands.reminders import rules, views
+from commands.reminders.alerts import authorize_alert
 from commands.reminders.commands import CancelReminder, CompleteReminder, DismissReminder, MuteReminder, SnoozeReminder
 from commands.reminders.handlers.changes import save_change, spend_audience_quota, undo_reminder_change
 from commands.reminders.permissions import can_edit, require_can_edit, require_can_edit_or_receive, require_recipient
@@ -41,6 +42,7 @@ def snooze_reminder(ctx: Context, command: SnoozeReminder) -> Reply:
         spend_audience_quota(ctx, reminder)
     before = ReminderSnapshot.model_validate(reminder)
     rules.mark_snoozed(reminder, command.until)
+    authorize_alert(ctx, reminder)
     undo = save_change(ctx, SnoozeReminder, reminder, before)
     confirmation = views.render_next_due_time(reminder, ctx.locale.timezone, ctx.now, undo)
     return Reply((*confirmation, *render_delivery_notes(ctx, reminder)))

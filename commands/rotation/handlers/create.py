@@ -165,6 +165,7 @@ def create_rotation(ctx: Context, command: CreateRotation) -> Reply:
         return Reply(views.render_preview(rotation.role, named, draft))
     rotation.number = short_ids.allocate_number(tx, group.id, "rotation")
     tx.save(rotation)
+    platform_role.reserve_platform_role(ctx, rotation)
     audit.log_event(
         ctx,
         "rotation.created",

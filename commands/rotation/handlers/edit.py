@@ -53,6 +53,13 @@ _EDITABLE_COLUMNS: Final = (
     "platform_role_address",
     "platform_role_name",
 )
+_ROLE_HOLDER_COLUMNS: Final = (
+    "platform_role_address",
+    "stakeholder_group_ids",
+    "participant_numbers",
+    "holders_per_turn",
+)
+"""The settings that decide who can receive a platform role."""
 MAX_NAMES_IN_HINT: Final = 10
 _NO_ROLE_KEYWORDS: Final = make_keyword_set("none off")
 
@@ -264,6 +271,10 @@ def _save_settings(ctx: Context, rotation: Rotation, settings: _Settings, reason
     current = _get_settings(rotation)
     require_change(current, current | settings, describe_schedule(ctx, rotation))
     new = {name: value for name, value in settings.items() if value != current[name]}
+    edited = current | new
+    changes_role_holders = any(name in new for name in _ROLE_HOLDER_COLUMNS)
+    if changes_role_holders and edited["platform_role_address"]:
+        platform_role.require_can_choose_holders(ctx, edited["platform_role_address"], edited["platform_role_name"])
     # The entry is public, and a role's address names the workspace.
     facts = {name: value for name, value in new.items() if not name.startswith("platform_role")}
     audit.log_event(ctx, "rotation.edited", rotation, facts, reason=reason)
@@ -273,7 +284,10 @@ def _save_settings(ctx: Context, rotation: Rotation, settings: _Settings, reason
     if rotation.series.skipped_days < skipped_before:
         _resume_skipped_turn(ctx, rotation, skipped_before - rotation.series.skipped_days)
     if "platform_role_address" in new:
+        platform_role.reserve_platform_role(ctx, rotation)
         platform_role.sync_platform_roles(ctx, rotation.group_id)
+    if changes_role_holders and current["platform_role_address"]:
+        return ()  # A click names no role, so the check above would refuse it.
     return make_undo_buttons(
         ctx, EditRotation, RotationEdit(rotation.id, {name: current[name] for name in new}, new, ctx.now)
     )

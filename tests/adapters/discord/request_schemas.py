@@ -264,8 +264,9 @@ def validate_message(data: Any) -> Errors:
             component["type"] != 1 for component in data["components"]
         ):
             errors.append("a plain message may have only up to five action rows")
-    if data["allowed_mentions"].get("parse") != []:
-        errors.append("allowed_mentions.parse must be empty")
+    is_alert = str(data.get("content")).startswith(("@here Reminder", "@everyone Reminder"))
+    if data["allowed_mentions"].get("parse") != (["everyone"] if is_alert else []):
+        errors.append("allowed_mentions.parse must be empty, except in a reminder that alerts its channel")
     if "nonce" in data:
         errors += _validate_text("a nonce", data["nonce"], limits.MAX_NONCE_LENGTH)
     errors += _validate_list(

@@ -65,7 +65,7 @@ class Simulation:
     def add_user(self, name: str, *, can_manage_channels: bool = False) -> Member:
         """Add a person to the server."""
         guild = self.env.guild
-        permissions = discord.Permissions(manage_channels=True)
+        permissions = discord.Permissions(manage_channels=True, pin_messages=True, create_events=True)
         roles = [guild.create_role(f"{name}'s role", permissions=permissions)] if can_manage_channels else []
         actor = guild.add_member(self.env.create_user(name, global_name=name.capitalize()), roles=roles)
         self.members[str(actor.id)] = Member(self, actor, self.channel)
@@ -211,6 +211,7 @@ async def open_simulation(
         mentions.command_ids_by_name = {command.name: command.id for command in await client.tree.sync()}
         start = len(env.http_requests)  # test_manifest.py checks the command list.
         env.inject_error("GET", "/guilds/*/members/search", status=404, times=None)  # SimCord lacks this route.
+        env.inject_error("GET", "/guilds/*/roles/member-counts", status=404, times=None)
         yield Simulation(env, app, clock, gateway, dispatcher, env.create_guild().create_text_channel("tea"))
     finally:
         await member_events.close()

@@ -391,6 +391,7 @@ async def test_role_moves_to_new_assignee(harness: GatewayHarness) -> None:
         ChannelRef("discord", payloads.GUILD_ID, "&5"),
         (AccountRef("discord", "", user_id) for user_id in "78"),
     )
+    harness.server.users |= {user_id: {"id": user_id, "username": user_id} for user_id in "78"}
     assignment = await harness.gateway.post(role, replace(make_content(), accounts_to_hold_role=(ana,)))
     assert harness.server.member_roles == {"7": ["5"]}
     assignment = await harness.gateway.edit(assignment, replace(make_content(), accounts_to_hold_role=(ben,)))

@@ -235,7 +235,9 @@ async def test_message_search_is_unsupported(slack: FakeSlack, gateway: SlackGat
 
 @contract.requires_contracts
 async def test_user_groups_are_updated_and_mentioned(slack: FakeSlack, gateway: SlackGateway) -> None:
-    slack.user_groups["S1"] = {"id": "S1", "users": ["U0BEN"]}
+    slack.user_groups["S1"] = {"id": "S1", "users": [], "date_delete": 0}
+    slack.users["U0ANA"] = {"id": "U0ANA", "team_id": TEAM}
+    slack.granted_scopes.add("usergroups:read")
     group, content = ChannelRef("slack", TEAM, "&S1"), replace(make_content(), accounts_to_hold_role=(ANA,))
     with pytest.raises(GatewayError) as caught:
         await gateway.post(group, content)

@@ -111,6 +111,7 @@ async def test_shortcut_opens_a_form(slack: FakeSlack, rig: SlackRig, ana: Slack
 
 async def test_group_can_be_created_from_the_home_tab(slack: FakeSlack, rig: SlackRig, ana: SlackUser) -> None:
     zoe = add_slack_user(slack, ana.deliver, "zoe")
+    slack.granted_scopes.add("channels:read")
     view = await zoe.click_for_modal("Create a group", await zoe.open_home_as_message())
     taken = await zoe.submit_for_ack(view, {"channel": "C0TEA", "name": "Coffee"})
     assert "This channel is already used by Tea." in str(taken)

@@ -88,7 +88,7 @@ def _remove_channel(ctx: Context, ref: ChannelRef) -> Reply:
     """Remove a channel from the group.
 
     A coordinator cannot remove the last one, because the group would have nowhere to post, unless it is a
-    mailing list and the group has a web page. A workspace administrator can free any channel.
+    mailing list and the group has a web page. A workspace administrator can free any channel in their workspace.
     """
     tx = ctx.tx
     group = ctx.group
@@ -98,6 +98,10 @@ def _remove_channel(ctx: Context, ref: ChannelRef) -> Reply:
         names = join_and(*(candidate.label for candidate in channels))
         raise not_found_error(
             Text("{group} does not use that channel. It uses {names}.", group=group.name, names=names)
+        )
+    if not ctx.is_coordinator and not ref.is_in_workspace_of(ctx.request.channel):
+        raise permission_denied_error(
+            Text("You can only remove channels of the workspace or server that you administer.")
         )
     if len(channels) == 1 and ctx.is_coordinator and not (ref.is_mailing_list and group.slug):
         raise CommandError(
@@ -168,6 +172,8 @@ def _add_channel(ctx: Context) -> Reply:
         raise CommandError(
             Text("A direct message cannot be a group channel. Run this command in the channel that you want to add.")
         )
+    if not platform_info.can_create_group:
+        raise permission_denied_error(Text("Only people who can manage this channel can add it to a group."))
     require_usable_channel(ctx)
     owner = groups.find_by_channel(tx, channel)
     if owner is not None and owner.id == group.id:

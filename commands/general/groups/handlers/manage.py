@@ -17,6 +17,7 @@ from bot.models.interactions import Reply
 from bot.models.members import GroupStatus, Membership, Role
 from commands.context import Context
 from commands.general.groups.commands import ChannelChangeChoice, CreateGroup, ManageChannels, ShowManageMenu
+from commands.offices import offices
 from storage.groups import groups
 from storage.groups.groups import JoinedGroup
 
@@ -47,7 +48,7 @@ def show_manage_menu(ctx: Context, command: ShowManageMenu) -> Reply:
     if group is None:
         return _ask_which_group(ctx)
     is_officer = _is_officer(ctx.membership_or_none)
-    if not is_officer and not ctx.request.platform_info.is_admin:
+    if not is_officer and not offices.is_workspace_administrator(ctx):
         raise permission_denied_error(explain_required_role(ctx, Role.FACILITATOR))
     buttons = sorted(list_menu_buttons(ctx, Menu.MANAGE), key=_get_menu_position)
     if not is_officer:

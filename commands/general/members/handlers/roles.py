@@ -152,7 +152,7 @@ def _find_term_end(ctx: Context, command: SetMemberRole, member: Member) -> date
 
 def _appoint_as_administrator(ctx: Context, member: Member, office: Office) -> Reply:
     """Let a workspace administrator appoint a coordinator, which is announced. They can give no other role."""
-    if not ctx.request.platform_info.is_admin:
+    if not offices.is_workspace_administrator(ctx):
         _require_coordinator(ctx)
     if office.role is not Role.COORDINATOR:
         raise permission_denied_error(
@@ -294,7 +294,7 @@ def show_member(ctx: Context, command: ShowMember) -> Reply:
     disclosed = load_profile_disclosures(ctx, member)
     if caller is None or member.id != caller.id:
         is_participant = caller is not None and caller.effective_role is not Role.OBSERVER
-        is_administrator = ctx.request.platform_info.is_admin
+        is_administrator = offices.is_workspace_administrator(ctx)
         return views.render_member_profile(
             member,
             disclosed,

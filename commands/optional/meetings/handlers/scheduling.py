@@ -49,7 +49,9 @@ from commands.optional.meetings.lookup import find_time_to_schedule
 from commands.optional.meetings.notifications import (
     ASK_START_TIME_MESSAGE_KIND,
     enqueue_platform_scheduled_event,
+    find_permitted_event_address,
     notify_schedule_change,
+    render_no_event_notice,
     repost_meeting_card_if_start_is_near,
     retract_announcement,
     schedule_reminders,
@@ -91,7 +93,8 @@ def schedule_meeting(ctx: Context, command: ScheduleMeeting) -> Reply:
         command, duration=max(option.duration_minutes or 0 for option in command.when) or command.duration
     )
     if len(command.when) > 1 and len(times := list_scheduling_poll_options(ctx, command.when)) > 1:
-        return open_scheduling_poll(ctx, command, times)
+        reply = open_scheduling_poll(ctx, command, times, find_permitted_event_address(ctx))
+        return reply.followed_by(render_no_event_notice(ctx))
     schedule = _avoid_holiday(ctx, command.when[-1])  # `14:00 UTC / 9am EST` is one time.
     validate_start_time(ctx, schedule)
     upcoming = meetings.list_upcoming(ctx.tx, group.id, MAX_PLANNED_MEETINGS)
@@ -113,12 +116,13 @@ def schedule_meeting(ctx: Context, command: ScheduleMeeting) -> Reply:
         duration_minutes=command.duration,
         series=schedule.series,
         created_by=ctx.membership.participant_number,
+        event_address=find_permitted_event_address(ctx),
     )
     confirmation = cards.render_scheduling_confirmation(meeting, group.name, _find_overlap(upcoming, meeting))
     return Reply(
         (*confirmation, *_render_planned_emails(ctx, meeting)),
         list_item=cards.render_list_item(meeting, group.name),
-    )
+    ).followed_by(render_no_event_notice(ctx))
 
 
 def _avoid_holiday(ctx: Context, schedule: ParsedSchedule) -> ParsedSchedule:
@@ -171,6 +175,7 @@ def schedule_meeting_from_poll_result(ctx: Context, event: PollEnded) -> None:
         duration_minutes=details.duration_minutes,
         series=None,
         created_by=result.poll.proposer_number,
+        event_address=scheduling_poll.event_address if scheduling_poll else None,
     )
     for participant in result.available_participant_numbers:
         meetings.set_attendance(ctx.tx, meeting, participant, RsvpResponse.ATTENDING, None)
@@ -199,6 +204,7 @@ def _add_meeting(
     duration_minutes: int,
     series: Series | None,
     created_by: int,
+    event_address: str | None,
 ) -> Meeting:
     meeting = Meeting(
         key=ctx.generate_key(),
@@ -211,6 +217,7 @@ def _add_meeting(
         series=series,
         occurrence_at=starts_at,
         creator_number=created_by,
+        event_address=event_address,
         planned_at=ctx.now,
         changed_at=ctx.now,
     )
@@ -286,6 +293,7 @@ def _continue_series(ctx: Context, meeting: Meeting, series: Series, after: date
         duration_minutes=meeting.duration_minutes,
         series=series,
         created_by=meeting.creator_number,
+        event_address=meeting.event_address,
     )
 
 

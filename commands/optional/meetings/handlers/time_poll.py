@@ -123,7 +123,9 @@ def list_scheduling_poll_options(
     return sorted(times.items())
 
 
-def open_scheduling_poll(ctx: Context, command: ScheduleMeeting, times: Sequence[tuple[date, date | None]]) -> Reply:
+def open_scheduling_poll(
+    ctx: Context, command: ScheduleMeeting, times: Sequence[tuple[date, date | None]], event_address: str | None
+) -> Reply:
     """Open a poll to choose the time, and store the meeting's other details until it ends."""
     question = command.about_ or translate_text(DEFAULT_SCHEDULING_QUESTION.source, ctx.group.language)
     poll_key, reply = opening.open_availability_poll(ctx, question, times)
@@ -133,6 +135,7 @@ def open_scheduling_poll(ctx: Context, command: ScheduleMeeting, times: Sequence
         title=command.about_,
         link=command.link,
         duration_minutes=command.duration,
+        event_address=event_address,
     )
     ctx.tx.add(scheduling_poll)
     return reply

@@ -13,7 +13,7 @@ from functools import partial
 from typing import Any
 
 from bot.blocks import Paragraph
-from bot.errors import not_found_error
+from bot.errors import CommandError, not_found_error
 from bot.framework.events import MemberLeft, MembersChanged
 from bot.framework.member_events import (
     MemberDeactivated,
@@ -49,6 +49,7 @@ from storage.members import memberships, people, role_mappings, sync_requests, s
 from storage.members.memberships import Member
 from storage.members.role_mappings import RoleMapping
 from storage.polls import office_votes
+from storage.rotation import rotations
 from storage.session import UnitOfWork
 
 router = CommandRouter()
@@ -62,6 +63,15 @@ def add_role_mapping(ctx: Context, event: RoleMappingAdded) -> LazyText:
     tx = ctx.tx
     group = ctx.group
     role = event.platform_role
+    role_mappings.lock_platform_role(tx, role.platform_role_id)
+    if rotations.is_role_rotated(tx, role.platform_role_id):
+        raise CommandError(
+            Text(
+                "{role} has been handed out by a rotation, so it cannot give membership, a vote or an office."
+                " Choose another role, or name the people.",
+                role=role.name,
+            )
+        )
     stakeholder_id = _get_or_add_stakeholder(tx, group.id, event.stakeholder) if event.stakeholder else None
     previous = role_mappings.find_by_platform_role(tx, group.id, role.platform_role_id)
     if previous is not None and previous.role is not event.group_role:
