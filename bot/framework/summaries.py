@@ -58,8 +58,6 @@ class SummarySection(StrEnum):
     """The latest decisions for a member's overview, newest first."""
     HANDOVER = "handover"
     """What needs the attention of a new facilitator, most urgent first."""
-    UNREACHABLE = "unreachable"
-    """People on `SummaryContext.platform` whom private messages do not reach, for the pinned card."""
     UPCOMING = "upcoming"
     """What begins or ends before `SummaryContext.until`. For coordinators, also urgent items that need attention."""
     AGENDA_ITEMS = "agenda_items"

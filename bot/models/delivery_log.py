@@ -80,6 +80,7 @@ class DeliveryReason(StrEnum):
     DEADLINE_NEAR = "deadline_near"
     AT_ONCE = "at_once"
     SENDER_LIMIT = "sender_limit"
+    FALLBACK = "fallback"
     AWAY = "away"
     DOWNTIME = "downtime"
     OUTAGE = "outage"
@@ -92,6 +93,7 @@ class DeliveryReason(StrEnum):
     BLOCKED = "blocked"
     BOUNCED = "bounced"
     NO_SHARED_SERVER = "no_shared_server"
+    MENTION_LIMIT = "mention_limit"
     REJECTED = "rejected"
 
 

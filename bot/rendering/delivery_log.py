@@ -17,6 +17,7 @@ REASON_LABELS: Final[Mapping[DeliveryReason, Text]] = {
     DeliveryReason.DEADLINE_NEAR: Text("the deadline was too close to wait for the next scheduled message"),
     DeliveryReason.AT_ONCE: Text("without waiting for the next scheduled message"),
     DeliveryReason.SENDER_LIMIT: Text("the sender had reached the daily limit of immediate messages"),
+    DeliveryReason.FALLBACK: Text("in place of a message that was refused"),
     DeliveryReason.AWAY: Text("the recipient was marked as away"),
     DeliveryReason.DOWNTIME: Text("Convenor was offline at the scheduled time"),
     DeliveryReason.OUTAGE: Text("delayed by an outage or a backlog"),
@@ -29,5 +30,6 @@ REASON_LABELS: Final[Mapping[DeliveryReason, Text]] = {
     DeliveryReason.BLOCKED: Text("the account does not accept messages from Convenor"),
     DeliveryReason.BOUNCED: Text("emails to this address have bounced"),
     DeliveryReason.NO_SHARED_SERVER: Text("the account is not in any Discord server that uses Convenor"),
+    DeliveryReason.MENTION_LIMIT: Text("there were too many people to mention in one post"),
     DeliveryReason.REJECTED: Text("the platform rejected the message"),
 }

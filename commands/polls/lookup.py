@@ -114,13 +114,15 @@ def list_awaiting_and_proposed_polls(
             or (include_edited and _is_edited(poll))
         )
         and ctx.now < poll.closes_at
-        and poll.id not in objected_ids
+        and (poll.id not in objected_ids or poll.group_id in ctx.mention_group_ids)
     ]
     return awaiting, proposed
 
 
 def needs_call_to_vote(ctx: Context, poll: Poll) -> bool:
-    """Return whether the caller is asked to vote. A secret ballot's notifications ask those who have voted too."""
+    """Return whether the caller is asked to vote. Mentions and a secret ballot's notifications ask voters too."""
+    if poll.group_id in ctx.mention_group_ids:
+        return True
     return not poll.has_voted or (ctx.is_planning_notifications and poll.visibility == VoteVisibility.SECRET)
 
 

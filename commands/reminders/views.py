@@ -158,7 +158,7 @@ def make_inbox_item(reminder: Reminder, lifetime: timedelta) -> InboxItem:
         _make_response_buttons(reminder).buttons,
         due_at=reminder.fired_at,
         expires_at=reminder.fired_at and reminder.fired_at + lifetime,
-        mention_if_unreachable=True,
+        public_line=Text("A reminder that you set is due."),
         speed=Speed.DIGEST,
         web_link_target=details,
     )
@@ -179,7 +179,7 @@ def make_received_inbox_item(reminder: Reminder, author: LazyText, group_name: s
         speed=Speed.AT_ONCE,
         sender_number=reminder.author_number,
         change_fingerprint=reminder.fired_at.isoformat(),
-        mention_if_unreachable=True,
+        public_line=Text("You have a reminder from {name}.", name=author),
         web_link_target=button_for(Text("Details"), ListReminders, reminder.group_id),
     )
 

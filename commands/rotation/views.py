@@ -340,7 +340,9 @@ def _make_inbox_item(turn: Turn, text: LazyText, *buttons: Button) -> InboxItem:
         buttons,
         due_at=turn.starts_at,
         expires_at=turn.ends_at,
-        mention_if_unreachable=True,
+        public_line=Text(
+            "You have a notification about the turn as {role} from {day}.", role=turn.role, day=ShortDay(turn.starts_at)
+        ),
         entity_key_override=turn.key,
         web_link_target=turn.short_id,
     )
@@ -372,9 +374,7 @@ def _make_notice(turn: Turn, text: LazyText, fingerprint: str) -> InboxItem:
     """Build an item that needs no answer. It is announced again only if its `fingerprint` changes."""
     item = _make_inbox_item(turn, text, _make_explain_button(turn.group_id, Text("Explain turn order"), turn.key))
     speed = Speed.AT_ONCE if turn.starts_at <= turn.changed_at else Speed.DAILY
-    return replace(
-        item, speed=speed, change_fingerprint=fingerprint, mention_if_unreachable=False, is_informational=True
-    )
+    return replace(item, speed=speed, change_fingerprint=fingerprint, is_informational=True)
 
 
 def make_called_off_notice(turn: Turn) -> InboxItem:

@@ -14,10 +14,11 @@ from bot.models.delivery_log import DeliveryReason
 from bot.models.members import InvitationStatus
 from bot.models.notifications import MemberState, NotificationFrequency
 from storage.account import notifications
-from storage.account.notifications import NotificationSettings
+from storage.account.notifications import NotificationSettings, NotificationSettingsRow
 from storage.db.session import Session
 from storage.groups.tables import (
     ACTIVE_MEMBERSHIP_CONDITION,
+    HAS_ACCOUNT_CONDITION,
     MEMBERSHIP_NOT_ENDED_CONDITION,
     REACHABLE_ACCOUNT_CONDITION,
     Account,
@@ -91,13 +92,14 @@ def get_mention_routes(session: Session, group_id: int, person_ids: Collection[i
 
 def get_own_mention_routes(session: Session, settings: NotificationSettings, now: datetime) -> dict[int, MentionRoute]:
     """Return a person's routes by group id, for the groups in which their state is `MemberState.MENTION`."""
-    if not _needs_mention(settings, now):
+    if not needs_mention(settings, now):
         return {}
     routes = _list_mention_routes(session, _CHANNELS_IN_ALL_GROUPS, person_ids=(settings.person_id,))
     return {route.group_id: route for route in routes}
 
 
-def _needs_mention(settings: NotificationSettings, now: datetime) -> bool:
+def needs_mention(settings: NotificationSettings, now: datetime) -> bool:
+    """Return whether a person gets no private messages, but has not stopped all notifications."""
     return not settings.is_reachable(now) and settings.schedule.frequency is not NotificationFrequency.OFF
 
 
@@ -139,7 +141,7 @@ def get_member_reach(
         (notifications.make_settings(session, columns), invitation, has_address)
         for *columns, invitation, has_address in rows
     ]
-    mentioned_ids = [settings.person_id for settings, *_ in members if _needs_mention(settings, now)]
+    mentioned_ids = [settings.person_id for settings, *_ in members if needs_mention(settings, now)]
     routes = get_mention_routes(session, group_id, mentioned_ids)
     reach = {}
     for settings, invitation, has_address in members:
@@ -172,3 +174,13 @@ def _derive_state(
     if invitation is not InvitationStatus.NONE:
         return MemberState.INVITED if has_address else MemberState.UNREACHABLE
     return MemberState.DIRECT if reason is None else MemberState.UNREACHABLE
+
+
+def may_need_mention_condition(session: Session) -> sa.ColumnElement[bool]:
+    """Build a cheap condition on memberships that holds for everybody who is mentioned, and for a few others."""
+    lacks_consent = notifications.make_missing_consent_conditions(session.capabilities.list_opt_in_platforms())
+    has_closed_account = HAS_ACCOUNT_CONDITION.where(sa.or_(col(Account.refused_at).is_not(None), *lacks_consent))
+    return has_closed_account | sa.exists().where(
+        col(NotificationSettingsRow.person_id) == MembershipRow.person_id,
+        col(NotificationSettingsRow.frequency) == NotificationFrequency.CHANNEL_ONLY.value,
+    )

@@ -22,7 +22,6 @@ from storage.account.notifications import NotificationSettingsRow, NotifiedItemR
 from storage.db.base import get_table, make_short_id_expression, make_synchronized_delete
 from storage.db.row_changes import update_rows
 from storage.db.session import Session
-from storage.digests.mentions import CardMention
 from storage.digests.subscriptions import DigestSubscription
 from storage.groups.tables import IS_EMAIL_ONLY_CONDITION, Account, GroupRow, MembershipRow, PersonRow
 from storage.members import people
@@ -35,7 +34,6 @@ PER_PERSON_TABLES = (
     get_table(RetentionCountdown),
     get_table(NotificationSettingsRow),
     get_table(NotifiedItemRow),
-    get_table(CardMention),
     get_table(DigestSubscription),
     get_table(LinkCodeRow),
     get_table(ChangeNoticeRow),

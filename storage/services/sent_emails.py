@@ -8,12 +8,13 @@ from sqlmodel import Field, col, delete, func, select
 from bot.addresses import AccountRef, ChannelRef
 from bot.i18n import Text
 from bot.ports import MAX_INVITATIONS_PER_DAY, EmailQuota, SentEmail
-from storage.account import delivery_log, notifications
+from storage.account import delivery_log
 from storage.db.base import Model, RetainedStrings, RetainedText, datetime_column, personal_column, strings_column
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore, upsert
 from storage.engine import outbox
 from storage.engine.outbox import IS_CARD_CONDITION, OutboxRow
+from storage.polls import notified_voters
 
 RESPONSE_MESSAGE_KIND: Final = "email response"
 """The kind of message that responds to an email. Its subject is the key of an `EmailResponse`."""
@@ -105,8 +106,9 @@ def find_sent_email(session: Session, message_id: str) -> SentEmail | None:
 def record_bounce(session: Session, email: SentEmail, now: datetime) -> None:
     """Mark an email's notifications as bounced, and schedule the job that handles a refused message."""
     address = str(ChannelRef.for_private_conversation(email.account))
-    delivery_log.mark_bounced(session, address, email.sent_at, now)
-    outbox.schedule_job(session, notifications.MESSAGE_REFUSED_JOB_KIND, address, now)
+    entries = delivery_log.mark_bounced(session, address, email.sent_at, now)
+    notified_voters.record_bounced(session, entries)
+    delivery_log.schedule_fallback(session, address, entries, now)
 
 
 def delete_sent_email(session: Session, message_id: str) -> None:

@@ -24,7 +24,6 @@ from bot.addresses import WEB_PLATFORM, AccountRef
 from bot.ports import EmailQuota, SentEmail
 from storage.account import delegations, email_changes, revocations
 from storage.db.database import Database
-from storage.digests import mentions
 from storage.groups import mailing_lists
 from storage.integrations import webhooks
 from storage.services import outages, retention, sent_emails
@@ -61,7 +60,6 @@ async def _add_remaining_rows(world: World) -> None:
     await request_link_code(world.get_actor("ana"))
     await world.get_actor("mia").send_dm("/account link AAAA-BBBB-CCCC", expect="refusal")
     await DatabaseVault(world.app.store, "secret").put("slack", "T1", "token")
-    await world.app.store.write(lambda tx: mentions.add_card_mention(tx, 1, 2))
     await world.app.store.write(lambda tx: outages.record_outage(tx, "slack:T1/", "no route", world.now, world.now))
     await world.app.store.write(lambda tx: mailing_lists.save_request(tx, "tea@example.org", "c0de", 1, 1, world.now))
     hook = webhooks.Webhook(key="h00k", group_id=1, number=1, host="example.org", created_at=world.now, owner_number=1)

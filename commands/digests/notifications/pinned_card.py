@@ -83,7 +83,6 @@ def render_pinned_card(context: MessageContext[UnitOfWork]) -> MessageContent | 
         *(Paragraph(item.text) for item in list_items(SummarySection.ACTION_ITEMS)),
         *render_section(Text("Overdue"), overdue, overdue_shown),
         *render_section(Text("To do"), to_do, MAX_ASSIGNMENTS_SHOWN - overdue_shown),
-        *(Paragraph(item.text) for item in list_items(SummarySection.UNREACHABLE)),
     ]
     push_text = Text("This week in {group}", group=group.name)
     report_buttons = [button for item in list_items(SummarySection.REPORTS) for button in item.buttons]

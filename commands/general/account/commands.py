@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 from enum import StrEnum
-from typing import Annotated, Final
+from typing import Annotated
 
 from bot.framework.commands import (
     Command,
@@ -18,10 +18,6 @@ from bot.framework.params import BoolParam, ChoiceParam, IntParam, TextParam, Va
 from bot.i18n import Text, verbatim_text
 from bot.models.notifications import NotificationFrequency
 from bot.parse import preferences
-
-# The kinds of jobs. They are stored in the database, so changing one needs a migration.
-PRUNE_PINNED_CARD_MENTIONS_JOB: Final = "mention prune"
-
 
 NOTIFICATION_SETTINGS_ENTITY = "notification settings"
 """The entity kind of a job whose subject is a person's notification settings."""

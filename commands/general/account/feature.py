@@ -7,9 +7,9 @@ from bot.framework.events import GroupHolidayChanged, GroupTimezoneChanged, Memb
 from bot.framework.feature import EntityLookup, Feature, Job, OutboxMessageType
 from bot.framework.member_events import MemberDeactivated, ProfileReported
 from bot.framework.router import collect_handlers
-from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.general.account import commands, jobs, lookup, notifications, queries, summaries
+from commands.delivery import mentions
+from commands.general.account import commands, jobs, lookup, mention_posts, notifications, queries
 from commands.general.account.handlers import help_pages, inbox, new_menu, settings, undo
 from storage.account import change_notices, delivery_log
 from storage.account import notifications as notification_storage
@@ -34,9 +34,9 @@ feature = Feature[UnitOfWork](
         ),
         Job(notification_storage.MESSAGE_REFUSED_JOB_KIND, None, jobs.record_refused_message),
         Job(
-            commands.PRUNE_PINNED_CARD_MENTIONS_JOB,
+            mentions.POST_MENTIONS_JOB,
             commands.JOB_SUBJECT_GROUP_ENTITY,
-            jobs.prune_pinned_card_mentions,
+            mentions.post_mentions,
             subject_table="group",
         ),
     ),
@@ -52,7 +52,10 @@ feature = Feature[UnitOfWork](
             format_id=lambda group: str(group.id),
         ),
     ),
-    message_types=(OutboxMessageType(notification_storage.DAILY_MESSAGE_KIND, notifications.render_daily_message),),
+    message_types=(
+        OutboxMessageType(notification_storage.DAILY_MESSAGE_KIND, notifications.render_daily_message),
+        OutboxMessageType(notification_storage.MENTION_POST_KIND, mention_posts.render_mention_post),
+    ),
     listeners={
         PrivateButtonClicked: notifications.collapse_handled_daily_message_item,
         GroupTimezoneChanged: notifications.replan_group_notifications,
@@ -70,6 +73,5 @@ feature = Feature[UnitOfWork](
                 change_notices.CHANGE_NOTICE_INBOX_QUERY,
             ),
         ),
-        hooks.summary_items_hook({SummarySection.UNREACHABLE: summaries.list_pinned_card_mention_lines}),
     ),
 )

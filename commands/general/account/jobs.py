@@ -1,33 +1,24 @@
-"""Jobs that run the notification planner, and that maintain the mentions of unreachable people."""
+"""Jobs that run the notification planner."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from dataclasses import replace
-from datetime import datetime
 
 from bot.addresses import ChannelRef
 from bot.framework.inbox import InboxItem
-from bot.models.members import Group
-from bot.models.notifications import DAY
 from commands.context import Context
 from commands.delivery import planner
-from commands.general.account.commands import PRUNE_PINNED_CARD_MENTIONS_JOB
 from commands.general.account.handlers import email_updates
 from commands.general.account.notifications import collect_pending_inbox_items, refresh_daily_messages
-from commands.general.account.summaries import is_pinned_card_mention_due, needs_pinned_card_mention
-from storage.account import delivery_log, notifications
+from storage.account import delivery_log, notifications, reach
 from storage.account.delivery_log import NotificationPlanningBatch
 from storage.account.notifications import NotificationSettings, NotifiedItem
-from storage.digests import mentions, pinned_card
-from storage.engine import outbox
 from storage.members import memberships, people
 from storage.rotation import rotations
-from storage.session import UnitOfWork
 
 
-def run_notification_planning(ctx: Context, settings: NotificationSettings) -> None:
-    """Plan a person's notifications, and mention them on pinned cards for what cannot be delivered.
+def run_notification_planning(ctx: Context, settings: NotificationSettings, *, after_refusal: bool = False) -> None:
+    """Plan a person's notifications. With `after_refusal`, those that failed take the next route immediately.
 
     An email member's next run is
     scheduled for their weekly digest. For others, today's message is refreshed if it shows items that are
@@ -35,10 +26,10 @@ def run_notification_planning(ctx: Context, settings: NotificationSettings) -> N
     """
     tx = ctx.tx
     now = ctx.now
-    pending = collect_pending_inbox_items(ctx.registry, tx, now, settings)
+    routes = reach.get_own_mention_routes(tx, settings, now)
+    pending = collect_pending_inbox_items(ctx.registry, tx, now, settings, routes)
     updates = email_updates.list_updates_for_email_member(ctx.registry, tx, settings, now)
-    undelivered = planner.plan_notifications(ctx, settings, pending, updates)
-    _mention_on_pinned_cards(tx, now, settings, [pending[key] for key in undelivered if key in pending])
+    planner.plan_notifications(ctx, settings, pending, updates, routes, after_refusal=after_refusal)
     if settings.is_reachable_by_email(now) and memberships.get_availability_by_group(tx, settings.person_id, now):
         # The weekly digest is due at the recipient's own hour, which no group's job knows.
         delivery_log.schedule_notification_planning(
@@ -70,37 +61,10 @@ def record_refused_message(ctx: Context, address: str) -> None:
     notifications.record_refusal(tx, account, ctx.now)
     notifications.save_settings(tx, replace(settings, notified_at=None))
     rotations.schedule_replanning_for_person(tx, person_id, ctx.now)
-    _mention_on_pinned_cards(
-        tx, ctx.now, settings, collect_pending_inbox_items(ctx.registry, tx, ctx.now, settings).values()
-    )
-
-
-def prune_pinned_card_mentions(ctx: Context, group: Group) -> None:
-    """Stop mentioning people who have nothing pending. The job repeats daily while anybody is mentioned."""
-    tx = ctx.tx
-    for person_id in mentions.list_mentioned_person_ids(tx, group.id):
-        if not needs_pinned_card_mention(ctx.registry, tx, ctx.now, person_id, group.id):
-            mentions.delete_card_mention(tx, group.id, person_id)
-            pinned_card.refresh_pinned_card(tx, group.id)
-    if mentions.list_mentioned_person_ids(tx, group.id):
-        outbox.schedule_job(tx, PRUNE_PINNED_CARD_MENTIONS_JOB, str(group.id), ctx.now + DAY)
+    settings = notifications.find_settings(tx, person_id)
+    assert settings is not None
+    run_notification_planning(ctx, settings, after_refusal=True)
 
 
 def _is_stale(item: NotifiedItem, pending: dict[str, InboxItem]) -> bool:
     return item.entity_key not in pending and not item.replacement_text
-
-
-def _mention_on_pinned_cards(
-    tx: UnitOfWork, now: datetime, settings: NotificationSettings, pending: Iterable[InboxItem]
-) -> None:
-    if settings.account is None:
-        return
-    for group_id in {
-        pending_item.group_id
-        for pending_item in pending
-        if pending_item.group_id is not None and is_pinned_card_mention_due(pending_item, now)
-    }:
-        mentions.add_card_mention(tx, group_id, settings.person_id)
-        pinned_card.refresh_pinned_card(tx, group_id)
-        outbox.cancel_jobs(tx, PRUNE_PINNED_CARD_MENTIONS_JOB, str(group_id))
-        outbox.schedule_job(tx, PRUNE_PINNED_CARD_MENTIONS_JOB, str(group_id), now + DAY)

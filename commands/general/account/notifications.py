@@ -1,15 +1,16 @@
 """The daily message, which carries a person's notifications from all their groups.
 
 `commands/delivery/planner.py` decides when it is sent. This module collects the pending items, renders the message
-and keeps it up to date. People whom no direct message reaches are mentioned on the pinned card instead
-(`summaries.py`).
+and keeps it up to date. People whom no direct message reaches are mentioned in the channel instead
+(`mention_posts.py`).
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from datetime import datetime
+from types import MappingProxyType
 
 from bot.addresses import AccountRef
 from bot.blocks import Paragraph, StatusLine
@@ -36,6 +37,7 @@ from commands.general.account.views import inbox
 from commands.general.groups.commands import ShowGroup
 from storage.account import change_notices, delivery_log, notifications
 from storage.account.notifications import NotificationSettings, NotifiedItem
+from storage.account.reach import MentionRoute
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import memberships, people
@@ -59,14 +61,28 @@ def replan_group_notifications(ctx: Context, event: GroupTimezoneChanged | Group
 
 
 def collect_pending_inbox_items(
-    registry: Registry[UnitOfWork], tx: UnitOfWork, now: datetime, settings: NotificationSettings
+    registry: Registry[UnitOfWork],
+    tx: UnitOfWork,
+    now: datetime,
+    settings: NotificationSettings,
+    mention_routes: Mapping[int, MentionRoute] = MappingProxyType({}),
 ) -> dict[str, InboxItem]:
-    """Return a person's pending items from all features, by planning key and most urgent first."""
+    """Return a person's pending items from all features, by planning key and most urgent first.
+
+    `mention_routes` has the groups in which they are notified by a mention, by id.
+    """
+    account = next((route.account for route in mention_routes.values()), settings.account or _NO_ACCOUNT)
     person = Person(settings.person_id, settings.name, settings.locale.language, settings.locale.timezone)
     locale = replace(settings.locale, now=now)
     with tx.cache_reads():
         items = registry.list_inbox_items_for_notification(
-            tx, now, person, settings.account or _NO_ACCOUNT, locale, _find_only_group(tx, settings)
+            tx,
+            now,
+            person,
+            account,
+            locale,
+            _find_only_group(tx, settings),
+            mention_group_ids=frozenset(mention_routes),
         )
     return planner.index_pending_items_by_key(items)
 

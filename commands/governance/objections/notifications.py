@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import replace
 from itertools import groupby, islice
 
 from bot.addresses import MessageRef
@@ -83,11 +84,12 @@ def list_objection_follow_up_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             membership is not None
             and lookup.find_author_participant_number(ctx, objection) == membership.participant_number
         ):
-            yield (
+            item = (
                 cards.render_resolve_or_maintain_prompt(objection)
                 if objection.state == ObjectionStatus.ANSWERED
                 else cards.render_overruled_notice(objection)
             )
+            yield replace(item, is_confidential=True)
     yield from map(
         cards.render_overruled_notice,
         objections.list_by_author(tx, person_id, ObjectionStatus.OVERRULED.value, ctx.inbox_limit),

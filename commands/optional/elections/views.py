@@ -272,7 +272,6 @@ def render_seat_offer(poll: PollBase, election: Election, deadline: datetime, ot
         speed=Speed.AT_ONCE,
         ignores_holiday=True,
         needs_deadline_reminder=True,
-        mention_if_unreachable=True,
         entity_key_override=f"{poll.key} offer",
         web_link_target=poll.short_id,
     )

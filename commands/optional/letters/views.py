@@ -107,7 +107,6 @@ def make_sign_again_inbox_item(
     return InboxItem(
         join_lines(text, *edit_notices, prompt),
         (sign, read_button, decline),
-        mention_if_unreachable=not signature_counts,
         speed=Speed.DAILY if signature_counts else Speed.AT_ONCE,
         entity_key_override=f"sign {poll.key}",
         web_link_target=poll.short_id,

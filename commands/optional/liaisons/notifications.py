@@ -11,7 +11,7 @@ from itertools import islice
 from bot.blocks import Button, Paragraph
 from bot.framework.context import MessageContext
 from bot.framework.email_updates import EmailUpdate
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import UNNAMED_ITEM_LINE, InboxItem
 from bot.framework.summaries import SummaryContext, SummarySection
 from bot.i18n import verbatim_text
 from bot.models.delivery_log import MAX_ITEMS_FOR_NOTIFICATION_PLANNING, NEW_ITEM_NOTIFICATION_WINDOW, NEWS_PERIOD
@@ -115,7 +115,6 @@ def _make_inbox_item(
     other_group = groups.get_name_unless_current_group(tx, ctx.group_or_none, group_id)
     # The same person may facilitate in two of the request's groups.
     key = request.key if must_respond or must_review else f"{request.key} {group_id}"
-    is_personal = must_respond and not request.is_unsolicited
     # A page shows the title above the item. Anyone who has to respond still needs the full text.
     page_text = (
         text if must_respond or is_offered else join_lines(views.format_event(view, last), views.format_status(view))
@@ -127,7 +126,8 @@ def _make_inbox_item(
         with_group_name(other_group, text),
         buttons,
         due_at=due,
-        mention_if_unreachable=is_personal,
+        # Strangers must not get their words into the channel.
+        public_line=UNNAMED_ITEM_LINE if request.is_unsolicited else None,
         entity_key_override=key,
         web_link_target=list_item,
     )

@@ -282,3 +282,10 @@ async def test_voter_adds_an_option_and_is_held_to_the_limit(site: Site, amina: 
     refused = await amina.click("Submit vote", page, **{"f-choice": "#1|#2|#4"})
     assert "too many options" in refused.visible_text
     assert list_selected(refused.text) == ["#1", "#2", "#4"]
+
+
+async def test_page_names_no_non_voters_after_an_anonymous_objection(site: Site, amina: WebClient) -> None:
+    await site.world.get_actor("ana").send('/poll open "Adopt the draft?" method:consent votes:live binding:no')
+    assert "Not voted yet" in (await amina.get("/harmattan/P-1")).text
+    await site.world.get_actor("ben").send('/object P-1 "Too costly" attribution:member')
+    assert "Not voted yet" not in (await amina.get("/harmattan/P-1")).text

@@ -14,7 +14,7 @@ from bot.rendering.delivery_log import REASON_LABELS
 from bot.rendering.phrases import join_lines, with_group_name
 from commands.context import Context
 from commands.general.account.notifications import collect_pending_inbox_items
-from storage.account import delivery_log, notifications
+from storage.account import delivery_log, notifications, reach
 from storage.account.delivery_log import Notification
 from storage.groups import groups
 
@@ -29,7 +29,9 @@ def render_recent_deliveries(ctx: Context) -> tuple[Block, ...]:
     entries = delivery_log.list_latest_for_person(tx, person_id, MAX_ENTRIES_SHOWN) if person_id is not None else []
     if not entries or person_id is None or (settings := notifications.find_settings(tx, person_id)) is None:
         return ()
-    pending = collect_pending_inbox_items(ctx.registry, tx, ctx.now, settings)
+    pending = collect_pending_inbox_items(
+        ctx.registry, tx, ctx.now, settings, reach.get_own_mention_routes(tx, settings, ctx.now)
+    )
     own_groups = groups.list_joined_groups(tx, person_id)
     group_names = {group.group_id: group.group_name for group in own_groups if len(own_groups) > 1}
     texts = []

@@ -228,7 +228,7 @@ def render_how_to_allow_direct_messages(advice: LazyText | None) -> Reply:
         "Direct messages from Convenor may be turned off in your workspace. Ask an administrator to allow them."
     )
     retry_button = button_for(
-        Text("Yes, notify me"), partial(UpdatePersonalSettings, messages=NotificationFrequency.DAILY)
+        Text("Notify me privately"), partial(UpdatePersonalSettings, messages=NotificationFrequency.DAILY)
     )
     return Reply(
         (

@@ -23,6 +23,7 @@ from bot.models.members import JoinPolicy, Role
 from bot.rendering.phrases import format_participation_policy, join_lines
 from bot.rendering.role_labels import format_role
 from commands.context import Context
+from commands.delivery.mentions import render_opt_in_offer
 from commands.general.members.commands import DeclineInvitation, JoinGroup, SelfAssignedRoleChoice
 from commands.general.members.handlers import changes
 from commands.general.members.handlers.identity_match import render_invitation_claim_question
@@ -173,7 +174,8 @@ def _welcome_member(ctx: Context, participant: int, stakeholder: str, role: Role
             coordinators, joining.defer_attempted_command(ctx), can_read=can_read
         )
         # A stranger must not learn the coordinators' hours or absences.
-        return add_request_forecast(ctx, reply) if can_read else reply
+        reply = add_request_forecast(ctx, reply) if can_read else reply
+        return reply.followed_by(render_opt_in_offer(ctx))
     resumed_reply = joining.resume_after_join(ctx)
     claim_question = render_invitation_claim_question(ctx, participant)
     if resumed_reply is not None:
@@ -187,7 +189,7 @@ def _welcome_member(ctx: Context, participant: int, stakeholder: str, role: Role
             feature_buttons=ctx.registry.list_slot_buttons(ButtonSlot.WELCOME, ctx.tx, ctx.group.id),
         )
     guide = format_newcomer_guide_hint(ctx.tx, ctx.group.id, participant)
-    return replace(reply, blocks=(*reply.blocks, *([Paragraph(guide)] if guide else ()), *claim_question))
+    return reply.followed_by(guide, claim_question, render_opt_in_offer(ctx))
 
 
 def greet_added_member(ctx: Context, event: FirstCommandUsed) -> LazyText | None:

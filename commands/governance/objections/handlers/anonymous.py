@@ -8,12 +8,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from bot.blocks import Block, ButtonRow, Paragraph
 from bot.errors import CommandError
 from bot.i18n import LazyText, Text
 from bot.models.auth import AuthLevel
 from bot.models.interactions import Suggestion
 from bot.rendering.formatter import format_plain_text
 from commands.context import Context
+from commands.delivery.mentions import OPT_IN_BUTTON
 from commands.governance.objections.commands import (
     UNRESOLVED_STATUSES,
     AuthorAttributionChoice,
@@ -110,6 +112,18 @@ def store_anonymous_author_in_vault(ctx: Context, key: str, participant: int) ->
     # The author must be able to receive the response.
     if ctx.person.id is not None:
         notifications.enable_for_invitee(ctx.tx, ctx.person.id)
+
+
+def render_private_message_offer(ctx: Context) -> tuple[Block, ...]:
+    """Offer private messages to an anonymous objector who gets none, because no mention will announce the response."""
+    settings = notifications.find_settings(ctx.tx, ctx.person_id)
+    if settings is None or settings.is_reachable(ctx.now):
+        return ()
+    text = Text(
+        "Convenor will not mention you about this objection. Check your inbox for the response, or turn on private"
+        " messages. Others may notice that you have turned them on."
+    )
+    return Paragraph(text), ButtonRow((OPT_IN_BUTTON,))
 
 
 def find_anonymous_objection(ctx: Context, poll: Poll, participant: int) -> Objection | None:

@@ -269,7 +269,7 @@ def _raise_anonymously(ctx: Context, command: RaiseObjection, participant: int) 
     return Reply(
         cards.render_anonymous_posting_confirmation(poll, key, command.text),
         list_item=_make_list_item(ctx, key),
-    )
+    ).followed_by(anonymous.render_private_message_offer(ctx))
 
 
 def _make_list_item(ctx: Context, key: str) -> ListItem:

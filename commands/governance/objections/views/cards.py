@@ -293,7 +293,6 @@ def _make_inbox_item(objection: Objection, text: LazyText, *buttons: Button, sen
         due_at=objection.closes_at,
         speed=Speed.AT_ONCE,
         sender_number=sender or (None if objection.is_anonymous else objection.author_number),
-        mention_if_unreachable=True,
         entity_key_override=objection.key,
         web_link_target=list_item,
     )

@@ -157,7 +157,6 @@ def render_response_request(poll: PollWithUnansweredComments, first: Objection) 
         message,
         (_make_respond_button(first, Text("Respond")), read),
         due_at=poll.closes_at,
-        mention_if_unreachable=True,
         entity_key_override=f"{poll.poll_key} comments",
         web_link_target=f"P-{poll.poll_number}",
     )
@@ -192,7 +191,6 @@ def render_resolve_or_maintain_prompt(comment: Objection) -> InboxItem:
     return InboxItem(
         text,
         make_resolve_or_maintain_buttons(comment),
-        mention_if_unreachable=True,
         entity_key_override=comment.key,
         push_notification_text=push,
         web_link_target=list_item,

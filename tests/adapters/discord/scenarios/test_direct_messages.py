@@ -5,43 +5,45 @@ from __future__ import annotations
 from datetime import UTC, datetime
 from typing import Any
 
+import discord
 import pytest
 
 from adapters.discord.gateway import DiscordGateway
 from bot.addresses import AccountRef, ChannelRef
-from storage.account import delivery_log
-from storage.session import UnitOfWork
 from tests.adapters.discord.simulation import Member, Simulation
+from tests.adapters.discord.users import get_buttons
 
-PENDING_NOTICE = ": you have pending items in your Convenor inbox."
+
+def list_alerts(member: Member) -> list[str]:
+    """List the texts of the new, audible channel messages that mention a member."""
+    simulation = member.simulation
+    posts: list[Any] = [
+        request.json
+        for request in simulation.env.http_requests
+        if (request.method, request.path) == ("POST", f"/channels/{simulation.channel.id}/messages")
+    ]
+    assert not any(post["allowed_mentions"]["parse"] for post in posts)
+    return [
+        post["content"]
+        for post in posts
+        if member.actor.mention in post["content"]
+        and member.actor.id in map(int, post["allowed_mentions"]["users"])
+        and not post.get("flags", 0) & discord.MessageFlags.suppress_notifications.flag
+    ]
 
 
-async def set_up_consent_prompt(simulation: Simulation) -> tuple[Member, dict[str, Any]]:
-    """Assign Ben an action item and let him vote. Return him and the response that asks for his consent."""
+async def join_group(simulation: Simulation) -> tuple[Member, dict[str, Any]]:
+    """Let Ben join Ana's group. Return him and the response that offers him direct messages."""
     ana, ben = simulation.add_user("ana", can_manage_channels=True), simulation.add_user("ben")
-    await ana.run_command("setup", name="Tea")
-    await ben.run_command("join", stakeholder="government")
-    await ana.run_command("poll open", question="Send it?")
-    await ana.run_command("action add", text="Book the room", who=ben, due="tomorrow")
-    voted = await ben.run_command("vote", poll="P-1", choice="yes")
-    assert "Would you like a daily message at 9:00 (UTC time) when you have pending items?" in voted.text
-    again = await ben.run_command("vote", poll="P-1", choice="no")
-    assert "Would you like a daily" not in again.text
-    return ben, voted.data
+    created = await ana.run_command("setup", name="Tea")
+    assert "Notify me privately" in get_buttons(created.data)
+    return ben, (await ben.run_command("join", stakeholder="government")).data
 
 
-async def queue_urgent_notification(simulation: Simulation, ben: Member) -> None:
-    """Give Ben an urgent notification and run the pending deliveries."""
+async def assign_action_item(simulation: Simulation, ben: Member, text: str = "Order the tea") -> None:
     ana, _ = simulation.members.values()
-    await ana.run_command("action add", text="Order the tea", who=ben, due="tomorrow")
-
-    def schedule_notification(tx: UnitOfWork) -> None:
-        person = tx.list_matching_people(1, "Ben", None)[0].person_id
-        assert person is not None
-        delivery_log.schedule_notification_planning(tx, person, simulation.clock.now())
-
-    await simulation.app.store.write(schedule_notification)
-    await simulation.advance()
+    await ana.run_command("action add", text=text, who=ben, due="tomorrow")
+    await simulation.advance(minutes=2)
 
 
 def was_refusal_sent(simulation: Simulation) -> bool:
@@ -53,19 +55,33 @@ def refuse_direct_message(member: Member, code: int) -> None:
     member.simulation.env.inject_error("POST", path, status=403, code=code, message="Cannot send messages to this user")
 
 
-async def test_member_without_consent_is_mentioned_in_channel(simulation: Simulation) -> None:
-    ben, _ = await set_up_consent_prompt(simulation)
-    await queue_urgent_notification(simulation, ben)
-    await simulation.advance(minutes=2)
-    assert simulation.has_message(f"{ben.actor.mention}{PENDING_NOTICE}")
+async def test_member_is_mentioned_until_they_consent(simulation: Simulation) -> None:
+    ben, _ = await join_group(simulation)
+    await assign_action_item(simulation, ben, "Invite @everyone")
+    (alert,) = list_alerts(ben)
+    assert "(A-1) is assigned to you" in alert
     assert ben.actor.id not in simulation.env.backend.dm_channels
+    await ben.click("Notify me privately", simulation.get_message("(A-1) is assigned to you"))
+    await assign_action_item(simulation, ben)
+    assert simulation.has_message("Order the tea", ben.actor.user.dm_channel)
+    assert list_alerts(ben) == [alert]
+
+
+async def test_coordinator_without_consent_hears_of_the_digest(simulation: Simulation) -> None:
+    ben, _ = await join_group(simulation)
+    ana, _ = simulation.members.values()
+    await assign_action_item(simulation, ben)
+    for _day in range(7):
+        await simulation.advance(days=1)
+    assert list_alerts(ana)
+    assert "digest" in (await ana.click("My inbox", simulation.get_message("Your digest is ready."))).text
 
 
 @pytest.mark.slow
 async def test_member_with_consent_gets_direct_message(simulation: Simulation) -> None:
-    ben, asked = await set_up_consent_prompt(simulation)
-    assert "once a day at 9:00" in (await ben.click("Yes, notify me", asked)).text
-    await queue_urgent_notification(simulation, ben)
+    ben, asked = await join_group(simulation)
+    assert "once a day at 9:00" in (await ben.click("Notify me privately", asked)).text
+    await assign_action_item(simulation, ben)
     assert simulation.has_message("Order the tea", ben.actor.user.dm_channel)
     restarted = DiscordGateway(simulation.clock)
     restarted.client = simulation.gateway.client
@@ -79,26 +95,25 @@ async def test_member_with_consent_gets_direct_message(simulation: Simulation) -
 
 @pytest.mark.slow
 async def test_member_with_closed_dms_is_mentioned_in_channel(simulation: Simulation) -> None:
-    ben, asked = await set_up_consent_prompt(simulation)
-    await ben.click("Yes, notify me", asked)
+    ben, asked = await join_group(simulation)
+    await ben.click("Notify me privately", asked)
     refuse_direct_message(ben, 50007)
-    await queue_urgent_notification(simulation, ben)
+    await assign_action_item(simulation, ben)
     assert was_refusal_sent(simulation)
     assert "Convenor cannot send you direct messages." in (await ben.run_command("inbox")).text
-    await simulation.advance(minutes=2)
-    assert simulation.has_message(PENDING_NOTICE)
+    assert len(list_alerts(ben)) == 1
 
 
 @pytest.mark.slow
 async def test_no_mutual_guild_error_does_not_affect_membership(simulation: Simulation) -> None:
     """The bot, rather than the member, may have been removed from the guild."""
-    ben, asked = await set_up_consent_prompt(simulation)
-    await ben.click("Yes, notify me", asked)
+    ben, asked = await join_group(simulation)
+    await ben.click("Notify me privately", asked)
     ana, _ = simulation.members.values()
     await ana.run_command("poll open", question="Meet again?")
     assert simulation.has_message("0 of 2 voted")
     refuse_direct_message(ben, 50278)
-    await queue_urgent_notification(simulation, ben)
+    await assign_action_item(simulation, ben)
     assert was_refusal_sent(simulation)
     assert "Meet again?" in (await ben.run_command("poll list", private=True)).text
     assert "Convenor cannot send you direct messages." not in (await ben.run_command("inbox", private=True)).text
@@ -113,6 +128,5 @@ async def test_reminder_for_closed_dms_is_announced_by_a_mention(simulation: Sim
     await simulation.advance(minutes=2)
     assert was_refusal_sent(simulation)
     assert "Call the doctor" in (await ana.run_command("inbox")).text
-    await simulation.advance(minutes=2)
-    assert simulation.has_message(PENDING_NOTICE)
+    assert list_alerts(ana) == [f"A reminder that you set is due. {ana.actor.mention}"]
     assert not simulation.has_message("Call the doctor")

@@ -215,32 +215,6 @@ async def test_item_collapses_to_one_line_after_a_click(world: World) -> None:
     assert render_notation(world.get_message("Send it?", "dm:ben"))[0] == "You voted **yes**: Send it?"
 
 
-async def test_member_without_direct_messages_is_mentioned_on_the_pinned_card(world: World) -> None:
-    ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
-    await ben.send("/settings messages:channel")
-    await ana.send('/action add "Book the room" who:@ben due:tomorrow')
-    await schedule_notification(world, "ben")
-    response = await world.advance(minutes=2)
-    assert response.list_dms("ben") == []
-    assert ": you have pending items in your Convenor inbox." in response.get_post()
-    assert all(post.is_edited for post in response.step.posts)
-
-
-async def test_mention_is_removed_when_nothing_is_pending(world: World) -> None:
-    ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
-    await ben.send("/settings messages:channel")
-    await ana.send('/action add "Book the room" who:@ben due:tomorrow')
-    await world.advance(minutes=2)
-    await world.advance(days=1)
-    assert render_notation(world.get_message("you have pending items in your Convenor inbox"))[-2:] == [
-        "@Ben: you have pending items in your Convenor inbox.",
-        "[My inbox] [New] [Join]",
-    ]
-    await ben.send("/action A-1 done")
-    with pytest.raises(AssertionError, match="nothing in #main"):
-        world.get_message("you have pending items in your Convenor inbox")
-
-
 async def test_coordinator_gets_the_digest_and_the_daily_message_separately(world: World) -> None:
     await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await open_poll_as_ana(world, closes=TUESDAY)

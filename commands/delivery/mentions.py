@@ -1,0 +1,165 @@
+"""Mentions in a group's channel: the route to members whom no private message reaches.
+
+Each person's planner logs what is due as queued for the channel. The group's job runs after them, and combines
+those entries into new posts, because an edit alerts nobody.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Sequence
+from dataclasses import replace
+from datetime import timedelta
+from typing import Final
+
+from bot.addresses import ChannelRef
+from bot.blocks import Block, Button, ButtonRow, Paragraph
+from bot.frozen import frozen
+from bot.i18n import Text
+from bot.models.delivery_log import DeliveryReason
+from bot.models.members import Group
+from bot.models.notifications import NotificationFrequency, NotificationSchedule, make_default_schedule
+from bot.ports import QueuePriority
+from commands.context import Context
+from storage.account import delivery_log, notifications, reach
+from storage.account.delivery_log import Notification
+from storage.account.notifications import NotificationSettings
+from storage.account.reach import MentionRoute
+from storage.engine import outbox
+from storage.members import people, role_mappings
+from storage.session import UnitOfWork
+
+POST_MENTIONS_JOB: Final = "mention post"
+"""The kind of the job that posts a group's mentions. It is stored, so changing it needs a migration."""
+MAX_MENTIONS: Final = 70
+"""The people and roles that one post mentions. More would not fit into Discord's 2,000 characters."""
+MAX_ITEMS_PER_POST: Final = 15
+MAX_MENTIONS_IN_LINES: Final = 120
+"""The mentions in all lines of a post, including repeated ones, which keeps the post short enough to be shown."""
+MAX_WAIT_FOR_OTHERS: Final = timedelta(seconds=10)
+"""How long a mention waits for others about the same item, whose planners ran a moment later."""
+OPT_IN_BUTTON: Final = Button(
+    Text("Notify me privately"), "settings", (("messages", NotificationFrequency.DAILY.value),)
+)
+
+
+def render_opt_in_offer(ctx: Context) -> tuple[Block, ...]:
+    """Offer direct messages to a caller whose platform requires consent, unless they have given it."""
+    if not notifications.needs_opt_in(ctx.tx, ctx.account):
+        return ()
+    text = Text("Convenor mentions you in the channel when something needs you. It can send direct messages instead.")
+    return Paragraph(text), ButtonRow((OPT_IN_BUTTON,))
+
+
+def get_schedule(settings: NotificationSettings, route: MentionRoute | None) -> NotificationSchedule:
+    """Return when a person is notified. Mentions follow the group's hour, so that they share a post."""
+    if route is None:
+        return settings.schedule
+    shared = make_default_schedule(route.timezone)
+    if settings.has_chosen_frequency:
+        return replace(settings.schedule, timezone=shared.timezone, hour=shared.hour)
+    return shared
+
+
+@frozen
+class Audience:
+    """How the people concerned by one item are mentioned in one channel."""
+
+    named: Sequence[MentionRoute]
+    role_ids: tuple[str, ...] = ()
+    role_holders: Sequence[MentionRoute] = ()
+
+
+def select_audience(tx: UnitOfWork, routes: Collection[MentionRoute]) -> Audience:
+    """Mention people by name or, above `MAX_MENTIONS`, by their roles.
+
+    The routes must share a channel. Those who have none of the roles are named as far as there is room.
+    """
+    ordered = sorted(routes, key=lambda route: route.person_id)
+    if len(ordered) <= MAX_MENTIONS:
+        return Audience(ordered)
+    channel = ordered[0].channel
+    held = {role_id for route in ordered for role_id in route.platform_role_ids}
+    held.discard(channel.workspace)  # Discord's @everyone is a role with the id of its server.
+    role_ids = tuple(
+        mapping.platform_role_id
+        for mapping in role_mappings.list_for_group(tx, ordered[0].group_id)
+        if mapping.platform_role_id in held
+        and mapping.workspace == role_mappings.get_workspace_address(channel)
+        and not mapping.is_deleted
+    )[:MAX_MENTIONS]
+    holders = [route for route in ordered if set(route.platform_role_ids).intersection(role_ids)]
+    others = [route for route in ordered if set(route.platform_role_ids).isdisjoint(role_ids)]
+    room = MAX_MENTIONS - len(role_ids)
+    return Audience(others[:room], role_ids, holders)
+
+
+def get_usable_routes(ctx: Context, recipients: Iterable[NotificationSettings]) -> dict[int, MentionRoute]:
+    """Return the routes of the recipients whom one item of the current group would mention, by person id."""
+    person_ids = [settings.person_id for settings in recipients if reach.needs_mention(settings, ctx.now)]
+    return _remove_left_over(ctx.tx, reach.get_mention_routes(ctx.tx, ctx.group.id, person_ids).values())
+
+
+def _remove_left_over(tx: UnitOfWork, routes: Iterable[MentionRoute]) -> dict[int, MentionRoute]:
+    by_channel: dict[ChannelRef, list[MentionRoute]] = defaultdict(list)
+    for route in routes:
+        by_channel[route.channel].append(route)
+    audiences = (select_audience(tx, in_channel) for in_channel in by_channel.values())
+    return {route.person_id: route for audience in audiences for route in (*audience.named, *audience.role_holders)}
+
+
+def queue_mention(ctx: Context, notification: Notification, route: MentionRoute) -> Notification:
+    """Schedule the group's next post, and return the log entry that the caller must save for it."""
+    # With the planners' own priority, the job runs after all those that are already due.
+    outbox.schedule_job(ctx.tx, POST_MENTIONS_JOB, str(route.group_id), ctx.now, QueuePriority.LOW)
+    return notification.as_queued("", str(route.channel), ctx.now)
+
+
+def post_mentions(ctx: Context, group: Group) -> None:
+    """Combine a group's queued mentions into as few posts as possible, and drop those for which there is no room."""
+    tx = ctx.tx
+    people.lock_group(tx, group.id)
+    entries = delivery_log.list_unposted_mentions(tx, group.id)
+    if not entries:
+        return
+    wait_until = min(entry.send_at for entry in entries) + MAX_WAIT_FOR_OTHERS
+    last_due_at = delivery_log.find_last_held_time(tx, {entry.entity_key for entry in entries}, wait_until)
+    if last_due_at is not None and last_due_at > ctx.now:
+        outbox.schedule_job(tx, POST_MENTIONS_JOB, str(group.id), last_due_at, QueuePriority.LOW)
+        return
+    routes = reach.get_mention_routes(tx, group.id, {entry.person_id for entry in entries if entry.person_id})
+    by_item: dict[tuple[str, str], list[Notification]] = defaultdict(list)
+    for entry in entries:
+        by_item[entry.address, entry.entity_key].append(entry)
+    posts: list[list[Notification]] = []
+    for item_entries in by_item.values():
+        reached = _remove_left_over(
+            tx, (routes[entry.person_id] for entry in item_entries if entry.person_id in routes)
+        )
+        for entry in item_entries:
+            if entry.person_id not in reached:
+                reason = DeliveryReason.MENTION_LIMIT if entry.person_id in routes else DeliveryReason.NOT_A_MEMBER
+                delivery_log.save_notification(tx, entry.as_dropped(reason), ctx.now)
+        if reached:
+            _add_to_posts(posts, [entry for entry in item_entries if entry.person_id in reached])
+    for post in posts:
+        subject = ctx.generate_key()
+        outbox.enqueue_message(
+            tx, notifications.MENTION_POST_KIND, subject, post[0].address, ctx.now, QueuePriority.NORMAL
+        )
+        delivery_log.set_message_subject(tx, post, subject)
+
+
+def _add_to_posts(posts: list[list[Notification]], item_entries: list[Notification]) -> None:
+    """Add one item's entries to the first post with room, or to a new one. An item that needs roles stays alone."""
+    for post in posts:
+        combined = post + item_entries
+        if (
+            post[0].address == item_entries[0].address
+            and len(combined) <= MAX_MENTIONS_IN_LINES
+            and len({entry.person_id for entry in combined}) <= MAX_MENTIONS
+            and len({entry.entity_key for entry in combined}) <= MAX_ITEMS_PER_POST
+        ):
+            post.extend(item_entries)
+            return
+    posts.append(item_entries)
