@@ -1,6 +1,6 @@
 """The SMTP gateway, which notifies people who do not use a chat platform.
 
-Each email is self-contained and has one main link.
+Each email is self-contained, and its buttons share one personal link.
 """
 
 from __future__ import annotations
@@ -21,19 +21,19 @@ import css_inline
 from adapters.common.command_paths import CHOICE_PARAM
 from adapters.common.html.markup import EmailSubjectMarkup
 from adapters.common.links.public_url import is_loopback_url
-from adapters.common.links.scope import make_inbox_link_scope_hashes
+from adapters.common.links.scope import make_link_scope_hashes
 from adapters.common.links.short import DECLINE_INVITATION_SUFFIX, add_short_link
 from adapters.common.links.signing import TOKEN_LIFETIMES, LinkClaims, LinkSigner, TokenPurpose
 from adapters.common.templating import create_environment, use_locale
+from adapters.email.items import EmailItem, EmailItemBuilder, find_show_button
 from adapters.email.mailing_lists import MailingListPostBuilder
 from adapters.email.page_links import make_links_absolute, make_urls_for_linked_titles, render_email_text
-from adapters.email.poll_text import insert_poll_texts
+from adapters.email.poll_text import PollText, insert_poll_texts, load_poll_texts
 from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
-from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Divider, Select
+from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Divider, Heading, ListItem, Select
 from bot.delivery_failures import DeliveryFailure
 from bot.engine.platform import PlatformServices
 from bot.errors import DeliveryOutcome, GatewayError
-from bot.framework.params import EntityParam
 from bot.framework.payloads import encode_payload
 from bot.framework.signature import GROUP_PARAM, CommandSignature
 from bot.frozen import frozen
@@ -60,13 +60,14 @@ _TEMPLATES: Final = create_environment("adapters.email")
 
 @frozen(kw_only=True)
 class OutgoingEmail:
-    """The content of an email before it is rendered. It has exactly one main link."""
+    """The content of an email before it is rendered."""
 
     recipient_address: str
     subject: str
-    blocks: Sequence[Block]
+    blocks: Sequence[Block | EmailItem]
     locale: UserLocale
-    button_label: LazyText
+    button_label: LazyText | None
+    """None if the items' own buttons replace the main one."""
     button_url: str
     answer_links: Sequence[tuple[LazyText, str]] = ()
     """The label and URL of each answer to a poll. They replace the button in the HTML part."""
@@ -191,26 +192,25 @@ class EmailGateway(Generic[T]):
     ) -> tuple[OutgoingEmail, str]:
         """Build a notification or an invitation, and return it with the local part of its Message-ID."""
         buttons = list_numbered_buttons(content.blocks)
-        signatures = services.engine.signatures
-        poll_content = await insert_poll_texts(services.engine, account, content)
+        poll_texts = await load_poll_texts(services.engine, account, content)
+        blocks = insert_poll_texts(content.blocks, poll_texts)
+        first_poll = next(iter(poll_texts.values()), PollText())
         extra_days = _count_extra_days(content, self._clock.now())
         group_ids = content.group_ids or (() if content.inviter_name else _list_group_ids(content.blocks))
-        accepts_reply = self.can_receive_replies and bool(poll_content.poll_keys)
+        accepts_reply = self.can_receive_replies and bool(poll_texts)
         email = OutgoingEmail(
             recipient_address=to,
             subject=render_push_notification_text(content, EmailSubjectMarkup()),
-            blocks=poll_content.blocks,
+            blocks=blocks,
             locale=replace(content.locale, now=None),  # Relative times would be wrong when the email is read.
             button_label=Text("Open my inbox"),
             button_url="",
             related_group_ids=group_ids,
-            title_urls_by_page_path=await make_urls_for_linked_titles(
-                services.engine, self._links, account, content.blocks
-            ),
+            title_urls_by_page_path=await make_urls_for_linked_titles(services.engine, self._links, account, blocks),
             reply_to=None
             if accepts_reply
             else await self._find_reply_to(services, group_ids or _list_group_ids(content.blocks)),
-            vote_by_reply_instructions=poll_content.vote_by_reply_instructions if accepts_reply else (),
+            vote_by_reply_instructions=first_poll.vote_by_reply_instructions if accepts_reply else (),
         )
         if content.inviter_name:
             # An invitee may not know Convenor, so use a short link and offer to decline.
@@ -230,39 +230,19 @@ class EmailGateway(Generic[T]):
             )
         else:
             unsubscribe = Button(email.unsubscribe_label, OPT_OUT_COMMAND[0], tuple(OPT_OUT_COMMAND[1].items()))
-            path, arguments = get_command_for_main_link(content.blocks, signatures)
-            claims = LinkClaims(
-                account.user,
-                path,
-                arguments,
-                extra_lifetime_days=extra_days,
-                scope_hashes="" if path else make_inbox_link_scope_hashes(buttons, signatures),
-            )
-            label = email.button_label
-            if path:
-                label = Text("Read and vote") if poll_content.poll_keys else Text("Read and respond")
             email = replace(
-                email,
-                button_label=buttons[0].label if _has_single_action(buttons) else label,
-                button_url=self._links.make_personal_url(replace(claims, is_verified_sign_in=content.has_sign_in_link)),
+                self._add_personal_links(email, account, content, poll_texts, services.engine.signatures),
                 unsubscribe_url=self._links.make_personal_url(
                     replace(_make_claims(account, unsubscribe), is_restricted_to_scope=True)
                 ),
                 settings_url=f"{self._links.url}/account",
                 calendar_events=content.calendar_events,
             )
-            if path:
-                # The answers share the main link's token, so that using one of them uses up all.
-                answer_links = [
-                    (answer_label, f"{email.button_url}?{urlencode({CHOICE_PARAM: choice})}")
-                    for answer_label, choice in poll_content.answers
-                ]
-                email = replace(email, answer_links=answer_links, poll_facts=poll_content.facts)
             if content.public_page_path:
                 footer = Text("You can forward this email, because it links to a public page.")
                 email = replace(email, button_url=f"{self._links.url}{content.public_page_path}", footer=footer)
         return email, await self._record_sent_email(
-            services, account, content, poll_content.poll_keys, unsubscribe, poll_content.poll_text_hash
+            services, account, content, tuple(poll_texts), unsubscribe, first_poll.text_hash
         )
 
     def _make_invitation_footer(self, inviter: str) -> LazyText:
@@ -274,6 +254,47 @@ class EmailGateway(Generic[T]):
         if self._operator:
             footer = Text("{notice} This server is run by {operator}.", notice=footer, operator=self._operator)
         return Text("You do not need an account or a password. {notice}", notice=footer)
+
+    def _add_personal_links(
+        self,
+        email: OutgoingEmail,
+        account: AccountRef,
+        content: MessageContent,
+        poll_texts: Mapping[str, PollText],
+        signatures: Mapping[str, CommandSignature],
+    ) -> OutgoingEmail:
+        """Turn a message's buttons into links. They share one token, so that using one of them uses up all."""
+        rows = [block for block in content.blocks if isinstance(block, ListItem) and block.buttons]
+        other_blocks = [block for block in content.blocks if block not in rows]
+        main_buttons = list_numbered_buttons(other_blocks)
+        path, arguments = get_command_for_main_link(other_blocks, signatures)
+        claims = LinkClaims(
+            account.user,
+            path,
+            arguments,
+            extra_lifetime_days=_count_extra_days(content, self._clock.now()),
+            scope_hashes=make_link_scope_hashes(list_numbered_buttons(rows if path else content.blocks), signatures),
+            is_verified_sign_in=content.has_sign_in_link,
+        )
+        url = self._links.make_personal_url(claims)
+        email = replace(email, button_url=url)
+        if _has_single_action(main_buttons):
+            email = replace(email, button_label=main_buttons[0].label)
+        elif path:
+            email = replace(email, button_label=Text("Read and vote") if poll_texts else Text("Read and respond"))
+        if rows:
+            builder = EmailItemBuilder(self._links, signatures, url, email.locale, poll_texts)
+            blocks = [
+                builder.make_item(block) if isinstance(block, ListItem) and block.buttons else block
+                for block in content.blocks
+            ]
+            return replace(email, blocks=blocks, button_label=email.button_label if path else None)
+        if path and len(poll_texts) == 1:
+            (poll,) = poll_texts.values()
+            intro = poll.intro if isinstance(content.blocks[0], Heading) else ()
+            answer_links = [(label, f"{url}?{urlencode({CHOICE_PARAM: choice})}") for label, choice in poll.answers]
+            return replace(email, blocks=(*intro, *email.blocks), answer_links=answer_links, poll_facts=poll.facts)
+        return email
 
     async def _make_reply(
         self, services: PlatformServices[T], account: AccountRef, to: str, content: MessageContent
@@ -547,15 +568,18 @@ def render_email(email: OutgoingEmail, title: str, sender_name: str = "Convenor"
     blocks = tuple(block for block in email.blocks if not isinstance(block, ButtonRow | Select))
     end = next((index for index, block in enumerate(blocks) if isinstance(block, Divider)), len(blocks))
     blocks, extra_blocks = blocks[:end], blocks[end:]  # Blocks after a divider go below the button.
-    label = format_plain(email.button_label)
-    footer = format_plain(email.footer or Text("This link is personal to you. Please do not forward this email."))
+    main_link = f"{format_plain(email.button_label)}:\n{email.button_url}" if email.button_label else ""
+    warning = Text("This link is personal to you. Please do not forward this email.")
+    if any(isinstance(block, EmailItem) for block in blocks):
+        warning = Text("These links are personal to you. Please do not forward this email.")
+    footer = format_plain(email.footer or warning)
     if email.reply_to is not None and email.footer is None:
         footer += " " + format_plain(Text("Replies to this email go to {name}.", name=email.reply_to[0]))
     unsubscribe_label = format_plain(email.unsubscribe_label)
     body = render_email_text(blocks, locale, email.title_urls_by_page_path)
     below_button = (*email.poll_facts, *email.vote_by_reply_instructions, *extra_blocks)
     below = render_email_text(below_button, locale, email.title_urls_by_page_path)
-    text = "\n\n".join(filter(None, (body, f"{label}:\n{email.button_url}", below, f"-- \n{footer}\n")))
+    text = "\n\n".join(filter(None, (body, main_link, below, f"-- \n{footer}\n")))
     with use_locale(locale):
         page = _TEMPLATES.get_template("email.html").render(
             email=email, title=title, sender_name=sender_name, blocks=blocks, below_button=below_button, footer=footer
@@ -599,16 +623,8 @@ def get_command_for_main_link(
         return buttons[0].path, dict(buttons[0].values)
     targets: dict[str, tuple[str, Mapping[str, str]]] = {}
     for button in buttons:
-        values = dict(button.values)
-        signature = signatures.get(button.path)
-        if signature is None or GROUP_PARAM not in values:
-            continue
-        for param in signature.params:
-            show_path = f"{param.type.kind} show" if isinstance(param.type, EntityParam) else ""
-            if show_path in signatures and param.name in values:
-                arguments = {GROUP_PARAM: values[GROUP_PARAM], param.name: values[param.name]}
-                targets[values[param.name]] = show_path, arguments
-                break
-        else:
+        if show := find_show_button(button, signatures):
+            targets[show.values[-1][1]] = show.path, dict(show.values)
+        elif button.path in signatures and GROUP_PARAM in dict(button.values):
             return "", {}
     return next(iter(targets.values())) if len(targets) == 1 else ("", {})

@@ -10,6 +10,7 @@ from typing import Final, NamedTuple
 
 from adapters.common.html.markup import EmailMarkup, render_inline
 from adapters.common.links.signing import LinkClaims, LinkSigner
+from adapters.email.items import EmailItem
 from bot.addresses import GROUP_ID_LINK_PREFIX, WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
 from bot.blocks import Block, ListItem, Paragraph
 from bot.engine.dispatcher import Engine
@@ -116,14 +117,22 @@ async def make_urls_for_linked_titles(
     return await engine.store.read(make_urls) if targets else {}
 
 
-def render_email_text(blocks: Sequence[Block], locale: UserLocale, urls: Mapping[str, str]) -> str:
+def render_email_text(blocks: Sequence[Block | EmailItem], locale: UserLocale, urls: Mapping[str, str]) -> str:
     """Render blocks as plain text paragraphs, with each title's URL on a line of its own."""
-    blocks = [_flatten_row(block) if isinstance(block, ListItem) else block for block in blocks]
-    parts = (render_plain_text((block,), locale, buttons=False, markup=_TitleLinkMarkup(urls=urls)) for block in blocks)
+    parts = (_render_block_text(block, locale, urls) for block in blocks)
     text = "\n\n".join(filter(None, parts))
     for url in urls.values():
         text = re.sub(rf" ({re.escape(url)})(?!\S)", r"\n\1", text).replace(f"\n{url} ", f"\n{url}\n")
     return text
+
+
+def _render_block_text(block: Block | EmailItem, locale: UserLocale, urls: Mapping[str, str]) -> str:
+    if isinstance(block, EmailItem):  # Its page has the buttons, whose URLs would bury the text.
+        lines = [_render_block_text(part, locale, urls) for part in (block.row, *block.body)]
+        return "\n".join((*lines, block.url))
+    if isinstance(block, ListItem):
+        block = _flatten_row(block)
+    return render_plain_text((block,), locale, buttons=False, markup=_TitleLinkMarkup(urls=urls)).rstrip()
 
 
 def _flatten_row(row: ListItem) -> Paragraph:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Final
 
 from adapters.common.command_paths import CHOICE_PARAM, RENDER_POLL_EMAIL_COMMAND_PATH, VOTE_PATH
@@ -16,70 +16,74 @@ from bot.models.interactions import MessageContent, Reply, Request, RequestSourc
 from bot.ports import T
 from bot.rendering.plain_text import list_numbered_buttons
 
-MAX_POLL_WORDS_PER_EMAIL: Final = 300
-"""The limit for the background, options and items of all polls in one email."""
+MAX_POLL_WORDS: Final = 300
+"""The limit for the background, options and items of a poll that is an email's only question."""
+MAX_EXCERPT_WORDS: Final = 25
+"""The same limit in an email with several questions."""
 
 
 @frozen
-class PollEmailContent:
-    """The content of an email, including the texts of the polls that it asks about."""
+class PollText:
+    """What an email shows of a poll besides its question."""
 
-    blocks: Sequence[Block]
-    poll_keys: tuple[str, ...]
-    poll_text_hash: str = ""
-    """The hash of the poll's text, which is stored with the sent email."""
-    vote_by_reply_instructions: Sequence[Block] = ()
-    """Instructions for voting by reply."""
+    intro: Sequence[Block] = ()
+    """The line above the question, if that is the email's title."""
+    body: Sequence[Block] = ()
     answers: Sequence[tuple[LazyText, str]] = ()
     """The label and stored form of each answer that a link can preselect."""
     facts: Sequence[Block] = ()
     """The poll's decision rule and privacy."""
+    vote_by_reply_instructions: Sequence[Block] = ()
+    """Empty unless the email asks a single question, and has its full text."""
+    text_hash: str = ""
+    """The hash of the text on which a reply can vote, which is stored with the sent email."""
 
 
-async def insert_poll_texts(engine: Engine[T], account: AccountRef, content: MessageContent) -> PollEmailContent:
-    """Insert each poll's text before its vote buttons, and return the email's content.
+def find_vote_arguments(block: Block) -> dict[str, str] | None:
+    """Return the arguments of a block's first vote button, or None if it has none."""
+    votes = (dict(button.values) for button in list_numbered_buttons((block,)) if button.path == VOTE_PATH)
+    return next((arguments for arguments in votes if "poll" in arguments), None)
 
-    A poll whose text the engine refuses is skipped. Instructions for voting by reply are included only if
-    the email asks a single question, and answers and facts only if it has a single poll.
-    """
-    positions: dict[str, tuple[int, dict[str, str]]] = {}
-    for index, block in enumerate(content.blocks):
-        for button in list_numbered_buttons((block,)):
-            if button.path == VOTE_PATH and "poll" in (arguments := dict(button.values)):
-                positions.setdefault(arguments["poll"], (index, arguments))
-    blocks = [*content.blocks]
-    digest = ""
-    hint = list[Block]()
-    answers: list[tuple[LazyText, str]] = []
-    facts: list[Block] = []
-    for index, arguments in reversed(positions.values()):
-        text_arguments = {name: arguments.get(name, "") for name in (GROUP_PARAM, "poll", "hash")} | {
-            "max_words": str(MAX_POLL_WORDS_PER_EMAIL // len(positions))
-        }
-        channel = ChannelRef.for_private_conversation(account)
-        reply = await engine.handle(
-            Request(
-                "",
-                account,
-                channel,
-                RequestSource.CLICK,
-                path=RENDER_POLL_EMAIL_COMMAND_PATH,
-                arguments=text_arguments,
-            )
-        )
-        if not isinstance(reply, Reply) or not reply.is_successful:
-            continue
-        blocks[index:index] = (
-            block for block in reply.blocks if not isinstance(block, Heading | Footnote | ButtonRow | FieldList)
-        )
-        if len(positions) == 1:
-            answers = [
-                (button.label, dict(button.values)[CHOICE_PARAM]) for button in list_numbered_buttons(reply.blocks)
-            ]
-            facts = [block for block in reply.blocks if isinstance(block, FieldList)]
-        if len(positions) == 1 and not content.has_multiple_questions:
-            hint = [Paragraph(block.text) for block in reply.blocks if isinstance(block, Footnote)]
-            digest = text_arguments["hash"] if hint else ""
-            if isinstance(blocks[0], Heading):  # The email is titled with the question.
-                blocks[:0] = (Footnote(block.text) for block in reply.blocks if isinstance(block, Heading))
-    return PollEmailContent(blocks, tuple(positions), digest, hint, answers, facts)
+
+async def load_poll_texts(engine: Engine[T], account: AccountRef, content: MessageContent) -> dict[str, PollText]:
+    """Load the text of each poll that a message has vote buttons for, by key. A refused text is empty."""
+    votes = {vote["poll"]: vote for vote in map(find_vote_arguments, content.blocks) if vote}
+    is_only_question = len(votes) == 1 and not content.has_multiple_questions
+    return {
+        key: await _load_poll_text(engine, account, vote, is_only_question=is_only_question)
+        for key, vote in votes.items()
+    }
+
+
+async def _load_poll_text(
+    engine: Engine[T], account: AccountRef, vote: Mapping[str, str], *, is_only_question: bool
+) -> PollText:
+    arguments = {name: vote.get(name, "") for name in (GROUP_PARAM, "poll", "hash")}
+    arguments["max_words"] = str(MAX_POLL_WORDS if is_only_question else MAX_EXCERPT_WORDS)
+    channel = ChannelRef.for_private_conversation(account)
+    reply = await engine.handle(
+        Request("", account, channel, RequestSource.CLICK, path=RENDER_POLL_EMAIL_COMMAND_PATH, arguments=arguments)
+    )
+    if not isinstance(reply, Reply) or not reply.is_successful:
+        return PollText()
+    blocks = reply.blocks
+    instructions = [Paragraph(block.text) for block in blocks if is_only_question and isinstance(block, Footnote)]
+    return PollText(
+        intro=[Footnote(block.text) for block in blocks if isinstance(block, Heading)],
+        body=[block for block in blocks if not isinstance(block, Heading | Footnote | ButtonRow | FieldList)],
+        answers=[(button.label, dict(button.values)[CHOICE_PARAM]) for button in list_numbered_buttons(blocks)],
+        facts=[block for block in blocks if isinstance(block, FieldList)],
+        vote_by_reply_instructions=instructions,
+        text_hash=arguments["hash"] if instructions else "",
+    )
+
+
+def insert_poll_texts(blocks: Sequence[Block], poll_texts: Mapping[str, PollText]) -> list[Block]:
+    """Insert each poll's text before its first vote button."""
+    remaining = dict(poll_texts)
+    result: list[Block] = []
+    for block in blocks:
+        if (vote := find_vote_arguments(block)) and (poll := remaining.pop(vote["poll"], None)):
+            result += poll.body
+        result.append(block)
+    return result

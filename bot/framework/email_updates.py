@@ -1,4 +1,4 @@
-"""Email updates: results, minutes and weekly digests for members who do not read the group's channel."""
+"""Email updates: results and minutes for members who do not read the group's channel."""
 
 from __future__ import annotations
 
@@ -6,7 +6,6 @@ from datetime import datetime
 
 from bot.addresses import GROUP_ID_LINK_PREFIX, ChannelRef, MessageRef
 from bot.blocks import Block, Button
-from bot.framework.summaries import SummarySection
 from bot.frozen import frozen
 from bot.i18n import LazyText, Link, TextArg
 from bot.models.delivery_log import Speed
@@ -42,17 +41,8 @@ class EmailUpdate:
     """When its poll opened and was to close. If the poll could not wait for the daily message, nor does its result."""
     is_public: bool = False
     """Whether all of it is public, so that the email can safely be forwarded."""
-    digest_section: SummarySection | None = None
-    """Its section of the weekly digest, or None if it is the digest itself."""
     is_answerable_by_reply: bool = False
     """Whether a reply of "yes" to the email could refer to this update."""
-    summarized_update_keys: frozenset[str] = frozenset()
-    """The keys of the other updates that it summarises."""
-
-    @property
-    def is_weekly_digest(self) -> bool:
-        """Whether this is the weekly digest."""
-        return self.digest_section is None
 
 
 def link_title_to_entity_page(title: TextArg, group_id: int, short_id: str) -> TextArg:

@@ -9,8 +9,9 @@ from bot.framework.feature import EntityLookup, Feature, Job, OutboxMessageType
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.digests import handlers, jobs, lookup, overview, queries
-from commands.digests.notifications import issues, pinned_card, weekly_email
+from commands.digests.notifications import issues, personal, pinned_card
 from storage.digests import pinned_card as pinned_card_storage
+from storage.digests import subscriptions
 from storage.engine import outbox
 from storage.session import UnitOfWork
 
@@ -43,7 +44,8 @@ feature = Feature[UnitOfWork](
         GroupTimezoneChanged: handlers.reschedule_digests_for_timezone,
     },
     hooks=(
-        hooks.email_updates_hook(weekly_email.list_due_weekly_digests),
+        hooks.make_inbox_hook(personal.list_issue_items, precheck=(subscriptions.ISSUES_INBOX_QUERY,)),
+        hooks.make_inbox_hook(personal.list_weekly_items, precheck=(subscriptions.WEEKLY_INBOX_QUERY,)),
         hooks.group_overview_hook(overview.render_overview),
     ),
     audit_kinds={

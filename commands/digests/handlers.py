@@ -34,6 +34,7 @@ from commands.digests.lookup import (
 from commands.digests.notifications.issues import render_chat_digest
 from commands.digests.rules import DEFAULT_RECURRENCE_RULE, WEEKLY_AUDIENCE
 from commands.digests.summaries import collect_digest, make_caller_context
+from commands.general.account.views.daily_message import fit_buttons
 from storage import audit
 from storage.account import notifications
 from storage.digests import schedules, subscriptions
@@ -107,7 +108,8 @@ def show_digest(ctx: Context, command: ShowDigest) -> Reply:
     schedule = get_personal_schedule(ctx.tx, ctx.group.id)
     reader = make_caller_context(ctx, schedule)
     content = collect_digest(reader, ctx.now)
-    return Reply(render_chat_digest(reader, content, schedule, ctx.request.channel.without_thread, page=command.page))
+    digest = render_chat_digest(reader, content, schedule, ctx.request.channel.without_thread, page=command.page)
+    return Reply(fit_buttons(digest.sections, digest.footer))
 
 
 @router.command()

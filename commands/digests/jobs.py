@@ -1,7 +1,6 @@
 """Scheduling and sending of digests.
 
-A digest has its own job and message, so quiet days, absences and the hour of a member's daily message do
-not affect it.
+The job makes an issue. Channels and mailing lists get it at once, and people through their notification planners.
 """
 
 from __future__ import annotations
@@ -89,14 +88,11 @@ def send_digest(ctx: Context, schedule: DigestSchedule) -> None:
     )
     if is_private:
         for settings in list_recipient_settings(tx, group.id):
-            obstacle = settings.find_unreachable_reason(now)
-            _enqueue_issue(
-                ctx,
-                DIGEST_MESSAGE,
-                issue,
-                replace(entry, person_id=settings.person_id),
-                obstacle or settings.outbox_address,
-            )
+            if issue is None:
+                skipped = replace(entry, person_id=settings.person_id).as_dropped(DeliveryReason.NOTHING_TO_REPORT)
+                delivery_log.save_notification(tx, skipped, now)
+            else:
+                delivery_log.schedule_notification_planning(tx, settings.person_id, now)
         return
 
     if schedule.audience == DigestAudience.CHANNEL:
@@ -115,17 +111,9 @@ def send_digest(ctx: Context, schedule: DigestSchedule) -> None:
     delivery_log.schedule_email_only_notification_planning(tx, group.id, now)
 
 
-def _enqueue_issue(
-    ctx: Context,
-    kind: str,
-    issue: DigestIssue | None,
-    entry: Notification,
-    destination: str | DeliveryReason,
-) -> None:
-    """Queue an issue and log it. If there is no issue, or `destination` is a reason not to send, only log that."""
-    if isinstance(destination, DeliveryReason):
-        entry = entry.as_dropped(destination)
-    elif issue is None:
+def _enqueue_issue(ctx: Context, kind: str, issue: DigestIssue | None, entry: Notification, destination: str) -> None:
+    """Queue an issue and log it. If there is no issue, only log that."""
+    if issue is None:
         entry = entry.as_dropped(DeliveryReason.NOTHING_TO_REPORT)
     else:
         outbox.enqueue_message(ctx.tx, kind, issue.key, destination, ctx.now, QueuePriority.NORMAL)

@@ -22,10 +22,16 @@ class DigestContent:
     end: datetime
     needs_you: tuple[DigestItem, ...] = ()
     """The reader's inbox for the group, and for a coordinator whatever else is urgent."""
+    daily_items: tuple[InboxItem, ...] = ()
+    """The part of `needs_you` that is due in the reader's daily message, and is therefore never left out."""
     decided: tuple[SummaryItem, ...]
     undecided: tuple[SummaryItem, ...]
     low_turnout: tuple[SummaryItem, ...] = ()
     overdue: tuple[SummaryItem, ...] = ()
+    finished: tuple[SummaryItem, ...] = ()
+    due_soon: tuple[SummaryItem, ...] = ()
+    unconfirmed_turns: tuple[SummaryItem, ...] = ()
+    member_states: tuple[SummaryItem, ...] = ()
     updates: tuple[SummaryItem, ...] = ()
     key_dates: tuple[SummaryItem, ...] = ()
     upcoming: tuple[SummaryItem, ...] = ()

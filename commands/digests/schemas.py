@@ -90,6 +90,11 @@ class Digest(Schema):
     undecided: DigestSection
     low_turnout: DigestSection
     overdue: DigestSection
+    finished: DigestSection
+    due_soon: DigestSection
+    unconfirmed_turns: DigestSection
+    member_states: DigestSection
+    """How members are notified, and who is not. Only coordinators see entries."""
     updates: DigestSection
     key_dates: DigestSection
     """The current and next turn of each rotation, and the next meeting."""

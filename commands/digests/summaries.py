@@ -49,7 +49,10 @@ def make_caller_context(ctx: Context, schedule: DigestSchedule) -> SummaryContex
 
 
 def collect_digest(
-    context: SummaryContext[UnitOfWork], end: datetime, result_keys: Collection[str] | None = None
+    context: SummaryContext[UnitOfWork],
+    end: datetime,
+    result_keys: Collection[str] | None = None,
+    daily_items: Sequence[InboxItem] = (),
 ) -> DigestContent:
     """Collect what happened in a period, and what is pending now.
 
@@ -58,6 +61,7 @@ def collect_digest(
             `person_id`, the digest has no inbox and no warnings about turnout.
         end: The end of the period.
         result_keys: The results that an issue reports. None means all of the period.
+        daily_items: What the reader's daily message asks of them, in any group.
     """
     ahead = replace(context, until=max(context.until, context.now + WEEK))
 
@@ -67,25 +71,36 @@ def collect_digest(
     decided, undecided = (_list_results(context, section, end, result_keys) for section in _RESULT_SECTIONS)
     overdue = list_items(SummarySection.OVERDUE)
     updates = tuple(item for item in list_items(SummarySection.STATUS) if item.timestamp <= end)
+    finished = tuple(item for item in list_items(SummarySection.FINISHED) if item.timestamp <= end)
+    due_soon = list_items(SummarySection.DUE_SOON)
+    unconfirmed_turns = list_items(SummarySection.UNCONFIRMED_TURNS)
     key_dates = list_items(SummarySection.KEY_DATES)
     deadlines = [*list_items(SummarySection.OPEN), *list_items(SummarySection.UPCOMING)]
     urgent = [item for item in deadlines if item.is_urgent and context.is_for_coordinator]
     upcoming = sorted((item for item in deadlines if not item.is_urgent), key=lambda item: item.timestamp)
-    inbox = _list_inbox_items(context)
-    needs_you: list[DigestItem] = [*inbox, *_drop_repeated(urgent, inbox)]
-    candidates = (*overdue, *updates, *key_dates, *urgent, *upcoming)
+    daily_keys = {item.entity_key for item in daily_items}
+    others = [item for item in _list_inbox_items(context) if item.entity_key not in daily_keys]
+    inbox = sorted((*daily_items, *others), key=lambda item: item.sort_key)
+    shown = [item for item in (*inbox[:MAX_LINES_PER_SECTION], *daily_items) if item.group_id == context.group.id]
+    needs_you: list[DigestItem] = [*inbox, *_drop_repeated(urgent, [*shown, *others])]
+    candidates = (*overdue, *finished, *due_soon, *unconfirmed_turns, *updates, *key_dates, *urgent, *upcoming)
     return DigestContent(
         group=context.group,
         since=context.since,
         end=end,
         needs_you=tuple(needs_you),
+        daily_items=tuple(daily_items),
         decided=decided,
         undecided=undecided,
         low_turnout=() if context.person_id is None else list_items(SummarySection.LOW_TURNOUT),
         overdue=overdue,
+        finished=finished,
+        due_soon=_drop_repeated(due_soon, shown),
+        unconfirmed_turns=_drop_repeated(unconfirmed_turns, shown),
+        member_states=list_items(SummarySection.MEMBER_STATES),
         updates=updates,
         key_dates=key_dates,
-        upcoming=_drop_repeated(upcoming, inbox[:MAX_LINES_PER_SECTION]),
+        upcoming=_drop_repeated(upcoming, shown),
         has_news=bool(decided or undecided)
         or any(is_news(item, context.since, end, context.until) for item in candidates),
     )

@@ -19,7 +19,6 @@ from bot.rendering.phrases import join_lines, join_with_overflow_count
 from commands.digests.commands import SubscribeToDigest, UnsubscribeFromDigest
 from commands.digests.models import DigestContent, DigestItem
 from commands.digests.rules import MAX_LINES_PER_SECTION, WEEK
-from commands.polls.commands import CastVote
 
 _NO_ACTIVITY = Paragraph(Text("There was no activity in this period."))
 
@@ -60,16 +59,26 @@ def _list_sections(content: DigestContent, page: int) -> Iterator[tuple[LazyText
         (Text("Decided"), (), content.decided),
         (Text("No decision"), (), content.undecided),
         (Text("Who is not being heard"), (), content.low_turnout),
+        (Text("Notifications"), (), content.member_states),
+        (Text("Finished"), (), content.finished),
         # Only the page has room for their buttons.
         (overdue_title, (), [replace(item, buttons=()) for item in content.overdue]),
+        (Text("Due soon"), (), content.due_soon),
+        (Text("Unconfirmed turns"), (), content.unconfirmed_turns),
         (Text("Updates"), (), content.updates),
         (Text("Coming up", context="week"), content.key_dates, content.upcoming),
     ]
     start = page * MAX_LINES_PER_SECTION
     stop = start + MAX_LINES_PER_SECTION
     for heading, always_shown, items in sections:
-        if shown := [*always_shown, *items[start:stop]]:
-            yield heading, shown, len(items[stop:])
+        due_today = [item for item in items[stop:] if item in content.daily_items]
+        if shown := [*always_shown, *items[start:stop], *due_today]:
+            yield heading, shown, len(items[stop:]) - len(due_today)
+
+
+def get_shown_short_ids(*sections: Sequence[SummaryItem]) -> frozenset[str]:
+    """Return the short ids of the entries that a message has room for."""
+    return frozenset(item.short_id for items in sections for item in items[:MAX_LINES_PER_SECTION] if item.short_id)
 
 
 def render_chat_sections(
@@ -111,7 +120,7 @@ def render_chat_sections(
 
 
 def render_email_sections(content: DigestContent) -> list[Block]:
-    """Render the sections for a personal email. Titles link to their pages, in place of buttons."""
+    """Render the sections for a personal email. Only what needs the reader has buttons."""
     blocks: list[Block] = []
     for heading, items, omitted_count in _list_sections(content, 0):
         blocks.append(Heading(heading))
@@ -125,7 +134,11 @@ def render_email_sections(content: DigestContent) -> list[Block]:
 
 
 def _render_email_row(content: DigestContent, item: DigestItem) -> Block:
+    if isinstance(item, InboxItem):
+        return item.to_email_row(content.end)
     entry = make_list_item(item, content.end)
+    if item.buttons and (item in content.needs_you or item in content.member_states):
+        return entry
 
     def link(label: LazyText) -> LazyText:
         return Text("{link}", link=link_title_to_entity_page(label, content.group.id, entry.short_id))
@@ -134,14 +147,11 @@ def _render_email_row(content: DigestContent, item: DigestItem) -> Block:
         links = [link(button.label) for button in item.buttons]
         return StatusLine(Text("{event}:", event=entry.title), join_lines(entry.text, *links), Tone.WARNING)
     row = ListItem("", link(entry.title), entry.text, content.end)
-    if isinstance(item, SummaryItem) and item.outcome:
+    if item.outcome:
         return replace(row, text=item.outcome.text, aside=item.outcome.label, aside_tone=item.outcome.tone)
-    if isinstance(item, SummaryItem) and item.overdue_days is not None:
+    if item.overdue_days is not None:
         late = Plural("{n} day late", "{n} days late", n=item.overdue_days) if item.overdue_days else Text("Overdue")
         return replace(row, aside=late, aside_tone=Tone.FAILURE)
-    if entry.short_id and item in content.needs_you:
-        is_vote = any(button.path == CastVote.path for button in item.buttons)
-        return replace(row, aside=link(Text("Vote") if is_vote else Text("Respond")))
     return row
 
 

@@ -65,6 +65,7 @@ feature = Feature[UnitOfWork](
         ),
         hooks.summary_items_hook(
             {
+                SummarySection.UNCONFIRMED_TURNS: summaries.list_unconfirmed_turns,
                 SummarySection.KEY_DATES: summaries.list_current_and_next_turns,
                 SummarySection.CURRENT_TURNS: summaries.list_pinned_card_items,
                 SummarySection.NEXT_TURNS: summaries.list_next_facilitator,

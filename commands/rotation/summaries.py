@@ -7,14 +7,14 @@ from collections.abc import Iterable
 from datetime import datetime
 
 from bot.framework.summaries import CountsByStakeholderGroup, SummaryContext, SummaryItem
-from bot.i18n import Text, join_and
+from bot.i18n import Plural, Text, join_and
 from bot.models.calendar_event import CalendarEvent
 from bot.models.members import GroupStatus
 from commands.rotation import views
 from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
 from storage.members import memberships, people
 from storage.rotation import turns
-from storage.rotation.turns import Turn, TurnStatus
+from storage.rotation.turns import AssigneeStatus, Turn, TurnStatus
 from storage.services import activity
 from storage.session import UnitOfWork
 
@@ -28,6 +28,19 @@ def list_current_and_next_turns(context: SummaryContext[UnitOfWork]) -> Iterable
     for turn in (*running, *next_by_rotation.values()):
         label = views.format_role_and_day(turn)
         yield SummaryItem(turn.starts_at, views.format_holders_or_vacancy(turn), label=label, short_id=turn.short_id)
+
+
+def list_unconfirmed_turns(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+    """Yield the running and offered turns that none of their holders has answered for. Outsiders see none."""
+    if context.is_for_outsider:
+        return
+    for turn in turns.list_unfinished(context.tx, context.group.id):
+        states = {holder.state for holder in turn.holders}
+        if turn.state != TurnStatus.PLANNED and states == {AssigneeStatus.AWAITING_CONFIRMATION}:
+            names = views.format_holders_or_vacancy(turn)
+            text = Plural("{names} has not confirmed.", "{names} have not confirmed.", n=len(turn.holders), names=names)
+            label = views.format_role_and_day(turn)
+            yield SummaryItem(turn.starts_at, text, label=label, short_id=turn.short_id, opened_at=context.since)
 
 
 def list_pinned_card_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:

@@ -1,11 +1,23 @@
-"""Members who asked to receive a group's digest."""
+"""Subscriptions to digests, and who receives which digest."""
 
+from datetime import datetime
+
+import sqlalchemy as sa
 from sqlmodel import Field, col, delete, select
 
 from bot.i18n import Text
+from bot.models.members import GroupStatus
 from storage.db.base import Model, personal_column
 from storage.db.session import Session
-from storage.groups.tables import ACTIVE_MEMBERSHIP_CONDITION, MembershipRow
+from storage.digests.schedules import DigestIssue, DigestSchedule
+from storage.groups.tables import (
+    ACTIVE_MEMBERSHIP_CONDITION,
+    HAS_JOINED_CONDITION,
+    IS_COORDINATOR_CONDITION,
+    IS_EMAIL_ONLY_CONDITION,
+    GroupRow,
+    MembershipRow,
+)
 
 
 class DigestSubscription(Model, table=True):
@@ -43,3 +55,40 @@ def list_subscriber_ids(session: Session, group_id: int) -> list[int]:
         .where(DigestSubscription.group_id == group_id, MembershipRow.group_id == group_id, ACTIVE_MEMBERSHIP_CONDITION)
     )
     return list(session.exec(query.order_by(col(DigestSubscription.person_id))))
+
+
+_IS_OWN_MEMBERSHIP = sa.and_(
+    col(MembershipRow.person_id) == sa.bindparam("person", type_=sa.Integer),
+    ACTIVE_MEMBERSHIP_CONDITION,
+    sa.exists().where(col(GroupRow.id) == MembershipRow.group_id, col(GroupRow.status) != GroupStatus.CLOSED),
+)
+_RECEIVES_ISSUES = IS_COORDINATOR_CONDITION | sa.exists().where(
+    col(DigestSubscription.group_id) == MembershipRow.group_id,
+    col(DigestSubscription.person_id) == MembershipRow.person_id,
+)
+ISSUES_INBOX_QUERY = (
+    select(DigestSchedule, DigestIssue)
+    .join_from(MembershipRow, DigestSchedule, col(DigestSchedule.group_id) == MembershipRow.group_id)
+    .join(DigestIssue, col(DigestIssue.digest_id) == DigestSchedule.id)
+    .where(_IS_OWN_MEMBERSHIP, _RECEIVES_ISSUES, DigestSchedule.audience == "coordinators")
+)
+"""The inbox query for the issues of the groups that a person coordinates or subscribes to."""
+WEEKLY_INBOX_QUERY = select(MembershipRow).where(
+    _IS_OWN_MEMBERSHIP, IS_EMAIL_ONLY_CONDITION, HAS_JOINED_CONDITION, _RECEIVES_ISSUES.is_not(True)
+)
+"""The inbox query for the other memberships of a person without a chat."""
+
+
+def list_issues_for_person(
+    session: Session, person_id: int, since: datetime
+) -> list[tuple[DigestSchedule, DigestIssue]]:
+    """List the issues after a given time that a person receives, oldest first, each with its schedule."""
+    query = ISSUES_INBOX_QUERY.where(DigestIssue.period_end > since)
+    query = query.order_by(col(DigestIssue.period_end), col(DigestSchedule.id))
+    return list(session.exec(query, params={"person": person_id}))
+
+
+def list_weekly_memberships(session: Session, person_id: int, joined_before: datetime) -> list[MembershipRow]:
+    """List the memberships for which a person without a chat gets a weekly digest instead of the issues."""
+    query = WEEKLY_INBOX_QUERY.where(MembershipRow.joined_at < joined_before).order_by(col(MembershipRow.id))
+    return list(session.exec(query, params={"person": person_id}))

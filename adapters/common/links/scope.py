@@ -29,8 +29,8 @@ from bot.parse.parser import convert_menu_choice_to_click
 from bot.ports import EXPIRING_NAMESPACE_PREFIX, T
 
 
-def make_inbox_link_scope_hashes(buttons: Iterable[Button], signatures: Mapping[str, CommandSignature]) -> str:
-    """Return the `LinkClaims.scope_hashes` for an inbox link in an email with these buttons."""
+def make_link_scope_hashes(buttons: Iterable[Button], signatures: Mapping[str, CommandSignature]) -> str:
+    """Return the `LinkClaims.scope_hashes` for the link in an email with these buttons."""
     hashes = (
         _hash_entities(signatures[button.path], dict(button.values)) for button in buttons if button.path in signatures
     )
@@ -74,11 +74,9 @@ class LinkScopeGuard(Generic[T]):
         only entities and never the command itself.
         """
         signature = self._engine.signatures.get(link.command_path)
-        scope = link.scope_hashes
+        scope = set(link.scope_hashes.split())
         if signature is not None:
-            scope = " ".join(
-                sorted((_hash_entities if link.unconfirmed_email else _hash_targets)(signature, link.command_arguments))
-            )
+            scope |= (_hash_entities if link.unconfirmed_email else _hash_targets)(signature, link.command_arguments)
         expires_at = (
             issued_at
             + TOKEN_LIFETIMES[TokenPurpose.LINK]
@@ -89,7 +87,7 @@ class LinkScopeGuard(Generic[T]):
             link,
             is_page_opened_by_link=True,
             opened_link_hashes=link_id,
-            scope_hashes=scope,
+            scope_hashes=" ".join(sorted(scope)),
             expires_on=f"{expires_at:%Y%m%d}",
         )
 
@@ -128,7 +126,7 @@ class LinkScopeGuard(Generic[T]):
         if request.path == CANCEL_CONFIRMATION_PATH:
             return True
         resolved = await self.resolve_menu_choice_or_draft(request)
-        return resolved is not None and self._is_in_scope(page, resolved.path, resolved.arguments)
+        return resolved is not None and self.is_command_in_scope(page, resolved.path, resolved.arguments)
 
     async def resolve_menu_choice_or_draft(self, request: Request) -> Request | None:
         """Resolve a menu choice or a draft to the command and arguments that the engine will run.
@@ -161,13 +159,16 @@ class LinkScopeGuard(Generic[T]):
         """Return the inbox items that have buttons within the page's scope, with only those buttons."""
 
         def restrict(item: ListItem) -> ListItem:
-            buttons = (button for button in item.buttons if self._is_in_scope(page, button.path, dict(button.values)))
+            buttons = (
+                button for button in item.buttons if self.is_command_in_scope(page, button.path, dict(button.values))
+            )
             return replace(item, buttons=tuple(buttons), group_slug="", title_link_button=None)
 
         items = (restrict(block) for block in blocks if isinstance(block, ListItem))
         return tuple(item for item in items if item.buttons)
 
-    def _is_in_scope(self, page: LinkClaims, path: str, arguments: Mapping[str, str]) -> bool:
+    def is_command_in_scope(self, page: LinkClaims, path: str, arguments: Mapping[str, str]) -> bool:
+        """Return whether the page's link can still run a command after its first use."""
         signature = self._engine.signatures.get(path)
         if signature is None or signature.command.permission in (
             Permission.FACILITATOR,

@@ -24,6 +24,7 @@ from adapters.common.command_paths import (
 )
 from adapters.common.html.renderer import EMPTY_HTML, Html, HtmlRenderer, get_title_from_blocks
 from adapters.common.http import get_client_ip, get_path, get_query
+from adapters.common.links.buttons import find_linked_button
 from adapters.common.links.group_creation import GroupCreationPolicy
 from adapters.common.links.scope import LinkScopeGuard
 from adapters.common.links.sessions import (
@@ -72,7 +73,7 @@ from adapters.web.views.forms import (
 from adapters.web.views.layout import PageContext, PageLayout
 from adapters.web.views.link_buttons import ButtonUrlResolver
 from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef, is_same_email_address, to_canonical_mailbox
-from bot.blocks import Button, ButtonRow, Heading, Paragraph
+from bot.blocks import Button, ButtonRow, ButtonStyle, Heading, Paragraph
 from bot.engine.platform import PlatformServices
 from bot.engine.queries import load_subject
 from bot.engine.user_queue import PerUserQueue
@@ -254,10 +255,16 @@ class PrivatePages(Generic[T]):
             return self._sign_in.render_page(http_request, Text("This link is incomplete"), advice, status=404)
         if claims.command_path == CREATE_GROUP_PATH and not claims.user_key:
             return await self.group_creation_pages.show_first_group_form(http_request)
-        link_id = hash_link_token(get_path(http_request).removeprefix("/in/"))
-        path = claims.command_path or INBOX_PATH
+        token = get_path(http_request).removeprefix("/in/")
+        link_id = hash_link_token(token)
         claims = self._scope.make_page_claims(claims, link_id, issued_at)
         session = await self._sessions.find_session(http_request.headers)
+        is_restricted = await self._scope.is_page_restricted_to_scope(claims, session)
+        if button := find_linked_button(self._links, token, get_query(http_request)):
+            if is_restricted and not self._scope.is_command_in_scope(claims, button.path, dict(button.values)):
+                return self._sign_in.render_link_used_page(http_request)
+            claims = replace(claims, command_path=button.path, command_arguments=dict(button.values))
+        path = claims.command_path or INBOX_PATH
         request = self._make_request(
             claims,
             http_request,
@@ -282,13 +289,14 @@ class PrivatePages(Generic[T]):
             response = await self._engine.handle(page_request)
             choice = get_query(http_request).get(CHOICE_PARAM)
             render_entity = partial(self.public_pages.render_entity_page, page_request, preselected_choice=choice)
-        elif OPEN_FORM_FLAG in claims.command_arguments:  # A draft holds values that the form cannot carry.
+        elif OPEN_FORM_FLAG in claims.command_arguments or (button and self._link_buttons.needs_form(button)):
+            # A draft holds values that the form cannot carry.
             response = await self._engine.open_form(
                 self._make_request(claims, http_request, path, claims.command_arguments)
             )
             claims = replace(claims, command_arguments={})
-        elif GROUP_PARAM in claims.command_arguments or path == CHANGE_EMAIL_PATH:
-            response = await self._make_confirmation(claims, http_request)
+        elif button or GROUP_PARAM in claims.command_arguments or path == CHANGE_EMAIL_PATH:
+            response = await self._make_confirmation(claims, http_request, button)
         else:
             response = await self._engine.open_form(
                 self._make_request(claims, http_request, path, claims.command_arguments, RequestSource.FORM),
@@ -301,7 +309,7 @@ class PrivatePages(Generic[T]):
                     claims.command_arguments,
                     only_missing=is_join_command(self._engine.signatures[claims.command_path]),
                 )
-        if is_restricted := await self._scope.is_page_restricted_to_scope(claims, session):
+        if is_restricted:
             if path == INBOX_PATH and isinstance(response, Reply):
                 items = self._scope.filter_inbox_to_scope(claims, response.blocks)
                 response = replace(response, blocks=(Heading(Text("Inbox")), *items) if items else ())
@@ -773,9 +781,15 @@ class PrivatePages(Generic[T]):
 
     # Helpers
 
-    async def _make_confirmation(self, claims: LinkClaims, http_request: fastapi.Request) -> Reply:
-        """Build a reply with the button that runs a link's command."""
+    async def _make_confirmation(
+        self, claims: LinkClaims, http_request: fastapi.Request, selected: Button | None
+    ) -> Reply:
+        """Build a reply with the button that runs a link's command. `selected` is the email's button, if any."""
         ctx = await self._responses.load_context(self._make_request(claims, http_request))
+        if selected is not None:
+            label = Text("Confirm: {answer}", answer=selected.label)
+            confirm = replace(selected, label=label, style=ButtonStyle.PRIMARY)
+            return Reply((Heading(selected.label), ButtonRow((confirm,))), locale=ctx.locale)
         command = self._engine.signatures[claims.command_path].command
         address = (
             (Paragraph(verbatim_text(claims.unconfirmed_email)),) if claims.command_path == CHANGE_EMAIL_PATH else ()

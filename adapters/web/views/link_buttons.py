@@ -30,6 +30,10 @@ class ButtonUrlResolver(Generic[T]):
             return signature is not None
         return not values.keys() - {GROUP_PARAM} and _has_missing_arguments(signature, values)
 
+    def needs_form(self, button: Button) -> bool:
+        """Return whether a button lacks a required argument."""
+        return _has_missing_arguments(self.engine.signatures[button.path], dict(button.values))
+
     def get_command_url(self, button: Button) -> str:
         """Return the `/ask/` URL of a button for a signed-in user, or "" if it must be submitted.
 

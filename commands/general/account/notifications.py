@@ -7,15 +7,16 @@ and keeps it up to date. People whom no direct message reaches are mentioned in 
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 from types import MappingProxyType
 
-from bot.addresses import AccountRef
-from bot.blocks import Paragraph, StatusLine
+from bot.addresses import AccountRef, ChannelRef
+from bot.blocks import Block, Paragraph, StatusLine
 from bot.framework.calls import button_for
 from bot.framework.context import MessageContext
+from bot.framework.email_updates import EmailUpdate
 from bot.framework.events import GroupHolidayChanged, GroupTimezoneChanged, MembersChanged, PrivateButtonClicked
 from bot.framework.inbox import InboxItem
 from bot.framework.member_events import MemberDeactivated
@@ -33,7 +34,7 @@ from bot.rendering.reply_json import deserialize_reply, serialize_text
 from commands.context import Context
 from commands.delivery import planner
 from commands.general.account.handlers import email_updates
-from commands.general.account.views import inbox
+from commands.general.account.views import daily_message, inbox
 from commands.general.groups.commands import ShowGroup
 from storage.account import change_notices, delivery_log, notifications
 from storage.account.notifications import NotificationSettings, NotifiedItem
@@ -99,8 +100,8 @@ def _find_only_group(tx: UnitOfWork, settings: NotificationSettings) -> Group | 
 def render_daily_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render a daily message from the items that are still pending.
 
-    An item that was dealt with is shown as one line. For a member by email, results, minutes and weekly
-    digests are added.
+    An item that was dealt with is shown as one line. For a member by email, results and minutes are added.
+    If one of the items is a digest, the others become part of it.
 
     Returns:
         None if the person is unknown, or if nothing is left and the message has not been sent yet.
@@ -115,18 +116,7 @@ def render_daily_message(context: MessageContext[UnitOfWork]) -> MessageContent 
         if item.message_subject == context.subject
     ]
     pending_by_key = collect_pending_inbox_items(context.registry, tx, context.now, settings)
-    shown: list[InboxItem | Paragraph] = []
-    for item in items:
-        if (pending_item := pending_by_key.get(item.entity_key)) is not None:
-            shown.append(
-                pending_item.item_shown_in_reminder
-                if pending_item.item_shown_in_reminder and item.kind != NotificationKind.NEW
-                else pending_item
-            )
-        elif item.replacement_text:
-            shown.extend(
-                block for block in deserialize_reply(item.replacement_text).blocks if isinstance(block, Paragraph)
-            )
+    shown = _list_shown_items(items, pending_by_key)
     keys = {item.entity_key for item in items}
     recent = (
         email_updates.list_updates_for_email_member(context.registry, tx, settings, items[0].notified_at)
@@ -140,32 +130,81 @@ def render_daily_message(context: MessageContext[UnitOfWork]) -> MessageContent 
         or outbox.find_posted_card(tx, notifications.DAILY_MESSAGE_KIND, context.subject, context.address)
     ):
         return None
-    group = _find_only_group(tx, settings)
-    group_name = group.name if group and not settings.is_email_only else ""  # An email names it as its sender.
-    blocks = inbox.render_daily_message_blocks(
-        shown,
-        group_name,
-        has_footer=settings.is_first_message or settings.is_email_only,
-        is_chat=not settings.is_email_only,
-    )
-    pending = [pending_item for pending_item in shown if isinstance(pending_item, InboxItem)]
-    content = MessageContent(
-        blocks if shown or not updates else (),
-        settings.locale,
-        notification_text=inbox.format_push_notification_text(shown),
-        calendar_events=tuple(
-            pending_item.calendar_event for pending_item in pending if pending_item.calendar_event is not None
-        ),
-        has_multiple_questions=len(pending) > 1,
-        is_silent=not any(pending_item.buttons for pending_item in pending),
+    pending = [item for item in shown if isinstance(item, InboxItem)]
+    if any(item.digest for item in pending):
+        content = _render_digest(context, settings, pending, updates)
+    elif ChannelRef.parse(context.address).recipient_account.is_email_account:
+        if not (pending or updates):
+            return None
+        content = email_updates.render_daily_email(tx, settings, pending, updates, context.now)
+    else:
+        footer: Sequence[Block] = ()
+        if settings.is_first_message:
+            group = _find_only_group(tx, settings)
+            footer = daily_message.render_first_message_footer(group.name if group else None)
+        blocks = daily_message.fit_buttons(daily_message.render_chat_message(shown), footer)
+        push_text = daily_message.format_push_notification_text(pending)
+        content = MessageContent(blocks, settings.locale, notification_text=push_text)
+    return replace(
+        content,
+        calendar_events=tuple(item.calendar_event for item in pending if item.calendar_event is not None),
+        has_multiple_questions=len(pending) > 1 or content.has_multiple_questions,
         mentioned_notification_keys=frozenset(
             (keys & pending_by_key.keys()) | {update.deduplication_key for update in updates}
         ),
     )
-    return (
-        email_updates.append_updates_to_daily_email(tx, content, settings, shown, updates)
-        if settings.is_email_only
-        else content
+
+
+def _list_shown_items(items: Sequence[NotifiedItem], pending: Mapping[str, InboxItem]) -> list[InboxItem | Paragraph]:
+    shown: list[InboxItem | Paragraph] = []
+    for item in items:
+        pending_item = pending.get(item.entity_key)
+        # For the planner, a secret poll is still pending after the vote.
+        if pending_item is not None and not (item.replacement_text and daily_message.is_vote(pending_item)):
+            reminder = None if item.kind == NotificationKind.NEW else pending_item.item_shown_in_reminder
+            shown.append(reminder or pending_item)
+        elif item.replacement_text:
+            blocks = deserialize_reply(item.replacement_text).blocks
+            shown += (block for block in blocks if isinstance(block, Paragraph))
+    return shown
+
+
+def _render_digest(
+    context: MessageContext[UnitOfWork],
+    settings: NotificationSettings,
+    items: Sequence[InboxItem],
+    updates: Sequence[EmailUpdate],
+) -> MessageContent:
+    """Render the one digest among `items`, with the other items and the updates that it does not report itself."""
+    channel = ChannelRef.parse(context.address)
+    ((group_id, due_digest),) = [(item.group_id, item.digest) for item in items if item.digest]
+    tasks = [item for item in items if not item.is_informational]
+    digest = due_digest.render(tasks, channel)
+
+    def is_reported(news: InboxItem | EmailUpdate, short_ids: frozenset[str]) -> bool:
+        return news.group_id == group_id and news.short_id in short_ids
+
+    notices = [
+        item
+        for item in items
+        if item.is_informational and not item.digest and not is_reported(item, digest.finished_short_ids)
+    ]
+    subject = digest.subject
+    blocks = list(digest.sections)
+    if channel.recipient_account.is_email_account:
+        blocks += daily_message.render_email_notices(notices, context.now)
+        other_updates = [update for update in updates if not is_reported(update, digest.reported_short_ids)]
+        blocks += email_updates.render_updates(context.tx, settings, other_updates, link_titles=True)
+        if tasks:  # Whoever skips digests must still see the deadline.
+            subject = daily_message.format_email_subject(tasks[0])
+    else:
+        blocks += daily_message.render_chat_notices(notices)
+    return MessageContent(
+        daily_message.fit_buttons(blocks, digest.footer),
+        settings.locale,
+        notification_text=subject,
+        group_ids=email_updates.list_group_ids(context.tx, settings, items, updates),
+        has_multiple_questions=True,
     )
 
 

@@ -12,7 +12,7 @@ from bot.blocks import Button, Paragraph
 from bot.framework.context import MessageContext
 from bot.framework.email_updates import EmailUpdate
 from bot.framework.inbox import UNNAMED_ITEM_LINE, InboxItem
-from bot.framework.summaries import SummaryContext, SummarySection
+from bot.framework.summaries import SummaryContext
 from bot.i18n import verbatim_text
 from bot.models.delivery_log import MAX_ITEMS_FOR_NOTIFICATION_PLANNING, NEW_ITEM_NOTIFICATION_WINDOW, NEWS_PERIOD
 from bot.models.interactions import MessageContent, UserLocale
@@ -165,7 +165,6 @@ def list_response_email_updates(context: SummaryContext[UnitOfWork]) -> Iterable
                     show_entity_button=views.make_details_button(request),
                     group_id=group_id,
                     short_id=request.short_id,
-                    digest_section=SummarySection.ASSIGNMENTS,
                 )
 
 

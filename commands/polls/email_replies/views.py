@@ -11,6 +11,7 @@ from typing import Final
 from bot.blocks import Block, ButtonRow, Footnote, Heading, Paragraph, Quote
 from bot.errors import ErrorCode
 from bot.framework.calls import button_for
+from bot.framework.email_updates import link_title_to_entity_page
 from bot.i18n import Bold, LazyText, ShortDateTime, Text, verbatim_text
 from bot.models.interactions import Reply
 from bot.rendering.phrases import join_lines, prevent_url_autolinking
@@ -57,7 +58,7 @@ def list_poll_paragraphs(poll: Poll, items: Sequence[Poll]) -> list[str]:
 
 
 def render_poll_text(poll: Poll, items: Sequence[Poll], max_words: int, *, allow_links: bool) -> tuple[Block, ...]:
-    """Render a poll's text, cut to `max_words`. Only a complete text has answers.
+    """Render a poll's text, cut to `max_words`. A reply can vote only on a complete text.
 
     Links are disabled unless `allow_links` is set, because the recipient may not know the sender.
     """
@@ -76,11 +77,12 @@ def render_poll_text(poll: Poll, items: Sequence[Poll], max_words: int, *, allow
     blocks += map(Paragraph, voting.format_choice_limit(poll))
     blocks += map(Paragraph, voting.format_non_binding_notice(poll))
     if not is_complete:
-        blocks.append(Paragraph(Text("The full text is on the poll’s web page.")))
+        link = link_title_to_entity_page(Text("Read more"), poll.group_id, poll.short_id)
+        blocks.append(Paragraph(Text("{link}", link=link)))
     elif choices := voting.list_email_vote_choices(poll):
         blocks.append(Footnote(_format_voting_hint(poll, choices)))
     answers = voting.make_answer_buttons(poll)
-    if is_complete and 0 < len(answers) <= _MAX_LISTED_CHOICES:
+    if 0 < len(answers) <= _MAX_LISTED_CHOICES:
         blocks.append(ButtonRow(answers))
     return tuple(blocks)
 

@@ -57,11 +57,12 @@ async def test_answer_link_preselects_but_never_votes(site: Site, options: str, 
     assert (await ana.send("/poll show P-1")).text == before
 
     amina = site.make_client()
-    assert " checked" not in (await amina.get(f"{get_email_link(email)}?choice=unknown")).text
+    assert "Confirm:" not in (await amina.get(f"{get_email_link(email)}?choice=unknown")).text
     ballot = await amina.get(links[answer])
-    ((choice, label),) = re.findall(r'value="([^"]+)" required checked><span dir="auto">([^<]+)', ballot.text)
-    assert label == answer
-    page = await amina.click("Submit vote", ballot, **{"f-choice": choice, "f-reason": "It is too far."})
+    assert f"Vote as Amina Diallo? Confirm: {answer} Change vote" in ballot.visible_text
+    page = await amina.click(f"Confirm: {answer}", ballot)
+    if answer == "Object":
+        page = await amina.click("Post objection", page, **{"f-text": "It is too far."})
     assert confirmation in page.visible_text
     assert (await ana.send("/poll show P-1")).text != before
 
@@ -73,9 +74,9 @@ async def test_secret_vote_is_never_part_of_a_link(site: Site) -> None:
 
 
 @pytest.mark.slow
-async def test_subject_names_the_most_urgent_item_and_counts_the_rest(site: Site) -> None:
+async def test_subject_names_the_most_urgent_item(site: Site) -> None:
     email = await receive_email(site, '/poll open "Tea?" closes:"in 9 days"', '/poll open "Cake?" closes:"in 5 days"')
-    assert email["Subject"] == "Vote by Tue 8 Dec: Cake? (and 1 more)"
+    assert email["Subject"] == "Vote by Tue 8 Dec: Cake?"
 
 
 @pytest.mark.slow
@@ -108,7 +109,6 @@ async def test_vote_result_and_digest_read_well_on_a_phone(site: Site, browser: 
         assert get_email_text(result).startswith("The poll closed on Tue 8 Dec")
         assert "6 of 8 members voted." in get_email_text(result)
         assert re.findall(r'class="cell aside[^>]+>(?:<[^>]+>)*([^<]+)', get_html(digest)) == [
-            "Vote",
             "Passed",
             "4 days late",
         ]

@@ -235,7 +235,7 @@ async def test_free_text_reply_can_be_posted_as_an_objection(mailbox: ReplyMailb
     assert f"\n{text}</textarea>" in page.text
     posted = await mailbox.site.make_client().click("Post as objection", page, **{"f-text": text})
     assert f"Objection posted: “{text}”" in posted.visible_text
-    assert "Kaja Petersen has objected to" in (await ana.send_dm("/inbox")).text
+    assert "Kaja Petersen has objected." in (await ana.send_dm("/inbox")).text
 
 
 @pytest.mark.slow

@@ -41,7 +41,7 @@ async def test_guest_comment_is_posted_after_email_confirmation(site: Site) -> N
     await publish_group(ana)
     await ana.send('/poll "Publish the draft?" closes:"in 5 days"')
     assert "Comment posted" in (await post_guest_comment(site, XSS_COMMENT, poll="P-2")).visible_text
-    assert "Zoe Adler ⟦guest⟧ has commented on “Publish the draft?”" in (await ana.send_dm("/inbox")).text
+    assert "Publish the draft?\nZoe Adler ⟦guest⟧ has commented." in (await ana.send_dm("/inbox")).text
     page = await site.make_client().get("/harmattan/O-1")
     assert XSS_COMMENT in page.visible_text
     assert "<script>" not in page.text

@@ -14,8 +14,8 @@ async def test_assignments_share_one_prompt_message(world: World) -> None:
     await world.advance(minutes=1)
     await ana.send('/action "Print" @ben')
     (message,) = (await world.advance(minutes=5)).list_dms("ben")
-    assert "Assigned to you: “Draft”" in message
-    assert "Assigned to you: “Print”" in message
+    assert "Draft. " in message
+    assert "Print. " in message
 
 
 async def test_assignment_waits_for_the_assignees_hours(world: World) -> None:

@@ -127,6 +127,45 @@ async def test_overdue_item_is_news_only_once(world: World) -> None:
         assert "Overdue: 1 action item\nDraft. Assigned to ana, due Wed 2 Dec" in text
 
 
+async def test_digest_reports_progress(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send('/digest schedule "every monday 9:00" to:channel')
+    await ana.send('/action "Draft the survey" @ben friday')
+    await ana.send('/action "Book a room" @cleo "10 december"')
+    await ana.send('/action "Print the report" @cleo "20 december"')
+    await ana.send('/rotation create role:scribe every:"every thursday" starts:"10 december" pool:@ben')
+    await world.advance_to(datetime(2026, 12, 4, 15, tzinfo=UTC))
+    await ben.send('/action done A-1 note:"It is in the shared folder"')
+
+    monday = await world.advance(days=3)
+
+    (digest,) = monday.list_dms("ana")
+    assert "Finished\nDraft the survey. Assigned to ben, completed on Fri 4 Dec" in digest
+    assert (digest.count("Draft the survey"), digest.count("shared folder")) == (1, 1)
+    assert "Due soon\nBook a room. Assigned to cleo, due Thu 10 Dec" in digest
+    assert "Print the report" not in digest
+    assert "ben has not confirmed." in digest.partition("Unconfirmed turns")[2]
+    (public,) = (post for post in monday.posts if "Digest for" in post)
+    assert "Draft the survey. Completed on" in public
+    assert not any(words in public for words in ("shared folder", "Assigned to", "not confirmed", "Notifications"))
+    await ben.send("/rotation accept T-1")
+    assert "Unconfirmed turns" not in (await ana.send("/digest show")).text
+
+
+async def test_digest_includes_the_whole_daily_message_of_that_morning(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send('/digest schedule "every monday 8:00"')
+    await world.advance_to(datetime(2026, 12, 5, 12, tzinfo=UTC))
+    for number in range(7):
+        await ben.send(f'/action add "Task {number}" who:@ana due:"{20 + number} december"')
+    await open_weekly_poll(ana, "Tea?", "in 9 days")
+
+    (digest,) = (await world.advance(days=2)).list_dms("ana")
+
+    assert digest.startswith("Your week in")
+    assert [digest.count(f"Task {number}") for number in range(7)] == [1] * 7
+
+
 async def test_coordinator_can_reschedule_or_disable_the_digest(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await open_weekly_poll(ana, "Tea?", "in 60 days")
@@ -203,7 +242,8 @@ async def test_coordinator_gets_one_digest_per_group(world: World) -> None:
     await ana.send('/poll open "Beans?" closes:"8 december 18:00"', "#coffee")
     messages = (await world.advance_to(local_to_utc("UTC", 2026, 12, 7, 9, 1))).list_dms("ana")
     titles = [message.partition("\n")[0].partition(",")[0] for message in messages]
-    assert titles == ["Your week in Tea", "Your week in Coffee", "2 items need your attention"]
+    assert titles == ["Your week in Tea", "Your week in Coffee"]
+    assert [("Tea?" in message, "Beans?" in message) for message in messages] == [(True, False), (False, True)]
 
 
 @pytest.mark.optional

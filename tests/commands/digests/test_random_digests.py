@@ -18,7 +18,10 @@ SEATS = Counter(MEMBERS.values())
 FIRST_ISSUE = datetime(2026, 12, 7, 9, tzinfo=UTC)
 DAY = timedelta(days=1)
 WEEK = 7 * DAY
-HEADING = re.compile(r"Needs you|Decided|No decision|Who is not being heard|Overdue(?=: \d)|Updates|Coming up")
+HEADING = re.compile(
+    r"Needs you|Decided|No decision|Who is not being heard|Notifications|Finished|Overdue(?=: \d)|Due soon"
+    "|Unconfirmed turns|Updates|Coming up|For your information"
+)
 
 
 @dataclass
@@ -36,7 +39,7 @@ class Task:
     assignee: str
     due_at: datetime
     noted_at: datetime | None = None
-    is_done: bool = False
+    done_at: datetime | None = None
 
 
 @dataclass
@@ -58,7 +61,7 @@ async def run_random_command(world: World, history: History, random: Random) -> 
     await world.advance(minutes=1)
     deadline = world.now + random.randint(1, 16) * DAY
     typed = f'"{deadline:%Y-%m-%d %H:%M}"'
-    open_tasks = [(number, task) for number, task in enumerate(history.tasks, 1) if not task.is_done]
+    open_tasks = [(number, task) for number, task in enumerate(history.tasks, 1) if not task.done_at]
     match random.choice(["poll"] * 4 + ["task"] * 5 + ["done", "note", "note", "meeting"]):
         case "poll":
             number = len(history.polls) + 1
@@ -74,7 +77,7 @@ async def run_random_command(world: World, history: History, random: Random) -> 
             await ana.send(f'/action add "{task.title}" who:@{task.assignee} due:{typed}')
         case "done" if open_tasks:
             number, task = random.choice(open_tasks)
-            task.is_done = True
+            task.done_at = world.now
             await world.get_actor(task.assignee).send(f"/action done A-{number}")
         case "note" if open_tasks:
             number, task = random.choice(open_tasks)
@@ -106,6 +109,23 @@ def assert_lists(entries: list[str], patterns: list[str]) -> None:
     assert len(entries) == len(expected), (entries, expected)
     for entry, pattern in zip(entries, expected, strict=True):
         assert re.match(pattern, entry), (entries, expected)
+
+
+def assert_lists_duties(entries: list[str], duties: list[str], history: History, now: datetime) -> None:
+    """Assert that each duty is listed or counted. The daily message can add lines, but only for what is open."""
+    lines = [entry for entry in entries if not entry.startswith("and ")]
+    omitted_count = sum(int(entry.split()[1]) for entry in entries[len(lines) :])
+    open_titles = [poll.title for poll in history.polls if poll.closes_at > now] + ["Tea meeting"]
+    remaining = list(duties)
+    for index, line in enumerate(lines):
+        duty = next((duty for duty in remaining if re.match(duty, line)), None)
+        if duty is None:
+            assert line.startswith(tuple(open_titles)), (line, duties)
+        else:
+            assert index >= 5 or duty == remaining[0], (entries, duties)
+            remaining.remove(duty)
+    assert len(remaining) == omitted_count, (entries, duties)
+    assert len(lines) >= 5 or not omitted_count
 
 
 def list_low_turnouts(polls: list[Poll], subject: str) -> list[str]:
@@ -144,7 +164,7 @@ def list_duties(history: History, reader: str, now: datetime) -> list[str]:
     """Return a pattern for everything that needs a reader, most urgent first. Ana proposes all polls."""
     soon = now + 4 * DAY
     duties = [(start, "Tea meeting") for start in history.meetings if now < start <= soon]
-    own_tasks = [task for task in history.tasks if task.assignee == reader and not task.is_done]
+    own_tasks = [task for task in history.tasks if task.assignee == reader and not task.done_at]
     duties += ((task.due_at, rf"“?{task.title}\b") for task in own_tasks if task.due_at <= soon)
     for poll in history.polls:
         if poll.closes_at > now and reader not in poll.votes:
@@ -160,12 +180,14 @@ def check_digest(history: History, texts: list[str], reader: str | None, since: 
     closed = [poll for poll in polls if poll.closes_at <= now]
     ended = [poll for poll in closed if poll.closes_at > since]
     running = polls[len(closed) :]
-    tasks = sorted((task for task in history.tasks if not task.is_done), key=lambda task: task.due_at)
+    tasks = sorted((task for task in history.tasks if not task.done_at), key=lambda task: task.due_at)
     overdue = [task for task in tasks if task.due_at <= now]
     notes = sorted((task.noted_at, task.title) for task in tasks if reader and task.noted_at and task.noted_at > since)
     meetings = sorted(start for start in history.meetings if start > now)[:1]
+    finished = sorted((task.done_at, task.title) for task in history.tasks if task.done_at and task.done_at > since)
+    due_soon = [task for task in tasks if now < task.due_at <= now + WEEK]
     has_news = (
-        bool(ended or notes or history.first_turn_at)
+        bool(finished or due_soon or ended or notes or history.first_turn_at)
         or any(task.due_at > since for task in overdue)
         or any(poll.opened_at > since or poll.closes_at <= now + WEEK for poll in running)
         or any(history.meetings[start] > since or start <= now + WEEK for start in meetings)
@@ -177,7 +199,9 @@ def check_digest(history: History, texts: list[str], reader: str | None, since: 
     assert re.search(f"{format_day(since)}.* to {format_day(now)}", text.splitlines()[0])
     sections = parse_sections(text)
 
-    assert_lists(sections.get("Needs you", []), list_duties(history, reader, now) if reader else [])
+    assert_lists_duties(
+        sections.get("Needs you", []), list_duties(history, reader, now) if reader else [], history, now
+    )
     results = [describe_result(poll, is_for_member=reader is not None) for poll in ended]
     for heading in ("Decided", "No decision"):
         assert_lists(sections.get(heading, []), [pattern for section, pattern in results if section == heading])
@@ -189,6 +213,10 @@ def check_digest(history: History, texts: list[str], reader: str | None, since: 
     late = [rf"{task.title}\. " + (f"Assigned to {task.assignee}" if reader else "It was due") for task in overdue]
     assert_lists(sections.get("Overdue", []), late)
     assert not overdue or f"Overdue: {len(overdue)} action item" in text
+    completed = [line for line in sections.get("Finished", []) if "Busy at" not in line]
+    assert_lists(completed, [rf"{title}\. .*[Cc]ompleted on {format_day(time)}" for time, title in finished])
+    own = " ".join(sections.get("Needs you", []))
+    assert_lists(sections.get("Due soon", []), [rf"{task.title}\." for task in due_soon if f"{task.title}." not in own])
     assert_lists(sections.get("Updates", []), [rf"{title}\. .*Busy at {time:%j %M}" for time, title in notes])
 
     dates = [(start, f"Meeting: {format_day(start)}.*{start:%H:%M}") for start in meetings]

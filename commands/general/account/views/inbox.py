@@ -1,4 +1,4 @@
-"""Rendering of the inbox and the daily message."""
+"""Rendering of the inbox."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import datetime
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Divider, Footnote, Heading, Paragraph, render_button_row
+from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Divider, Heading, Paragraph, render_button_row
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import button_for
 from bot.framework.inbox import InboxItem
@@ -65,7 +65,9 @@ def render_inbox(
         blocks = [Heading(Text("Convenor")), Paragraph(_INTRODUCTION)]
     addresses: dict[int | None, str] = {group.group_id: group.address for group in groups}
     for item in items[offset : offset + PAGE_SIZE]:
-        blocks += (item.to_list_item(page_time, addresses.get(item.group_id, "")),) if page_time else _render_item(item)
+        blocks += (
+            (item.to_list_item(page_time, addresses.get(item.group_id, "")),) if page_time else render_chat_item(item)
+        )
     blocks += _render_next_page(len(items), page)
     blocks.append(Divider())
     if not groups:
@@ -102,7 +104,7 @@ def render_home(
     blocks: list[Block] = [
         ButtonRow((replace(first, style=ButtonStyle.PRIMARY), *rest)),
         Heading(format_inbox_title(len(items))),
-        *(block for item in items[:PAGE_SIZE] for block in _render_item(item)),
+        *(block for item in items[:PAGE_SIZE] for block in render_chat_item(item)),
         *_render_next_page(len(items), 1),
     ]
     for group in groups:
@@ -134,7 +136,7 @@ def _format_group_line(group: GroupActivity) -> LazyText:
     return Text("{name} – {text}", name=name, text=counts)
 
 
-def _render_item(item: InboxItem) -> tuple[Block, ...]:
+def render_chat_item(item: InboxItem) -> tuple[Block, ...]:
     """Render a pending item. Each button carries the item's text as context for screen readers."""
     buttons = tuple(
         replace(button, screen_reader_context=button.screen_reader_context or item.text) for button in item.buttons
@@ -172,42 +174,6 @@ def _render_group(group: GroupActivity) -> Iterator[Block]:
         )
         yield Paragraph(missed)
         yield ButtonRow((button_for(Text("View list"), ListPolls, group.group_id),))
-
-
-def render_daily_message_blocks(
-    items: Sequence[InboxItem | Paragraph], group_name: str, *, has_footer: bool, is_chat: bool
-) -> tuple[Block, ...]:
-    """Render the blocks of the daily message. Every pending item is listed, and the first ones have buttons.
-
-    A paragraph stands for an item that has been dealt with. The footer has a Settings button, and
-    `group_name` if the recipient has only one group.
-    """
-    pending_count = sum(isinstance(item, InboxItem) for item in items)
-    # The inbox may have other items than those of this message.
-    title = format_inbox_title(pending_count) if pending_count else Text("Nothing left to do here")
-    blocks: list[Block] = [Heading(title)] if len(items) != 1 else []
-    for item in items[:PAGE_SIZE]:
-        blocks += _render_item(item) if isinstance(item, InboxItem) else (item,)
-    match items:
-        case [InboxItem(card=card)] if card and is_chat:
-            blocks = list(card)
-    if others := [item.text for item in items[PAGE_SIZE:] if isinstance(item, InboxItem)]:
-        blocks += [*map(Paragraph, others), ButtonRow((button_for(Text("Open inbox"), ShowInbox),))]
-    if not has_footer:
-        return tuple(blocks)
-    if group_name:
-        blocks.append(Footnote(verbatim_text(group_name)))
-    return (*blocks, ButtonRow((button_for(Text("Settings"), UpdatePersonalSettings),)))
-
-
-def format_push_notification_text(items: Sequence[InboxItem | Paragraph]) -> LazyText | None:
-    """Return the text of the daily message's push notification, or None to use the message's own text."""
-    pending = [item for item in items if isinstance(item, InboxItem)]
-    if len(pending) < 2:
-        if pending and pending[0].card:  # The heading of a card may not say what has happened.
-            return pending[0].push_notification_text or pending[0].text
-        return pending[0].push_notification_text if pending else None
-    return Text("{title}, including: {first}", title=format_inbox_title(len(pending)), first=pending[0].text)
 
 
 def make_unreachable_warning_item() -> InboxItem:
@@ -270,6 +236,7 @@ def make_change_notice_item(notice: ChangeNotice, event_label: Text, group_name:
     return InboxItem(
         with_group_name(group_name, text),
         buttons,
+        is_informational=True,
         speed=notice.speed,
         ignores_holiday=notice.speed is Speed.AT_ONCE,  # These include recalls and rulings on appeals.
         sender_number=notice.actor_number,

@@ -13,9 +13,11 @@ from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Plural, StakeholderName, Text, join_and, verbatim_text
 from bot.models.delivery_log import Speed
 from bot.rendering.phrases import (
+    ensure_full_stop,
     format_name_or_placeholder,
     format_text_or_erased_placeholder,
     join_lines,
+    split_lines,
     with_label,
 )
 from commands.governance.decisions.commands import RequestMediation
@@ -288,8 +290,11 @@ def _make_inbox_item(objection: Objection, text: LazyText, *buttons: Button, sen
     """Build an item that is sent at once. Its sender is the objection's author, unless another is given."""
     list_item = ListItem(objection.short_id, verbatim_text(objection.question), text, objection.closes_at)
     return InboxItem(
-        text,
+        join_lines(Text("{question}", question=Bold(objection.question)), text),
         buttons,
+        push_notification_text=Text(
+            "{title} {text}", title=ensure_full_stop(objection.question), text=split_lines(text)[0]
+        ),
         due_at=objection.closes_at,
         speed=Speed.AT_ONCE,
         sender_number=sender or (None if objection.is_anonymous else objection.author_number),
@@ -321,12 +326,11 @@ def render_multipart_poll_response_request(parent: Poll, count: int) -> InboxIte
 def render_response_request(objection: Objection) -> InboxItem:
     """Render the inbox item that asks for a response to an objection or comment."""
     name = Bold(format_objection_author(objection))
-    proposal = objection.question
-    text = Text("{name} has objected to “{proposal}”", name=name, proposal=proposal)
+    text = Text("{name} has objected.", name=name)
     if objection.kind == ObjectionKind.COMMENT:
-        text = Text("{name} has commented on “{proposal}”", name=name, proposal=proposal)
+        text = Text("{name} has commented.", name=name)
     elif objection.is_maintained:
-        text = Text("{name} maintains their objection to “{proposal}”", name=name, proposal=proposal)
+        text = Text("{name} maintains their objection.", name=name)
     respond = button_for(Text("Respond"), partial(RespondToObjection, objection=objection), objection.group_id)
     return _make_inbox_item(
         objection,
@@ -343,9 +347,7 @@ def render_emailed_comment_response_request(comment: Objection, *, can_escalate:
     """
     list_name = MessageRef.parse(comment.mailing_list_post).channel.channel.partition("@")[0]
     label = Text("{name} wrote on the {list} mailing list:", name=format_objection_author(comment), list=list_name)
-    text = join_lines(
-        with_label(label, format_text_or_erased_placeholder(comment.text)), verbatim_text(comment.question)
-    )
+    text = with_label(label, format_text_or_erased_placeholder(comment.text))
     escalate = button_for(
         Text("Treat as objection"), partial(EscalateCommentToObjection, objection=comment), comment.group_id
     )
@@ -377,7 +379,7 @@ def render_resolve_or_maintain_prompt(objection: Objection) -> InboxItem:
 def render_promised_edit_reminder(objection: Objection) -> InboxItem:
     """Render the inbox item that reminds a responder to make the change that they promised."""
     label = Bold(Text("{name} has accepted your proposed change.", name=format_objection_author(objection)))
-    text = Text("{word} Please edit the proposal: “{proposal}”", word=label, proposal=objection.question)
+    text = Text("{word} Please edit the proposal.", word=label)
     return _make_inbox_item(objection, text, _make_edit_poll_button(objection), _make_details_button(objection))
 
 

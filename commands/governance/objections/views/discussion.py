@@ -58,6 +58,7 @@ def make_inbox_item(comment: Objection) -> InboxItem:
     return InboxItem(
         join_lines(heading, text),
         (make_reply_button(comment), details),
+        is_informational=True,
         push_notification_text=heading,
         change_fingerprint=comment.key,  # An edit notifies nobody.
         web_link_target=ListItem(comment.short_id, verbatim_text(comment.question), text, comment.raised_at),

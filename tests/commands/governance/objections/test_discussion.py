@@ -111,7 +111,7 @@ async def test_comment_of_a_member_who_cannot_vote_can_become_an_objection(world
     await world.get_actor("eve").send('/comment reply O-1 "The fund is empty."')
     await ana.send("/objection show O-3")
     await ana.click("Treat as objection")
-    assert "eve has objected to “Publish the draft?”" in (await ana.send_dm("/inbox")).text
+    assert "Publish the draft?\neve has objected." in (await ana.send_dm("/inbox")).text
 
 
 @pytest.mark.slow

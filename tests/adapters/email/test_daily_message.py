@@ -1,0 +1,89 @@
+"""The daily message by email: each item has its own title and buttons, which lead to a confirmation."""
+
+from __future__ import annotations
+
+import re
+from datetime import UTC, datetime
+from html import unescape
+
+import pytest
+
+from tests.support.scenarios.web_members import add_web_member, create_web_group
+from tests.support.web.browser import Browser, list_accessibility_violations
+from tests.support.web.site import Site
+
+
+@pytest.fixture
+async def html(site: Site) -> str:
+    """The email that tells Amina of what Ana did one night."""
+    ana = await create_web_group(site)
+    await add_web_member(site)
+    await site.world.advance_to(datetime(2026, 12, 3, 23, tzinfo=UTC))
+    await ana.send('/poll open "Hire an editor?" closes:"16 december" votes:secret')
+    await ana.send('/action add "Book <b>interpreters</b>" who:"Amina Diallo" due:"14 december"')
+    await ana.send(f'/poll open "Endorse the statement?" closes:"11 december" text:"{"Open rural spectrum. " * 20}"')
+    await ana.send('/member role "Amina Diallo" facilitator')
+    await site.world.advance(hours=11)
+    (email,) = site.mail_server.take_emails()
+    assert re.fullmatch(r"Vote by Fri 11 Dec.*: Endorse the statement\?", email["Subject"])
+    body = email.get_body(("html",))
+    assert body is not None
+    return str(body.get_content())
+
+
+def get_links(html: str) -> dict[str, str]:
+    """Return the URL of each link, by its label."""
+    links = re.findall(r'<a [^>]*href="([^"]+)"[^>]*>(.*?)</a>', html)
+    return {unescape(re.sub("<[^>]+>", "", label)): unescape(url) for url, label in links}
+
+
+async def test_items_are_sorted_by_deadline_and_have_their_own_buttons(html: str) -> None:
+    tasks, _, notices = html.partition("For your information")
+    assert "3 items need your attention" in tasks
+    assert [list(get_links(item)) for item in tasks.split('class="item"')[1:]] == [
+        ["Endorse the statement?", "Read more", "Yes", "No", "Abstain"],
+        ["Book <b>interpreters</b>", "Mark as done", "Decline"],
+        ["Hire an editor?", "Read and vote"],
+    ]
+    assert "facilitator" in notices
+    assert "choice" not in get_links(html)["Read and vote"], "a secret vote is never part of a link"
+
+
+async def test_links_change_nothing_until_they_are_confirmed(site: Site, html: str) -> None:
+    ana = site.world.get_actor("ana")
+    links = get_links(html)
+    before = (await ana.send("/digest show")).text  # It ends with the audit log's hash.
+    for url in links.values():
+        await site.make_client().get(url)
+    assert (await ana.send("/digest show")).text == before
+
+    phone = site.make_client()
+    ballot = await phone.get(links["No"])
+    assert ballot.visible_text.index("Confirm: No") < ballot.visible_text.index("Open rural spectrum")
+    assert "You voted no" in (await phone.click("Confirm: No", ballot)).visible_text
+    laptop = site.make_client()
+    await laptop.click("Confirm: Mark as done", await laptop.get(links["Mark as done"]))
+    assert "completed" in (await ana.send("/action show A-1")).text
+    assert (await laptop.get("/inbox")).status == 403, "only the first use of any button signs in"
+    assert (await laptop.get(links["View group"])).status == 403
+
+
+async def test_altered_link_does_not_offer_another_command(site: Site, html: str) -> None:
+    url = get_links(html)["Mark as done"]
+    for altered in (url.replace("action.done", "action.cancel"), url.replace("Mark+as+done", "Win"), f"{url}é"):
+        page = await site.make_client().get(altered)
+        assert page.status == 200
+        assert "Confirm:" not in page.visible_text
+
+
+async def test_email_and_confirmation_fit_a_phone(html: str, browser: Browser) -> None:
+    async with browser.open_page(width=320) as page:
+        await page.set_content(html)
+        assert await page.evaluate("document.documentElement.scrollWidth") == 320
+        assert not await list_accessibility_violations(page)
+        await page.goto(get_links(html)["Mark as done"])
+        await page.goto(get_links(html)["Yes"])
+        assert not await list_accessibility_violations(page)
+        await page.get_by_text("Change vote").click()
+        await page.get_by_role("button", name="No", exact=True).click()
+        await page.get_by_text("You voted no").first.wait_for()
