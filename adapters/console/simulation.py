@@ -243,18 +243,10 @@ class Simulation:
         return self._make_result(None, line, response if failed else None)
 
     async def grant_or_revoke_role(self, name: str, line: str, role: str, *, has_role: bool) -> StepResult:
-        """Grant or remove a workspace role, and report the new role counts to the engine.
-
-        As on Discord, the engine learns that a user has gained a role only at their next interaction. A
-        lost role is reported at once.
-        """
+        """Grant or remove a workspace role, and report it to the engine."""
         self._remember_names(name)
         holders = self.users.accounts_by_role.setdefault(role, set())
-        await self.app.engine.handle(self.users.make_role_counts_request())
         (holders.add if has_role else holders.discard)(make_console_account(name))
-        await self.app.engine.handle(self.users.make_role_counts_request())
-        if has_role:
-            return self._make_result(None, line, None)
         return await self.set_workspace_presence(
             name, line, is_present=make_console_account(name) not in self.users.deactivated_accounts
         )

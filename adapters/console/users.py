@@ -20,7 +20,6 @@ from bot.models.interactions import (
     Request,
     RequestSource,
     SystemActor,
-    UserGroupLookupFailure,
 )
 from bot.models.member_sync import MemberStatus
 from bot.system import generate_key
@@ -135,7 +134,7 @@ class ConsoleUsers:
             user_account,
             is_present=user_account not in self.deactivated_accounts,
             role_ids=roles,
-            absent_role_ids=None,
+            absent_role_ids=frozenset(self.accounts_by_role) - roles,
         )
 
     def resolve_roles(self, request: Request, words: Sequence[str]) -> Request:
@@ -147,9 +146,9 @@ class ConsoleUsers:
         roles = {
             word: PlatformUserGroup(
                 name=word,
-                lookup_failure=UserGroupLookupFailure.UNSUPPORTED,
+                accounts=self._list_holders(word),
                 platform_role_id=word,
-                member_count=len(self.accounts_by_role.get(word, ())),
+                member_count=len(self._list_holders(word)),
             )
             for word in words
             if word in self.accounts_by_role or sets_stakeholders
@@ -160,10 +159,9 @@ class ConsoleUsers:
         info = replace(request.platform_info, user_groups=roles, mentions=user_mentions)
         return replace(request, platform_info=info) if roles else request
 
-    def make_role_counts_request(self) -> Request:
-        """Build the workspace event that reports how many users have each role."""
-        role_counts = "|".join(f"{role}|{len(holders)}" for role, holders in self.accounts_by_role.items())
-        return self._make_workspace_request("workspace counted", {"people": role_counts})
+    def _list_holders(self, role: str) -> dict[AccountRef, str]:
+        present = self.accounts_by_role.get(role, set()) - self.deactivated_accounts
+        return {account: self.full_names.get(account.user, account.user) for account in sorted(present, key=str)}
 
     def delete_role(self, role: str) -> Request:
         """Delete a role, and return the workspace event that reports this."""

@@ -17,10 +17,12 @@ from adapters.discord.errors import CONNECTION_ERRORS, MALFORMED_RESPONSE_ERRORS
 from adapters.discord.interaction import get_display_name
 from adapters.discord.internals import Route
 from adapters.discord.markup import PLATFORM
+from adapters.discord.member_sync import fetch_role_holders
 from bot.addresses import AccountRef
 from bot.frozen import frozen
 from bot.models.arguments import split_list
 from bot.models.interactions import (
+    MAX_USER_GROUP_SIZE,
     PlatformUserGroup,
     Request,
     UserGroupLookupFailure,
@@ -28,12 +30,15 @@ from bot.models.interactions import (
     format_mention_handle,
 )
 from bot.models.member_sync import MemberStatus
+from bot.ports import UnavailableError
 from bot.rendering.formatter import sanitize_text
 
 log = logging.getLogger(__name__)
 
 LOOKUP_TIMEOUT_SECONDS: Final = 1.0
 """How long to wait for a lookup. After that, ids are shown instead of names."""
+MEMBER_LIST_TIMEOUT_SECONDS: Final = 300.0
+"""How long to wait for the holders of roles. A deferred interaction can be answered for 15 minutes."""
 MAX_LOOKUPS_PER_REQUEST: Final = 20
 """The maximum number of names looked up for one request."""
 MAX_CACHED_NAMES: Final = 2000
@@ -97,9 +102,9 @@ class DiscordDirectory:
         return replace(request, platform_info=info)
 
     async def resolve_roles(self, request: Request, words: Sequence[str]) -> Request:
-        """Resolve role names that were typed without a mention, and add each role's member count.
+        """Resolve role names that were typed without a mention, and list each role's holders.
 
-        The request is returned unchanged outside a guild and before login. If the lookup fails, every count is 0.
+        The request is returned unchanged outside a guild and before login. A role whose holders are unknown says why.
         """
         info = request.platform_info
         guild_id = request.channel.workspace
@@ -118,20 +123,12 @@ class DiscordDirectory:
                                 lookup_failure=UserGroupLookupFailure.UNSUPPORTED,
                                 platform_role_id=str(role.id),
                             )
-                counts = await (await _get_guild(client, guild_id)).role_member_counts() if roles else {}
-                member_counts = {str(role.id): count for role, count in counts.items()}
         except _LOOKUP_ERRORS as error:
-            log.warning(
-                "role members could not be counted: %s",
-                type(error).__name__,
-                extra={"action": "role_lookup_failed"},
-            )
-            member_counts = {}
-        counted = {
-            word: replace(role, member_count=member_counts.get(role.platform_role_id, 0))
-            for word, role in roles.items()
-        }
-        return replace(request, platform_info=replace(info, user_groups=counted))
+            log.warning("role lookup failed: %s", type(error).__name__, extra={"action": "role_lookup_failed"})
+        # @everyone has the guild's id, and Discord names it in nobody's roles.
+        if listable := {word: role for word, role in roles.items() if role.platform_role_id != guild_id}:
+            roles |= await _add_holders(client, guild_id, listable)
+        return replace(request, platform_info=replace(info, user_groups=roles))
 
     async def has_assignable_roles(self, guild_id: str) -> bool:
         """Return whether the guild has a role other than @everyone and managed roles.
@@ -240,6 +237,36 @@ class DiscordDirectory:
         self._cache[guild_id, key] = entry
 
 
+async def _add_holders(
+    client: discord.Client, guild_id: str, roles: Mapping[str, PlatformUserGroup]
+) -> dict[str, PlatformUserGroup]:
+    """Return the roles with their holders, or with the reason why these cannot be listed."""
+    if not client.intents.members:
+        return {word: replace(role, lookup_failure=UserGroupLookupFailure.INTENT_OFF) for word, role in roles.items()}
+    try:
+        async with asyncio.timeout(MEMBER_LIST_TIMEOUT_SECONDS):
+            guild = await _get_guild(client, guild_id)
+            existing_ids = {str(role.id) for role in await _list_roles(client, guild_id)}
+            holders = await fetch_role_holders(guild, [role.platform_role_id for role in roles.values()])
+    except (UnavailableError, *_LOOKUP_ERRORS) as error:
+        log.warning("role holders not listed: %s", type(error).__name__, extra={"action": "role_lookup_failed"})
+        return {word: replace(role, lookup_failure=UserGroupLookupFailure.FAILED) for word, role in roles.items()}
+    listed = {}
+    for word, role in roles.items():
+        accounts = {
+            account: sanitize_text(member.display_name)
+            for account, member in holders.items()
+            if role.platform_role_id in internals.get_role_ids(member)
+        }
+        if role.platform_role_id not in existing_ids:
+            listed[word] = replace(role, lookup_failure=UserGroupLookupFailure.DELETED)
+        elif len(accounts) > MAX_USER_GROUP_SIZE:
+            listed[word] = replace(role, lookup_failure=UserGroupLookupFailure.TOO_LARGE)
+        else:
+            listed[word] = replace(role, accounts=accounts, member_count=len(accounts), lookup_failure=None)
+    return listed
+
+
 async def _get_guild(client: discord.Client, guild_id: str) -> discord.Guild:
     """Return the cached guild, or fetch it. In HTTP mode discord.py caches no guilds."""
     return client.get_guild(int(guild_id)) or await client.fetch_guild(int(guild_id), with_counts=False)
@@ -312,7 +339,7 @@ def _replace_mentions(request: Request, entries: Mapping[MentionPrefixAndId, _Di
     for (prefix, entity_id), entry in sorted(entries.items(), key=lambda item: item[0][0] != "@&"):
         if prefix == "@&":
             word = format_mention_handle(entry.name or entity_id)
-            # A role's members are not read, because that requires the full member list.
+            # Only `resolve_roles` lists the holders, because that requires the full member list.
             roles[word] = PlatformUserGroup(
                 name=word, lookup_failure=UserGroupLookupFailure.UNSUPPORTED, platform_role_id=entity_id
             )

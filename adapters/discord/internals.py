@@ -17,7 +17,9 @@ from discord.http import Route
 
 __all__ = [
     "Route",
+    "add_raw_member_update_event",
     "dispatch_interaction",
+    "enable_members_intent",
     "get_role_ids",
     "guard_event_parsers",
     "make_command_payload",
@@ -43,6 +45,31 @@ _DATA_DEFAULTS: Final = {"custom_id": "", "component_type": 0, "components": []}
 # The bot does not use voice. This silences the warnings logged at every start.
 discord.VoiceClient.warn_nacl = False
 discord.VoiceClient.warn_dave = False
+
+
+def enable_members_intent(client: discord.Client) -> None:
+    """Ask for the Server Members intent, between login and connection.
+
+    discord.py takes the intents when a client is created, but only the login tells whether this one is allowed.
+    """
+    client._connection._intents.members = True
+
+
+def add_raw_member_update_event(client: discord.Client) -> None:
+    """Call `on_raw_member_update(member)` for every changed member.
+
+    discord.py reports only cached members, and its cache would hold everyone in every guild.
+    """
+    state = client._connection
+    parse = state.parsers["GUILD_MEMBER_UPDATE"]
+
+    def parse_and_dispatch(data: Any) -> None:
+        parse(data)
+        if guild := client.get_guild(int(data["guild_id"])):
+            data.setdefault("flags", 0)
+            client.dispatch("raw_member_update", discord.Member(data=data, guild=guild, state=state))
+
+    state.parsers["GUILD_MEMBER_UPDATE"] = parse_and_dispatch
 
 
 def guard_event_parsers(client: discord.Client) -> None:

@@ -23,6 +23,7 @@ from adapters.discord.dispatch import InteractionDispatcher
 from adapters.discord.errors import ALREADY_ACKNOWLEDGED_ERROR_CODE, CONNECTION_ERRORS, describe_error
 from adapters.discord.manifest import CommandManifest
 from adapters.discord.member_events import DiscordMemberEvents
+from adapters.discord.member_sync import is_members_intent_allowed
 from adapters.discord.rate_limit import MAX_RATELIMIT_TIMEOUT_SECONDS, DiscordRateLimiter
 from bot.ports import Clock
 
@@ -37,7 +38,7 @@ _COMMAND_INTERACTION_TYPES: Final = (
 
 
 class DiscordClient(discord.AutoShardedClient):
-    """A client that receives only guild events, caches no members or messages, and pings nobody by default.
+    """A client that caches no members or messages, and pings nobody by default.
 
     It opens as many shards as Discord recommends, each of which serves up to 2,500 guilds.
     """
@@ -56,6 +57,7 @@ class DiscordClient(discord.AutoShardedClient):
             http_trace=trace if clock is None else add_clock_skew_tracing(trace, clock),
             max_ratelimit_timeout=MAX_RATELIMIT_TIMEOUT_SECONDS,
         )
+        internals.add_raw_member_update_event(self)
         internals.guard_event_parsers(self)
 
 
@@ -102,8 +104,10 @@ class EventListeningClient(DiscordClient):
         self.tree = ListeningCommandTree(self, manifest, dispatcher)
 
     async def setup_hook(self) -> None:
-        """Install the translator, which `CommandTree.sync` uses."""
+        """Install the translator, which `CommandTree.sync` uses, and ask for member events if that is allowed."""
         await self.tree.set_translator(ManifestTranslator())
+        if is_members_intent_allowed(self):
+            internals.enable_members_intent(self)
 
     async def on_interaction(self, interaction: discord.Interaction) -> None:
         """Dispatch the interactions that the command tree does not receive.
@@ -124,6 +128,17 @@ class EventListeningClient(DiscordClient):
         """Report the deleted role to the engine."""
         self._member_events.report_role_deleted(role.guild.id, role.id)
 
+    async def on_raw_member_update(self, member: discord.Member) -> None:
+        """Report the roles of a person who has joined or changed."""
+        if not member.bot:
+            self._member_events.report_member(member.guild.id, member.id, member)
+
+    on_member_join = on_raw_member_update
+
+    async def on_raw_member_remove(self, event: discord.RawMemberRemoveEvent) -> None:
+        """Report that somebody has left a guild."""
+        self._member_events.report_member(event.guild_id, event.user.id, None)
+
     # Each of the following events may have restored the bot's permission to post.
 
     async def on_guild_available(self, guild: discord.Guild) -> None:
@@ -143,7 +158,7 @@ class EventListeningClient(DiscordClient):
         self._member_events.retry_blocked_channels(after.guild.id)
 
     async def on_member_update(self, before: discord.Member, after: discord.Member) -> None:
-        """Retry blocked channels when the bot's own roles change. No other member's updates are received."""
+        """Retry blocked channels when the bot's own roles change. No other member is cached."""
         self._member_events.retry_blocked_channels(after.guild.id)
 
     async def on_error(self, event: str, /, *args: Any, **kwargs: Any) -> None:

@@ -1,4 +1,4 @@
-"""Reporting of guild changes to the engine: deleted roles, and channels that may be writable again."""
+"""Reporting of guild changes to the engine: members, deleted roles, and channels that may be writable again."""
 
 from __future__ import annotations
 
@@ -7,10 +7,13 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from typing import Generic
 
+import discord
+
 from adapters.discord.errors import DiscordApiError
 from adapters.discord.interaction import InteractionInfo
 from adapters.discord.markup import PLATFORM
-from bot.addresses import ChannelRef
+from adapters.discord.member_sync import make_platform_info
+from bot.addresses import AccountRef, ChannelRef
 from bot.delivery_failures import RECOVERABLE_DELIVERY_FAILURES
 from bot.engine.dispatcher import Engine
 from bot.models.interactions import PlatformInfo, Request, RequestSource, Response, SystemActor
@@ -19,12 +22,13 @@ from bot.system import generate_key
 
 
 class DiscordMemberEvents(Generic[T]):
-    """The reporter of deleted roles and restored channel permissions. It calls the engine in background tasks."""
+    """The reporter of changes in guilds. It calls the engine in background tasks."""
 
     def __init__(self, engine: Engine[T]) -> None:
         self._engine = engine
         self._blocked_channels: set[ChannelRef] = set()
         """Channels in which the last delivery was rejected."""
+        self._lock = asyncio.Lock()
         self._tasks: set[asyncio.Task[Response]] = set()
 
     @contextmanager
@@ -46,6 +50,11 @@ class DiscordMemberEvents(Generic[T]):
         """Tell the engine that a role has been deleted."""
         self._submit_request("workspace deleted", ChannelRef(PLATFORM, str(guild_id), ""), {"roles": str(role_id)})
 
+    def report_member(self, guild_id: int, user_id: int, member: discord.Member | None) -> None:
+        """Tell the engine which roles a member has, or with None that they have left the guild."""
+        info = make_platform_info(AccountRef(PLATFORM, "", str(user_id)), member, has_current_roles=True)
+        self._submit_request("workspace seen", ChannelRef(PLATFORM, str(guild_id), ""), {}, info)
+
     def retry_channel_if_permitted(self, info: InteractionInfo) -> None:
         """Retry a blocked channel if an interaction from it reports no missing permissions."""
         if info.channel.without_thread in self._blocked_channels and not info.platform_info.missing_post_permission:
@@ -55,7 +64,9 @@ class DiscordMemberEvents(Generic[T]):
         self._blocked_channels.discard(channel)
         self._submit_request("workspace open", channel, {})
 
-    def _submit_request(self, path: str, channel: ChannelRef, arguments: Mapping[str, str]) -> None:
+    def _submit_request(
+        self, path: str, channel: ChannelRef, arguments: Mapping[str, str], info: PlatformInfo | None = None
+    ) -> None:
         request_id = f"{PLATFORM} place {generate_key()}"
         request = Request(
             request_id,
@@ -63,12 +74,17 @@ class DiscordMemberEvents(Generic[T]):
             channel,
             RequestSource.PLATFORM_EVENT,
             path=path,
-            platform_info=PlatformInfo(),
+            platform_info=info or PlatformInfo(),
             arguments=arguments,
         )
-        task = asyncio.create_task(self._engine.handle(request))
+        task = asyncio.create_task(self._handle_in_order(request))
         self._tasks.add(task)
         task.add_done_callback(self._tasks.discard)
+
+    async def _handle_in_order(self, request: Request) -> Response:
+        # The engine does not queue a platform's requests, so an older status could overwrite a newer one.
+        async with self._lock:
+            return await self._engine.handle(request)
 
     async def close(self) -> None:
         """Wait up to ten seconds for pending reports to finish."""

@@ -1,9 +1,10 @@
-"""Polling of guild membership and roles, which Discord pushes only to bots with the members intent."""
+"""Polling of guild membership and roles, for changes whose events were missed or never sent."""
 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
+import logging
+from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import suppress
 from functools import partial
 from typing import Final, TypeVar
@@ -11,6 +12,7 @@ from typing import Final, TypeVar
 import discord
 
 from adapters.discord.errors import REQUEST_ERRORS
+from adapters.discord.internals import get_role_ids
 from adapters.discord.markup import PLATFORM
 from bot.addresses import AccountRef, ChannelRef
 from bot.jobs.member_sync import SYNC_CHECK_INTERVAL_SECONDS
@@ -19,8 +21,13 @@ from bot.models.member_sync import MemberStatus, MemberSyncRequest
 from bot.ports import UnavailableError
 from bot.rendering.formatter import sanitize_text
 
+log = logging.getLogger(__name__)
+
 R = TypeVar("R")
 
+MEMBERS_INTENT_ADVICE: Final = (
+    "For membership by role, switch on Server Members Intent under Bot in the Developer Portal, and restart Convenor."
+)
 SYNC_CHECK_AND_LOOKUP_INTERVALS_SECONDS: Final = (SYNC_CHECK_INTERVAL_SECONDS, 1.0)
 """Seconds between checks for pending sync requests, and between two member lookups."""
 UNKNOWN_MEMBER_ERROR_CODE: Final = 10007
@@ -43,20 +50,26 @@ class DiscordMemberSource:
         self._guilds: dict[str, discord.Guild] = {}
         """Guilds and their roles, as of the last fetch."""
 
-    async def count_role_members(self, request: MemberSyncRequest) -> Mapping[str, int | None]:
-        """Return the member count of each requested role, or None for a role that no longer exists."""
+    async def fetch_role_ids(self, request: MemberSyncRequest) -> set[str]:
+        """Return the ids of the guild's roles."""
         guild = await self._fetch_guild(request.channel.workspace)
-        counts = {str(role.id): count for role, count in (await _call_with_retry(guild.role_member_counts)).items()}
-        return {
-            role_id: counts.get(role_id, 0) if guild.get_role(int(role_id)) else None for role_id in request.role_ids
-        }
+        return {str(role.id) for role in guild.roles}
 
     async def fetch_member_statuses(self, request: MemberSyncRequest) -> AsyncIterator[tuple[ChannelRef, PlatformInfo]]:
-        """Yield the guild with each requested account's membership status, roles and display name."""
+        """Yield the guild with the status, roles and display name of each role holder and requested account."""
         guild_ref = ChannelRef(PLATFORM, request.channel.workspace, "")
         guild = self._guilds.get(guild_ref.workspace) or await self._fetch_guild(guild_ref.workspace)
-        for start in range(0, len(request.accounts), MEMBER_QUERY_BATCH_SIZE):
-            accounts = request.accounts[start : start + MEMBER_QUERY_BATCH_SIZE]
+        has_current_roles = bool(request.role_ids)  # `fetch_role_ids` has just fetched the guild.
+        holders: dict[AccountRef, discord.Member] = {}
+        if request.role_ids and self._client.intents.members:
+            holders = await fetch_role_holders(guild, request.role_ids)
+        elif request.role_ids:
+            log.warning("A group uses roles. %s", MEMBERS_INTENT_ADVICE, extra={"action": "members_intent_off"})
+        for account, holder in holders.items():
+            yield guild_ref, make_platform_info(account, holder, has_current_roles=has_current_roles)
+        others = [account for account in request.accounts if account not in holders]
+        for start in range(0, len(others), MEMBER_QUERY_BATCH_SIZE):
+            accounts = others[start : start + MEMBER_QUERY_BATCH_SIZE]
             members = (
                 await self._query_members(guild.id, accounts)
                 if len(request.accounts) > MAX_MEMBERS_FETCHED_INDIVIDUALLY
@@ -65,9 +78,9 @@ class DiscordMemberSource:
             for account in accounts:
                 member = members.get(account.user)
                 if member is None:
-                    await asyncio.sleep(self._delay_seconds if len(request.accounts) > 1 else 0)
+                    await asyncio.sleep(self._delay_seconds if len(others) > 1 else 0)
                     member = await _call_with_retry(partial(_fetch_member, guild, account))
-                yield guild_ref, _make_platform_info(account, member)
+                yield guild_ref, make_platform_info(account, member, has_current_roles=has_current_roles)
 
     async def _fetch_guild(self, guild_id: str) -> discord.Guild:
         guild = await _call_with_retry(partial(self._client.fetch_guild, int(guild_id)))
@@ -86,6 +99,36 @@ class DiscordMemberSource:
         return {}
 
 
+def is_members_intent_allowed(client: discord.Client) -> bool:
+    """Return whether the Server Members intent is switched on for the application of a client that has logged in."""
+    assert client.application is not None
+    flags = client.application.flags
+    return flags.gateway_guild_members or flags.gateway_guild_members_limited
+
+
+async def fetch_role_holders(guild: discord.Guild, role_ids: Sequence[str]) -> dict[AccountRef, discord.Member]:
+    """Fetch the people who have any of the roles, without bots. It needs the Server Members intent.
+
+    Discord cannot filter by role, so this takes one request for every 1,000 members of the guild.
+
+    Raises:
+        UnavailableError: A request failed.
+    """
+    holders = {}
+    last_id = 0
+
+    async def read_remaining() -> None:
+        nonlocal last_id
+        # After a rate limit, this continues with the next page. Otherwise a large guild would never be finished.
+        async for member in guild.fetch_members(limit=None, after=discord.Object(last_id)):
+            last_id = max(last_id, member.id)
+            if not member.bot and get_role_ids(member).intersection(role_ids):
+                holders[AccountRef(PLATFORM, "", str(member.id))] = member
+
+    await _call_with_retry(read_remaining)
+    return holders
+
+
 async def _fetch_member(guild: discord.Guild, account: AccountRef) -> discord.Member | None:
     try:
         return await guild.fetch_member(int(account.user))
@@ -95,16 +138,20 @@ async def _fetch_member(guild: discord.Guild, account: AccountRef) -> discord.Me
         raise
 
 
-def _make_platform_info(account: AccountRef, member: discord.Member | None) -> PlatformInfo:
+def make_platform_info(account: AccountRef, member: discord.Member | None, *, has_current_roles: bool) -> PlatformInfo:
+    """Describe a guild member, or with None an account that has left the guild.
+
+    Only if the guild `has_current_roles` does the status name the roles that exist and that the member lacks.
+    """
     if member is None:
         return PlatformInfo(member_status=MemberStatus(account, is_present=False, absent_role_ids=None))
-    # discord.py omits roles that it has not cached, so those count as neither held nor lost.
-    member_roles, guild_roles = (frozenset(str(role.id) for role in owner.roles) for owner in (member, member.guild))
+    member_roles = get_role_ids(member)
+    guild_roles = frozenset(str(role.id) for role in member.guild.roles)
     status = MemberStatus(
         account,
         is_present=True,
         role_ids=member_roles,
-        absent_role_ids=guild_roles - member_roles,
+        absent_role_ids=guild_roles - member_roles if has_current_roles else None,
         joined_at=member.joined_at,
     )
     return PlatformInfo(name=sanitize_text(member.display_name), member_status=status)

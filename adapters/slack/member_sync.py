@@ -36,16 +36,12 @@ class SlackMemberSource:
         self._workspaces = workspaces
         self._directory = directory
 
-    async def count_role_members(self, request: MemberSyncRequest) -> Mapping[str, int | None]:
-        """Map each requested user group to 0 if it exists, or to None if it is deleted or disabled.
-
-        Members are not counted, because Slack reports changes to user groups as events.
-        """
+    async def fetch_role_ids(self, request: MemberSyncRequest) -> set[str]:
+        """Return the ids of the user groups that are neither deleted nor disabled."""
         response = await self._call_api(
             request, lambda web: web.usergroups_list, await self._fetch_workspace_id(request)
         )
-        enabled = {str(user_group["id"]) for user_group in response["usergroups"]}
-        return {group_id: 0 if group_id in enabled else None for group_id in request.role_ids}
+        return {str(user_group["id"]) for user_group in response["usergroups"]}
 
     async def fetch_member_statuses(self, request: MemberSyncRequest) -> AsyncIterator[tuple[ChannelRef, PlatformInfo]]:
         """Yield the current status of the requested accounts and of the user groups' members.

@@ -99,10 +99,8 @@ class MembersChanged(Event):
     """The event that members joined, or that their role, stakeholder group or absences changed."""
 
     participant_numbers: tuple[int, ...]
-    is_through_platform_role: bool = False
-    """Whether they are members through a platform role, which also lets them vote in polls that are already open."""
     joined_server_at: datetime | None = None
-    """When they joined the server. They cannot vote in polls that opened earlier."""
+    """When members by a platform role joined the server. They cannot vote in polls that opened earlier."""
 
 
 @frozen

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timedelta
+from datetime import timedelta
 
 from bot.addresses import AccountRef
 from bot.framework.events import Event
@@ -38,14 +38,6 @@ class PersonTimezoneChanged(Event):
     """The event that a person has chosen another time zone, or that their platform reports one."""
 
     person_id: int
-
-
-@frozen
-class RoleHoldersCounted(Event):
-    """The event that the platform has reported how many people have the group's mapped roles."""
-
-    previously_counted_at: datetime
-    """The time of the previous count."""
 
 
 @frozen

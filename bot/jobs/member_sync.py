@@ -1,6 +1,6 @@
 """Member sync: comparing memberships with a platform once a day and when a poll opens.
 
-This is needed because platform events can be lost, and Discord sends none for these changes. The schedule is in the
+This is needed because platform events can be lost, and Discord sends none in HTTP mode. The schedule is in the
 database, so a restart or a second instance repeats only the syncs that were left unfinished.
 """
 
@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import logging
-from collections.abc import AsyncIterator, Callable, Mapping
+from collections.abc import AsyncIterator, Callable
 from contextlib import suppress
 from dataclasses import replace
 from datetime import timedelta
@@ -43,16 +43,13 @@ class PlatformMemberDirectory(Protocol):
 
     platform: str
     has_role_events: bool
-    """Whether the platform sends an event when someone gains or loses a role."""
+    """Whether the platform always sends an event when someone gains or loses a role."""
 
-    async def count_role_members(self, request: MemberSyncRequest) -> Mapping[str, int | None]:
-        """Return how many people have each of the request's roles.
-
-        The count is 0 if `fetch_member_statuses` reports all of them, and None if the role was deleted.
-        """
+    async def fetch_role_ids(self, request: MemberSyncRequest) -> set[str]:
+        """Return the ids of all roles that exist in the request's workspace."""
 
     def fetch_member_statuses(self, request: MemberSyncRequest) -> AsyncIterator[tuple[ChannelRef, PlatformInfo]]:
-        """Yield whether the request's accounts are present, in the channel or in the whole workspace."""
+        """Yield the status of the request's accounts and of its roles' holders, in the channel or the workspace."""
 
 
 class MemberSync(Generic[T]):
@@ -153,25 +150,21 @@ class MemberSync(Generic[T]):
     async def _sync(self, request: MemberSyncRequest) -> bool:
         """Report the platform's roles and members to the engine, and return whether the answer was complete."""
         workspace = ChannelRef(request.channel.platform, request.channel.workspace, "")
-        counts = {}
+        existing = set[str]()
         is_complete = True
         try:
-            counts = dict(await self._source.count_role_members(request)) if request.role_ids else {}
+            if request.role_ids:
+                existing = await self._source.fetch_role_ids(request)
+            if deleted := set(request.role_ids) - existing:
+                await self._report("workspace deleted", workspace, roles="|".join(sorted(deleted)))
         except Exception as error:  # noqa: BLE001 - members can still be checked
             _log_failure(request, error)
             is_complete = False
-        existing = {role: count for role, count in counts.items() if count is not None}
+        request = replace(request, role_ids=tuple(role for role in request.role_ids if role in existing))
         try:
-            if deleted := counts.keys() - existing.keys():
-                await self._report("workspace deleted", workspace, roles="|".join(sorted(deleted)))
             if request.accounts:
-                async for channel, info in self._source.fetch_member_statuses(
-                    replace(request, role_ids=tuple(existing))
-                ):
+                async for channel, info in self._source.fetch_member_statuses(request):
                     await self._report("workspace seen", channel, info=info)
-            if existing:  # Counts come last, so that role holders who are members are known and count once.
-                counted = "|".join(f"{role}|{count}" for role, count in existing.items())
-                await self._report("workspace counted", workspace, people=counted)
         except Exception as error:  # noqa: BLE001 - one bad answer must not stop the sync
             _log_failure(request, error)
             return False

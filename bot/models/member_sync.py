@@ -18,7 +18,7 @@ class MemberStatus:
     role_ids: frozenset[str] = frozenset()
     """The roles or user groups that the account has."""
     absent_role_ids: frozenset[str] | None = frozenset()
-    """The roles that the account is known not to have. None means all that are not in `role_ids`."""
+    """Existing roles that the account lacks. None means all that are not in `role_ids`, even deleted ones."""
     joined_at: datetime | None = None
     """When the account joined the server, if the platform reports it."""
 
@@ -38,9 +38,9 @@ class MemberStatus:
 
 @frozen
 class MemberSyncRequest:
-    """A query to a platform: how many people have these roles, and which of these accounts are in the channel."""
+    """A query to a platform: who has these roles, and which of these accounts are in the channel."""
 
     channel: ChannelRef
     role_ids: tuple[str, ...]
     accounts: tuple[AccountRef, ...]
-    """If it is empty, only the holders of the roles are counted."""
+    """If it is empty, the platform is only asked whether the roles still exist."""

@@ -1,9 +1,5 @@
-"""Role mappings: platform roles and user groups that give a stakeholder group or a role in a group.
+"""Role mappings: platform roles and user groups that give a stakeholder group or a role in a group."""
 
-Their holders are not listed here. The platform reports how many there are.
-"""
-
-from collections import Counter
 from datetime import datetime
 from typing import Any, NamedTuple
 
@@ -18,7 +14,6 @@ from storage.db.session import Session
 from storage.groups.tables import (
     ACTIVE_MEMBERSHIP_CONDITION,
     IS_COORDINATOR_CONDITION,
-    Account,
     MembershipRow,
     StakeholderRow,
     select_rows_in_person_groups,
@@ -39,9 +34,8 @@ class RoleMappingRow(Model, table=True):
     """As it is mentioned: "@delegates"."""
     stakeholder_id: int | None = Field(default=None, foreign_key="stakeholder.id")
     role: Role = enum_column(Role, default=Role.MEMBER)
-    holder_count: int = 0
-    """How many had it at `counted_at`. It is 0 if the platform lists them all, because they are members then."""
-    counted_at: datetime = datetime_column()
+    verified_at: datetime = datetime_column()
+    """When the role was known to exist. A member who seems to lose it later may only have seen it deleted."""
     is_deleted: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
     """Whether it was deleted on its platform. Its holders remain members."""
 
@@ -58,8 +52,7 @@ class RoleMapping:
     stakeholder_id: int | None
     stakeholder: str
     role: Role
-    holder_count: int
-    counted_at: datetime
+    verified_at: datetime
     is_deleted: bool
 
     @property
@@ -85,8 +78,7 @@ _MAPPINGS = sa.select(
     col(RoleMappingRow.stakeholder_id),
     func.coalesce(col(StakeholderRow.name), ""),
     col(RoleMappingRow.role),
-    col(RoleMappingRow.holder_count),
-    col(RoleMappingRow.counted_at),
+    col(RoleMappingRow.verified_at),
     col(RoleMappingRow.is_deleted),
 ).outerjoin(StakeholderRow, col(StakeholderRow.id) == RoleMappingRow.stakeholder_id)
 DELETED_PLATFORM_ROLE_INBOX_QUERY = select_rows_in_person_groups(
@@ -171,25 +163,6 @@ def list_deleted_roles(session: Session, group_id: int) -> list[DeletedPlatformR
     return [DeletedPlatformRole(*row) for row in session.exec(query.order_by(col(RoleMappingRow.id))).all()]
 
 
-def count_role_holders_without_membership(session: Session, group_id: int) -> Counter[str]:
-    """Count, by stakeholder group, the people who can vote by a platform role but have never used the bot.
-
-    Anyone with two such roles counts twice, because the platform does not say who they are.
-    """
-    missing = Counter[str]()
-    counted = [mapping for mapping in list_for_group(session, group_id) if mapping.gives_vote and mapping.holder_count]
-    if not counted:
-        return missing
-    is_known = col(Account.person_id).in_(select(MembershipRow.person_id).where(MembershipRow.group_id == group_id))
-    query = select(Account.platform_role_ids, func.count()).where(is_known).group_by(col(Account.platform_role_ids))
-    known = session.read_once((count_role_holders_without_membership, group_id), lambda: session.exec(query).all())
-    for mapping in counted:
-        missing[mapping.stakeholder] += max(
-            mapping.holder_count - sum(count for roles, count in known if mapping.platform_role_id in roles), 0
-        )
-    return +missing
-
-
 def add_mapping(
     session: Session,
     *,
@@ -199,8 +172,7 @@ def add_mapping(
     name: str,
     stakeholder_id: int | None,
     role: Role,
-    holder_count: int,
-    counted_at: datetime,
+    verified_at: datetime,
 ) -> None:
     """Add a mapping, replacing any that the group has for the same platform role."""
     session.exec(
@@ -215,8 +187,7 @@ def add_mapping(
         name=name,
         stakeholder_id=stakeholder_id,
         role=role,
-        holder_count=holder_count,
-        counted_at=counted_at,
+        verified_at=verified_at,
     )
     session.add(mapping)
 
@@ -231,15 +202,10 @@ def delete_mapping(session: Session, mapping_id: int) -> None:
 
 def mark_role_deleted(session: Session, mapping_id: int) -> None:
     """Record that a platform role was deleted. Only those who are members already keep their vote."""
-    session.exec(
-        sa.update(RoleMappingRow).where(col(RoleMappingRow.id) == mapping_id).values(is_deleted=True, holder_count=0)
-    )
+    session.exec(sa.update(RoleMappingRow).where(col(RoleMappingRow.id) == mapping_id).values(is_deleted=True))
 
 
-def set_holder_count(session: Session, mapping_id: int, holder_count: int, now: datetime) -> None:
-    """Store how many people have a platform role."""
-    session.exec(
-        sa.update(RoleMappingRow)
-        .where(col(RoleMappingRow.id) == mapping_id)
-        .values(holder_count=holder_count, counted_at=now)
-    )
+def mark_role_verified(session: Session, group_id: int, platform_role_id: str, now: datetime) -> None:
+    """Record that a platform role still exists."""
+    is_mapping = col(RoleMappingRow.group_id) == group_id, col(RoleMappingRow.platform_role_id) == platform_role_id
+    session.exec(sa.update(RoleMappingRow).where(*is_mapping).values(verified_at=now))

@@ -1,4 +1,4 @@
-"""The schedule of member syncs, which ask a platform who is in a channel and how many people have its roles.
+"""The schedule of member syncs, which ask a platform who is in a channel and who has its roles.
 
 No command waits for the answers.
 """
@@ -27,7 +27,7 @@ from storage.members import people, role_mappings
 SYNC_INTERVAL: Final = timedelta(days=1)
 LARGE_GROUP_SIZE: Final = 100
 MIN_LARGE_GROUP_SYNC_INTERVAL: Final = timedelta(hours=1)
-"""The least time between syncs of a group with over `LARGE_GROUP_SIZE` accounts. Its roles are still counted."""
+"""The least time between syncs of a group with over `LARGE_GROUP_SIZE` accounts."""
 
 # The scheduler's loop runs this statement, so it is built once.
 _NEXT_DUE = (
@@ -94,7 +94,7 @@ def claim_sync_requests(session: Session, platform: str, now: datetime) -> list[
     """Return the sync requests for a platform's channel that is due next, and schedule its next sync.
 
     The list is empty if no channel is due. A closed group's accounts are not synchronised, and a large
-    group that was synchronised recently only has the holders of its platform roles counted.
+    group that was synchronised recently is only checked for deleted roles.
     """
     prefix = f"{platform}:"
     # The lock keeps the row from being deleted before the assignments below are flushed.
@@ -120,15 +120,14 @@ def claim_sync_requests(session: Session, platform: str, now: datetime) -> list[
         if not mapping.is_deleted
     )
     is_large = len(accounts) > LARGE_GROUP_SIZE
-    role_counts = [MemberSyncRequest(channel, roles, ())] if is_large and roles else []
     if is_large and row.synced_at is not None and now < row.synced_at + MIN_LARGE_GROUP_SYNC_INTERVAL:
         row.next_sync_at = row.synced_at + MIN_LARGE_GROUP_SYNC_INTERVAL
-        return role_counts
+        return [MemberSyncRequest(channel, roles, ())] if roles else []
     row.next_sync_at = now + SYNC_INTERVAL
     row.synced_at = now
     is_open = people.get_group(session, row.group_id).status is not GroupStatus.CLOSED
     row.is_sync_unfinished = is_open
-    return [*role_counts, MemberSyncRequest(channel, roles, accounts)] if is_open else []
+    return [MemberSyncRequest(channel, roles, accounts)] if is_open else []
 
 
 def list_account_sync_requests(

@@ -5,7 +5,6 @@ The first role applies. The member can choose another until their first vote has
 
 from __future__ import annotations
 
-from collections.abc import Collection
 from typing import TYPE_CHECKING
 
 import sqlalchemy as sa
@@ -53,14 +52,8 @@ def _match_entry(poll_id: int, number: int) -> sa.ColumnElement[bool]:
 
 
 def get_roll_entry_platform_roles(session: Session, poll_id: int, number: int) -> tuple[str, ...]:
-    """Return the platform roles that a voter had when the poll opened, as far as they are known."""
+    """Return the platform roles that a voter had when the poll opened."""
     return session.scalar(select(RollEntryRow.platform_role_ids).where(_match_entry(poll_id, number))) or ()
-
-
-def limit_late_voter_platform_roles(session: Session, poll_id: int, number: int, possible: Collection[str]) -> None:
-    """Limit the roles of a voter who joined the roll late to those that they could have had at the opening."""
-    roles = tuple(role for role in get_roll_entry_platform_roles(session, poll_id, number) if role in possible)
-    session.exec(sa.update(RollEntryRow).where(_match_entry(poll_id, number)).values(platform_role_ids=roles))
 
 
 def set_roll_stakeholder(session: Session, poll_id: int, number: int, stakeholder: str) -> None:

@@ -6,7 +6,7 @@ Users join and leave the channel, and gain and lose the role @ngo. Member sync r
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import AsyncIterator, Mapping
+from collections.abc import AsyncIterator
 from dataclasses import dataclass, field
 from datetime import timedelta
 from typing import Any, ClassVar
@@ -40,8 +40,8 @@ class PlatformDriver(ABC):
     Each name is an account, which must be created with `set_account` before it acts.
     """
 
-    lists_role_holders: ClassVar[bool] = False
-    """Whether the platform lists a role's holders, who keep the role when they leave the channel."""
+    reports_roles_with_requests: ClassVar[bool] = True
+    """Whether roles belong to the membership of a server, so that they come with each request and end with it."""
     has_events: ClassVar[bool] = True
 
     @property
@@ -132,15 +132,16 @@ class ConsolePlatformDriver(PlatformDriver):
     async def vote_yes(self, name: str, number: int) -> str:
         return (await self.world.get_actor(name).click("Yes", on=f"P-{number}", expect="any")).text
 
-    async def count_role_members(self, request: MemberSyncRequest) -> Mapping[str, int | None]:
+    async def fetch_role_ids(self, request: MemberSyncRequest) -> set[str]:
         if self.bot_removed:
             raise UnavailableError("removed")
-        return {role: len(self.world.simulation.users.accounts_by_role[role]) for role in request.role_ids}
+        return set(self.world.simulation.users.accounts_by_role)
 
     async def fetch_member_statuses(self, request: MemberSyncRequest) -> AsyncIterator[tuple[ChannelRef, PlatformInfo]]:
-        await self.count_role_members(request)
-        for user in request.accounts:
-            info = PlatformInfo(member_status=self.world.simulation.users.get_member_status(user.user))
+        await self.fetch_role_ids(request)
+        holders = self.world.simulation.users.accounts_by_role[ROLE] if request.role_ids else ()
+        for user in sorted({*request.accounts, *holders}, key=str):
+            info = PlatformInfo(name=user.user, member_status=self.world.simulation.users.get_member_status(user.user))
             yield ChannelRef(CONSOLE_PLATFORM, request.channel.workspace, ""), info
 
 
@@ -148,7 +149,7 @@ class ConsolePlatformDriver(PlatformDriver):
 class SlackPlatformDriver(PlatformDriver):
     """The Slack driver, which uses a private channel."""
 
-    lists_role_holders = True
+    reports_roles_with_requests = False
     rig: SlackRig
     people: dict[str, SlackUser] = field(default_factory=dict)
     role_holders: set[str] = field(default_factory=set)
@@ -230,7 +231,6 @@ class DiscordPlatformDriver(PlatformDriver):
     def set_account(self, name: str, *, in_channel: bool, has_role: bool) -> None:
         discord, number = self.discord_bot.server, self.discord_bot.add_user(name).user_id
         discord.member_roles[number] = [DISCORD_ROLE_ID] if has_role else []
-        discord.role_counts = {DISCORD_ROLE_ID: sum(map(len, discord.member_roles.values()))}
         if not in_channel:
             del discord.users[number]
 

@@ -38,8 +38,6 @@ STEP_WEIGHTS = Counter(here=4, role=4, vote=5, poll=2, leave=1, join=1, away=1, 
 @dataclass
 class ModelPoll:
     roll: set[str]
-    reserved: int
-    """The number of roll entries reserved for role holders who could not be identified."""
     voted: set[str] = field(default_factory=set)
 
 
@@ -67,18 +65,10 @@ class MembershipModel:
             and (person not in self.by_role or self.has_role(person))
         )
 
-    @property
-    def unknown_holder_count(self) -> int:
-        return sum(ACCOUNT_OWNERS[account] not in self.members | self.former for account in self.role_holders)
-
     def join_by_role(self, person: str) -> None:
         self.members.add(person)
         self.by_role.add(person)
         self.former.discard(person)
-        for poll in self.polls.values():
-            if person not in poll.roll and poll.reserved:
-                poll.roll.add(person)
-                poll.reserved -= 1
 
     def get_pending_voters(self, poll: ModelPoll) -> set[str]:
         return set(filter(self.is_present, poll.roll)) - poll.voted
@@ -120,8 +110,7 @@ class RandomHistory:
             )[0]
             await driver.run_command(second, f"account link {code}", private=True)
             await driver.click(second, "Link accounts")
-        if driver.lists_role_holders:
-            self.model.join_by_role("finn")
+        self.model.join_by_role("finn")
         await driver.advance(hours=2)
 
     async def run_step(self) -> None:
@@ -144,7 +133,10 @@ class RandomHistory:
                 model.away.discard(person)
                 model.former.add(person)
             case "join" if name in model.in_channel and person in model.former:
-                await driver.run_command(name, "member join ngo")
+                # A role makes them a member before the command runs.
+                await driver.run_command(
+                    name, "member join ngo", expect="refusal" if model.has_role(person) else "success"
+                )
                 model.members.add(person)
                 model.former.remove(person)
                 if model.has_role(person):
@@ -167,7 +159,7 @@ class RandomHistory:
         was_present = model.is_present(person)
         if change == "here":
             model.in_channel ^= {name}
-            if not driver.lists_role_holders:
+            if driver.reports_roles_with_requests:
                 model.role_holders.discard(name)
         elif name in model.in_channel:
             model.role_holders ^= {name}
@@ -178,15 +170,13 @@ class RandomHistory:
         is_back = not was_present and model.is_present(person) and name in model.in_channel
         has_lost_role = was_present and not model.is_present(person) and change == "role"
         if model.polls and (
-            (is_back and (change == "here" or not driver.lists_role_holders))
-            or (has_lost_role and not driver.lists_role_holders)
+            (is_back and (change == "here" or driver.reports_roles_with_requests))
+            or (has_lost_role and driver.reports_roles_with_requests)
         ):
             triggers += ["press"] * 4
         trigger = self.rng.choice(triggers)
         self.steps[-1] += f" ({trigger})"
         if trigger == "press":
-            if is_back and person in model.by_role:
-                model.join_by_role(person)
             await self.vote(name, private=has_lost_role)
         elif trigger == "event":
             await driver.send_event(name, change)
@@ -219,13 +209,13 @@ class RandomHistory:
         driver, model, number = self.driver, self.model, len(self.model.polls) + 2
         await driver.run_command("ana", f'poll "Question {number}?" closes:"in 25 days"')
         await driver.advance(seconds=20)
-        poll = model.polls[number] = ModelPoll(set(filter(model.is_present, model.members)), model.unknown_holder_count)
+        poll = model.polls[number] = ModelPoll(set(filter(model.is_present, model.members)))
         text = await driver.run_command("ana", f"poll show P-{number}")
-        self.check(f"0 of {len(poll.roll) + poll.reserved}" in text, text)
+        self.check(f"0 of {len(poll.roll)}" in text, text)
 
     async def assert_matches_model(self) -> None:
         driver, model = self.driver, self.model
-        await driver.advance(days=1)  # The daily sync recounts the roles.
+        await driver.advance(days=1)
         listed = (await driver.run_command("ana", "member list")).casefold()
         # Members are listed under the account that joined last.
         listed = re.sub(r"\w+", lambda word: ACCOUNT_OWNERS.get(word[0], word[0]), listed)
@@ -244,7 +234,7 @@ class RandomHistory:
                     f"{name}: {inbox}",
                 )
         for number, poll in model.polls.items():
-            missing = len(model.get_pending_voters(poll) - model.away) + min(poll.reserved, model.unknown_holder_count)
+            missing = len(model.get_pending_voters(poll) - model.away)
             text = await driver.run_command("ana", f"poll close P-{number} confirmed:yes", expect="any")
             # A poll also closes if the missing votes cannot change the result.
             match = re.search(r"(\d+) (person has|people have) not voted yet", text)

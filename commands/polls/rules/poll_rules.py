@@ -6,9 +6,8 @@ Both are stored when the poll opens, so a later change to the charter never affe
 from __future__ import annotations
 
 import json
-from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass, field, fields, replace
+from dataclasses import fields, replace
 from enum import StrEnum
 from fractions import Fraction
 from functools import lru_cache
@@ -77,8 +76,10 @@ def remove_voter_from_sizes(roll: Iterable[RollSize], stakeholder: str, *, avail
     )
 
 
-def add_voter_to_sizes(roll: Iterable[RollSize], stakeholder: str, *, available: bool) -> tuple[RollSize, ...]:
+def add_voter_to_sizes(roll: tuple[RollSize, ...], stakeholder: str, *, available: bool) -> tuple[RollSize, ...]:
     """Return the roll sizes with one more voter in a stakeholder group, who is also available if `available`."""
+    if all(size.stakeholder_name != stakeholder for size in roll):
+        roll = (*roll, RollSize(stakeholder, 0, 0))
     return tuple(
         replace(size, eligible_count=size.eligible_count + 1, available_count=size.available_count + available)
         if size.stakeholder_name == stakeholder
@@ -340,32 +341,3 @@ _FORMATTERS: Final[Mapping[str, Callable[[Any], str]]] = {
     "houses": format_house_thresholds,
     "ratio": format_ratio,
 }
-
-
-@dataclass(slots=True)
-class ReservedVotes:
-    """Votes reserved for holders of a platform role who have not interacted with the bot since a poll opened."""
-
-    unclaimed_by_stakeholder: Counter[str]
-    """The number of reserved votes that nobody has claimed, by stakeholder group."""
-    lapsed_by_stakeholder: Counter[str] = field(default_factory=Counter)
-    """The unclaimed votes that are no longer expected because fewer people hold the role. They may regain it."""
-
-    @classmethod
-    def parse(cls, text: str) -> ReservedVotes:
-        """Parse the JSON text that is stored with the poll. An empty string means no reserved votes."""
-        data = json.loads(text or "{}")
-        return cls(*(Counter({name: numbers[index] for name, numbers in data.items()}) for index in (0, 1)))
-
-    def __str__(self) -> str:
-        data = {
-            name: (unclaimed, self.lapsed_by_stakeholder[name])
-            for name, unclaimed in self.unclaimed_by_stakeholder.items()
-            if unclaimed > 0
-        }
-        return json.dumps(data, ensure_ascii=False) if data else ""
-
-    @property
-    def outstanding_count(self) -> int:
-        """The number of reserved votes that are still expected."""
-        return (self.unclaimed_by_stakeholder - self.lapsed_by_stakeholder).total()

@@ -69,6 +69,7 @@ class GatewayConnection:
     compress: Callable[[bytes], bytes]
     session_id: str
     shard: int = 0
+    has_members_intent: bool = False
 
     async def send(self, message: dict[str, Any]) -> None:
         """Send a compressed gateway message."""
@@ -90,8 +91,6 @@ class FakeDiscord:
     """Whether the bot has been removed from the guild."""
     bot_permissions: int = fake_permissions.DEFAULT_PERMISSIONS
     """The bot's permission bits in the guild."""
-    role_counts: dict[str, int] = field(default_factory=dict)
-    """Member counts by role id."""
     guild: dict[str, Any] = field(default_factory=payloads.make_guild)
     channels: list[dict[str, Any]] = field(default_factory=list)
     """The guild's channels and threads that can be fetched."""
@@ -245,8 +244,9 @@ class FakeDiscord:
                 return self.application, 200
             case "GET", ["guilds", _, "roles"]:
                 return self.guild["roles"], 200
-            case "GET", ["guilds", _, "roles", "member-counts"]:
-                return self.role_counts, 200
+            case "GET", ["guilds", _, "members"]:
+                later = sorted(number for number in map(int, self.users) if number > int(query.get("after", 0)))
+                return [self._make_member(str(number)) for number in later[: int(query["limit"])]], 200
             case "GET", ["guilds", _, "members", "search"]:
                 prefix = query["query"].casefold()
                 return [
@@ -453,6 +453,9 @@ class FakeDiscord:
     async def _identify(self, connection: GatewayConnection, identify: dict[str, Any]) -> None:
         connection.shard, shards = identify["d"].get("shard", (0, 1))
         code = 4004 if identify["d"]["token"] != self.token else 4011 if shards < self.shard_count else self.reject_code
+        connection.has_members_intent = bool(identify["d"]["intents"] & 1 << 1)
+        if connection.has_members_intent and not self.application["flags"]:
+            code = 4014
         if code:
             self.reject_count += 1
             await connection.socket.close(code=code)
@@ -533,6 +536,12 @@ class FakeDiscord:
         """Send a guild role event. `event` is CREATE, UPDATE or DELETE."""
         role = {"role_id": role_id} if event == "DELETE" else {"role": payloads.make_role(role_id, name)}
         await self._dispatch(f"GUILD_ROLE_{event}", {"guild_id": payloads.GUILD_ID, **role})
+
+    async def send_member_event(self, event: str, user_id: str) -> None:
+        """Send a guild member event, if the bot has asked for them. `event` is ADD, UPDATE or REMOVE."""
+        if self.connections[-1].has_members_intent:
+            data = {"guild_id": payloads.GUILD_ID, **self._make_member(user_id)}
+            await self._dispatch(f"GUILD_MEMBER_{event}", data, schema="")
 
     async def send_unvalidated_event(self, event: str, data: dict[str, Any]) -> None:
         """Send an event without validating it, so that it may be malformed."""

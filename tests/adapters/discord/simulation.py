@@ -1,7 +1,7 @@
 """The bot on SimCord, an independent simulator of Discord's servers and client.
 
 Scenarios run here. `fake_server.py` is for what SimCord lacks: sockets, rate limits, nonces, forged interactions,
-role counts, the search for members and pinned forum posts.
+the search for members and pinned forum posts.
 """
 
 from __future__ import annotations

@@ -77,6 +77,13 @@ async def test_check_reports_unregistered_commands(discord: FakeDiscord) -> None
     assert "convenor run" in report
 
 
+async def test_check_says_how_to_switch_on_the_members_intent(discord: FakeDiscord) -> None:
+    advice = "switch on Server Members Intent"
+    assert advice not in await run_checks(discord)
+    discord.application["flags"] = 0
+    assert advice in await run_checks(discord)
+
+
 async def test_check_accepts_matching_commands(discord: FakeDiscord) -> None:
     discord.commands = deepcopy(list_registered_commands())
     for definition in walk_definitions(discord.commands):  # Discord omits empty and default values.
@@ -193,7 +200,7 @@ async def assert_connects_and_responds(
         (4004, "Copy it again"),
         (4011, "how many connections it needs"),
         (4012, "Update Convenor"),
-        (4014, "Update Convenor"),
+        (4014, "switch on Server Members Intent"),
     ],
 )
 async def test_fatal_close_code_is_reported_until_reconnected(

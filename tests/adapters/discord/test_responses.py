@@ -40,7 +40,7 @@ async def test_mentions_are_resolved_to_names(discord_bot: DiscordHarness) -> No
     await ana.run_line(f'member import list:"{entries}"')
     assert "Cleo" in (await ana.run_command("member list")).text, "an unknown user earlier in the list is skipped"
     role = await ana.run_line("member add <@&700000000000000042> government")
-    assert "Mention the people individually instead." in role.text
+    assert "No user group called" in role.text
     assert unknown.text, "an unknown user is shown by id"
     robot = discord_bot.add_user("robot")
     discord_bot.server.users[robot.user_id] = robot.user_payload | {"bot": True}

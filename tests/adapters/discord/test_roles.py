@@ -1,61 +1,86 @@
-"""Tests of voting by guild role, without joining and without fetching the member list."""
+"""Tests of membership by guild role, with and without the Server Members intent."""
 
 from __future__ import annotations
 
 import asyncio
-from itertools import cycle
 
-import pytest
-
+from tests.adapters.cross_platform import DISCORD_ROLE_ID, DiscordPlatformDriver
+from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_server import TIMEOUT_SECONDS
 from tests.adapters.discord.harness import DiscordHarness
-from tests.adapters.discord.users import DiscordUser, get_text
+from tests.adapters.discord.users import DiscordUser
 from tests.support.chat.discord_roles import add_server_roles
 
-VOTER_COUNT = 300
+
+def add_holder(discord_bot: DiscordHarness, name: str, *role_ids: str) -> DiscordUser:
+    user = discord_bot.add_user(name)
+    discord_bot.server.member_roles[user.user_id] = list(role_ids)
+    return user
 
 
-@pytest.mark.fuzz
-async def test_role_members_vote_without_joining(discord_bot: DiscordHarness) -> None:
-    discord, roles, ana = (
-        discord_bot.server,
-        add_server_roles(discord_bot),
-        discord_bot.add_user("ana", administrator=True),
-    )
+async def wait_for_member_list(user: DiscordUser, text: str) -> None:
+    async with asyncio.timeout(TIMEOUT_SECONDS):
+        while text not in (await user.run_line("member list")).text.casefold():
+            pass
+
+
+async def test_every_holder_is_an_ordinary_member_without_doing_anything(discord_bot: DiscordHarness) -> None:
+    server = discord_bot.server
+    roles = add_server_roles(discord_bot)
+    ana = discord_bot.add_user("ana", administrator=True)
+    ben = add_holder(discord_bot, "ben", roles["delegates"], roles["ngo"])
+    cleo = add_holder(discord_bot, "cleo", roles["ngo"])
+    server.users[add_holder(discord_bot, "robot", roles["ngo"]).user_id]["bot"] = True
+    for number in range(1, 1001):  # They fill the first page of the member list.
+        server.users[str(number)] = payloads.make_user(str(number), f"visitor{number}")
+
     modal = await ana.run_command("manage")
-    assert any(field["component"]["type"] == 6 for field in modal.data["components"] if field["type"] == 18)
     founded = await ana.submit_modal(modal, zone="Nairobi", **{"stakeholders roles": "|".join(roles.values())})
-    assert "5,001 people can vote." in founded.text
-    posted = await ana.run_command("poll open", question="Adopt the charter?")
-    assert "5,001 people can vote" in posted.text
-    card = await discord_bot.wait_for_message("Adopt the charter?")
-    assert "0 of 5,001 voted" in get_text(card)
+    assert "3 people can vote." in founded.text
+    await ana.run_line(f'action add "Wash the cups" who:<@{cleo.user_id}>')
+    assert "Wash the cups" in (await cleo.run_command("inbox")).text
+    await ana.run_command("poll open", question="Adopt the charter?")
+    card = await discord_bot.wait_for_message("0 of 3 voted")
+    assert "You voted **yes** (stakeholder group: delegates)." in (await ben.click("Yes", card)).text
+    assert "can vote in this group." in (await discord_bot.add_user("zoe").click("Yes", card)).text
 
-    voters = [DiscordUser(discord, f"p{number}", str(710000000000000000 + number)) for number in range(VOTER_COUNT)]
-    for voter, role in zip(voters, cycle(roles.values()), strict=False):
-        discord.member_roles[voter.user_id] = [role]
-        discord.users[voter.user_id] = voter.user_payload  # Member sync may run after the click.
-    first = await voters[0].click("Yes", card)
-    assert "You voted **yes** (stakeholder group: delegates)." in first.text
-    discord.validates = False  # Validation would dominate the run time, and these requests are all alike.
-    discord.response_timeout = 5 * TIMEOUT_SECONDS  # The last click waits for all the others.
-    responses = await asyncio.gather(*(item.click("Yes", card) for item in voters[1:]))
-    for response, name in zip([first, *responses], cycle(roles), strict=False):
-        assert f"You voted **yes** (stakeholder group: {name})." in response.text
-    discord.validates = True
-    assert "Turnout: 300 of 5,001" in get_text(await discord_bot.wait_for_message("Turnout: 300 of 5,001"))
 
-    stranger = discord_bot.add_user("zoe")
-    refused = (await stranger.click("Yes", card)).text.replace("\\", "")
-    assert "Only @delegates, @ngo, @youth and @academia can vote in this group." in refused
-    discord.member_roles[voters[0].user_id] = []
-    assert "no longer have the role on your chat platform that is" in (await voters[0].click("No", card)).text, (
-        "the role is required"
-    )
-    member_list_requests = {
-        (request.method, request.path) for request in discord.requests if request.path.endswith("/members")
-    }
-    assert not member_list_requests, "the member list must not be fetched"
+async def test_members_follow_gateway_events(discord_bot: DiscordHarness) -> None:
+    await DiscordPlatformDriver(discord_bot).open()  # No sync runs by itself.
+    server = discord_bot.server
+    ana = discord_bot.add_user("ana", administrator=True)
+    await ana.run_line("group create Tea stakeholders:@ngo")
+    ben = add_holder(discord_bot, "ben", DISCORD_ROLE_ID)
+    await server.send_member_event("UPDATE", ben.user_id)
+    await wait_for_member_list(ana, "ben")
+    await server.send_member_event("REMOVE", ben.user_id)
+    await wait_for_member_list(ana, "ben (left the channel)")
+    server.member_roles[ben.user_id] = []
+    await server.send_member_event("ADD", ben.user_id)
+    await wait_for_member_list(ana, "ben (platform role removed)")
+
+
+async def test_daily_sync_finds_a_holder_whose_event_was_missed(discord_bot: DiscordHarness) -> None:
+    driver = await DiscordPlatformDriver(discord_bot).open()
+    ana = discord_bot.add_user("ana", administrator=True)
+    await ana.run_line("group create Tea stakeholders:@ngo")
+    add_holder(discord_bot, "ben", DISCORD_ROLE_ID)
+    await driver.advance(days=1)
+    assert "2 members" in (await ana.run_line("member list")).text
+
+
+async def test_without_the_intent_roles_are_refused_and_people_join(discord_bot: DiscordHarness) -> None:
+    discord_bot.server.application["flags"] = 0
+    await DiscordPlatformDriver(discord_bot).open()
+    ana = discord_bot.add_user("ana", administrator=True)
+    ben = add_holder(discord_bot, "ben", DISCORD_ROLE_ID)
+    advice = "switch on “Server Members Intent”"
+    assert advice in (await ana.run_line("group create Tea stakeholders:@ngo")).text
+    await ana.run_line("group create Tea stakeholders:growers")
+    for line in ("member add @ngo", "member add @ngo growers", "member role @ngo facilitator"):
+        assert advice in (await ana.run_line(line)).text
+    await ben.run_line("member join growers")
+    assert "2 members" in (await ana.run_line("member list")).text
 
 
 async def test_roles_from_gateway_events_are_not_fetched(discord_bot: DiscordHarness) -> None:

@@ -5,14 +5,13 @@ from __future__ import annotations
 from tests.adapters.discord import payloads
 from tests.adapters.discord.harness import DiscordHarness
 
-ROLES = {"delegates": 2000, "ngo": 1500, "youth": 1000, "academia": 500}
+ROLES = ("delegates", "ngo", "youth", "academia")
 
 
 def add_server_roles(discord_bot: DiscordHarness) -> dict[str, str]:
-    """Add `ROLES` and their member counts to the fake server, and return their ids by name."""
+    """Add `ROLES` to the fake server, and return their ids by name."""
     role_ids = {name: str(810000000000000001 + index) for index, name in enumerate(ROLES)}
     discord_bot.server.guild["roles"] = [{"id": payloads.GUILD_ID, "name": "@everyone"}] + [
         {"id": role_id, "name": name, "managed": False} for name, role_id in role_ids.items()
     ]
-    discord_bot.server.role_counts = {role_ids[name]: member_count for name, member_count in ROLES.items()}
     return role_ids

@@ -20,6 +20,7 @@ from bot.i18n import Text
 from bot.models.interactions import Form, PlatformUserGroup, Reply, UserGroupLookupFailure
 from bot.models.members import Role, get_effective_role
 from bot.rendering.role_labels import format_ended_term_count, with_term_end
+from bot.rendering.user_groups import explain_lookup_failure
 from commands.context import Context
 from commands.general.members.commands import STAKEHOLDER_ENTITY, AddMembers
 from commands.general.members.handlers import batches, changes
@@ -230,14 +231,11 @@ def resolve_user_group_members(ctx: Context, user_group: PlatformUserGroup, left
     Raises:
         CommandError: The platform did not say who is in the user group.
     """
-    if user_group.lookup_failure is not None:
+    if failure := explain_lookup_failure(user_group):
         code = (
             ErrorCode.NOT_FOUND if user_group.lookup_failure is UserGroupLookupFailure.DELETED else ErrorCode.CONFLICT
         )
-        raise CommandError(
-            views.explain_user_group_failure(user_group.lookup_failure, user_group.name, user_group.missing_permission),
-            code,
-        )
+        raise CommandError(failure, code)
     left_out += user_group.bot_and_deactivated_names
     persons = []
     erased = erased_accounts.filter_erased_accounts(ctx.tx, user_group.accounts)

@@ -305,15 +305,8 @@ def _choose_mapped_stakeholder(ctx: Context, member: Member, stakeholder: Stakeh
             )
         )
     texts = ctx.emit_event(StakeholderChosen(member.participant_number, role.platform_role_id, stakeholder.name))
-    # A poll may have reserved a place for them only through this role.
     status = ctx.request.platform_info.member_status
-    ctx.emit_event(
-        MembersChanged(
-            (member.participant_number,),
-            is_through_platform_role=True,
-            joined_server_at=status.joined_at if status else None,
-        )
-    )
+    ctx.emit_event(MembersChanged((member.participant_number,), joined_server_at=status.joined_at if status else None))
     return Reply((*views.render_membership_changed(stakeholder.name, member.role).blocks, *map(Paragraph, texts)))
 
 

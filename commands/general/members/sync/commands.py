@@ -57,20 +57,6 @@ class UpdateAccountIds(Command):
     ]
 
 
-class UpdateRoleHolderCounts(Command):
-    path = "workspace counted"
-    description = Text("Update how many people hold each role on the chat platform")
-    permission = Permission.PLATFORM
-    scope = GroupScope.NONE
-    people: Annotated[
-        tuple[str, ...],
-        ListParam(
-            description=Text("a list of platform role IDs, each followed by the number of people who hold that role"),
-            max_items=500,
-        ),
-    ]
-
-
 class MarkRolesDeleted(Command):
     path = "workspace deleted"
     description = Text("Record that platform roles or user groups have been deleted")

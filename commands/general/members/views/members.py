@@ -26,7 +26,6 @@ from bot.framework.calls import SELECTED, button_for, by_number, format_argument
 from bot.framework.inbox import InboxItem
 from bot.i18n import (
     Bold,
-    Code,
     LazyText,
     Plural,
     ShortDay,
@@ -37,7 +36,7 @@ from bot.i18n import (
     verbatim_text,
 )
 from bot.models.disclosures import DisclosureQuestion
-from bot.models.interactions import MAX_USER_GROUP_SIZE, Reply, UserGroupLookupFailure
+from bot.models.interactions import Reply
 from bot.models.members import Group, Role
 from bot.rendering.disclosure_labels import QUESTION_LABELS, format_answer, render_contacts
 from bot.rendering.phrases import join_lines, join_with_overflow_count, with_group_name
@@ -431,35 +430,6 @@ def render_members_added(
 def format_names(names: Sequence[TextArg]) -> LazyText:
     """Return the first `MAX_NAMES_LISTED` names, followed by a count of the others."""
     return Text("{names}", names=join_with_overflow_count(names, MAX_NAMES_LISTED))
-
-
-def explain_user_group_failure(failure: UserGroupLookupFailure, name: str, missing_permission: str) -> LazyText:
-    """Return why the people in a user group could not be read, and what to do about it."""
-    match failure:
-        case UserGroupLookupFailure.UNSUPPORTED:
-            return Text(
-                "Convenor cannot see the members of {user_group}. Mention the people individually instead.",
-                user_group=name,
-            )
-        case UserGroupLookupFailure.DENIED:
-            return Text(
-                "Convenor cannot see the members of {user_group}. Ask the server administrator to add the"
-                " {permission} permission.",
-                user_group=name,
-                permission=Code(missing_permission),
-            )
-        case UserGroupLookupFailure.DELETED:
-            return Text("No user group called {user_group} was found.", user_group=name)
-        case UserGroupLookupFailure.DISABLED:
-            return Text("The user group {user_group} is disabled.", user_group=name)
-        case UserGroupLookupFailure.TOO_LARGE:
-            return Text(
-                "{user_group} is too large: it has more than {maximum} members.",
-                maximum=MAX_USER_GROUP_SIZE,
-                user_group=name,
-            )
-        case UserGroupLookupFailure.FAILED:
-            return Text("The members of {user_group} could not be retrieved. Try again in a minute.", user_group=name)
 
 
 # Lists and profiles

@@ -131,8 +131,7 @@ async def test_platform_role_appoints_no_coordinator_once_one_is_elected(
 ) -> None:
     ana, ben, chi, dan, *_, gus = people = steering_group
     await ben.add_platform_role("@chairs")
-    await ana.send("/member role @chairs coordinator")
-    assert "ben now has the role of coordinator" in (await ben.send("/member away tomorrow")).get_post()
+    assert "ben now has the role of coordinator" in (await ana.send("/member role @chairs coordinator")).get_post()
     await open_nominations(ana, gus)
     await chi.add_platform_role("@chairs")
     await chi.send("/member away tomorrow")

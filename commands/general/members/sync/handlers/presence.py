@@ -12,7 +12,6 @@ from bot.framework.member_events import (
     MemberDeactivated,
     MemberStatusReported,
     ProfileReported,
-    RoleHoldersCounted,
 )
 from bot.framework.router import CommandRouter
 from bot.models.interactions import Reply, RequestSource
@@ -113,6 +112,8 @@ def _update_activation(ctx: Context, status: MemberStatus) -> None:
         )
         if lost_role is not member.has_lost_platform_role:
             memberships.get_membership_row(tx, member.id).has_lost_platform_role = lost_role
+        if lost_role and member.platform_role_id in (status.absent_role_ids or ()):
+            mapping_storage.mark_role_verified(tx, member.group_id, member.platform_role_id, group_ctx.now)
         if member.deactivated_at is None and (has_left or lost_role):
             _deactivate_member(group_ctx, member)
             if lost_role:  # The role itself may have been deleted.
@@ -159,14 +160,10 @@ def _reactivate_member(ctx: Context, member: Member) -> None:
 def _publish_change(ctx: Context, kind: str, member: Member) -> None:
     """Log a change of activation and emit `MembersChanged`."""
     log_member_sync_audit_entry(ctx, kind, member)
-    # Only the member's own click takes a place that a poll reserves for their role. A background sync would
-    # give it to somebody who may not want it.
-    by_role = bool(member.platform_role_id) and ctx.request.source is not RequestSource.PLATFORM_EVENT
     status = ctx.request.platform_info.member_status
     ctx.emit_event(
         MembersChanged(
             (member.participant_number,),
-            is_through_platform_role=by_role,
             joined_server_at=status.joined_at if status else None,
         )
     )
@@ -208,20 +205,17 @@ def mark_roles_deleted(ctx: Context, command: MarkRolesDeleted) -> Reply:
             continue
         people.lock_group(tx, mapping.group_id)
         mapping_storage.mark_role_deleted(tx, mapping.id)
-        # Where holders are only counted, a click without the role looks the same whether the role was revoked
-        # or deleted.
-        if mapping.holder_count:
-            _restore_recent_holders(ctx, mapping, channel.platform)
-        make_context_for_group(ctx, mapping.group_id).emit_event(RoleHoldersCounted(ctx.now))
+        # A click without the role looks the same whether the role was revoked or deleted.
+        _restore_recent_holders(ctx, mapping, channel.platform)
         delivery_log.schedule_coordinator_notification_planning(tx, mapping.group_id, ctx.now)
     return Reply(())
 
 
 def _restore_recent_holders(ctx: Context, mapping: RoleMapping, platform: str) -> None:
-    """Give a role back to the members who seemed to lose it after its holders were last counted."""
+    """Give a role back to the members who seemed to lose it after it was last known to exist."""
     tx = ctx.tx
     for member in memberships.list_dependent_on_platform_role(tx, mapping.group_id, mapping.platform_role_id):
-        is_recent = member.deactivated_at is not None and member.deactivated_at > mapping.counted_at
+        is_recent = member.deactivated_at is not None and member.deactivated_at > mapping.verified_at
         if not (member.has_lost_platform_role and is_recent):
             continue
         for account in linking.list_participant_accounts(tx, mapping.group_id, member.participant_number):

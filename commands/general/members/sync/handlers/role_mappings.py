@@ -1,6 +1,6 @@
 """Mappings from platform roles and user groups to stakeholder groups and roles.
 
-Anyone who has a mapped role is a member from their first interaction.
+Anyone who has a mapped role is a member.
 """
 
 from __future__ import annotations
@@ -17,7 +17,6 @@ from bot.errors import CommandError, not_found_error
 from bot.framework.events import MemberLeft, MembersChanged
 from bot.framework.member_events import (
     MemberDeactivated,
-    RoleHoldersCounted,
     RoleHoldersDismissed,
     RoleHoldersListed,
     RoleMappingAdded,
@@ -38,8 +37,9 @@ from bot.models.interactions import FieldType, Form, FormField, PlatformUserGrou
 from bot.models.member_sync import MemberStatus
 from bot.models.members import JoinMethod, Role, RoleSyncMode
 from bot.rendering.role_labels import format_role
+from bot.rendering.user_groups import explain_lookup_failure
 from commands.context import Context
-from commands.general.members.sync.commands import ReplaceDeletedRole, UpdateRoleHolderCounts
+from commands.general.members.sync.commands import ReplaceDeletedRole
 from commands.offices import offices
 from storage.account import erased_accounts
 from storage.audit import AuditSubject, append_entry, log_event
@@ -59,7 +59,7 @@ router = CommandRouter()
 
 
 def add_role_mapping(ctx: Context, event: RoleMappingAdded) -> LazyText:
-    """Map a platform role, make its known holders members, and return a sentence that describes the effect."""
+    """Map a platform role, make its holders members, and return a sentence that describes the effect."""
     tx = ctx.tx
     group = ctx.group
     role = event.platform_role
@@ -72,6 +72,8 @@ def add_role_mapping(ctx: Context, event: RoleMappingAdded) -> LazyText:
                 role=role.name,
             )
         )
+    if failure := explain_lookup_failure(role):
+        raise CommandError(failure)
     stakeholder_id = _get_or_add_stakeholder(tx, group.id, event.stakeholder) if event.stakeholder else None
     previous = role_mappings.find_by_platform_role(tx, group.id, role.platform_role_id)
     if previous is not None and previous.role is not event.group_role:
@@ -84,16 +86,12 @@ def add_role_mapping(ctx: Context, event: RoleMappingAdded) -> LazyText:
         name=role.name,
         stakeholder_id=stakeholder_id,
         role=event.group_role,
-        holder_count=role.member_count if role.lookup_failure else 0,
-        counted_at=ctx.now,
+        verified_at=ctx.now,
     )
     _update_sync_mode(ctx)
     facts = {"role": role.name, "stakeholder": event.stakeholder, "group_role": event.group_role.value}
     _log_mapping_event(ctx, "sync.role_mapping_added", facts)
     add_role_holders(ctx, RoleHoldersListed(role))
-    # Otherwise the caller would be counted twice.
-    if (caller_status := ctx.request.platform_info.member_status) is not None:
-        apply_platform_roles(ctx, caller_status, ctx.request.platform_info.name, AutoJoinPolicy.NEVER)
     sync_requests.request_group_sync(tx, group.id, ctx.now + event.sync_delay)
     if event.group_role is not Role.MEMBER:
         return Text(
@@ -140,7 +138,6 @@ def remove_role_mapping(ctx: Context, event: RoleMappingRemoved) -> LazyText | N
     for member in memberships.list_dependent_on_platform_role(ctx.tx, ctx.group.id, mapping.platform_role_id):
         _end_dependent_membership(ctx, member)
     _update_sync_mode(ctx)
-    ctx.emit_event(RoleHoldersCounted(ctx.now))
     _log_mapping_event(ctx, "sync.role_mapping_removed", {"role": mapping.name})
     return Text("The platform role {role} is no longer linked to this group.", role=mapping.name)
 
@@ -360,7 +357,7 @@ def _add_mapped_member(
         facts=facts,
         personal={"name": (ctx.generate_key(), name)},
     )
-    ctx.emit_event(MembersChanged((number,), is_through_platform_role=True, joined_server_at=since))
+    ctx.emit_event(MembersChanged((number,), joined_server_at=since))
     member = memberships.find_member(tx, membership_id)
     assert member is not None, "the membership was just saved"
     return member
@@ -460,25 +457,3 @@ def _replace_mapping(ctx: Context, old: RoleMapping, role: PlatformUserGroup, sy
     texts = ctx.emit_event(RoleMappingAdded(role, old.stakeholder, old.role, sync_delay))
     _log_mapping_event(ctx, "sync.role_mapping_removed", {"role": old.name})
     return Reply(tuple(map(Paragraph, texts)))
-
-
-# Counting the holders of roles
-
-
-@router.command()
-def update_role_holder_counts(ctx: Context, command: UpdateRoleHolderCounts) -> Reply:
-    """Store how many people have each mapped role. The command lists role ids and counts alternately."""
-    counts = dict(zip(command.people[::2], map(int, command.people[1::2]), strict=True))
-    counted_before: dict[int, datetime] = {}
-    for mapping in role_mappings.list_for_all_groups_in_workspace(
-        ctx.tx, role_mappings.get_workspace_address(ctx.request.channel)
-    ):
-        if mapping.platform_role_id in counts and not mapping.is_deleted:
-            people.lock_group(ctx.tx, mapping.group_id)
-            role_mappings.set_holder_count(ctx.tx, mapping.id, counts[mapping.platform_role_id], ctx.now)
-            counted_before[mapping.group_id] = max(
-                mapping.counted_at, counted_before.get(mapping.group_id, mapping.counted_at)
-            )
-    for group_id, counted_at in counted_before.items():
-        replace(ctx, group_or_none=people.get_group(ctx.tx, group_id)).emit_event(RoleHoldersCounted(counted_at))
-    return Reply(())

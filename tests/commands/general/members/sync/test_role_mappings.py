@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import pytest
 
-from adapters.console.simulation import make_console_account
 from bot.models.interactions import Form
 from tests.support.harness import Actor, World
 
@@ -29,27 +28,12 @@ async def ana(world: World) -> Actor:
 async def test_first_click_by_a_role_holder_casts_a_vote(world: World, ana: Actor) -> None:
     first, both, zoe = world.get_actors("d0", "n0", "zoe")
     await both.add_platform_role("@delegates")
-    assert "0 of 16 voted" in (await ana.send('/poll "Adopt?"')).get_post(), "who has two roles counts twice"
+    assert "0 of 15 voted" in (await ana.send('/poll "Adopt?"')).get_post(), "who has two roles counts once"
     assert "You voted yes (stakeholder group: delegates). You" in (await first.click("Yes")).text
-    assert "You voted yes (stakeholder group: delegates). You" in (await both.click("Yes")).text, (
-        "the first in the list"
-    )
-    assert "Turnout: 2 of 16" in (await ana.send("/poll show P-1")).text.replace("Turnout: 2 of 16", "Turnout: 2 of 16")
+    assert "You voted yes (stakeholder group: ngo). You" in (await both.click("Yes")).text, "the earlier role"
+    assert "Turnout: 2 of 15" in (await ana.send("/poll show P-1")).text
     for rejected in (await zoe.click("Yes", expect="refusal"), await zoe.send("/join", expect="refusal")):
         assert rejected.text == ROLE_REQUIRED_MESSAGE
-
-
-@pytest.mark.slow
-async def test_role_count_at_opening_sets_the_quorum_of_each_item(world: World, ana: Actor) -> None:
-    await world.advance(hours=1)
-    # The platform sends no event.
-    world.simulation.users.accounts_by_role["@ngo"] |= {make_console_account(f"new{number}") for number in range(40)}
-    await ana.send('/poll "Adopt?" items:"Purpose | Costs"')
-    await world.app.engine.handle(world.simulation.users.make_role_counts_request())
-    for short in ("P-1", "P-1.2"):
-        details = " ".join((await ana.send(f"/poll {short}")).text.split())
-        assert "0 of 55" in details
-        assert "At least 11 people must vote" in details
 
 
 @pytest.mark.slow
@@ -104,7 +88,7 @@ async def test_role_acquired_after_opening_gives_no_vote(world: World) -> None:
         await world.advance(minutes=1)
         await actor.add_platform_role("@ngo")
         assert "This poll opened before you joined" in (await actor.click("Yes", on="P-2", expect="refusal")).text
-    assert "eve" in (await ana.send("/member list")).text, "what a refused press tells is kept"
+    assert "eve" in (await ana.send("/member list")).text
     assert "Rejected" in (await ana.send("/poll close P-2 confirmed:yes")).text
     await ana.remove_platform_role("@ngo")
     assert "5 people can vote" in (await ana.send('/poll "Again?"')).text, "she was here before, and stays"
@@ -129,8 +113,8 @@ async def test_member_without_the_role_is_not_awaited_but_stays_on_the_roll(worl
 
 @pytest.mark.slow
 async def test_holder_of_two_roles_can_choose_until_a_ballot_is_counted(world: World, ana: Actor) -> None:
-    both, only = world.get_actors("n0", "n1")
-    await both.add_platform_role("@delegates")
+    both, only = world.get_actors("d0", "n1")
+    await both.add_platform_role("@ngo")
     await ana.send('/poll "Adopt?"')
     assert "Speak for" not in (await only.click("Yes")).text
     assert (
@@ -185,8 +169,6 @@ async def test_member_can_vote_under_the_role_held_at_opening(world: World) -> N
     await ana.send('/poll "Adopt?"')
     await world.advance(hours=1)
     await yan.add_platform_role("@ngo")
-    await yan.click("Yes", on="P-2", expect="refusal")
-    assert (await yan.send("/join youth")).text == "Updated: Your stakeholder group is youth."
     assert "You voted yes (stakeholder group: youth). You" in (await yan.click("Yes", on="P-2")).text
 
 
@@ -199,7 +181,7 @@ async def test_deleted_role_can_be_remapped(world: World, ana: Actor) -> None:
     await world.dispatch(world.simulation.users.delete_role("@ngo"), expect="success")
     assert "Your vote has been changed to no." in (await nia.click("No")).text, "she is still a member"
     assert (
-        "The role @ngo has been deleted. The 2 members who had this role can still vote."
+        "The role @ngo has been deleted. The 10 members who had this role can still vote."
         in (await ana.send("/inbox")).text
     )
     await yan.add_platform_role("@society")
