@@ -12,6 +12,7 @@ from tests.adapters.slack.fake_server import TEAM, TIMEOUT_SECONDS, FakeMessage,
 from tests.adapters.slack.harness import SlackRig
 from tests.adapters.slack.test_end_to_end import list_posts
 from tests.adapters.slack.users import SlackUser, add_slack_user, get_button, make_picker_value
+from tests.support.scenarios.repeated_polls import SETTINGS, assert_copies_are_faithful
 
 
 @pytest.fixture
@@ -141,3 +142,18 @@ async def test_every_method_can_be_posted_with_its_defaults(ana: SlackUser) -> N
         assert all("<!here>" not in str(block) for block in preview["blocks"] if block["type"] != "header")
         ack = await ana.submit_for_ack(preview, {})
         assert ack["response_action"] == ("update" if method == "houses" else "clear"), ack  # Tea has no houses.
+
+
+@pytest.mark.parametrize("batch", SETTINGS)
+async def test_repeated_poll_keeps_its_rules(rig: SlackRig, batch: str) -> None:
+    ana = add_slack_user(rig.slack, rig.deliver, "ana")
+    await ana.run_command('group create Tea stakeholders:"government | business"')
+    await ana.run_command("join government")
+    for name in ("ben", "cho"):
+        await add_slack_user(rig.slack, rig.deliver, name).run_command("join business")
+
+    async def repeat(poll: str) -> None:
+        view = await ana.open_modal(f"poll open like:{poll}")
+        assert await ana.submit_for_ack(view, {"question": f"{poll} again?"}) == {}
+
+    await assert_copies_are_faithful(rig.app.store, batch, ana.run_command, repeat)

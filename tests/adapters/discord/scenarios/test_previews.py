@@ -7,6 +7,7 @@ import pytest
 from commands.polls.commands import MAX_OPTION_LENGTH, MAX_OPTIONS, MAX_QUESTION_LENGTH
 from tests.adapters.discord.simulation import Member, SimulatedResponse, Simulation
 from tests.adapters.discord.users import BotResponse, get_buttons, get_text
+from tests.support.scenarios.repeated_polls import SETTINGS, assert_copies_are_faithful
 
 
 def list_field_names(modal: BotResponse) -> list[str]:
@@ -65,3 +66,16 @@ async def test_largest_poll_is_previewed_with_every_method(ana: Member) -> None:
     for option in (await ana.click("Rules", preview.data)).data["components"][0]["component"]["options"]:
         preview = await edit_part(ana, preview, "Rules", method=option["value"])
         assert "Post poll" in get_buttons(preview.data)
+
+
+@pytest.mark.parametrize("batch", SETTINGS)
+async def test_repeated_poll_keeps_its_rules(simulation: Simulation, ana: Member, batch: str) -> None:
+    for name in ("ben", "cho"):
+        await simulation.add_user(name).run_command("join", stakeholder="civil society")
+
+    async def repeat(poll: str) -> None:
+        preview = await ana.submit_modal(await ana.run_line(f"poll open like:{poll}"), question=f"{poll} again?")
+        preview = await edit_part(ana, preview, "Rules")
+        assert "Posted:" in (await ana.click("Post poll", preview.data)).text
+
+    await assert_copies_are_faithful(simulation.app.store, batch, ana.run_line, repeat)
