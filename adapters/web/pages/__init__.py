@@ -35,6 +35,8 @@ class Page:
     """The path of a read-only command. Its button leads here, unless it has further arguments."""
     csv_query: str = ""
     """The list behind its `.csv` address, if the page is private or its first query has no such file."""
+    csv_source: str = ""
+    """An optional variable that takes the place of the first one in the `.csv` file, unless it is None."""
     row_prefix: str = ""
     """The letter of the short ids that it shows as rows, such as "O". Creating such an entity leads here."""
     row_query: str = ""

@@ -26,6 +26,7 @@ PAGES = (
         "polls/detail.html",
         _DISCUSSION,
         {**_SECTIONS, "decision": "polls/{poll}/decision"},
+        csv_source="availability",
         row_prefix="O",
         form_source="discussion",
     ),

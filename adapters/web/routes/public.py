@@ -302,6 +302,8 @@ class PublicPages(Generic[T]):
             continuations = self._list_continuation_urls(get_path(http_request), query, models[main_path])
             source = self._make_feed_source(http_request, viewer, continuations)
             named = {name: models[path] for name, path in paths.items()}
+            if extension == "csv" and (table := named.get(page.csv_source)):
+                named = {page.csv_source: table}
             return await asyncio.to_thread(feeds.render_page_file, extension, named, source)
         page_context = _make_page_context(http_request, viewer, session, query)
         context = self._make_template_context(page, page_context, models)

@@ -60,7 +60,7 @@ def render_page_file(extension: str, models: Mapping[str, Schema | None], source
         return _render_json(source, {name: model and model.model_dump(mode="json") for name, model in models.items()})
     main = next(iter(models.values()))
     if isinstance(main, Tabular):
-        return _render_csv(main.to_rows(), source)
+        return _render_csv(([*map(remove_isolates, row)] for row in main.to_rows()), source)
     assert isinstance(main, CursorPage)
     if extension == "atom":
         return _render_atom([item.to_feed_entry() for item in main.items], source)
