@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from enum import Enum, StrEnum
-from typing import Any
+from typing import Annotated, Any
 
 from bot.addresses import AccountRef
 from bot.dates import DayBoundary
@@ -264,3 +264,15 @@ class PersonRef:
     account: AccountRef | None = None
     person_id: int | None = None
     membership_id: int | None = None
+
+
+HideReasonParam = Annotated[
+    str,
+    LongTextParam(
+        description=Text("the reason"),
+        label=Text("Reason"),
+        hint=Text("The reason will be visible to everyone."),
+        max_length=1000,
+    ),
+]
+"""The reason for hiding what a member wrote."""

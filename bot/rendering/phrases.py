@@ -191,3 +191,12 @@ def with_overdue_count(summary: LazyText, overdue: int) -> Text:
         if overdue
         else text
     )
+
+
+def format_hiding_notice(name: str, reason: str) -> LazyText:
+    """Format what is shown instead of a hidden text. The name and the reason are empty once they are erased."""
+    return Text(
+        "Hidden by {name}: {reason}",
+        name=format_name_or_placeholder(name),
+        reason=format_text_or_erased_placeholder(reason),
+    )

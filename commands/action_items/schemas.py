@@ -95,9 +95,15 @@ class ActionItem(Listable):
 class ProgressNote(Schema):
     """An assignee's note on the progress of an action item."""
 
+    number: int
     author: PersonRef
-    text: str
+    text: str | None
+    """Null if a facilitator has hidden it."""
+    hiding_notice: str | None
+    """Who hid it, and why."""
     created_at: AwareDatetime
+    edited_at: AwareDatetime | None
+    actions: list[Action]
 
 
 class ActionItemDetails(ActionItem):

@@ -173,6 +173,16 @@ class CancelReminder(ReminderCommand):
     allows_api_tokens = True
     confirm = Confirm(when=ConfirmWhen.BATCH)
 
+    reason: Annotated[
+        str,
+        TextParam(
+            description=Text("the reason, if someone else set it"),
+            label=Text("Reason"),
+            max_length=300,
+            is_keyword_only=True,
+        ),
+    ] = ""
+
 
 class DismissReminder(ReminderCommand):
     path = "reminder dismiss"

@@ -95,8 +95,8 @@ def _list_buttons(ctx: Context, row: reminders.Reminder) -> Iterator[Button]:
         yield button_for(
             Text("Stop"), partial(commands.CancelReminder, reminder=row), row.group_id, style=ButtonStyle.DANGER
         )
-    elif row.is_for_others:
-        yield views.make_mute_button(row)
+    else:
+        yield from views.make_recipient_buttons(row, can_cancel=permissions.can_cancel(ctx, row))
 
 
 def _to_schema(ctx: Context, row: reminders.Reminder) -> schemas.Reminder:

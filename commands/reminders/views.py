@@ -52,6 +52,15 @@ def make_edit_button(reminder: Reminder) -> Button:
     return button_for(Text("Edit"), partial(EditReminder, reminder=reminder), reminder.group_id, open_form=True)
 
 
+def make_recipient_buttons(reminder: Reminder, *, can_cancel: bool) -> tuple[Button, ...]:
+    """Build the buttons that stop a reminder which the viewer cannot edit."""
+    buttons = [make_mute_button(reminder)] if reminder.is_for_others else []
+    if can_cancel:
+        call = partial(CancelReminder, reminder=reminder)
+        buttons.append(button_for(Text("Stop for everyone"), call, reminder.group_id, style=ButtonStyle.DANGER))
+    return tuple(buttons)
+
+
 def make_mute_button(reminder: Reminder) -> Button:
     """Build the button with which a recipient stops a reminder for themselves."""
     return button_for(Text("Stop reminding me"), partial(MuteReminder, reminder=reminder), reminder.group_id)
@@ -190,6 +199,7 @@ class ListEntry:
 
     reminder: Reminder
     is_editable: bool
+    is_cancellable: bool
     parties: LazyText | None
     """Who set it and for whom, if it is a reminder for others."""
 
@@ -216,5 +226,5 @@ def _render_list_entry(entry: ListEntry, viewer_timezone: str, now: datetime) ->
     if entry.is_editable:
         stop = button_for(Text("Stop"), partial(CancelReminder, reminder=reminder), reminder.group_id)
         yield ButtonRow((stop, make_edit_button(reminder)))
-    elif reminder.is_for_others:
-        yield ButtonRow((make_mute_button(reminder),))
+    else:
+        yield from render_button_row(make_recipient_buttons(reminder, can_cancel=entry.is_cancellable))

@@ -76,11 +76,12 @@ AUDIENCE_OVERRIDES = {
     "reminder dismiss": "a recipient",
     "reminder mute": "a recipient",
     "action note": "the assignee",
+    **dict.fromkeys(("note edit", "note delete", "minority delete"), "the author"),
+    "poll hide": "the option’s author; facilitators",
+    "reminder cancel": "the creator; facilitators",
     "action decline": "the assignee",
     "action cancel": "the creator; facilitators",
-    **dict.fromkeys(
-        ("reminder edit", "reminder snooze", "reminder done", "reminder cancel"), "the creator; coordinators"
-    ),
+    **dict.fromkeys(("reminder edit", "reminder snooze", "reminder done"), "the creator; coordinators"),
     **dict.fromkeys(
         ("meeting edit", "meeting series", "meeting cancel", "meeting confirm"), "the organiser; facilitators"
     ),

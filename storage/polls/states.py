@@ -38,6 +38,8 @@ class PollChangeKind(StrEnum):
     """Only the spelling was changed, and the votes were kept."""
     OPTIONS_ADDED = "options_added"
     OPTIONS_REMOVED = "options_removed"
+    OPTION_HIDDEN = "option_hidden"
+    """The wording of a removed option is no longer shown."""
     EXTENDED = "extended"
     POSTPONED = "postponed"
     """The close was postponed because of an objection on the last day."""

@@ -119,6 +119,27 @@ CASES = {
     "comment delete": CancellationCase(
         (*POLL, 'ben: /comment P-1 "Buy now"'), "ben: /comment delete O-1", "Buy now", "/poll P-1"
     ),
+    "note delete": CancellationCase(
+        (*ACTION_ITEM, 'ben: /action note A-1 "Half done"'), "ben: /note delete A-1 1", "Half done", "/action A-1"
+    ),
+    "note hide": CancellationCase(
+        (*ACTION_ITEM, 'ben: /action note A-1 "Buy now"'),
+        f'ana: /note hide A-1 1 "{REASON}"',
+        "Write the report",
+        "/action A-1",
+        "ben",
+    ),
+    "minority delete": CancellationCase(
+        (
+            'ana: /poll "Tea?" closes:tomorrow',
+            *(f"{name}: /vote P-1 yes" for name in ("ana", "ben", "cleo", "dan")),
+            "+",
+            'ben: /decision minority D-1 "Too soon"',
+        ),
+        "ben: /minority delete D-1",
+        "Tea?",
+        "/decision show D-1",
+    ),
     "poll extend": CancellationCase(POLL, f'ana: /poll extend P-1 "2 days" "{REASON}"', "Adopt the plan?", "/poll P-1"),
     "signature add": CancellationCase(SIGN_ON_LETTER, "ben: /signature add P-1 myself", "Harbour Co-op", "/poll P-1"),
     "signature remove": CancellationCase(

@@ -49,6 +49,7 @@ TESTED_ELSEWHERE = {
     "account unlink",
     "member approve",
     *("comment reply", "comment edit", "comment delete"),  # See test_discussion.py.
+    *("note edit", "note delete", "note hide", "poll hide", "minority delete"),  # See test_moderation.py.
     "comment hide",
     "comment list",
     "comment disposition",

@@ -177,6 +177,7 @@ feature = Feature[UnitOfWork](
             lambda n: Plural("{n} suspension of action items lifted", "{n} suspensions of action items lifted", n=n),
             visibility=AuditVisibility.PUBLIC,
         ),
+        "decision.minority_view_deleted": OrdinaryAct(Text("Minority view deleted"), visibility=AuditVisibility.PUBLIC),
         "decision.minority_view_added": OrdinaryAct(Text("Minority view added"), visibility=AuditVisibility.PUBLIC),
         "decision.review_scheduled": OrdinaryAct(Text("Decision review scheduled"), visibility=AuditVisibility.PUBLIC),
         "decision.progress_reported": OrdinaryAct(

@@ -20,14 +20,22 @@ from bot.framework.commands import (
     SlashCommand,
 )
 from bot.framework.feature import JoinPrompt
-from bot.framework.params import BoolParam, ChoiceParam, DateTimeParam, EntityParam, IntParam, LongTextParam, TextParam
+from bot.framework.params import (
+    BoolParam,
+    ChoiceParam,
+    DateTimeParam,
+    EntityParam,
+    HideReasonParam,
+    IntParam,
+    LongTextParam,
+    TextParam,
+)
 from bot.i18n import Text
 from storage.objections import comments
 from storage.objections.objections import Objection, ObjectionStatus
 from storage.polls.polls import Poll
 
 MAX_OBJECTION_LENGTH = 2000
-MAX_HIDE_REASON_LENGTH = 1000
 MAX_ORGANIZATION_LENGTH = 100
 """Limits in characters. The reason given with a vote has the same limit as an objection."""
 
@@ -327,15 +335,7 @@ class HideComment(ObjectionCommand):
     form = FormSpec(Text("Hide"))
     confirm = Confirm(when=ConfirmWhen.BATCH)
 
-    text: Annotated[
-        str,
-        LongTextParam(
-            description=Text("the reason"),
-            label=Text("Reason"),
-            hint=Text("The reason will be visible to everyone."),
-            max_length=MAX_HIDE_REASON_LENGTH,
-        ),
-    ]
+    text: HideReasonParam
 
 
 class ResolveObjection(ObjectionCommand):

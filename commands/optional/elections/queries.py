@@ -47,7 +47,7 @@ def get_election(ctx: Context, command: ShowPoll) -> schemas.Election:
                 option=f"#{candidate.option_number}" if candidate.option_number else None,
                 organisation=ctx.localize_optional(candidate.organization),
                 term_number=candidate.term_number,
-                statement=(ctx.localize_optional(candidate.statement)) if is_member else None,
+                statement=(ctx.localize_optional(candidate.visible_statement)) if is_member else None,
                 is_elected=candidate.status == CandidateStatus.ELECTED,
                 has_withdrawn=candidate.status == CandidateStatus.WITHDRAWN or not (candidate.role or candidate.rank),
                 has_filled_vacancy=candidate.status == CandidateStatus.FILLED_VACANCY,

@@ -163,8 +163,8 @@ def render_candidates(entries: Sequence[Candidate], *, with_statements: bool, is
         name = Bold(format_name_or_placeholder(candidate.name))
         title = Text("{name}: {term}.", name=name, term=join_commas(notes)) if notes else Text("{name}", name=name)
         yield Paragraph(
-            join_lines(title, format_text_or_erased_placeholder(candidate.statement))
-            if candidate.statement and with_statements
+            join_lines(title, format_text_or_erased_placeholder(candidate.visible_statement))
+            if candidate.visible_statement and with_statements
             else title
         )
 

@@ -25,6 +25,7 @@ RESOURCES = (
     Mutation("polls/{poll}/extend", commands.ExtendPoll, returns="polls/{poll}"),
     Mutation("polls/{poll}/options", commands.AddPollOption, returns="polls/{poll}"),
     Mutation("polls/{poll}/options/remove", commands.RemovePollOption, returns="polls/{poll}"),
+    Mutation("polls/{poll}/options/hide", commands.HidePollOption, returns="polls/{poll}"),
     Mutation("polls/{poll}/cancel", commands.CancelPoll, returns="polls/{poll}"),
     Mutation("polls/{poll}/choose", commands.ChoosePollTime, returns="polls/{poll}"),
     Mutation("polls/{poll}/edit", commands.EditPoll, returns="polls/{poll}"),

@@ -2,19 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Final
 
 from bot.blocks import Block, Paragraph, StatusLine
 from bot.i18n import LazyText, RelativeTime, ShortDay, Text, join_and
-from bot.rendering.phrases import format_name_or_placeholder, join_lines
+from bot.rendering.phrases import format_hiding_notice, format_name_or_placeholder, join_lines
 from commands.polls.models import PollEdit
 from commands.polls.views.labels import format_option, join_sentences
 from storage.polls.polls import PollChange
 from storage.polls.states import PollChangeKind
 
+OPTION_NOT_HIDEABLE_ERROR: Final = Text(
+    "An added option can be hidden once it has been removed from the poll, by its author or a facilitator."
+)
 _MAX_EDITS_SHOWN: Final = 5
 """The most edits that are described. The audit log has all of them."""
+_KINDS_THAT_KEEP_VOTES: Final = (PollChangeKind.CORRECTED, PollChangeKind.OPTIONS_ADDED, PollChangeKind.OPTION_HIDDEN)
 _FIELD_NOTICES: Final[Mapping[str, Text]] = {
     "options": Text("The options have changed."),
     "text": Text("The background text has changed."),
@@ -38,24 +42,28 @@ def format_edits_since(changes: Sequence[PollChange], seq: int, *, vote_counts: 
     correction_notices = [
         _format_correction(edit) for change, edit in recent if change.kind == PollChangeKind.CORRECTED
     ]
-    rewordings = [edit for change, edit in recent if change.kind != PollChangeKind.CORRECTED and not edit.added_options]
+    rewordings = [edit for change, edit in recent if change.kind not in _KINDS_THAT_KEEP_VOTES]
     if vote_counts:
         return [
             *((Text("The text has been changed back to the version that you responded to."),) if rewordings else ()),
             *correction_notices[-_MAX_EDITS_SHOWN:],
         ]
     notices: dict[tuple[str, str], LazyText] = {}
+    hidden_options = {edit.hidden_option for _, edit in _parse_edits(changes) if edit.hidden_option}
     for edit in rewordings:
-        for key, sentence in _describe_edit(edit):
+        for key, sentence in _describe_edit(edit, hidden_options):
             notices.setdefault(key, sentence)  # The earliest edit has the question that the voter read.
     # Corrections are listed too, because votes on other items may still count.
     return [*[*notices.values()][:_MAX_EDITS_SHOWN], *correction_notices[-_MAX_EDITS_SHOWN:]]
 
 
-def _describe_edit(edit: PollEdit) -> Iterator[tuple[tuple[str, str], LazyText]]:
+def _describe_edit(edit: PollEdit, hidden_options: Collection[str]) -> Iterator[tuple[tuple[str, str], LazyText]]:
     if edit.removed_options:
         for option in edit.removed_options:
-            yield ("options", option), Text("The option “{option}” was removed.", option=format_option(option))
+            if option in hidden_options:
+                yield ("options", ""), Text("An option was removed.")
+            else:
+                yield ("options", option), Text("The option “{option}” was removed.", option=format_option(option))
     elif edit.item_number:
         yield (edit.item_number, ""), Text("Item {item} has changed.", item=edit.item_number)
     else:
@@ -112,7 +120,11 @@ def render_added_option_notice(changes: Sequence[PollChange], options: Sequence[
 
 
 def render_corrections(changes: Sequence[PollChange]) -> Iterator[Block]:
-    """Render who made which spelling corrections while keeping the votes, also after the poll has ended."""
+    """Render who made which spelling corrections and who hid an option, also after the poll has ended."""
+    hidings = [change for change in changes if change.kind == PollChangeKind.OPTION_HIDDEN]
+    for hiding in hidings[-_MAX_EDITS_SHOWN:]:
+        notice = format_hiding_notice(hiding.actor_name, hiding.ruling)
+        yield Paragraph(join_sentences(Text("An option was removed."), notice))
     lines = [
         Text(
             "{day}, {name}: {correction}",

@@ -3,14 +3,18 @@
 from __future__ import annotations
 
 from bot.blocks import Button
+from bot.errors import CommandError
 from bot.framework.commands import Command
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.frozen import frozen
+from bot.i18n import Text
 from bot.models.interactions import Reply
+from commands import moderation
 from commands.context import Context
 from commands.reminders import recipients, rules, views
+from commands.reminders.commands import CancelReminder
 from commands.reminders.jobs import schedule_reminder
-from commands.reminders.permissions import require_can_edit, require_can_remind_audience
+from commands.reminders.permissions import can_cancel, require_can_edit, require_can_remind_audience
 from commands.reminders.recipients import render_delivery_notes
 from storage import audit, reminders
 from storage.account import change_notices, notifications
@@ -25,7 +29,7 @@ class ReminderChange:
     before: ReminderSnapshot
     after: ReminderSnapshot
     notice_seq: int | None
-    """The audit entry of the change, or None if it did not concern the whole group."""
+    """The audit entry of the change, or None if the change was private."""
 
 
 def spend_audience_quota(ctx: Context, reminder: Reminder) -> None:
@@ -54,6 +58,29 @@ def save_change(
     return make_undo_buttons(ctx, command, ReminderChange(reminder.key, before, after, seq))
 
 
+def cancel_as_facilitator(ctx: Context, reminder: Reminder, reason: str) -> tuple[Button, ...]:
+    """Cancel somebody else's reminder on the record, and return any Undo button. It also leaves all inboxes."""
+    if reminder.due_at is None and reminder.fired_at is None:
+        raise CommandError(Text("This reminder has already ended."))
+    before = ReminderSnapshot.model_validate(reminder)
+    rules.mark_cancelled(reminder)
+    schedule_reminder(ctx, reminder)
+    facts = audit.make_affected_facts(ctx, [reminder.author_number])
+    seq = moderation.record_hiding(
+        ctx,
+        "reminder.cancelled",
+        reminder,
+        facts,
+        author_number=reminder.author_number,
+        title=reminder.text,
+        reason=reason,
+    )
+    if before.due_at is None:
+        return ()
+    after = ReminderSnapshot.model_validate(reminder)
+    return make_undo_buttons(ctx, CancelReminder, ReminderChange(reminder.key, before, after, seq))
+
+
 def undo_reminder_change(ctx: Context, saved: ReminderChange) -> Reply:
     """Undo an edit, a snooze, a completion or a cancellation. If the restored time has passed, it fires at once.
 
@@ -63,7 +90,8 @@ def undo_reminder_change(ctx: Context, saved: ReminderChange) -> Reply:
     reminder = reminders.find_by_key(ctx.tx, saved.reminder_key)
     if reminder is None or ReminderSnapshot.model_validate(reminder) != saved.after:
         raise undo_conflict_error()
-    require_can_edit(ctx, reminder)
+    if saved.after.due_at is not None or not can_cancel(ctx, reminder):
+        require_can_edit(ctx, reminder)
     if _is_in_holiday(ctx, Reminder.model_validate(reminder, update=dict(saved.before))):
         raise undo_conflict_error()
     reminder.sqlmodel_update(dict(saved.before))
@@ -71,6 +99,8 @@ def undo_reminder_change(ctx: Context, saved: ReminderChange) -> Reply:
     schedule_reminder(ctx, reminder)
     _log_change(ctx, reminder, saved.after)
     if saved.notice_seq is not None:
+        if saved.after.due_at is None and reminder.is_for_others:  # The log has a facilitator's cancellation.
+            audit.log_event(ctx, "reminder.addressed", reminder)
         change_notices.retract_change_notice(ctx.tx, reminder.group_id, saved.notice_seq, ctx.now)
     confirmation = views.render_next_due_time(reminder, ctx.locale.timezone, ctx.now)
     return Reply((*confirmation, *render_delivery_notes(ctx, reminder)))

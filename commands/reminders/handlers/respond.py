@@ -15,8 +15,20 @@ from commands.context import Context
 from commands.reminders import rules, views
 from commands.reminders.alerts import authorize_alert
 from commands.reminders.commands import CancelReminder, CompleteReminder, DismissReminder, MuteReminder, SnoozeReminder
-from commands.reminders.handlers.changes import save_change, spend_audience_quota, undo_reminder_change
-from commands.reminders.permissions import can_edit, require_can_edit, require_can_edit_or_receive, require_recipient
+from commands.reminders.handlers.changes import (
+    cancel_as_facilitator,
+    save_change,
+    spend_audience_quota,
+    undo_reminder_change,
+)
+from commands.reminders.permissions import (
+    can_cancel,
+    can_edit,
+    require_can_cancel_or_receive,
+    require_can_edit,
+    require_can_edit_or_receive,
+    require_recipient,
+)
 from commands.reminders.recipients import render_delivery_notes
 from storage import reminders
 from storage.reminders import ReminderSnapshot
@@ -67,22 +79,25 @@ def complete_reminder(ctx: Context, command: CompleteReminder) -> Reply:
     return Reply(views.render_completed(reminder, undo))
 
 
-@router.command(guards={"reminder": require_can_edit_or_receive}, undo=undo_reminder_change)
+@router.command(guards={"reminder": require_can_cancel_or_receive}, undo=undo_reminder_change)
 def cancel_reminder(ctx: Context, command: CancelReminder) -> Reply:
     """Cancel a reminder and all its future occurrences.
 
     Raises:
-        CommandError: The caller can neither edit nor receive it, or the reminder fired before an Undo.
+        CommandError: The caller can neither cancel nor receive it, or the reminder fired before an Undo.
     """
     reminder = command.reminder
-    if not can_edit(ctx, reminder):  # A recipient acts only for themselves.
+    if not can_cancel(ctx, reminder):  # A recipient acts only for themselves.
         return mute_reminder(ctx, MuteReminder(reminder=reminder))
     if ctx.is_undo and reminder.fired_at is not None:
         raise undo_expired_error(Text("This cannot be undone, because the reminder has already been sent."))
-    before = ReminderSnapshot.model_validate(reminder)
-    rules.mark_cancelled(reminder)
-    undo = save_change(ctx, CancelReminder, reminder, before)
-    return Reply(render_undoable_change(Text("Cancelled:"), verbatim_text(reminder.text), buttons=undo))
+    if reminder.author_number == ctx.membership.participant_number:
+        before = ReminderSnapshot.model_validate(reminder)
+        rules.mark_cancelled(reminder)
+        undo = save_change(ctx, CancelReminder, reminder, before)
+    else:
+        undo = cancel_as_facilitator(ctx, reminder, command.reason)
+    return Reply(render_undoable_change(Text("Cancelled:"), verbatim_text(reminder.text), command.reason, undo))
 
 
 @router.command(guards={"reminder": require_recipient})

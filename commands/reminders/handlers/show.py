@@ -10,7 +10,7 @@ from commands.context import Context
 from commands.reminders import recipients, views
 from commands.reminders.commands import ListReminders
 from commands.reminders.lookup import iter_group_contexts
-from commands.reminders.permissions import can_edit
+from commands.reminders.permissions import can_cancel, can_edit
 from storage import reminders
 
 router = CommandRouter()
@@ -32,4 +32,6 @@ def _iter_entries(ctx: Context) -> Iterator[views.ListEntry]:
     limit = views.MAX_REMINDERS_PER_MESSAGE + 1  # The extra one shows that the list is incomplete.
     for reminder in reminders.list_upcoming(ctx.tx, ctx.group.id, ctx.membership.participant_number, limit):
         parties = recipients.describe_parties(ctx, reminder) if reminder.is_for_others else None
-        yield views.ListEntry(reminder, is_editable=can_edit(ctx, reminder), parties=parties)
+        yield views.ListEntry(
+            reminder, is_editable=can_edit(ctx, reminder), is_cancellable=can_cancel(ctx, reminder), parties=parties
+        )

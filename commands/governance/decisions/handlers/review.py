@@ -2,16 +2,23 @@
 
 from __future__ import annotations
 
-from bot.errors import invalid_argument_error, require_change
+from bot.errors import CommandError, invalid_argument_error, require_change
 from bot.framework.router import CommandRouter
+from bot.framework.undo import make_undo_buttons, render_undoable_change, undo_conflict_error
+from bot.frozen import frozen
 from bot.i18n import ShortDay, Text
 from bot.models import audit_chain
 from bot.models.interactions import Reply
 from commands.context import Context
-from commands.governance.decisions.commands import AddMinorityView, ScheduleDecisionReview, SupersedeDecision
+from commands.governance.decisions.commands import (
+    AddMinorityView,
+    DeleteMinorityView,
+    ScheduleDecisionReview,
+    SupersedeDecision,
+)
 from commands.governance.decisions.handlers.forms import customize_supersede_form
 from commands.governance.decisions.handlers.suspension import suspend_action_items
-from commands.governance.decisions.lookup import get_decision_poll
+from commands.governance.decisions.lookup import get_decision, get_decision_poll
 from commands.governance.decisions.permissions import (
     require_can_supersede,
     require_in_force,
@@ -38,6 +45,41 @@ def add_minority_view(ctx: Context, command: AddMinorityView) -> Reply:
     appeals.set_minority_view(ctx.tx, decision.id, decision.group_id, ctx.membership.participant_number, seq)
     decisions.get_row_for_edit(ctx.tx, decision, seq, ctx.now)
     return Reply.from_text(Text("Your minority view has been recorded: “{text}”", text=command.text))
+
+
+@frozen
+class DeletedMinorityView:
+    """The minority view that Undo restores."""
+
+    decision_key: str
+    text_seq: int
+
+
+def undo_delete_minority_view(ctx: Context, saved: DeletedMinorityView) -> Reply:
+    """Restore the caller's minority view, unless they have added another since."""
+    decision = get_decision(ctx, saved.decision_key, is_key=True)
+    author = ctx.membership.participant_number
+    if appeals.find_minority_view(ctx.tx, decision.id, author) is not None:
+        raise undo_conflict_error()
+    seq = audit.log_event(ctx, "decision.minority_view_added", decision, {"restores": saved.text_seq})
+    appeals.set_minority_view(ctx.tx, decision.id, decision.group_id, author, saved.text_seq)
+    decisions.get_row_for_edit(ctx.tx, decision, seq, ctx.now)
+    return Reply.from_text(Text("Your minority view is visible again."))
+
+
+@router.command(undo=undo_delete_minority_view)
+def delete_minority_view(ctx: Context, command: DeleteMinorityView) -> Reply:
+    """Delete the caller's minority view. It records dissent, so nobody else can remove it."""
+    decision = command.decision
+    view = appeals.find_minority_view(ctx.tx, decision.id, ctx.membership.participant_number)
+    if view is None:
+        raise CommandError(Text("You have no minority view on this decision. Only its author can delete one."))
+    undo = make_undo_buttons(ctx, DeleteMinorityView, DeletedMinorityView(decision.key, view.seq))
+    ctx.tx.delete(view)
+    seq = audit.log_event(ctx, "decision.minority_view_deleted", decision)
+    decisions.get_row_for_edit(ctx.tx, decision, seq, ctx.now)
+    subject = Text("Your minority view on “{question}”", question=decision.question)
+    return Reply(render_undoable_change(Text("Deleted:"), subject, buttons=undo))
 
 
 @router.command(guards={"decision": require_in_force})

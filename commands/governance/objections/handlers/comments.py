@@ -20,6 +20,7 @@ from bot.i18n import Text, verbatim_text
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, FormField, Reply, Suggestion
 from bot.rendering.phrases import format_name_or_placeholder
+from commands import moderation
 from commands.context import Context
 from commands.governance.objections import permissions
 from commands.governance.objections.commands import (
@@ -34,7 +35,7 @@ from commands.governance.objections.handlers.items import make_poll_item_field
 from commands.governance.objections.views import discussion, public_comments
 from commands.polls.commands import PollSectionChoice, ShowPoll
 from storage import audit
-from storage.account import change_notices, delivery_log, notifications
+from storage.account import delivery_log
 from storage.engine import outbox
 from storage.objections import comments, objections
 from storage.objections.objections import Objection, ObjectionStatus
@@ -243,9 +244,10 @@ def undo_hide_comment(ctx: Context, saved: HiddenComments) -> Reply:
     assert comment is not None, "a comment is never deleted"
     for objection_id, status in saved.old_statuses:
         objections.restore_status(tx, objection_id, status)
-    audit.log_event(ctx, "objection.restored", comment, audit.make_affected_facts(ctx, [comment.author_number]))
+    moderation.record_unhiding(
+        ctx, "objection.restored", comment, author_number=comment.author_number, hiding_seq=saved.seq
+    )
     outbox.refresh_cards(tx, "poll card", comment.poll_key.partition(".")[0])
-    change_notices.retract_change_notice(tx, comment.group_id, saved.seq, ctx.now)
     return Reply.from_text(Text("The comment is visible again."))
 
 
@@ -254,18 +256,19 @@ def hide_comment(ctx: Context, command: HideComment) -> Reply:
     """Hide an abusive comment and all identical ones. Their number and the reason remain public."""
     tx = ctx.tx
     comment = command.objection
-    seq = audit.log_event(ctx, "objection.hidden", comment, ruling=command.text)
+    seq = moderation.record_hiding(
+        ctx,
+        "objection.hidden",
+        comment,
+        author_number=comment.author_number,
+        title=comment.question,
+        reason=command.text,
+    )
     statuses = comments.list_identical_comment_statuses(tx, comment.poll_id, comment.id, comment.text)
     count = comments.hide_identical_comments(
         tx, comment.poll_id, comment.id, comment.text, ctx.membership.participant_number, seq
     )
     outbox.refresh_cards(tx, "poll card", comment.poll_key.partition(".")[0])
-    change_notices.add_change_notice(
-        ctx,
-        seq,
-        comment.question,
-        notifications.list_person_ids_for_participants(tx, comment.group_id, [comment.author_number]),
-    )
     undo = make_undo_buttons(ctx, HideComment, HiddenComments(comment_key=comment.key, seq=seq, old_statuses=statuses))
     byline = Paragraph(
         Text("{id} by {name}", id=comment.short_id, name=format_name_or_placeholder(comment.author_name))

@@ -10,6 +10,7 @@ from bot.framework.calls import button_for, unparsed
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Plural, Text, verbatim_text
 from bot.rendering.phrases import (
+    format_hiding_notice,
     format_name_or_placeholder,
     format_text_or_erased_placeholder,
     join_lines,
@@ -83,13 +84,7 @@ def format_comment_label(comment: Objection) -> LazyText:
 
 def render_hidden_comment(comment: Objection) -> Paragraph:
     """Render the placeholder for a hidden comment, which says who hid it and why."""
-    return Paragraph(
-        Text(
-            "Hidden by {name}: {reason}",
-            name=format_name_or_placeholder(comment.ruled_by_name),
-            reason=format_text_or_erased_placeholder(comment.ruling),
-        )
-    )
+    return Paragraph(format_hiding_notice(comment.ruled_by_name, comment.ruling))
 
 
 def render_hidden_comment_counts(batches: Iterable[HiddenComments]) -> Iterable[Block]:

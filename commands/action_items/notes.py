@@ -1,0 +1,159 @@
+"""Handlers for progress notes, which follow the rules in `commands.moderation`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from functools import partial
+from typing import Any
+
+from bot.errors import CommandError, invalid_argument_error, permission_denied_error, require_change
+from bot.framework.calls import undo_buttons_for
+from bot.framework.quotas import DailyQuota, require_remaining_quota
+from bot.framework.router import CommandRouter
+from bot.framework.undo import make_undo_buttons, render_undoable_change, undo_conflict_error
+from bot.frozen import frozen
+from bot.i18n import Code, Plural, Text, verbatim_text
+from bot.models.interactions import Form, Reply
+from commands import moderation
+from commands.action_items import lookup, views
+from commands.action_items.commands import AddProgressNote, DeleteProgressNote, EditProgressNote, HideProgressNote
+from commands.action_items.permissions import require_can_add_note, require_open
+from commands.context import Context
+from storage import action_items, audit
+from storage.action_items import ActionItemView, ProgressNote, ProgressNoteView
+
+router = CommandRouter()
+
+NOTE_EDIT_QUOTA = DailyQuota(
+    member_limit=30,
+    new_member_limit=10,
+    facilitator_limit=100,
+    audit_kinds=("action.note_edited",),
+    format_limit_reached=lambda n: Plural(
+        "You have reached the daily limit of {n} edit to progress notes. Try again tomorrow.",
+        "You have reached the daily limit of {n} edits to progress notes. Try again tomorrow.",
+        n=n,
+    ),
+)
+"""Edits are limited because every version stays in the audit log."""
+
+
+@router.command(guards={"action": require_can_add_note})
+def add_progress_note(ctx: Context, command: AddProgressNote) -> Reply:
+    """Add an assignee's note, which the item's details and the next digest show."""
+    item = command.action
+    note = ProgressNote(
+        action_item_id=item.id,
+        number=action_items.get_next_note_number(ctx.tx, item.id),
+        author_number=ctx.membership.participant_number,
+        text=command.text,
+        created_at=ctx.now,
+    )
+    ctx.tx.add(note)
+    audit.log_event(ctx, "action.note_added", item, {"note": note.number}, note=note.text)
+    undo = undo_buttons_for(partial(DeleteProgressNote, action=item, note=note.number), item.group_id)
+    return Reply(views.render_confirmation(Text("Updated:"), views.format_quoted_text(item), *undo, note=note.text))
+
+
+def _get_unhidden_note(ctx: Context, item: ActionItemView, number: int) -> ProgressNoteView:
+    note = action_items.find_note(ctx.tx, item.id, number)
+    if note is None:
+        show = Code(f"/action show {item.short_id}")
+        text = Text("There is no progress note {number}. To view the notes, use {show}", number=number, show=show)
+        raise invalid_argument_error("note", text)
+    if note.is_hidden:
+        raise CommandError(Text("A facilitator has already hidden this progress note."))
+    return note
+
+
+def _get_own_note(ctx: Context, item: ActionItemView, number: int) -> ProgressNoteView:
+    note = _get_unhidden_note(ctx, item, number)
+    if note.is_deleted:
+        raise CommandError(Text("This progress note has been deleted."))
+    if note.author_number != ctx.membership.participant_number:
+        text = Text("Only its author, {name}, can edit or delete this progress note.", name=note.author_name)
+        raise permission_denied_error(text)
+    return note
+
+
+def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Prefill the form with the note's text."""
+    if not (arguments.get("action") and arguments.get("note")):
+        return form
+    return form.with_initial_values({"text": _get_own_note(ctx, arguments["action"], arguments["note"]).text})
+
+
+@router.command(guards={"action": lambda ctx, item: require_open(item)}, customize_form=customize_edit_form)
+def edit_progress_note(ctx: Context, command: EditProgressNote) -> Reply:
+    """Replace the text of the caller's note on an open action item, and mark it as edited."""
+    item = command.action
+    note = _get_own_note(ctx, item, command.note)
+    require_change(note.text, command.text)
+    require_remaining_quota(ctx, NOTE_EDIT_QUOTA)
+    row = ctx.tx.get_one(ProgressNote, note.id)
+    row.text = command.text
+    row.edited_at = ctx.now
+    audit.log_event(ctx, "action.note_edited", item, {"note": note.number}, note=command.text)
+    return Reply(views.render_confirmation(Text("Updated:"), views.format_quoted_text(item), note=command.text))
+
+
+@frozen
+class RemovedNote:
+    """The deleted or hidden note that Undo restores."""
+
+    action_key: str
+    note_id: int
+
+
+def undo_delete_note(ctx: Context, saved: RemovedNote) -> Reply:
+    """Restore a deleted note, unless a facilitator has hidden it since."""
+    item = lookup.get_action_item(ctx, saved.action_key, is_key=True)
+    note = ctx.tx.get(ProgressNote, saved.note_id)
+    if note is None or note.hiding_seq is not None:
+        raise undo_conflict_error()
+    note.is_deleted = False
+    audit.log_event(ctx, "action.note_restored", item, {"note": note.number})
+    return Reply.from_text(Text("The progress note is visible again."))
+
+
+@router.command(undo=undo_delete_note)
+def delete_progress_note(ctx: Context, command: DeleteProgressNote) -> Reply:
+    """Delete the caller's note, also after the action item has ended or was reassigned."""
+    item = command.action
+    note = _get_own_note(ctx, item, command.note)
+    ctx.tx.get_one(ProgressNote, note.id).is_deleted = True
+    audit.log_event(ctx, "action.note_deleted", item, {"note": note.number})
+    undo = make_undo_buttons(ctx, DeleteProgressNote, RemovedNote(item.key, note.id))
+    return Reply(render_undoable_change(Text("Progress note deleted:"), verbatim_text(note.text), buttons=undo))
+
+
+def undo_hide_note(ctx: Context, saved: RemovedNote) -> Reply:
+    """Stop hiding a note. One that its author had deleted stays deleted."""
+    item = lookup.get_action_item(ctx, saved.action_key, is_key=True)
+    note = ctx.tx.get(ProgressNote, saved.note_id)
+    if note is None or note.hiding_seq is None:
+        raise undo_conflict_error()
+    moderation.record_unhiding(
+        ctx, "action.note_restored", item, author_number=note.author_number, hiding_seq=note.hiding_seq
+    )
+    note.hiding_seq = None
+    return Reply.from_text(Text("The progress note is no longer hidden."))
+
+
+@router.command(undo=undo_hide_note)
+def hide_progress_note(ctx: Context, command: HideProgressNote) -> Reply:
+    """Replace a note with the caller's name and reason. Hiding a deleted one keeps its author from restoring it."""
+    item = command.action
+    note = _get_unhidden_note(ctx, item, command.note)
+    ctx.tx.get_one(ProgressNote, note.id).hiding_seq = moderation.record_hiding(
+        ctx,
+        "action.note_hidden",
+        item,
+        {"note": note.number},
+        author_number=note.author_number,
+        title=item.text,
+        reason=command.reason,
+    )
+    undo = make_undo_buttons(ctx, HideProgressNote, RemovedNote(item.key, note.id))
+    subject = Text("Note {number} by {name} on “{title}”", number=note.number, name=note.author_name, title=item.text)
+    return Reply(render_undoable_change(Text("Hidden:"), subject, command.reason, undo))
