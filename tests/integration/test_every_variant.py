@@ -20,6 +20,7 @@ from adapters.email.gateway import OutgoingEmail, render_email
 from adapters.web.pages import GROUP, list_pages
 from bot.i18n import Text
 from bot.models.interactions import Reply
+from commands.polls.commands import PollSectionChoice
 from commands.polls.rules.methods import VotingMethod
 from storage.action_items import ActionItemStatus
 from storage.decisions.decisions import DecisionStatus
@@ -53,7 +54,7 @@ BALLOTS = {
 """The further arguments of each method, a usual vote and an unusual one."""
 LIVE = "votes:live binding:no"
 DEFAULT = ""
-SECRET = "votes:never"
+SECRET = "votes:secret"
 RESTRICTED_VISIBILITIES = {
     VotingMethod.CONSENT: [LIVE, DEFAULT],
     VotingMethod.LAZY_CONSENSUS: [LIVE, DEFAULT],
@@ -258,6 +259,11 @@ class Renderer:
                 await self.fetch(self.member, path, may_be_missing=True)
         if collection == "polls":
             await self.check_table(resource)
+            if resource["turnout"] and resource["turnout"]["voted"]:
+                for section in PollSectionChoice:  # Those that are hidden are refused, but none may crash.
+                    await self.site.world.get_actor("ana").send(
+                        f"/poll show {short_id} section:{section}", expect="any"
+                    )
 
     async def render_message(self, line: str) -> None:
         await self.site.world.get_actor("ana").send(line)

@@ -122,7 +122,8 @@ async def test_option_is_hidden_only_after_its_removal_and_no_vote_changes(site:
     assert INSULT in (await cleo.send("/poll show P-1")).text
     await dan.send(hide, expect="refusal")
     form = await ana.open_form("/poll hide P-1")
-    await ana.submit_form(form, option=form.fields[0].choices[0].value, reason="Rude")
+    (choice,) = next(field.choices for field in form.fields if field.name == "option")
+    await ana.submit_form(form, option=choice.value, reason="Rude")
     for text in ((await cleo.send("/poll show P-1")).text, await fetch_page_as(cleo, "/tea/P-1")):
         assert INSULT not in text
         assert "Hidden by ana: Rude" in text

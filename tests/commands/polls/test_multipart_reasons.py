@@ -41,3 +41,13 @@ async def test_ballot_form_asks_for_the_reason(ana: Actor, line: str) -> None:
     assert reason.required
     await ana.submit_form(form, **{"choice yes=": "1", "reason": "Wide enough"})
     assert "Wide enough" in await fetch_page_as(ana, "/harmattan/P-1.1")
+
+
+async def test_ballot_form_offers_every_step_of_a_scale(ana: Actor) -> None:
+    await ana.send('/poll open "Adopt the annex?" items:"Scope | Fees" method:gradients')
+    form = await ana.open_form("/vote P-2")
+    menu = form.find_field("choice 2")
+    assert menu is not None
+    veto = next(choice.value for choice in menu.choices if choice.value.endswith("step-8"))
+    await ana.submit_form(form, **{"choice 2": veto, "reason": "Too dear"})
+    assert "Too dear" in await fetch_page_as(ana, "/harmattan/P-2.2")
