@@ -1,4 +1,4 @@
-"""The rules for taking back what a member wrote, which comments, progress notes and added options share.
+"""The rules for taking back what a member wrote, which comments, progress notes, options and reminders share.
 
 Authors edit and delete. Facilitators hide, on the record: their name and reason replace the words, and the author is
 notified. The words themselves are never in the body of an audit entry, so no published entry has to change.
