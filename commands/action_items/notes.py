@@ -15,11 +15,12 @@ from bot.frozen import frozen
 from bot.i18n import Code, Plural, Text, verbatim_text
 from bot.models.interactions import Form, Reply
 from commands import moderation
-from commands.action_items import lookup, views
+from commands.action_items import changes, lookup, views
 from commands.action_items.commands import AddProgressNote, DeleteProgressNote, EditProgressNote, HideProgressNote
 from commands.action_items.permissions import require_can_add_note, require_open
 from commands.context import Context
 from storage import action_items, audit
+from storage.account import change_notices
 from storage.action_items import ActionItemView, ProgressNote, ProgressNoteView
 
 router = CommandRouter()
@@ -40,17 +41,19 @@ NOTE_EDIT_QUOTA = DailyQuota(
 
 @router.command(guards={"action": require_can_add_note})
 def add_progress_note(ctx: Context, command: AddProgressNote) -> Reply:
-    """Add an assignee's note, which the item's details and the next digest show."""
+    """Add an assignee's note, and tell the item's creator."""
     item = command.action
+    number = action_items.get_next_note_number(ctx.tx, item.id)
     note = ProgressNote(
         action_item_id=item.id,
-        number=action_items.get_next_note_number(ctx.tx, item.id),
+        number=number,
         author_number=ctx.membership.participant_number,
         text=command.text,
+        text_seq=audit.log_event(ctx, "action.note_added", item, {"note": number}, note=command.text),
         created_at=ctx.now,
     )
     ctx.tx.add(note)
-    audit.log_event(ctx, "action.note_added", item, {"note": note.number}, note=note.text)
+    changes.notify_participants(ctx, item, [item.creator_number], note.text_seq)
     undo = undo_buttons_for(partial(DeleteProgressNote, action=item, note=note.number), item.group_id)
     return Reply(views.render_confirmation(Text("Updated:"), views.format_quoted_text(item), *undo, note=note.text))
 
@@ -93,7 +96,9 @@ def edit_progress_note(ctx: Context, command: EditProgressNote) -> Reply:
     row = ctx.tx.get_one(ProgressNote, note.id)
     row.text = command.text
     row.edited_at = ctx.now
-    audit.log_event(ctx, "action.note_edited", item, {"note": note.number}, note=command.text)
+    row.text_seq = audit.log_event(ctx, "action.note_edited", item, {"note": note.number}, note=command.text)
+    change_notices.delete_notices_of_entry(ctx.tx, item.group_id, note.text_seq)
+    changes.notify_participants(ctx, item, [item.creator_number], row.text_seq)
     return Reply(views.render_confirmation(Text("Updated:"), views.format_quoted_text(item), note=command.text))
 
 
@@ -123,6 +128,7 @@ def delete_progress_note(ctx: Context, command: DeleteProgressNote) -> Reply:
     note = _get_own_note(ctx, item, command.note)
     ctx.tx.get_one(ProgressNote, note.id).is_deleted = True
     audit.log_event(ctx, "action.note_deleted", item, {"note": note.number})
+    change_notices.delete_notices_of_entry(ctx.tx, item.group_id, note.text_seq)
     undo = make_undo_buttons(ctx, DeleteProgressNote, RemovedNote(item.key, note.id))
     return Reply(render_undoable_change(Text("Progress note deleted:"), verbatim_text(note.text), buttons=undo))
 
@@ -154,6 +160,7 @@ def hide_progress_note(ctx: Context, command: HideProgressNote) -> Reply:
         title=item.text,
         reason=command.reason,
     )
+    change_notices.delete_notices_of_entry(ctx.tx, item.group_id, note.text_seq)
     undo = make_undo_buttons(ctx, HideProgressNote, RemovedNote(item.key, note.id))
     subject = Text("Note {number} by {name} on “{title}”", number=note.number, name=note.author_name, title=item.text)
     return Reply(render_undoable_change(Text("Hidden:"), subject, command.reason, undo))

@@ -141,6 +141,11 @@ def retract_change_notice(session: Session, group_id: int, seq: int, now: dateti
     delivery_log.schedule_bulk_notification_planning(session, notified, now)
 
 
+def delete_notices_of_entry(session: Session, group_id: int, seq: int) -> None:
+    """Delete everybody's notice of the audit entry `seq`, so that its text is no longer shown or sent."""
+    session.exec(delete(ChangeNoticeRow).where(col(ChangeNoticeRow.entity_key) == f"{group_id}/{seq}"))
+
+
 def delete_change_notices(
     session: Session, person_id: int, group_id: int, subject: str, kinds: Iterable[str]
 ) -> list[str]:

@@ -33,14 +33,14 @@ async def add_note(ana: Actor, ben: Actor) -> None:
 
 
 async def read_everywhere(reader: Actor) -> str:
-    """Return the action item in chat, on its page and as JSON, and the digest."""
-    texts = [(await reader.send(line)).text for line in ("/action show A-1", "/digest show")]
+    """Return the action item in chat, on its page and as JSON, with the digest and the inbox."""
+    texts = [(await reader.send(line)).text for line in ("/action show A-1", "/digest show", "/inbox")]
     texts += [(await fetch_response_as(reader, path)).text for path in ("/tea/A-1", "/tea/A-1.json")]
     return "\n".join(texts)
 
 
 async def test_author_edits_and_deletes_a_note(members: list[Actor]) -> None:
-    ana, ben, cleo, _ = members
+    ana, ben, *_ = members
     await add_note(ana, ben)
     await ben.click("Undo")
     await ben.send('/action note A-1 "Half dnoe"')
@@ -49,14 +49,14 @@ async def test_author_edits_and_deletes_a_note(members: list[Actor]) -> None:
     form = await ben.open_form("/note edit A-1 2")
     assert [field.value for field in form.fields if field.name == "text"] == ["Half dnoe"]
     await ben.submit_form(form, text="Half done")
-    assert "“Half done” (edited)" in await read_everywhere(cleo)
+    assert "“Half done” (edited)" in await read_everywhere(ana)
     await ben.send("/action show A-1")
     await ben.click("Delete note")
-    shown = await read_everywhere(cleo)
+    shown = await read_everywhere(ana)
     assert "Half d" not in shown
     assert INSULT not in shown
     await ben.click("Undo")
-    assert "Half done" in await read_everywhere(cleo)
+    assert "Half done" in await read_everywhere(ana)
 
 
 async def test_facilitator_hides_a_note_on_the_record(members: list[Actor]) -> None:
@@ -68,12 +68,12 @@ async def test_facilitator_hides_a_note_on_the_record(members: list[Actor]) -> N
     await ana.send('/note hide A-1 1 "Rude"')
     await ben.click("Undo", expect="refusal")
     await ben.send('/note edit A-1 1 "He is"', expect="refusal")
-    shown = await read_everywhere(cleo)
+    shown = await read_everywhere(ana)
     assert INSULT not in shown
     assert "Hidden by ana: Rude" in shown
     assert "Rude" in (await ben.send("/inbox")).text
     await ana.click("Undo")
-    assert INSULT not in await read_everywhere(cleo)  # Its author had deleted it.
+    assert INSULT not in await read_everywhere(ana)  # Its author had deleted it.
 
 
 async def test_notes_are_moderated_on_the_web_and_in_the_api(site: Site, members: list[Actor]) -> None:
