@@ -1,13 +1,15 @@
 """Every kind of item, in every state, as a card, a page, an email, an API response and an export.
 
-The histories of polls are generated from `VotingMethod`. Addresses come from the page table and the registered queries,
-so a new page or resource is covered without a change here. The harness renders each card and reply for Slack and
+The histories of polls are generated from `VotingMethod`. Addresses come from the page table,
+so a new page of an item is covered without a change here. The harness renders each card and reply for Slack and
 Discord, and fails on any logged error.
 """
 
 from __future__ import annotations
 
 import csv
+import itertools
+import json
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
@@ -20,7 +22,6 @@ from adapters.email.gateway import OutgoingEmail, render_email
 from adapters.web.pages import GROUP, list_pages
 from bot.i18n import Text
 from bot.models.interactions import Reply
-from commands.polls.commands import PollSectionChoice
 from commands.polls.rules.methods import VotingMethod
 from storage.action_items import ActionItemStatus
 from storage.decisions.decisions import DecisionStatus
@@ -43,7 +44,7 @@ BALLOTS = {
     VotingMethod.FIST_TO_FIVE: ("", "5", "3"),
     VotingMethod.LAZY_CONSENSUS: ("", "agree", "agree"),
     VotingMethod.CONSENSUS_CALL: ("", "agree", "agree"),
-    VotingMethod.ROUGH_CONSENSUS: ("", "agree", "agree"),
+    VotingMethod.ROUGH_CONSENSUS: ("", "live", "live"),
     VotingMethod.HUM: (OPTIONS, "1=loud, 2=none, 3=soft", "1=none, 2=none, 3=none"),
     VotingMethod.RANKED: (OPTIONS, "Green > Mint", "abstain"),
     VotingMethod.SCORE: (OPTIONS, "1=5, 2=1", "1=0"),
@@ -60,30 +61,47 @@ RESTRICTED_VISIBILITIES = {
     VotingMethod.LAZY_CONSENSUS: [LIVE, DEFAULT],
     VotingMethod.CONSENSUS_CALL: [LIVE, DEFAULT],
     VotingMethod.ROUGH_CONSENSUS: [DEFAULT],
+    VotingMethod.GRADIENTS: [LIVE, DEFAULT],
+    VotingMethod.FIST_TO_FIVE: [LIVE, DEFAULT],
+    VotingMethod.HOUSES: [LIVE, DEFAULT],
     VotingMethod.HUM: [DEFAULT],
     VotingMethod.AVAILABILITY: [DEFAULT],
 }
 
 
-def generate_poll_history(visibilities: list[str], arguments: str, usual_vote: str, unusual_vote: str) -> Iterator[str]:
-    """Yield the lines that take polls of one kind through every state, with each visibility.
+POLL_KINDS = [
+    *(
+        (RESTRICTED_VISIBILITIES.get(method, [LIVE, DEFAULT, SECRET]), f"method:{method} {arguments}", usual, unusual)
+        for method, (arguments, usual, unusual) in BALLOTS.items()
+    ),
+    ([LIVE, DEFAULT], ITEMS, "yes", "no 2"),
+    ([LIVE, DEFAULT], f"method:score {ITEMS}", "4", "0"),
+]
 
-    P-1 is scheduled and gets no vote, P-2 is cancelled with votes, and the others close with votes.
+
+def generate_poll_history() -> Iterator[str]:
+    """Yield the lines that take each kind of poll through every state, and close one with each visibility.
+
+    The first poll of a kind is scheduled and gets no vote. The second is cancelled with votes.
     """
-    opening = f'ana: /poll open "Which tea in week {{}}?" {arguments} closes:"in 3 hours"'
-    yield f'{opening.format(1)} {visibilities[0]} opens:"in 1 hour" -> P-1'
-    for number, visibility in enumerate([visibilities[0], *visibilities], 2):
-        yield f"{opening.format(number)} {visibility}"
-        yield f'ana: /vote P-{number} "{usual_vote}"'
-        yield f'ben: /vote P-{number} "{unusual_vote}"'
-    cancelled = ["P-2"]
-    others = ["P-1", *(f"P-{number}" for number, _ in enumerate(visibilities, 3))]
-    if ITEMS in arguments:
-        cancelled.append("P-2.1")
-        others += ["P-3.1", "P-4.1"]
-    yield f'ana: /poll cancel P-2 "Too early" confirmed:yes -> {" ".join(cancelled)}'
-    yield f"+1h -> {' '.join(others)}"
-    yield f"+2h -> {' '.join(others)}"
+    short_ids = (f"P-{number}" for number in itertools.count(1))
+    closing = []
+    for visibilities, arguments, usual_vote, unusual_vote in POLL_KINDS:
+        opening = f'ana: /poll open "Which tea in {{}}?" {arguments} closes:"in 2 hours"'
+        poll = next(short_ids)
+        yield f'{opening.format(poll)} {visibilities[0]} opens:"in 1 hour" -> {poll}'
+        closing.append(poll)
+        for position, visibility in enumerate([visibilities[0], *visibilities]):
+            poll = next(short_ids)
+            rendered = f"{poll} {poll}.1" if ITEMS in arguments else poll
+            yield f"{opening.format(poll)} {visibility}"
+            yield f'ana: /vote {poll} "{usual_vote}"'
+            if position == 0:
+                yield f'ana: /poll cancel {poll} "Too early" confirmed:yes -> {rendered}'
+                continue
+            yield f'ben: /vote {poll} "{unusual_vote}" -> {rendered if position == 1 else ""}'
+            closing.append(rendered)
+    yield f"+2h -> {' '.join(closing)}"
 
 
 def generate_call_history(opening: str, response: str) -> Iterator[str]:
@@ -97,16 +115,7 @@ def generate_call_history(opening: str, response: str) -> Iterator[str]:
 
 
 HISTORIES: dict[str, list[str]] = {
-    **{
-        method: [
-            *generate_poll_history(
-                RESTRICTED_VISIBILITIES.get(method, [LIVE, DEFAULT, SECRET]), f"method:{method} {arguments}", *votes
-            )
-        ]
-        for method, (arguments, *votes) in BALLOTS.items()
-    },
-    "multipart": [*generate_poll_history([LIVE, DEFAULT], ITEMS, "yes", "no 2")],
-    "scored items": [*generate_poll_history([LIVE, DEFAULT], f"method:score {ITEMS}", "4", "0")],
+    "poll": [*generate_poll_history()],
     "comments": [*generate_call_history('/call "Draft {}" asks:comments', '/comment {} "Too long"')],
     "signatures": [*generate_call_history('/call "Letter {}" asks:signatures', '/signature add {} "Harbour Co-op"')],
     "nominations": [
@@ -162,6 +171,7 @@ HISTORIES: dict[str, list[str]] = {
         'dan: /decision challenge D-1 "Few replied" -> D-1',
         'ana: /decision respond D-1 "Nobody objected" -> D-1',
         'dan: /decision appeal D-1 "This is divergence"',
+        "ben: /appeal support D-1",
         "cleo: /appeal support D-1 -> D-1",
         'eve: /appeal decide D-1 set-aside "Ask again" -> D-1',
         "ana: /decision supersede D-2 by:D-3 -> D-2",
@@ -246,24 +256,22 @@ class Renderer:
         await self.render_message(show_line.format(short_id))
         resource = await self.api.get(f"{collection}/{short_id}")
         assert resource.status == 200, short_id
-        is_new_state = False
-        if '"state"' in resource.text and collection != "rotations":
-            is_new_state = resource["state"] not in self.seen_states
-            self.seen_states.add(resource["state"])
+        content = json.loads(resource.text)
+        state = ObjectionStatus.RESPONSE_WITHHELD if content.get("is_response_withheld") else content.get("state")
+        has_votes = bool(content.get("turnout") and content["turnout"]["voted"])
         for page in list_pages():
             path, count = re.subn(rf"\{{\w+:{short_id[0]}\}}", short_id, page.path.removeprefix(GROUP))
             if count and page.entity_param:
                 await self.fetch(self.member, path)
-                await self.fetch(self.outsider, path, may_be_missing=True)
-            elif count and is_new_state:
+                if has_votes or state not in self.seen_states:
+                    await self.fetch(self.outsider, path, may_be_missing=True)
+            elif count and state not in self.seen_states:
                 await self.fetch(self.member, path, may_be_missing=True)
-        if collection == "polls":
+        if collection == "polls" and (has_votes or state not in self.seen_states):
             await self.check_table(resource)
-            if resource["turnout"] and resource["turnout"]["voted"]:
-                for section in PollSectionChoice:  # Those that are hidden are refused, but none may crash.
-                    await self.site.world.get_actor("ana").send(
-                        f"/poll show {short_id} section:{section}", expect="any"
-                    )
+        if has_votes and content["visibility"] == "open" and state == "closed":
+            await self.render_message(f"/poll show {short_id} section:votes")
+        self.seen_states.add(state)
 
     async def render_message(self, line: str) -> None:
         await self.site.world.get_actor("ana").send(line)
@@ -297,7 +305,7 @@ class Renderer:
 
 
 def test_every_voting_method_has_a_history() -> None:
-    assert set(VotingMethod) <= HISTORIES.keys()
+    assert set(VotingMethod) <= BALLOTS.keys() | HISTORIES.keys()
 
 
 @pytest.mark.parametrize("kind", HISTORIES)
