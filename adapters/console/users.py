@@ -156,7 +156,9 @@ class ConsoleUsers:
         user_mentions = {
             word: user_account for word, user_account in request.platform_info.mentions.items() if word not in roles
         }
-        info = replace(request.platform_info, user_groups=roles, mentions=user_mentions)
+        info = replace(
+            request.platform_info, user_groups=roles, mentionable_role_ids=frozenset(roles), mentions=user_mentions
+        )
         return replace(request, platform_info=info) if roles else request
 
     def _list_holders(self, role: str) -> dict[AccountRef, str]:

@@ -52,7 +52,7 @@ OPTIONAL_PERMISSIONS: Final[Mapping[int, OptionalPermission]] = {
     ),
     MENTION_EVERYONE_PERMISSION: OptionalPermission(
         "Mention @everyone, @here and All Roles",
-        Text("Reminders cannot alert @here or @everyone."),
+        Text("Reminders cannot alert @here or @everyone, and notifications cannot mention every role."),
         is_used_on_request=True,
     ),
 }

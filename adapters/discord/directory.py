@@ -29,7 +29,6 @@ from bot.models.interactions import (
     assign_mention_handle,
     format_mention_handle,
 )
-from bot.models.member_sync import MemberStatus
 from bot.ports import UnavailableError
 from bot.rendering.formatter import sanitize_text
 
@@ -144,8 +143,8 @@ class DiscordDirectory:
             return True  # Keep the role field. At worst, its list is empty.
         return any(not role.is_default() and not role.managed for role in roles)
 
-    async def add_assignable_roles(self, request: Request) -> Request:
-        """Record which of the request's roles its author may give to people. If the lookup fails, there are none."""
+    async def add_role_permissions(self, request: Request) -> Request:
+        """Record which roles the request's author may assign and mention. If the lookup fails, there are none."""
         info = request.platform_info
         if self.client is None or info.member_status is None or not info.user_groups:
             return request
@@ -156,8 +155,20 @@ class DiscordDirectory:
         except _LOOKUP_ERRORS as error:
             log.warning("role lookup failed: %s", type(error).__name__, extra={"action": "role_lookup_failed"})
             return request
-        role_ids = frozenset(str(role.id) for role in roles if _can_assign_role(info.member_status, role, roles))
-        return replace(request, platform_info=replace(info, assignable_role_ids=role_ids))
+        member = info.member_status
+        held = [role for role in roles if role.is_default() or str(role.id) in member.role_ids]
+        # A permission for this channel alone is not enough, because a group's channel may be another.
+        can_mention_all = info.can_alert_channel and (
+            info.is_admin or any(role.permissions.mention_everyone for role in held)
+        )
+        info = replace(
+            info,
+            assignable_role_ids=frozenset(
+                str(role.id) for role in roles if _can_assign_role(member.account, role, held)
+            ),
+            mentionable_role_ids=frozenset(str(role.id) for role in roles if can_mention_all or role.mentionable),
+        )
+        return replace(request, platform_info=info)
 
     async def resolve_user_names(self, request: Request, words: Sequence[str]) -> Request:
         """Resolve user names that were typed without a mention.
@@ -281,16 +292,15 @@ async def _list_roles(client: discord.Client, guild_id: str) -> Sequence[discord
     return guild.roles or await guild.fetch_roles()
 
 
-def _can_assign_role(member: MemberStatus, role: discord.Role, guild_roles: Sequence[discord.Role]) -> bool:
+def _can_assign_role(account: AccountRef, role: discord.Role, held: Sequence[discord.Role]) -> bool:
     """Apply https://discord.com/developers/docs/topics/permissions#permission-hierarchy.
 
     An interaction's permissions would not do: in a channel, Manage Roles only allows editing that channel.
     """
     if role.is_default() or role.managed:
         return False
-    if str(role.guild.owner_id) == member.account.user:
+    if str(role.guild.owner_id) == account.user:
         return True
-    held = [own for own in guild_roles if own.is_default() or str(own.id) in member.role_ids]
     return any(own.permissions.administrator or own.permissions.manage_roles for own in held) and role < max(held)
 
 

@@ -189,7 +189,7 @@ class InteractionDispatcher(Generic[T]):
         if role_names or (request.source is RequestSource.FORM and request.platform_info.user_groups):
             request = await self.directory.resolve_roles(request, role_names)
             request = await self.directory.resolve_user_names(request, role_names)
-            request = await self.directory.add_assignable_roles(request)
+            request = await self.directory.add_role_permissions(request)
         response = await handler(request)
         if isinstance(response, Form) and any(field.field_type is FieldType.ROLES for field in response.fields):
             response = await self._drop_unusable_role_fields(response, request.channel.workspace)

@@ -85,8 +85,6 @@ def parse_interaction(interaction: discord.Interaction) -> InteractionInfo:
         ),
         channel_name=sanitize_text(getattr(channel, "name", None) or ""),
         missing_post_permission=missing,
-        # Without this permission, mentioning a non-mentionable role notifies nobody.
-        can_notify_roles=is_unrestricted or bot_permissions.mention_everyone,
         missing_optional_permissions=(
             () if is_unrestricted else list_missing_optional_permissions(bot_permissions, is_forum=is_in_forum)
         ),

@@ -91,10 +91,12 @@ class UserGroupResolver:
                 if user_group is not None:
                     user_groups[word] = user_group
         info = replace(request.platform_info, user_groups=user_groups)
+        group_ids = frozenset(group.platform_role_id for group in user_groups.values())
         if info.is_admin:  # Slack does not tell apps whether other people may edit user groups.
-            info = replace(
-                info, assignable_role_ids=frozenset(group.platform_role_id for group in user_groups.values())
-            )
+            info = replace(info, assignable_role_ids=group_ids)
+        author = request.actor
+        if isinstance(author, AccountRef) and (await self._directory.fetch_profile(team, author.user)).is_full_member:
+            info = replace(info, mentionable_role_ids=group_ids)
         names = [
             name for word in words if word not in user_groups for name in split_list(word) if name not in info.mentions
         ]

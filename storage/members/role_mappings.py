@@ -34,6 +34,8 @@ class RoleMappingRow(Model, table=True):
     """As it is mentioned: "@delegates"."""
     stakeholder_id: int | None = Field(default=None, foreign_key="stakeholder.id")
     role: Role = enum_column(Role, default=Role.MEMBER)
+    is_mentionable: bool = False
+    """Whether the bot may mention the role, because whoever mapped it could."""
     verified_at: datetime = datetime_column()
     """When the role was known to exist. A member who seems to lose it later may only have seen it deleted."""
     is_deleted: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
@@ -52,6 +54,7 @@ class RoleMapping:
     stakeholder_id: int | None
     stakeholder: str
     role: Role
+    is_mentionable: bool
     verified_at: datetime
     is_deleted: bool
 
@@ -78,6 +81,7 @@ _MAPPINGS = sa.select(
     col(RoleMappingRow.stakeholder_id),
     func.coalesce(col(StakeholderRow.name), ""),
     col(RoleMappingRow.role),
+    col(RoleMappingRow.is_mentionable),
     col(RoleMappingRow.verified_at),
     col(RoleMappingRow.is_deleted),
 ).outerjoin(StakeholderRow, col(StakeholderRow.id) == RoleMappingRow.stakeholder_id)
@@ -172,6 +176,7 @@ def add_mapping(
     name: str,
     stakeholder_id: int | None,
     role: Role,
+    is_mentionable: bool,
     verified_at: datetime,
 ) -> None:
     """Add a mapping, replacing any that the group has for the same platform role."""
@@ -187,6 +192,7 @@ def add_mapping(
         name=name,
         stakeholder_id=stakeholder_id,
         role=role,
+        is_mentionable=is_mentionable,
         verified_at=verified_at,
     )
     session.add(mapping)

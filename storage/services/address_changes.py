@@ -109,10 +109,12 @@ def change_account_id(session: Session, old: AccountRef, new: AccountRef) -> Non
     for column in (col(Account.ref), *_LINK_COLUMNS):
         session.exec(_replace_address(column, str(old), str(new)))
     session.exec(sa.update(Account).where(col(Account.ref) == str(new)).values(platform_user_id=new.user))
-    for column in _CHANNEL_COLUMNS:
+    for channel_column in _CHANNEL_COLUMNS:
         session.exec(
             _replace_address(
-                column, str(ChannelRef.for_private_conversation(old)), str(ChannelRef.for_private_conversation(new))
+                channel_column,
+                str(ChannelRef.for_private_conversation(old)),
+                str(ChannelRef.for_private_conversation(new)),
             )
         )
 

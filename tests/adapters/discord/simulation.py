@@ -211,7 +211,6 @@ async def open_simulation(
         mentions.command_ids_by_name = {command.name: command.id for command in await client.tree.sync()}
         start = len(env.http_requests)  # test_manifest.py checks the command list.
         env.inject_error("GET", "/guilds/*/members/search", status=404, times=None)  # SimCord lacks this route.
-        env.inject_error("GET", "/guilds/*/roles/member-counts", status=404, times=None)
         yield Simulation(env, app, clock, gateway, dispatcher, env.create_guild().create_text_channel("tea"))
     finally:
         await member_events.close()

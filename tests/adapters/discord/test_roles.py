@@ -4,6 +4,9 @@ from __future__ import annotations
 
 import asyncio
 
+import pytest
+
+from commands.delivery import mentions
 from tests.adapters.cross_platform import DISCORD_ROLE_ID, DiscordPlatformDriver
 from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_server import TIMEOUT_SECONDS
@@ -99,3 +102,23 @@ async def test_roles_from_gateway_events_are_not_fetched(discord_bot: DiscordHar
     assert "@youth" in (await ana.run_command("inbox")).text
     form = await ana.run_line("group remap")
     assert [label["component"]["custom_id"] for label in form.data["components"]] == ["old", "role roles"]
+
+
+@pytest.mark.parametrize("may_mention", [False, True])
+async def test_role_is_mentioned_only_if_whoever_linked_it_could(
+    discord_bot: DiscordHarness, monkeypatch: pytest.MonkeyPatch, may_mention: bool
+) -> None:
+    monkeypatch.setattr(mentions, "MAX_MENTIONS", 1)
+    driver = await DiscordPlatformDriver(discord_bot).open()
+    ana = discord_bot.add_user("ana", administrator=True)
+    mal = discord_bot.add_user("mal", administrator=may_mention)
+    for name in ("ben", "cleo"):
+        add_holder(discord_bot, name, DISCORD_ROLE_ID)
+    await ana.run_line("group create Tea rules:majority")
+    await ana.run_line(f"member add <@{mal.user_id}> role:coordinator")
+    await mal.run_line("member add @ngo")
+    await mal.run_line('poll open "Adopt?"')
+    for _ in range(3):
+        await driver.advance(hours=12)
+    is_mentioned = any(f"<@&{DISCORD_ROLE_ID}>" in str(request.body) for request in discord_bot.server.requests)
+    assert is_mentioned is may_mention

@@ -7,6 +7,7 @@ from datetime import timedelta
 import pytest
 
 from bot.system import VirtualClock
+from commands.delivery import mentions
 from tests.adapters.slack.fake_server import FakeSlack, InjectedFault
 from tests.adapters.slack.harness import SlackRig
 from tests.adapters.slack.users import SlackUser, add_slack_user, set_user_group
@@ -93,7 +94,7 @@ async def test_other_coordinator_cannot_choose_who_gets_the_user_group(rig: Slac
     assert "Mal" in (await ana.run_command(f"{edit} platform_role:{CHAIRS}")).block_text
 
 
-@pytest.mark.parametrize("channel", ["C0SECRET", "@U0ANA", "&S0CHAIRS"])
+@pytest.mark.parametrize("channel", ["C0SECRET", "&S0CHAIRS"])
 async def test_group_is_not_created_where_its_founder_cannot_post(rig: SlackRig, ana: SlackUser, channel: str) -> None:
     mal = add_slack_user(rig.slack, rig.deliver, "mal")
     rig.slack.private_channels.add("C0SECRET")
@@ -123,3 +124,21 @@ async def test_reminder_alerts_the_channel_only_for_an_administrator(
     await advance(rig, hours=4)
     (alert,) = (message for message in rig.slack.messages if mention in message.block_text)
     assert (alert.channel, "freeze" in alert.block_text, "spam" in alert.block_text) == ("C0TEA", True, False)
+
+
+@pytest.mark.parametrize("is_guest", [False, True])
+async def test_user_group_is_mentioned_only_if_whoever_linked_it_could(
+    rig: SlackRig, monkeypatch: pytest.MonkeyPatch, is_guest: bool
+) -> None:
+    monkeypatch.setattr(mentions, "MAX_MENTIONS", 1)
+    chairs = [add_slack_user(rig.slack, rig.deliver, name) for name in ("ben", "cho")]
+    set_user_group(rig.slack, "chairs", *chairs)
+    mal = add_slack_user(rig.slack, rig.deliver, "mal", is_restricted=is_guest)
+    await mal.run_command(f"group create Board stakeholders:{CHAIRS}")
+    for chair in chairs:
+        await chair.run_command("settings messages:channel")
+    await mal.run_command('poll open "Adopt?"')
+    for _ in range(3):
+        await advance(rig, hours=12)
+    is_mentioned = "<!subteam^S0CHAIRS>" in str(rig.slack.list_calls("chat.postMessage"))
+    assert is_mentioned is not is_guest

@@ -54,7 +54,9 @@ async def test_user_has_one_vote(
         assert "*no*" in (await fay.run_command("vote P-1 no")).block_text
         assert "1 of 2" in (await ana.run_command("poll show P-1")).block_text
 
-        left = fay.make_event_payload(type="member_left_channel", channel=CHANNEL, channel_type="G", team=SIBLING)
+        left = fay.make_event_payload(
+            type="member_left_channel", channel=CHANNEL, channel_type="G", team=profile.get("team_id", TEAM)
+        )
         await rig.deliver("events_api", left)
         assert "no longer" in (await fay.run_command("vote P-1 yes", f"D{fay.id}")).block_text
 

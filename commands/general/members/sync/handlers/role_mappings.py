@@ -86,6 +86,7 @@ def add_role_mapping(ctx: Context, event: RoleMappingAdded) -> LazyText:
         name=role.name,
         stakeholder_id=stakeholder_id,
         role=event.group_role,
+        is_mentionable=role.platform_role_id in ctx.request.platform_info.mentionable_role_ids,
         verified_at=ctx.now,
     )
     _update_sync_mode(ctx)
