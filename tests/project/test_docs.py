@@ -339,7 +339,7 @@ _TESTS_OF_EVERY_FEATURE = (
 )
 def test_new_feature_tutorial_works(tmp_path: Path, tests: tuple[str, ...]) -> None:
     """Follow docs/development/new-feature.md in a copy of the project."""
-    for folder in ("bot", "adapters", "commands", "storage", "tests"):
+    for folder in ("bot", "adapters", "commands", "storage", "scripts", "tests"):
         shutil.copytree(ROOT / folder, tmp_path / folder)
     shutil.copy(ROOT / "pyproject.toml", tmp_path)
     files = dict(_TUTORIAL_FILE.findall((ROOT / "docs/development/new-feature.md").read_text(encoding="utf-8")))

@@ -20,7 +20,7 @@ from tests.support.web.site import Site
 
 
 def test_the_server_shows_every_file_that_the_wheel_takes_from_docs() -> None:
-    files = {file for file in DOCS_DIR.rglob("[!.]*") if file.is_file()}
+    files = {file for file in DOCS_DIR.glob("[!_]*/**/[!.]*") if file.is_file()}
     assert files - set(index_files().values()) == {DOCS_DIR / "reference" / "openapi.json"}  # Served by the API.
 
 

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 from hypothesis import HealthCheck, Phase, settings
@@ -21,6 +22,7 @@ from hypothesis.internal.constants_ast import Constants
 from tests.support.keys import derive_keys_from
 
 FUZZ_SEED = int(os.environ["FUZZ_SEED"]) if os.environ.get("FUZZ_SEED") else None
+_QUICK_SUITE = tuple((Path(__file__).parents[2] / "suites" / "quick.txt").read_text().splitlines())
 
 # A slow machine must not fail a test, and no run may depend on an earlier one.
 _BASE = settings(deadline=None, database=None, suppress_health_check=[HealthCheck.too_slow], print_blob=True)
@@ -64,7 +66,7 @@ def _is_selected(item: pytest.Item) -> bool:
     markers = {marker.name for marker in item.iter_markers()}
     if FUZZ_SEED is None:
         return "fuzz" not in markers
-    return "slow" not in markers or not markers.isdisjoint(("fuzz", "seeds", "hypothesis"))
+    return item.nodeid.startswith(_QUICK_SUITE) or not markers.isdisjoint(("fuzz", "seeds", "hypothesis"))
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:

@@ -1,0 +1,70 @@
+#!/bin/sh
+# Create a virtual environment with the locked libraries and an editable Convenor, unless it is up to date.
+#
+# Usage: [PYTHON=python3.14] scripts/create_venv.sh FOLDER LOCK_FILE [ARGUMENT...]
+#
+# Further arguments go to `uv pip install`, to add packages that are not locked.
+set -eu
+exec >&2
+
+python=${PYTHON:-python3}
+venv=$1
+lock=$2
+shift 2
+
+describe='import sys; print(sys.version_info[:2], sys.base_prefix); sys.exit(sys.version_info < (3, 11))'
+if ! interpreter=$("$python" -c "$describe" 2> /dev/null); then
+    echo "Convenor needs Python 3.11 or newer, and '$python' is older or missing."
+    echo "Install a newer one, or name one that you have: export PYTHON=/path/to/python3"
+    exit 1
+fi
+
+make_stamp() {
+    echo "$interpreter $(pwd -P) $(cksum "$1")"
+}
+
+# An environment for development can also run Convenor.
+if [ $# = 0 ] && grep -qsxF -e "$(make_stamp "$lock")" -e "$(make_stamp requirements-dev.txt)" "$venv/ready"; then
+    exit
+fi
+
+report_failure() {
+    echo "The set-up did not finish, and the lines above say why. If the package index did not answer,"
+    echo "check the connection, HTTPS_PROXY and PIP_INDEX_URL. Then run the same command again."
+}
+trap report_failure EXIT
+
+echo "Setting up Convenor in the folder $venv. This is done once."
+"$python" -m venv --clear --without-pip "$venv"
+
+# Copying pip takes longer than installing everything else, so use the Python's own. It has --python since 22.3.
+if ! "$python" -c 'import pip; assert int(pip.__version__.split(".")[0]) >= 23' 2> /dev/null; then
+    python=$venv/bin/python
+    "$python" -m ensurepip > /dev/null
+fi
+
+install_with_pip() {
+    PIP_USER=0 "$python" -m pip --python "$venv/bin/python" install --disable-pip-version-check --no-deps "$@"
+}
+
+install_with_uv() {
+    "$venv/bin/uv" pip install --python "$venv/bin/python" "$@"
+}
+
+echo "Installing uv…"
+sed -n '/^uv==/,/[^\\]$/p' requirements-dev.txt > "$venv/uv.txt"
+install_with_pip --quiet --require-hashes -r "$venv/uv.txt"
+
+# uv ignores pip's configuration, so pass on the index and the certificate. If uv still fails, pip is the fallback.
+eval "$("$python" -m pip config list | sort -r | sed -n \
+    -e "s/^.*\.index-url='/export UV_DEFAULT_INDEX='/p" -e "s/^.*\.cert='/export SSL_CERT_FILE='/p")"
+
+echo "Installing the libraries…"
+install_with_uv --require-hashes -r "$lock" || install_with_pip --require-hashes -r "$lock"
+
+echo "Installing Convenor…"
+install_with_uv --no-deps --editable . || install_with_pip --editable .
+[ $# = 0 ] || install_with_uv "$@"
+
+make_stamp "$lock" > "$venv/ready"
+trap - EXIT
