@@ -1,7 +1,6 @@
 """Validation of requests against Discord's published API contract.
 
-The contract lives outside the repository, in `shared/contracts/discord` or under CONVENOR_CONTRACTS. Tests
-that need it are skipped if it is absent.
+CONVENOR_CONTRACTS names the folder of these files. CONTRIBUTING.md says where they are published.
 """
 
 from __future__ import annotations
@@ -16,16 +15,14 @@ from typing import Any
 import pytest
 from jsonschema_rs import Draft7Validator, Draft202012Validator
 
-ROOT = Path(__file__).parents[3]
-CONTRACT_DIR = Path(os.environ.get("CONVENOR_CONTRACTS") or ROOT.parent / "shared" / "contracts") / "discord"
-needs_contract = pytest.mark.skipif(
-    not CONTRACT_DIR.is_dir(), reason=f"Discord's published contract is not in {CONTRACT_DIR}"
-)
+HAS_CONTRACTS = bool(os.environ.get("CONVENOR_CONTRACTS"))
+CONTRACTS_DIR = Path(os.environ.get("CONVENOR_CONTRACTS", ""), "discord")
+requires_contracts = pytest.mark.skipif(not HAS_CONTRACTS, reason="CONVENOR_CONTRACTS is not set")
 
 
 @cache
 def _load_spec() -> dict[str, Any]:
-    spec: dict[str, Any] = json.loads((CONTRACT_DIR / "openapi" / "openapi.json").read_text(encoding="utf-8"))
+    spec: dict[str, Any] = json.loads((CONTRACTS_DIR / "openapi" / "openapi.json").read_text(encoding="utf-8"))
     # The specification says that a snowflake may be either an integer or a string.
     for schema in spec["components"]["schemas"].values():
         if schema.get("format") == "snowflake":
@@ -67,7 +64,7 @@ def _collect_referenced_schemas(schema: Any) -> dict[str, Any]:
 
 def list_contract_violations(method: str, path: str, body: Any) -> list[str]:
     """Validate a request against the OpenAPI specification. `path` excludes the API version."""
-    if not CONTRACT_DIR.exists():
+    if not HAS_CONTRACTS:
         return []
     template = next((template for pattern, template in _list_routes() if pattern.fullmatch(path)), None)
     if template is None:
@@ -88,7 +85,7 @@ def _validate_body(method: str, path: str, body: str) -> tuple[str, ...]:
 @cache
 def get_inbound_validator(name: str) -> Draft7Validator:
     """Return the validator for a payload that Discord sends. Without the contract, it accepts anything."""
-    if not CONTRACT_DIR.exists():
+    if not HAS_CONTRACTS:
         return Draft7Validator({})
-    schema = json.loads((CONTRACT_DIR / "inbound-schemas" / f"{name}.json").read_text("utf-8"))
+    schema = json.loads((CONTRACTS_DIR / "inbound-schemas" / f"{name}.json").read_text("utf-8"))
     return Draft7Validator(schema, validate_formats=False)

@@ -16,7 +16,7 @@ from bot.i18n.input_words import load_vocabulary, use_input_languages
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
 from tests.adapters.discord import request_schemas
-from tests.adapters.discord.contract import list_contract_violations, needs_contract
+from tests.adapters.discord.contract import list_contract_violations
 from tests.adapters.discord.native_commands import TYPED_PATHS, get_command_payload, get_manifest
 from tests.support.chat.parsing import SIGNATURES
 
@@ -44,12 +44,8 @@ def walk_definitions(definitions: list[Json]) -> Iterator[Json]:
         yield from walk_definitions(definition.get("options", []))
 
 
-@needs_contract
-def test_payload_satisfies_published_schema() -> None:
+def test_payload_satisfies_discords_limits() -> None:
     assert list_contract_violations("PUT", "/applications/1/commands", get_command_payload()) == []
-
-
-def test_payload_satisfies_documented_limits() -> None:
     assert request_schemas.validate_commands(get_command_payload()) == []
 
 

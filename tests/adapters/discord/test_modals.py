@@ -12,7 +12,7 @@ from bot.i18n import Text, verbatim_text
 from bot.models.interactions import FieldType, Form, FormField, Suggestion, UserLocale
 from tests.adapters import sample_forms
 from tests.adapters.discord import request_schemas
-from tests.adapters.discord.contract import list_contract_violations, needs_contract
+from tests.adapters.discord.contract import list_contract_violations
 
 QUESTION = FormField("question", Text("question"), required=True, hint=Text("the question"))
 FORM = Form("poll open", Text("New poll"), (QUESTION,), "a" * 22, locale=UserLocale("en"))
@@ -136,7 +136,6 @@ def test_overlong_value_is_kept_in_draft() -> None:
     assert list(get_modal_fields(replace(form, fields=(invalid,)))) == ["text"]
 
 
-@needs_contract
 def test_largest_form_is_valid() -> None:
     choices = tuple(Suggestion(str(number), verbatim_text("x" * 200)) for number in range(25))
     chosen = FormField("kind", Text("k" * 60), FieldType.SELECT, hint=Text("a" * 200), value="3", choices=choices)

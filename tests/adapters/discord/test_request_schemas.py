@@ -6,16 +6,16 @@ import json
 from typing import Any
 
 from tests.adapters.discord import request_schemas
-from tests.adapters.discord.contract import CONTRACT_DIR, needs_contract
+from tests.adapters.discord.contract import CONTRACTS_DIR, requires_contracts
 from tests.support.table_cases import parametrize_rows
 
-_FILE = CONTRACT_DIR / "recorded" / "limit-cases.json"
+_FILE = CONTRACTS_DIR / "recorded" / "limit-cases.json"
 _CASES = json.loads(_FILE.read_text(encoding="utf-8")) if _FILE.exists() else []
 _SUPPORTED_VALID_CASES = ("good cmd", "good modal")
 """The valid cases of a kind that the bot sends. The recorded messages use other formats."""
 
 
-@needs_contract
+@requires_contracts
 @parametrize_rows("case", _CASES)
 def test_recorded_limit_case_is_classified_correctly(case: dict[str, Any]) -> None:
     errors = request_schemas.validate_request(case["method"], case["path"], case["body"])

@@ -1,7 +1,6 @@
 """Slack's published contracts: schemas for blocks, views and manifests, and the API reference.
 
-They are stored outside the repository, in `shared/contracts/slack` or under CONVENOR_CONTRACTS. Tests that
-need them are skipped, with a reason, if they are absent.
+CONVENOR_CONTRACTS names the folder of these files. CONTRIBUTING.md says where they are published.
 """
 
 from __future__ import annotations
@@ -15,12 +14,9 @@ from typing import Any
 import pytest
 from jsonschema_rs import Draft7Validator
 
-ROOT = Path(__file__).parent.parent.parent.parent
-CONTRACTS_DIR = Path(os.environ.get("CONVENOR_CONTRACTS") or ROOT.parent / "shared" / "contracts") / "slack"
-
-requires_contracts = pytest.mark.skipif(
-    not CONTRACTS_DIR.is_dir(), reason=f"Slack's published contracts are not in {CONTRACTS_DIR}"
-)
+HAS_CONTRACTS = bool(os.environ.get("CONVENOR_CONTRACTS"))
+CONTRACTS_DIR = Path(os.environ.get("CONVENOR_CONTRACTS", ""), "slack")
+requires_contracts = pytest.mark.skipif(not HAS_CONTRACTS, reason="CONVENOR_CONTRACTS is not set")
 
 
 def _load_json(name: str) -> Any:

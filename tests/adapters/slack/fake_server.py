@@ -258,7 +258,7 @@ class FakeSlack:
         return params
 
     def _validate_call(self, method: str, params: Json, *, as_json: bool) -> None:
-        if not contract.CONTRACTS_DIR.is_dir():
+        if not contract.HAS_CONTRACTS:
             return
         spec = contract.find_method_spec(method)
         if spec is None:
@@ -365,14 +365,14 @@ class FakeSlack:
 
     def _require_scope(self, method: str) -> None:
         """Fail unless the app has one of the scopes that the API reference lists for the method."""
-        spec = contract.find_method_spec(method) if contract.CONTRACTS_DIR.is_dir() else None
+        spec = contract.find_method_spec(method) if contract.HAS_CONTRACTS else None
         accepted = set(spec["scope"].get("bot") or ()) if spec else set()
         if accepted - _IMPLICIT_SCOPES and not accepted & self.scopes:
             raise _ApiError("missing_scope")
 
     def delivers_event(self, event: str) -> bool:
         """Return whether the app's scopes allow it to receive this event."""
-        listed = contract.get_event_spec(event)["scopes"] if contract.CONTRACTS_DIR.is_dir() else ()
+        listed = contract.get_event_spec(event)["scopes"] if contract.HAS_CONTRACTS else ()
         scopes = {scope.replace(".", ":") for scope in listed}
         return not scopes or bool(scopes & self.scopes)
 
@@ -487,7 +487,7 @@ class FakeSlack:
         message.replaces_original = bool(response.get("replace_original"))
 
     def _validate_blocks(self, source: str, message: Json) -> None:
-        blocks = message.get("blocks") if contract.CONTRACTS_DIR.is_dir() else None
+        blocks = message.get("blocks") if contract.HAS_CONTRACTS else None
         self.violations += [f"{source}: {error}" for error in contract.list_message_errors(blocks)] if blocks else []
 
     async def _handle_response_url(self, request: web.Request) -> web.Response:

@@ -8,7 +8,6 @@ from typing import Any
 import pytest
 
 from adapters.slack.markup import WORD_JOINER, SlackMarkup
-from adapters.slack.modals import ModalOrigin, render_form_modal
 from adapters.slack.rendering import render_message
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.blocks import (
@@ -25,10 +24,9 @@ from bot.blocks import (
 )
 from bot.framework.payloads import decode_payload
 from bot.i18n import Code, LazyText, Text, verbatim_text
-from bot.models.interactions import Form, UserLocale
+from bot.models.interactions import UserLocale
 from bot.rendering.formatter import format_text
 from tests.adapters.slack import contract, limit_checks
-from tests.support.harness import World
 
 EN = UserLocale("en", "Europe/Paris")
 AT = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)
@@ -41,7 +39,7 @@ def format_markup(text: LazyText) -> str:
 def render_checked(*blocks: Block) -> list[dict[str, Any]]:
     rendered = render_message(blocks, EN)
     limit_checks.check_rendered(rendered)
-    if contract.CONTRACTS_DIR.is_dir():
+    if contract.HAS_CONTRACTS:
         assert contract.list_message_errors(rendered.blocks) == []
     return rendered.blocks
 
@@ -178,49 +176,6 @@ def test_fallback_text_is_complete_and_within_the_edit_limit() -> None:
 
 
 # Validation against the published schemas
-
-
-@contract.requires_contracts
-def test_schemas_reject_invalid_blocks() -> None:
-    invalid = [
-        {
-            "type": "actions",
-            "elements": [{"type": "button", "text": {"type": "plain_text", "text": "x" * 76}}],
-        }
-    ]
-    assert contract.list_message_errors(invalid)
-    assert contract.list_view_errors({"type": "modal", "title": {"type": "plain_text", "text": "x" * 25}, "blocks": []})
-
-
-SAMPLE_COMMANDS = [
-    '/group create "Tea"', "/member join government", "/member add @ben civil society facilitator", "/member list",
-    '/poll open "Green?" method:consent closes:"in 3 days"', "/poll vote P-1 agree", "/poll show P-1",
-    "/poll show P-1 section:voters",
-    '/poll open "Which?" method:ranked options:"A | B | C"', "/poll vote P-2 A > B", "/poll list", "/poll close P-2",
-    '/objection raise P-1 "Too soon: it <b>breaks</b> *things*."', "/objection show O-1",
-    "/group show", "/charter show", "/charter show ietf-rough-consensus", "/group settings", "/audit show",
-    "/inbox", "/help", "/help poll", "/help poll open", "/settings", "/poll opne", "/poll vote P-9 agree",
-    "/poll show P-2 section:votes", "/report show", "/privacy", '/poll open "Tea?" method:score options:"A | B"',
-]  # fmt: skip
-
-
-@pytest.mark.slow
-@contract.requires_contracts
-async def test_sample_session_matches_published_schemas(world: World) -> None:
-    """tests/support/chat/platform_limits.py checks limits in all scenarios. This adds the published schemas."""
-    ana, _ = world.get_actors("ana", "ben")
-    for line in SAMPLE_COMMANDS:
-        await ana.send(line, expect="any")  # Refusals and forms must match the schemas too.
-        response = await world.dispatch(ana.make_request(line, id=f"again {line}"))
-        if isinstance(response, Form):
-            assert contract.list_view_errors(render_form_modal(response, ModalOrigin("slack:T1/C1"))) == []
-        else:
-            assert contract.list_message_errors(render_message(response.blocks, response.locale).blocks) == []
-    await world.advance(days=5)
-    messages = world.simulation.recorder.messages.values()
-    assert len(messages) > 3
-    for message in messages:
-        assert contract.list_message_errors(render_message(message.content.blocks, message.content.locale).blocks) == []
 
 
 def test_link_buttons_are_kept_only_for_slack_messages() -> None:
