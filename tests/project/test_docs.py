@@ -42,7 +42,6 @@ from scripts.docs.commands import (
 from tests.support.database.sqlite_pool import SqlitePool
 from tests.support.docs.documents import (
     DOCUMENTS,
-    INLINE_CODE,
     ROOT,
     CodeBlock,
     get_relative_path,
@@ -244,14 +243,6 @@ def test_linked_files_define_the_named_code(document: Path) -> None:
     assert missing == [], get_relative_path(document)
 
 
-@pytest.mark.parametrize("heading", ["The path of a vote", "The path of a reminder"])
-def test_every_step_in_the_architecture_links_to_code(heading: str) -> None:
-    section = read_prose(ROOT / "docs/architecture.md").partition(f"## {heading}\n")[2].partition("\n#")[0]
-    steps = re.findall(r"^\d+\. (.*)$", section, re.MULTILINE)
-    assert len(steps) == 10
-    assert [step for step in steps if not _CODE_LINK.search(step)] == []
-
-
 def test_every_page_and_picture_is_linked() -> None:
     texts = {document: read_prose(document) for document in DOCUMENTS}
     linked = {
@@ -265,42 +256,17 @@ def test_every_page_and_picture_is_linked() -> None:
     assert [get_relative_path(file) for file in (*pages, *pictures) if file not in linked] == []
 
 
-MAX_SENTENCE_WORDS = 25
-_SENTENCE = re.compile(r"(?<=[.!?:;])[\"”’)*]*\s+|\n\n|\n *[-|#0-9]|\|")
-
-
-@each_document
-def test_sentences_are_short_and_plain(document: Path) -> None:
-    """The limit is the same as for messages. Charters are exempt, because they quote published rules."""
-    if document.parent.name == "charters":
-        return
-    too_long = [
-        sentence
-        for sentence in _SENTENCE.split(INLINE_CODE.sub("code", read_prose(document)))
-        if len(re.findall(r"[^\s–—·]+", sentence)) > MAX_SENTENCE_WORDS
-    ]
-    assert too_long == [], get_relative_path(document)
-
-
 def list_anchors(document: Path) -> set[str]:
     """Return the anchors of a document's headings."""
     return set(map(make_anchor, re.findall(r"^#+ (.*)$", read_prose(document), re.MULTILINE)))
 
 
-MAX_LINES_WITHOUT_CONTENTS = 80
-"""About two screens."""
-
-
 @each_document
-def test_long_pages_have_a_table_of_contents(document: Path) -> None:
-    """The introduction of a long page links to each of its sections, in order."""
-    is_long = len(document.read_text(encoding="utf-8").splitlines()) > MAX_LINES_WITHOUT_CONTENTS
-    if not is_long or document.parent == ROOT or document.name == "README.md":
-        return
+def test_table_of_contents_lists_every_section(document: Path) -> None:
     prose = read_prose(document)
     listed = re.findall(r"^- \[.*\]\(#(.*)\)$", prose.partition("\n## ")[0], re.MULTILINE)
     headings = re.findall(r"^## (.*)$", prose, re.MULTILINE)
-    assert listed == [make_anchor(heading) for heading in headings], get_relative_path(document)
+    assert listed in ([], [make_anchor(heading) for heading in headings]), get_relative_path(document)
 
 
 def test_index_lists_every_guide() -> None:

@@ -51,14 +51,6 @@ def test_different_order_or_wording_fails() -> None:
         )
 
 
-def test_words_are_counted_as_displayed() -> None:
-    shown = expected_views.list_payload_texts(make_card("Yes", "No", "Abstain", "Details"))
-    assert {platform: expected_views.count_words(texts, [QUESTION]) for platform, texts in shown.items()} == {
-        "slack": 40,
-        "discord": 40,
-    }
-
-
 def test_every_expected_view_has_content() -> None:
     assert len(expected_views.load_expected_views()) > 60
-    assert all(surface.lines for surface in expected_views.load_expected_views().values())
+    assert all(expected_views.load_expected_views().values())

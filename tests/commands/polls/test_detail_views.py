@@ -87,7 +87,7 @@ async def test_text_for_minutes_matches_expected_view(world: World, twelve_membe
     await world.advance(days=7)
     await people[1].send("/poll P-1")
     await people[1].click("Summary for minutes")
-    (text,) = expected_views.load_expected_views()["minutes"].lines
+    (text,) = expected_views.load_expected_views()["minutes"]
     assert render_notation(world.last_response) == [text.replace("8 Dec", "Tuesday 8 Dec")]
 
 

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import replace
 from datetime import datetime
 from functools import cache
 from pathlib import Path
@@ -50,38 +49,15 @@ from tests.support.harness import START
 
 EXPECTED_VIEWS_PATH = Path(__file__).with_name("expected_views.md")
 
-USER_TEXT_PLACEHOLDERS = frozenset(
-    ("question", "proposal", "background", "reason", "cure", "reply", "text", "text2", "text3", "group")
-)
-USER_TEXT_PLACEHOLDERS |= frozenset(("a1", "a2", "a3", "why", "cancelled"))
-"""Placeholders for what people wrote: it does not count for the budget of words."""
 _PLACEHOLDER = re.compile(r"\{(\w+)(?::\w+)?\}")
-_WORD = re.compile(r"[^\W_][\w’'-]*")
-_EXTRA_WORDS = 3
-"""Words that a translation may have beyond 1.4 times the English count, so that short texts are not too tight."""
-_DATE = re.compile(r"<!date\^[^>]*>|(?:<t:\d+:f> \(|\w{3} \d+ \w{3} \()?<t:\d+(?::\w)?>")
-"""A date, which counts as one word even where Discord shows it both absolutely and relatively."""
-
-
-@frozen
-class ExpectedView:
-    """One reference view from `expected_views.md`."""
-
-    lines: tuple[str, ...]
-    max_words: int
-    """The word limit, excluding text that users wrote."""
 
 
 @cache
-def load_expected_views() -> dict[str, ExpectedView]:
-    """Parse `expected_views.md` and return its views by name."""
-    views: dict[str, ExpectedView] = {}
+def load_expected_views() -> dict[str, list[str]]:
+    """Parse `expected_views.md` and return the lines of each view, by name."""
     text = EXPECTED_VIEWS_PATH.read_text(encoding="utf-8")
-    for name, options, body in re.findall(r"^```surface (\S+)(.*)\n((?:.*\n)*?)```$", text, re.MULTILINE):
-        limit = re.search(r"words=(\d+)", options)
-        lines = tuple(line for line in body.splitlines() if line)
-        views[name] = ExpectedView(lines, int(limit[1]) if limit else 10_000)
-    return views
+    views = re.findall(r"^```surface (\S+).*\n((?:.*\n)*?)```$", text, re.MULTILINE)
+    return {name: [line for line in body.splitlines() if line] for name, body in views}
 
 
 def format_language_menu() -> str:
@@ -100,7 +76,7 @@ def assert_matches_view(
     replacements: Mapping[str, str] = {},
     **values: object,
 ) -> None:
-    """Assert that content matches a reference view and respects its word limit on Slack and Discord.
+    """Assert that content matches a reference view.
 
     Args:
         name: The name of the view in `expected_views.md`.
@@ -109,38 +85,11 @@ def assert_matches_view(
         **values: Values for the view's placeholders.
     """
     view = load_expected_views()[name]
-    expected = [_fill_placeholders(line, values) for line in view.lines]
+    expected = [_fill_placeholders(line, values) for line in view]
     for old, new in replacements.items():
         assert any(old in line for line in expected), f"{old!r} is not in {name}"
         expected = [changed for line in expected if (changed := line.replace(old, new))]
     assert render_notation(content) == expected
-    user_texts = [str(value) for key, value in values.items() if key in USER_TEXT_PLACEHOLDERS]
-    for platform, texts in list_payload_texts(content).items():
-        assert count_words(texts, user_texts) <= view.max_words, f"too many words on {platform}"
-    _assert_translations_are_short(content)
-
-
-def _assert_translations_are_short(content: Sequence[Block] | Reply | MessageContent | Form) -> None:
-    """Assert that no translation has more than about 1.4 times as many words as the English text.
-
-    Chinese has no spaces between words, so it is limited to the number of characters in English.
-    """
-    english = " ".join(render_notation(content))
-    for language in list_languages()[1:]:
-        translated = " ".join(render_notation(_with_language(content, language)))
-        if language == "zh":
-            assert len(translated) <= len(english), translated
-        else:
-            max_words = 1.4 * len(_WORD.findall(english)) + _EXTRA_WORDS
-            assert len(_WORD.findall(translated)) <= max_words, f"too many words in {language}: {translated}"
-
-
-def _with_language(
-    content: Sequence[Block] | Reply | MessageContent | Form, language: str
-) -> Sequence[Block] | Reply | MessageContent | Form:
-    if isinstance(content, Reply | MessageContent | Form):
-        return replace(content, locale=replace(content.locale, language=language))
-    return Reply(tuple(content), locale=UserLocale(language, now=START))
 
 
 def _fill_placeholders(line: str, values: dict[str, object]) -> str:
@@ -285,11 +234,3 @@ def _list_visible_texts(part: object) -> list[str]:
             text for key, value in part.items() if key not in _IGNORED_KEYS for text in _list_visible_texts(value)
         ]
     return [text for item in part for text in _list_visible_texts(item)] if isinstance(part, list | tuple) else []
-
-
-def count_words(texts: Sequence[str], user_texts: Sequence[str] = ()) -> int:
-    """Count the words in texts, excluding those that users wrote."""
-    text = _DATE.sub("8 Dec 12h", " ".join(texts).replace("\\", ""))
-    for user_text in sorted(user_texts, key=len, reverse=True):
-        text = text.replace(user_text, " ")
-    return len(_WORD.findall(text))

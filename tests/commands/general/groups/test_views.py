@@ -68,9 +68,7 @@ async def test_charter_pages_offer_a_vote_once_the_group_is_established(world: W
     assert_matches_view(
         "rules-other",
         shown,
-        replacements={
-            next(line for line in expected_views.load_expected_views()["rules-other"].lines if "[[" in line): menu
-        },
+        replacements={next(line for line in expected_views.load_expected_views()["rules-other"] if "[[" in line): menu},
     )
     await ana.click("Use these rules")
     assert isinstance(world.last_response, Reply)
