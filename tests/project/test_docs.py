@@ -54,7 +54,6 @@ from tests.support.docs.documents import (
 from tests.support.harness import START, make_small_app
 from tests.support.plugins.postgres import ALL_ON_POSTGRES, REQUIRE_POSTGRES
 from tests.support.processes.program import run_convenor
-from tests.support.table_cases import parametrize_rows
 
 _LINK = re.compile(r'!?\[[^\]]*\]\(([^)\s]+)\)|(?:href|src|srcset)="([^"]+)"|^\[[^\]]+\]: (\S+)', re.MULTILINE)
 RUNNABLE_BLOCKS = ("play", "console")
@@ -62,7 +61,7 @@ TEST_VARIABLES = (ALL_ON_POSTGRES, REQUIRE_POSTGRES, "CONVENOR_CONTRACTS")
 """Environment variables that only the tests read."""
 
 
-each_document = parametrize_rows("document", DOCUMENTS)
+each_document = pytest.mark.parametrize("document", DOCUMENTS, ids=get_relative_path)
 
 
 # Blocks
@@ -199,7 +198,7 @@ _TEST_DOCUMENTS = [path for path in ROOT.glob("tests/**/*.md") if "node_modules"
 
 
 @pytest.mark.slow
-@parametrize_rows("document", [*DOCUMENTS, *ROOT.glob(".github/**/*.md"), *_TEST_DOCUMENTS])
+@pytest.mark.parametrize("document", [*DOCUMENTS, *ROOT.glob(".github/**/*.md"), *_TEST_DOCUMENTS])
 def test_internal_links_resolve(document: Path) -> None:
     for link in map("".join, _LINK.findall(read_prose(document))):
         if link.startswith(("https://", "http://")):

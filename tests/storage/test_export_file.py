@@ -16,7 +16,6 @@ from bot.app import export
 from bot.app.cli import main
 from storage.db import export_file
 from tests.support.harness import World
-from tests.support.table_cases import parametrize_rows
 
 PLANT_TOKEN = "INSERT INTO api_token SELECT * FROM original.api_token"
 CHANGED = "has been changed or damaged since it was exported"
@@ -84,7 +83,7 @@ def run_import(tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: 
 
 
 @pytest.mark.slow
-@parametrize_rows(
+@pytest.mark.parametrize(
     "script",
     [
         "UPDATE poll SET question = 'Black tea?'",
@@ -102,7 +101,7 @@ def test_edit_without_the_key_is_refused(original: Export, tmp_path: Path, run_i
     assert (code, CHANGED in output) == (1, True), output
 
 
-@parametrize_rows(
+@pytest.mark.parametrize(
     ("damage", "message"),
     [
         (lambda content: content[: len(content) // 2], CHANGED),
@@ -129,7 +128,7 @@ def test_wrong_key_and_other_databases_get_their_own_advice(original: Export, ru
 
 
 @pytest.mark.slow
-@parametrize_rows(
+@pytest.mark.parametrize(
     ("script", "message"),
     [
         (PLANT_TOKEN, "rows that an export leaves out, in: api_token."),

@@ -5,9 +5,10 @@ from __future__ import annotations
 import json
 from typing import Any
 
+import pytest
+
 from tests.adapters.discord import request_schemas
 from tests.adapters.discord.contract import CONTRACTS_DIR, requires_contracts
-from tests.support.table_cases import parametrize_rows
 
 _FILE = CONTRACTS_DIR / "recorded" / "limit-cases.json"
 _CASES = json.loads(_FILE.read_text(encoding="utf-8")) if _FILE.exists() else []
@@ -16,7 +17,7 @@ _SUPPORTED_VALID_CASES = ("good cmd", "good modal")
 
 
 @requires_contracts
-@parametrize_rows("case", _CASES)
+@pytest.mark.parametrize("case", _CASES)
 def test_recorded_limit_case_is_classified_correctly(case: dict[str, Any]) -> None:
     errors = request_schemas.validate_request(case["method"], case["path"], case["body"])
     if not case["valid"]:

@@ -37,7 +37,6 @@ from tests.support.processes.program import (
     start_piped_program,
     start_program,
 )
-from tests.support.table_cases import parametrize_rows
 
 HEAVY_PACKAGES = {
     "sqlalchemy",
@@ -176,7 +175,7 @@ def test_unusable_database_is_reported_and_left_unchanged(
 
 
 @pytest.mark.slow
-@parametrize_rows(
+@pytest.mark.parametrize(
     "line",
     [
         "run",

@@ -28,7 +28,6 @@ from bot.i18n.catalog import load_city_names
 from bot.i18n.input_words import set_input_languages, use_input_languages
 from scripts.score_dates import read_corpus, score_corpus
 from tests.support.samples.strategies import CHARACTERS
-from tests.support.table_cases import parametrize_rows
 
 T = TypeVar("T")
 
@@ -290,7 +289,7 @@ INFORMAL = {
 }
 
 
-@parametrize_rows(
+@pytest.mark.parametrize(
     ("text", "expected"),
     [*(FROM_NOW | NAMED_DAYS | WEEKDAYS | DATES | ENDS | HOURS | RELATIVE_TO_OTHER_DAYS | SPELLED_OUT).items()],
 )
@@ -301,7 +300,7 @@ def test_english_and_french_phrases_are_parsed_in_either_language(text: str, exp
     assert candidate.timezone == BERLIN
 
 
-@parametrize_rows(
+@pytest.mark.parametrize(
     ("text", "expected", "zone"),
     [
         ("2026-12-01T15:00Z", "Tue 2026-12-01 15:00", "UTC"),
@@ -506,14 +505,14 @@ CONTROLS = ["tomorrow\x00", "\x07", "friday\x1b[0m", "tomorrow\ud800", "\x00" * 
 HUGE = ["x" * 101, "9" * 99 + " h", "9" * 100_000, "in 3 days" + " " * 100_000, "é" * 100_000]
 
 
-@parametrize_rows("text", split_cases(REJECTED) + BLANK + CONTROLS + HUGE)
+@pytest.mark.parametrize("text", split_cases(REJECTED) + BLANK + CONTROLS + HUGE, ids=lambda text: text[:40])
 def test_invalid_input_raises_parse_error(text: str) -> None:
     with pytest.raises(DateParseError) as raised:
         parse_in_berlin(text)
     assert raised.value.text == (text if len(text) <= 100 else text[:99] + "…")
 
 
-@parametrize_rows(
+@pytest.mark.parametrize(
     ("text", "spellings"),
     [
         ("01/02/2027", ["2027-02-01", "2027-01-02"]),
@@ -623,7 +622,7 @@ INVALID_TIMEZONES = """
 """
 
 
-@parametrize_rows(
+@pytest.mark.parametrize(
     ("name", "zone"),
     [(name, zone) for zone, names in TIMEZONE_NAMES.items() for name in split_cases(names)]
     + [(name, None) for name in [*split_cases(INVALID_TIMEZONES), "", "\x00", "x" * 999]],

@@ -25,7 +25,6 @@ from bot.i18n.catalog import list_languages
 from bot.i18n.input_words import use_input_languages
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
-from tests.support.table_cases import parametrize_rows
 
 BERLIN, NEW_YORK = "Europe/Berlin", "America/New_York"
 TIMEZONES = (
@@ -120,14 +119,14 @@ ACCEPTED = {
 }  # fmt: skip
 
 
-@parametrize_rows(
+@pytest.mark.parametrize(
     ("rule", "phrase"), [(rule, phrase) for rule, texts in ACCEPTED.items() for phrase in split_cases(texts)]
 )
 def test_phrase_is_parsed_into_rule(rule: str, phrase: str) -> None:
     assert parse_recurrence(phrase).rule == rule
 
 
-@parametrize_rows("rule", ACCEPTED)
+@pytest.mark.parametrize("rule", ACCEPTED)
 def test_canonical_rule_is_unchanged_by_parsing(rule: str) -> None:
     assert parse_recurrence(rule).rule == rule
 
@@ -170,7 +169,7 @@ REJECTED = {
 }  # fmt: skip
 
 
-@parametrize_rows(
+@pytest.mark.parametrize(
     ("message", "phrase"),
     [(message, phrase) for message, texts in REJECTED.items() for phrase in split_cases(texts)],
 )
@@ -228,12 +227,12 @@ DESCRIPTIONS = {
 }
 
 
-@parametrize_rows("phrase", DESCRIPTIONS)
+@pytest.mark.parametrize("phrase", DESCRIPTIONS)
 def test_recurrence_is_described_in_words(phrase: str) -> None:
     assert format_english(parse_recurrence(phrase).describe()) == DESCRIPTIONS[phrase]
 
 
-@parametrize_rows("language", list_languages())
+@pytest.mark.parametrize("language", list_languages())
 @pytest.mark.parametrize("unit", ["days", "weeks on monday", "months on the 5th"])
 def test_description_includes_interval_in_every_language(language: str, unit: str) -> None:
     """Chinese has a single plural form, which once omitted the number."""

@@ -24,7 +24,6 @@ from bot.i18n import (
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
 from scripts.update_catalogs import update_catalog
-from tests.support.table_cases import parametrize_rows
 
 INSTANT = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)
 ENGLISH = UserLocale("en", "UTC")
@@ -140,7 +139,7 @@ def test_translation_with_wrong_placeholders_is_ignored(
     assert "wrong placeholders in fr" in caplog.text
 
 
-@parametrize_rows(
+@pytest.mark.parametrize(
     ("raw", "language"),
     [
         ("fr", "fr"),

@@ -23,13 +23,12 @@ from commands import FEATURES
 from scripts import score_lines as table
 from storage.session import UnitOfWork
 from tests.support.samples import sample_feature
-from tests.support.table_cases import parametrize_rows
 
 ENGINE: Engine[UnitOfWork] = Engine(Registry(FEATURES), None, SystemClock(), generate_key)  # type: ignore[arg-type]
 """Parsing does not need a store."""
 
 
-@parametrize_rows(
+@pytest.mark.parametrize(
     ("text", "path", "rest"),
     [
         ("poll close P-1", "poll close", "P-1"),
@@ -190,7 +189,7 @@ def iter_transpositions(word: str) -> Iterator[str]:
 
 
 @pytest.mark.slow
-@parametrize_rows("path", [path for path in ENGINE.signatures if path.count(" ") == 1])
+@pytest.mark.parametrize("path", [path for path in ENGINE.signatures if path.count(" ") == 1])
 def test_a_mistyped_verb_never_runs_and_its_suggestion_works(path: str) -> None:
     command = ENGINE.signatures[path].command
     example = command.example if isinstance(command.example, str) else command.example.source

@@ -23,7 +23,6 @@ from bot.system import SystemClock, generate_key
 from storage.session import UnitOfWork
 from tests.support.samples import sample_feature
 from tests.support.samples.strategies import CHARACTERS
-from tests.support.table_cases import parametrize_rows
 
 PARAMS = ("title", "notes", "sort", "sides", "with", "until", "spoons", "group", "milk")
 """Parameters of `/tea brew`, which has one of each type."""
@@ -191,7 +190,7 @@ def test_colon_in_prose_or_a_url_is_plain_text() -> None:
 
 
 @pytest.mark.parametrize("control", ["\x00", "\x07", "\x1b[31m", "\x7f", "\ud800"])
-@parametrize_rows("param", PARAMS)
+@pytest.mark.parametrize("param", PARAMS)
 def test_control_characters_are_rejected_in_every_parameter(control: str, param: str) -> None:
     errors = map_errors(f'/tea brew strength:2 {param}:"a{control}b"')
     assert "control characters" in errors[param]

@@ -4,14 +4,15 @@ from __future__ import annotations
 
 import re
 
+import pytest
+
 from commands.governance.charters.lookup import load_presets
 from scripts.docs import charters
-from tests.support.table_cases import parametrize_rows
 
 GUIDE = charters.CHARTERS_DIR.parent / "reference" / "decision-rules.md"
 
 
-@parametrize_rows("name", load_presets())
+@pytest.mark.parametrize("name", load_presets())
 def test_charter_page_is_up_to_date(name: str) -> None:
     committed = (charters.CHARTERS_DIR / f"{name}.md").read_text(encoding="utf-8")
     assert committed == charters.render_charter_page(load_presets()[name]), (

@@ -17,7 +17,6 @@ from commands.governance.decisions.rules import (
     list_appeal_stages,
 )
 from commands.polls.api.results import determination
-from tests.support.table_cases import parametrize_rows
 
 GNSO = (
     "full consensus",
@@ -64,7 +63,7 @@ def list_permitted_designations(designations: tuple[str, ...], evidence: determi
     ]
 
 
-@parametrize_rows(
+@pytest.mark.parametrize(
     ("designations", "evidence", "expected"),
     [
         (GNSO, make_evidence(8, 0), ["full consensus", "consensus"]),

@@ -11,7 +11,6 @@ from commands.polls.rules.email_votes import list_email_choices, parse_email_vot
 from commands.polls.rules.methods import AGREE, NO, STAND_ASIDE, YES, VotingMethod
 from commands.polls.rules.poll_rules import PollRules
 from commands.polls.views import labels
-from tests.support.table_cases import parametrize_rows
 
 SIGNATURE = "Kind regards\nKaja Petersen\nProgramme Officer, Pano Institute for Internet Governance, Oslo\n+47 22 33 44"
 
@@ -42,7 +41,7 @@ def test_unambiguous_reply_is_a_vote(text: str, choice: str, reason: str) -> Non
         assert parse_email_vote(PollRules(VotingMethod.VOTE), (), text) == (choice, reason)
 
 
-@parametrize_rows(
+@pytest.mark.parametrize(
     "text",
     [
         "Yes, I will look at it",
