@@ -3,20 +3,18 @@
 from __future__ import annotations
 
 import json
+from pathlib import Path
 from typing import Any
 
 import pytest
 
 from tests.adapters.discord import request_schemas
-from tests.adapters.discord.contract import CONTRACTS_DIR, requires_contracts
 
-_FILE = CONTRACTS_DIR / "recorded" / "limit-cases.json"
-_CASES = json.loads(_FILE.read_text(encoding="utf-8")) if _FILE.exists() else []
+_CASES = json.loads(Path(__file__).with_name("limit_cases.json").read_bytes())
 _SUPPORTED_VALID_CASES = ("good cmd", "good modal")
 """The valid cases of a kind that the bot sends. The recorded messages use other formats."""
 
 
-@requires_contracts
 @pytest.mark.parametrize("case", _CASES)
 def test_recorded_limit_case_is_classified_correctly(case: dict[str, Any]) -> None:
     errors = request_schemas.validate_request(case["method"], case["path"], case["body"])
