@@ -112,6 +112,7 @@ def test_edit_without_the_key_is_refused(original: Export, tmp_path: Path, run_i
         (lambda content: b"", "This file is not an export"),
         (lambda content: b"\x1b[2JNotes" * 50, "This file is not an export"),
     ],
+    ids=["half", "header", "longer", "middle-bit", "last-bit", "empty", "text"],
 )
 def test_damaged_file_is_refused(
     original: Export, tmp_path: Path, run_import: RunImport, damage: Callable[[bytes], bytes], message: str
