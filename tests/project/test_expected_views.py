@@ -21,7 +21,7 @@ def make_card(*labels: str, footnote: str = "Proposed by Ana.") -> tuple[Block, 
     rows = tuple(ChartRow(verbatim_text(f"{name}: {part} of {whole}"), part, whole) for name, part, whole in turnout)
     return (
         Heading(verbatim_text(QUESTION)),
-        Paragraph(Text("Passes with a majority in favour.")),
+        Paragraph(Text("Passes with a majority, if at least 3 members vote.")),
         buttons,
         Chart(rows, verbatim_text("Turnout: 7 of 12"), is_head_count=True),
         Footnote(Text("Closes {closes}. {small}", closes=RelativeTime(START), small=footnote), "P-1"),

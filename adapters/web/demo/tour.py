@@ -40,7 +40,7 @@ TOUR_STEPS: Final = (
     TourStep(
         Text("Break the tie"),
         Text(
-            "You are now Ada Okafor. The statement needs a majority in every stakeholder group, and the"
+            "You are now Ada Okafor. The statement needs a majority in each stakeholder group that votes, and the"
             " private sector is tied. Your vote decides."
         ),
         "Ada",

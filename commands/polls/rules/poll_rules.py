@@ -220,9 +220,26 @@ class PollRules:
 
     @property
     def silence_is_assent(self) -> bool:
-        """Whether not voting counts as agreement. It does not if the threshold is a share of the whole roll."""
+        """Whether not voting means having no objection. It does not if the threshold is a share of the whole roll.
+
+        Silence never counts towards a quorum: see `can_pass_in_silence`.
+        """
         is_of_roll = self.threshold is not None and self.threshold.base is ThresholdBase.ELIGIBLE_VOTERS
         return self.method.traits.silence_is_assent and not is_of_roll
+
+    @property
+    def can_pass_in_silence(self) -> bool:
+        """Whether silence is as good as agreement, because no quorum or threshold needs a response."""
+        has_quorum = self.decision_quorum or self.quorum_share or self.whole_roll_quorum
+        has_group_quorum = self.stakeholder_quorum_share or self.min_stakeholder_groups
+        has_threshold = self.threshold or self.stakeholder_threshold
+        return self.silence_is_assent and not (has_quorum or has_group_quorum or has_threshold)
+
+    @property
+    def needs_every_stakeholder_group(self) -> bool:
+        """Whether a stakeholder group in which nobody votes misses its threshold, instead of being left out."""
+        threshold = self.stakeholder_threshold
+        return threshold is not None and threshold.base is ThresholdBase.ELIGIBLE_VOTERS
 
     @property
     def can_be_informal(self) -> bool:
@@ -278,6 +295,11 @@ class PollRules:
 def load_rules(text: str) -> PollRules:
     """Parse the JSON text in which a poll's rules are stored."""
     return PollRules.from_json(json.loads(text))
+
+
+def load_roll_sizes(text: str) -> tuple[RollSize, ...]:
+    """Parse the JSON text in which the sizes of a poll's roll are stored."""
+    return tuple(RollSize(*size[:3]) for size in json.loads(text))
 
 
 def get_charter_key_for_rule(field_name: str) -> str:

@@ -99,11 +99,14 @@ def _find_card_sentence(poll: PollBase, outcome: PollOutcome, result: PollResult
     if result.method is not VotingMethod.VOTE or rules.threshold is None:
         return None
     if verdict.reason is ResultReason.GROUPS_AGAINST:
-        return labels.join_sentences(_format_veto(outcome, result), Text("Every stakeholder group had to agree."))
+        rule = Text("Each stakeholder group that voted had to agree.")
+        if rules.needs_every_stakeholder_group:
+            rule = Text("Every stakeholder group had to agree.")
+        return labels.join_sentences(_format_veto(outcome, result), rule)
     if verdict.reason is ResultReason.PASSED and rules.stakeholder_threshold and _was_counted_by_stakeholder(result):
         word = Bold(outcome.label)
         share = format_short_threshold(rules.stakeholder_threshold)
-        if any(row.stakeholder_name and row.meets_threshold is None for row in result.breakdown):
+        if not rules.needs_every_stakeholder_group:
             return Text("{word} with {share} in every stakeholder group that took a side.", word=word, share=share)
         return Text("{word} with {share} in every stakeholder group.", word=word, share=share)
     if describe_vote_limits(rules):  # One of them may have decided.

@@ -27,7 +27,7 @@ async def test_poll_needs_a_majority_in_each_stakeholder_group(
     async with open_journey(browser, chair, NEW_POLL_PATH, scripts=scripts) as journey:
         preview = journey.page.locator("#preview")
         await journey.fill("Question", "Submit our comments?")
-        await journey.choose("A majority in each stakeholder group")
+        await journey.choose("A majority in each stakeholder group that votes")
         await refresh_form(journey)
         await expect(preview).to_contain_text("Submit our comments?")
         await expect(journey.page.locator("#f-passes-group")).to_contain_text("both overall and in each")

@@ -31,11 +31,14 @@ def read_card(world: World) -> list[str]:
 @pytest.mark.parametrize(
     ("settings", "rule"),
     [
-        ("threshold:2/3", "Passes with two thirds in favour."),
+        ("threshold:2/3", "Passes with two thirds, if at least 2 members vote."),
         ("threshold:'2/3 of roll'", "Required to pass: 2/3 of eligible voters."),
         (
             "threshold:2/3 group_threshold:1/2",
-            "Passes with two thirds in favour. It also needs a majority in every stakeholder group.",
+            (
+                "Passes with two thirds, if at least 2 members vote."
+                " It also needs a majority in each stakeholder group that votes."
+            ),
         ),
     ],
 )

@@ -31,25 +31,25 @@ HELP_TERMS = (
     ),
     HelpTerm(
         Text("Majority"),
-        Text("A proposal passes if it receives more Yes than No votes. Abstentions are not counted."),
+        Text("A proposal needs more Yes than No votes. Abstentions are not counted."),
         Text('/poll "Send the report?" friday'),
     ),
     HelpTerm(
         Text("Consent"),
-        Text("A proposal passes unless someone raises a reasoned objection."),
+        Text("A proposal needs support, and no unresolved objection. Silence is not support."),
         Text('/poll "Adopt the draft?" method:consent'),
     ),
     HelpTerm(
         Text("Consensus"),
         Text(
-            "In a consensus call, members who do not respond are taken to agree. A single unresolved"
-            " objection blocks the proposal."
+            "A consensus call asks whether anyone objects. Silence is not an objection, but it never counts"
+            " towards a quorum. Each call states its rule."
         ),
         Text('/call "Adopt the draft" friday'),
     ),
     HelpTerm(
         Text("Abstain"),
-        Text("An abstention is neither for nor against a proposal. It counts only towards the quorum."),
+        Text("Under most rules, an abstention is neither for nor against. It counts only towards the quorum."),
         Text("/vote P-1 abstain"),
     ),
     HelpTerm(

@@ -63,7 +63,7 @@ _YES = Text("yes")
 _NO = Text("no")
 _SILENCE: Final = {
     NonResponsePolicy.NO_EFFECT: Text("has no effect on the result"),
-    NonResponsePolicy.ASSENT: Text("counts as agreement"),
+    NonResponsePolicy.ASSENT: Text("counts as agreement, but never towards a quorum"),
     NonResponsePolicy.NO_OBJECTION: Text("counts as not objecting, but at least one member must actively agree"),
     NonResponsePolicy.AGAINST: Text("counts as a vote against"),
     NonResponsePolicy.FACILITATOR_ASKS: Text("the facilitator asks each member directly"),

@@ -134,8 +134,7 @@ def render_charter_summary(
 
 def describe_decision_rule(charter: Charter) -> LazyText:
     """Describe what a proposal needs in order to pass under a charter's default voting method."""
-    policy = charter.default_poll_policy
-    return group_rules.explain_rules(policy.to_rule_values(policy.methods[0]))
+    return group_rules.explain_rules(charter.default_poll_policy)
 
 
 def describe_visibility(charter: Charter) -> Text:

@@ -150,11 +150,11 @@ async def test_message_is_silent_unless_it_has_buttons(world: World) -> None:
     assert not world.get_message("Meet weekly?", "dm:ben").is_silent
 
 
-async def test_consensus_call_message_says_that_silence_counts_as_agreement(world: World) -> None:
+async def test_consensus_call_message_says_that_silence_is_not_enough(world: World) -> None:
     await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await world.get_actor("ana").send('/call "Adopt the draft" thursday')
     (message,) = (await world.advance(days=1)).list_dms("ben")
-    assert "If you do not respond, you will be counted as agreeing." in message
+    assert "Silence is not enough: at least 1 member must respond." in message
 
 
 async def test_each_item_is_notified_once(world: World) -> None:
