@@ -505,7 +505,9 @@ CONTROLS = ["tomorrow\x00", "\x07", "friday\x1b[0m", "tomorrow\ud800", "\x00" * 
 HUGE = ["x" * 101, "9" * 99 + " h", "9" * 100_000, "in 3 days" + " " * 100_000, "é" * 100_000]
 
 
-@pytest.mark.parametrize("text", split_cases(REJECTED) + BLANK + CONTROLS + HUGE, ids=lambda text: f"{text:.40}-{len(text)}")
+@pytest.mark.parametrize(
+    "text", split_cases(REJECTED) + BLANK + CONTROLS + HUGE, ids=lambda text: f"{text:.40}-{len(text)}"
+)
 def test_invalid_input_raises_parse_error(text: str) -> None:
     with pytest.raises(DateParseError) as raised:
         parse_in_berlin(text)
