@@ -71,8 +71,8 @@ class OutgoingEmail:
     button_url: str
     answer_links: Sequence[tuple[LazyText, str]] = ()
     """The label and URL of each answer to a poll. They replace the button in the HTML part."""
-    poll_facts: Sequence[Block] = ()
-    """The poll's decision rule and privacy, which follow the button."""
+    blocks_below_button: Sequence[Block | EmailItem] = ()
+    """What follows the main button, such as a poll's decision rule and privacy."""
     settings_url: str = ""
     """The account page. It is not a personal link, so a forwarded email does not open it."""
     unsubscribe_url: str = ""
@@ -195,7 +195,6 @@ class EmailGateway(Generic[T]):
         poll_texts = await load_poll_texts(services.engine, account, content)
         blocks = insert_poll_texts(content.blocks, poll_texts)
         first_poll = next(iter(poll_texts.values()), PollText())
-        extra_days = _count_extra_days(content, self._clock.now())
         group_ids = content.group_ids or (() if content.inviter_name else _list_group_ids(content.blocks))
         accepts_reply = self.can_receive_replies and bool(poll_texts)
         email = OutgoingEmail(
@@ -213,21 +212,8 @@ class EmailGateway(Generic[T]):
             vote_by_reply_instructions=first_poll.vote_by_reply_instructions if accepts_reply else (),
         )
         if content.inviter_name:
-            # An invitee may not know Convenor, so use a short link and offer to decline.
-            accept, unsubscribe = buttons[:2]
-            link_claims = (
-                _make_claims(account, accept, extra_days),
-                replace(_make_claims(account, unsubscribe, extra_days), is_restricted_to_scope=True),
-            )
-            link = await self._make_short_url(services, *link_claims)
-            email = replace(
-                email,
-                button_label=accept.label,
-                button_url=link,
-                unsubscribe_url=f"{link}{DECLINE_INVITATION_SUFFIX}",
-                unsubscribe_label=unsubscribe.label,
-                footer=self._make_invitation_footer(content.inviter_name),
-            )
+            unsubscribe = buttons[1]
+            email = await self._add_invitation_links(services, email, account, content)
         else:
             unsubscribe = Button(email.unsubscribe_label, OPT_OUT_COMMAND[0], tuple(OPT_OUT_COMMAND[1].items()))
             email = replace(
@@ -245,15 +231,45 @@ class EmailGateway(Generic[T]):
             services, account, content, tuple(poll_texts), unsubscribe, first_poll.text_hash
         )
 
-    def _make_invitation_footer(self, inviter: str) -> LazyText:
-        footer: LazyText = Text(
-            "Sent by Convenor on behalf of {name}. If you do not know {name}, ignore this email. You will"
-            " receive only one reminder.",
-            name=inviter,
-        )
+    async def _add_invitation_links(
+        self, services: PlatformServices[T], email: OutgoingEmail, account: AccountRef, content: MessageContent
+    ) -> OutgoingEmail:
+        """Give each invitation a short link and a way to decline, because an invitee may not know Convenor.
+
+        The texts of polls are left out.
+        """
+        extra_days = _count_extra_days(content, self._clock.now())
+
+        async def make_url(show: Button, decline: Button) -> str:
+            restricted = replace(_make_claims(account, decline, extra_days), is_restricted_to_scope=True)
+            return await self._make_short_url(services, _make_claims(account, show, extra_days), restricted)
+
+        position = next(index for index, block in enumerate(content.blocks) if isinstance(block, ButtonRow))
+        below: list[Block | EmailItem] = []
+        for block in content.blocks[position + 1 :]:
+            if isinstance(block, ListItem):  # The invitation of another group.
+                show, decline = block.buttons
+                url = await make_url(show, decline)
+                below.append(
+                    EmailItem(block, url, ((show.label, url), (decline.label, url + DECLINE_INVITATION_SUFFIX)))
+                )
+            else:
+                below.append(block)
+        show, decline = list_numbered_buttons(content.blocks)[:2]
+        url = await make_url(show, decline)
+        footer = Text("Sent by Convenor on behalf of {name}.", name=content.inviter_name)
         if self._operator:
             footer = Text("{notice} This server is run by {operator}.", notice=footer, operator=self._operator)
-        return Text("You do not need an account or a password. {notice}", notice=footer)
+        return replace(
+            email,
+            blocks=content.blocks[:position],
+            blocks_below_button=below,
+            button_label=show.label,
+            button_url=url,
+            unsubscribe_url=url + DECLINE_INVITATION_SUFFIX,
+            unsubscribe_label=decline.label,
+            footer=footer,
+        )
 
     def _add_personal_links(
         self,
@@ -293,7 +309,9 @@ class EmailGateway(Generic[T]):
             (poll,) = poll_texts.values()
             intro = poll.intro if isinstance(content.blocks[0], Heading) else ()
             answer_links = [(label, f"{url}?{urlencode({CHOICE_PARAM: choice})}") for label, choice in poll.answers]
-            return replace(email, blocks=(*intro, *email.blocks), answer_links=answer_links, poll_facts=poll.facts)
+            return replace(
+                email, blocks=(*intro, *email.blocks), answer_links=answer_links, blocks_below_button=poll.facts
+            )
         return email
 
     async def _make_reply(
@@ -577,7 +595,7 @@ def render_email(email: OutgoingEmail, title: str, sender_name: str = "Convenor"
         footer += " " + format_plain(Text("Replies to this email go to {name}.", name=email.reply_to[0]))
     unsubscribe_label = format_plain(email.unsubscribe_label)
     body = render_email_text(blocks, locale, email.title_urls_by_page_path)
-    below_button = (*email.poll_facts, *email.vote_by_reply_instructions, *extra_blocks)
+    below_button = (*email.blocks_below_button, *email.vote_by_reply_instructions, *extra_blocks)
     below = render_email_text(below_button, locale, email.title_urls_by_page_path)
     text = "\n\n".join(filter(None, (body, main_link, below, f"-- \n{footer}\n")))
     with use_locale(locale):

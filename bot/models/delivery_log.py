@@ -89,6 +89,7 @@ class DeliveryReason(StrEnum):
     NOT_NEEDED = "not_needed"
     NOTHING_TO_REPORT = "nothing_to_report"
     NOT_A_MEMBER = "not_a_member"
+    INVITATION_LIMIT = "invitation_limit"
     NO_ADDRESS = "no_address"
     NOT_OPTED_IN = "not_opted_in"
     OPTED_OUT = "opted_out"

@@ -24,6 +24,7 @@ REASON_LABELS: Final[Mapping[DeliveryReason, Text]] = {
     DeliveryReason.NOT_NEEDED: Text("no longer needed"),
     DeliveryReason.NOTHING_TO_REPORT: Text("there was nothing to report"),
     DeliveryReason.NOT_A_MEMBER: Text("the membership ended or the group was closed"),
+    DeliveryReason.INVITATION_LIMIT: Text("emails are limited until the invitation is accepted"),
     DeliveryReason.NO_ADDRESS: Text("the recipient has no accepted invitation, chat account or email address"),
     DeliveryReason.NOT_OPTED_IN: Text("direct messages have not been turned on yet"),
     DeliveryReason.OPTED_OUT: Text("direct messages are turned off"),

@@ -136,6 +136,16 @@ def split_lines(text: LazyText) -> list[LazyText]:
     return [text, *last]
 
 
+def mark_essential(line: LazyText) -> LazyText:
+    """Mark a line of a reply, such as who will be notified, that a page must not fold away under **Details**."""
+    return Text("{essential}", essential=line)
+
+
+def is_essential(text: TextArg) -> bool:
+    """Return whether a text contains a result of `mark_essential`."""
+    return isinstance(text, Text) and ("essential" in text.args or any(map(is_essential, text.args.values())))
+
+
 def format_inbox_title(count: int) -> LazyText:
     """Return the title of an inbox with `count` pending items."""
     if not count:

@@ -9,8 +9,10 @@ from typing import Any
 from bot.framework.form_limits import MAX_FORM_FIELDS
 from bot.i18n import Text
 from bot.models.interactions import FieldType, Form, FormField, RequestSource
+from bot.models.invitations import InviteeTopic
 from commands.action_items.rules import WEEK
 from commands.context import Context
+from commands.delivery.forecast import warn_of_unreached_members
 from storage.polls.polls import Poll
 
 _MAX_PREFILL_LENGTH = 200
@@ -53,7 +55,7 @@ def customize_action_item_form(ctx: Context, arguments: Mapping[str, Any], form:
 
     if poll := arguments.get("poll"):
         form = _add_follow_up_fields(form, poll)
-    return form.map_fields(customize_field)
+    return warn_of_unreached_members(ctx, form.map_fields(customize_field), "who", InviteeTopic.ACTION_ITEM)
 
 
 def _add_follow_up_fields(form: Form, poll: Poll) -> Form:

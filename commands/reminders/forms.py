@@ -10,7 +10,9 @@ from bot.dates.timezones import get_timezone
 from bot.framework.series import SERIES_FIELDS, add_series_subtitle
 from bot.i18n import Text
 from bot.models.interactions import FieldType, Form, FormField, Suggestion
+from bot.models.invitations import InviteeTopic
 from commands.context import Context
+from commands.delivery.forecast import warn_of_unreached_members
 from commands.reminders.commands import AudienceKeyword
 from storage.reminders import Reminder
 
@@ -59,4 +61,4 @@ def _customize_audience_field(ctx: Context, form: Form) -> Form:
         hint = Text("Enter names, a stakeholder group, the role of a rotation, “group” or “me”.")
         return replace(field, field_type=FieldType.TEXT, value=ctx.request.arguments.get("to", field.value), hint=hint)
 
-    return form.map_fields(customize_field)
+    return warn_of_unreached_members(ctx, form.map_fields(customize_field), "to", InviteeTopic.REMINDER)

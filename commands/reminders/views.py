@@ -23,6 +23,7 @@ from bot.framework.inbox import InboxItem
 from bot.frozen import frozen
 from bot.i18n import LazyText, RelativeTime, ShortDateTime, Text, verbatim_text
 from bot.models.delivery_log import Speed
+from bot.models.invitations import InviteeTopic
 from bot.rendering.phrases import join_lines, with_group_name, with_label
 from commands.reminders.commands import (
     CancelReminder,
@@ -188,6 +189,7 @@ def make_received_inbox_item(reminder: Reminder, author: LazyText, group_name: s
         speed=Speed.AT_ONCE,
         sender_number=reminder.author_number,
         change_fingerprint=reminder.fired_at.isoformat(),
+        invitee_topic=InviteeTopic.REMINDER,
         public_line=Text("You have a reminder from {name}.", name=author),
         web_link_target=button_for(Text("Details"), ListReminders, reminder.group_id),
     )

@@ -16,6 +16,7 @@ from bot.framework.summaries import SummarySection
 from bot.i18n import Text, join_and
 from bot.models.delivery_log import Speed
 from bot.models.interactions import MessageContent
+from bot.models.invitations import InviteeTopic
 from bot.models.members import Membership
 from bot.rendering.phrases import with_group_name
 from commands.context import Context
@@ -263,7 +264,9 @@ def make_cover_forecast(ctx: Context, turn: Turn) -> forecast.Forecast:
     else:
         numbers = [member.participant_number for member in memberships.list_coordinators(ctx.tx, turn.group_id)]
     person_ids = notifications.list_person_ids_for_participants(ctx.tx, turn.group_id, numbers)
-    return forecast.make_forecast(ctx, person_ids, Speed.AT_ONCE, deadline=turn.starts_at, has_sender=False)
+    return forecast.make_forecast(
+        ctx, person_ids, Speed.AT_ONCE, deadline=turn.starts_at, has_sender=False, invitee_topic=InviteeTopic.TURN
+    )
 
 
 def _get_serving_numbers(turn: Turn | None) -> set[int]:

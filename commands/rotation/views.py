@@ -44,6 +44,7 @@ from bot.i18n import (
     verbatim_text,
 )
 from bot.models.delivery_log import Speed
+from bot.models.invitations import InviteeTopic
 from bot.rendering.phrases import join_lines, with_label
 from commands.general.account.commands import ShowHelp
 from commands.polls.commands import OpenPoll
@@ -340,6 +341,7 @@ def _make_inbox_item(turn: Turn, text: LazyText, *buttons: Button) -> InboxItem:
         buttons,
         due_at=turn.starts_at,
         expires_at=turn.ends_at,
+        invitee_topic=InviteeTopic.TURN,
         public_line=Text(
             "You have a notification about the turn as {role} from {day}.", role=turn.role, day=ShortDay(turn.starts_at)
         ),

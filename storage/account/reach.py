@@ -19,8 +19,8 @@ from storage.db.session import Session
 from storage.groups.tables import (
     ACTIVE_MEMBERSHIP_CONDITION,
     HAS_ACCOUNT_CONDITION,
+    HAS_EMAIL_ADDRESS_CONDITION,
     MEMBERSHIP_NOT_ENDED_CONDITION,
-    REACHABLE_ACCOUNT_CONDITION,
     Account,
     GroupChannel,
     GroupRow,
@@ -60,7 +60,7 @@ _ACCOUNTS_AND_CHANNELS = (
     .join_from(MembershipRow, Account, col(Account.person_id) == MembershipRow.person_id)
     .join(GroupRow, col(GroupRow.id) == MembershipRow.group_id)
     .join(GroupChannel, col(GroupChannel.group_id) == MembershipRow.group_id)
-    .where(ACTIVE_MEMBERSHIP_CONDITION)
+    .where(ACTIVE_MEMBERSHIP_CONDITION, col(MembershipRow.invitation_status) == InvitationStatus.NONE)
     .order_by(col(Account.is_preferred).desc(), col(Account.id), col(GroupChannel.added_at), col(GroupChannel.address))
 )
 _CHANNELS_IN_GROUP = _ACCOUNTS_AND_CHANNELS.where(_IN_GROUP, _IS_LISTED)
@@ -108,6 +108,8 @@ class MemberReach:
     """A member's state, with what it was derived from."""
 
     state: MemberState
+    reason: DeliveryReason | None
+    """Why they get no private messages from this group, or None if they do."""
     settings: NotificationSettings
     mention_route: MentionRoute | None
     """None unless the state is `MemberState.MENTION`."""
@@ -115,12 +117,12 @@ class MemberReach:
 
 @cache
 def _select_members(opt_in_platforms: tuple[str, ...], *, is_listed: bool) -> sa.Select[*tuple[Any, ...]]:
-    has_address = sa.exists().where(
-        col(Account.person_id) == PersonRow.id, REACHABLE_ACCOUNT_CONDITION, col(Account.refused_at).is_(None)
+    has_bounced = sa.exists().where(
+        col(Account.person_id) == PersonRow.id, HAS_EMAIL_ADDRESS_CONDITION, col(Account.refused_at).is_not(None)
     )
     query = (
         notifications.select_all_settings(opt_in_platforms)
-        .add_columns(col(MembershipRow.invitation_status), has_address.correlate(PersonRow))
+        .add_columns(col(MembershipRow.invitation_status), has_bounced.correlate(PersonRow))
         .join(MembershipRow, col(MembershipRow.person_id) == PersonRow.id)
         .where(_IN_GROUP, MEMBERSHIP_NOT_ENDED_CONDITION)
         .order_by(col(MembershipRow.number))
@@ -138,16 +140,17 @@ def get_member_reach(
     query = _select_members(session.capabilities.list_opt_in_platforms(), is_listed=person_ids is not None)
     rows = session.read_all(query, group_id=group_id, person_ids=tuple(person_ids or ()))
     members = [
-        (notifications.make_settings(session, columns), invitation, has_address)
-        for *columns, invitation, has_address in rows
+        (notifications.make_settings(session, columns), invitation, has_bounced)
+        for *columns, invitation, has_bounced in rows
     ]
     mentioned_ids = [settings.person_id for settings, *_ in members if needs_mention(settings, now)]
     routes = get_mention_routes(session, group_id, mentioned_ids)
     reach = {}
-    for settings, invitation, has_address in members:
+    for settings, invitation, has_bounced in members:
         route = routes.get(settings.person_id)
-        state = _derive_state(settings, route, invitation, now, has_address=has_address)
-        reach[settings.person_id] = MemberReach(state, settings, route)
+        reason = _find_obstacle(settings, invitation, now, has_bounced=has_bounced)
+        state = _derive_state(reason, route, invitation)
+        reach[settings.person_id] = MemberReach(state, reason, settings, route)
     return reach
 
 
@@ -158,22 +161,28 @@ def get_member_states(
     return {person_id: reach.state for person_id, reach in get_member_reach(session, group_id, now, person_ids).items()}
 
 
+def _find_obstacle(
+    settings: NotificationSettings, invitation: InvitationStatus, now: datetime, *, has_bounced: bool
+) -> DeliveryReason | None:
+    if invitation is InvitationStatus.NONE:
+        return settings.find_unreachable_reason(now)
+    if has_bounced:
+        return DeliveryReason.BOUNCED
+    if invitation is InvitationStatus.QUEUED:  # Somebody who has stopped one group's messages can still be invited.
+        return None
+    if not settings.schedule.frequency.allows_private_messages:
+        return DeliveryReason.OPTED_OUT
+    return None if invitation is InvitationStatus.SENT else DeliveryReason.INVITATION_LIMIT
+
+
 def _derive_state(
-    settings: NotificationSettings,
-    route: MentionRoute | None,
-    invitation: InvitationStatus,
-    now: datetime,
-    *,
-    has_address: bool,
+    reason: DeliveryReason | None, route: MentionRoute | None, invitation: InvitationStatus
 ) -> MemberState:
     if route is not None:
         return MemberState.MENTION
-    reason = settings.find_unreachable_reason(now)
-    if reason is DeliveryReason.OPTED_OUT:
-        return MemberState.OFF
-    if invitation is not InvitationStatus.NONE:
-        return MemberState.INVITED if has_address else MemberState.UNREACHABLE
-    return MemberState.DIRECT if reason is None else MemberState.UNREACHABLE
+    if reason is None:
+        return MemberState.INVITED if invitation else MemberState.DIRECT
+    return MemberState.OFF if reason is DeliveryReason.OPTED_OUT else MemberState.UNREACHABLE
 
 
 def may_need_mention_condition(session: Session) -> sa.ColumnElement[bool]:

@@ -1,13 +1,16 @@
 """The progress of a group's email invitations. There can be thousands, so the database counts them."""
 
+from collections.abc import Collection, Sequence
 from datetime import datetime
 from typing import NamedTuple
 
 import sqlalchemy as sa
 from sqlalchemy.orm import aliased
-from sqlmodel import col, func, select
+from sqlmodel import Field, col, delete, func, select
 
+from bot.models.invitations import MAX_EMAILS, MAX_EMAILS_WITHOUT_NEW_POLL, EmailAllowance
 from bot.models.members import InvitationStatus, JoinMethod
+from storage.db.base import Model, RetainedText, datetime_column
 from storage.db.session import Session
 from storage.groups.tables import (
     HAS_ACCOUNT_CONDITION,
@@ -62,3 +65,82 @@ def list_unsent_invitations(session: Session, group_id: int) -> list[PendingInvi
     )
     query = pending.order_by(col(MembershipRow.id))
     return [PendingInvitation(*row) for row in session.exec(query).all()]
+
+
+def resume_paused_invitations(session: Session, group_id: int) -> list[int]:
+    """Let a group email the invitees who have had only their invitation, and return their person ids."""
+    query = select(MembershipRow).where(
+        MembershipRow.group_id == group_id,
+        current_membership_condition(MembershipRow),
+        MembershipRow.invitation_status == InvitationStatus.PAUSED,
+    )
+    paused = session.exec(query).all()
+    for row in paused:
+        row.invitation_status = InvitationStatus.SENT
+    return [row.person_id for row in paused]
+
+
+class InviteeEmail(Model, table=True):
+    """A group's part of an email to somebody who had not accepted its invitation.
+
+    It refers to no person or membership. A coordinator can replace both, which must not reset the limits.
+    """
+
+    __tablename__ = "invitee_email"
+
+    id: int = Field(default=None, primary_key=True)
+    group_id: int = Field(foreign_key="group.id", index=True)
+    mailbox_digest: RetainedText = Field(index=True)
+    """A keyed hash of the address, without its case and its `+tag`."""
+    message_subject: RetainedText = Field(index=True)
+    """The subject of the outbox row."""
+    is_invitation: bool
+    has_new_poll: bool
+    queued_at: datetime = datetime_column()
+
+
+def list_emails(session: Session, mailbox_digest: str) -> list[InviteeEmail]:
+    """List what all groups have sent to a mailbox, oldest first."""
+    query = select(InviteeEmail).where(InviteeEmail.mailbox_digest == mailbox_digest)
+    return list(session.exec(query.order_by(col(InviteeEmail.id))))
+
+
+def get_names_and_emails(
+    session: Session, group_id: int, person_ids: Collection[int]
+) -> dict[int, tuple[str, list[InviteeEmail]]]:
+    """Return the name and the result of `list_emails` for a group's invitees among some people, by person id."""
+    query = (
+        select(MembershipRow.person_id, MembershipRow.name, InviteeEmail)
+        .outerjoin(InviteeEmail, col(InviteeEmail.mailbox_digest) == MembershipRow.invited_mailbox_digest)
+        .where(MembershipRow.group_id == group_id, current_membership_condition(MembershipRow))
+        .where(col(MembershipRow.person_id).in_(person_ids), MembershipRow.invitation_status != InvitationStatus.NONE)
+    )
+    invitees: dict[int, tuple[str, list[InviteeEmail]]] = {}
+    for person_id, name, email in session.exec(query.order_by(col(InviteeEmail.id))):
+        _, emails = invitees.setdefault(person_id, (name, []))
+        if email is not None:
+            emails.append(email)
+    return invitees
+
+
+def list_email_parts(session: Session, message_subject: str) -> list[InviteeEmail]:
+    """List the parts of one email, in their order."""
+    query = select(InviteeEmail).where(InviteeEmail.message_subject == message_subject)
+    return list(session.exec(query.order_by(col(InviteeEmail.id))))
+
+
+def delete_emails(session: Session, group_id: int, mailbox_digest: str) -> None:
+    """Delete the record of a group's emails to a mailbox whose owner has accepted."""
+    sent = col(InviteeEmail.group_id) == group_id, col(InviteeEmail.mailbox_digest) == mailbox_digest
+    session.exec(delete(InviteeEmail).where(*sent))
+
+
+def get_allowance(emails: Sequence[InviteeEmail], group_id: int) -> EmailAllowance:
+    """Return what a group can still send to a mailbox, given the result of `list_emails`."""
+    sent = [email for email in emails if email.group_id == group_id]
+    counted = sent[1:]
+    return EmailAllowance(
+        was_invited=bool(sent),
+        total=MAX_EMAILS - len(counted),
+        without_new_poll=MAX_EMAILS_WITHOUT_NEW_POLL - sum(not email.has_new_poll for email in counted),
+    )

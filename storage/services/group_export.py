@@ -48,6 +48,8 @@ EXCLUDED_TABLES: Final = frozenset(
         *("api_token", "email_change", "link_attempt", "link_code", "mailing_list_request", "revocation"),
         # Webhooks, whose URLs and secrets are credentials too.
         *("sent_decision", "webhook"),
+        # Hashes of addresses, which only this server's key can reproduce.
+        "invitee_email",
         # Secret votes. An export is refused while there are any.
         "secret_ballot",
         # The server's own state, which is shared between its groups.

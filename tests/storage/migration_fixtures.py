@@ -26,6 +26,7 @@ from storage.account import delegations, email_changes, revocations
 from storage.db.database import Database
 from storage.groups import mailing_lists
 from storage.integrations import webhooks
+from storage.members.invitations import InviteeEmail
 from storage.services import outages, retention, sent_emails
 from storage.services.database_vault import DatabaseVault
 from storage.services.migrate import upgrade_schema
@@ -72,6 +73,15 @@ async def _add_remaining_rows(world: World) -> None:
     reader, until = AccountRef(WEB_PLATFORM, "", "1da"), world.now + timedelta(days=30)
     letter = SentEmail("m4rk", reader, (), "", world.now, until)
     await world.app.store.write(lambda tx: sent_emails.save_sent_email(tx, letter))
+    invitation = InviteeEmail(
+        group_id=1,
+        mailbox_digest="d1gest",
+        message_subject="k3y",
+        is_invitation=True,
+        has_new_poll=False,
+        queued_at=world.now,
+    )
+    await world.app.store.write(lambda tx: tx.add(invitation))
     answer = sent_emails.EmailResponse(key="k3y", account=str(reader), in_reply_to="", reply="", created_at=world.now)
     await world.app.store.write(lambda tx: sent_emails.enqueue_response(tx, answer))
     await world.app.store.write(

@@ -17,6 +17,7 @@ from typing import Final, Generic
 import fastapi
 
 from adapters.common.command_paths import (
+    ACCEPT_INVITATION_PATH,
     CHANGE_EMAIL_PATH,
     CHOICE_PARAM,
     CREATE_GROUP_PATH,
@@ -618,7 +619,11 @@ class PrivatePages(Generic[T]):
                 self._links.join_request_tracker.record_request(
                     str(claims.account), get_client_network(get_client_ip(http_request))
                 )
-            if session.needs_email_after_first_change and not response.is_user_erased:
+            if (
+                session.needs_email_after_first_change
+                and not response.is_user_erased
+                and request.path != ACCEPT_INVITATION_PATH
+            ):
                 summary = response.summary_line or get_title_from_blocks(
                     response.blocks_for_repeated_request or response.blocks
                 )

@@ -20,7 +20,7 @@ from bot.framework.drafts import find_undo_button
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
 from bot.models.interactions import Reply
-from bot.rendering.phrases import split_lines
+from bot.rendering.phrases import is_essential, split_lines
 from bot.rendering.plain_text import list_numbered_buttons
 
 
@@ -82,7 +82,7 @@ def needs_sheet(reply: Reply) -> bool:
 
 
 def render_toast(reply: Reply, renderer: HtmlRenderer, row_id: str) -> Html:
-    """Render a reply as a title, one line and at most one button. Any further text is folded away.
+    """Render a reply as a title, one line and at most one button. Further text is folded away unless essential.
 
     Args:
         reply: The reply to a change.
@@ -94,6 +94,9 @@ def render_toast(reply: Reply, renderer: HtmlRenderer, row_id: str) -> Html:
     while rest and len(lines) < 2 and isinstance(rest[0], Paragraph):
         lines.append(rest[0].text)
         del rest[0]
+    essential = [block for block in rest if isinstance(block, Paragraph) and is_essential(block.text)]
+    lines += (block.text for block in essential)
+    rest = [block for block in rest if block not in essential]
     # The page itself offers the other buttons and menus, unless they answer a question or follow a folded text.
     is_question = any(isinstance(line, Text) and line.source.endswith("?") for line in lines)
     if not is_question:

@@ -13,6 +13,7 @@ from commands.general.account.notifications import collect_pending_inbox_items, 
 from storage.account import delivery_log, notifications, reach
 from storage.account.delivery_log import NotificationPlanningBatch
 from storage.account.notifications import NotificationSettings, NotifiedItem
+from storage.groups import groups
 from storage.members import memberships, people
 from storage.rotation import rotations
 
@@ -61,6 +62,8 @@ def record_refused_message(ctx: Context, address: str) -> None:
     notifications.record_refusal(tx, account, ctx.now)
     notifications.save_settings(tx, replace(settings, notified_at=None))
     rotations.schedule_replanning_for_person(tx, person_id, ctx.now)
+    for group in groups.list_joined_groups(tx, person_id):
+        delivery_log.schedule_coordinator_notification_planning(tx, group.group_id, ctx.now)
     settings = notifications.find_settings(tx, person_id)
     assert settings is not None
     run_notification_planning(ctx, settings, after_refusal=True)

@@ -15,7 +15,7 @@ from bot.rendering.role_labels import format_deactivation_notice
 from commands.context import Context
 from commands.general.account import commands, schemas
 from commands.general.account.handlers import settings
-from commands.general.account.handlers.delivery_log import render_recent_deliveries
+from commands.general.account.handlers.delivery_log import describe_own_states, render_recent_deliveries
 from commands.general.account.privacy.commands import ShowPrivacySummary
 from commands.general.members.commands import LinkAccount, UnlinkAccount
 from storage.account import linking
@@ -68,6 +68,7 @@ def get_account(ctx: Context, command: commands.ShowInbox) -> schemas.Account:
             schedule_label=ctx.localize(settings.format_frequency(schedule, is_email_only=is_email_only)),
             quiet_days=[day for number, day in enumerate(commands.Weekday) if number in schedule.quiet_weekdays],
             quiet_days_label=ctx.localize(settings.format_quiet_days(schedule)) if schedule.quiet_weekdays else None,
+            state_labels=[*map(ctx.localize, describe_own_states(ctx))],
             recent_deliveries=[
                 line
                 for block in render_recent_deliveries(ctx)

@@ -59,6 +59,8 @@ class NotificationSettings(Schema):
     schedule_label: str
     quiet_days: list[Weekday]
     quiet_days_label: str | None
+    state_labels: list[str]
+    """Whether and how they are notified. There is one for each group if that differs between them."""
     recent_deliveries: list[str]
     """What became of their latest notifications."""
 

@@ -31,6 +31,7 @@ from bot.framework.params import (
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
 from bot.models.interactions import PlatformUserGroup
+from bot.models.invitations import MAX_NOTE_LENGTH
 from bot.models.members import ROLE_ALIASES, Role
 from bot.parse.member_lists import remove_passwords
 from storage.account.linking import LinkedAccount
@@ -141,7 +142,7 @@ class ImportMembers(Command):
     permission = Permission.COORDINATOR
     long_running = True
     example = Text("/member import @ana, government | @ben, civil society, facilitator")
-    form = FormSpec(Text("Continue"))
+    form = FormSpec(Text("Continue"), ("list", "note"))
     list_: Annotated[
         str,
         LongTextParam(
@@ -156,6 +157,14 @@ class ImportMembers(Command):
     until: Annotated[datetime | None, _TERM_END_PARAM] = None
     skip: Annotated[bool, BoolParam(description=Text("whether to skip invalid lines"))] = False
     send: Annotated[bool, BoolParam(description=Text("whether to send the invitations without a preview"))] = False
+    note: Annotated[
+        str,
+        TextParam(
+            description=Text("a personal line for the invitation, without links"),
+            label=Text("Personal note"),
+            max_length=MAX_NOTE_LENGTH,
+        ),
+    ] = ""
 
 
 class ShowInvitation(Command):
@@ -213,7 +222,7 @@ class ClaimInvitation(Command):
 
 class ReinviteMember(Command):
     path = "member reinvite"
-    title = Text("Change email address")
+    title = Text("Correct address")
     description = Text("Resend an invitation, or send it to a new email address")
     permission = Permission.COORDINATOR
     example = "/member reinvite Kaja"

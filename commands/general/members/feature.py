@@ -8,6 +8,7 @@ from bot.framework.events import FirstCommandUsed, MemberLeft
 from bot.framework.feature import EntityLookup, Feature, Job, OutboxMessageType
 from bot.framework.router import collect_handlers
 from bot.i18n import Plural, Text
+from commands.delivery import invitees
 from commands.general.members import commands, jobs, lookup, notifications, permissions, queries
 from commands.general.members.handlers import (
     absence,
@@ -19,8 +20,8 @@ from commands.general.members.handlers import (
     invitations,
     join,
     linked_accounts,
-    pending_invitations,
     recall,
+    reinvite,
     removal,
     roles,
 )
@@ -44,7 +45,7 @@ feature = Feature[UnitOfWork](
         import_list.router,
         invitations.router,
         identity_match.router,
-        pending_invitations.router,
+        reinvite.router,
         admission.router,
         roles.router,
         recall.router,
@@ -93,7 +94,7 @@ feature = Feature[UnitOfWork](
         ),
     ),
     message_types=(
-        OutboxMessageType(notifications.INVITATION_MESSAGE, notifications.render_invitation),
+        OutboxMessageType(invitees.MESSAGE_KIND, notifications.render_invitee_email),
         OutboxMessageType(notifications.INVITATION_CLAIM_MESSAGE, notifications.render_invitation_claim_email),
         OutboxMessageType(notifications.COORDINATOR_APPOINTED_MESSAGE, notifications.render_coordinator_appointment),
         OutboxMessageType(offices.OFFICE_CHANGE_MESSAGE_KIND, notifications.render_office_changes),

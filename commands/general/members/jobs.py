@@ -13,7 +13,7 @@ from storage.members.memberships import Member
 
 
 def send_invitations(ctx: Context, group: Group) -> None:
-    """Send a group's next batch of invitations and their reminders."""
+    """Send a group's next batch of invitations."""
     send_invitation_batch(ctx, group)
 
 

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from datetime import UTC, datetime
 from functools import partial
 
 from bot.addresses import AccountRef
-from bot.blocks import ButtonStyle, Footnote, Paragraph, StatusLine
+from bot.blocks import ButtonStyle, Paragraph, StatusLine
 from bot.framework.calls import button_for, by_number, unparsed
 from bot.framework.context import MessageContext
 from bot.framework.events import MemberLeft
@@ -18,36 +18,39 @@ from bot.i18n import Bold, Code, LazyText, Plural, ShortDay, Text, join_and
 from bot.i18n.catalog import fold_case_and_accents, list_languages, translate_text
 from bot.models.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW, NEWS_PERIOD, Speed
 from bot.models.interactions import MessageContent, Reply
-from bot.models.members import GroupStatus, InvitationStatus, Role, resolve_locale
+from bot.models.invitations import InviteeTopic
+from bot.models.members import GroupStatus, Role, resolve_locale
+from bot.models.notifications import MemberState
 from bot.rendering.phrases import (
     format_name_or_placeholder,
-    format_participation_policy,
     join_lines,
-    prevent_url_autolinking,
     with_group_name,
 )
 from bot.rendering.role_labels import format_role, with_term_end
 from commands.context import Context
 from commands.delivery import forecast
+from commands.general.account.notifications import collect_pending_inbox_items
 from commands.general.members.commands import AlternateActionChoice, ListMembers, ManageAlternate, ShowMember
 from commands.general.members.lookup import find_unclaimed_membership_with_same_name, get_email_address
 from commands.general.members.permissions import count_daily_joins_if_limit_reached
+from commands.general.members.reach import list_reach_rows
 from commands.general.members.views import accounts as account_views
 from commands.general.members.views import admission as admission_views
 from commands.general.members.views import invitations as invitation_views
+from commands.general.members.views import invitee_emails
 from commands.general.members.views import members as member_views
-from commands.general.members.views import pending_invitations as pending_views
+from commands.general.members.views import reach as reach_views
 from commands.offices import offices, procedures
 from commands.polls.commands import ReassignPoll
 from storage import audit
-from storage.account import delivery_log, linking, notifications
+from storage.account import delivery_log, linking, notifications, reach
 from storage.engine import outbox
 from storage.groups import groups
 from storage.groups.groups import JoinedGroup
-from storage.members import alternates, memberships, people
+from storage.members import alternates, invitations, memberships, people
+from storage.members.invitations import InviteeEmail
 from storage.members.memberships import Member
 from storage.polls import interests, polls
-from storage.polls.polls import Poll
 from storage.rotation import turns
 from storage.rotation.turns import AssigneeStatus, TurnStatus
 from storage.session import UnitOfWork
@@ -68,10 +71,6 @@ MEMBERSHIP_CHANGE_INBOX_PERIOD = NEWS_PERIOD
 
 MAX_JOIN_REQUESTS_SHOWN = 3
 """The number of requests to join that are shown one by one. More are shown as a count."""
-
-
-INVITATION_MESSAGE = "invitation"
-"""The message kind of an invitation. Its subject is the group's id and the participant."""
 
 
 INVITATION_CLAIM_MESSAGE = "invitation claim"
@@ -162,6 +161,8 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             yield from _list_unreachable_items(ctx, joined)
     since = _get_start_of_recent_changes(ctx)
     for member in memberships.list_changed_by_others(tx, person_id, since):
+        if member.ended_at is not None and member.invitation_status:
+            continue  # Otherwise inviting and removing somebody would send them any text, any number of times.
         group = people.get_group(tx, member.group_id)
         if member.ended_at is not None and any(other.group_id == group.id and other.is_active for other in own_groups):
             continue  # They have joined again.
@@ -248,20 +249,24 @@ def _count_related_requests(ctx: Context, member: Member) -> int:
 
 
 def _list_unreachable_items(ctx: Context, group: JoinedGroup) -> Iterator[InboxItem]:
-    """Yield at most one item for a coordinator about the members whom email does not reach."""
-    unreachable = notifications.list_bouncing_members(ctx.tx, group.group_id)
-    if not unreachable:
+    """Yield a coordinator's items about the members who have become unreachable."""
+    tx = ctx.tx
+    group_id = group.group_id
+    candidates = notifications.list_person_ids_with_lost_route(tx, group_id)
+    if not candidates:
         return
-    invited = memberships.list_unaccepted_invitees(ctx.tx, group.group_id)
-    has_unsent = any(member.invitation_status == InvitationStatus.PENDING for member in invited)
-    invited_numbers = {member.participant_number for member in invited}
-    if len(unreachable) == 1:
-        ((number, name),) = unreachable
-        yield pending_views.make_unreachable_member_item(
-            group.group_id, number, name, is_invited=number in invited_numbers
+    states = reach.get_member_states(tx, group_id, ctx.now, candidates)
+    person_ids = [key for key, state in states.items() if state is MemberState.UNREACHABLE and key != ctx.person_id]
+    other_group = groups.get_name_unless_current_group(tx, ctx.group_or_none, group_id)
+    if len(person_ids) > reach_views.MAX_UNREACHABLE_LISTED:
+        has_unsent = bool(invitations.list_unsent_invitations(tx, group_id))
+        yield reach_views.make_unreachable_count_item(
+            group_id, len(person_ids), other_group, is_sending_stopped=has_unsent
         )
-    else:
-        yield pending_views.make_unreachable_count_item(group.group_id, len(unreachable), is_sending_stopped=has_unsent)
+    elif person_ids:
+        members = [member for key in person_ids if (member := memberships.find_latest_for_person(tx, group_id, key))]
+        for row in list_reach_rows(tx, ctx.web_links, group_id, ctx.now, members):
+            yield reach_views.make_unreachable_member_item(row, other_group, ctx.now)
 
 
 def list_alternate_request_inbox_items(ctx: Context) -> Iterable[InboxItem]:
@@ -353,57 +358,57 @@ def list_conflict_of_interest_items(ctx: Context) -> Iterable[InboxItem]:
         )
 
 
-def _find_first_poll(tx: UnitOfWork, member: Member) -> Poll | None:
-    """Return the poll of this group that closes first among those in which the member can vote."""
-    to_vote_on, _ = polls.list_open_for_person(tx, member.person_id)
-    return next((poll for poll in to_vote_on if poll.group_id == member.group_id), None)
+def render_invitee_email(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Render an invitation, or a later email to an invitee, from the items that are still pending.
 
-
-def render_invitation(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """Render an invitation email, or return None if it was answered or the group has closed in the meantime.
-
-    It is also None if the inviter has left, or there is no web interface.
+    A group's part is left out if its invitation was answered or the group has closed in the meantime. The result is
+    None if nothing is left.
     """
     tx = context.tx
-    web = context.registry.web
-    group_id, number = map(int, context.subject.split("/"))
-    member = memberships.find_by_number(tx, group_id, number)
-    group = people.get_group(tx, group_id)
-    inviter = (
-        memberships.find_by_number(tx, group_id, member.added_by_participant_number) if member is not None else None
-    )
-    if (
-        member is None
-        or inviter is None
-        or not member.invitation_status
-        or group.status is GroupStatus.CLOSED
-        or web is None
-    ):
+    person_id = people.find_person_id_by_address(tx, context.address)
+    if person_id is None or (settings := notifications.find_settings(tx, person_id)) is None:
         return None
-    address = get_email_address(tx, web, inviter)
-    person = people.find_person(tx, member.person_id)
-    locale = resolve_locale(person, group) if person else group.locale
-    is_trusted = memberships.has_accepted_invitation(tx, group_id)
-    blocks, subject = invitation_views.render_invitation_email(
-        group, member, inviter.name, address, _find_first_poll(tx, member), is_trusted=is_trusted
-    )
-    # Until somebody has accepted, the group may be spam, so its own text must not contain links.
-    if group.participation_policy:
-        blocks += (
-            Footnote(
-                format_participation_policy(
-                    group.participation_policy
-                    if is_trusted
-                    else f"“{prevent_url_autolinking(group.participation_policy)}”"
-                )
-            ),
-        )
-    return MessageContent(
-        blocks,
-        locale,
-        notification_text=subject,
-        inviter_name=inviter.name,
-        group_ids=(group_id,) if is_trusted else (),
+    pending = collect_pending_inbox_items(context.registry, tx, context.now, settings)
+    carried = {
+        item.entity_key: pending[item.entity_key]
+        for item in notifications.list_daily_message_items(tx, person_id)
+        if item.message_subject == context.subject and item.entity_key in pending
+    }
+    invited = {member.group_id: member for member in memberships.list_open_invitations(tx, person_id)}
+    parts = []
+    keys = set[str]()
+    for email in invitations.list_email_parts(tx, context.subject):
+        items = {key: item for key, item in carried.items() if item.group_id == email.group_id}
+        is_open = email.group_id in invited and people.get_group(tx, email.group_id).status is not GroupStatus.CLOSED
+        if is_open and (items or email.is_invitation):
+            parts.append(_load_email_part(context, email, invited[email.group_id], [*items.values()]))
+            keys.update(items)
+    if not parts:
+        return None
+    person = people.find_person(tx, person_id)
+    assert person is not None, "they have settings"
+    content = invitee_emails.render_email(parts, resolve_locale(person, parts[0].group), context.now)
+    return replace(content, mentioned_notification_keys=frozenset(keys))
+
+
+def _load_email_part(
+    context: MessageContext[UnitOfWork], email: InviteeEmail, member: Member, items: Sequence[InboxItem]
+) -> invitee_emails.EmailPart:
+    tx = context.tx
+    group = people.get_group(tx, member.group_id)
+    inviter = memberships.find_by_number(tx, group.id, member.added_by_participant_number)
+    poll_key = next((item.entity_key for item in items if item.invitee_topic is InviteeTopic.BINDING_POLL), None)
+    return invitee_emails.EmailPart(
+        group=group,
+        member=member,
+        inviter_name=inviter.name if inviter else group.name,
+        inviter_address=get_email_address(tx, context.registry.web, inviter) if inviter else None,
+        note=memberships.get_membership_row(tx, member.id).invitation_note if inviter else None,
+        is_invitation=email.is_invitation,
+        is_trusted=memberships.has_accepted_invitation(tx, group.id),
+        remaining_count=invitations.get_allowance(invitations.list_emails(tx, email.mailbox_digest), group.id).total,
+        items=items,
+        first_poll=polls.find_in_any_group(tx, poll_key) if poll_key else None,
     )
 
 

@@ -7,29 +7,32 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 
 from bot.blocks import Button, ButtonStyle
-from bot.errors import not_found_error
+from bot.errors import not_found_error, permission_denied_error
 from bot.framework.calls import button_for, by_number
 from bot.framework.permissions import list_allowed_actions
 from bot.framework.resources import Mutation, Query, list_after_cursor
 from bot.i18n import Text, verbatim_text
 from bot.models.disclosures import DisclosureQuestion
-from bot.models.members import InvitationStatus, Role
+from bot.models.members import Role
+from bot.models.notifications import MemberState
 from bot.models.schemas import PAGE_SIZE, CursorPage
-from bot.rendering.role_labels import format_role
+from bot.rendering.role_labels import format_role, format_stakeholder
 from commands.context import Context
 from commands.general.members import commands, schemas
 from commands.general.members.handlers.profile import load_profile_disclosures
 from commands.general.members.lookup import get_email_address
-from commands.general.members.schemas import MemberState
+from commands.general.members.reach import list_reach_rows
+from commands.general.members.schemas import MembershipStatus
 from commands.general.members.views.members import make_change_and_leave_buttons
+from commands.general.members.views.reach import make_correct_address_button
 from commands.governance.disclosures.buttons import make_disclose_button
 from commands.offices import offices, seat_limits
-from storage.account import notifications
+from storage.account import reach
 from storage.db.normalize import normalize_name
 from storage.groups import groups
 from storage.members import alternates, memberships
 from storage.members.memberships import Member
-from storage.members.references import get_person_refs, get_stakeholder_group_refs
+from storage.members.references import get_stakeholder_group_refs
 from storage.polls import voter_rolls
 
 
@@ -44,8 +47,13 @@ def list_members(
         for member in list_after_cursor(current, filters.cursor, lambda member: member.participant_number)
         if filters.stakeholder_group in (None, member.stakeholder_id)
         and filters.role in (None, member.role)
-        and (not search or search in normalize_name(f"{member.name} {member.affiliation}"))
+        and (not search or search in _make_search_text(ctx, member))
     ]
+    if filters.notifications is not None:
+        if not ctx.is_coordinator:
+            raise permission_denied_error(Text("Only coordinators can see how members are notified."))
+        states = reach.get_member_states(ctx.tx, ctx.group.id, ctx.now)
+        matches = [member for member in matches if filters.notifications.matches(states[member.person_id])]
     items = _to_schemas(ctx, matches[: PAGE_SIZE + 1])
     return CursorPage[schemas.Member].from_items(items, lambda member: member.id)
 
@@ -57,19 +65,16 @@ def summarize_members(ctx: Context, command: commands.ListMembers) -> schemas.Me
     states = Counter(map(_get_state, current))
     voters = voter_rolls.count_eligible_voters(ctx.tx, group_id)
     refs = get_stakeholder_group_refs(ctx)
-    bouncing = _find_bouncing_numbers(ctx)
-    buttons = [button_for(Text("Pending invitations"), commands.ReinviteMember, group_id)] * bool(
-        states[MemberState.INVITED]
-    )
-    if states[MemberState.PENDING]:
+    buttons = []
+    if states[MembershipStatus.PENDING]:
         buttons.append(button_for(Text("Review requests"), commands.ApproveMember, group_id))
     buttons.append(button_for(Text("Invite people"), commands.ImportMembers, ctx.group.id, style=ButtonStyle.PRIMARY))
     return schemas.MemberSummary(
         active=sum(member.is_active for member in current),
         voting=voters.total(),
-        invited=states[MemberState.INVITED],
-        pending=states[MemberState.PENDING],
-        bouncing=None if bouncing is None else [*get_person_refs(ctx, bouncing).values()],
+        invited=states[MembershipStatus.INVITED],
+        pending=states[MembershipStatus.PENDING],
+        notifications=_count_states(ctx) if ctx.is_coordinator else None,
         stakeholder_groups=[
             schemas.StakeholderGroupShare(**dict(refs[stakeholder_id]), voter_count=voters[name])
             for stakeholder_id, name in groups.list_open_stakeholder_ids_and_names(ctx.tx, group_id)
@@ -104,8 +109,9 @@ def get_member(ctx: Context, command: commands.ShowMember, key: schemas.MemberKe
     is_own = member.id == ctx.membership.id
     disclosed = load_profile_disclosures(ctx, member)
     alternate = alternates.find_accepted_for_member(ctx.tx, member.id, ctx.now) if is_own else None
-    shows_address = ctx.is_coordinator and bool(member.invitation_status or summary.is_email_bouncing)
-    buttons = _list_own_buttons(ctx, member, disclosed.buttons) if is_own else _list_buttons(ctx, member)
+    state = summary.notifications.state if summary.notifications else None
+    shows_address = ctx.is_coordinator and bool(member.invitation_status or state is MemberState.UNREACHABLE)
+    buttons = _list_own_buttons(ctx, member, disclosed.buttons) if is_own else _list_buttons(ctx, member, state)
     return schemas.MemberProfile(
         **dict(summary),
         term_number=member.term_count if member.term_ends_at else None,
@@ -139,7 +145,7 @@ def _list_own_buttons(ctx: Context, member: Member, disclose_buttons: Sequence[B
     yield from make_change_and_leave_buttons(group, can_change_stakeholder=has_choice)
 
 
-def _list_buttons(ctx: Context, member: Member) -> Iterator[Button]:
+def _list_buttons(ctx: Context, member: Member, state: MemberState | None) -> Iterator[Button]:
     if member.is_pending_approval:
         yield button_for(
             Text("Approve"),
@@ -147,19 +153,8 @@ def _list_buttons(ctx: Context, member: Member) -> Iterator[Button]:
             member.group_id,
             style=ButtonStyle.PRIMARY,
         )
-    if member.invitation_status == InvitationStatus.SENT:
-        yield button_for(
-            Text("Resend invitation"),
-            partial(commands.ReinviteMember, who=by_number(member.participant_number)),
-            member.group_id,
-        )
-    if member.invitation_status:
-        yield button_for(
-            Text("Change email address"),
-            partial(commands.ReinviteMember, who=by_number(member.participant_number)),
-            member.group_id,
-            open_form=True,
-        )
+    if member.invitation_status and state is not MemberState.UNREACHABLE:  # Otherwise it is beside the state.
+        yield make_correct_address_button(member)
     yield button_for(
         Text("Change role"), partial(commands.SetMemberRole, who=by_number(member.participant_number)), member.group_id
     )
@@ -176,35 +171,58 @@ def _list_buttons(ctx: Context, member: Member) -> Iterator[Button]:
         )
 
 
-def _find_bouncing_numbers(ctx: Context) -> list[int] | None:
-    if not ctx.is_coordinator:
-        return None
-    return [number for number, _ in notifications.list_bouncing_members(ctx.tx, ctx.group.id)]
+def _make_search_text(ctx: Context, member: Member) -> str:
+    stakeholder = ctx.localize(format_stakeholder(member.stakeholder)) if member.stakeholder else ""
+    role = ctx.localize(format_role(member.role))
+    return normalize_name(f"{member.name} {member.affiliation} {stakeholder} {role} {member.region}")
 
 
-def _get_state(member: Member) -> MemberState:
+def _count_states(ctx: Context) -> schemas.ReachCounts:
+    states = reach.get_member_states(ctx.tx, ctx.group.id, ctx.now).values()
+    return schemas.ReachCounts(
+        total=len(states),
+        invited=sum(map(schemas.ReachFilter.INVITED.matches, states)),
+        not_reached=sum(map(schemas.ReachFilter.NOT_REACHED.matches, states)),
+    )
+
+
+def _describe_notifications(ctx: Context, members: Sequence[Member]) -> dict[int, schemas.MemberNotifications]:
+    """Return each member's state by membership id."""
+    return {
+        row.member.id: schemas.MemberNotifications(
+            state=row.state,
+            is_notified=row.state.is_notified,
+            label=ctx.localize(row.label),
+            detail=ctx.localize(row.detail) if row.detail else None,
+            actions=list_allowed_actions(ctx, row.buttons),
+        )
+        for row in list_reach_rows(ctx.tx, ctx.web_links, ctx.group.id, ctx.now, members)
+    }
+
+
+def _get_state(member: Member) -> MembershipStatus:
     if member.invitation_status or member.is_yet_to_join:
-        return MemberState.INVITED
+        return MembershipStatus.INVITED
     if member.deactivated_at is not None:
-        return MemberState.DEACTIVATED
-    return MemberState.PENDING if member.is_pending_approval else MemberState.ACTIVE
+        return MembershipStatus.DEACTIVATED
+    return MembershipStatus.PENDING if member.is_pending_approval else MembershipStatus.ACTIVE
 
 
 def _format_state(member: Member) -> Text:
     match _get_state(member):
-        case MemberState.INVITED:
+        case MembershipStatus.INVITED:
             return Text("invited", context="member") if member.invitation_status else Text("not yet joined")
-        case MemberState.DEACTIVATED:
+        case MembershipStatus.DEACTIVATED:
             return Text("platform role removed") if member.has_lost_platform_role else Text("left the channel")
-        case MemberState.PENDING:
+        case MembershipStatus.PENDING:
             return Text("awaiting approval")
-        case MemberState.ACTIVE:
+        case MembershipStatus.ACTIVE:
             return Text("active", context="member")
 
 
 def _to_schemas(ctx: Context, members: Sequence[Member]) -> list[schemas.Member]:
     refs = get_stakeholder_group_refs(ctx)
-    bouncing = _find_bouncing_numbers(ctx)
+    states = _describe_notifications(ctx, members) if ctx.is_coordinator else {}
     absences = memberships.get_current_absence_ends(ctx.tx, ctx.group.id, ctx.now)
     return [
         schemas.Member(
@@ -221,7 +239,7 @@ def _to_schemas(ctx: Context, members: Sequence[Member]) -> list[schemas.Member]
             joined_at=member.joined_at,
             term_ends_at=member.term_ends_at,
             away_until=absences.get(member.id),
-            is_email_bouncing=None if bouncing is None else member.participant_number in bouncing,
+            notifications=states.get(member.id),
         )
         for member in members
     ]

@@ -8,6 +8,7 @@ from enum import StrEnum
 from pydantic import AwareDatetime
 
 from bot.models.members import Role
+from bot.models.notifications import MemberState
 from bot.models.schemas import (
     Action,
     CsvCell,
@@ -22,7 +23,7 @@ from bot.models.schemas import (
 from storage.offices.seat_limits import SeatLimitKind
 
 
-class MemberState(StrEnum):
+class MembershipStatus(StrEnum):
     """The status of a membership."""
 
     ACTIVE = "active"
@@ -34,10 +35,21 @@ class MemberState(StrEnum):
     """They have left the group's channels, or lost the platform role on which the membership depends."""
 
 
+class MemberNotifications(Schema):
+    """Whether and how a member is notified."""
+
+    state: MemberState
+    is_notified: bool
+    label: str
+    detail: str | None
+    """What they receive, or why they receive nothing."""
+    actions: list[Action]
+
+
 class Member(PersonRef, Exportable):
     """A current member."""
 
-    state: MemberState
+    state: MembershipStatus
     state_label: str
     role: Role
     role_label: str
@@ -48,7 +60,7 @@ class Member(PersonRef, Exportable):
     term_ends_at: AwareDatetime | None
     """The last day of their term of office, to be read as a date in UTC."""
     away_until: AwareDatetime | None
-    is_email_bouncing: bool | None
+    notifications: MemberNotifications | None
     """Null unless the viewer is a coordinator."""
 
     csv_columns = (
@@ -76,7 +88,7 @@ class Member(PersonRef, Exportable):
             self.stakeholder_group.name if self.stakeholder_group else None,
             self.affiliation,
             self.region,
-            self.joined_at if self.state is MemberState.ACTIVE else None,
+            self.joined_at if self.state is MembershipStatus.ACTIVE else None,
             self.term_ends_at.astimezone(UTC).date() if self.term_ends_at else None,
             self.away_until,
         )
@@ -108,17 +120,31 @@ class MemberProfile(Member):
     proxy_until: AwareDatetime | None
     """When the proxy expires. Null for an alternate."""
     email_address: str | None
-    """Only for coordinators, and only while an invitation is pending or emails bounce."""
+    """Only for coordinators, and only while an invitation is pending or the member is unreachable."""
     actions: list[Action]
+
+
+class ReachFilter(StrEnum):
+    """A selection of members by their notifications."""
+
+    INVITED = "invited"
+    NOT_REACHED = "not_reached"
+    """Those who are unreachable, or have stopped all messages."""
+
+    def matches(self, state: MemberState) -> bool:
+        """Return whether members in a state are selected."""
+        return state is MemberState.INVITED if self is ReachFilter.INVITED else not state.is_notified
 
 
 class MemberFilters(Filters):
     """The filters of a list of members."""
 
     search: FilterText = ""
-    """Part of the name or the organisation."""
+    """Part of the name, organisation, stakeholder group, role or region."""
     stakeholder_group: FilterNumber | None = None
     role: Role | None = None
+    notifications: ReachFilter | None = None
+    """Only for coordinators."""
 
 
 class MemberKey(Schema):
@@ -142,6 +168,14 @@ class Vacancy(Schema):
     seats: int
 
 
+class ReachCounts(Schema):
+    """The numbers of current members, in all and for each value of the filter `notifications`."""
+
+    total: int
+    invited: int
+    not_reached: int
+
+
 class MemberSummary(Schema):
     """The numbers of a group's members."""
 
@@ -149,8 +183,8 @@ class MemberSummary(Schema):
     voting: int
     invited: int
     pending: int
-    bouncing: list[PersonRef] | None
-    """The members to whom emails cannot be delivered. Null unless the viewer is a coordinator."""
+    notifications: ReachCounts | None
+    """Null unless the viewer is a coordinator."""
     stakeholder_groups: list[StakeholderGroupShare]
     vacancies: list[Vacancy]
     actions: list[Action]

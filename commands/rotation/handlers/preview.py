@@ -47,8 +47,8 @@ def make_rotation_preview(ctx: Context, rotation: Rotation, immediate: TurnPerio
     refs = get_stakeholder_group_refs(ctx)
     members = pools.get_pool_members(ctx.tx, rotation, ctx.now).values()
     warning = Plural(
-        "{n} person cannot be reached yet. They will get turns once they accept their invitation or turn on emails.",
-        "{n} people cannot be reached yet. They will get turns once they accept their invitation or turn on emails.",
+        "{n} person cannot be reached. They will get turns once emails reach them.",
+        "{n} people cannot be reached. They will get turns once emails reach them.",
         n=sum(not member.is_reachable and is_taking_part_in_rotation(rotation, member) for member in members),
     )
     return FormPreview(

@@ -15,6 +15,7 @@ from bot.framework.router import CommandRouter
 from bot.i18n import Code, ShortDay, Text
 from bot.models.delivery_log import Speed
 from bot.models.interactions import FieldType, Form, FormField, Reply, Suggestion
+from bot.models.invitations import InviteeTopic
 from commands.context import Context
 from commands.delivery import forecast
 from commands.rotation import views
@@ -229,7 +230,9 @@ def request_swap(ctx: Context, command: SwapTurn) -> Reply:
     with replanning(ctx):
         row = turns.get_row_for_edit(ctx.tx, turn.id, ctx.now)
         row.swap_requester_number, row.swap_partner_number, row.swap_turn_id = offer
-    planned = forecast.make_participant_forecast(ctx, [member.participant_number], deadline=turn.starts_at)
+    planned = forecast.make_participant_forecast(
+        ctx, [member.participant_number], deadline=turn.starts_at, invitee_topic=InviteeTopic.TURN
+    )
     return Reply.from_parts(confirmation, *planned.render())
 
 

@@ -7,7 +7,6 @@ from functools import partial
 import pytest
 
 from bot.ports import EmailQuota
-from commands.general.members.handlers import invitations
 from storage.session import UnitOfWork
 from tests.support.chat.expected_views import assert_matches_view
 from tests.support.scenarios.invitations import (
@@ -60,9 +59,9 @@ async def test_imported_member_is_invited_and_can_vote(site: Site) -> None:
     email = emails[KAJA]
     assert email["Subject"] == "You have been invited to join “Harmattan”: please vote by Tue 8 Dec"
     assert email["From"] == "Convenor <bot@example.org>", "nobody has accepted yet"
-    assert "ana has invited you to join the group “Harmattan”." in get_email_text(email)
-    assert "“Shall we publish the draft?”" in get_email_text(email)
-    assert "You will receive polls by email" in " ".join(get_email_text(email).split())
+    assert "ana has invited you to this group." in get_email_text(email)
+    assert "Shall we publish the draft?" in get_email_text(email)
+    assert "you will still receive up to 12 emails" in " ".join(get_email_text(email).split())
     link = get_email_link(email)
     assert len(link.partition("/in/")[2]) == 26
     assert len(get_email_text(email).split()) <= 90
@@ -83,28 +82,18 @@ async def test_imported_member_is_invited_and_can_vote(site: Site) -> None:
     assert "Turnout: 2 of 3" in (await site.world.advance(minutes=1)).get_post()
     later = (await send_invitations(site, ana, "kofi@gov.example"))[1]["kofi@gov.example"]
     assert later["From"] == "Harmattan <bot@example.org>"
-    assert later["Subject"] == "ana has invited you to join Harmattan: please vote by Tue 8 Dec"
+    assert later["Subject"] == "ana invites you to join Harmattan: please vote by Tue 8 Dec"
 
 
 @pytest.mark.slow
-async def test_invitee_gets_only_one_reminder(site: Site) -> None:
+async def test_poll_in_the_invitation_is_repeated_only_before_its_deadline(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
     await send_invitations(site, ana)
     assert not await collect_emails(site, days=5)
     reminded = await collect_emails(site, days=1, hours=1)
-    assert reminded[KAJA]["Subject"] == "[Harmattan] Closes Tue 8 Dec: a poll in which you are invited to vote"
-    await ana.send('/poll open "Who brings the tea?" closes:"in 9 days"')
+    assert reminded[KAJA]["Subject"] == "Vote by Tue 8 Dec in “Harmattan”"
     assert not await collect_emails(site, days=40)
-
-
-@pytest.mark.slow
-async def test_invitation_reminders_are_sent_in_batches(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
-    ana = await create_web_group(site, is_public=False)
-    await open_draft_poll(site)
-    await send_invitations(site, ana)
-    monkeypatch.setattr(invitations, "INVITATION_BATCH_SIZE", 1)
-    assert set(await collect_emails(site, days=6, hours=1)) == {KAJA, HLA}
 
 
 @pytest.mark.slow
@@ -159,30 +148,15 @@ async def test_rejected_address_can_be_corrected(site: Site) -> None:
     await open_draft_poll(site)
     site.mail_server.rejected_addresses.add(KAJA)
     await send_invitations(site, ana)
-    assert "Emails to Kaja Petersen cannot be delivered." in (await ana.send("/inbox")).text
-    await ana.send("/member reinvite")
-    assert_matches_view("invited-list", site.world.last_response, who="Hla", who2="Kaja Petersen")
+    assert "Kaja Petersen cannot be reached." in (await ana.send("/inbox")).text
+    assert f"Kaja Petersen: Invitation to {KAJA} bounced" in (await ana.send("/member list")).text
     await ana.send('/member reinvite "Kaja Petersen" address:kaja@home.example')
     (email,) = (await collect_emails(site)).values()
     assert email["To"] == "kaja@home.example"
-    assert "cannot be delivered" not in (await ana.send("/inbox")).text
+    assert "cannot be reached" not in (await ana.send("/inbox")).text
     page = await site.make_client().get(get_email_link(email))
     assert "You voted yes." in (await site.make_client().click("Yes", page)).visible_text
     assert "3 members" in (await ana.send("/member list")).text
-
-
-@pytest.mark.slow
-async def test_reinvitation_counts_as_the_only_reminder(site: Site) -> None:
-    ana = await create_web_group(site, is_public=False)
-    await open_draft_poll(site)
-    await send_invitations(site, ana)
-    await ana.send("/member reinvite Hla")
-    assert [*await collect_emails(site)] == [HLA]
-    assert (
-        "No further emails will be sent to Hla at this address"
-        in (await ana.send("/member reinvite Hla", expect="refusal")).text
-    )
-    assert [*await collect_emails(site, days=6, hours=1)] == [KAJA]
 
 
 @pytest.mark.slow
@@ -221,7 +195,7 @@ async def test_inviter_gains_no_access_to_invitees_other_groups(site: Site) -> N
     assert email["To"] == KAJA
     refused = await eve.send("/account link who:Somebody", "other")
     assert "/in/" not in refused.text
-    assert [*await collect_emails(site)] == [KAJA]
+    assert [*await collect_emails(site, days=1)] == [KAJA]
     page = await site.make_client().get(get_email_link(email))
     assert "eve has invited you to join Other. You are listed as Somebody." in page.visible_text
 

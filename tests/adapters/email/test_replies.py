@@ -277,7 +277,7 @@ async def test_bounce_is_reported_and_stop_unsubscribes(mailbox: ReplyMailbox) -
     await mailbox.send_email(_make_bounce(invitation))
     await mailbox.wait_for_mailbox()
     await mailbox.site.world.advance(minutes=1)
-    assert "Emails to Kaja Petersen cannot be delivered." in (await ana.send("/inbox")).text
+    assert "Kaja Petersen cannot be reached." in (await ana.send("/inbox")).text
     await mailbox.send_reply(invitation, "stop")
     assert "You will receive no further emails from Harmattan." in get_email_text(await mailbox.wait_for_email())
     assert "Kaja" not in (await ana.send("/member list")).text

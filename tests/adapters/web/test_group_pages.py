@@ -93,6 +93,8 @@ async def test_members_are_filtered(amina: WebClient) -> None:
         "": ["ana", "Amina Diallo"],
         "search=DIALLO": ["Amina Diallo"],
         "role=coordinator": ["ana"],
+        "search=coordinator": ["ana"],
+        "search=civil": ["Amina Diallo"],
         "stakeholder_group=3": ["Amina Diallo"],
         "cursor=1": ["Amina Diallo"],
     }.items():
@@ -195,3 +197,31 @@ async def test_founder_chooses_a_stakeholder_group(site: Site) -> None:
     assert "do you represent" not in confirmation.visible_text
     await hana.click("Create and invite", confirmation)
     assert 'aria-label="government: 0 of 2"' in re.sub("[\u2068\u2069]", "", (await hana.get(GROUP_PATH)).text).lower()
+
+
+async def test_states_are_shown_only_to_coordinators_and_to_the_member(site: Site, email_group: EmailGroup) -> None:
+    hana = email_group.hana
+    luz = site.make_client()
+    await luz.click("Agree", await luz.get(email_group.invitations["luz"]))
+    site.mail_server.rejected_addresses.add("femi@example.org")
+    await email_group.create_entity("Poll", "Post poll", question="Meet in March?")
+    await site.world.advance(hours=25)
+    unreached = f"{GROUP_PATH}/members?notifications=not_reached"
+
+    page = await hana.get(unreached)
+    assert "All 6 Invited 3 Cannot be reached 1" in page.visible_text
+    assert "Unreachable Invitation to femi@example.org bounced" in page.visible_text
+    assert "Kofi" not in page.visible_text
+    for form in ("poll.open?question=Tea", "action.add", "reminder.add"):
+        assert "Femi Ade cannot be reached." in (await hana.get(f"{GROUP_PATH}/ask/{form}")).visible_text
+    posted = await email_group.create_entity("Poll", "Post poll", question="Meet in April?")
+    toast = posted.text.partition('id="toast"')[2].partition("<details")[0]
+    assert "4 people will be notified by" in toast
+    assert "cannot be reached." in toast
+
+    assert "Unreachable" not in (await luz.get(f"{GROUP_PATH}/members")).text
+    assert "Femi" not in (await luz.get(unreached)).text
+    assert "Delivery Email" in (await luz.get("/account")).visible_text
+
+    await hana.click("Send invitation", await hana.click("Correct address", page), **{"f-address": "femi@example.net"})
+    assert "Invited 4 Cannot be reached 0" in (await hana.get(unreached)).visible_text

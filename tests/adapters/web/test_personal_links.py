@@ -423,7 +423,7 @@ async def test_bouncing_address_is_reported_to_coordinator(site: Site) -> None:
     site.mail_server.rejected_addresses.add(AMINA_EMAIL)
     await ana.send('/poll open "Who brings the tea?" options:"ana, ben" closes:"in 5 days"')
     await site.world.advance(days=3)
-    assert "Emails to Amina Diallo cannot be delivered, and only they can change" in (await ana.send_dm("/inbox")).text
+    assert "Only they can change their address." in (await ana.send_dm("/inbox")).text
 
 
 @pytest.mark.slow

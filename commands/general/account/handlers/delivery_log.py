@@ -10,16 +10,36 @@ from typing import Final, assert_never
 from bot.blocks import Block, Heading, Paragraph
 from bot.i18n import Bold, LazyText, ShortDateTime, Text
 from bot.models.delivery_log import DeliveryReason, DeliveryState, NotificationKind
+from bot.models.notifications import MemberState
 from bot.rendering.delivery_log import REASON_LABELS
 from bot.rendering.phrases import join_lines, with_group_name
 from commands.context import Context
 from commands.general.account.notifications import collect_pending_inbox_items
+from commands.general.members.views.reach import format_state
 from storage.account import delivery_log, notifications, reach
 from storage.account.delivery_log import Notification
 from storage.groups import groups
 
 MAX_ENTRIES_SHOWN: Final = 10
 _PENDING_ITEM_KINDS: Final = (NotificationKind.NEW, NotificationKind.REMINDER, NotificationKind.OVERDUE)
+
+
+def describe_own_states(ctx: Context) -> list[LazyText]:
+    """Say how the caller is notified: in one line, or in one for each group if that differs between them."""
+    if ctx.person.id is None:
+        return []
+    states: list[tuple[str, LazyText]] = []
+    for group in groups.list_joined_groups(ctx.tx, ctx.person.id):
+        for own in reach.get_member_reach(ctx.tx, group.group_id, ctx.now, [ctx.person.id]).values():
+            text = format_state(own)
+            if own.state is MemberState.INVITED:
+                text = Text("Invited. Until you accept, you are emailed only binding polls and your own tasks.")
+            elif own.reason is not None:
+                text = Text("{name} ({note})", name=text, note=REASON_LABELS[own.reason])
+            states.append((group.group_name, text))
+    if all(text == states[0][1] for _, text in states):
+        return [text for _, text in states[:1]]
+    return [with_group_name(name, text) for name, text in states]
 
 
 def render_recent_deliveries(ctx: Context) -> tuple[Block, ...]:

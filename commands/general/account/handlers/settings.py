@@ -22,7 +22,7 @@ from bot.parse.preferences import prefill_locale_field
 from bot.rendering.phrases import join_lines
 from commands.context import Context
 from commands.general.account.commands import WEEKDAY_LABELS, UpdatePersonalSettings, Weekday
-from commands.general.account.handlers.delivery_log import render_recent_deliveries
+from commands.general.account.handlers.delivery_log import describe_own_states, render_recent_deliveries
 from commands.general.account.privacy.commands import ShowPrivacySummary
 from commands.general.integrations.tokens.commands import ListTokens
 from commands.general.members.commands import LeaveGroup, LinkAccount, UnlinkAccount
@@ -183,13 +183,15 @@ def _show_settings(ctx: Context) -> Reply:
     person_id = ctx.person.id
     accounts = [ctx.account] if person_id is None else linking.list_accounts(ctx.tx, person_id)
     schedule, is_email_only = get_own_schedule(ctx)
-    rows = (
+    rows: tuple[tuple[LazyText, LazyText], ...] = (
         (Text("Notifications"), format_frequency(schedule, is_email_only=is_email_only)),
         (
             Text("Quiet days"),
             format_quiet_days(schedule) if schedule.quiet_weekdays else Text("none", context="days"),
         ),
     )
+    if states := describe_own_states(ctx):
+        rows += ((Text("Delivery"), join_lines(*states)),)
     locale_line = Text(
         "{language_label} {language}. {zone_label} {zone}",
         language_label=Bold(Text("Language:")),

@@ -24,6 +24,7 @@ from bot.framework.steps import INTERRUPTION_DELAY, StepRunner, StepsRequired
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Plural, Text
 from bot.models.interactions import Reply
+from bot.models.invitations import MIN_ACCEPTANCES_FOR_TRUST
 from bot.models.members import JoinMethod, Role
 from bot.parse.dates import parse_datetime_argument
 from bot.parse.member_lists import MAX_LIST_LINES, ListedPerson, PastedMemberList
@@ -111,13 +112,14 @@ def import_members(ctx: Context, command: ImportMembers) -> Reply:
         )
     term_ends_at = terms_of_office.validate_term_end(command.until, Role.MEMBER, ctx.locale.timezone, ctx.now)
     command = replace(command, until=term_ends_at)
+    invitations.require_valid_note(ctx, command.note)
     # One line can have many addresses.
     if ctx.can_run_in_steps and max(len(pasted.lines), command.list_.count("@")) > MAX_UNBATCHED_PEOPLE:
         raise StepsRequired(partial(_import_in_batches, command, pasted))
     plan = _plan_import(ctx, pasted, term_ends_at)
     if _needs_preview(command, pasted, plan):
         return _preview_import(ctx, command, pasted, plan)
-    return _finish_import(ctx, plan, _save_entries(ctx, plan))
+    return _finish_import(ctx, plan, _save_entries(ctx, plan, command.note))
 
 
 async def _import_in_batches(
@@ -133,7 +135,7 @@ async def _import_in_batches(
     return await batches.save_in_batches(
         steps,
         entries,
-        lambda ctx, batch, is_first: _save_batch(ctx, batch),
+        lambda ctx, batch, is_first: _save_batch(ctx, batch, command.note),
         lambda ctx, results: _finish_import(ctx, plan, sum(results, unsaved)),
         lambda count, reason: Text(
             "The import stopped after {count} people. {reason} Send the list again to add the others.",
@@ -143,7 +145,7 @@ async def _import_in_batches(
     )
 
 
-def _save_batch(ctx: Context, entries: Sequence[ImportEntry]) -> _ImportResult:
+def _save_batch(ctx: Context, entries: Sequence[ImportEntry], note: str) -> _ImportResult:
     """Check entries again, because the group may have changed since they were planned, and save them."""
     person_ids_by_name = _get_person_ids_by_name(ctx, tuple(normalize_name(entry.listed.name) for entry in entries))
     stakeholders = groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id)
@@ -151,7 +153,7 @@ def _save_batch(ctx: Context, entries: Sequence[ImportEntry]) -> _ImportResult:
         _make_entry(ctx, entry.listed, person_ids_by_name, stakeholders, entry.planned_membership.term_ends_at)
         for entry in entries
     ]
-    result = _save_entries(ctx, _classify_entries(ctx, current))
+    result = _save_entries(ctx, _classify_entries(ctx, current), note)
     if result.invited:
         # The last step sends the invitations at once. This applies only after an interruption.
         later = ctx.now + INTERRUPTION_DELAY
@@ -179,6 +181,8 @@ def _needs_preview(command: ImportMembers, pasted: PastedMemberList, plan: _Impo
 
 def _preview_import(ctx: Context, command: ImportMembers, pasted: PastedMemberList, plan: _ImportPlan) -> Reply:
     arguments = {"list": command.list_, **({"until": f"{command.until:%Y-%m-%d}"} if command.until else {})}
+    if command.note:
+        arguments["note"] = command.note
     table = IgnoredTableContent(pasted.ignored_headings, tuple(plan.left_out)) if pasted.is_table else None
     return invitations.preview_import(ctx, arguments, plan.new, plan.changed, plan.unchanged, plan.errors, table)
 
@@ -341,6 +345,8 @@ def _require_permitted(ctx: Context, entry: ImportEntry) -> None:
     planned = entry.planned_membership
     if member is None or member.ended_at is not None:
         offices.require_can_appoint(ctx, planned.role, member)
+        if entry.email_address:
+            invitations.require_can_invite_address(ctx, entry.email_address)
         return
     if entry.email_address and invitations.has_no_email_or_chat_account(ctx.tx, member):
         offices.require_can_reassign_membership(ctx, member)
@@ -435,7 +441,7 @@ def _is_existing_member(ctx: Context, entry: ImportEntry) -> bool:
     return is_already_added(entry.existing_member, entry.planned_membership)
 
 
-def _save_entries(ctx: Context, plan: _ImportPlan) -> _ImportResult:
+def _save_entries(ctx: Context, plan: _ImportPlan, note: str) -> _ImportResult:
     updated: dict[int, str] = {}
     for entry in plan.changed:
         assert entry.existing_member is not None, "only existing members are updated"
@@ -449,7 +455,7 @@ def _save_entries(ctx: Context, plan: _ImportPlan) -> _ImportResult:
             or entry.existing_member.ended_at is not None
             or invitations.has_no_email_or_chat_account(ctx.tx, entry.existing_member)
         ):
-            added[invitations.invite_person(ctx, entry)] = entry.person.name
+            added[invitations.invite_person(ctx, entry, note)] = entry.person.name
             invited.append(entry.person.name)
         else:
             added[add_member(ctx, entry.person, entry.existing_member, entry.planned_membership)] = entry.person.name
@@ -478,7 +484,7 @@ def _finish_import(ctx: Context, plan: _ImportPlan, result: _ImportResult) -> Re
             result.added,
             result.unchanged,
             unsent_count,
-            invitations.MIN_ACCEPTANCES_FOR_MORE_BATCHES,
+            MIN_ACCEPTANCES_FOR_TRUST,
             is_quota_spent=is_quota_spent,
         )
         update_blocks = views.render_members_added((), (), changed=result.updated).blocks if result.updated else ()

@@ -1,19 +1,20 @@
 """Invitations by email.
 
 An invited person has an account and a membership from the start, and signs in through the link in the
-email. Opening the link changes nothing: their first command accepts the invitation.
+email. Opening the link changes nothing: their first command accepts the invitation, unless it is anonymous or
+a secret vote. `commands.delivery.invitees` decides what is emailed until then.
 """
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from datetime import datetime, timedelta
+from datetime import datetime
 from itertools import groupby
 from typing import Any
 
-from bot.addresses import AccountRef, ChannelRef
-from bot.errors import CommandError
+from bot.addresses import AccountRef
+from bot.errors import CommandError, invalid_argument_error
 from bot.framework import drafts
 from bot.framework.events import MemberLeft
 from bot.framework.payloads import ENTITY_KEY_PREFIX
@@ -21,10 +22,12 @@ from bot.framework.router import CommandRouter
 from bot.framework.signature import GROUP_PARAM, get_signature
 from bot.i18n import LazyText, Text
 from bot.models.interactions import Form, Reply
+from bot.models.invitations import MIN_ACCEPTANCES_FOR_TRUST
 from bot.models.members import Group, GroupStatus, InvitationStatus
 from bot.models.notifications import DAY, NotificationFrequency
 from bot.ports import EmailQuota
 from commands.context import Context
+from commands.delivery import invitees
 from commands.general.members.commands import (
     SEND_INVITATIONS_JOB,
     AcceptInvitation,
@@ -36,15 +39,13 @@ from commands.general.members.handlers import changes
 from commands.general.members.handlers.add import get_office_after_update
 from commands.general.members.lookup import get_member
 from commands.general.members.models import ImportEntry, PlannedMembership
-from commands.general.members.notifications import INVITATION_MESSAGE
 from commands.general.members.permissions import require_email_delivery
 from commands.general.members.views import invitations as views
 from commands.offices import offices
-from storage.account import delegations, delivery_log, linking, notifications
+from storage.account import delegations, delivery_log, notifications
 from storage.engine import outbox
 from storage.members import invitations, memberships, people
 from storage.members.memberships import Member
-from storage.polls import polls
 from storage.rotation import rotations
 from storage.session import UnitOfWork
 
@@ -54,13 +55,9 @@ router = CommandRouter()
 INVITATION_BATCH_SIZE = 50
 """The number of invitations that are sent at once."""
 MAX_INVITATIONS_PER_GROUP_PER_DAY = 500
-MIN_ACCEPTANCES_FOR_MORE_BATCHES = 3
-"""The number of people who must accept before a group can send more than its first batch."""
 MIN_BOUNCES_TO_STOP_SENDING = 3
 INVITATIONS_PER_BOUNCE_TO_STOP_SENDING = 5
 """Sending stops when one in this many invitations, and at least `MIN_BOUNCES_TO_STOP_SENDING`, have bounced."""
-MAX_INVITATION_AGE_FOR_REMINDER = timedelta(days=30)
-"""How long after an invitation a reminder may still be sent."""
 
 
 def customize_import_form(ctx: Context, known: Mapping[str, Any], form: Form) -> Form:
@@ -68,12 +65,50 @@ def customize_import_form(ctx: Context, known: Mapping[str, Any], form: Form) ->
 
     In a chat, people can still be added by mention. Elsewhere the command is refused.
     """
+    if invitees.is_limited_to_invitations(ctx, ctx.group.id):
+        form = form.remove_fields("note")
     if ctx.web_links is None or ctx.web_links.unreachable_reason is None:
         return form
     if not ctx.tx.capabilities.get(ctx.account).has_mentions:
         require_email_delivery(ctx)
     hint = Text("Add people with @mentions. To enable email invitations, contact the server administrator.")
     return form.map_fields(lambda field: replace(field, hint=hint) if field.name == "list" else field)
+
+
+def require_valid_note(ctx: Context, note: str) -> None:
+    """Check that a personal note, if there is one, may be sent to people who do not know the group."""
+    if note and invitees.is_limited_to_invitations(ctx, ctx.group.id):
+        text = Text(
+            "On this server, you can add a personal note once {minimum} people have accepted their invitations."
+            " Please leave it out for now.",
+            minimum=MIN_ACCEPTANCES_FOR_TRUST,
+        )
+        raise invalid_argument_error("note", text)
+    if views.contains_web_address(note):
+        raise invalid_argument_error("note", Text("The note cannot contain a web address. Please remove it."))
+
+
+def require_can_invite_address(ctx: Context, address: str) -> None:
+    """Check that the group's earlier emails to an address leave room for an invitation."""
+    emails = invitations.list_emails(ctx.tx, invitees.hash_mailbox(require_email_delivery(ctx), address))
+    allowance = invitations.get_allowance(emails, ctx.group.id)
+    if not allowance.can_send(has_new_poll=False):
+        raise CommandError(
+            Text(
+                "No more invitations can be sent to {address}, because the earlier emails were not answered."
+                " Please contact this person yourself, or enter a different address.",
+                address=address,
+            )
+        )
+    if allowance.was_invited and invitees.is_limited_to_invitations(ctx, ctx.group.id):
+        raise CommandError(
+            Text(
+                "{address} has already been invited. On this server, you can invite an address again once"
+                " {minimum} people have accepted their invitations.",
+                address=address,
+                minimum=MIN_ACCEPTANCES_FOR_TRUST,
+            )
+        )
 
 
 def find_person_id_by_email(ctx: Context, address: str) -> int | None:
@@ -134,6 +169,7 @@ def preview_import(
         errors,
         draft,
         table,
+        note=arguments.get("note"),
         as_table=ctx.tx.capabilities.get(ctx.account).renders_web_pages,
         is_forming=ctx.group.status is GroupStatus.FORMING,
     )
@@ -144,21 +180,23 @@ def _merge_with_current_office(member: Member, planned: PlannedMembership) -> Pl
     return replace(planned, role=office.role, term_ends_at=office.ends_at)
 
 
-def invite_person(ctx: Context, entry: ImportEntry) -> int:
+def invite_person(ctx: Context, entry: ImportEntry, note: str) -> int:
     """Create or update a membership with an unsent invitation, and return its participant number."""
-    person_id = entry.person.person_id
-    if entry.existing_member is not None and has_no_email_or_chat_account(ctx.tx, entry.existing_member):
-        invite_address_to_existing_membership(ctx, entry.existing_member, entry.email_address, entry.listed.language)
-        return entry.existing_member.participant_number
-    person_id = person_id or add_person_with_email(ctx, entry.person.name, entry.email_address, entry.listed.language)
-    return changes.add_membership(
-        ctx,
-        person_id,
-        entry.person.name,
-        entry.planned_membership,
-        entry.existing_member,
-        invitation=InvitationStatus.PENDING,
-    )
+    name = entry.person.name
+    member = entry.existing_member
+    if member is not None and has_no_email_or_chat_account(ctx.tx, member):
+        invite_address_to_existing_membership(ctx, member, entry.email_address, entry.listed.language)
+        number = member.participant_number
+    else:
+        person_id = entry.person.person_id or add_person_with_email(
+            ctx, name, entry.email_address, entry.listed.language
+        )
+        number = changes.add_membership(
+            ctx, person_id, name, entry.planned_membership, member, invitation=InvitationStatus.PENDING
+        )
+    if note and (invited := memberships.find_by_number(ctx.tx, ctx.group.id, number)):
+        memberships.get_membership_row(ctx.tx, invited.id).invitation_note = note
+    return number
 
 
 def invite_address_to_existing_membership(ctx: Context, member: Member, address: str, language: str = "") -> None:
@@ -175,10 +213,13 @@ def invite_address_to_existing_membership(ctx: Context, member: Member, address:
     holder = None if person_id is None else memberships.find_latest_for_person(tx, ctx.group.id, person_id)
     if holder is not None and holder.ended_at is None:
         raise CommandError(Text("This email address belongs to {name}.", name=holder.name))
+    require_can_invite_address(ctx, address)
     changes.reassign_membership(ctx, member, person_id or add_person_with_email(ctx, member.name, address, language))
     joined_at = ctx.now if member.invitation_status else member.joined_at
     row = memberships.get_membership_row(tx, member.id)
     row.joined_at = joined_at
+    if row.added_by_number != ctx.membership.participant_number:
+        row.invitation_note = None  # The email would attribute it to the wrong person.
     row.added_by_number = ctx.membership.participant_number
     row.invitation_status = InvitationStatus.PENDING
     changes.log_member_event(ctx, "member.invited", member.participant_number)
@@ -198,29 +239,24 @@ def add_person_with_email(ctx: Context, name: str, address: str, language: str =
 
 
 def send_invitation_batch(ctx: Context, group: Group) -> tuple[int, bool]:
-    """Queue due reminders and the next batch of invitations, and schedule the next run.
+    """Queue the next batch of invitations, and schedule the next run.
 
     Returns:
         The number of invitations that remain unsent, and whether the server's daily quota is spent.
     """
     tx = ctx.tx
     now = ctx.now
-    due = _get_reminder_times(tx, group.id, now)
-    to_remind = [membership_id for membership_id, due_at in due.items() if due_at <= now]
-    for membership_id in to_remind[:INVITATION_BATCH_SIZE]:
-        enqueue_invitation(tx, membership_id, InvitationStatus.REMINDED, now)
-        del due[membership_id]
     unsent = invitations.list_unsent_invitations(tx, group.id)
     counts = invitations.count_invitations(tx, group.id, now - DAY)
+    if counts.accepted_count >= MIN_ACCEPTANCES_FOR_TRUST:
+        delivery_log.schedule_bulk_notification_planning(tx, invitations.resume_paused_invitations(tx, group.id), now)
     allowance = (
         min(INVITATION_BATCH_SIZE, MAX_INVITATIONS_PER_GROUP_PER_DAY - counts.recent_count)
-        if counts.accepted_count >= MIN_ACCEPTANCES_FOR_MORE_BATCHES
+        if counts.accepted_count >= MIN_ACCEPTANCES_FOR_TRUST
         else INVITATION_BATCH_SIZE - counts.sent_count
     )
     wanted = min(max(allowance, 0), len(unsent))
-    # While reminders remain, the job runs again at once. Only its last run sends invitations, which keeps
-    # their pace.
-    if wanted and (to_remind[INVITATION_BATCH_SIZE:] or _has_many_bounces(tx, group.id, counts.sent_count)):
+    if wanted and _has_many_bounces(tx, group.id, counts.sent_count):
         wanted = 0
     quota = EmailQuota.ESTABLISHED_GROUP_INVITATIONS if counts.accepted_count else EmailQuota.NEW_GROUP_INVITATIONS
     is_limited = ctx.web_links is not None and ctx.web_links.has_open_signup
@@ -230,48 +266,22 @@ def send_invitation_batch(ctx: Context, group: Group) -> tuple[int, bool]:
         if allowed and is_limited:
             allowed = allowed[: tx.spend_email_quota(quota, now, len(allowed), inviter_id)]
         for invitation in allowed:
-            enqueue_invitation(tx, invitation.membership_id, InvitationStatus.SENT, now)
+            enqueue_invitation(tx, invitation.membership_id, now)
         allowance += len(allowed)
-    next_runs = (
-        [now + DAY / (MAX_INVITATIONS_PER_GROUP_PER_DAY // INVITATION_BATCH_SIZE)]
-        if wanted and unsent[allowance:]
-        else []
-    )
-    next_runs += due.values()
-    if allowance:
-        next_runs.append(now + DAY)
     outbox.cancel_jobs(tx, SEND_INVITATIONS_JOB, str(group.id))
-    if next_runs:
-        outbox.schedule_job(tx, SEND_INVITATIONS_JOB, str(group.id), max(now, min(next_runs)))
+    if wanted and unsent[allowance:]:
+        interval = DAY / (MAX_INVITATIONS_PER_GROUP_PER_DAY // INVITATION_BATCH_SIZE)
+        outbox.schedule_job(tx, SEND_INVITATIONS_JOB, str(group.id), now + interval)
+    elif unsent and counts.recent_count:  # The group's daily limit may hold them back.
+        outbox.schedule_job(tx, SEND_INVITATIONS_JOB, str(group.id), now + DAY)
     return len(unsent[allowance:]), allowance < wanted
 
 
-def _get_reminder_times(tx: UnitOfWork, group_id: int, now: datetime) -> dict[int, datetime]:
-    """Return when each invited member's one reminder is due, by membership id.
-
-    That is a day before their first poll closes. If they have no poll, it is the time to check again.
-    """
-    return {
-        membership_id: now + DAY if closes_at is None else max(closes_at, invited_at + 2 * DAY) - DAY
-        for membership_id, invited_at, closes_at in polls.list_invitee_deadlines(
-            tx, group_id, now - MAX_INVITATION_AGE_FOR_REMINDER
-        )
-    }
-
-
-def enqueue_invitation(tx: UnitOfWork, membership_id: int, status: InvitationStatus, now: datetime) -> None:
-    """Queue an invitation or reminder email for a member, and set their invitation's status."""
-    member = memberships.find_member(tx, membership_id)
-    assert member is not None, "memberships are never deleted"
-    memberships.get_membership_row(tx, member.id).invitation_status = status
-    account = next(candidate for candidate in linking.list_accounts(tx, member.person_id) if candidate.is_email_account)
-    outbox.enqueue_message(
-        tx,
-        INVITATION_MESSAGE,
-        f"{member.group_id}/{member.participant_number}",
-        str(ChannelRef.for_private_conversation(account)),
-        now,
-    )
+def enqueue_invitation(tx: UnitOfWork, membership_id: int, now: datetime) -> None:
+    """Have the planner send an invitation: at once, unless the address has already had an email today."""
+    row = memberships.get_membership_row(tx, membership_id)
+    row.invitation_status = InvitationStatus.QUEUED
+    delivery_log.schedule_notification_planning(tx, row.person_id, now)
 
 
 def _has_many_bounces(tx: UnitOfWork, group_id: int, sent_count: int) -> bool:
@@ -321,7 +331,12 @@ def accept_invitation(ctx: Context, participant: int) -> None:
     if member is None or not member.invitation_status:
         return
     offices.require_no_api_token(ctx)
-    memberships.get_membership_row(ctx.tx, member.id).invitation_status = InvitationStatus.NONE
+    row = memberships.get_membership_row(ctx.tx, member.id)
+    row.invitation_status = InvitationStatus.NONE
+    row.invitation_note = None
+    if row.invited_mailbox_digest is not None:
+        invitations.delete_emails(ctx.tx, ctx.group.id, row.invited_mailbox_digest)
+        row.invited_mailbox_digest = None
     changes.log_member_event(ctx, "member.invitation_accepted", member.participant_number)
     delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
     outbox.schedule_job(ctx.tx, SEND_INVITATIONS_JOB, str(ctx.group.id), ctx.now)

@@ -24,7 +24,7 @@ from bot.models.members import GroupStatus
 from bot.ports import Draft, WebServices
 from commands.context import Context
 from commands.general.members.commands import LinkAccount, ReinviteMember, UnlinkAccount
-from commands.general.members.handlers import changes, pending_invitations
+from commands.general.members.handlers import changes, reinvite
 from commands.general.members.lookup import find_latest_membership, make_unknown_account_error
 from commands.general.members.notifications import ACCOUNT_LINKED_MESSAGE
 from commands.general.members.rules import (
@@ -94,7 +94,7 @@ def _issue_member_link(ctx: Context, person_ref: PersonRef) -> Reply:
     if member is None or member.ended_at is not None:
         raise not_found_error(Text("{name} is not a member of {group}.", name=person_ref.name, group=group.name))
     if member.invitation_status:
-        return pending_invitations.reinvite_member(ctx, ReinviteMember(who=person_ref))
+        return reinvite.reinvite_member(ctx, ReinviteMember(who=person_ref))
     merging.lock_people(tx, member.person_id)
     if own_accounts := delegations.list_undelegated_accounts(tx, member.person_id):
         return _email_link(ctx, ctx.web_links, member, own_accounts)

@@ -36,6 +36,7 @@ from commands.general.members.permissions import (
     require_can_resign,
     require_other_coordinator,
 )
+from commands.general.members.reach import list_reach_rows
 from commands.general.members.views import members as views
 from commands.offices import offices, procedures, seat_limits, terms_of_office
 from commands.offices.offices import ChangeAuthority
@@ -280,7 +281,7 @@ def show_member_list(ctx: Context, command: ListMembers) -> Reply:
         page_buttons,
         voter_count=voter_count,
         vacancies=seat_limits.describe_vacancies(ctx.tx, ctx.group.id, ctx.now),
-        is_coordinator=ctx.is_coordinator,
+        states=list_reach_rows(ctx.tx, ctx.web_links, ctx.group.id, ctx.now, shown) if ctx.is_coordinator else None,
     )
 
 

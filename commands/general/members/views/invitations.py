@@ -1,4 +1,4 @@
-"""Rendering of invitations: the import preview, the emails, and the banner on the linked page."""
+"""Rendering of invitations: the import preview, claims of an invitation, and the banner on the linked page."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator, Sequence
 from functools import partial
 
-from bot.blocks import Block, ButtonRow, ButtonStyle, Footnote, Heading, Paragraph, Table
+from bot.blocks import Block, ButtonRow, ButtonStyle, Footnote, Heading, Paragraph, Quote, Table
 from bot.framework.buttons import (
     make_cancel_button,
     make_continue_button,
@@ -14,14 +14,13 @@ from bot.framework.buttons import (
 )
 from bot.framework.calls import button_for, format_arguments
 from bot.frozen import frozen
-from bot.i18n import Bold, LazyText, Plural, ShortDay, StakeholderName, Text, TextArg, verbatim_text
+from bot.i18n import Bold, LazyText, Plural, StakeholderName, Text, TextArg, verbatim_text
 from bot.models.interactions import Reply
-from bot.models.members import Group, InvitationStatus, Role
+from bot.models.members import Group, Role
 from bot.parse.member_lists import ListedPerson
 from bot.ports import MAX_INVITATIONS_PER_DAY
-from bot.rendering.phrases import join_commas, join_lines, join_with_overflow_count, prevent_url_autolinking
+from bot.rendering.phrases import join_commas, join_lines, join_with_overflow_count
 from bot.rendering.role_labels import capitalize_first, format_role, format_stakeholder, format_term_end
-from commands.general.groups.commands import ShowGroup
 from commands.general.members.commands import (
     AcceptInvitation,
     ClaimInvitation,
@@ -31,9 +30,7 @@ from commands.general.members.commands import (
 )
 from commands.general.members.models import PlannedMembership
 from commands.general.members.views.members import format_names
-from commands.polls.commands import CastVote, ShowPoll
 from storage.members.memberships import Member
-from storage.polls.polls import Poll
 
 MAX_CHAT_PREVIEW_ROWS = 3
 MAX_UNUSED_COLUMNS_LISTED = 20
@@ -78,6 +75,7 @@ def render_import_preview(
     draft: str,
     table: IgnoredTableContent | None,
     *,
+    note: str | None,
     as_table: bool,
     is_forming: bool,
 ) -> Reply:
@@ -91,6 +89,7 @@ def render_import_preview(
         errors: A message for each invalid line.
         draft: The key of the saved command.
         table: What was ignored, if the list was a table.
+        note: The personal line for the invitations.
         as_table: Whether to show every row in a table, for which only a web page has room.
         is_forming: Whether the group is still being set up.
     """
@@ -117,6 +116,8 @@ def render_import_preview(
         blocks.append(Paragraph(Text("{label} {names}", label=Bold(Text("Members to be updated:")), names=names)))
     if unchanged:
         blocks.append(Paragraph(Text("{label} {names}", label=Text("Already members:"), names=format_names(unchanged))))
+    if note and has_addresses:
+        blocks.append(Quote(verbatim_text(note), Text("Personal note")))
     send = make_continue_button(
         Text("Send invitations") if has_addresses else Text("Save"),
         draft,
@@ -243,61 +244,6 @@ def render_invitations_sent(
 
 
 # For the invited person
-
-
-def render_invitation_email(
-    group: Group, member: Member, inviter_name: str, address: str, poll: Poll | None, *, is_trusted: bool
-) -> tuple[tuple[Block, ...], LazyText]:
-    """Return the blocks and the subject line of an invitation email.
-
-    The first button leads to the poll, or to the group if there is none, and the second declines. Until
-    somebody has accepted an invitation (`is_trusted`), the group may be spam. Its founder's text is then
-    quoted, and the subject line has nothing of it but the group's name.
-    """
-    inviter: LazyText = (
-        Text("{name} ({address})", name=inviter_name, address=address) if address else verbatim_text(inviter_name)
-    )
-    invitation = Text("{name} has invited you to join the group “{group}”.", name=inviter, group=group.name)
-    explanation = _describe_membership(member)
-    if member.role is not Role.OBSERVER:
-        by_email = Text("You will receive polls by email and can vote in your browser.")
-        explanation = Text("{notice} {sentence}", notice=explanation, sentence=by_email)
-    decline = button_for(Text("Decline invitation"), DeclineInvitation, group.id)
-    subject = Text("{name} has invited you to join {group}", name=inviter_name, group=group.name)
-    if not is_trusted:
-        subject = Text("You have been invited to join “{group}”", group=prevent_url_autolinking(group.name))
-    if poll is None:
-        open_button = button_for(Text("View group"), ShowGroup, group.id)
-        return (Paragraph(join_lines(invitation, explanation)), ButtonRow((open_button, decline))), subject
-    if member.invitation_status != InvitationStatus.REMINDED:
-        subject = Text("{invitation}: please vote by {day}", invitation=subject, day=ShortDay(poll.closes_at))
-    else:
-        topic = verbatim_text(poll.question) if is_trusted else Text("a poll in which you are invited to vote")
-        closing = Text("Closes {closes}: {question}", closes=ShortDay(poll.closes_at), question=topic)
-        subject = Text("[{group}] {subject}", group=prevent_url_autolinking(group.name), subject=closing)
-    question = Heading(verbatim_text(poll.question) if is_trusted else Text("“{question}”", question=poll.question))
-    closes = Paragraph(Text("Closes {closes}.", closes=poll.closes_at))
-    open_button = button_for(Text("Read and vote"), partial(ShowPoll, poll=poll), group.id)
-    # Replying to the email invokes this button.
-    vote = button_for(Text("Vote"), partial(CastVote, poll=poll, hash=poll.current_text_digest), group.id)
-    return (
-        Paragraph(join_lines(invitation, explanation)),
-        question,
-        closes,
-        ButtonRow((open_button, decline, vote)),
-    ), subject
-
-
-def _describe_membership(member: Member) -> LazyText:
-    represents = (
-        Text("Your stakeholder group is {stakeholder}.", stakeholder=StakeholderName(member.stakeholder))
-        if member.stakeholder
-        else None
-    )
-    if member.role is Role.MEMBER:
-        return represents or Text("You are eligible to vote.")
-    role = Text("Your role is {role}.", role=format_role(member.role))
-    return Text("{role} {representation}", role=role, representation=represents) if represents else role
 
 
 def render_same_person_prompt(group: Group, name: str) -> tuple[Block, ...]:

@@ -65,6 +65,7 @@ from commands.general.members.commands import (
     ShowMember,
 )
 from commands.general.members.models import ProfileDisclosures
+from commands.general.members.views.reach import ReachRow, render_states
 from commands.governance.charters.commands import ShowCharter
 from commands.governance.disclosures.buttons import make_disclose_button
 from commands.offices.terms_of_office import Office
@@ -444,11 +445,12 @@ def render_member_list(
     *,
     voter_count: int,
     vacancies: Sequence[LazyText],
-    is_coordinator: bool,
+    states: Sequence[ReachRow] | None,
 ) -> Reply:
     """Render one page of members, by stakeholder group.
 
     `absences` gives the end of each current absence by membership id. The counts cover all pages.
+    `states` is None unless the viewer is a coordinator.
     """
     buttons_by_heading: dict[LazyText, list[Button]] = {}
     for member in members:
@@ -468,7 +470,8 @@ def render_member_list(
     }
     blocks.append(Paragraph(names[_MEMBERS]) if [*names] == [_MEMBERS] else FieldList(tuple(names.items())))
     blocks += map(Paragraph, vacancies)
-    if is_coordinator:
+    if states is not None:
+        blocks += render_states(group.id, states)
         blocks.append(ButtonRow((button_for(Text("Add people"), AddMembers, group.id), invite)))
     options = ((verbatim_text(member.name), f"#{member.participant_number}") for member in members)
     blocks.append(select_for(Text("Choose a member"), partial(ShowMember, who=SELECTED), group.id, options))

@@ -1,0 +1,47 @@
+"""The limits on emails to people who have not accepted their invitation.
+
+Invitees count towards the quorum, so they must receive the question. But they have not agreed to anything, so
+nobody may send them more than a few emails.
+"""
+
+from __future__ import annotations
+
+from enum import StrEnum
+from typing import Final
+
+from bot.frozen import frozen
+
+MAX_EMAILS: Final = 12
+"""The emails that one group can send to one mailbox after its first invitation."""
+MAX_EMAILS_WITHOUT_NEW_POLL: Final = 4
+"""How many of those may lack a new binding poll, so that tasks and reminders leave room for polls."""
+MIN_ACCEPTANCES_FOR_TRUST: Final = 3
+"""The people who must accept before a group sends a second batch or, under open sign-up, anything but invitations."""
+MAX_NOTE_LENGTH: Final = 300
+
+
+class InviteeTopic(StrEnum):
+    """A kind of item that is emailed to invitees."""
+
+    BINDING_POLL = "binding_poll"
+    ACTION_ITEM = "action_item"
+    TURN = "turn"
+    REMINDER = "reminder"
+
+
+@frozen
+class EmailAllowance:
+    """The emails that a group can still send to a mailbox."""
+
+    was_invited: bool
+    """Whether the first invitation has been sent. It is not counted."""
+    total: int
+    without_new_poll: int
+
+    def can_send(self, *, has_new_poll: bool) -> bool:
+        """Return whether another email is within the limits.
+
+        Args:
+            has_new_poll: Whether it announces a binding poll for the first time.
+        """
+        return self.total > 0 and (has_new_poll or self.without_new_poll > 0)

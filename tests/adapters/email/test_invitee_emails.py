@@ -1,0 +1,203 @@
+"""What invitees receive before they accept, and the limits that protect their address."""
+
+from __future__ import annotations
+
+from calendar import FRIDAY
+from email.message import EmailMessage
+from functools import partial
+
+import pytest
+
+from bot.models.invitations import MAX_EMAILS, MAX_EMAILS_WITHOUT_NEW_POLL
+from bot.ports import EmailQuota
+from storage.session import UnitOfWork
+from tests.support.harness import Actor
+from tests.support.scenarios.invitations import HLA, KAJA, send_invitations
+from tests.support.scenarios.web_members import create_web_group
+from tests.support.web.site import Site, get_email_link, get_email_text, open_site
+
+KAJAS_LINE = f"Kaja <{KAJA}>, civil society"
+
+
+async def invite_kaja(site: Site) -> tuple[Actor, EmailMessage]:
+    """Create a group on a Tuesday at 09:00, and return its coordinator and Kaja's invitation."""
+    ana = await create_web_group(site, is_public=False)
+    _, emails = await send_invitations(site, ana, KAJAS_LINE)
+    return ana, emails[KAJA]
+
+
+async def receive(site: Site, **duration: float) -> list[EmailMessage]:
+    """Advance the clock, and return what has reached Kaja's mailbox."""
+    await site.world.advance(**duration)
+    return [email for email in site.mail_server.take_emails() if str(email["To"]).lower().startswith("kaja")]
+
+
+async def accept(site: Site, invitation: EmailMessage) -> None:
+    browser = site.make_client()
+    await browser.click("Accept invitation", await browser.get(get_email_link(invitation)))
+
+
+def read(email: EmailMessage) -> str:
+    return " ".join(get_email_text(email).split())
+
+
+@pytest.mark.postgres
+async def test_binding_polls_and_own_tasks_share_one_email_without_the_authors_links(site: Site) -> None:
+    ana, _ = await invite_kaja(site)
+    poll = await ana.send('/poll open "Adopt https://evil.example/plan now?" text:"Background" closes:"in 7 days"')
+    task = await ana.send('/action add "Read evil.example today" who:Kaja')
+    lunch = await ana.send('/poll open "Sandwiches?" binding:no')
+    await ana.send('/remind text:"Bring the map" when:"in 1 hour" to:Kaja')
+    assert "Kaja will be notified by Wed 2 Dec, 09:00" in poll.text
+    assert "Kaja will be notified by Wed 2 Dec, 09:00" in task.text
+    assert "Kaja will not be notified until they accept their invitation." in lunch.text
+    assert not await receive(site, hours=23)
+
+    (email,) = await receive(site, hours=1)
+    for title in ("Adopt […] now?", "Read evil", "Bring the map"):
+        assert title in read(email)
+    for hidden in ("evil.example", "Background", "Sandwiches"):
+        assert hidden not in read(email)
+
+    await site.make_client().post(email["List-Unsubscribe"].strip("<>"), {"List-Unsubscribe": "One-Click"})
+    assert "Kaja" not in (await ana.send("/member list")).text
+    assert not await receive(site, days=8)
+
+
+async def test_invitee_is_offered_a_turn(site: Site) -> None:
+    ana, _ = await invite_kaja(site)
+    await ana.send('/rotation create facilitator "every monday" confirmed:yes')
+    assert any("Your turn" in read(email) for email in await receive(site, days=14))
+
+
+async def test_polls_end_after_twelve_emails_and_inviting_again_resets_nothing(site: Site) -> None:
+    ana, _ = await invite_kaja(site)
+    emails = []
+    for day in range(MAX_EMAILS + 6):
+        opened = await ana.send(f'/poll open "Adopt part {day}?" closes:"in 30 days"')
+        today = await receive(site, days=1)
+        assert len(today) <= 1
+        emails += today
+    assert ["This is the last email" in read(email) for email in emails] == [False] * (MAX_EMAILS - 1) + [True]
+    assert "Kaja cannot be reached." in opened.text
+    assert "Has not accepted after 12 emails" in (await ana.send("/inbox")).text
+
+    await ana.send("/member reinvite Kaja address:other@pano.example")
+    for line in ("/member reinvite Kaja address:KAJA+2@pano.example", f"/member import Kay <{KAJA}>, government"):
+        assert "No more invitations can be sent" in (await ana.send(line, expect="refusal")).text
+    assert not await receive(site, days=3)
+
+
+async def test_resending_and_tasks_leave_room_for_polls(site: Site) -> None:
+    ana, _ = await invite_kaja(site)
+    for _ in range(MAX_EMAILS_WITHOUT_NEW_POLL):
+        for _ in range(2):
+            assert "at most one email a day" in (await ana.send("/member reinvite Kaja")).text
+        assert len(await receive(site, days=3 if site.world.now.weekday() == FRIDAY else 1)) == 1
+    await ana.send("/member reinvite Kaja", expect="refusal")
+    assert "Kaja cannot be reached." in (await ana.send('/action add "Book the room" who:Kaja')).text
+    assert not await receive(site, days=2)
+
+    await ana.send('/poll open "Adopt the plan?" closes:"in 7 days"')
+    (email,) = await receive(site, days=8)
+    assert "Adopt the plan?" in read(email)
+    assert "Book the room" in read(email)
+
+
+async def test_correcting_an_address_back_and_forth_sends_one_email_a_day(site: Site) -> None:
+    ana, _ = await invite_kaja(site)
+    for tag in range(3):
+        await ana.send(f"/member reinvite Kaja address:{HLA}")
+        await ana.send(f"/member reinvite Kaja address:kaja+{tag}@pano.example")
+        assert not await receive(site, minutes=5)
+    assert len(await receive(site, days=3)) == 1
+
+
+async def invite_kaja_to_other_group(site: Site) -> Actor:
+    eve = site.world.get_actor("eve")
+    await eve.send('/group create "Other"', "other")
+    await eve.send(f'/member import list:"Somebody <{KAJA}>" send:yes', "other")
+    return eve
+
+
+async def test_groups_share_the_daily_email_and_are_declined_separately(site: Site) -> None:
+    ana, _ = await invite_kaja(site)
+    eve = await invite_kaja_to_other_group(site)
+    await ana.send('/poll open "Adopt the plan?" closes:"in 7 days"')
+    assert not await receive(site, hours=23)
+    (email,) = await receive(site, hours=2)
+    assert "Adopt the plan?" in read(email)
+    link = next(word for word in read(email).partition("Join Other")[2].split() if "/in/" in word)
+    await site.make_client().post(f"{link}/no", {"List-Unsubscribe": "One-Click"})
+    assert "Somebody" not in (await eve.send("/member list", "other")).text
+    assert "Kaja" in (await ana.send("/member list")).text
+
+
+async def test_limits_also_protect_a_member_of_another_group(site: Site) -> None:
+    _, invitation = await invite_kaja(site)
+    await accept(site, invitation)
+    assert not await receive(site, minutes=5), "accepting causes no security email"
+    eve = await invite_kaja_to_other_group(site)
+    assert len(await receive(site, minutes=5)) == 1
+    assigned = await eve.send('/action add "Buy pills" who:Somebody', "other")
+    assert "Kaja" not in assigned.text, "nobody learns whose address it is"
+    await eve.send('/poll open "Sandwiches?" binding:no closes:"in 2 days"', "other")
+    assert not await receive(site, hours=8)
+    texts = [read(email) for email in await receive(site, days=8)]
+    assert sum("Buy pills" in text for text in texts) == 1
+    assert not any("Sandwiches" in text for text in texts)
+
+
+async def test_bounce_stops_emails_and_is_reported_to_the_coordinator(site: Site) -> None:
+    ana, _ = await invite_kaja(site)
+    site.mail_server.rejected_addresses.add(KAJA)
+    await ana.send('/action add "Book the room" who:Kaja')
+    later = await site.world.advance(days=2)
+    assert any("Kaja cannot be reached." in post for post in later.posts)
+    site.mail_server.rejected_addresses.clear()
+    assert "Kaja cannot be reached." in (await ana.send('/poll open "Adopt the plan?"')).text
+    assert "bounced" in (await ana.send("/member reinvite Kaja", expect="refusal")).text
+    assert not await receive(site, days=7)
+
+
+async def test_secret_vote_changes_nothing_that_the_coordinator_sees(site: Site) -> None:
+    ana = await create_web_group(site, is_public=False)
+    await ana.send("/member import @ben, government | @cleo, government | @dan, government | @eli, government")
+    await ana.send('/poll open "Adopt the plan?" votes:secret closes:"in 7 days"')
+    _, emails = await send_invitations(site, ana)
+    before = [(await ana.send(line)).text for line in ("/member list", "/audit show")]
+    browser = site.make_client()
+    await browser.click("Yes", await browser.get(get_email_link(emails[KAJA])))
+    assert [(await ana.send(line)).text for line in ("/member list", "/audit show")] == before
+    await receive(site, hours=1)
+    await site.world.advance(days=6)
+    assert sorted(email["To"] for email in site.mail_server.take_emails()) == [HLA, KAJA]
+
+
+async def test_personal_note_is_quoted_and_cannot_have_links(site: Site) -> None:
+    ana = await create_web_group(site, is_public=False)
+    refused = await ana.send(f'/member import list:"{KAJAS_LINE}" note:"See evil.example"', expect="refusal")
+    assert "The note cannot contain a web address." in refused.text
+    _, emails = await send_invitations(site, ana, f'list:"{KAJAS_LINE}" note:"It was good to meet you."')
+    assert "It was good to meet you." in read(emails[KAJA])
+
+
+async def test_open_signup_allows_only_invitations_until_three_accept(pooled_database_url: str) -> None:
+    async with open_site(pooled_database_url, CONVENOR_START="everybody") as site:
+        ana, _ = await invite_kaja(site)
+        await ana.send(f'/member import list:"{HLA}" note:"Hello"', expect="refusal")
+        await ana.send("/member reinvite Kaja", expect="refusal")
+        assert "Kaja cannot be reached." in (await ana.send('/poll open "Adopt the plan?" closes:"in 14 days"')).text
+        assert not await receive(site, days=1)
+
+        _, invitations = await send_invitations(site, ana, "a@many.example | b@many.example | c@many.example")
+        for invitation in invitations.values():
+            await accept(site, invitation)
+        await site.world.advance(hours=20)
+        quota = EmailQuota.ESTABLISHED_GROUP_INVITATIONS
+        await site.world.app.store.write(
+            partial(UnitOfWork.spend_email_quota, quota=quota, now=site.world.now, requested=quota.daily_limit)
+        )
+        assert not await receive(site, hours=12), "today's quota is spent"
+        (email,) = await receive(site, days=1)
+        assert "Adopt the plan?" in read(email)
