@@ -209,7 +209,7 @@ async def test_a_deadline_after_todays_message_gets_a_new_message(tea: ChatAndEm
     await advance_to(tea, 3, 10)
     await tea.send("ana", '/action add "Draft" who:@ben due:"sunday 8:00"')
     await advance_to(tea, 6, 8)
-    assert tea.list_times("ben", "Draft") == ["Thu 3 10:02"]
+    assert tea.list_times("ben", "Draft") == ["Thu 3 10:02", "Fri 4 09:00"]
 
 
 @pytest.mark.slow
@@ -223,17 +223,17 @@ async def test_weekly_recipient_is_notified_of_a_monday_meeting_on_friday(tea: C
 @pytest.mark.slow
 async def test_a_postponed_meeting_is_announced_before_its_former_time(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/meet "Sync" "7 december 8:00"')
-    await advance_to(tea, 4, 15)
+    await advance_to(tea, 5, 15)
     await tea.send("ana", '/meeting edit M-1 when:"12 december 8:00"')
     await advance_to(tea, 7, 8)
-    assert tea.list_times("ben", "New time") == ["Sun 6 09:00"]
+    assert tea.list_times("ben", "New time") == ["Sat 5 15:00"]
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("polls", "messages"), [(6, 1), (23, 2)])
 async def test_reminders_name_every_closing_poll(tea: ChatAndEmailWorld, polls: int, messages: int) -> None:
     for number in range(polls):
-        await tea.send("ana", f'/poll open "Question {number}?" closes:"4 december 12:00"')
+        await tea.send("ana", f'/poll open "Question {number}?" closes:"4 december 12:00" binding:no')
     await advance_to(tea, 4, 11)
     assert all(tea.list_times("ben", f"Question {number}?") == ["Thu 3 09:00"] for number in range(polls))
     assert len(tea.list_messages("ben")) == messages
@@ -252,21 +252,13 @@ async def test_a_poll_of_a_day_or_less_has_no_reminder_and_the_guide_says_so(tea
     await tea.send("ana", '/poll open "Adopt?" closes:"tomorrow 10:00"')
     await tea.send("ben", "/settings at:7:00")  # This makes the planner run for Ben.
     await advance_to(tea, 3)
-    assert tea.list_messages("ben", "Adopt?") == []
+    assert tea.list_times("ben", "Adopt?") == ["Tue 1 10:00"], "only its announcement"
     for guide in ("polls.md", "missing-reminder.md"):
         assert "open for a day or less" in (GUIDES / guide).read_text(encoding="utf-8")
 
 
-async def test_the_log_says_that_a_reminder_shared_an_earlier_message(tea: ChatAndEmailWorld) -> None:
-    await tea.send("ana", '/poll open "Adopt?" closes:"4 december 12:00"')
-    await advance_to(tea, 2, 14)
-    await tea.send("ana", '/action add "Draft" who:@ben due:"18 december"')
-    await advance_to(tea, 3, 12)
-    assert await read_outcomes(tea, "ben", "P-1") == [("reminder", "sent", "shared_message")]
-
-
 async def test_a_change_of_settings_moves_a_held_reminder(tea: ChatAndEmailWorld) -> None:
-    await tea.send("ana", '/poll open "Adopt?" closes:"4 december 12:00"')
+    await tea.send("ana", '/poll open "Adopt?" closes:"4 december 12:00" binding:no')
     await tea.send("ben", "/settings at:7:00")
     await tea.send("ana", '/settings zone:"Asia/Tokyo"')
     await advance_to(tea, 4)
@@ -278,7 +270,7 @@ async def test_a_change_of_settings_moves_a_held_reminder(tea: ChatAndEmailWorld
 
 @pytest.mark.slow
 async def test_a_new_deadline_gets_a_new_reminder(tea: ChatAndEmailWorld) -> None:
-    await tea.send("ana", '/poll open "Adopt?" closes:"11 december 12:00"')
+    await tea.send("ana", '/poll open "Adopt?" closes:"11 december 12:00" binding:no')
     await advance_to(tea, 10, 12)
     await tea.send("ana", '/poll extend P-1 until:"12 december 12:00" reason:"More time"')
     await advance_to(tea, 12, 11)
@@ -294,11 +286,11 @@ async def test_notifications_held_for_an_absence_are_replanned_on_early_return(
     assert await read_outcomes(tea, "ben", "A-1") == [("new", "held", "away")]
     await tea.send("ben", "/member back")
     await advance_to(tea, 11)
-    assert tea.list_times("ben", "Draft") == ["Mon 7 15:00", "Thu 10 09:00"]
+    assert tea.list_times("ben", "Draft") == ["Mon 7 15:02", "Thu 10 09:00"]
 
 
 async def test_member_who_withdraws_a_vote_is_reminded(tea: ChatAndEmailWorld) -> None:
-    await tea.send("ana", '/poll open "Adopt?" closes:"11 december 12:00"')
+    await tea.send("ana", '/poll open "Adopt?" closes:"11 december 12:00" binding:no')
     await tea.send("ben", "/poll vote P-1 yes")
     await advance_to(tea, 8)
     await tea.send("ben", "/poll vote P-1 withdraw")
@@ -316,18 +308,20 @@ async def test_manual_action_item_reminder_reaches_the_assignee_but_not_at_night
     await advance_to(tea, 3, 15)
     await tea.send("ana", "/action remind A-1")
     await advance_to(tea, 5)
-    assert tea.list_times("ben", "Draft") == ["Thu 3 09:00", "Fri 4 09:00"]
+    assert tea.list_times("ben", "Draft") == ["Thu 3 09:00", "Thu 3 15:02"]
 
 
 @pytest.mark.slow
-async def test_repeated_changes_before_a_deadline_cause_one_message_an_hour(tea: ChatAndEmailWorld) -> None:
+async def test_repeated_changes_before_a_deadline_cause_three_messages_and_then_a_warning(
+    tea: ChatAndEmailWorld,
+) -> None:
     await tea.send("ana", '/meet "Sync" "1 december 17:00"')
     for minute in range(1, 6):
-        await tea.send("ana", f'/meeting edit M-1 "1 december 17:0{minute}"')
+        reply = await tea.send("ana", f'/meeting edit M-1 "1 december 17:0{minute}"')
         await tea.world.advance(minutes=5)
     await advance_to(tea, 1, 16)
-    assert tea.list_times("ben", "Sync") == ["Tue 1 10:00", "Tue 1 11:00"]
-    assert "17:05" in tea.list_messages("ben", "Sync")[-1].text
+    assert tea.list_times("ben", "Sync") == ["Tue 1 10:00", "Tue 1 10:02", "Tue 1 10:07"]
+    assert "ben will not be notified in time." in reply.text
 
 
 async def test_an_action_item_is_announced_after_long_downtime(tea: ChatAndEmailWorld) -> None:
@@ -375,7 +369,7 @@ async def test_suspended_action_items_get_reminders_only_after_being_kept(tea: C
     assert "suspended" in rejected.text
     await tea.send("ana", "/decision actions D-1 keep")
     await advance_to(tea, 29)
-    assert tea.list_times("ben", "Draft") == ["Tue 1 10:02", "Mon 21 09:00", "Mon 28 09:00"]
+    assert tea.list_times("ben", "Draft") == ["Tue 1 10:02", "Mon 21 09:00"]
     assert tea.list_times("ben", "Report") == ["Tue 1 10:02", "Thu 24 09:00", "Mon 28 09:00"]
 
 
@@ -388,20 +382,31 @@ async def test_a_nominee_is_asked_at_once_and_reminded_until_they_answer(tea: Ch
     await tea.invite("ana", "eve")
     await tea.send("ana", '/election open "Who?" facilitator until:2028-12-31 closes:"11 december 12:00"')
     for name in ("cleo", "eve"):
-        assert "is not receiving direct messages" not in (await tea.send("ben", f"/election nominate @{name}")).text
+        assert (
+            f"{name} will be notified within two minutes."
+            in (await tea.send("ben", f"/election nominate @{name}")).text
+        )
     await advance_to(tea, 7)
     await tea.send("cleo", "/election withdraw P-1")
     await advance_to(tea, 14)
-    assert tea.list_times("cleo", "nominated you") == ["Tue 1 10:00"]
+    assert tea.list_times("cleo", "nominated you") == ["Tue 1 10:02"]
     weekly_digest = "Mon 7 09:00"
-    assert tea.list_times("eve", "nominated you") == ["Tue 1 10:00", weekly_digest, "Thu 10 09:00"]
+    assert tea.list_times("eve", "nominated you") == ["Tue 1 10:02", weekly_digest, "Thu 10 09:00"]
 
 
-@pytest.mark.parametrize("line", ["/settings messages:channel", '/away until:"20 december"'])
-async def test_a_nominator_is_told_if_the_nominee_gets_no_message(tea: ChatAndEmailWorld, line: str) -> None:
+@pytest.mark.parametrize(
+    ("line", "warning"),
+    [
+        ("/settings messages:off", "ben cannot be reached."),
+        ('/away until:"20 december"', "ben will not be notified in time."),
+    ],
+)
+async def test_a_nominator_is_told_if_the_nominee_gets_no_message(
+    tea: ChatAndEmailWorld, line: str, warning: str
+) -> None:
     await tea.send("ben", line)
     await tea.send("ana", '/election open "Who?" facilitator until:2028-12-31 closes:"11 december 12:00"')
-    assert "ben is not receiving direct messages" in (await tea.send("ana", "/election nominate @ben")).text
+    assert warning in (await tea.send("ana", "/election nominate @ben")).text
 
 
 @pytest.mark.slow
@@ -422,11 +427,11 @@ async def test_the_offer_of_a_vacant_seat_has_a_reminder(
     await advance_to(tea, 10, 12)
     await tea.send("ben", "/member resign")
     await advance_to(tea, 31)
-    assert tea.list_times("cleo", f"The offer expires {deadline}") == ["Fri 11 09:00", reminder]
+    assert tea.list_times("cleo", f"The offer expires {deadline}") == ["Thu 10 12:02", reminder]
 
 
 @pytest.mark.slow
-async def test_a_recall_is_announced_at_once_to_its_parties_and_to_excluded_voters(
+async def test_a_recall_is_announced_at_once_to_its_parties_and_daily_to_all_voters(
     tea: ChatAndEmailWorld,
 ) -> None:
     for name in ("cleo", "dan", "fay"):
@@ -435,9 +440,10 @@ async def test_a_recall_is_announced_at_once_to_its_parties_and_to_excluded_vote
     await tea.send("ana", "/member role @dan observer")
     await tea.send("ben", "/member recall @ana by:@cleo")
     await advance_to(tea, 27)
-    for name in ("ana", "cleo", "dan"):
-        assert tea.list_times(name, "Should cleo") == ["Mon 21 10:00", "Fri 25 09:00"]
-    assert tea.list_times("fay", "Should cleo") == ["Fri 25 09:00"]
+    for name in ("ana", "cleo"):
+        assert tea.list_times(name, "Should cleo") == ["Mon 21 10:02", "Fri 25 09:00"]
+    for name in ("dan", "fay"):
+        assert tea.list_times(name, "Should cleo") == ["Tue 22 09:00", "Fri 25 09:00"]
 
 
 @pytest.mark.slow
@@ -447,7 +453,7 @@ async def test_non_voting_office_holder_is_notified_of_their_recall(tea: ChatAnd
     await advance_to(tea, 21, 10)
     await tea.send("ben", "/member recall @zoe")
     await advance_to(tea, 27)
-    assert tea.list_times("zoe", "Should ben replace zoe as coordinator?") == ["Mon 21 10:00"]
+    assert tea.list_times("zoe", "Should ben replace zoe as coordinator?") == ["Mon 21 10:02"]
 
 
 # Digests
@@ -557,14 +563,14 @@ async def test_the_digest_follows_a_new_time_zone_of_the_group(tea: ChatAndEmail
 # Email members
 
 
-async def test_poll_opened_on_saturday_is_emailed_within_a_day(tea: ChatAndEmailWorld) -> None:
+async def test_poll_opened_on_saturday_is_emailed_on_monday(tea: ChatAndEmailWorld) -> None:
     await tea.invite("ana", "eve")
     await advance_to(tea, 5, 10)
     await tea.send("ana", '/poll open "Adopt?" closes:"18 december 12:00"')
     await tea.send("ana", '/action add "Draft" who:@ben')
-    await advance_to(tea, 7, 8)
-    assert tea.list_times("eve", "Adopt?") == ["Sun 6 09:00"]
-    assert tea.list_times("ben", "Draft") == []
+    await advance_to(tea, 7, 10)
+    assert tea.list_times("eve", "Adopt?") == ["Mon 7 09:00"]
+    assert tea.list_times("ben", "Draft") == ["Mon 7 09:00"]
 
 
 @pytest.mark.slow
@@ -625,11 +631,8 @@ async def test_confirmations_name_the_members_who_get_no_email(tea: ChatAndEmail
     await tea.invite("ana", "gus")
     await tea.send("gus", "/settings messages:channel")
     for line in ('/poll open "Adopt?" closes:"in 5 days"', '/meet "Sync" "14 december 9:30"'):
-        assert "fay and gus will not be emailed about this, because they" in (await tea.send("ana", line)).text
-    assert (
-        "gus will see the action item in their Convenor inbox."
-        in (await tea.send("ana", '/action add "Draft" who:@gus')).text
-    )
+        assert "gus cannot be reached." in (await tea.send("ana", line)).text
+    assert "gus cannot be reached." in (await tea.send("ana", '/action add "Draft" who:@gus')).text
 
 
 @pytest.mark.slow
@@ -639,8 +642,8 @@ async def test_member_who_accepts_an_invitation_late_is_still_reminded(tea: Chat
     await advance_to(tea, 4, 15)
     await tea.accept("eve")
     await advance_to(tea, 11)
-    announcement, weekly_digest, reminder = "Sat 5 09:00", "Mon 7 09:00", "Thu 10 09:00"
-    assert tea.list_times("eve", "Adopt?") == [announcement, weekly_digest, reminder]
+    weekly_digest, reminder = "Mon 7 09:00", "Thu 10 09:00"
+    assert tea.list_times("eve", "Adopt?") == [weekly_digest, reminder]
 
 
 @pytest.mark.slow
@@ -669,7 +672,7 @@ async def test_a_rotation_leaves_out_people_who_cannot_be_reached(tea: ChatAndEm
 async def test_a_blocked_reminder_is_logged_and_kept_in_the_inbox(tea: ChatAndEmailWorld) -> None:
     tea.chat.queue_failures(make_permanent_error(DeliveryFailure.RECIPIENT_REFUSED), channel="@ben")
     await tea.send("ben", '/remind "Agenda" wednesday')
-    await tea.send("ana", '/poll open "Adopt?" closes:"4 december 12:00"')
+    await tea.send("ana", '/poll open "Adopt?" closes:"4 december 12:00" binding:no')
     await advance_to(tea, 3, 10)
     assert await read_outcomes(tea, "ben") == [
         ("requested", "failed", "blocked"),
@@ -704,7 +707,7 @@ async def test_removing_the_bot_does_not_count_as_blocking_it(tea: ChatAndEmailW
     await advance_to(tea, 8)
     assert await read_outcomes(tea, "ben") == [
         ("new", "failed", "no_shared_server"),
-        ("new", "sent", "scheduled"),
+        ("new", "sent", "at_once"),
     ]
     assert "Convenor cannot send you direct messages" not in (await tea.send("ben", "/inbox")).text
 
@@ -756,7 +759,7 @@ async def test_only_requested_messages_are_sent_when_downtime_ends_at_night(
 async def test_the_log_names_the_outage_if_somebody_votes_before_a_delayed_reminder(
     tea: ChatAndEmailWorld,
 ) -> None:
-    await tea.send("ana", '/poll open "Adopt?" closes:"11 december 12:00"')
+    await tea.send("ana", '/poll open "Adopt?" closes:"11 december 12:00" binding:no')
     await advance_to(tea, 10, 8)
     tea.chat.outage = make_outage_error()
     await advance_to(tea, 10, 15)
@@ -785,7 +788,7 @@ async def test_two_instances_send_each_notification_once(postgres_url: str) -> N
         for name in names:
             await tea.send(name, '/member join "civil society"')
             await tea.send(name, '/remind "Agenda" monday')
-        await tea.send("ana", '/poll open "Adopt?" closes:"8 december 12:00"')
+        await tea.send("ana", '/poll open "Adopt?" closes:"8 december 12:00" binding:no')
         await advance_to(tea, 7, 8)
 
         def wake_again(tx: UnitOfWork) -> None:
@@ -811,7 +814,7 @@ async def test_two_instances_send_each_notification_once(postgres_url: str) -> N
 async def test_settings_show_the_latest_ten_delivery_log_entries(tea: ChatAndEmailWorld) -> None:
     for number in range(11):
         await tea.send("ben", f'/remind "Task {number}" saturday')
-    await tea.send("ana", '/poll open "Adopt?" closes:"5 december 12:00"')
+    await tea.send("ana", '/poll open "Adopt?" closes:"5 december 12:00" binding:no')
     text = (await tea.send("ben", "/settings")).text
     assert (
         "Reminder about P-1: on hold until Fri 4 Dec, 09:00 (with the last scheduled message before"

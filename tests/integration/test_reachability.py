@@ -29,7 +29,7 @@ SLOW_COMMANDS = {
 TYPED_ONLY_COMMANDS = {"undo", "meeting edit", "agenda show", "poll recuse"}
 """The typed equivalents of the buttons **Undo**, **Edit**, **Details** and **Declare interest**."""
 INVITATION_COMMANDS = {"member invitation", "member reinvite", "member accept", "member decline", "member claim"}
-EMAIL_COMMANDS = {"account email", "email show", "email send", "email reply", "comment confirm", "group allow"}
+EMAIL_COMMANDS = {"account email", "email show", "email reply", "comment confirm", "group allow"}
 """Commands that are offered only by email or concern mailing lists."""
 SUBGROUP_COMMANDS = {"subgroup approve", "subgroup extend", "subgroup remove"}
 """Commands that need a second group. The tests of liaison requests click their buttons."""

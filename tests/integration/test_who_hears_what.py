@@ -157,3 +157,18 @@ async def test_items_beyond_the_limit_come_with_the_daily_message(tea: ChatAndEm
     await advance_to(tea, 3)
     assert len(tea.list_messages("ben")) == 4
     assert tea.list_times("ben", "Task 3") == tea.list_times("ben", "Task 4") == ["Wed 2 09:00"]
+
+
+async def test_a_declined_action_item_returns_with_the_daily_message(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/action add "Draft" who:@ben')
+    assert "ana will be notified by Wed 2 Dec, 09:00." in (await tea.send("ben", "/action decline A-1")).text
+    await advance_to(tea, 3)
+    assert tea.list_times("ana", "Draft") == tea.list_times("ana", "ben has declined it") == ["Wed 2 09:00"]
+
+
+async def test_an_erased_sender_disappears_from_the_log_of_others(tea: ChatAndEmailWorld) -> None:
+    await tea.send("cleo", '/action add "Draft" who:@ben')
+    await advance_to(tea, 2)
+    assert [entry.sender_id is None for entry in await tea.read_log("ben")] == [False]
+    await tea.send("cleo", "/privacy erase confirmed:yes")
+    assert [entry.sender_id for entry in await tea.read_log("ben")] == [None]

@@ -53,7 +53,7 @@ async def test_every_operation_on_a_large_multipart_poll_is_short(tmp_path: Path
         items = "|".join(f"Part {n}" for n in range(1, ITEMS + 1))
         await measure(1330, CREATOR, f'/poll "Adopt the report?" items:"{items}"')
         await measure(20, format_voter_name(0), "/vote P-2 yes")
-        assert "A reminder has been posted in the channel" in await measure(480, CREATOR, "/poll remind P-2")
+        assert "will be notified" in await measure(480, CREATOR, "/poll remind P-2")
         with closing(sqlite3.connect(hall.path)) as connection, connection:
             connection.executemany(COPY_BALLOT, connection.execute(SELECT_BALLOTS).fetchall())
             assert connection.execute("SELECT count(*) FROM roll_entry").fetchone() == (2 * (PEOPLE + 1),)

@@ -72,7 +72,7 @@ async def test_meeting_reminder_has_link_and_calendar_attachment(site: Site) -> 
     await add_web_member(site)
     ana = site.world.get_actor("ana")
     reply = await ana.send('/meet "Budget call" "8 december 14:00" link:https://call.example.org/tea')
-    assert "1 person will be emailed by Mon 7 Dec, 09:00" in reply.text
+    assert "will be notified by Mon 7 Dec, 09:00" in reply.text
     assert not site.mail_server.take_emails()
     await site.world.advance_to(datetime(2026, 12, 8, 13, 0, tzinfo=UTC))
     (email,) = site.mail_server.take_emails()

@@ -38,33 +38,10 @@ async def count_emails(site: Site, *, minutes: int = 1) -> int:
 async def test_emails_arrive_when_the_confirmation_says(site: Site, hour: int) -> None:
     ana = await prepare_group(site, day=6, hour=hour)
     confirmation = (await ana.send(OPEN_POLL)).text
-    assert "1 person will be emailed by Mon 7 Dec, 09:00" in confirmation
-    assert confirmation.count("Email now") == (1 if hour == 12 else 0)
+    assert "Amina Diallo will be notified by Mon 7 Dec, 09:00" in confirmation
     await site.world.advance_to(in_december(7, 8, 58))
     assert await count_emails(site) == 0
     assert await count_emails(site, minutes=2) == 1
-
-
-@pytest.mark.slow
-async def test_only_a_manager_sends_the_emails_early_and_only_once(site: Site) -> None:
-    ana = await prepare_group(site, day=6)
-    ben = site.world.get_actor("ben")
-    await ben.send("/join government")
-    await ana.send(OPEN_POLL)
-    assert "Only ana or a facilitator" in (await ben.send("/email send P-1", expect="refusal")).text
-    assert "1 person is being emailed now" in (await ana.click("Email now")).text
-    assert await count_emails(site) == 1
-    assert "No one is waiting" in (await ana.send("/email send P-1", expect="refusal")).text
-    await site.world.advance(days=1)  # On Monday she gets only her weekly digest.
-    assert not any(email["Subject"].startswith("Vote by") for email in site.mail_server.take_emails())
-
-
-async def test_sending_early_does_not_reveal_the_hour_of_a_pending_voter(site: Site) -> None:
-    ana = await prepare_group(site, day=3, hour=23)
-    await ana.send(OPEN_POLL)
-    reply = await ana.send("/email send P-1")
-    assert reply.text == "Up to 1 person is being emailed now, unless it is night for them."
-    assert await count_emails(site) == 0
 
 
 @pytest.mark.slow
@@ -103,28 +80,27 @@ async def test_undoing_a_meeting_cancels_the_invitations_that_were_sent(site: Si
 @pytest.mark.slow
 async def test_member_who_chose_no_emails_is_neither_counted_nor_emailed(site: Site) -> None:
     ana = await prepare_group(site, day=4, frequency="channel")
-    assert "will be emailed" not in (await ana.send(OPEN_POLL)).text
-    assert "No one is waiting" in (await ana.send("/email send P-1", expect="refusal")).text
+    assert "Amina Diallo cannot be reached." in (await ana.send(OPEN_POLL)).text
     assert await count_emails(site) == 0
 
 
 @pytest.mark.slow
 async def test_member_can_be_emailed_at_once_except_on_quiet_days(site: Site) -> None:
     ana = await prepare_group(site, day=4, frequency="immediately")
-    assert "1 person is being emailed now." in (await ana.send(OPEN_POLL)).text
-    assert await count_emails(site) == 1
+    assert "Amina Diallo will be notified within two minutes." in (await ana.send(OPEN_POLL)).text
+    assert await count_emails(site, minutes=2) == 1
     await ana.send('/poll open "Cake?" closes:"in 3 hours"')
-    assert await count_emails(site) == 1
+    assert await count_emails(site, minutes=2) == 1
     assert await count_emails(site, minutes=185) == 1, "the result"
 
     await site.world.advance_to(in_december(6, 12))
-    assert "emailed by Mon 7 Dec" in (await ana.send('/poll open "Soup?" closes:"in 5 days"')).text
-    assert await count_emails(site) == 0
+    assert "notified by Mon 7 Dec" in (await ana.send('/poll open "Soup?" closes:"in 5 days"')).text
+    assert await count_emails(site, minutes=2) == 0
 
 
 SENDING_COMMANDS = {
     "scheduled poll": ['/poll open "Tea?" opens:"tomorrow 15:00" closes:"in 5 days"'],
-    "poll reminder": [OPEN_POLL, "/email send P-1", "/poll remind P-1"],
+    "poll reminder": [OPEN_POLL, "/poll remind P-1"],
     "poll during an absence": ["/member away until:thursday who:Amina", OPEN_POLL],
     "charter": ['/poll open "Tea?" closes:"in 3 minutes"', "/charter propose balanced confirmed:yes"],
     "meeting": ['/meet "friday 15:00"'],
@@ -146,9 +122,10 @@ async def test_every_sender_reads_when_the_email_arrives(site: Site, lines: list
         await ana.send(line)
         await count_emails(site, minutes=5)
     confirmation = (await ana.send(lines[-1])).text
-    promise = re.search(r"(?:1 person will be \w+ by|will get it) \w+ (\d+) Dec, (\d+):(\d+)", confirmation)
+    promise = re.search(r"will be \w+ (?:by \w+ (\d+) Dec, (\d+):(\d+)|within two minutes)", confirmation)
     assert promise, confirmation
-    await site.world.advance_to(in_december(*map(int, promise.groups())) - timedelta(minutes=1))
+    arrival = in_december(*map(int, promise.groups())) if promise[1] else site.world.now + timedelta(minutes=2)
+    await site.world.advance_to(arrival - timedelta(minutes=1))
     assert not site.mail_server.take_emails()
     assert await count_emails(site) == 1
 
@@ -157,7 +134,7 @@ async def test_every_sender_reads_when_the_email_arrives(site: Site, lines: list
 async def test_member_who_is_away_until_a_poll_closes_is_not_counted(site: Site) -> None:
     ana = await prepare_group(site, day=1)
     await ana.send('/member away until:"20 december" who:Amina')
-    assert "emailed" not in (await ana.send(SENDING_COMMANDS["scheduled poll"][0])).text
+    assert "will not be notified in time" in (await ana.send(SENDING_COMMANDS["scheduled poll"][0])).text
 
 
 @pytest.mark.slow

@@ -28,7 +28,7 @@ OTHER_ENDINGS = {
 """The commands that do not end with a toast."""
 NOT_APPLICABLE = {
     # These need a chat platform, an email or a failed delivery.
-    *("account email", "account unlink", "comment confirm", "email send", "recipient resume", "webhook resend"),
+    *("account email", "account unlink", "comment confirm", "recipient resume", "webhook resend"),
     *("group allow", "group channel", "group create", "group remap", "group resend"),
     *("member accept", "member add", "member approve", "member claim", "member reinvite"),
     # These need a second group.

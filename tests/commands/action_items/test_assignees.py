@@ -8,10 +8,9 @@ from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 
 
-async def test_assignments_share_one_prompt_message(world: World) -> None:
+async def test_simultaneous_assignments_share_one_prompt_message(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/action "Draft" @ben')
-    await world.advance(minutes=1)
     await ana.send('/action "Print" @ben')
     (message,) = (await world.advance(minutes=5)).list_dms("ben")
     assert "Draft. " in message

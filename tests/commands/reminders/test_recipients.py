@@ -2,21 +2,10 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
-from zoneinfo import ZoneInfo
-
 import pytest
-from hypothesis import given
-from hypothesis import strategies as st
 
-from bot.framework.inbox import InboxItem
-from bot.i18n import verbatim_text
-from bot.models.interactions import UNSET_LOCALE
-from bot.models.notifications import NotificationSchedule
-from commands.delivery.planner import find_send_time
 from commands.reminders.permissions import MAX_UPCOMING_FOR_OTHERS
-from storage.account.notifications import NotificationSettings
-from tests.support.harness import START, World, make_app_with_quotas
+from tests.support.harness import World, make_app_with_quotas
 from tests.support.scenarios.groups import create_group
 
 
@@ -24,7 +13,7 @@ from tests.support.scenarios.groups import create_group
 async def test_recipient_reads_who_asked_and_stops_it_for_themselves(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     await dan.send("/remind @ana and @ben to send slides every day at 10:00")
-    (message,) = (await world.advance(hours=1)).list_dms("ben")
+    (message,) = (await world.advance(hours=1, minutes=2)).list_dms("ben")
     assert "dan asked Convenor to remind you: “send slides”" in message
     assert "Set by dan for ana and ben." in (await ben.send("/reminder list")).text
     await cleo.send("/reminder stop N-1", expect="refusal")
@@ -49,7 +38,7 @@ async def test_recipient_reads_who_asked_and_stops_it_for_themselves(world: Worl
 async def test_reminder_arrives_when_its_author_was_told(world: World, line: str, arrival: str, hours: int) -> None:
     ana, ben, *_ = await create_group(world)
     await ben.send(line)
-    assert f"ben will get it {arrival}" in (await ana.send('/remind "Slides" "tomorrow 10:00" to:@ben')).text
+    assert f"ben will be notified by {arrival}" in (await ana.send('/remind "Slides" "tomorrow 10:00" to:@ben')).text
     assert not (await world.advance(hours=hours, minutes=-1)).list_dms("ben")
     (message,) = (await world.advance(minutes=1)).list_dms("ben")
     assert "Slides" in message
@@ -59,7 +48,7 @@ async def test_stakeholder_group_means_its_members_at_the_time(world: World) -> 
     ana, *_ = await create_group(world)
     await ana.send('/remind "Slides" "today 11:00" to:"civil society"')
     await world.get_actor("eve").send("/member join civil society")
-    sent = await world.advance(hours=2)
+    sent = await world.advance(hours=2, minutes=2)
     assert [name for name in ("ben", "dan", "eve") if sent.list_dms(name)] == ["dan", "eve"]
 
 
@@ -106,41 +95,6 @@ async def test_own_series_follows_a_change_of_timezone(world: World, line: str) 
     await ana.send(line)
     assert not (await world.advance(hours=31, minutes=59)).list_dms("ana")
     assert (await world.advance(minutes=1)).list_dms("ana")
-
-
-@given(
-    timezone=st.sampled_from(["Pacific/Auckland", "America/Los_Angeles"]),
-    hour=st.integers(6, 21),
-    quiet_days=st.frozensets(st.integers(0, 6), max_size=5),
-    offset_hours=st.integers(0, 365 * 24),
-    absence_hours=st.lists(st.integers(-50, 200), min_size=4, max_size=4),
-)
-def test_arrival_is_the_first_hour_at_which_the_recipient_is_available(
-    timezone: str, hour: int, quiet_days: frozenset[int], offset_hours: int, absence_hours: list[int]
-) -> None:
-    due_at = START + timedelta(hours=offset_hours)
-    bounds = [due_at + timedelta(hours=hours) for hours in sorted(absence_hours)]
-    absences = [(bounds[0], bounds[1]), (bounds[2], bounds[3])]
-    expected = due_at
-    while True:
-        local = expected.astimezone(ZoneInfo(timezone))
-        is_away = any(start <= expected < end for start, end in absences)
-        if hour <= local.hour < 22 and local.weekday() not in quiet_days and not is_away:
-            break
-        expected += timedelta(hours=1)
-    schedule = NotificationSchedule(timezone, hour=hour, quiet_weekdays=quiet_days)
-    settings = NotificationSettings(
-        1,
-        "ben",
-        UNSET_LOCALE,
-        None,
-        schedule,
-        has_chosen_frequency=True,
-        notified_at=None,
-        refused_at=None,
-    )
-    item = InboxItem(verbatim_text("Slides"), announce_at=due_at, web_link_target=None)
-    assert find_send_time(settings, item, due_at, absences) == expected
 
 
 @pytest.mark.slow

@@ -82,14 +82,13 @@ async def test_coordinator_is_told_once_if_the_backup_is_silent(world: World) ->
     assert "can no longer serve" not in await read_inbox_text(backup)
 
 
-async def test_backup_hears_once_of_gaining_and_of_losing_the_duty(world: World) -> None:
+async def test_only_the_holder_hears_of_a_turn_that_needs_no_cover(world: World) -> None:
     people, (holder, backup, *_) = await start_rotation(world)
     await holder.send("/rotation accept")
-    assert count_dms(backup, "You are the backup", await world.advance(days=2)) == 1
+    assert count_dms(backup, "backup", await world.advance(days=2)) == 0
     skipped = await people["zed"].send('/rotation skip R-1 "8 december"')
     later = await world.advance(days=4)
-    for actor in (holder, backup):
-        assert count_dms(actor, "has been called off", skipped, later) == 1
+    assert [count_dms(actor, "has been called off", skipped, later) for actor in (holder, backup)] == [1, 0]
 
 
 async def test_handover_is_not_announced_if_the_group_turns_that_off(world: World) -> None:

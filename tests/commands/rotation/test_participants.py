@@ -95,7 +95,7 @@ async def test_backup_is_asked_when_the_holder_goes_away_during_the_turn(world: 
     question = f"{first.name} is away. Can you serve as facilitator until Mon 14 Dec?"
     response = await first.send("/away friday")
     assert f"{second.name} has been asked to take over this turn." in response.text
-    assert [question in text for text in response.list_dms(second.name)] == [True]
+    assert [question in text for text in (await world.advance(minutes=2)).list_dms(second.name)] == [True]
     await first.click("Undo")
     assert question not in await read_inbox_text(second)
     await first.send("/away friday")

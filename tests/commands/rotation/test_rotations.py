@@ -94,9 +94,7 @@ async def test_rotation_is_found_by_role_name_or_id(world: World) -> None:
 async def test_member_who_accepts_is_reminded_and_gets_the_role_for_the_turn(world: World) -> None:
     _, (first, *_) = await start_rotation(world)
     assert "Can you serve as facilitator from Tue 8 Dec?" in await read_inbox_text(first)
-    assert (await first.click("Accept")).text.startswith(
-        "Thank you. You will be reminded the day before your turn starts."
-    )
+    assert (await first.click("Accept")).text.startswith("Thank you. You will be reminded before your turn starts.")
     await world.advance_to(FIRST_TURN_START - 3 * DAY)
     assert "facilitate" not in await read_inbox_text(first)
     (reminder,) = (await world.advance_to(FIRST_TURN_START - DAY)).list_dms(first.name)
@@ -147,11 +145,11 @@ async def test_unresponsive_holder_keeps_the_turn_unless_the_backup_accepts(worl
     )
     response = await world.advance_to(FIRST_TURN_START - 2 * DAY)
     question = f"There has been no response from {first.name}. Can you serve as facilitator from Tue 8 Dec?"
-    assert [question in text for text in response.list_dms(second.name)] == [False, True], (
-        "first the duty, then on Friday"
-    )
+    assert [question in text for text in response.list_dms(second.name)] == [True]
     assert question in await read_inbox_text(second)
-    assert (await second.send("/turn no T-1")).text == f"Thank you for responding. {first.name} will keep the turn."
+    assert (await second.send("/turn no T-1")).text.startswith(
+        f"Thank you for responding. {first.name} will keep the turn.\n{third.name} will be notified"
+    )
     assert question in await read_inbox_text(third), "there is another backup"
     await third.send("/turn yes T-1")
     assert (await list_turn_holders(world))[0] == third.name

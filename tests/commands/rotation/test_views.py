@@ -53,7 +53,7 @@ async def test_next_holder_is_asked_and_can_accept_or_decline(world: World) -> N
     await actor.click("Accept")
     assert (
         expected_views.render_notation(world.last_response)[0]
-        == "Thank you. You will be reminded the day before your turn starts."
+        == "Thank you. You will be reminded before your turn starts."
     )
     await actor.send("/turn no T-1")
     (replacement,) = {(await list_turn_holders(world))[0]}

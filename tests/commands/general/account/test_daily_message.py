@@ -22,19 +22,19 @@ PARIS = ZoneInfo("Europe/Paris")
 _OUTBOX_KINDS = sa.select(col(OutboxRow.kind))
 
 
-async def schedule_notification(world: World, name: str, *, urgent: bool = False) -> None:
+async def schedule_notification(world: World, name: str) -> None:
     """Schedule a notification for a member, as a feature would."""
 
     def wake(tx: UnitOfWork) -> None:
         person_id = tx.list_matching_people(1, name, None)[0].person_id
         assert person_id is not None
-        delivery_log.schedule_notification_planning(tx, person_id, world.now, urgent=urgent)
+        delivery_log.schedule_notification_planning(tx, person_id, world.now)
 
     await world.app.store.write(wake)
 
 
 async def open_poll_as_ana(world: World, question: str = "Send it?", closes: str = "tomorrow 12:00") -> None:
-    await world.get_actor("ana").send(f'/poll open "{question}" closes:"{closes}"')
+    await world.get_actor("ana").send(f'/poll open "{question}" closes:"{closes}" binding:no')
 
 
 @pytest.mark.slow
@@ -100,29 +100,12 @@ async def test_outbox_keeps_only_the_latest_daily_message_per_member(world: Worl
     for day in (3, 4, 5):
         await open_poll_as_ana(world, f"Meet on the {day}th?", f"{day} december 12:00")
     response = await world.advance(days=3)
-    assert len(response.list_dms("ben")) == 2
+    assert len(response.list_dms("ben")) == 3
     rows = await world.read_db(lambda tx: list(tx.exec(_OUTBOX_KINDS)))
     assert (
         sorted(kind for (kind,) in rows if kind == notifications.DAILY_MESSAGE_KIND)
         == [notifications.DAILY_MESSAGE_KIND] * 2
     ), "one for each"
-
-
-@pytest.mark.slow
-async def test_messages_are_not_sent_on_consecutive_days(world: World) -> None:
-    ana, _ = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
-    await open_poll_as_ana(world, "Send it?", "thursday 12:00")
-    await open_poll_as_ana(world, "Meet weekly?", "friday 10:00")
-    (wednesday,) = (await world.advance(days=1)).list_dms("ben")
-    assert "Meet weekly?" in wednesday, "it comes along"
-    assert "Settings" in wednesday
-    await open_poll_as_ana(world, "Next year?", "saturday 18:00")
-    await world.advance(hours=20)
-    await ana.send("/member role @ben facilitator")
-    assert not (await world.advance(hours=24)).list_dms("ben")
-    (friday,) = (await world.advance(hours=4)).list_dms("ben")
-    assert "2 items need your attention" in friday
-    assert "Settings" not in friday, "the first message had that"
 
 
 @pytest.mark.slow
@@ -167,18 +150,19 @@ async def test_each_item_is_notified_once(world: World) -> None:
     assert "Order tea" in message
     assert "Book the room" not in message
     # A manual reminder makes the item appear again.
-    (message,) = (await ana.send("/action remind A-1")).list_dms("ben")
+    await ana.send("/action remind A-1")
+    (message,) = (await world.advance(minutes=2)).list_dms("ben")
     assert "Book the room" in message
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("friday", [date(2027, 3, 26), date(2027, 10, 29)])
 async def test_message_keeps_its_local_time_across_daylight_saving(world: World, friday: date) -> None:
-    world.simulation.clock.advance_to(datetime.combine(friday, time(5), UTC))
+    world.simulation.clock.advance_to(datetime.combine(friday, time(3), UTC))
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await ben.send("/settings zone:Paris")
     for day in (friday, friday + timedelta(days=3)):
-        await world.advance_to(datetime.combine(day, time(5), UTC))
+        await world.advance_to(datetime.combine(day, time(3), UTC))
         await ana.send('/action add "Book the room" who:@ben')
         nine = datetime.combine(day, time(9), PARIS).astimezone(UTC)
         assert not (await world.advance_to(nine - timedelta(minutes=1))).list_dms("ben")
@@ -197,8 +181,8 @@ async def test_item_due_before_the_next_message_does_not_wait_for_it(world: Worl
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await ben.send("/settings quiet:tuesday")
     for text, due in (("Book the room", "today 16:00"), ("Order tea", "today 18:00")):
-        await ana.send(f'/action add "{text}" who:@ben due:"{due}"')
-        (message,) = (post for post in (await world.advance(minutes=2)).step.posts if post.channel_name == "dm:ben")
+        response = await ana.send(f'/action add "{text}" who:@ben due:"{due}"')
+        (message,) = (post for post in response.step.posts if post.channel_name == "dm:ben")
         assert (text in message.text, message.is_edited) == (True, False)
     await ana.send('/action add "Send the report" who:@ben')
     assert not (await world.advance(hours=1)).list_dms("ben"), "that can wait"
