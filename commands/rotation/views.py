@@ -352,11 +352,12 @@ def _make_inbox_item(turn: Turn, text: LazyText, *buttons: Button) -> InboxItem:
 
 def make_turn_confirmation_inbox_item(turn: Turn) -> InboxItem:
     """Build the inbox item that asks a holder to confirm their turn."""
-    return _make_inbox_item(
+    item = _make_inbox_item(
         turn,
         Text("{text}", text=Bold(_format_request(turn))),
         *_make_answer_buttons(turn, Text("Decline")),
     )
+    return replace(item, public_line=_format_request(turn))
 
 
 def make_backup_takeover_inbox_item(turn: Turn, now: datetime) -> InboxItem:

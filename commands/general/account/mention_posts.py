@@ -9,8 +9,9 @@ from bot.addresses import AccountRef
 from bot.blocks import ButtonRow, Paragraph
 from bot.framework.calls import button_for
 from bot.framework.context import MessageContext
-from bot.i18n import LazyText, Plural, Text, join_and
+from bot.i18n import LazyText, Text, join_and
 from bot.models.interactions import MessageContent
+from bot.rendering.phrases import join_lines
 from commands.delivery import mentions, planner
 from commands.general.account.commands import ShowInbox
 from commands.general.account.notifications import collect_pending_inbox_items
@@ -55,15 +56,16 @@ def render_mention_post(context: MessageContext[UnitOfWork]) -> MessageContent |
             accounts[line_key].add(routes[entry.person_id].account)
     if not lines:
         return None
-    first, *others = lines.values()
-    summary = Plural("{n} notification from {group}", "{n} notifications from {group}", n=len(lines), group=group.name)
     # Accounts are sorted, because the order in which they were planned can depend on who has voted.
     paragraphs = [_render_line(line, sorted(accounts[line_key])) for line_key, line in lines.items()]
     buttons = ButtonRow((button_for(Text("My inbox"), ShowInbox, group.id), mentions.OPT_IN_BUTTON))
     return MessageContent(
         (*paragraphs, buttons),
         group.locale,
-        notification_text=summary if others else first,
+        # Discord alerts with this text alone, so it must name every item.
+        notification_text=join_lines(*(paragraph.text for paragraph in paragraphs))
+        if len(lines) > 1
+        else next(iter(lines.values())),
         notified_role_ids=audience.role_ids,
         mentioned_notification_keys=frozenset(keys),
     )

@@ -213,8 +213,9 @@ def check_digest(history: History, texts: list[str], reader: str | None, since: 
     late = [rf"{task.title}\. " + (f"Assigned to {task.assignee}" if reader else "It was due") for task in overdue]
     assert_lists(sections.get("Overdue", []), late)
     assert not overdue or f"Overdue: {len(overdue)} action item" in text
-    completed = [line for line in sections.get("Finished", []) if "Busy at" not in line]
-    assert_lists(completed, [rf"{title}\. .*[Cc]ompleted on {format_day(time)}" for time, title in finished])
+    assert_lists(
+        sections.get("Finished", []), [rf"{title}\. .*[Cc]ompleted on {format_day(time)}" for time, title in finished]
+    )
     own = " ".join(sections.get("Needs you", []))
     assert_lists(sections.get("Due soon", []), [rf"{task.title}\." for task in due_soon if f"{task.title}." not in own])
     assert_lists(sections.get("Updates", []), [rf"{title}\. .*Busy at {time:%j %M}" for time, title in notes])

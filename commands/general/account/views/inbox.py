@@ -211,6 +211,8 @@ def make_change_notice_item(notice: ChangeNotice, event_label: Text, group_name:
     `event_label` is the audit log's wording of the change. `group_name` is empty for the current group.
     """
     text: LazyText = with_label(Text("{event}:", event=event_label), format_text_or_erased_placeholder(notice.title))
+    # The channel already sees action items. Other notices can be about something private.
+    public_line = text if notice.audit_kind.startswith("action.") and not notice.is_undone else None
     if notice.headline:
         (paragraph,) = deserialize_reply(notice.headline).blocks
         assert isinstance(paragraph, Paragraph)
@@ -237,6 +239,7 @@ def make_change_notice_item(notice: ChangeNotice, event_label: Text, group_name:
         with_group_name(group_name, text),
         buttons,
         is_informational=True,
+        public_line=public_line,
         speed=notice.speed,
         ignores_holiday=notice.speed is Speed.AT_ONCE,  # These include recalls and rulings on appeals.
         sender_number=notice.actor_number,

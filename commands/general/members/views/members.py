@@ -232,7 +232,7 @@ def make_added_to_group_item(group: Group, inviter_name: str) -> InboxItem:
     if inviter_name:
         text = Text("{name} has added you to {group}.", name=Bold(inviter_name), group=group.name)
     show = button_for(Text("View group"), ShowGroup, group.id)
-    return InboxItem(text, (show,), is_informational=True, web_link_target=show)
+    return InboxItem(text, (show,), public_line=text, is_informational=True, web_link_target=show)
 
 
 # Changes by coordinators

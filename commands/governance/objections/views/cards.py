@@ -332,11 +332,17 @@ def render_response_request(objection: Objection) -> InboxItem:
     elif objection.is_maintained:
         text = Text("{name} maintains their objection.", name=name)
     respond = button_for(Text("Respond"), partial(RespondToObjection, objection=objection), objection.group_id)
-    return _make_inbox_item(
+    item = _make_inbox_item(
         objection,
         join_lines(text, format_text_or_erased_placeholder(objection.text)),
         respond,
         _make_details_button(objection),
+    )
+    return replace(
+        item,
+        public_line=Text(
+            "{id} on “{question}” awaits your response.", id=objection.short_id, question=objection.question
+        ),
     )
 
 
