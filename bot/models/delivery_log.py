@@ -33,8 +33,6 @@ UNDO_DELAY: Final = timedelta(minutes=2)
 """How long an item that is sent at once waits, so that its sender can undo a mistake."""
 MAX_IMMEDIATE_MESSAGES: Final = 3
 """How many messages, apart from the daily one, one sender can cause to one person in a day."""
-MAX_DIGEST_DELAY: Final = timedelta(days=2)
-"""How long after its time a digest is still planned."""
 OVERDUE_NOTICE_COUNT: Final = 3
 
 

@@ -15,7 +15,7 @@ from bot.dates.recurrence import (
     find_next_occurrence,
 )
 from bot.framework.summaries import SummaryContext
-from bot.models.delivery_log import DeliveryReason, NotificationKind
+from bot.models.delivery_log import MIN_DELAY_LOGGED_AS_LATE, DeliveryReason, NotificationKind
 from bot.models.members import GroupStatus
 from bot.ports import QueuePriority
 from commands.context import Context
@@ -92,6 +92,9 @@ def send_digest(ctx: Context, schedule: DigestSchedule) -> None:
                 skipped = replace(entry, person_id=settings.person_id).as_dropped(DeliveryReason.NOTHING_TO_REPORT)
                 delivery_log.save_notification(tx, skipped, now)
             else:
+                reason = DeliveryReason.DOWNTIME if now - was_due_at > MIN_DELAY_LOGGED_AS_LATE else entry.reason
+                held = replace(entry, person_id=settings.person_id, entity_key=issue.key, send_at=now, reason=reason)
+                delivery_log.save_notification(tx, held, now)
                 delivery_log.schedule_notification_planning(tx, settings.person_id, now)
         return
 

@@ -545,7 +545,7 @@ async def test_a_monthly_digest_does_not_say_week(tea: ChatAndEmailWorld) -> Non
 
 
 async def test_digest_is_not_sent_to_a_member_who_disabled_direct_messages(tea: ChatAndEmailWorld) -> None:
-    await tea.send("ana", "/settings messages:channel")
+    await tea.send("ana", "/settings messages:off")
     assert "ana will not receive the digest" in (await tea.send("ana", '/digest schedule "every friday 9:00"')).text
     await pass_poll(tea, "Adopt?")
     await advance_to(tea, 5)
@@ -590,7 +590,7 @@ async def test_the_weekly_digest_is_emailed_at_the_readers_hour(
     await tea.send("eve", f"/settings {settings}")
     await tea.send("ana", '/poll open "Adopt?" closes:"10 december 12:00"')
     await advance_to(tea, 22)
-    assert tea.list_times("eve", "Weekly digest") == times
+    assert tea.list_times("eve", "Your week in") == times
 
 
 @pytest.mark.slow
@@ -611,7 +611,7 @@ async def test_an_earlier_email_on_monday_does_not_move_the_weekly_digest(tea: C
     await tea.send("ana", '/poll open "Adopt?" closes:"7 december 10:00"')
     await advance_to(tea, 9)
     assert tea.list_times("eve", "Adopt?")[0] == "Mon 7 07:00"
-    assert tea.list_times("eve", "Weekly digest") == ["Mon 7 09:00"]
+    assert tea.list_times("eve", "Your week in") == ["Mon 7 09:00"]
 
 
 @pytest.mark.slow
@@ -621,7 +621,7 @@ async def test_a_poll_after_a_silent_week_causes_no_late_weekly_digest(tea: Chat
     await tea.send("ana", '/poll open "Adopt?" closes:"11 december 12:00"')
     await advance_to(tea, 10)
     assert tea.list_times("eve", "Adopt?") == ["Tue 8 09:00"]
-    assert tea.list_times("eve", "Weekly digest") == []
+    assert tea.list_times("eve", "Your week in") == []
 
 
 @pytest.mark.slow

@@ -16,7 +16,6 @@ from bot.framework.calls import button_for
 from bot.framework.inbox import DueDigest, InboxItem, RenderedDigest
 from bot.framework.summaries import SummaryContext
 from bot.i18n import Text
-from bot.models.delivery_log import MAX_DIGEST_DELAY
 from bot.models.notifications import DAY
 from bot.rendering.phrases import with_group_name
 from commands.context import Context
@@ -33,6 +32,9 @@ from storage.digests.schedules import DigestIssue, DigestSchedule
 from storage.groups import groups
 from storage.members import memberships, people
 from storage.session import UnitOfWork
+
+MAX_DIGEST_DELAY = 2 * DAY
+"""How long after its time a weekly digest is still sent."""
 
 
 def list_issue_items(ctx: Context) -> Iterator[InboxItem]:

@@ -448,7 +448,7 @@ async def test_reply_from_real_email_client_is_counted(mailbox: ReplyMailbox, pr
     process = await asyncio.create_subprocess_exec(program, *args, stdin=PIPE, stdout=PIPE, stderr=STDOUT)
     output, _ = await process.communicate(stdin.encode())
     assert process.returncode == 0, output.decode()
-    assert (await mailbox.wait_for_email())["Subject"] == "Counted: no"
+    assert (await mailbox.wait_for_email())["Subject"] == "Vote recorded: no"
     assert "Turnout: 1 of 3" in await show_poll(ana)
 
 

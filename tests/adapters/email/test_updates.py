@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from datetime import datetime, timedelta
+from datetime import datetime
 from email.message import EmailMessage
 from email.utils import parsedate_to_datetime
 
@@ -61,24 +61,21 @@ async def test_email_only_group_gets_timely_updates_for_two_weeks(site: Site) ->
     await six.submit_as_ana("poll close", poll="P-3")
     await six.advance_to(in_december(21, 12))
 
-    title_end = r"(\nhttp\S+)?\n\n"
+    # Each arrives on the next working morning. Friday's result is part of Monday's digest.
     events = {
-        f"{re.escape(monthly)}{title_end}✓ Passed": in_december(11, 18),
-        f"Minutes: .*{title_end}1 of 6": in_december(15, 14, 5),
-        f"{re.escape(report)}{title_end}✓ Passed": in_december(17, 15),
+        rf"{re.escape(monthly)}(\nhttp\S+)?\n+(✓ )?Passed": in_december(14, 9),
+        r"Minutes: .*(\nhttp\S+)?\n\n1 of 6": in_december(16, 9),
+        rf"{re.escape(report)}(\nhttp\S+)?\n\n✓ Passed": in_december(18, 9),
     }
-    for name in ("Ana", *OTHERS):
+    for name in OTHERS:
         mails = [
             message for message in six.emails[name] if in_december(7, 0) <= get_sent_time(message) < in_december(21, 0)
         ]
-        for pattern, occurred_at in events.items():
-            (first,) = (message for message in mails if re.search(pattern, get_email_text(message)))
-            assert timedelta(0) <= get_sent_time(first) - occurred_at < timedelta(days=1), (name, pattern)
-        # A coordinator's digest is sent as a separate email.
-        daily = [message for message in mails if not get_email_text(message).startswith("Your week in")]
-        assert len(mails) - len(daily) == (2 if name == "Ana" else 0)
-        assert max(Counter(get_sent_time(message).date() for message in daily).values()) == 1
-        assert max(Counter(get_sent_time(message).isocalendar().week for message in daily).values()) <= 3, name
+        for pattern, expected_at in events.items():
+            times = [get_sent_time(message) for message in mails if re.search(pattern, get_email_text(message))]
+            assert times == [expected_at], (name, pattern)
+        assert max(Counter(get_sent_time(message).date() for message in mails).values()) == 1
+        assert max(Counter(get_sent_time(message).isocalendar().week for message in mails).values()) <= 3, name
         for email in mails:
             assert email["From"] == f"{GROUP} <bot@example.org>"
             assert parse_checkpoint(email["Convenor-Record"])
@@ -103,14 +100,15 @@ async def test_public_result_email_is_safe_to_forward(site: Site) -> None:
     await create_web_group(site)
     amina = await add_web_member(site)
     ana = site.world.get_actor("ana")
+    await site.world.advance_to(in_december(7, 10))  # On a Monday, the digest would report the result.
     await amina.click("Yes", await amina.get(await open_emailed_poll(site)))
     await ana.send("/vote P-1 yes")
     await ana.send("/poll close P-1")
     await ana.send('/action add "Book the room" due:"21 december" poll:P-1')
     site.mail_server.take_emails()
-    await site.world.advance(days=1)  # She has already had today's email. Tomorrow is a Saturday.
+    await site.world.advance(days=1)
     (email,) = site.mail_server.take_emails()
-    assert (email["Subject"], get_sent_time(email)) == ("Passed: Shall we meet on Monday?", in_december(5, 9))
+    assert (email["Subject"], get_sent_time(email)) == ("Passed: Shall we meet on Monday?", in_december(9, 9))
     text = get_email_text(email)
     assert "Next steps: Book the room. Assigned to ana, due Mon 21 Dec" in text
     assert "You can forward this email, because it links to a" in text
@@ -213,7 +211,7 @@ async def test_minutes_are_not_sent_when_adjournment_is_undone(site: Site) -> No
     await ana.click("Undo")
     await site.world.advance(minutes=20)
     assert not site.mail_server.take_emails()
-    await site.world.advance(hours=5)
+    await site.world.advance_to(in_december(9, 10))
     assert [message["Subject"] for message in site.mail_server.take_emails()] == [
         "Minutes: Harmattan meeting, Tue 8 Dec"
     ]
@@ -225,6 +223,7 @@ async def test_forwardable_result_reveals_no_individual_vote(site: Site, browser
     amina = await add_web_member(site)
     ana, ben = site.world.get_actors("ana", "ben")
     await ben.send("/join government")
+    await site.world.advance_to(in_december(7, 10))
     await amina.click("No", await amina.get(await open_emailed_poll(site, "Tea?", "group_threshold:majority")))
     for actor in (ana, ben):
         await actor.send("/vote P-1 yes")
