@@ -7,9 +7,10 @@ from bot.framework.audit_kinds import AuditVisibility, OrdinaryAct, PrivilegedAc
 from bot.framework.events import FirstCommandUsed, MemberLeft
 from bot.framework.feature import EntityLookup, Feature, Job, OutboxMessageType
 from bot.framework.router import collect_handlers
+from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
 from commands.delivery import invitees
-from commands.general.members import commands, jobs, lookup, notifications, permissions, queries
+from commands.general.members import commands, jobs, lookup, notifications, permissions, queries, summaries
 from commands.general.members.handlers import (
     absence,
     add,
@@ -103,6 +104,7 @@ feature = Feature[UnitOfWork](
         OutboxMessageType(notifications.ACCOUNT_LINKED_MESSAGE, notifications.render_account_linked),
     ),
     hooks=(
+        hooks.summary_items_hook({SummarySection.MEMBER_STATES: summaries.list_member_states}),
         hooks.make_inbox_hook(notifications.list_lapsed_arrangement_items, precheck=LAPSED_INBOX_QUERIES),
         hooks.make_inbox_hook(
             notifications.list_inbox_items,

@@ -166,6 +166,15 @@ async def test_digest_includes_the_whole_daily_message_of_that_morning(world: Wo
     assert [digest.count(f"Task {number}") for number in range(7)] == [1] * 7
 
 
+async def test_only_coordinators_see_who_is_not_notified(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send("/member import Rui Paz, government")
+    digest = (await ana.send("/digest show")).text
+    assert "Rui Paz. Unreachable" in digest
+    assert "Add address" in digest
+    assert "Rui Paz" not in (await ben.send("/digest show")).text
+
+
 async def test_coordinator_can_reschedule_or_disable_the_digest(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await open_weekly_poll(ana, "Tea?", "in 60 days")
