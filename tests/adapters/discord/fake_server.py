@@ -245,8 +245,8 @@ class FakeDiscord:
             case "GET", ["guilds", _, "roles"]:
                 return self.guild["roles"], 200
             case "GET", ["guilds", _, "members"]:
-                later = sorted(number for number in map(int, self.users) if number > int(query.get("after", 0)))
-                return [self._make_member(str(number)) for number in later[: int(query["limit"])]], 200
+                user_ids = sorted(number for number in map(int, self.users) if number > int(query.get("after", 0)))
+                return [self._make_member(str(number)) for number in user_ids[: int(query["limit"])]], 200
             case "GET", ["guilds", _, "members", "search"]:
                 prefix = query["query"].casefold()
                 return [
