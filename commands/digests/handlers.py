@@ -36,7 +36,7 @@ from commands.digests.rules import DEFAULT_RECURRENCE_RULE, WEEKLY_AUDIENCE
 from commands.digests.summaries import collect_digest, make_caller_context
 from commands.general.account.views.daily_message import fit_buttons
 from storage import audit
-from storage.account import notifications
+from storage.account import reach
 from storage.digests import schedules, subscriptions
 
 router = CommandRouter()
@@ -96,9 +96,10 @@ def set_digest_schedule(ctx: Context, command: ScheduleDigest) -> Reply:
     schedule_digest_job(tx, schedule.key, due_at)
     if command.to is DigestAudience.CHANNEL:
         return Reply.from_text(views.format_channel_confirmation(recurrence, due_at))
-    unreached = [
-        settings.name for settings in list_recipient_settings(tx, group.id) if not settings.is_reachable(ctx.now)
-    ]
+    states = reach.get_member_reach(
+        tx, group.id, ctx.now, [settings.person_id for settings in list_recipient_settings(tx, group.id)]
+    )
+    unreached = [member.settings.name for member in states.values() if not member.state.is_notified]
     return Reply(views.render_schedule_confirmation(recurrence, group.timezone, due_at, unreached))
 
 
@@ -120,9 +121,9 @@ def subscribe_to_digest(ctx: Context, command: SubscribeToDigest) -> Reply:
     if not subscriptions.is_subscribed(ctx.tx, ctx.group.id, ctx.person_id):
         subscriptions.add_subscription(ctx.tx, ctx.group.id, ctx.person_id)
     schedule = get_personal_schedule(ctx.tx, ctx.group.id)
-    settings = notifications.find_settings(ctx.tx, ctx.person_id)
+    state = reach.get_member_states(ctx.tx, ctx.group.id, ctx.now, [ctx.person_id])[ctx.person_id]
     delivery = views.format_schedule(schedule.recurrence)
-    if settings is None or not settings.is_reachable(ctx.now):
+    if not state.is_notified:
         delivery = Text("It will not arrive while Convenor cannot send you direct messages. Check your settings.")
     confirmation = Text("You are subscribed to the digest of {group}.", group=ctx.group.name)
     button = views.make_subscription_button(ctx.group.id, is_subscribed=True)
