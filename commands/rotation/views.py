@@ -364,7 +364,12 @@ def make_backup_takeover_inbox_item(turn: Turn, now: datetime) -> InboxItem:
     """Build the inbox item that asks the backup to take a turn that needs cover."""
     text = Text("{reason} {request}", reason=Bold(_format_cover_reason(turn, now)), request=_format_request(turn))
     item = _make_inbox_item(turn, text, *_make_answer_buttons(turn, Text("No")))
-    return replace(item, speed=Speed.AT_ONCE, change_fingerprint=f"cover {_identify_cover_need(turn, now)}")
+    return replace(
+        item,
+        speed=Speed.AT_ONCE,
+        public_line=_format_request(turn),
+        change_fingerprint=f"cover {_identify_cover_need(turn, now)}",
+    )
 
 
 def _identify_cover_need(turn: Turn, now: datetime) -> str:

@@ -21,6 +21,7 @@ from storage.groups.tables import (
     HAS_ACCOUNT_CONDITION,
     HAS_EMAIL_ADDRESS_CONDITION,
     MEMBERSHIP_NOT_ENDED_CONDITION,
+    REACHABLE_ACCOUNT_CONDITION,
     Account,
     GroupChannel,
     GroupRow,
@@ -186,10 +187,10 @@ def _derive_state(
 
 
 def may_need_mention_condition(session: Session) -> sa.ColumnElement[bool]:
-    """Build a cheap condition on memberships that holds for everybody who is mentioned, and for a few others."""
+    """Build a cheap condition on memberships for those who are mentioned. It also holds for some who get nothing."""
     lacks_consent = notifications.make_missing_consent_conditions(session.capabilities.list_opt_in_platforms())
-    has_closed_account = HAS_ACCOUNT_CONDITION.where(sa.or_(col(Account.refused_at).is_not(None), *lacks_consent))
-    return has_closed_account | sa.exists().where(
+    is_closed = sa.or_(col(Account.refused_at).is_not(None), *lacks_consent)
+    return ~HAS_ACCOUNT_CONDITION.where(REACHABLE_ACCOUNT_CONDITION, ~is_closed) | sa.exists().where(
         col(NotificationSettingsRow.person_id) == MembershipRow.person_id,
         col(NotificationSettingsRow.frequency) == NotificationFrequency.CHANNEL_ONLY.value,
     )

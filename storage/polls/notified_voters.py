@@ -1,7 +1,6 @@
 """When each voter was first notified of a poll, which the roll keeps for longer than the delivery log does."""
 
 from collections.abc import Iterable
-from datetime import datetime
 
 import sqlalchemy as sa
 from sqlmodel import col, select
@@ -22,11 +21,6 @@ _UPDATE_ENTRY = sa.update(get_table(RollEntryRow)).where(
 )
 _MARK = _UPDATE_ENTRY.where(col(RollEntryRow.notified_at).is_(None)).values(notified_at=sa.bindparam("sent_at"))
 _UNMARK = _UPDATE_ENTRY.where(col(RollEntryRow.notified_at) == sa.bindparam("sent_at")).values(notified_at=None)
-
-
-def mark_notified(session: Session, poll_key: str, person_id: int, now: datetime) -> None:
-    """Record that a voter knows of a poll without a message, as its proposer does."""
-    session.send(_MARK, {"poll_key": poll_key, "person": person_id, "sent_at": now})
 
 
 def record_sent(session: Session, entries: Iterable[Notification]) -> None:

@@ -335,7 +335,7 @@ async def test_an_action_item_is_announced_after_long_downtime(tea: ChatAndEmail
     ("before", "day", "after"),
     [
         ("messages:weekly", 6, 'quiet:"monday, tuesday, wednesday, thursday"'),
-        ("messages:channel", 10, "messages:daily"),
+        ("messages:off", 10, "messages:daily"),
     ],
 )
 async def test_a_change_of_settings_loses_no_announcement(
@@ -676,7 +676,8 @@ async def test_a_blocked_reminder_is_logged_and_kept_in_the_inbox(tea: ChatAndEm
     await advance_to(tea, 3, 10)
     assert await read_outcomes(tea, "ben") == [
         ("requested", "failed", "blocked"),
-        ("reminder", "dropped", "blocked"),
+        ("requested", "sent", "fallback"),
+        ("reminder", "dropped", "not_needed"),
     ]
     assert "Reminder: Agenda" in (await tea.send("ben", "/inbox")).text
     assert (
@@ -831,7 +832,7 @@ async def test_a_coordinator_sees_counts_but_no_names_in_the_details_of_a_poll(
     for name in ("cleo", "dan", "eve"):
         await tea.send(name, '/member join "government"')
     await tea.send("cleo", '/away until:"20 december"')
-    await tea.send("dan", "/settings messages:channel")
+    await tea.send("dan", "/settings messages:off")
     await tea.send("ana", '/poll open "Adopt?" closes:"4 december 12:00"')
     await tea.send("eve", "/poll vote P-1 yes")
     await advance_to(tea, 3, 10)

@@ -10,6 +10,7 @@ from sqlmodel import col, select
 from bot.delivery_failures import DeliveryFailure
 from bot.errors import GatewayError
 from bot.models.notifications import MemberState
+from bot.ports import SentEmail
 from storage.account import reach
 from storage.groups.tables import Account, MembershipRow
 from storage.polls.voter_rolls import RollEntryRow
@@ -157,3 +158,23 @@ async def test_response_does_not_identify_an_anonymous_objector(tea: ChatAndEmai
     for number in range(3):  # The response has not used up any of Ana's immediate messages.
         assert "within two minutes" in (await tea.send("ana", f'/action add "Task {number}" who:@{objector}')).text
         await tea.world.advance(minutes=5)
+
+
+async def test_cancellation_does_not_mention_only_those_who_have_voted(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", POLL)
+    await tea.send("ben", "/vote P-1 yes")
+    await tea.send("ana", '/poll cancel P-1 "Wrong draft"')
+    await tea.world.advance(days=1)
+    assert list_lines(tea, "@") == ["Wed 09:00 @ben and @cleo"]
+
+
+async def test_email_that_bounces_later_has_notified_nobody(tea: ChatAndEmailWorld) -> None:
+    await tea.publish_page("ana", "tea")
+    await tea.invite("ana", "fay")
+    await tea.send("ana", POLL)
+    await tea.world.advance(days=1, hours=1)
+    assert "fay" in await read_notified(tea)
+    (message,) = tea.list_messages("fay", "Adopt?")
+    email = SentEmail("id", tea.email_accounts["fay"], (), "", message.received_at, tea.now)
+    await tea.world.app.store.write(lambda tx: tx.record_bounce(email, tea.now))
+    assert "fay" not in await read_notified(tea)

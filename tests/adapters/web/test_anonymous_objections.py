@@ -52,10 +52,9 @@ async def test_anonymous_objector_is_never_named(site: Site) -> None:
     assert "ana has responded to your objection: They are in now." in (await ben.send("/inbox")).text
     await ben.send("/objection resolve O-1")
     reminder = await ana.send("/poll P-1 remind")
-    texts += reminder.posts
-    assert any("Reminder:" in text for text in reminder.posts)
-    for page in ("P-1", "O-1", "record", "record.json"):
-        texts.append((await site.make_client().get(f"/tea/{page}")).text)
+    texts.append(reminder.text)
+    assert "will be reminded" in reminder.text
+    texts += [(await site.make_client().get(f"/tea/{page}")).text for page in ("P-1", "O-1", "record", "record.json")]
     assert not [text for text in texts if re.search(r"\bben\b", text)], "nobody reads whose it is"
 
 
@@ -84,7 +83,7 @@ async def test_anonymous_objection_does_not_mark_invitation_accepted(site: Site)
     assert await snapshot() == before
 
     await ana.send('/objection respond O-1 "They are in now." changes')
-    notice = (await collect_emails(site, days=1))[KAJA]
+    notice = (await collect_emails(site, minutes=2))[KAJA]
     assert "They are in now." in get_email_text(notice), "she hears of it all the same"
     resolved = await browser.click("Mark as resolved", await browser.get(get_email_link(notice)))
     assert await snapshot() == before

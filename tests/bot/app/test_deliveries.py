@@ -15,7 +15,7 @@ from tests.support.processes.program import ROOT, run_convenor
 SCRIPT = """
 ana: /group create "Tea"
 ben: /member join "civil society"
-ben: /settings messages:channel
+ben: /settings messages:off
 ana: /poll open "Adopt?" closes:"3 december 12:00"
 ben: /reminder add "Agenda" "2 december 15:00"
 ben: /reminder add "Slides" "20 december 15:00"
@@ -40,7 +40,7 @@ def test_log_is_listed_and_filtered(tmp_path: Path) -> None:
 
     assert run("--since", SINCE, "--person", "BEN") == [
         "TIME (UTC)        STATE    KIND       ITEM  PERSON  GROUP  REASON",
-        ("2026-12-02 09:00  dropped  reminder   P-1   ben     Tea    opted_out: direct messages are turned off"),
+        ("2026-12-02 09:00  dropped  new        P-1   ben     Tea    opted_out: direct messages are turned off"),
         "2026-12-02 15:00  sent     requested  N-1   ben     Tea    scheduled: at the scheduled time",
         "2026-12-20 15:00  held     requested  N-2   ben     Tea    scheduled: at the scheduled time",
     ]

@@ -133,6 +133,7 @@ async def test_poll_and_result_stay_in_thread_unless_it_is_deleted_or_private(
         assert question in str(await ana.autocomplete("vote", "poll", ""))
         return ana.channel
 
+    await ana.run_line("settings messages:daily")  # Otherwise she is mentioned in the channel about each result.
     threads = {
         name: await open_poll_in_thread(name, discord.ChannelType.public_thread)
         for name in ("Green?", "Black?", "White?")
