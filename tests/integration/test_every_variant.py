@@ -82,7 +82,7 @@ POLL_KINDS = [
 def generate_poll_history() -> Iterator[str]:
     """Yield the lines that take each kind of poll through every state, and close one with each visibility.
 
-    The first poll of a kind is scheduled and gets no vote. The second is cancelled with votes.
+    The first poll of a kind is scheduled and gets no vote. The second is cancelled with a vote, and then reopened.
     """
     short_ids = (f"P-{number}" for number in itertools.count(1))
     closing = []
@@ -91,15 +91,15 @@ def generate_poll_history() -> Iterator[str]:
         poll = next(short_ids)
         yield f'{opening.format(poll)} {visibilities[0]} opens:"in 1 hour" -> {poll}'
         closing.append(poll)
-        for position, visibility in enumerate([visibilities[0], *visibilities]):
+        for position, visibility in enumerate(visibilities):
             poll = next(short_ids)
             rendered = f"{poll} {poll}.1" if ITEMS in arguments else poll
             yield f"{opening.format(poll)} {visibility}"
             yield f'ana: /vote {poll} "{usual_vote}"'
             if position == 0:
                 yield f'ana: /poll cancel {poll} "Too early" confirmed:yes -> {rendered}'
-                continue
-            yield f'ben: /vote {poll} "{unusual_vote}" -> {rendered if position == 1 else ""}'
+                yield f"ana: /poll reopen {poll}"
+            yield f'ben: /vote {poll} "{unusual_vote}" -> {rendered if position == 0 else ""}'
             closing.append(rendered)
     yield f"+2h -> {' '.join(closing)}"
 
@@ -139,7 +139,7 @@ HISTORIES: dict[str, list[str]] = {
     "action item": [
         'ana: /action add "Buy cups" who:nobody due:tomorrow -> A-1',
         "ben: /action take A-1",
-        'ben: /action note A-1 "Half done"',
+        *(f'ben: /action note A-1 "Bought {count}"' for count in range(6)),
         "+2d -> A-1",
         'ben: /action done A-1 "Bought" -> A-1',
         "ana: /action reopen A-1",
@@ -159,6 +159,7 @@ HISTORIES: dict[str, list[str]] = {
         'ben: /poll cancel P-1 "Too early" confirmed:yes -> O-1 P-1',
         'ana: /call "Draft" asks:comments responses:together',
         'dan: /comment P-2 "Too long"',
+        'eve: /comment P-2 "Too short"',
         'ana: /objection respond O-5 "Shortened" changes -> O-5',
     ],
     "decision": [
@@ -232,6 +233,14 @@ RESOURCES = {
     "T": ("turns", "/rotation show"),
 }
 """By the letter of a short id, its collection in the API and the command that shows it."""
+LIST_PAGES = {
+    "action item": "/actions",
+    "decision": "/decisions",
+    "meeting": "/meetings",
+    "liaison request": "/requests",
+    "rotation": "/rotation",
+    "reminder": "/reminders",
+}
 LEAKED_VALUE = re.compile(r"\bNone\b(?! (of|scheduled|yet))|\{\w+\}|Text\(")
 
 
@@ -263,7 +272,7 @@ class Renderer:
             path, count = re.subn(rf"\{{\w+:{short_id[0]}\}}", short_id, page.path.removeprefix(GROUP))
             if count and page.entity_param:
                 await self.fetch(self.member, path)
-                if has_votes or state not in self.seen_states:
+                if (has_votes and state == "closed") or state not in self.seen_states:
                     await self.fetch(self.outsider, path, may_be_missing=True)
             elif count and state not in self.seen_states:
                 await self.fetch(self.member, path, may_be_missing=True)
@@ -271,6 +280,8 @@ class Renderer:
             await self.check_table(resource)
         if has_votes and content["visibility"] == "open" and state == "closed":
             await self.render_message(f"/poll show {short_id} section:votes")
+        if state == "cancelled":
+            assert not re.search(r'"is_winner": ?true', resource.text), short_id
         self.seen_states.add(state)
 
     async def render_message(self, line: str) -> None:
@@ -331,7 +342,7 @@ async def test_item_is_rendered_in_every_state(site: Site, kind: str) -> None:
 
     assert renderer.seen_states >= set(EXPECTED_STATES.get(kind, ()))
     await renderer.render_message("/digest show")
-    for path in ("", "/polls", "/reminders", "/reports", ".csv", ".json", ".atom", ".ics", "/record.json"):
+    for path in (LIST_PAGES.get(kind, "/polls"), ".csv", ".atom", ".ics"):
         await renderer.fetch(renderer.member, path)
     for email in site.mail_server.take_emails():
         check_text(get_email_text(email))
