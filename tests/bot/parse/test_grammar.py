@@ -201,7 +201,7 @@ def test_only_checked_texts_and_the_name_of_a_new_group_need_no_quotes() -> None
         if isinstance(param.type, TextParam | LongTextParam) and param.type.bare
     }
     assert bare == {
-        *("poll add option", "poll remove option", "poll choose time"),
+        *("poll add option", "poll remove option", "poll hide option", "poll choose time"),
         "group create name",
         "group allow code",
         "account link code",

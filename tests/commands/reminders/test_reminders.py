@@ -251,13 +251,14 @@ async def test_invalid_times_and_recurrences_are_rejected(world: World) -> None:
         assert text in response.text
 
 
-async def test_facilitator_cannot_cancel_the_reminder_of_another_member(world: World) -> None:
+async def test_facilitator_can_cancel_but_not_snooze_a_group_reminder(world: World) -> None:
     ana, ben, cleo = await add_three_members(world)
     await send_batch(
         world, [(ana, "/member role @cleo facilitator"), (ben, '/remind "Report" "every day 12:00" to:group')]
     )
-    assert (await cleo.send("/reminder cancel N-1", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
-    await ana.send("/reminder cancel N-1")
+    assert (await cleo.send("/reminder snooze N-1 monday", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
+    await cleo.send("/reminder cancel N-1")
+    await cleo.click("Undo")
 
 
 async def test_observer_can_add_only_personal_reminders(world: World) -> None:
