@@ -87,3 +87,42 @@ async def test_email_and_confirmation_fit_a_phone(html: str, browser: Browser) -
         await page.get_by_text("Change vote").click()
         await page.get_by_role("button", name="No", exact=True).click()
         await page.get_by_text("You voted no").first.wait_for()
+
+
+async def test_response_to_an_objection_has_its_own_title(site: Site) -> None:
+    ana = await create_web_group(site)
+    amina = await add_web_member(site)
+    await ana.send('/poll open "Approve the budget?" method:consent closes:"16 december"')
+    form = await amina.get("/harmattan/ask/objection.raise?poll=P-1")
+    await amina.click("Post objection", form, **{"f-poll": "P-1", "f-text": "It is too dear."})
+    await site.world.advance_to(datetime(2026, 12, 3, 23, tzinfo=UTC))
+    await ana.send('/poll open "Endorse the statement?" closes:"11 december"')
+    await ana.send('/objection respond O-1 "A grant covers it." unchanged')
+    await site.world.advance(hours=11)
+    body = site.mail_server.take_emails()[-1].get_body(("html",))
+    assert body is not None
+
+    (item,) = (item for item in body.get_content().split('class="item"') if "A grant covers it." in item)
+
+    links = get_links(item)
+    assert list(links)[:3] == ["Approve the budget?", "Mark as resolved", "Keep open"]
+    phone = site.make_client()
+    await phone.click("Confirm: Mark as resolved", await phone.get(links["Mark as resolved"]))
+    assert "resolved" in (await ana.send("/objection show O-1")).text.lower()
+
+
+async def test_button_that_needs_words_opens_its_form(site: Site) -> None:
+    ana = await create_web_group(site)
+    amina = await add_web_member(site)
+    form = await amina.get("/harmattan/ask/poll.open")
+    await amina.click("Open poll", form, **{"f-question": "Approve the budget?", "f-closes": "16 december"})
+    await ana.send('/object P-1 "It is too dear."')
+    await site.world.advance(minutes=3)
+    body = site.mail_server.take_emails()[-1].get_body(("html",))
+    assert body is not None
+
+    phone = site.make_client()
+    form = await phone.get(get_links(body.get_content())["Respond"])
+    await phone.click("Send response", form, **{"f-text": "A grant covers it.", "f-resolution": "unchanged"})
+
+    assert "A grant covers it." in (await ana.send("/objection show O-1")).text

@@ -1,0 +1,1 @@
+"""Three weeks of a group in which most members do nothing."""

@@ -1,0 +1,245 @@
+"""Three weeks of a group of 15, of whom 11 never act.
+
+A person counts as notified only if the platform accepted a new direct message, email or mention that names the item.
+Run pytest with `-rP` to read every message, and the weekly figures.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+from datetime import UTC, datetime, timedelta
+from statistics import median
+from typing import NamedTuple
+
+from tests.adapters.discord.simulation import open_simulation
+from tests.adapters.passive_group.platforms import (
+    ACTIVE,
+    EVERYONE,
+    PASSIVE,
+    DiscordPlatform,
+    EmailPlatform,
+    Platform,
+    SlackPlatform,
+)
+from tests.adapters.slack.harness import SlackRig
+from tests.support.web.site import Site
+
+MONDAYS = (7, 14, 21)
+UNDO_PERIOD = timedelta(minutes=2)
+SENDING_TIME = timedelta(minutes=1)
+SPECTRUM = "Endorse the spectrum statement?"
+BUDGET = "Approve the pilot budget?"
+PLAN = "Adopt the work plan?"
+LUNCH = "Sandwiches for the plenary?"
+
+
+def december(day: int, hour: int = 9) -> datetime:
+    return datetime(2026, 12, day, hour, tzinfo=UTC)
+
+
+def list_others(name: str) -> list[str]:
+    return [other for other in EVERYONE if other != name]
+
+
+class Expectation(NamedTuple):
+    """A person must get a message with the words that name an item, within a period."""
+
+    name: str
+    words: str
+    earliest: datetime
+    latest: datetime
+
+
+@dataclass
+class Story:
+    """What happens in the group, and who must hear of it when."""
+
+    platform: Platform
+    expected: list[Expectation] = field(default_factory=list)
+
+    async def wait_until(self, day: int, hour: int) -> None:
+        await self.platform.advance_to(december(day, hour))
+
+    async def act(self, name: str, path: str, /, **arguments: str) -> str:
+        reply = await self.platform.run(name, path, **arguments)
+        print(f"=== {self.platform.clock.now():%d %a %H:%M} reply to {name}: {path}\n{reply}\n")
+        return reply
+
+    def expect_at_once(self, name: str, words: str) -> None:
+        now = self.platform.clock.now()
+        self.expected.append(Expectation(name, words, now, now + UNDO_PERIOD + SENDING_TIME))
+
+    def expect_daily(self, names: Iterable[str], words: str, *, day: int) -> None:
+        self.expected += (Expectation(name, words, december(day), december(day) + SENDING_TIME) for name in names)
+
+    def expect_no_more(self, name: str, *, after_day: int) -> None:
+        self.expected = [entry for entry in self.expected if entry.name != name or entry.earliest.day <= after_day]
+
+    def list_missed(self) -> list[str]:
+        return [
+            f"{name} did not hear of “{words}” by {latest:%a %d, %H:%M}"
+            for name, words, earliest, latest in self.expected
+            if not any(
+                earliest <= message.sent_at <= latest and message.notifies(name, words)
+                for message in self.platform.messages
+            )
+        ]
+
+
+async def play_first_week(story: Story) -> None:
+    """A poll passes. One task is done, and another is ignored."""
+    mention = story.platform.mention
+    await story.wait_until(7, 11)
+    await story.act("Ana", "poll open", question=SPECTRUM, closes="2026-12-11 17:00")
+    story.expect_daily(list_others("Ana"), SPECTRUM, day=8)
+    story.expect_daily(PASSIVE, SPECTRUM, day=10)
+    await story.act("Ana", "action add", text="Draft the survey", who=mention("Ben"), due="2026-12-11")
+    story.expect_at_once("Ben", "Draft the survey")
+    await story.act("Ana", "action add", text="Book interpreters", who=mention("Eve"), due="2026-12-15")
+    expect_request(story, "Eve", "Book interpreters", invitee_day=8)
+    for day in (14, 16, 23):  # It is due tomorrow, overdue, and a week overdue.
+        story.expect_daily(["Eve"], "Book interpreters", day=day)
+
+    await story.wait_until(8, 14)
+    for name in ACTIVE:
+        await story.act(name, "poll vote", poll="P-1", choice="yes")
+    await story.wait_until(9, 15)
+    await story.act("Ben", "action done", action="A-1", note="It is in the shared folder.")
+    story.expect_daily(["Ana"], "Draft the survey", day=10)
+    await story.wait_until(11, 17)
+    story.expect_at_once("Ana", SPECTRUM)
+    expect_without_chat(story, ACTIVE[1:], SPECTRUM, day=14)
+
+
+async def play_second_week(story: Story) -> None:
+    """An objection is raised and answered, and a task is assigned at night."""
+    await story.wait_until(14, 11)
+    await story.act("Ben", "poll open", question=BUDGET, method="consent", closes="2026-12-18 17:00")
+    story.expect_daily(list_others("Ben"), BUDGET, day=15)
+    story.expect_daily(PASSIVE, BUDGET, day=17)
+    await story.wait_until(15, 10)
+    for name in ("Ana", "Ben", "Cleo"):
+        await story.act(name, "poll vote", poll="P-2", choice="agree")
+    await story.act("Dan", "objection raise", poll="P-2", text="Travel costs too much.", confirmed="yes")
+    story.expect_at_once("Ben", BUDGET)
+    await story.wait_until(15, 15)
+    await story.act("Ben", "objection respond", objection="O-1", text="A grant covers it.", resolution="unchanged")
+    story.expect_at_once("Dan", BUDGET)
+    await story.wait_until(16, 10)
+    await story.act("Dan", "objection resolve", objection="O-1")
+    await story.act("Dan", "poll vote", poll="P-2", choice="agree")
+
+    await story.wait_until(16, 23)
+    await story.act("Ana", "action add", text="Find a room", who=story.platform.mention("Cleo"), due="2026-12-23")
+    story.expect_daily(["Cleo"], "Find a room", day=17)
+    await story.wait_until(18, 17)
+    story.expect_at_once("Ben", BUDGET)
+    expect_without_chat(story, ("Ana", "Cleo", "Dan"), BUDGET, day=21)
+
+
+async def play_third_week(story: Story, turn_holder: str) -> None:
+    """The coordinator reminds the voters and one member. A task is declined."""
+    await story.wait_until(21, 11)
+    await story.act("Ana", "poll open", question=PLAN, closes="2026-12-25 17:00")
+    story.expect_daily(list_others("Ana"), PLAN, day=22)
+    story.expect_daily(PASSIVE, PLAN, day=24)
+    await story.act("Cleo", "action decline", action="A-3")
+    story.expect_daily(["Ana"], "Find a room", day=22)
+    await story.act("Cleo", "poll open", question=LUNCH, binding="no", closes="2026-12-30 17:00")
+    expect_without_chat(story, ("Ana", "Ben", "Dan"), LUNCH, day=22)
+
+    await story.wait_until(22, 14)
+    for name in ACTIVE:
+        await story.act(name, "poll vote", poll="P-3", choice="yes")
+    reply = await story.act("Ana", "poll remind", poll="P-3")
+    story.expect_daily(PASSIVE, PLAN, day=23)
+    if isinstance(story.platform, EmailPlatform):
+        # An invitee gets at most four emails without a new poll. Eve's task and the turn have used them up.
+        assert "Eve cannot be reached." in reply
+        story.expect_no_more("Eve", after_day=22)
+        story.expect_no_more(turn_holder, after_day=23)
+    hana = story.platform.mention("Hana")
+    await story.act("Ana", "reminder add", text="Send your figures", to=hana, when="2026-12-23 14:00")
+    await story.wait_until(23, 14)
+    is_public = isinstance(story.platform, DiscordPlatform)
+    expect_request(story, "Hana", "reminder from Ana" if is_public else "Send your figures", invitee_day=24)
+    await story.wait_until(25, 17)
+    story.expect_at_once("Ana", PLAN)
+    expect_without_chat(story, ACTIVE[1:], PLAN, day=28)
+
+
+def expect_request(story: Story, name: str, words: str, *, invitee_day: int) -> None:
+    """Expect that a passive member hears at once. By email, they are an invitee, who gets one email a day."""
+    if isinstance(story.platform, EmailPlatform):
+        story.expect_daily([name], words, day=invitee_day)
+    else:
+        story.expect_at_once(name, words)
+
+
+def expect_without_chat(story: Story, names: Iterable[str], words: str, *, day: int) -> None:
+    if isinstance(story.platform, EmailPlatform):
+        story.expect_daily(names, words, day=day)
+
+
+async def play_three_weeks(platform: Platform) -> Story:
+    story = Story(platform)
+    await platform.create_group()
+    reply = await story.act(
+        "Ana",
+        "rotation create",
+        role="facilitator",
+        every="every month on the 17th at 9:00",
+        pool=platform.mention("Femi", "Gita"),
+        confirmed="yes",
+    )
+    holder = "Femi" if "Femi serves" in reply else "Gita"
+    story.expect_daily([holder], "facilitator", day=10)
+    story.expect_daily(["Ana"], "facilitator from Thu 17", day=16)
+    for day in (14, 21, 28):
+        story.expect_daily(["Ana"], "digest", day=day)
+        expect_without_chat(story, ACTIVE[1:], "digest", day=day)
+    await play_first_week(story)
+    await play_second_week(story)
+    await play_third_week(story, holder)
+    await story.wait_until(28, 12)
+    for message in platform.messages:
+        place = "channel" if message.is_in_channel else "private"
+        alerted = ", ".join(message.alerted) or "nobody"
+        print(f"=== {message.sent_at:%d %a %H:%M} {place}, alerting {alerted}\n{message.text}\n")
+    return story
+
+
+def check_story(story: Story, *, median_budget: int, channel_budget: int) -> None:
+    """Check that nothing was missed, that nobody was disturbed, and that each week kept to its budgets."""
+    messages = story.platform.messages
+    figures = []
+    for monday in MONDAYS:
+        week = [message for message in messages if december(monday, 0) <= message.sent_at < december(monday + 7, 0)]
+        counts = [sum(name in message.alerted for message in week) for name in EVERYONE]
+        figures.append((median(counts), max(counts), sum(message.is_in_channel for message in week)))
+    print(f"=== {len(story.expected)} expected. Median member, busiest member and channel, by week: {figures}")
+
+    assert story.list_missed() == []
+    alerts = [(name, message.sent_at) for message in messages for name in message.alerted]
+    assert [(name, time) for name, time in alerts if time.weekday() > 4 or not 7 <= time.hour < 22] == []
+    mornings = [(name, time.date()) for name, time in alerts if time.hour == 9 and time >= december(7)]
+    assert [morning for morning in mornings if mornings.count(morning) > 1] == []
+    assert not any(LUNCH in message.text and set(message.alerted) & set(PASSIVE) for message in messages)
+    for median_count, busiest_count, post_count in figures:
+        assert median_count <= median_budget
+        assert busiest_count <= 8
+        assert post_count <= channel_budget
+
+
+async def test_nothing_is_missed_on_slack(rig: SlackRig) -> None:
+    check_story(await play_three_weeks(SlackPlatform(rig)), median_budget=4, channel_budget=9)
+
+
+async def test_nothing_is_missed_on_discord(pooled_database_url: str) -> None:
+    async with open_simulation(pooled_database_url) as simulation:
+        check_story(await play_three_weeks(DiscordPlatform(simulation)), median_budget=4, channel_budget=10)
+
+
+async def test_nothing_is_missed_by_email(site: Site) -> None:
+    check_story(await play_three_weeks(EmailPlatform(site)), median_budget=5, channel_budget=0)
