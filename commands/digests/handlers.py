@@ -15,6 +15,7 @@ from bot.framework.events import GroupCreated, GroupTimezoneChanged
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
 from bot.models.interactions import Reply
+from bot.rendering.button_limit import fit_buttons
 from commands.context import Context
 from commands.digests import views
 from commands.digests.commands import (
@@ -34,7 +35,6 @@ from commands.digests.lookup import (
 from commands.digests.notifications.issues import render_chat_digest
 from commands.digests.rules import DEFAULT_RECURRENCE_RULE, WEEKLY_AUDIENCE
 from commands.digests.summaries import collect_digest, make_caller_context
-from commands.general.account.views.daily_message import fit_buttons
 from storage import audit
 from storage.account import reach
 from storage.digests import schedules, subscriptions

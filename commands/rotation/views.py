@@ -407,14 +407,13 @@ def make_vacancy_notice(turn: Turn, now: datetime) -> InboxItem:
     if turn.holders:
         reason = _format_cover_reason(turn, now)
         text = Text("{turn} {reason} No one has taken over yet.", turn=_format_turn(turn), reason=reason)
-    text = Text("{text}", text=Bold(text))
     if turn.backup_name:
         text = Text("{reason} {request}", reason=text, request=_format_cover_request(turn))
-    item = _make_inbox_item(
-        turn, text, button_for(Text("Assign turn"), partial(OverrideTurn, turn=turn), turn.group_id)
-    )
+    title = Text("{turn}: this turn needs cover.", turn=format_role_and_day(turn))
+    assign = button_for(Text("Assign turn"), partial(OverrideTurn, turn=turn), turn.group_id)
     return replace(
-        item,
+        _make_inbox_item(turn, join_lines(Text("{text}", text=Bold(title)), text), assign),
+        public_line=title,
         speed=Speed.AT_ONCE,
         change_fingerprint=f"vacancy {_identify_cover_need(turn, now)} {bool(turn.backup_number)}",
     )

@@ -30,6 +30,7 @@ from bot.models.delivery_log import (
 )
 from bot.models.interactions import MessageContent, Reply
 from bot.models.members import Group, Person
+from bot.rendering.button_limit import fit_buttons
 from bot.rendering.reply_json import deserialize_reply, serialize_text
 from commands.context import Context
 from commands.delivery import planner
@@ -142,7 +143,7 @@ def render_daily_message(context: MessageContext[UnitOfWork]) -> MessageContent 
         if settings.is_first_message:
             group = _find_only_group(tx, settings)
             footer = daily_message.render_first_message_footer(group.name if group else None)
-        blocks = daily_message.fit_buttons(daily_message.render_chat_message(shown), footer)
+        blocks = fit_buttons(daily_message.render_chat_message(shown), footer)
         push_text = daily_message.format_push_notification_text(pending)
         content = MessageContent(blocks, settings.locale, notification_text=push_text)
     return replace(
@@ -200,7 +201,7 @@ def _render_digest(
     else:
         blocks += daily_message.render_chat_notices(notices)
     return MessageContent(
-        daily_message.fit_buttons(blocks, digest.footer),
+        fit_buttons(blocks, digest.footer),
         settings.locale,
         notification_text=subject,
         group_ids=email_updates.list_group_ids(context.tx, settings, items, updates),

@@ -115,7 +115,7 @@ async def test_button_that_needs_words_opens_its_form(site: Site) -> None:
     ana = await create_web_group(site)
     amina = await add_web_member(site)
     form = await amina.get("/harmattan/ask/poll.open")
-    await amina.click("Open poll", form, **{"f-question": "Approve the budget?", "f-closes": "16 december"})
+    await amina.click("Post poll", form, **{"f-question": "Approve the budget?", "f-closes": "16 december"})
     await ana.send('/object P-1 "It is too dear."')
     await site.world.advance(minutes=3)
     body = site.mail_server.take_emails()[-1].get_body(("html",))

@@ -195,7 +195,7 @@ async def play_three_weeks(platform: Platform) -> Story:
     )
     holder = "Femi" if "Femi serves" in reply else "Gita"
     story.expect_daily([holder], "facilitator", day=10)
-    story.expect_daily(["Ana"], "facilitator from Thu 17", day=16)
+    story.expect_daily(["Ana"], "this turn needs cover", day=16)
     for day in (14, 21, 28):
         story.expect_daily(["Ana"], "digest", day=day)
         expect_without_chat(story, ACTIVE[1:], "digest", day=day)

@@ -455,7 +455,7 @@ async def test_one_click_unsubscribe_stops_emails(site: Site) -> None:
     await site.world.advance(days=1)
     (email,) = site.mail_server.take_emails()
     assert email["Subject"] == "Vote by Tue 8 Dec: Shall we meet on Monday?"
-    assert re.search(r"Closes Tue 8 Dec 2026, \d\d:\d\d UTC", get_email_text(email))
+    assert re.search(r"Vote by Tue 8 Dec 2026, \d\d:\d\d UTC", get_email_text(email))
     confirmation = await site.make_client().get(email["List-Unsubscribe"].strip("<>"))
     assert "Unsubscribe from all emails? Stop all emails Email me weekly" in confirmation.visible_text
     response = await site.make_client().post(email["List-Unsubscribe"].strip("<>"), {"List-Unsubscribe": "One-Click"})

@@ -11,7 +11,7 @@ from bot.addresses import AccountRef, ChannelRef
 from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource
 from bot.system import generate_key
 from tests.support.harness import format_response
-from tests.support.web.site import Site, WebClient, get_email_text
+from tests.support.web.site import Site, WebClient, get_email_link, get_email_text
 
 OTHERS = ("Ben", "Chloe", "Diego", "Efua", "Hana")
 GROUP = "Coastal Data WG"
@@ -73,7 +73,9 @@ class EmailUpdatesGroup:
         for name in names:
             client = self.clients.setdefault(name, self.site.make_client())
             email = next(message for message in reversed(self.emails[name]) if question in get_email_text(message))
-            link = re.findall(r"http\S+/in/\S+", get_email_text(email).partition(question)[2])[0]
+            # An invitation has its link above the question.
+            below = get_email_text(email).partition(question)[2].partition("\n-- ")[0]
+            link = next(iter(re.findall(r"http\S+/in/\S+", below)), get_email_link(email))
             assert "You voted yes" in (await client.click("Yes", await client.get(link))).visible_text
         await self.submit_as_ana("poll vote", poll=poll, choice="yes")
 

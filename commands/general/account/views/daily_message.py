@@ -12,13 +12,10 @@ from bot.framework.email_updates import link_title_to_entity_page
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Text, verbatim_text
 from bot.rendering.phrases import format_inbox_title, split_lines
-from bot.rendering.plain_text import list_numbered_buttons
-from commands.general.account.commands import ShowInbox, UpdatePersonalSettings
+from commands.general.account.commands import UpdatePersonalSettings
 from commands.general.account.views.inbox import render_chat_item
 from commands.polls.commands import CastVote
 
-MAX_BUTTONS = 25
-"""The buttons of one message. Discord allows five rows of five."""
 _NOTICES_TITLE = Text("For your information")
 _NOTICES_LABEL = Footnote(Text("{label}", label=Bold(_NOTICES_TITLE)))
 
@@ -57,23 +54,6 @@ def _render_chat_items(items: Sequence[InboxItem | Paragraph]) -> list[Block]:
     for item in items:
         blocks += render_chat_item(item) if isinstance(item, InboxItem) else (item,)
     return blocks
-
-
-def fit_buttons(body: Sequence[Block], footer: Sequence[Block]) -> tuple[Block, ...]:
-    """Join the parts of a chat message. **My inbox** replaces the body's last buttons if there are too many."""
-    inbox_button = button_for(Text("My inbox"), ShowInbox)
-    footer_buttons = list_numbered_buttons(footer)
-    room = MAX_BUTTONS - len(footer_buttons) - 1
-    blocks: list[Block] = []
-    for block in body:
-        if isinstance(block, ButtonRow):
-            room -= len(block.buttons)
-            if room < 0:
-                continue
-        blocks.append(block)
-    if room < 0 and inbox_button not in footer_buttons:
-        blocks.append(ButtonRow((inbox_button,)))
-    return *blocks, *footer
 
 
 def render_first_message_footer(group_name: str | None) -> tuple[Block, ...]:

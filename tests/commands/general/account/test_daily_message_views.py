@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from bot.rendering.button_limit import fit_buttons
 from commands.general.account.views import daily_message as views
 from tests.support.chat import expected_views
 from tests.support.chat.expected_views import assert_matches_view
@@ -41,5 +42,5 @@ def test_information_comes_last_and_is_not_counted() -> None:
 
 
 def test_items_beyond_the_limit_on_buttons_are_answered_in_the_inbox() -> None:
-    lines = expected_views.render_notation(views.fit_buttons(views.render_chat_message([POLL] * 12), ()))
+    lines = expected_views.render_notation(fit_buttons(views.render_chat_message([POLL] * 12), ()))
     assert (lines.count(lines[1]), lines.count(lines[2]), lines[-1]) == (12, 8, "[My inbox]")

@@ -61,7 +61,7 @@ async def test_objector_is_asked_whether_the_response_resolves_it(world: World) 
     assert isinstance(world.last_response, Form)
     await ana.submit_form(world.last_response, text="Chapter 4 has them now.", resolution="changes")
     answered = await get_pending_item(world, chloe, "has responded")
-    assert_matches_view("objection-answered", answered, name="ana", reply="Chapter 4 has them now.")
+    assert_matches_view("objection-answered", answered, proposal=PROPOSAL, name="ana", reply="Chapter 4 has them now.")
     response = await chloe.send("/objection resolve O-1")
     assert (
         response.text
