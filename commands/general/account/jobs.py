@@ -21,9 +21,8 @@ from storage.rotation import rotations
 def run_notification_planning(ctx: Context, settings: NotificationSettings, *, after_refusal: bool = False) -> None:
     """Plan a person's notifications. With `after_refusal`, those that failed take the next route immediately.
 
-    An email member's next run is
-    scheduled for their weekly digest. For others, today's message is refreshed if it shows items that are
-    no longer pending.
+    An email member's next run is scheduled for their weekly digest. For others, today's message is refreshed
+    if it shows items that are no longer pending.
     """
     tx = ctx.tx
     now = ctx.now

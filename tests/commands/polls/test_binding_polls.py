@@ -17,7 +17,7 @@ async def test_proposer_is_told_why_a_passed_charter_could_not_be_adopted(world:
         await person.send("/vote P-2 yes")
     await chi.send("/member leave")
 
-    response = await world.advance(days=7)
+    response = await world.advance(days=7, minutes=2)
 
     reason = "Your group has members from 2. Recruit more members, then propose the rules again."
     assert "Passed, but not applied" in response.get_post()

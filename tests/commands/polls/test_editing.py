@@ -58,7 +58,10 @@ async def test_editing_the_question_requires_new_votes(world: World) -> None:
     await ben.send("/poll vote P-1 yes")
     await cleo.send('/poll vote P-1 no reason:"too long"')
     response = await ana.send('/poll edit P-1 question:"Adopt with annex?" reason:"the annex was missing"')
-    assert response.text == "Updated: Adopt with annex?\n2 voters will be asked to vote again."
+    assert response.text == (
+        "Updated: Adopt with annex?\n2 voters will be asked to vote again.\n"
+        "Those affected will be notified by Tue 1 Dec, 09:02."
+    )
     assert "0 of 4 voted" in response.get_post()
     assert "The question has changed since you voted. Please vote again." in (await ben.send("/poll P-1")).text
     await cleo.send("/poll vote P-1 no")
@@ -83,7 +86,9 @@ async def test_editing_the_options_requires_new_votes(world: World) -> None:
     prompt = await ana.send('/poll P-1 edit options:"Nairobi, Lima"', expect="refusal")
     assert prompt.text.startswith("Change the options? Anyone who has already voted will be asked to vote again.")
     response = await ana.click("Change options")
-    assert response.text == "Updated: Where?\n1 voter will be asked to vote again."
+    assert response.text == (
+        "Updated: Where?\n1 voter will be asked to vote again.\nThose affected will be notified by Tue 1 Dec, 09:02."
+    )
     assert "[1] Nairobi  [2] Lima" in response.get_post()
     assert "0 of 4 voted" in response.get_post()
     await ben.send("/vote P-1 Lima")
@@ -285,41 +290,19 @@ async def test_only_the_proposer_or_a_facilitator_can_change_a_poll(world: World
 # Reminders in the channel
 
 
-async def test_manual_reminder_is_posted_in_the_channel_and_rate_limited(world: World) -> None:
-    ana, ben, *_ = await open_one_poll(world)
-    await ben.send("/poll vote P-1 yes")
+async def test_voters_can_be_reminded_once_a_day(world: World) -> None:
+    ana, *_ = await open_one_poll(world)
     response = await ana.send("/poll remind P-1")
-    assert response.text == "A reminder has been posted in the channel."
-    assert [post.channel_name for post in response.step.posts] == ["#main"], "nobody gets a private message"
-    assert response.get_post() == "Reminder: “Adopt?” closes Tue 8 Dec, 09:00 (in 7 days)."
+    assert response.text == "Those who have not voted will be reminded by Wed 2 Dec, 09:00."
     again = await ana.send("/poll remind P-1", expect="refusal")
     assert again.error_code is ErrorCode.CONFLICT
-    assert "The last reminder was posted" in again.text
+    assert "The last reminder was requested" in again.text
     await world.advance(hours=24)
     await ana.send("/poll remind P-1")
-    assert len(list_channel_reminders(world)) == 1, "the one before goes"
-    await world.advance(days=7)
-    assert not list_channel_reminders(world), "it goes when the poll closes"
-
-
-def list_channel_reminders(world: World) -> list[str]:
-    return [text for text in list_message_texts(world) if text.startswith("Reminder: ")]
 
 
 def list_message_texts(world: World) -> list[str]:
     return [message.text for message in world.simulation.recorder.messages.values()]
-
-
-async def test_automatic_reminders_are_never_posted_in_the_channel(world: World) -> None:
-    ana, *_ = await create_group(world)
-    await ana.send('/call "Agreed?"')
-    assert (await world.advance(days=6)).list_dms("ben")
-    assert not list_channel_reminders(world)
-    assert (
-        (await ana.send("/poll remind P-1"))
-        .get_post()
-        .endswith("If you do not respond, you will be counted as agreeing.")
-    )
 
 
 async def test_poll_can_be_edited_and_canceled_with_forms(world: World) -> None:

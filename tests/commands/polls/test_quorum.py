@@ -205,7 +205,7 @@ async def test_small_group_gets_no_quorum_notice(world: World) -> None:
     response = await people[0].send(f'/poll "Pizza tonight?" {CLOSES_IN_AN_HOUR}')
     assert (
         response.text == "Posted: Pizza tonight?\nPasses with a majority, if at least 3 members vote.\n"
-        "6 people can vote until Tue 1 Dec, 11:00.\n[1] Undo  [2] Edit"
+        "6 people can vote until Tue 1 Dec, 11:00.\n[1] Undo  [2] Edit\n5 people will be notified within two minutes."
     )
 
 

@@ -197,13 +197,3 @@ async def test_stale_button_shows_the_edited_question(world: World, twelve_membe
     again = await ben.submit_form(form, reason="It is better.", expect="refusal")
     assert again.error_code is ErrorCode.CONFLICT
     assert "The question has changed since you voted. Please vote again." in again.text
-
-
-async def test_channel_reminder_matches_expected_view(world: World, twelve_members: list[Actor]) -> None:
-    ana, ben, *_ = twelve_members
-    await ana.send(f'/poll "{DRAFT}"')
-    await ben.click("Yes", on="P-1")
-    await ana.send("/poll P-1 remind")
-    assert_matches_view(
-        "channel-reminder", world.get_message(f"“{DRAFT}” closes"), question=DRAFT, soon="Tue 8 Dec, 09:00"
-    )

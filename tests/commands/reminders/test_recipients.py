@@ -19,7 +19,7 @@ async def test_recipient_reads_who_asked_and_stops_it_for_themselves(world: Worl
     await cleo.send("/reminder stop N-1", expect="refusal")
     await ben.send('/reminder edit N-1 text:"Resign"', expect="refusal")
     await ben.send("/reminder done N-1")
-    await ana.send("/reminder stop N-1")
+    await ana.send("/reminder mute N-1")
     await dan.send('/reminder edit N-1 to:"ben and cleo"')
     assert "ana has stopped this reminder." in (await dan.send("/reminder edit N-1 to:government")).text
     tomorrow = await world.advance(days=1)

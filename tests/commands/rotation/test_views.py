@@ -61,6 +61,7 @@ async def test_next_holder_is_asked_and_can_accept_or_decline(world: World) -> N
         f"Thank you for responding. {replacement} has been asked instead.",
         "**Rotation turn declined:** Facilitator from Tue 8 Dec.",
         "[Undo]",
+        "ana will be notified within two minutes.",
     ]
     await world.advance(days=7, hours=-6)
     await world.advance(hours=-1 + 6, seconds=timedelta(minutes=1).total_seconds())

@@ -343,7 +343,7 @@ class RandomHistory:
         new = replace(self.settings[name][-1], since=self.now, is_default=False)
         match self.random.choice(("messages", "messages", "at", "quiet", "zone")):
             case "messages":
-                new = replace(new, messages=self.random.choice(("daily", "daily", "weekly", "weekly", "channel")))
+                new = replace(new, messages=self.random.choice(("daily", "daily", "weekly", "weekly", "off")))
                 line = f"messages:{new.messages}"
             case "at":
                 new = replace(new, hour=self.random.choice((7, 8, 9, 10, 12, 18)))

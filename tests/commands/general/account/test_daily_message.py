@@ -199,10 +199,10 @@ async def test_item_collapses_to_one_line_after_a_click(world: World) -> None:
     assert render_notation(world.get_message("Send it?", "dm:ben"))[0] == "You voted **yes**: Send it?"
 
 
-async def test_coordinator_gets_the_digest_and_the_daily_message_separately(world: World) -> None:
+async def test_coordinator_gets_the_digest_and_the_daily_message_in_one(world: World) -> None:
     await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await open_poll_as_ana(world, closes=TUESDAY)
     await world.advance_to(FRIDAY)
-    digest, daily = (await world.advance(days=2, hours=18)).list_dms("ana")
+    (digest,) = (await world.advance(days=2, hours=18)).list_dms("ana")
     assert digest.startswith("Your week in Tea")
-    assert daily.startswith("Send it?")
+    assert "Send it?" in digest

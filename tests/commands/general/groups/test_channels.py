@@ -218,14 +218,14 @@ async def test_proposer_can_extend_a_poll_whose_card_was_posted_late(world: Worl
     await ana.send('/group create "Tea"', "#annex")
     await ben.send("/join civil", "#annex")
     gateway.is_repaired = False
-    prompt = await ana.send('/poll "Adopt?" closes:"in 10 hours"', "#annex")
+    prompt = await ana.send('/poll "Adopt?" closes:"in 10 hours" binding:no', "#annex")
     assert all(post.is_edited for post in prompt.step.posts), "only the page of the group"
     await world.advance(hours=7)
     gateway.is_repaired = True
     response = await world.advance(hours=1)
     assert "Adopt?" in response.get_post("#annex")
     (message,) = response.list_dms("ana")
-    assert "The poll “Adopt?” was posted late and closes Tue 1 Dec, 19:00 (in 144 minutes)." in message
+    assert "The poll “Adopt?” was posted late and closes Tue 1 Dec, 19:00 (in 142 minutes)." in message
     assert not response.list_dms("ben")
     await ana.click("Extend deadline", expect="prompt")
     assert isinstance(world.last_response, Form)

@@ -20,7 +20,9 @@ CONFIRMED = "confirmed:yes"
 @pytest.mark.slow
 async def test_alternate_can_accept_a_request(world: World) -> None:
     _, ben, _, eve = await create_group(world, members=MEMBERS_AND_OBSERVER)
-    assert (await ben.send("/member alternate @eve")).text == "eve has been asked to be your alternate."
+    assert (
+        await ben.send("/member alternate @eve")
+    ).text == "eve has been asked to be your alternate.\neve will be notified within two minutes."
     assert (
         "ben has asked you to be their alternate in Tea and vote when they cannot."
         in (await eve.send_dm("/inbox")).text

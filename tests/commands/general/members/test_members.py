@@ -159,7 +159,8 @@ async def test_stakeholder_group_change_takes_effect_only_after_approval(world: 
     for label, speaks_for in (("Decline", "government"), ("Approve", "civil society")):
         response = await ben.send("/join civil society")
         assert response.text.endswith(
-            "ana has been asked to approve the change that you requested. It will take effect once approved."
+            "ana has been asked to approve the change that you requested. It will take effect once approved.\n"
+            "ana will be notified within two minutes."
         )
         assert (await read_memberships(world))["ben"].stakeholder == "government"
         await ben.send("/member show")  # Still a member.

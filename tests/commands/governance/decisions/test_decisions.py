@@ -235,7 +235,10 @@ async def test_ietf_appeal_goes_through_every_stage(world: World) -> None:
         in (await dan.send('/decision appeal D-1 "No"', expect="refusal")).text
     )
     response = await dan.send('/decision challenge D-1 "Page 4 names no money"')
-    assert response.text == "Your challenge has been submitted. ana has been asked to respond by Tue 5 Jan 2027, 09:00."
+    assert response.text == (
+        "Your challenge has been submitted. ana has been asked to respond by Tue 5 Jan 2027, 09:00.\n"
+        "ana will be notified within two minutes."
+    )
     assert (
         "ana is responsible for responding to this challenge."
         in (await ben.send('/decision respond D-1 "Yes"', expect="refusal")).text

@@ -97,10 +97,10 @@ async def test_promised_change_stays_in_the_inbox_until_the_proposal_is_edited(w
     await cleo.send("/object O-1 resolved")
     notice = "cleo has accepted your proposed change. Please edit the proposal."
     assert [notice in text for text in (await world.advance(days=1)).list_dms("ana")] == [True]
-    digest, message = (await world.advance(days=5)).list_dms("ana")
+    (digest,) = (await world.advance(days=5)).list_dms("ana")
     assert digest.startswith("Your week in Tea")
-    assert "Adopt? Closes" in message, "her vote is missing, too"
-    assert notice not in message, "that was told"
+    assert "Adopt? Closes" in digest, "her vote is missing, too"
+    assert notice in digest
     await ana.send('/poll edit P-1 "Adopt section 2, with names?"')
     assert notice not in (await ana.send_dm("/inbox")).text
 
@@ -109,7 +109,10 @@ async def test_promised_change_stays_in_the_inbox_until_the_proposal_is_edited(w
 async def test_object_vote_raises_an_objection_and_another_vote_withdraws_it(world: World) -> None:
     _, _, cleo, *_ = await open_poll_with_five_members(world)
     response = await cleo.send('/vote P-1 object reason:"Islands!"')
-    assert response.text == "Objection posted: “Islands!”\nana has been asked to respond.\n[1] Withdraw\nAdopt?"
+    assert response.text == (
+        "Objection posted: “Islands!”\nana has been asked to respond.\n"
+        "ana will be notified within two minutes.\n[1] Withdraw\nAdopt?"
+    )
     assert "Your objection has been withdrawn." in (await cleo.send("/vote P-1 agree")).text
     assert "Blocked" not in read_poll_card(world)
     await cleo.send('/object P-1 "Nor does it name the lakes" confirmed:yes')

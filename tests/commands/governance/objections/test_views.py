@@ -90,7 +90,8 @@ async def test_each_objection_command_has_the_expected_reply(world: World) -> No
     assert f"chloé has maintained their objection. {REASON}" in response.get_post()
     response = await ben.send('/object O-1 overrule "Page 4 has the prices."')
     assert response.text == (
-        "The objection has been overruled. chloé will be notified of your ruling and reasons.\n"
+        "The objection has been overruled. chloé can read your ruling and reasons.\n"
+        "chloé will be notified within two minutes.\n"
         f"Objection: {REASON}\nReason: Page 4 has the prices.\n[1] Undo"
     )
     assert "Blocked" not in response.get_post()

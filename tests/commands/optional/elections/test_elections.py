@@ -149,7 +149,7 @@ async def test_proposer_is_told_why_no_vote_followed(world: World) -> None:
         "That date is in the past." in (await ana.send('/member elect "Who?" until:2020-12-31', expect="refusal")).text
     )
     await ana.send(OPEN_ELECTION_LINE)
-    assert "There are no candidates." in (await world.advance(hours=1)).list_dms("ana")[-1]
+    assert "There are no candidates." in (await world.advance(hours=1, minutes=2)).list_dms("ana")[-1]
     await reopen_nominations(ana)
     await nominate_selves(ana)
     response = await world.advance(days=8)

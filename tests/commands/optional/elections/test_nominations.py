@@ -27,8 +27,8 @@ from tests.support.snapshot import cached_setup
 async def test_nominee_is_asked_privately_and_can_accept_or_decline(steering_group: list[Actor]) -> None:
     ana, ben, chi, dan, eve, *_ = steering_group
     await open_nominations(ana, role="facilitator")
-    response = await ben.send('/election nominate @chi "She listens."')
-    (message,) = (" ".join(text.split()) for text in response.list_dms("chi"))
+    await ben.send('/election nominate @chi "She listens."')
+    (message,) = (" ".join(text.split()) for text in (await ben.world.advance(minutes=2)).list_dms("chi"))
     assert "ben has nominated you in “Who?”" in message
     assert "She listens." in message
     assert "You are now a candidate" not in (await dan.send("/election nominate @eve")).text

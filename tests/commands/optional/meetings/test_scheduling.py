@@ -108,12 +108,14 @@ async def test_members_are_reminded_the_day_before_and_get_the_link_in_time(worl
     assert "You have no pending items" in (await dan.send("/inbox")).text
 
     moved = await ana.send("/meeting edit M-1 tuesday 15:00")
-    assert "4 people will be asked again whether they can attend." in moved.text, "all were reminded, or will be today"
+    assert "3 people will be asked again whether they can attend." in moved.text, "all were reminded, or will be today"
     assert any("New time: Tue 8 Dec, 15:00" in post for post in moved.posts)
     assert any("No one has confirmed attendance yet." in post for post in moved.posts)
     days = [await world.advance(days=1) for _ in range(4)]
     messages = [text for response in days for text in response.list_dms("ben") if "Tea meeting" in text]
-    assert ["New time: Tea meeting, Tue 8 Dec, 15:00" in text for text in messages] == [True], "once, on Monday"
+    assert ["New time: Tea meeting, Tue 8 Dec, 15:00" in text for text in messages] == [True, True], (
+        "at once, and on Monday"
+    )
     before = await world.advance_to(datetime(2026, 12, 8, 14, 50, tzinfo=UTC))
     assert f"New time: Tue 8 Dec, 15:00 (in 10 minutes), for 60 minutes.\n{link}" in before.get_post()
     await world.advance(minutes=10)
