@@ -197,7 +197,6 @@ DESTRUCTIVE_COMMANDS = ("member remove", "member leave", "group close", "privacy
 """These run last, because Ana can do little afterwards."""
 
 
-@pytest.mark.slow
 async def test_every_form_omits_empty_optional_fields(
     platform: ModalDriver, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:

@@ -9,8 +9,6 @@ from collections.abc import Iterator
 from importlib import import_module
 from pathlib import Path
 
-import pytest
-
 ROOT = Path(__file__).parents[2]
 INTERNALS_MODULE = ROOT / "adapters" / "discord" / "internals.py"
 LIBRARIES = ("discord", "slack_bolt", "slack_sdk")
@@ -47,7 +45,6 @@ def list_adapter_files() -> list[Path]:
     return [path for folder in ("discord", "slack") for path in sorted((ROOT / "adapters" / folder).glob("*.py"))]
 
 
-@pytest.mark.slow
 def test_only_one_module_uses_library_internals() -> None:
     uses_by_path = {
         path: uses for path in list_adapter_files() if (uses := [*find_private_uses(path.read_text("utf-8"))])
@@ -56,7 +53,6 @@ def test_only_one_module_uses_library_internals() -> None:
     assert uses_by_path == {}
 
 
-@pytest.mark.slow
 def test_subclasses_neither_use_nor_override_private_names() -> None:
     """In a subclass, a name such as `self._connection` would be the library's attribute."""
     checked = 0

@@ -141,7 +141,6 @@ async def test_slack_channel_without_the_bot_is_explained(slack: FakeSlack) -> N
     assert "--user" in results[-2].finding
 
 
-@pytest.mark.slow
 async def test_command_selects_the_platform_by_the_channel(
     workspace: FakeSlack, discord: FakeDiscord, tmp_path: Path
 ) -> None:
@@ -160,7 +159,6 @@ async def test_command_selects_the_platform_by_the_channel(
     assert surfaces == {"message", "modal", "home"}
 
 
-@pytest.mark.slow
 async def test_sample_script_runs_without_a_refusal(pooled_database_url: str) -> None:
     simulation = Simulation(
         lambda gateways, clock: build_app(

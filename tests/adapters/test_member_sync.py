@@ -51,7 +51,6 @@ async def set_up_group(driver: PlatformDriver, *, by_role: bool = False) -> None
 # Time zones and languages
 
 
-@pytest.mark.slow
 async def test_daily_message_uses_profile_timezone_and_language(slack: FakeSlack, rig: SlackRig) -> None:
     driver = await SlackPlatformDriver(rig).open()
     for name, profile in PROFILES.items():
@@ -78,7 +77,6 @@ async def test_daily_message_uses_profile_timezone_and_language(slack: FakeSlack
     assert "15:00 in Los Angeles" in reminder
 
 
-@pytest.mark.slow
 async def test_latest_profile_timezone_wins_unless_one_is_set_explicitly(rig: SlackRig) -> None:
     driver = await SlackPlatformDriver(rig).open()
     await set_up_group(driver)
@@ -100,7 +98,6 @@ async def test_latest_profile_timezone_wins_unless_one_is_set_explicitly(rig: Sl
 # Slack
 
 
-@pytest.mark.slow
 async def test_slack_sync_retries_rate_limits_and_changes_nothing_on_error(slack: FakeSlack, rig: SlackRig) -> None:
     driver = await SlackPlatformDriver(rig).open()
     await set_up_group(driver)
@@ -120,7 +117,6 @@ async def test_slack_sync_retries_rate_limits_and_changes_nothing_on_error(slack
     )
 
 
-@pytest.mark.slow
 async def test_leaving_a_public_channel_keeps_membership(slack: FakeSlack, rig: SlackRig) -> None:
     driver = await SlackPlatformDriver(rig).open()
     slack.private_channels = set()
@@ -135,7 +131,6 @@ async def test_leaving_a_public_channel_keeps_membership(slack: FakeSlack, rig: 
         assert ("Eve (left the channel)" in await driver.run_command("ana", "member list")) is is_gone
 
 
-@pytest.mark.slow
 async def test_user_group_sync_counts_members_once_and_does_not_readd_leavers(slack: FakeSlack, rig: SlackRig) -> None:
     driver = await SlackPlatformDriver(rig).open()
     for name in ("ana", "ben", "eve"):
@@ -174,7 +169,6 @@ async def test_large_group_is_synced_at_most_hourly(slack: FakeSlack, rig: Slack
 # Discord
 
 
-@pytest.mark.slow
 async def test_removing_the_bot_for_a_month_keeps_all_members(discord_bot: DiscordHarness) -> None:
     driver = await DiscordPlatformDriver(discord_bot).open()
     await set_up_group(driver)
@@ -186,7 +180,6 @@ async def test_removing_the_bot_for_a_month_keeps_all_members(discord_bot: Disco
     assert "left" not in listed
 
 
-@pytest.mark.slow
 async def test_discord_sync_keeps_holders_of_deleted_role_and_retries_rate_limits(
     discord_bot: DiscordHarness,
 ) -> None:
@@ -211,7 +204,6 @@ async def test_discord_sync_keeps_holders_of_deleted_role_and_retries_rate_limit
     assert sum("/guilds/" in request.path for request in discord.requests) == 1, "one request comes first"
 
 
-@pytest.mark.slow
 async def test_member_who_clicks_before_role_deletion_is_detected_is_restored(
     discord_bot: DiscordHarness,
 ) -> None:
@@ -231,7 +223,6 @@ async def test_member_who_clicks_before_role_deletion_is_detected_is_restored(
     ), "she lost it before"
 
 
-@pytest.mark.slow
 async def test_member_without_role_cannot_vote_from_another_server(discord_bot: DiscordHarness) -> None:
     driver = await DiscordPlatformDriver(discord_bot).open()
     await set_up_group(driver, by_role=True)
@@ -245,7 +236,6 @@ async def test_member_without_role_cannot_vote_from_another_server(discord_bot: 
     assert (await eve.click("Withdraw vote", details.data)).text == error
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("has_failed", "expected_lookups"), [(False, 0), (True, 3)])
 async def test_restart_repeats_only_an_unfinished_sync(
     discord_bot: DiscordHarness, has_failed: bool, expected_lookups: int
@@ -284,7 +274,6 @@ async def test_sync_loop_continues_after_unexpected_error(rig: SlackRig, caplog:
     assert "member sync failed" in caplog.text
 
 
-@pytest.mark.slow
 async def test_members_are_fetched_in_bulk_and_missing_ones_individually(discord_bot: DiscordHarness) -> None:
     driver, discord = await DiscordPlatformDriver(discord_bot).open(), discord_bot.server
     await set_up_group(driver, by_role=True)

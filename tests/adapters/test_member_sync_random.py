@@ -253,19 +253,16 @@ async def run_history(driver: PlatformDriver, seed: int) -> None:
     await history.assert_matches_model()
 
 
-@pytest.mark.slow
 @pytest.mark.seeds(2, fuzz=6)
 async def test_console_membership_matches_model(world: World, seed: int) -> None:
     await run_history(await ConsolePlatformDriver(world).open(), seed)
 
 
-@pytest.mark.slow
 @pytest.mark.seeds(1, fuzz=2)
 async def test_slack_membership_matches_model(rig: SlackRig, seed: int) -> None:
     await run_history(await SlackPlatformDriver(rig).open(), seed)
 
 
-@pytest.mark.slow
 @pytest.mark.seeds(1, fuzz=2)
 async def test_discord_membership_matches_model(discord_bot: DiscordHarness, seed: int) -> None:
     await run_history(await DiscordPlatformDriver(discord_bot).open(), seed)

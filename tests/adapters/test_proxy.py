@@ -54,7 +54,6 @@ async def test_only_outside_hosts_use_the_proxy(tunnels: Tunnels) -> None:
     assert find_proxy("https://localhost:8321/") is None
 
 
-@pytest.mark.slow
 @pytest.mark.logs_errors("slack_refused")
 async def test_clients_connect_through_the_proxy(tunnels: Tunnels) -> None:
     environment: dict[str, Any] = {

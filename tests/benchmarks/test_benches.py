@@ -16,7 +16,7 @@ from benchmarks.measure import Measurement
 from tests.support.processes.program import ROOT
 from tests.support.table_cases import mark_cases
 
-pytestmark = [pytest.mark.slow, pytest.mark.threads]
+pytestmark = pytest.mark.threads
 
 SMALL_SIZES: dict[str, dict[str, object]] = {
     "benchmarks.dispatch": {"ROUNDS": 1, "CALLS": 5},

@@ -28,7 +28,6 @@ def without_threads(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(bootstrap, "Store", SameThreadStore)
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("without_threads")
 @pytest.mark.parametrize("mode", outages.OutageMode)
 async def test_two_hour_platform_outage_loses_nothing(mode: outages.OutageMode, pooled_database_url: str) -> None:
@@ -41,7 +40,6 @@ async def test_copied_group_survives_kills_of_either_instance(databases: Databas
     assert_no_loss(counts, min_accepted=faults.FAILOVERS * failover.REPLIES_BETWEEN_KILLS)
 
 
-@pytest.mark.slow
 async def test_connection_cut_during_postgresql_commit_loses_nothing(postgres_url: str) -> None:
     assert_no_loss(await faults.simulate_cut_commits(postgres_url, 5), min_accepted=5)
 
@@ -52,7 +50,6 @@ async def test_restoring_a_backup_changes_no_result_silently(tmp_path: Path) -> 
     assert_no_loss(await restores.simulate_restores(tmp_path, 3, restores.make_seeded_rng("short")), min_accepted=3)
 
 
-@pytest.mark.slow
 @pytest.mark.logs_errors("store_unavailable")
 async def test_full_disk_loses_nothing(tmp_path: Path) -> None:
     assert_no_loss(await faults.simulate_full_disk(tmp_path, 3), min_accepted=3)
@@ -77,7 +74,6 @@ async def test_full_disk_error_is_explained_and_recoverable(tmp_path: Path) -> N
     await app.close()
 
 
-@pytest.mark.slow
 @pytest.mark.logs_errors("clock_jumped")
 async def test_clock_jumps_neither_skip_nor_repeat_jobs(database_url: str) -> None:
     assert_no_loss(await faults.simulate_clock_jumps(database_url, 8), min_accepted=8)

@@ -254,7 +254,6 @@ def test_malformed_env_file_line_is_reported(tmp_path: Path) -> None:
         read_settings(tmp_path)
 
 
-@pytest.mark.slow
 def test_server_does_not_start_with_an_incomplete_setting(tmp_path: Path) -> None:
     result = run_convenor("run", folder=tmp_path, CONVENOR_SMTP_URL="smtp://127.0.0.1:1", CONVENOR_SECRET_KEY=KEY)
     assert result.returncode == 1

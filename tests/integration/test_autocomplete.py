@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from bot.framework.params import EntityParam
 from bot.framework.signature import get_signature
 from bot.models.interactions import FieldType
@@ -42,7 +40,6 @@ def test_every_writing_command_filters_its_entity_suggestions() -> None:
                     assert name in checked, f"/{command.path} {name}:"
 
 
-@pytest.mark.slow
 async def test_only_applicable_polls_are_suggested(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     for question in ("Closed?", "Withdrawn?", "Open?", "Planned?"):
@@ -79,7 +76,6 @@ async def test_only_applicable_polls_are_suggested(world: World) -> None:
     assert (poll.value, poll.field_type) == ("P-3", FieldType.SELECT)
 
 
-@pytest.mark.slow
 async def test_only_applicable_objections_and_decisions_are_suggested(world: World) -> None:
     ana, ben, *_, dan, eve = await create_closed_poll(world, GNSO, ana="agree")
     assert await get_suggestions(ana, "decision determine", "poll") == "P-1"
@@ -118,7 +114,6 @@ async def test_only_applicable_action_items_and_reminders_are_suggested(world: W
     assert await get_suggestions(dan, "reminder snooze") == ""
 
 
-@pytest.mark.slow
 async def test_only_applicable_rotations_and_turns_are_suggested(world: World) -> None:
     actors, order = await start_rotation(world)
     first, _, third = order[:3]

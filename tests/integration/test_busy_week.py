@@ -203,7 +203,6 @@ def list_notification_items(message: RecordedMessage) -> list[str]:
 @pytest.mark.parametrize(
     ("has_meeting", "max_posts", "max_pixels", "max_midweek_pixels"), [(False, 10, 2400, 2550), (True, 13, 2800, 3075)]
 )
-@pytest.mark.slow
 async def test_busy_week_stays_within_post_and_notification_limits(
     world: World, browser: Browser, has_meeting: bool, max_posts: int, max_pixels: int, max_midweek_pixels: int
 ) -> None:

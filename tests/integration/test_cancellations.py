@@ -201,7 +201,6 @@ async def set_up_group(world: World, *lines: str) -> Actor:
     return ana
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("path", CASES)
 async def test_cancellation_names_its_target_notifies_and_can_be_undone(world: World, path: str) -> None:
     case = CASES[path]
@@ -222,7 +221,6 @@ async def test_cancellation_names_its_target_notifies_and_can_be_undone(world: W
     assert (await ana.send(case.show_line)).text == before
 
 
-@pytest.mark.slow
 async def test_undo_restores_every_edited_detail_of_a_meeting(world: World) -> None:
     ana = await set_up_group(world, *MEETING)
     before = (await ana.send("/meeting M-1")).text
@@ -251,7 +249,6 @@ async def test_undo_of_an_edit_restores_the_old_value(
     assert (await ana.send(show_line)).text == old
 
 
-@pytest.mark.slow
 async def test_undo_works_once_and_expires_after_an_hour(world: World) -> None:
     ana, *_ = await create_group(world)
     await run_lines(world, *MEETING, "ana: /meeting edit M-1 15:00")
@@ -265,7 +262,6 @@ async def test_undo_works_once_and_expires_after_an_hour(world: World) -> None:
     ).text == "This action can no longer be undone. The one-hour limit for undoing this action has passed."
 
 
-@pytest.mark.slow
 async def test_undo_keeps_later_edits_and_requires_permission(world: World) -> None:
     ana, _, _, dan = await create_group(world)
     await run_lines(world, *MEETING, "ana: /member role @dan facilitator", "dan: /meeting edit M-1 15:00")
@@ -323,14 +319,12 @@ async def test_undo_is_rejected_after_a_conflicting_change(world: World, lines: 
     assert expected in (await ana.send("/undo confirmed:yes", expect="refusal")).text
 
 
-@pytest.mark.slow
 async def test_rescheduling_after_an_undo_is_announced(world: World) -> None:
     ana, *_ = await create_group(world)
     await run_lines(world, *MEETING, "ana: /meeting edit M-1 15:00", "ana: /undo confirmed:yes")
     assert "New time:" in "".join((await ana.send("/meeting edit M-1 16:00")).posts)
 
 
-@pytest.mark.slow
 async def test_undo_is_reported_only_to_members_already_notified(world: World) -> None:
     ana, ben, cleo, _ = await create_group(world)
     await run_lines(
@@ -350,7 +344,6 @@ async def test_undo_is_reported_only_to_members_already_notified(world: World) -
     assert "cancelled" not in (await cleo.send("/inbox")).text
 
 
-@pytest.mark.slow
 async def test_cancelled_poll_item_is_reported_as_an_item(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await run_lines(world, 'ana: /poll "Adopt?" items:"Names | Votes"', "ben: /vote P-1 yes")
@@ -360,7 +353,6 @@ async def test_cancelled_poll_item_is_reported_as_an_item(world: World) -> None:
     assert "cancelled" not in (await ben.send("/inbox")).text
 
 
-@pytest.mark.slow
 async def test_objection_restored_near_the_deadline_extends_the_poll(world: World) -> None:
     _, ben, *_ = await create_group(world)
     await run_lines(world, *OBJECTION)
@@ -372,7 +364,6 @@ async def test_objection_restored_near_the_deadline_extends_the_poll(world: Worl
     await ben.send("/vote P-1 agree")
 
 
-@pytest.mark.slow
 async def test_undo_cannot_restore_an_objection_after_a_new_vote_or_the_close(world: World) -> None:
     _, ben, cleo, dan = await create_group(world)
     await run_lines(world, "ana: /charter propose ietf", "ana: /member role @dan facilitator", *OBJECTION)

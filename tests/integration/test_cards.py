@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-import pytest
-
 from bot.blocks import Paragraph, Tone, find_status_tone
 from bot.models.interactions import MessageContent
 from bot.rendering.plain_text import render_plain_text
@@ -63,7 +61,6 @@ async def test_only_a_first_open_vote_warns_that_names_will_be_shown(world: Worl
     ] * 2 + [False] * 2
 
 
-@pytest.mark.slow
 async def test_mixed_results_share_one_post_without_a_color(world: World) -> None:
     actors = await create_group(world)
     await actors[0].send('/poll open "Tea?" closes:friday')
@@ -85,7 +82,6 @@ async def test_mixed_results_share_one_post_without_a_color(world: World) -> Non
     )
 
 
-@pytest.mark.slow
 async def test_pinned_card_is_reposted_on_monday_after_three_messages(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/poll open "One?" closes:friday')
@@ -113,7 +109,6 @@ async def test_results_count_towards_reposting_the_pinned_card(world: World) -> 
     assert list_channel_messages(world)[-1].is_pinned
 
 
-@pytest.mark.slow
 async def test_pinned_card_counts_action_items_and_shows_the_next(world: World) -> None:
     ana, *_ = await create_group(world)
     for name, due in zip("ABCDE", ("wednesday",) * 3 + ("friday",) * 2, strict=True):
@@ -125,7 +120,6 @@ async def test_pinned_card_counts_action_items_and_shows_the_next(world: World) 
     ]
 
 
-@pytest.mark.slow
 async def test_pinned_card_links_to_the_audit_log_of_a_public_group(pooled_database_url: str) -> None:
     async with open_site(pooled_database_url) as site:
         ana, *_ = await create_group(site.world)

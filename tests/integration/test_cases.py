@@ -24,7 +24,6 @@ FOLDER = Path(__file__).parents[1] / "data" / "cases"
 CASES = {path.stem: path.read_text(encoding="utf-8") for path in sorted(FOLDER.glob("*.play"))}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", CASES)
 async def test_case_matches_its_annotations(world: World, name: str) -> None:
     is_successful = True

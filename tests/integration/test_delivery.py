@@ -88,7 +88,6 @@ async def test_reminders_on_consecutive_days_each_arrive_on_their_day(tea: ChatA
     assert (tea.list_times("ben", "One"), tea.list_times("ben", "Two")) == (["Wed 2 09:00"], ["Thu 3 09:00"])
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "line",
     [
@@ -111,7 +110,6 @@ async def test_a_reminder_in_the_past_is_refused(tea: ChatAndEmailWorld) -> None
     assert await tea.read_log("ben") == []
 
 
-@pytest.mark.slow
 async def test_simultaneous_reminders_are_all_delivered(tea: ChatAndEmailWorld) -> None:
     for number in range(12):
         await tea.send("ben", f'/remind "Task {number}." thursday')
@@ -127,7 +125,6 @@ async def test_reminder_of_a_former_member_is_logged_as_dropped(tea: ChatAndEmai
     assert await read_outcomes(tea, "ben", "N-1") == [("requested", "dropped", "not_a_member")]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("rejoins_after_days", "resumes"), [(4, True), (40, False)])
 async def test_a_repeating_reminder_resumes_if_its_author_rejoins_soon(
     tea: ChatAndEmailWorld, rejoins_after_days: int, resumes: bool
@@ -179,7 +176,6 @@ async def test_a_repeating_reminder_names_its_time_zone_if_the_reader_has_anothe
 # Deadlines
 
 
-@pytest.mark.slow
 async def test_weekly_recipient_is_notified_and_reminded_of_an_action_item(tea: ChatAndEmailWorld) -> None:
     await tea.send("ben", "/settings messages:weekly")
     await tea.send("ana", '/action add "Draft" who:@ben due:"18 december"')
@@ -193,7 +189,6 @@ async def test_weekly_recipient_is_notified_and_reminded_of_an_action_item(tea: 
     )
 
 
-@pytest.mark.slow
 async def test_another_action_item_does_not_displace_a_reminder(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/action add "Draft" who:@ben due:"13 december"')
     await advance_to(tea, 9, 10)
@@ -212,7 +207,6 @@ async def test_a_deadline_after_todays_message_gets_a_new_message(tea: ChatAndEm
     assert tea.list_times("ben", "Draft") == ["Thu 3 10:02", "Fri 4 09:00"]
 
 
-@pytest.mark.slow
 async def test_weekly_recipient_is_notified_of_a_monday_meeting_on_friday(tea: ChatAndEmailWorld) -> None:
     await tea.send("ben", "/settings messages:weekly")
     await tea.send("ana", '/meet "Sync" "14 december 9:30"')
@@ -220,7 +214,6 @@ async def test_weekly_recipient_is_notified_of_a_monday_meeting_on_friday(tea: C
     assert tea.list_times("ben", "Sync") == ["Fri 11 09:00"]
 
 
-@pytest.mark.slow
 async def test_a_postponed_meeting_is_announced_before_its_former_time(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/meet "Sync" "7 december 8:00"')
     await advance_to(tea, 5, 15)
@@ -229,7 +222,6 @@ async def test_a_postponed_meeting_is_announced_before_its_former_time(tea: Chat
     assert tea.list_times("ben", "New time") == ["Sat 5 15:00"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("polls", "messages"), [(6, 1), (23, 2)])
 async def test_reminders_name_every_closing_poll(tea: ChatAndEmailWorld, polls: int, messages: int) -> None:
     for number in range(polls):
@@ -239,7 +231,6 @@ async def test_reminders_name_every_closing_poll(tea: ChatAndEmailWorld, polls: 
     assert len(tea.list_messages("ben")) == messages
 
 
-@pytest.mark.slow
 async def test_more_action_items_than_the_inbox_shows_are_all_announced(tea: ChatAndEmailWorld) -> None:
     for number in range(12):
         await tea.send("ana", f'/action add "Task {number}" who:@ben due:"18 december"')
@@ -268,7 +259,6 @@ async def test_a_change_of_settings_moves_a_held_reminder(tea: ChatAndEmailWorld
     )
 
 
-@pytest.mark.slow
 async def test_a_new_deadline_gets_a_new_reminder(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/poll open "Adopt?" closes:"11 december 12:00" binding:no')
     await advance_to(tea, 10, 12)
@@ -311,7 +301,6 @@ async def test_manual_action_item_reminder_reaches_the_assignee_but_not_at_night
     assert tea.list_times("ben", "Draft") == ["Thu 3 09:00", "Thu 3 15:02"]
 
 
-@pytest.mark.slow
 async def test_repeated_changes_before_a_deadline_cause_three_messages_and_then_a_warning(
     tea: ChatAndEmailWorld,
 ) -> None:
@@ -355,7 +344,6 @@ async def test_the_confirmation_of_an_action_item_names_an_absent_assignee(tea: 
         assert "ben is away until Sun 20 Dec." in (await tea.send("ana", line)).text
 
 
-@pytest.mark.slow
 async def test_suspended_action_items_get_reminders_only_after_being_kept(tea: ChatAndEmailWorld) -> None:
     for question in ("Old?", "New?"):
         await pass_poll(tea, question)
@@ -376,7 +364,6 @@ async def test_suspended_action_items_get_reminders_only_after_being_kept(tea: C
 # Offices
 
 
-@pytest.mark.slow
 async def test_a_nominee_is_asked_at_once_and_reminded_until_they_answer(tea: ChatAndEmailWorld) -> None:
     await tea.send("cleo", '/member join "government"')
     await tea.invite("ana", "eve")
@@ -409,7 +396,6 @@ async def test_a_nominator_is_told_if_the_nominee_gets_no_message(
     assert warning in (await tea.send("ana", "/election nominate @ben")).text
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("term_end", "deadline", "reminder"),
     [("2028-12-31", "Thu 24 Dec", "Wed 23 09:00"), ("2026-12-18", "Fri 18 Dec", "Thu 17 09:00")],
@@ -430,7 +416,6 @@ async def test_the_offer_of_a_vacant_seat_has_a_reminder(
     assert tea.list_times("cleo", f"The offer expires {deadline}") == ["Thu 10 12:02", reminder]
 
 
-@pytest.mark.slow
 async def test_a_recall_is_announced_at_once_to_its_parties_and_daily_to_all_voters(
     tea: ChatAndEmailWorld,
 ) -> None:
@@ -446,7 +431,6 @@ async def test_a_recall_is_announced_at_once_to_its_parties_and_daily_to_all_vot
         assert tea.list_times(name, "Should cleo") == ["Tue 22 09:00", "Fri 25 09:00"]
 
 
-@pytest.mark.slow
 async def test_non_voting_office_holder_is_notified_of_their_recall(tea: ChatAndEmailWorld) -> None:
     await tea.send("zoe", '/member join "government"')
     await tea.send("ana", "/member role @zoe coordinator vote:no")
@@ -468,7 +452,6 @@ async def test_digest_is_sent_separately_at_its_scheduled_time(tea: ChatAndEmail
     assert (digest.received_at, digest.is_silent) == (make_december_time(7, 9), False)
 
 
-@pytest.mark.slow
 async def test_digest_is_sent_during_an_absence(tea: ChatAndEmailWorld) -> None:
     await advance_to(tea, 3, 10)
     await pass_poll(tea, "Adopt?")
@@ -478,7 +461,6 @@ async def test_digest_is_sent_during_an_absence(tea: ChatAndEmailWorld) -> None:
     assert tea.list_times("ana", "Adopt? Passed.") == ["Mon 7 09:00"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("count", [4, 7])
 async def test_digest_lists_up_to_five_decisions(tea: ChatAndEmailWorld, count: int) -> None:
     await tea.send("ana", '/poll open "Still open?" closes:"8 december 12:00"')
@@ -491,7 +473,6 @@ async def test_digest_lists_up_to_five_decisions(tea: ChatAndEmailWorld, count: 
     assert ("and 2 more" in digest.text) == ("All decisions" in digest.text) == (count == 7)
 
 
-@pytest.mark.slow
 async def test_the_digest_names_more_than_three_polls_without_a_result(tea: ChatAndEmailWorld) -> None:
     for number in range(5):
         await tea.send("ana", f'/poll open "Question {number}?" closes:"4 december 12:00"')
@@ -499,7 +480,6 @@ async def test_the_digest_names_more_than_three_polls_without_a_result(tea: Chat
     assert tea.list_messages("ana", "Your week in Tea")[0].text.count("No result.") == 5
 
 
-@pytest.mark.slow
 async def test_result_at_the_digest_time_appears_in_exactly_one_digest(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/poll open "Just before?" closes:"7 december 9:00"')
     await advance_to(tea, 7, 9)
@@ -509,7 +489,6 @@ async def test_result_at_the_digest_time_appears_in_exactly_one_digest(tea: Chat
     assert tea.list_times("ana", "Just after? Passed.") == ["Mon 14 09:00"]
 
 
-@pytest.mark.slow
 async def test_digest_period_leaves_out_a_quiet_week(tea: ChatAndEmailWorld) -> None:
     await pass_poll(tea, "First?")
     await advance_to(tea, 16)
@@ -573,7 +552,6 @@ async def test_poll_opened_on_saturday_is_emailed_on_monday(tea: ChatAndEmailWor
     assert tea.list_times("ben", "Draft") == ["Mon 7 09:00"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("settings", "times"),
     [
@@ -593,7 +571,6 @@ async def test_the_weekly_digest_is_emailed_at_the_readers_hour(
     assert tea.list_times("eve", "Your week in") == times
 
 
-@pytest.mark.slow
 async def test_the_first_weekly_digest_covers_those_missed_during_an_absence(tea: ChatAndEmailWorld) -> None:
     await tea.invite("ana", "eve")
     await tea.send("eve", '/away until:"20 december"')
@@ -604,7 +581,6 @@ async def test_the_first_weekly_digest_covers_those_missed_during_an_absence(tea
     assert "Tue 1 Dec to Mon 21 Dec" in digest.text
 
 
-@pytest.mark.slow
 async def test_an_earlier_email_on_monday_does_not_move_the_weekly_digest(tea: ChatAndEmailWorld) -> None:
     await tea.invite("ana", "eve")
     await advance_to(tea, 7, 7)
@@ -614,7 +590,6 @@ async def test_an_earlier_email_on_monday_does_not_move_the_weekly_digest(tea: C
     assert tea.list_times("eve", "Your week in") == ["Mon 7 09:00"]
 
 
-@pytest.mark.slow
 async def test_a_poll_after_a_silent_week_causes_no_late_weekly_digest(tea: ChatAndEmailWorld) -> None:
     await tea.invite("ana", "eve")
     await advance_to(tea, 7, 15)
@@ -624,7 +599,6 @@ async def test_a_poll_after_a_silent_week_causes_no_late_weekly_digest(tea: Chat
     assert tea.list_times("eve", "Your week in") == []
 
 
-@pytest.mark.slow
 async def test_confirmations_name_the_members_who_get_no_email(tea: ChatAndEmailWorld) -> None:
     await tea.invite("ana", "eve")
     await tea.invite("ana", "fay", accepts=False)
@@ -635,7 +609,6 @@ async def test_confirmations_name_the_members_who_get_no_email(tea: ChatAndEmail
     assert "gus cannot be reached." in (await tea.send("ana", '/action add "Draft" who:@gus')).text
 
 
-@pytest.mark.slow
 async def test_member_who_accepts_an_invitation_late_is_still_reminded(tea: ChatAndEmailWorld) -> None:
     await tea.invite("ana", "eve", accepts=False)
     await tea.send("ana", '/poll open "Adopt?" closes:"11 december 12:00"')
@@ -646,7 +619,6 @@ async def test_member_who_accepts_an_invitation_late_is_still_reminded(tea: Chat
     assert tea.list_times("eve", "Adopt?") == [announcement, weekly_digest, reminder]
 
 
-@pytest.mark.slow
 async def test_a_rotation_leaves_out_people_who_cannot_be_reached(tea: ChatAndEmailWorld) -> None:
     for name in ("eve", "gus", "hal"):
         await tea.invite("ana", name)
@@ -668,7 +640,6 @@ async def test_a_rotation_leaves_out_people_who_cannot_be_reached(tea: ChatAndEm
 # Failures
 
 
-@pytest.mark.slow
 async def test_a_blocked_reminder_is_logged_and_kept_in_the_inbox(tea: ChatAndEmailWorld) -> None:
     tea.chat.queue_failures(make_permanent_error(DeliveryFailure.RECIPIENT_REFUSED), channel="@ben")
     await tea.send("ben", '/remind "Agenda" wednesday')
@@ -688,7 +659,6 @@ async def test_a_blocked_reminder_is_logged_and_kept_in_the_inbox(tea: ChatAndEm
     assert tea.list_times("ben", "Adopt?") == ["Fri 4 09:00"], "what he missed is planned again"
 
 
-@pytest.mark.slow
 async def test_a_bounced_address_is_logged(tea: ChatAndEmailWorld) -> None:
     await tea.invite("ana", "eve")
     tea.email.queue_failures(
@@ -713,7 +683,6 @@ async def test_removing_the_bot_does_not_count_as_blocking_it(tea: ChatAndEmailW
     assert "Convenor cannot send you direct messages" not in (await tea.send("ben", "/inbox")).text
 
 
-@pytest.mark.slow
 async def test_nothing_is_lost_or_repeated_when_a_platform_is_down_for_days(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/action add "Draft" who:@ben')
     await tea.send("ana", '/poll open "Too late?" closes:"3 december 12:00"')
@@ -756,7 +725,6 @@ async def test_only_requested_messages_are_sent_when_downtime_ends_at_night(
     }
 
 
-@pytest.mark.slow
 async def test_the_log_names_the_outage_if_somebody_votes_before_a_delayed_reminder(
     tea: ChatAndEmailWorld,
 ) -> None:
@@ -780,7 +748,6 @@ async def test_crash_between_planning_and_sending_loses_nothing(tea: ChatAndEmai
     assert tea.list_times("ben", "Draft") == tea.list_times("ben", "Agenda") == ["Wed 2 09:01"]
 
 
-@pytest.mark.slow
 async def test_two_instances_send_each_notification_once(postgres_url: str) -> None:
     async with open_chat_and_email_world(postgres_url, make_december_time(1, 10)) as tea:
         await create_group(tea.world, members={"ana": GOVERNMENT})
@@ -851,7 +818,6 @@ async def test_delivery_log_is_purged_after_thirty_days_except_held_entries(tea:
         assert [entry.short_id for entry in await tea.read_log("ben")] == short_ids
 
 
-@pytest.mark.slow
 async def test_delivery_log_is_exported_and_erased_with_the_person(tea: ChatAndEmailWorld) -> None:
     await tea.send("ben", '/remind "Agenda" wednesday')
     await advance_to(tea, 3)

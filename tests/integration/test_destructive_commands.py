@@ -54,7 +54,6 @@ async def test_quoted_or_named_reason_needs_no_confirmation(world: World, line: 
     assert (await ana.send(line)).text == "Removed: dan. “as facilitator”\n[1] Undo"
 
 
-@pytest.mark.slow
 async def test_undoing_a_removal_restores_the_vote_and_action_items(world: World) -> None:
     ana, _, _, dan = await create_group(world)
     await ana.send('/poll "Adopt?" "in 5 days"')

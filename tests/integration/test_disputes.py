@@ -50,7 +50,6 @@ async def answered(determined: list[Actor]) -> list[Actor]:
 # Standing
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("exclusion", EXCLUSIONS)
 async def test_excluded_challenger_keeps_their_mediation_and_appeal(
     world: World, answered: list[Actor], exclusion: str
@@ -67,7 +66,6 @@ async def test_excluded_challenger_keeps_their_mediation_and_appeal(
     assert "It lacks a budget" in " ".join((await world.advance(days=2)).list_dms("dan"))
 
 
-@pytest.mark.slow
 async def test_removed_challenger_is_told_of_the_response_and_appeals_from_there(
     world: World, determined: list[Actor]
 ) -> None:
@@ -79,7 +77,6 @@ async def test_removed_challenger_is_told_of_the_response_and_appeals_from_there
     await dan.click("Accept")
 
 
-@pytest.mark.slow
 async def test_removed_challenger_can_do_nothing_else(answered: list[Actor]) -> None:
     ana, _, _, dan, _ = answered
     await dan.send('/action add "Mine"')
@@ -110,7 +107,6 @@ async def test_exclusion_does_not_prevent_a_challenge(determined: list[Actor]) -
     await eve.send(CHALLENGE)
 
 
-@pytest.mark.slow
 async def test_excluded_voters_can_support_an_appeal(world: World) -> None:
     ana, ben, cleo, dan, eve = await create_determined_decision(world, GNSO, "consensus")
     await ana.send('/member remove @cleo "Rude."')
@@ -125,7 +121,6 @@ async def test_excluded_voters_can_support_an_appeal(world: World) -> None:
     await ana.send("/group close confirmed:yes")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("is_unlinked", [False, True])
 async def test_challenger_who_loses_a_platform_role_can_appeal(determined: list[Actor], is_unlinked: bool) -> None:
     ana = determined[0]
@@ -151,7 +146,6 @@ async def test_nobody_else_records_a_challengers_absence(answered: list[Actor]) 
 # Ending a dispute
 
 
-@pytest.mark.slow
 async def test_group_cannot_be_closed_until_the_time_to_appeal_has_passed(world: World, answered: list[Actor]) -> None:
     ana = answered[0]
     assert "The dispute over D-1 must end first" in await read_refusal(ana, "/group close confirmed:yes")
@@ -159,7 +153,6 @@ async def test_group_cannot_be_closed_until_the_time_to_appeal_has_passed(world:
     await ana.send("/group close confirmed:yes")
 
 
-@pytest.mark.slow
 async def test_party_cannot_supersede_a_decision_that_can_be_appealed(world: World, answered: list[Actor]) -> None:
     ana, ben, *_ = answered
     await ana.send('/poll open "Tea?" closes:"in 14 days"')
@@ -169,7 +162,6 @@ async def test_party_cannot_supersede_a_decision_that_can_be_appealed(world: Wor
     await ben.send("/decision supersede D-1 by:D-2")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "line",
     ["/action done A-1", "/action cancel A-1", "/action assign A-1 @cleo", '/action edit A-1 "Give up"'],
@@ -182,7 +174,6 @@ async def test_only_the_mediator_and_the_challenger_manage_a_mediation(answered:
     await dan.send(line)
 
 
-@pytest.mark.slow
 async def test_removed_mediator_finishes_the_mediation(world: World, answered: list[Actor]) -> None:
     ana, _, _, dan, eve = answered
     await dan.send(MEDIATE)
@@ -206,7 +197,6 @@ async def test_party_cannot_remove_a_neutral_facilitator(answered: list[Actor], 
     assert "ben may have to rule on an appeal against D-1" in await read_refusal(answered[0], line)
 
 
-@pytest.mark.slow
 async def test_proposer_cannot_staff_an_appeal_against_anothers_determination(world: World) -> None:
     ana, ben, cleo, dan, eve = await create_closed_poll(world, IETF, dan="live")
     await determine_outcome(cleo, "rough consensus")
@@ -220,7 +210,6 @@ async def test_proposer_cannot_staff_an_appeal_against_anothers_determination(wo
     await ben.send(CONFIRM)
 
 
-@pytest.mark.slow
 async def test_party_cannot_take_the_turn_of_a_neutral_facilitator(world: World) -> None:
     ana, _, _, dan, eve = await create_closed_poll(world, IETF, dan="live")
     await ana.send('/rotation create facilitator "every month" starts:tomorrow pool:@eve')
@@ -242,7 +231,6 @@ async def test_party_cannot_take_the_turn_of_a_neutral_facilitator(world: World)
 
 
 @pytest.mark.parametrize("role", ["facilitator", "coordinator"])
-@pytest.mark.slow
 async def test_office_by_a_platform_role_outlasts_other_changes(world: World, role: str) -> None:
     ana, _, _, dan, eve = await create_closed_poll(world, IETF, dan="live")
     await eve.add_platform_role("@staff")
@@ -259,7 +247,6 @@ async def test_office_by_a_platform_role_outlasts_other_changes(world: World, ro
     assert "eve" in (await read_refusal(ana, CONFIRM)).partition("can be decided by")[2]
 
 
-@pytest.mark.slow
 async def test_party_cannot_staff_an_appeal_as_an_administrator(answered: list[Actor]) -> None:
     ana, _, _, dan, eve = answered
     await dan.send(APPEAL)
@@ -271,7 +258,6 @@ async def test_party_cannot_staff_an_appeal_as_an_administrator(answered: list[A
     assert "a party to it may have chosen you" in await read_refusal(eve, CONFIRM)
 
 
-@pytest.mark.slow
 async def test_uninvolved_coordinator_can_staff_an_appeal(answered: list[Actor]) -> None:
     ana, _, cleo, dan, eve = answered
     await ana.send("/member role @cleo coordinator")  # She was neutral already.
@@ -282,7 +268,6 @@ async def test_uninvolved_coordinator_can_staff_an_appeal(answered: list[Actor])
     await eve.send(CONFIRM)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "steps",
     [
@@ -308,7 +293,6 @@ async def test_facilitator_whom_a_party_chose_cannot_rule(
     await ben.send(CONFIRM)
 
 
-@pytest.mark.slow
 async def test_appeal_waits_until_the_members_elect_somebody_to_rule(world: World, determined: list[Actor]) -> None:
     ana, _, _, dan, eve = determined
     await ana.send('/member remove @ben @cleo reason:"Biased." confirmed:yes')
@@ -339,14 +323,12 @@ async def objected(world: World) -> list[Actor]:
     return members
 
 
-@pytest.mark.slow
 async def test_removed_objector_can_maintain_their_objection(objected: list[Actor]) -> None:
     ana, _, _, dan = objected
     await ana.send('/member remove @dan "Rude."')
     await dan.send("/objection maintain O-1")
 
 
-@pytest.mark.slow
 async def test_facilitator_whom_the_proposer_chose_cannot_overrule(objected: list[Actor]) -> None:
     ana, ben, cleo, _ = objected
     await ana.send("/member role @cleo facilitator")
@@ -354,7 +336,6 @@ async def test_facilitator_whom_the_proposer_chose_cannot_overrule(objected: lis
     await ben.send('/objection overrule O-1 "No."')
 
 
-@pytest.mark.slow
 async def test_proposer_cannot_end_a_mediation_on_an_objection(objected: list[Actor]) -> None:
     ana, _, _, dan = objected
     await dan.send('/action mediate "Find a budget" who:@cleo objection:O-1')

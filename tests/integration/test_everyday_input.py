@@ -46,7 +46,6 @@ async def test_unknown_parameter_is_rejected_instead_of_joining_the_question(wor
     assert not rejected.posts
 
 
-@pytest.mark.slow
 async def test_text_with_a_colon_is_kept_intact(world: World) -> None:
     (ana,) = await create_group(world, name="Tea WG", members={"ana": GOVERNMENT})
     for text in ("Agenda: budget", "Dues: collect them", "See https://example.org/by:x", "Tea at 10:30"):

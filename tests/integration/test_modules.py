@@ -188,7 +188,6 @@ LIFECYCLES = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", REGISTRY.modules)
 async def test_started_work_outlives_the_switch(site: Site, name: str) -> None:
     lifecycle = LIFECYCLES[name]
@@ -220,7 +219,6 @@ def test_only_commands_that_start_work_are_refused() -> None:
     ]
 
 
-@pytest.mark.slow
 async def test_remedies_and_the_report_on_powers_need_no_module(ana: Actor, world: World) -> None:
     ben, cleo = world.get_actors("ben", "cleo")
     await ana.send('/poll open "Adopt the draft?" method:consent')
@@ -231,7 +229,6 @@ async def test_remedies_and_the_report_on_powers_need_no_module(ana: Actor, worl
     assert not await read_modules(world)
 
 
-@pytest.mark.slow
 async def test_appeal_without_a_neutral_facilitator_offers_to_switch_elections_on(ana: Actor, world: World) -> None:
     lifecycle = LIFECYCLES["decisions"]
     await play_steps(world, (*lifecycle.start[1:], *lifecycle.finish[:3], "ana: /inbox"))
@@ -246,7 +243,6 @@ async def test_appeal_without_a_neutral_facilitator_offers_to_switch_elections_o
         ('/poll open "When?" options:"20 dec 10:00 | 21 dec 10:00" method:availability', False),
     ],
 )
-@pytest.mark.slow
 async def test_poll_schedules_only_a_meeting_that_was_begun(
     ana: Actor, world: World, line: str, *, is_scheduled: bool
 ) -> None:
@@ -341,7 +337,6 @@ async def test_presets_switch_modules_on_and_never_off(ana: Actor, world: World)
     assert {name for preset in load_presets().values() for name in preset.modules} <= REGISTRY.modules.keys()
 
 
-@pytest.mark.slow
 def test_play_can_give_new_groups_all_modules(tmp_path: Path) -> None:
     script = f'ana: /group create "Tea"\nana: {SCHEDULE_LINE}\n'
     assert not run_play_script(script, tmp_path)[-1]["ok"]
@@ -368,7 +363,6 @@ def list_mentions(texts: dict[str, str]) -> list[tuple[str, str]]:
 
 
 @pytest.mark.usefixtures("decided")
-@pytest.mark.slow
 async def test_chat_shows_nothing_of_a_module_that_is_off(ana: Actor) -> None:
     lines = (
         "/help",
@@ -393,7 +387,6 @@ async def test_chat_shows_nothing_of_a_module_that_is_off(ana: Actor) -> None:
     assert "is switched off" in (await ana.send("/help meeting")).text
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("decided")
 async def test_pages_show_nothing_of_a_module_that_is_off(ana: Actor, world: World) -> None:
     address = await world.read_db(lambda tx: tx.get_group(1).address)
@@ -445,7 +438,6 @@ async def web_coordinator(site: Site) -> WebClient:
     return client
 
 
-@pytest.mark.slow
 async def test_settings_page_switches_a_module(web_coordinator: WebClient) -> None:
     client = web_coordinator
     paths = ("", "ask/call", "ask/group.settings", "ask/action.add")
@@ -456,14 +448,12 @@ async def test_settings_page_switches_a_module(web_coordinator: WebClient) -> No
     assert "ask/meeting.schedule" in (await client.get("/harmattan")).html_without_icons
 
 
-@pytest.mark.slow
 async def test_switch_on_continues_in_the_browser(web_coordinator: WebClient) -> None:
     refusal = await web_coordinator.get("/harmattan/ask/meeting.schedule?about=Budget")
     form = await web_coordinator.click("Switch on", refusal)
     assert 'value="Budget"' in form.html_without_icons
 
 
-@pytest.mark.slow
 async def test_api_reads_a_module_that_is_off_and_refuses_new_work(site: Site) -> None:
     ana, *_ = await create_group(site.world)
     await publish_group(ana)

@@ -5,8 +5,6 @@ If one of these tests fails, the guarantee has become stronger and the document 
 
 from __future__ import annotations
 
-import pytest
-
 from bot.models.members import Role
 from tests.support.harness import Actor, World
 from tests.support.scenarios.offices import (
@@ -23,7 +21,6 @@ from tests.support.scenarios.offices import (
 from tests.support.scenarios.rotations import list_turn_holders
 
 
-@pytest.mark.slow
 async def test_coordinator_can_visibly_change_the_roll_before_the_record_date(
     world: World, steering_group: list[Actor]
 ) -> None:
@@ -38,7 +35,6 @@ async def test_coordinator_can_visibly_change_the_roll_before_the_record_date(
     assert await list_roll(world, "P-2") == {*STEERING_NAMES, "zoe"} - {"gus"}
 
 
-@pytest.mark.slow
 async def test_coordinator_can_close_a_group_unless_a_poll_is_open(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *_ = steering_group
     await ben.send("/member recall @ana")
@@ -47,7 +43,6 @@ async def test_coordinator_can_close_a_group_unless_a_poll_is_open(world: World,
     await ana.send("/group close confirmed:yes")
 
 
-@pytest.mark.slow
 async def test_an_appointed_term_that_was_extended_can_still_be_recalled(
     world: World, steering_group: list[Actor]
 ) -> None:
@@ -61,7 +56,6 @@ async def test_an_appointed_term_that_was_extended_can_still_be_recalled(
     assert chi.name not in await list_holders(world)
 
 
-@pytest.mark.slow
 async def test_charter_can_require_a_supermajority_for_a_recall(world: World) -> None:
     ana, ben, *_ = actors = world.get_actors(*STEERING_NAMES)
     await ana.send('/group create "Steering" stakeholders:none')
@@ -74,7 +68,6 @@ async def test_charter_can_require_a_supermajority_for_a_recall(world: World) ->
     assert await list_holders(world) == {"ana"}
 
 
-@pytest.mark.slow
 async def test_a_member_outside_the_chat_is_not_counted_until_they_return(
     world: World, steering_group: list[Actor]
 ) -> None:
@@ -87,7 +80,6 @@ async def test_a_member_outside_the_chat_is_not_counted_until_they_return(
     await gus.send("/vote P-2 yes")
 
 
-@pytest.mark.slow
 async def test_recalled_holder_can_be_appointed_under_a_new_account(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *others = steering_group
     await elect_gus(world, "facilitator")
@@ -110,7 +102,6 @@ async def test_coordinators_appoint_further_facilitators_and_remove_a_runner_up(
     await read_refusal(fay, "/election nominate P-3")
 
 
-@pytest.mark.slow
 async def test_non_candidate_facilitator_enters_the_tiebreak_numbers(world: World, steering_group: list[Actor]) -> None:
     ana, ben, chi, dan, eve, *_ = steering_group
     await open_nominations(ana, ben, chi)
@@ -125,7 +116,6 @@ async def test_non_candidate_facilitator_enters_the_tiebreak_numbers(world: Worl
     assert "3 7 21 31" in details
 
 
-@pytest.mark.slow
 async def test_a_member_who_is_marked_as_away_gets_no_reminders(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *_ = steering_group
     await ana.send('/member away "in 30 days" who:@gus')
@@ -135,7 +125,6 @@ async def test_a_member_who_is_marked_as_away_gets_no_reminders(world: World, st
     assert not any("Should ben" in message for message in week.list_dms("gus"))
 
 
-@pytest.mark.slow
 async def test_allies_added_early_in_long_nominations_can_vote(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *_ = steering_group
     await ana.send('/election open "Who?" coordinator until:2028-12-31 closes:"in 20 days"')
@@ -146,7 +135,6 @@ async def test_allies_added_early_in_long_nominations_can_vote(world: World, ste
     assert await list_roll(world, "P-3") == {*STEERING_NAMES, "zoe"}
 
 
-@pytest.mark.slow
 async def test_coordinator_can_obstruct_an_election_but_not_a_recall(world: World, steering_group: list[Actor]) -> None:
     ana, ben, chi, *others = steering_group
     await read_refusal(chi, '/election open "Who?" coordinator until:2028-12-31')
@@ -161,7 +149,6 @@ async def test_coordinator_can_obstruct_an_election_but_not_a_recall(world: Worl
     assert await list_holders(world) == {"ben"}
 
 
-@pytest.mark.slow
 async def test_allies_can_fill_all_candidate_slots(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *_ = steering_group
     friends = world.get_actors(*(f"f{number}" for number in range(25)))
@@ -170,7 +157,6 @@ async def test_allies_can_fill_all_candidate_slots(world: World, steering_group:
     assert "ranked ballot can have at most 25" in await read_refusal(ben, '/election nominate P-2 "Me."')
 
 
-@pytest.mark.slow
 async def test_a_recalled_facilitator_can_take_turns_in_a_rotation(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *others = steering_group
     await elect_gus(world, "facilitator")
@@ -182,7 +168,6 @@ async def test_a_recalled_facilitator_can_take_turns_in_a_rotation(world: World,
     assert "gus" in await list_turn_holders(world)
 
 
-@pytest.mark.slow
 async def test_member_by_platform_role_counts_before_their_first_command(
     world: World, steering_group: list[Actor]
 ) -> None:

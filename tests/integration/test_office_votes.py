@@ -36,7 +36,6 @@ PRESETS = sorted(page.stem for page in (Path(__file__).parents[2] / "docs" / "ch
 
 
 @pytest.mark.postgres
-@pytest.mark.slow
 async def test_recently_promoted_allies_cannot_vote(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *others = steering_group
     await ana.send(f"/member add {' '.join(f'@{name}' for name in FRIENDS)} role:observer")
@@ -49,7 +48,6 @@ async def test_recently_promoted_allies_cannot_vote(world: World, steering_group
     assert await list_holders(world) == {"ben"}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("minutes", "votes"), [(-1, False), (0, True)])
 async def test_the_record_date_is_14_days_before_voting_begins(
     world: World, steering_group: list[Actor], minutes: int, votes: bool
@@ -61,7 +59,6 @@ async def test_the_record_date_is_14_days_before_voting_begins(
     assert ("zoe" in await list_roll(world, "P-2")) is votes
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "lines",
     [
@@ -86,7 +83,6 @@ async def test_recently_disenfranchised_members_can_propose_vote_and_take_office
     await critics[1].send("/member role @ana observer")
 
 
-@pytest.mark.slow
 async def test_removed_voter_is_notified_of_a_recall_but_cannot_vote_in_other_polls(
     world: World, steering_group: list[Actor]
 ) -> None:
@@ -102,7 +98,6 @@ async def test_removed_voter_is_notified_of_a_recall_but_cannot_vote_in_other_po
     await read_refusal(chi, "/member recall @ana by:@dan")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("how", ["taken", "dropped", "taken during the vote"])
 async def test_losing_a_platform_role_does_not_remove_a_voter(
     world: World, steering_group: list[Actor], how: str
@@ -136,7 +131,6 @@ async def test_unlinking_a_platform_role_keeps_an_elected_office(world: World, s
     assert await list_positions(world) == before
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("line", ["/member remove @staff confirmed:yes", "/member role @staff facilitator"])
 async def test_unlinking_a_platform_role_demotes_no_coordinator_during_a_recall(
     world: World, steering_group: list[Actor], line: str
@@ -163,7 +157,6 @@ async def test_departed_members_are_not_counted_but_can_vote_on_return(
     assert await list_roll(world, "P-2") == set(STEERING_NAMES) - {"chi"}
 
 
-@pytest.mark.slow
 async def test_a_young_group_uses_its_current_roll_and_freezes_it(world: World) -> None:
     ana, ben, zoe = world.get_actors("ana", "ben", "zoe")
     await ana.send('/group create "Steering" stakeholders:none')
@@ -175,7 +168,6 @@ async def test_a_young_group_uses_its_current_roll_and_freezes_it(world: World) 
     assert await list_roll(world, "P-1") == {"ana", "ben", "chi"}
 
 
-@pytest.mark.slow
 async def test_a_founder_who_was_alone_on_the_record_date_does_not_decide_alone(world: World) -> None:
     ana, ben = world.get_actors("ana", "ben")
     await ana.send('/group create "Steering" stakeholders:none')
@@ -185,7 +177,6 @@ async def test_a_founder_who_was_alone_on_the_record_date_does_not_decide_alone(
     assert await list_roll(world, "P-1") == {"ana", "ben", "chi"}
 
 
-@pytest.mark.slow
 async def test_imported_name_without_an_account_is_not_on_the_roll(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *_ = steering_group
     await ana.send('/member import "Zoe | Yul"')
@@ -196,7 +187,6 @@ async def test_imported_name_without_an_account_is_not_on_the_roll(world: World,
     assert await list_roll(world, "P-2") == set(STEERING_NAMES)
 
 
-@pytest.mark.slow
 async def test_affiliations_are_those_of_the_record_date(world: World) -> None:
     ana, *critics = world.get_actors(*STEERING_NAMES[:5])
     await ana.send('/group create "Steering" stakeholders:none')
@@ -211,7 +201,6 @@ async def test_affiliations_are_those_of_the_record_date(world: World) -> None:
     assert (await advance_past_poll(world)).get_poll_outcome().startswith("Passed. It needed a majority. Yes: 4 No: 1")
 
 
-@pytest.mark.slow
 async def test_nobody_on_the_roll_is_removed_while_the_vote_is_open(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *_ = steering_group
     zoe, yul = world.get_actors("zoe", "yul")
@@ -226,7 +215,6 @@ async def test_nobody_on_the_roll_is_removed_while_the_vote_is_open(world: World
     await ben.send("/vote P-2 yes")
 
 
-@pytest.mark.slow
 async def test_no_voter_is_excluded_while_nominations_are_open(world: World, steering_group: list[Actor]) -> None:
     """The roll does not exist yet, and its record date is still in the future."""
     ana, ben, *_ = steering_group
@@ -244,7 +232,6 @@ async def test_no_voter_is_excluded_while_nominations_are_open(world: World, ste
     await ana.send('/member remove @spam "Spam"')
 
 
-@pytest.mark.slow
 async def test_a_coordinator_does_not_void_the_vote_of_an_alternate(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *_, gus = steering_group
     zoe = world.get_actor("zoe")
@@ -263,7 +250,6 @@ async def test_a_coordinator_does_not_void_the_vote_of_an_alternate(world: World
 # Terms and coordinators
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("role", ["coordinator", "facilitator"])
 async def test_losing_incumbent_cannot_keep_the_office(world: World, steering_group: list[Actor], role: str) -> None:
     ana, ben, chi, *others = steering_group
@@ -281,7 +267,6 @@ async def test_losing_incumbent_cannot_keep_the_office(world: World, steering_gr
     assert f"only become a {role} through a vote" in await read_refusal(ana, f"/member role @ben {role}")
 
 
-@pytest.mark.slow
 async def test_a_term_that_members_refused_to_renew_is_not_extended(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *others = steering_group
     await ana.send("/member role @ben coordinator until:2027-02-28")
@@ -312,7 +297,6 @@ async def test_the_coordinators_are_frozen_during_a_vote_on_them(world: World) -
     await read_refusal(ana, "/member role @chi member")
 
 
-@pytest.mark.slow
 async def test_an_election_keeps_the_rules_under_which_it_was_called(world: World) -> None:
     ana, ben, chi = actors = world.get_actors("ana", "ben", "chi")
     await ana.send('/group create "Steering" stakeholders:none')
@@ -326,7 +310,6 @@ async def test_an_election_keeps_the_rules_under_which_it_was_called(world: Worl
     assert await list_holders(world) == {"ana", "ben"}
 
 
-@pytest.mark.slow
 async def test_a_recall_has_the_rules_of_its_record_date(world: World) -> None:
     ana, ben, chi = world.get_actors("ana", "ben", "chi")
     await ana.send('/group create "Steering" stakeholders:none')
@@ -346,7 +329,6 @@ async def test_a_recall_has_the_rules_of_its_record_date(world: World) -> None:
     )
 
 
-@pytest.mark.slow
 async def test_seat_limits_that_change_during_the_vote_do_not_block_its_result(world: World) -> None:
     ana, ben, chi = world.get_actors("ana", "ben", "chi")
     await ana.send('/group create "Steering"')
@@ -362,7 +344,6 @@ async def test_seat_limits_that_change_during_the_vote_do_not_block_its_result(w
 # Control over the vote
 
 
-@pytest.mark.slow
 async def test_nobody_controls_a_vote_that_is_about_them(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *_ = steering_group
     await ana.send("/member role @chi facilitator")
@@ -380,7 +361,6 @@ async def test_nobody_controls_a_vote_that_is_about_them(world: World, steering_
         await advance_past_poll(world)
 
 
-@pytest.mark.slow
 async def test_ally_cannot_cancel_or_delay_an_office_vote(world: World, steering_group: list[Actor]) -> None:
     ana, ben, chi, *_ = steering_group
     assert "Nominations can stay open for at most 60 days" in await read_refusal(
@@ -407,7 +387,6 @@ async def test_ally_cannot_cancel_or_delay_an_office_vote(world: World, steering
     assert not await list_audit_facts(world, "poll.postponed")
 
 
-@pytest.mark.slow
 async def test_other_polls_cannot_crowd_out_a_recall(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *_ = steering_group
     for number in range(100):
@@ -416,7 +395,6 @@ async def test_other_polls_cannot_crowd_out_a_recall(world: World, steering_grou
     await ben.send("/member recall @ana")
 
 
-@pytest.mark.slow
 async def test_candidate_cannot_break_a_tie_or_leave_it_unbroken(world: World, steering_group: list[Actor]) -> None:
     ana, ben, chi, dan, *_ = steering_group
     await open_nominations(ana, ana, ben)
@@ -441,7 +419,6 @@ async def test_no_channel_is_removed_during_a_vote(steering_group: list[Actor]) 
     assert "Please wait until the vote has concluded." in await read_refusal(ana, "/group channel remove")
 
 
-@pytest.mark.slow
 async def test_nominations_for_an_elected_office_last_at_least_a_week(
     world: World, steering_group: list[Actor]
 ) -> None:
@@ -456,7 +433,6 @@ async def test_nominations_for_an_elected_office_last_at_least_a_week(
     await ana.send(line.format(7))
 
 
-@pytest.mark.slow
 async def test_stakeholder_groups_are_those_of_the_record_date(world: World) -> None:
     ana, ben, *_ = world.get_actors(*STEERING_NAMES[:4])
     await ana.send('/group create "Steering" stakeholders:"users | vendors"')
@@ -488,7 +464,6 @@ async def test_office_vote_cannot_be_cast_on_behalf_of_another_member(world: Wor
     )
 
 
-@pytest.mark.slow
 async def test_a_snap_election_adds_no_coordinator_where_nobody_could_appoint_one(
     world: World, steering_group: list[Actor]
 ) -> None:
@@ -502,7 +477,6 @@ async def test_a_snap_election_adds_no_coordinator_where_nobody_could_appoint_on
     await ben.send(line.format("7 days"))
 
 
-@pytest.mark.slow
 async def test_a_snap_election_does_not_reverse_a_recall(world: World, steering_group: list[Actor]) -> None:
     ana, ben, chi, dan, eve, _, gus = steering_group
     await elect_gus(world, "facilitator")
@@ -518,7 +492,6 @@ async def test_a_snap_election_does_not_reverse_a_recall(world: World, steering_
     await open_nominations(ana, gus, role="facilitator", poll="P-6")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("is_contested", [False, True])
 async def test_an_earlier_election_does_not_return_a_defeated_incumbent(
     world: World, steering_group: list[Actor], is_contested: bool
@@ -545,7 +518,6 @@ async def test_an_election_is_not_marked_as_discontinued(world: World, steering_
     )
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("preset", mark_cases(PRESETS, pytest.mark.fuzz, except_for=("majority", "gnso-council")))
 async def test_members_recall_and_elect_under_every_preset(world: World, preset: str) -> None:
     ana, ben, chi, *_ = actors = world.get_actors(*STEERING_NAMES)
@@ -580,7 +552,6 @@ async def test_unlinking_the_last_coordinators_role_does_not_replace_an_elected_
     assert "the group needs another coordinator first" in await read_refusal(gus, "/member remove @staff confirmed:yes")
 
 
-@pytest.mark.slow
 async def test_unlinking_the_last_coordinators_role_keeps_the_end_of_an_appointed_term(
     world: World, steering_group: list[Actor]
 ) -> None:

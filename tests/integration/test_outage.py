@@ -79,7 +79,6 @@ async def test_outage_is_reported_and_messages_are_delivered_once_afterwards(wor
     assert "is not responding" not in (await ana.send("/inbox")).text
 
 
-@pytest.mark.slow
 async def test_cards_reposted_during_an_outage_appear_once(world: World) -> None:
     world.simulation.recorder = platform = OutageGateway(on_change=world.simulation.recorder.on_change)
     await world.restart()

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-import pytest
-
 from adapters.slack.responses import MAX_HOME_TAB_BLOCKS, render_home_view
 from bot.models.interactions import Reply
 from tests.adapters.slack import contract, limit_checks
@@ -53,7 +51,6 @@ async def test_home_and_group_show_have_the_same_overview_for_members_only(world
     assert "Coffee?" not in (await world.get_actor("zoe").send("/group show")).text
 
 
-@pytest.mark.slow
 async def test_home_expands_three_groups_within_slacks_limit(world: World) -> None:
     ana = world.get_actor("ana")
     for name in "ABCD":

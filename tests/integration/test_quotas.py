@@ -42,7 +42,6 @@ async def open_polls(actor: Actor, count: int, *, expect: Expectation = "success
     return (await actor.send(last, expect=expect)).text
 
 
-@pytest.mark.slow
 async def test_open_polls_per_member_are_limited(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     hal = await admit_newcomer(world)
@@ -60,7 +59,6 @@ async def test_open_polls_per_member_are_limited(world: World) -> None:
     assert "Posted" in await open_polls(ana, 30), "who coordinates is free"
 
 
-@pytest.mark.slow
 async def test_polls_per_day_are_limited(world: World) -> None:
     _, ben, *_ = await create_group(world)
     hal = await admit_newcomer(world)
@@ -86,7 +84,6 @@ async def test_exceeded_poll_quota_is_reported_before_the_form_opens(world: Worl
     assert "You already have 1 open poll." in (await hal.send("/poll", expect="refusal")).text
 
 
-@pytest.mark.slow
 async def test_group_is_limited_to_a_hundred_open_polls(world: World) -> None:
     ana, *_ = await create_group(world)
     await admit_newcomer(world)
@@ -95,7 +92,6 @@ async def test_group_is_limited_to_a_hundred_open_polls(world: World) -> None:
     )
 
 
-@pytest.mark.slow
 async def test_action_items_assigned_to_others_are_limited_per_day(world: World) -> None:
     _, ben, *_ = await create_group(world)
     hal = await admit_newcomer(world)
@@ -110,7 +106,6 @@ async def test_action_items_assigned_to_others_are_limited_per_day(world: World)
         await actor.send('/action "Brew" friday')  # Their own.
 
 
-@pytest.mark.slow
 async def test_comments_per_day_are_limited(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     hal = await admit_newcomer(world)
@@ -124,7 +119,6 @@ async def test_comments_per_day_are_limited(world: World) -> None:
     await zoe.send('/comment P-1 "Too cold"')  # A guest rewords their only comment.
 
 
-@pytest.mark.slow
 async def test_comment_flood_blocks_neither_members_nor_other_polls(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await admit_newcomer(world)

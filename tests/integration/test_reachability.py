@@ -5,8 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 
-import pytest
-
 from adapters.console.users import make_console_channel
 from bot.blocks import Block, Button, ButtonRow, Select
 from bot.framework.buttons import COMMAND_MENU_PATH
@@ -144,7 +142,6 @@ class ButtonCrawler:
         return list(list_clickable(blocks)) if is_new else []
 
 
-@pytest.mark.slow
 async def test_every_command_is_reachable_by_buttons(world: World) -> None:
     crawler = ButtonCrawler(world)
     offered = crawler.offered_paths

@@ -30,7 +30,6 @@ pytestmark = [pytest.mark.usefixtures("tmp_path"), pytest.mark.sqlite]
 """Each test needs its own database file, because it replaces that file."""
 
 
-@pytest.mark.slow
 async def test_poll_that_closed_after_the_backup_is_voted_on_again(world: World) -> None:
     ana, ben, cleo = await create_group(world, members={"ana": GOVERNMENT, "ben": GOVERNMENT, "cleo": CIVIL})
     await ana.send('/poll "Green tea?" closes:"in 2 days"')
@@ -64,7 +63,6 @@ async def test_poll_that_closed_after_the_backup_is_voted_on_again(world: World)
     assert "Green tea?\n✓ Passed (after a repeat vote)." in result.get_post()
 
 
-@pytest.mark.slow
 async def test_restore_reverts_offices_and_memberships(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *others = steering_group
     backup = create_backup(world)
@@ -79,7 +77,6 @@ async def test_restore_reverts_offices_and_memberships(world: World, steering_gr
     await ben.send("/member recall @ana")
 
 
-@pytest.mark.slow
 async def test_restore_discards_votes_in_open_polls(world: World) -> None:
     ana, ben, cleo, dan, eve = await create_group(
         world, members=dict.fromkeys(("ana", "ben", "cleo", "dan", "eve"), CIVIL)
@@ -97,7 +94,6 @@ async def test_restore_discards_votes_in_open_polls(world: World) -> None:
     assert "1 of 5 members voted" in (await ana.send("/poll show P-2")).text
 
 
-@pytest.mark.slow
 async def test_short_ids_of_lost_entities_are_not_reused(world: World) -> None:
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await ana.send('/poll "Green tea?" closes:"in 9 days"')
@@ -112,7 +108,6 @@ async def test_short_ids_of_lost_entities_are_not_reused(world: World) -> None:
     assert "A-101" in (await ana.send("/action list")).text
 
 
-@pytest.mark.slow
 async def test_restore_does_not_resend_past_reminders(world: World) -> None:
     ana, _ = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await ana.send('/remind "in 2 days" "Boil water" to:group')
@@ -155,7 +150,6 @@ async def test_sqlite_backup_is_rejected_until_restore_is_run(world: World) -> N
         await restore_backup(world.url, None, world.simulation.clock)
 
 
-@pytest.mark.slow
 async def test_postgresql_dump_is_rejected_until_restore_is_run(databases: DatabasePool) -> None:
     """A dump is not marked as a backup, but the sidecar file refers to an audit entry that the dump lacks."""
     url = databases.create_database()
@@ -203,7 +197,6 @@ def dump_and_load(databases: DatabasePool, url: str) -> str:
     return target
 
 
-@pytest.mark.slow
 async def test_undetected_dump_is_restored_once_for_all_instances(databases: DatabasePool) -> None:
     old = World(databases.create_database())
     clock = old.simulation.clock
@@ -237,7 +230,6 @@ def test_postgresql_key_file_is_not_named_like_the_sqlite_files() -> None:
     assert Database("postgresql://host/convenor").get_sidecar_path(KEY_FILE_SUFFIX).name == "postgresql-convenor.keys"
 
 
-@pytest.mark.slow
 async def test_interrupted_restore_can_be_repeated(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     ana, _ = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await ana.send('/poll "Green tea?" closes:"in 9 days"')

@@ -20,7 +20,6 @@ def unwrap_lines(text: str) -> str:
     return " ".join(text.split())
 
 
-@pytest.mark.slow
 async def test_share_of_votes_and_turnout_are_the_same_everywhere(site: Site) -> None:
     stakeholders = dict.fromkeys(("ana", "ben", "bob", "cleo", "carl", "cora", "cid"), GOVERNMENT)
     ana, *others = await create_group(site.world, members={**stakeholders, "dan": CIVIL, "dora": CIVIL})
@@ -51,7 +50,6 @@ async def test_share_of_votes_and_turnout_are_the_same_everywhere(site: Site) ->
     assert "2026-12,civil society,1,2,50" in exported
 
 
-@pytest.mark.slow
 async def test_average_score_is_rounded_once(world: World) -> None:
     voters = await import_electorate(world, *(f"m{number}" for number in range(12)))
     await voters[0].send('/poll "Priorities?" items:"Access | Safety" method:score')
@@ -62,7 +60,6 @@ async def test_average_score_is_rounded_once(world: World) -> None:
     assert "Average score: 3.2" in unwrap_lines((await voters[0].send("/poll P-1.1")).text)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("steps", "can_challenge", "can_appeal"),
     [

@@ -302,7 +302,6 @@ def list_edits(random: Random, edit: str, calendar: Calendar, today: date) -> li
 
 
 @each_kind
-@pytest.mark.slow
 @pytest.mark.seeds(1, fuzz=3)
 async def test_an_edit_changes_one_field(world: World, kind: str, seed: int) -> None:
     random = Random(seed)

@@ -96,7 +96,6 @@ async def record_command(world: World, line: str) -> list[str]:
     return statements
 
 
-@pytest.mark.slow
 async def test_pages_send_few_statements(world: World) -> None:
     await play_first_round(world)
     assert len(await record_page(world, GROUP)) <= 40
@@ -162,7 +161,6 @@ async def count_list_statements(world: World) -> dict[str, int]:
     return counts
 
 
-@pytest.mark.slow
 async def test_lists_send_no_statement_for_each_row(world: World) -> None:
     await play_first_round(world)
     await play_round(world, 2)  # Every section of the digest then has a row.

@@ -38,7 +38,6 @@ async def test_linked_accounts_share_one_membership(world: World) -> None:
     assert "You are not a member of any group yet." in (await ben.send_dm("/inbox")).text
 
 
-@pytest.mark.slow
 async def test_linked_accounts_share_one_ballot(world: World) -> None:
     ana, ben, _ = await create_group(world, members={"ana": GOVERNMENT, "ben": PRIVATE, "cleo": CIVIL})
     await add_linked_account(world, "ben", "ben2")
@@ -61,7 +60,6 @@ async def test_linked_accounts_share_one_ballot(world: World) -> None:
     assert "You have recused yourself from" in (await other.send("/poll vote P-1 yes", expect="refusal")).text
 
 
-@pytest.mark.slow
 async def test_linked_accounts_share_assignments_roles_and_removal(world: World) -> None:
     ana, ben, _ = await create_group(world, members={"ana": GOVERNMENT, "ben": PRIVATE, "cleo": CIVIL})
     await add_linked_account(world, "ben", "ben2")

@@ -35,7 +35,6 @@ INPUT_BY_LANGUAGE = {
 }  # fmt: skip
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("language", INPUT_BY_LANGUAGE)
 async def test_everyday_commands_are_understood_in_each_language(world: World, language: str) -> None:
     poll, yes, no, abstain, action, remind, away, society = INPUT_BY_LANGUAGE[language]
@@ -77,7 +76,6 @@ async def test_spanish_group_is_understood_from_its_first_command(world: World) 
     await ben.send("/away ya volví")
 
 
-@pytest.mark.slow
 async def test_arabic_punctuation_parameters_and_weekends_are_understood(world: World) -> None:
     ana, ben, _ = world.get_actors("ana", "ben", "eva")
     await ana.send('/group create "Tea" zone:الرباط')

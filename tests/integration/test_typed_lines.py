@@ -459,7 +459,6 @@ async def test_a_usage_error_explains_the_command_and_keeps_the_unbound_words(wo
     await ana.submit_form(form)
 
 
-@pytest.mark.slow
 async def test_longest_lines_do_not_block_the_bot(world: World) -> None:
     """Each of these lines once took up to two minutes to parse, during which nobody else got a reply."""
     (ana,) = await create_group(world, members={"ana": GOVERNMENT})

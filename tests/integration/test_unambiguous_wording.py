@@ -51,7 +51,6 @@ async def test_non_binding_poll_says_so_before_the_vote(world: World) -> None:
     assert NON_BINDING not in (await ben.send("/vote P-2", expect="prompt")).text
 
 
-@pytest.mark.slow
 async def test_invitation_names_the_group_and_says_that_the_poll_is_non_binding(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
@@ -63,7 +62,6 @@ async def test_invitation_names_the_group_and_says_that_the_poll_is_non_binding(
     assert NON_BINDING in get_email_text(email)
 
 
-@pytest.mark.slow
 async def test_time_slots_in_an_email_are_readable(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
@@ -74,7 +72,6 @@ async def test_time_slots_in_an_email_are_readable(site: Site) -> None:
     assert "2027-01-12T" not in text
 
 
-@pytest.mark.slow
 async def test_closed_non_binding_poll_says_that_it_is_not_a_decision(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/poll open "Where?" options:"Lima | Oslo" binding:no')
@@ -82,7 +79,6 @@ async def test_closed_non_binding_poll_says_that_it_is_not_a_decision(world: Wor
     assert (await world.advance(days=7)).get_post() == "Where?\nLima, 1 of 1 vote. The result is non-binding."
 
 
-@pytest.mark.slow
 async def test_balanced_poll_says_that_only_one_stakeholder_group_voted(world: World) -> None:
     people = await create_group(world, members={"ana": GOVERNMENT, "ben": GOVERNMENT, "cleo": GOVERNMENT})
     await people[0].send("/charter propose balanced")
@@ -93,7 +89,6 @@ async def test_balanced_poll_says_that_only_one_stakeholder_group_voted(world: W
     assert "Only one stakeholder group voted: government." in outcome
 
 
-@pytest.mark.slow
 async def test_debian_rules_name_one_quorum(world: World) -> None:
     people = await create_group(world, members={f"m{letter}": GOVERNMENT for letter in "abcdefghijklmnopq"})
     await people[0].send('/poll open "Which?" method:ranked rule:debian options:"A | B"')
@@ -106,7 +101,6 @@ async def test_debian_rules_name_one_quorum(world: World) -> None:
     assert re.findall(r"At least (\d+)", (await people[0].send("/poll show P-1")).text) == ["7"]
 
 
-@pytest.mark.slow
 async def test_tie_says_who_can_break_it(world: World) -> None:
     people = await create_group(world)
     await people[0].send('/poll open "Where?" options:"Lima | Oslo"')
@@ -127,7 +121,6 @@ async def test_comment_that_delays_the_outcome_says_so(world: World) -> None:
     )
 
 
-@pytest.mark.slow
 async def test_rejected_motion_is_a_decision_that_takes_minority_views(world: World) -> None:
     ana, *others = await create_group(world)
     await ana.send('/poll open "Tea?"')
@@ -139,7 +132,6 @@ async def test_rejected_motion_is_a_decision_that_takes_minority_views(world: Wo
     assert "Tea is good" in (await ana.send("/decision show D-1")).text
 
 
-@pytest.mark.slow
 async def test_item_numbers_have_their_noun(world: World) -> None:
     people = await create_group(world)
     await people[0].send('/poll open "Report?" items:"First | Second"')
@@ -148,7 +140,6 @@ async def test_item_numbers_have_their_noun(world: World) -> None:
     assert "Passed: item 1. Rejected: item 2." in (await world.advance(days=7)).get_poll_outcome()
 
 
-@pytest.mark.slow
 async def test_member_who_left_is_told_so(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send('/poll open "First?"')

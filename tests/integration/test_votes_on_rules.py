@@ -17,7 +17,6 @@ from tests.support.scenarios.offices import (
 PROPOSE = "/charter propose roberts-two-thirds"
 
 
-@pytest.mark.slow
 async def test_accounts_added_before_a_second_proposal_have_no_vote(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *_ = steering_group
     await ana.send(PROPOSE)
@@ -30,7 +29,6 @@ async def test_accounts_added_before_a_second_proposal_have_no_vote(world: World
     assert "To vote on the decision rules, you must have been eligible 14 days" in refusal
 
 
-@pytest.mark.slow
 async def test_members_propose_rules_one_at_a_time_and_keep_their_votes(
     world: World, steering_group: list[Actor]
 ) -> None:
@@ -69,7 +67,6 @@ async def test_founder_cannot_change_the_rules_while_members_vote_on_them(world:
     assert "already being voted on" in await read_refusal(ana, "/charter propose consent")
 
 
-@pytest.mark.slow
 async def test_unlinking_a_platform_role_takes_no_vote_on_the_rules(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *_ = steering_group
     uma = world.get_actor("uma")
@@ -82,7 +79,6 @@ async def test_unlinking_a_platform_role_takes_no_vote_on_the_rules(world: World
     await uma.send("/vote P-2 yes")
 
 
-@pytest.mark.slow
 async def test_removing_a_stakeholder_group_does_not_overturn_the_vote(world: World) -> None:
     ana, ben, *_ = members = await create_group(world)
     await ben.send("/charter propose igf-nri")

@@ -15,7 +15,6 @@ UNIT = ROOT / "deploy" / "convenor.service"
 STARTUP_TIMEOUT_SECONDS = 60
 
 
-@pytest.mark.slow
 def test_systemd_unit_expects_the_exit_code_after_sigterm(tmp_path: Path) -> None:
     unit = ConfigParser(interpolation=None)
     unit.read(UNIT)
@@ -43,7 +42,6 @@ def test_promtool_accepts_the_alert_rules() -> None:
     subprocess.run(["promtool", "check", "rules", "--lint-fatal", UNIT.parent / "alerts.yaml"], check=True)
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(shutil.which("docker-compose") is None, reason="there is no docker-compose")
 def test_docker_compose_accepts_the_file_for_two_instances(tmp_path: Path) -> None:
     file = tmp_path / "deploy" / "compose.postgres.yaml"

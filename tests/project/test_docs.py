@@ -101,7 +101,6 @@ def assert_output_matches(printed: str, block: CodeBlock, document: Path) -> Non
         )
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("document", list_documents_with("play"), ids=get_relative_path)
 async def test_documented_conversations_produce_the_shown_output(document: Path, sqlite_pool: SqlitePool) -> None:
     for conversation in iter_conversations(document):
@@ -129,7 +128,6 @@ def test_every_text_block_follows_a_runnable_block(document: Path) -> None:
             before = block.kind
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("document", list_documents_with("console"), ids=get_relative_path)
 def test_console_examples_produce_the_shown_output(document: Path, tmp_path: Path) -> None:
     expected = [block for block in list_blocks(document) if block.kind in (*RUNNABLE_BLOCKS, "text")]
@@ -197,7 +195,6 @@ def test_documented_environment_variables_exist(document: Path) -> None:
 _TEST_DOCUMENTS = [path for path in ROOT.glob("tests/**/*.md") if "node_modules" not in path.parts]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("document", [*DOCUMENTS, *ROOT.glob(".github/**/*.md"), *_TEST_DOCUMENTS])
 def test_internal_links_resolve(document: Path) -> None:
     for link in map("".join, _LINK.findall(read_prose(document))):
@@ -231,7 +228,6 @@ def iter_definitions(body: list[ast.stmt]) -> Iterator[str]:
                 pass
 
 
-@pytest.mark.slow
 @each_document
 def test_linked_files_define_the_named_code(document: Path) -> None:
     missing = [
@@ -296,7 +292,6 @@ _TESTS_OF_EVERY_FEATURE = (
 )
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "tests",
     [_TUTORIAL_TESTS, pytest.param(_TESTS_OF_EVERY_FEATURE, marks=pytest.mark.fuzz)],

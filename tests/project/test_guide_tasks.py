@@ -27,8 +27,6 @@ from tests.support.snapshot import cached_setup
 from tests.support.web.browser import Browser
 from tests.support.web.site import Site
 
-pytestmark = pytest.mark.slow
-
 
 def convert_discord_command(command: str) -> str:
     """Check a slash command against Discord's picker, and return the equivalent typed line."""

@@ -35,7 +35,6 @@ async def test_web_form_fails_unless_it_ends_as_expected(site: Site) -> None:
     await client.click("Open my inbox", form, expect="refusal", code="AAAA-BBBB-CCCC")
 
 
-@pytest.mark.slow
 def test_raw_response_is_never_discarded_unchecked() -> None:
     """`World.dispatch` leaves the response to its caller, so a caller that discards it must give `expect`."""
     unchecked = []

@@ -158,7 +158,6 @@ async def assert_vote_survives_restart_and_backup(image: Image) -> None:
             assert "Backed up 1 group" in await run_command(in_image(["convenor", "backup", "/data/backup.db"]))
 
 
-@pytest.mark.slow
 @pytest.mark.timeout(TIMEOUT_SECONDS)
 async def test_container(container_image: Image) -> None:
     await assert_vote_survives_restart_and_backup(container_image)

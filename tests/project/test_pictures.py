@@ -17,7 +17,6 @@ def test_pictures_exist() -> None:
     assert PICTURES
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("play", PICTURES, ids=lambda play: play.stem)
 def test_terminal_picture_is_up_to_date(play: Path) -> None:
     committed = terminal.get_picture_path(play).read_text(encoding="utf-8")
@@ -36,7 +35,6 @@ def test_terminal_picture_has_alternative_text(play: Path) -> None:
     assert described == terminal.extract_terminal_lines(terminal.get_picture_path(play).read_text(encoding="utf-8"))
 
 
-@pytest.mark.slow
 def test_slack_pictures_are_up_to_date() -> None:
     hint = "to draw the pictures again: .venv/bin/python -m scripts.docs.pictures.slack"
     for name, current in slack.render_pictures().items():
@@ -48,7 +46,6 @@ def test_slack_pictures_are_up_to_date() -> None:
         assert described == [line.strip() for line in canvas.extract_text_lines(committed)]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("language", languages.SETUP_COMMANDS)
 async def test_pages_do_not_overflow_on_a_phone(language: str, browser: Browser) -> None:
     """This covers the language with the longest texts and a right-to-left language."""
@@ -77,7 +74,6 @@ def compute_luminance(colour: str) -> float:
     return 0.2126 * red + 0.7152 * green + 0.0722 * blue
 
 
-@pytest.mark.slow
 async def test_page_is_captured_in_light_and_dark_mode(
     browser: Browser, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -30,7 +30,6 @@ def find_platform_names(source: str) -> Iterator[int]:
                 yield node.lineno
 
 
-@pytest.mark.slow
 def test_core_names_no_platform() -> None:
     paths = [path.relative_to(ROOT).as_posix() for package in CORE for path in (ROOT / package).rglob("*.py")]
     assert len(paths) > 100

@@ -51,7 +51,6 @@ def read_posts(folder: Path) -> str:
     return "".join(post.read_text("utf-8") for post in folder.glob("*.txt"))
 
 
-@pytest.mark.slow
 async def test_example_package_adds_a_platform_a_feature_and_a_page(tmp_path: Path, database_url: str) -> None:
     install_example_package(tmp_path)
     port, ids = get_free_port(), count()

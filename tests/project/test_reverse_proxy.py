@@ -143,7 +143,6 @@ async def deployment(request: pytest.FixtureRequest, tmp_path: Path) -> AsyncIte
         yield deployment
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="the clients need several loopback addresses")
 async def test_server_works_behind_the_proxy(deployment: Deployment) -> None:
     """The checks share one test, because starting the servers takes most of its time."""

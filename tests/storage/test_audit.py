@@ -57,7 +57,6 @@ async def verify_log(world: World) -> str:
 # Normal operation
 
 
-@pytest.mark.slow
 async def test_entry_is_canonical_and_contains_no_personal_data(sample_world: World, sample_group: list[Actor]) -> None:
     ana, _ = sample_group
     await ana.send('/tea cup "blue" reason:"since Ben broke mine"')
@@ -75,7 +74,6 @@ async def test_entry_is_canonical_and_contains_no_personal_data(sample_world: Wo
     assert salt not in entry.body
 
 
-@pytest.mark.slow
 @pytest.mark.logs_errors("fault")
 async def test_chain_stays_valid_under_concurrent_commands(sample_world: World, sample_group: list[Actor]) -> None:
     ana, ben = sample_group
@@ -152,7 +150,6 @@ async def test_timestamps_never_decrease_within_a_group(pooled_database_url: str
     ]
 
 
-@pytest.mark.slow
 async def test_timestamps_never_decrease_within_a_commit(pooled_database_url: str) -> None:
     clock = ScriptedClock(START)
     room = sample_feature.make_tea_room(pooled_database_url, {}, clock)
@@ -280,7 +277,6 @@ TAMPERING = {
 }
 
 
-@pytest.mark.slow
 async def test_tampering_is_detected(sample_world: World, sample_group: list[Actor]) -> None:
     ana, _ = sample_group
     await ana.send("/tea cup reason:mine")

@@ -60,7 +60,6 @@ def filled(tmp_path: Path) -> Database:
     return database
 
 
-@pytest.mark.slow
 def test_round_trip_keeps_every_row_and_id_counter(
     filled_file: tuple[Path, datetime],
     databases: DatabasePool,
@@ -86,7 +85,6 @@ def test_round_trip_keeps_every_row_and_id_counter(
     assert add_person(hosted) == add_person(back) == deleted_id + 1
 
 
-@pytest.mark.slow
 async def test_open_secret_poll_continues_in_the_copy(empty_database_url: str, tmp_path: Path) -> None:
     world = World(f"sqlite:///{tmp_path}/source.db")
     await world.simulation.open()
@@ -108,7 +106,6 @@ async def test_open_secret_poll_continues_in_the_copy(empty_database_url: str, t
     await world.simulation.close()
 
 
-@pytest.mark.slow
 def test_interrupted_copy_is_refused_and_can_be_repeated(filled: Database, empty_database_url: str) -> None:
     def interrupt_at_the_end(done: int, total: int) -> None:
         if done == total:
@@ -124,7 +121,6 @@ def test_interrupted_copy_is_refused_and_can_be_repeated(filled: Database, empty
     target.create_or_check_schema()
 
 
-@pytest.mark.slow
 def test_target_may_have_tables_but_no_rows(filled: Database, empty_database_url: str) -> None:
     target = Database(empty_database_url)
     target.create_or_check_schema()
@@ -135,7 +131,6 @@ def test_target_may_have_tables_but_no_rows(filled: Database, empty_database_url
     target.create_or_check_schema()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("change", "message"),
     [
@@ -155,7 +150,6 @@ def test_faulty_source_is_not_copied(filled: Database, tmp_path: Path, change: s
     assert message in result.stderr
 
 
-@pytest.mark.slow
 def test_source_that_changes_meanwhile_is_not_copied(filled: Database, databases: DatabasePool, tmp_path: Path) -> None:
     hosted = Database(databases.create_database(empty=True))
     copy_database(filled, hosted, ignore_progress)

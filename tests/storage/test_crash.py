@@ -5,8 +5,6 @@ from __future__ import annotations
 from hashlib import sha256
 from pathlib import Path
 
-import pytest
-
 from tests.storage.crash import MAX_DELAY_SECONDS, MIN_DELAY_SECONDS, run_crash_test
 
 KILLS = 9
@@ -20,7 +18,6 @@ def make_kill_delays(url: str) -> list[float]:
     return [MIN_DELAY_SECONDS + (MAX_DELAY_SECONDS - MIN_DELAY_SECONDS) * byte / 255 for byte in random_bytes]
 
 
-@pytest.mark.slow
 async def test_repeated_kills_lose_and_duplicate_nothing(database_url: str, tmp_path: Path) -> None:
     instances = 1 if database_url.startswith("sqlite") else 2
     tally = await run_crash_test(database_url, tmp_path, make_kill_delays(database_url), instances)

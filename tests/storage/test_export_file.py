@@ -82,7 +82,6 @@ def run_import(tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: 
     return run
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "script",
     [
@@ -128,7 +127,6 @@ def test_wrong_key_and_other_databases_get_their_own_advice(original: Export, ru
     assert "For a backup, use convenor restore" in run_import(original.file.with_name("source.db"), original.key)[1]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("script", "message"),
     [
@@ -155,14 +153,12 @@ def test_content_is_checked_even_if_it_is_signed(
     assert (code, message in output) == (1, True), output
 
 
-@pytest.mark.slow
 def test_name_cannot_control_the_terminal(original: Export, tmp_path: Path, run_import: RunImport) -> None:
     edit_and_sign(original, tmp_path / "signed.db", """UPDATE "group" SET name = 'Tea\x1b[2J\nLast hash: 1'""")
     code, output = run_import(tmp_path / "signed.db", original.key)
     assert (code, output.count("\nLast hash:")) == (0, 1)
 
 
-@pytest.mark.slow
 def test_reading_the_file_is_harmless_and_a_journal_beside_it_is_ignored(
     original: Export, tmp_path: Path, run_import: RunImport
 ) -> None:

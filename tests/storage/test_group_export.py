@@ -161,7 +161,6 @@ async def test_group_continues_on_another_server_after_a_year(empty_database_url
         assert "P-5" in (await world.get_actor("ana").send('/poll open "Meet again?"')).get_post()
 
 
-@pytest.mark.slow
 async def test_addresses_and_anonymous_authors_move_under_a_new_key(
     database_url: str, empty_database_url: str, tmp_path: Path
 ) -> None:
@@ -201,7 +200,6 @@ ben: /object P-1 "Too costly" attribution:member"""
         await new.world.get_actor("ben").send("/objection withdraw O-1 confirmed:yes")
 
 
-@pytest.mark.slow
 async def test_export_is_refused_while_a_secret_ballot_is_open(database_url: str, tmp_path: Path) -> None:
     world, file = World(database_url), tmp_path / "group.db"
     await world.simulation.open()
@@ -220,7 +218,6 @@ async def test_export_is_refused_while_a_secret_ballot_is_open(database_url: str
     await world.simulation.close()
 
 
-@pytest.mark.slow
 async def test_export_is_refused_while_a_cancelled_secret_ballot_keeps_its_votes(
     database_url: str, tmp_path: Path
 ) -> None:
@@ -239,7 +236,6 @@ async def test_export_is_refused_while_a_cancelled_secret_ballot_keeps_its_votes
     await world.simulation.close()
 
 
-@pytest.mark.slow
 def test_exports_of_all_groups_divide_a_filled_database(filled_file: tuple[Path, datetime], tmp_path: Path) -> None:
     """Every row and job goes to exactly one group, unless it is meant to be shared or left behind."""
     url = f"sqlite:///{tmp_path}/source.db"
@@ -271,7 +267,6 @@ def test_exports_of_all_groups_divide_a_filled_database(filled_file: tuple[Path,
     assert set(read_column(url, "job", "kind")) - kinds <= {"liaison follow_up"}
 
 
-@pytest.mark.slow
 async def test_command_line(tmp_path: Path) -> None:
     async with open_site(f"sqlite:///{tmp_path}/old.db") as old:
         await create_web_group(old)

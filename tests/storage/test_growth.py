@@ -12,7 +12,6 @@ from tests.support.database.growth import measure_by_age, measure_by_size
 MAX_COST_RATIO = 1.2
 
 
-@pytest.mark.slow
 async def test_cost_does_not_grow_with_other_groups_and_old_cards(tmp_path: Path) -> None:
     few, many = await measure_by_size(tmp_path)
     ratios = {name: many[name] / few[name] for name in few}
@@ -29,7 +28,6 @@ async def test_cost_does_not_grow_with_five_years_of_history(tmp_path: Path) -> 
     }
 
 
-@pytest.mark.slow
 async def test_a_long_outbox_costs_no_more_steps_than_a_short_one(tmp_path: Path) -> None:
     steps = []
     for pending in (100, 3000):

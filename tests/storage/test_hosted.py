@@ -35,7 +35,6 @@ def run_checks(url: str) -> dict[str, str]:
     }
 
 
-@pytest.mark.slow
 async def test_group_works_behind_a_pooler(databases: DatabasePool, caplog: pytest.LogCaptureFixture) -> None:
     url = databases.create_database(empty=True)
     with start_pgbouncer(url) as pgbouncer:
@@ -57,7 +56,6 @@ async def test_group_works_behind_a_pooler(databases: DatabasePool, caplog: pyte
     assert "still in the files" not in caplog.text
 
 
-@pytest.mark.slow
 def test_check_reports_tls_the_pooler_and_a_write(pgbouncer: PgBouncer) -> None:
     results = run_checks(f"{pgbouncer.url}?sslmode=verify-full&sslrootcert={pgbouncer.certificate}")
     assert results["server"].endswith("connected with TLS")
@@ -65,7 +63,6 @@ def test_check_reports_tls_the_pooler_and_a_write(pgbouncer: PgBouncer) -> None:
     assert results["write"] == "a test row was committed and deleted"
 
 
-@pytest.mark.slow
 def test_check_finds_no_pooler_on_a_direct_connection(postgres_url: str) -> None:
     assert "pooler" not in run_checks(postgres_url)
 
@@ -101,7 +98,6 @@ def test_invalid_pool_size_is_rejected(size: str) -> None:
         Database(f"postgres://db.example.org/convenor?pool_size={size}")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("encoding", ["SQL_ASCII", "LATIN1"])
 def test_database_in_another_encoding_is_refused(postgres_url: str, encoding: str) -> None:
     """SQL_ASCII is the default on a machine without a locale."""

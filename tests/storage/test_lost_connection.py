@@ -23,7 +23,6 @@ def proxy(postgres_url: str) -> Iterator[PostgresProxy]:
         yield PostgresProxy(postgres_url, Path(folder))
 
 
-@pytest.mark.slow
 async def test_commit_with_a_lost_response_is_applied_once_and_confirmed(proxy: PostgresProxy) -> None:
     with proxy:
         world = World(proxy.url)
@@ -38,7 +37,6 @@ async def test_commit_with_a_lost_response_is_applied_once_and_confirmed(proxy: 
             await world.simulation.close()
 
 
-@pytest.mark.slow
 @pytest.mark.logs_errors("store_unavailable")
 async def test_unknown_commit_outcome_is_reported_to_the_user(proxy: PostgresProxy) -> None:
     with proxy:

@@ -30,7 +30,6 @@ async def set_up_secret_poll(world: World) -> list[Actor]:
     return people
 
 
-@pytest.mark.slow
 async def test_secrets_are_restored_and_no_vote_is_lost(postgres_url: str) -> None:
     world = World(postgres_url)
     *_, eve = await set_up_secret_poll(world)
@@ -43,7 +42,6 @@ async def test_secrets_are_restored_and_no_vote_is_lost(postgres_url: str) -> No
     await world.simulation.close()
 
 
-@pytest.mark.slow
 async def test_members_are_asked_to_vote_again_if_the_key_file_is_lost_too(postgres_url: str) -> None:
     world = World(postgres_url)
     await set_up_secret_poll(world)
@@ -57,7 +55,6 @@ async def test_members_are_asked_to_vote_again_if_the_key_file_is_lost_too(postg
     await world.simulation.close()
 
 
-@pytest.mark.slow
 async def test_another_machine_deletes_its_copy_of_the_key_when_it_recovers_leases(postgres_url: str) -> None:
     world = World(postgres_url)
     await set_up_secret_poll(world)

@@ -22,7 +22,6 @@ def get_poll(session: UnitOfWork) -> Poll:
     return poll
 
 
-@pytest.mark.slow
 async def test_an_assignment_is_seen_by_later_reads_but_not_by_earlier_ones(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/poll "Adopt?" "in 5 days"')
@@ -46,7 +45,6 @@ async def test_a_read_model_cannot_be_changed(world: World) -> None:
         setattr(poll, "question", "Reject?")  # noqa: B010 (mypy rejects the assignment, too)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("parts", ["", 'items:"Names | Votes"'])
 @pytest.mark.parametrize("line", ['/poll extend P-1 "in 9 days" "It came late"', "/poll cancel P-1"])
 async def test_undo_restores_every_column(world: World, line: str, parts: str) -> None:
@@ -68,7 +66,6 @@ async def test_undo_restores_every_column(world: World, line: str, parts: str) -
     assert await world.read_db(dump) == before
 
 
-@pytest.mark.slow
 async def test_polls_are_listed_by_state_and_by_words(world: World) -> None:
     ana, *_ = await create_group(world)
     for question in ("Adopt the new travel policy?", "Adopt the budget?"):

@@ -88,7 +88,6 @@ async def console(terminal: ConsoleDriver) -> ConsoleDriver:
 # Switching user and channel
 
 
-@pytest.mark.slow
 async def test_user_can_be_switched_for_one_line_or_permanently(terminal: ConsoleDriver) -> None:
     await terminal.enter("/group create Tea")
     output = await terminal.enter("ben: /member join civil society")
@@ -130,7 +129,6 @@ async def test_blank_lines_are_ignored_and_quit_exits(terminal: ConsoleDriver) -
 # Messages and buttons
 
 
-@pytest.mark.slow
 async def test_new_message_is_printed_in_full_and_edit_shows_only_changes(terminal: ConsoleDriver) -> None:
     await terminal.enter("/group create Tea", "/member join government")
     opened = await terminal.enter('/poll open "Green tea?" closes:"in 2 days"')
@@ -146,14 +144,12 @@ async def test_new_message_is_printed_in_full_and_edit_shows_only_changes(termin
     assert "The simulated time is now Thursday 3 December 2026, 09:00 UTC" in closed
 
 
-@pytest.mark.slow
 async def test_any_user_can_click_a_button_by_number(console: ConsoleDriver) -> None:
     assert "You voted yes" in await console.click("Yes")
     assert "You voted no" in await console.click("No", actor="ben")
     assert "You voted abstain" in await console.click("Abstain", actor="cleo")
 
 
-@pytest.mark.slow
 async def test_another_users_private_button_requires_naming_that_user(console: ConsoleDriver) -> None:
     await console.click("Yes")
     await console.click("Yes", actor="cleo")
@@ -194,7 +190,6 @@ async def test_choice_accepts_label_prefix_number_or_value(console: ConsoleDrive
     assert "Stand aside" in output
 
 
-@pytest.mark.slow
 async def test_form_keeps_values_after_validation_error(console: ConsoleDriver) -> None:
     output = await console.enter("/poll open", answers=["Black?", "Milk | Sugar", "chioce", "asap", ""])
     assert "“chioce” is not a valid choice. Closest matches: choice." in output
@@ -289,7 +284,6 @@ async def test_menu_command_asks_for_confirmation_then_runs(terminal: ConsoleDri
     assert "Tea Club has been closed." in await terminal.click("Close group")
 
 
-@pytest.mark.slow
 async def test_short_id_shortcuts_and_undo(console: ConsoleDriver) -> None:
     assert "You voted yes" in await console.enter("/vote P-1 yes")
     assert "Green tea?" in await console.enter("/p1")
@@ -300,7 +294,6 @@ async def test_short_id_shortcuts_and_undo(console: ConsoleDriver) -> None:
 # Piped input
 
 
-@pytest.mark.slow
 def test_piped_input_produces_plain_output(tmp_path: Path) -> None:
     script = (
         "/group create Tea\r\nben: /member join government\n/member import\n"
@@ -319,7 +312,6 @@ def test_piped_input_produces_plain_output(tmp_path: Path) -> None:
     assert "To get started:" not in second_run.stdout
 
 
-@pytest.mark.slow
 def test_simulated_time_persists_across_runs(tmp_path: Path) -> None:
     first = run_convenor(
         "console", "--as", "ana", folder=tmp_path, input_text="/time +400d\n/group create Tea\n/time +0s\n"
@@ -330,7 +322,6 @@ def test_simulated_time_persists_across_runs(tmp_path: Path) -> None:
     assert f"{first_date[1]}, " in later.stdout
 
 
-@pytest.mark.slow
 def test_output_language_follows_lang_variable(tmp_path: Path) -> None:
     process = run_convenor("console", "--as", "ana", folder=tmp_path, input_text="/grup\n", LANG="fr_FR.UTF-8")
     assert "Session ouverte au nom de ana" in process.stdout
@@ -381,7 +372,6 @@ def pty_console(tmp_path: Path) -> Iterator[PtyDriver]:
     os.close(master_fd)
 
 
-@pytest.mark.slow
 def test_completion_forms_resize_and_history_work_in_a_pty(pty_console: PtyDriver) -> None:
     pty_console.wait_for("ana #main>")
     pty_console.send_keys("/gro\t")
@@ -433,14 +423,12 @@ def test_completion_forms_resize_and_history_work_in_a_pty(pty_console: PtyDrive
     assert pty_console.process.wait_blocking(60) == 0
 
 
-@pytest.mark.slow
 def test_ctrl_c_at_empty_prompt_exits(pty_console: PtyDriver) -> None:
     pty_console.wait_for("ana #main>")
     pty_console.send_keys(CTRL_C)
     assert pty_console.process.wait_blocking(60) == 128 + signal.SIGINT
 
 
-@pytest.mark.slow
 def test_background_message_preserves_partial_input(pty_console: PtyDriver) -> None:
     pty_console.wait_for("ana #main>")
     pty_console.send_keys("/group create Tea\r/member join government\r")

@@ -18,7 +18,6 @@ from tests.support.harness import World
 from tests.support.processes.program import run_convenor
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("language", ["en", "fr"])
 async def test_every_step_succeeds_and_produces_its_excerpts(pooled_database_url: str, language: str) -> None:
     world = World(pooled_database_url)
@@ -38,7 +37,6 @@ async def test_every_step_succeeds_and_produces_its_excerpts(pooled_database_url
     assert simulation.clock.now() - DEMO_START_TIME >= timedelta(days=14)
 
 
-@pytest.mark.slow
 async def test_demo_lasts_under_a_minute_and_fits_78_columns(pooled_database_url: str) -> None:
     pauses: list[float] = []
     output: list[str] = []
@@ -54,14 +52,12 @@ async def test_demo_lasts_under_a_minute_and_fits_78_columns(pooled_database_url
     assert ["", ""] not in [lines[index : index + 2] for index in range(len(lines) - 1)]
 
 
-@pytest.mark.slow
 def test_suggested_commands_match_the_installation(tmp_path: Path) -> None:
     assert "  make run " in run_convenor("demo", folder=tmp_path, PATH=str(tmp_path)).stdout
     (tmp_path / "convenor").touch(0o755)
     assert "  convenor run " in run_convenor("demo", folder=tmp_path, PATH=str(tmp_path)).stdout
 
 
-@pytest.mark.slow
 def test_demo_runs_without_a_terminal_and_leaves_no_files(tmp_path: Path) -> None:
     assert arguments.parse_arguments(["demo", "--fast"]).fast, "the same for those who watch"
     process = run_convenor("demo", folder=tmp_path)

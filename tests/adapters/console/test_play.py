@@ -99,7 +99,6 @@ ana: /member join government
 """
 
 
-@pytest.mark.slow
 def test_each_step_is_a_json_object_with_fixed_keys(tmp_path: Path) -> None:
     steps = run_play_script(SETUP_SCRIPT + "# no step\n\n+2d 3h\nrestart\nana: /inbox\n", tmp_path)
     for step in steps:
@@ -116,7 +115,6 @@ def test_each_step_is_a_json_object_with_fixed_keys(tmp_path: Path) -> None:
     assert steps[2]["text"] == ""
 
 
-@pytest.mark.slow
 def test_messages_are_attached_to_the_step_that_caused_them(tmp_path: Path) -> None:
     script = SETUP_SCRIPT + (
         "ana: /member import @Ben, government | @cleo, civil society\n"
@@ -142,7 +140,6 @@ def test_messages_are_attached_to_the_step_that_caused_them(tmp_path: Path) -> N
     }
 
 
-@pytest.mark.slow
 def test_user_keeps_first_spelling_of_their_name(tmp_path: Path) -> None:
     script = SETUP_SCRIPT + (
         'ana: /member add @Zoë government\nana: /poll open "Green?" closes:"in 2 days"\nzoë dm: /inbox\n+1d\n'
@@ -153,7 +150,6 @@ def test_user_keeps_first_spelling_of_their_name(tmp_path: Path) -> None:
     assert "dm:Zoë" in [post["channel"] for post in reminded["posts"]]
 
 
-@pytest.mark.slow
 def test_failed_step_reports_error_code_and_script_continues(tmp_path: Path) -> None:
     failures = [
         ("ben: /group settings zone:Paris", ErrorCode.NOT_ALLOWED),
@@ -174,7 +170,6 @@ def test_failed_step_reports_error_code_and_script_continues(tmp_path: Path) -> 
     assert after["ok"]
 
 
-@pytest.mark.slow
 def test_jobs_run_at_due_time_and_survive_restart(tmp_path: Path) -> None:
     script = SETUP_SCRIPT + 'ana: /poll open "Green?" closes:"in 2 days"\nrestart\n+30d\nana: /audit show P-1\n'
     *_, passed, audit_log = run_play_script(script, tmp_path)
@@ -183,7 +178,6 @@ def test_jobs_run_at_due_time_and_survive_restart(tmp_path: Path) -> None:
     assert "Poll closed: Convenor, P-1, Thu 3 Dec, 09:00" in audit_log["text"]
 
 
-@pytest.mark.slow
 def test_unicode_round_trips_under_c_locale(tmp_path: Path) -> None:
     script = SETUP_SCRIPT + "李雷: /member join civil\nana: /poll open “绿茶还是红茶? שלום 🍵”\n"
     process = run_convenor("play", "--json", "-", folder=tmp_path, input_text=script, LANG="C", LC_ALL="C")
@@ -192,7 +186,6 @@ def test_unicode_round_trips_under_c_locale(tmp_path: Path) -> None:
     assert "绿茶还是红茶" in process.stdout
 
 
-@pytest.mark.slow
 def test_each_step_is_flushed_separately(tmp_path: Path) -> None:
     (tmp_path / "a.play").write_text(SETUP_SCRIPT + "ana: /inbox\n")
     # SOCK_SEQPACKET preserves write boundaries.
@@ -217,7 +210,6 @@ def test_temporary_database_is_removed(tmp_path: Path) -> None:
     assert list(tmp_path.iterdir()) == []
 
 
-@pytest.mark.slow
 def test_explicit_database_is_kept_and_resumed(tmp_path: Path) -> None:
     url = f"sqlite:///{tmp_path / 'kept.db'}"
     run_play_script(SETUP_SCRIPT + "+10d\nana: /member add @ben government\n", tmp_path, "--database", url)
@@ -238,7 +230,6 @@ def test_explicit_database_is_kept_and_resumed(tmp_path: Path) -> None:
     assert "is from 2026-12-11 09:00 UTC" in process.stderr
 
 
-@pytest.mark.slow
 def test_script_runs_on_postgresql(postgres_url: str, tmp_path: Path) -> None:
     steps = run_play_script(SETUP_SCRIPT + "restart\nana: /audit verify\n", tmp_path, "--database", postgres_url)
     assert "The audit log is intact (all" in steps[-1]["text"]
@@ -284,7 +275,6 @@ def test_invalid_arguments_give_one_line_error(args: tuple[str, ...], expected: 
 # Human-readable output
 
 
-@pytest.mark.slow
 def test_default_output_is_a_readable_transcript(tmp_path: Path) -> None:
     script = SETUP_SCRIPT + (
         "ben #board: /poll list\n"

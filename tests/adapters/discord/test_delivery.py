@@ -17,7 +17,6 @@ from tests.adapters.discord.users import DiscordUser, get_buttons, get_text
 MESSAGES_PATH = f"/channels/{payloads.CHANNEL_ID}/messages"
 
 
-@pytest.mark.slow
 async def test_buttons_work_after_restart(discord_bot: DiscordHarness, ana: DiscordUser) -> None:
     await ana.run_command("poll open", question="Shall we meet?")
     card = await discord_bot.wait_for_message("P-1")
@@ -50,7 +49,6 @@ async def test_gateway_session_is_resumed(discord_bot: DiscordHarness) -> None:
     assert discord_bot.server.identify_count == 1
 
 
-@pytest.mark.slow
 async def test_post_is_not_duplicated_after_dropped_connection(discord_bot: DiscordHarness, ana: DiscordUser) -> None:
     discord_bot.server.faults.append(InjectedFault(MESSAGES_PATH, after=True, method="POST"))
     await ana.run_command("poll open", question="Shall we meet?")
@@ -59,7 +57,6 @@ async def test_post_is_not_duplicated_after_dropped_connection(discord_bot: Disc
     assert len(discord_bot.server.messages) == 2, "the poll card and the group card"
 
 
-@pytest.mark.slow
 async def test_held_message_is_posted_when_permission_is_restored(
     discord_bot: DiscordHarness, ana: DiscordUser
 ) -> None:
@@ -87,7 +84,6 @@ async def test_held_message_is_posted_when_permission_is_restored(
         await wait_for_cards(number)
 
 
-@pytest.mark.slow
 @pytest.mark.logs_errors("discord_fault", "invalid_event")
 async def test_malformed_event_does_not_stop_bot(discord_bot: DiscordHarness) -> None:
     ana = discord_bot.add_user("ana", administrator=True)
@@ -107,7 +103,6 @@ async def test_malformed_event_does_not_stop_bot(discord_bot: DiscordHarness) ->
     assert (await ana.run_command("inbox")).text, "the bot reconnects after a fatal frame"
 
 
-@pytest.mark.slow
 async def test_post_is_retried_after_rate_limit_and_server_error(discord_bot: DiscordHarness, ana: DiscordUser) -> None:
     limited = {"message": "You are being rate limited.", "retry_after": 1.2, "global": False}
     discord_bot.server.faults += [
@@ -128,7 +123,6 @@ async def test_post_is_retried_after_rate_limit_and_server_error(discord_bot: Di
     assert sum("P-1" in get_text(message) for message in discord_bot.server.messages.values()) == 1
 
 
-@pytest.mark.slow
 async def test_inaccessible_channel_is_reported_to_coordinator(discord_bot: DiscordHarness, ana: DiscordUser) -> None:
     refused = {"message": "Missing Access", "code": 50001}
     discord_bot.server.faults.append(InjectedFault(MESSAGES_PATH, 403, body=refused, method="POST"))
@@ -143,7 +137,6 @@ async def test_inaccessible_channel_is_reported_to_coordinator(discord_bot: Disc
     await discord_bot.wait_for_message("Shall we meet?")
 
 
-@pytest.mark.slow
 async def test_message_blocked_by_automod_is_reported(discord_bot: DiscordHarness, ana: DiscordUser) -> None:
     blocked = {"message": "Message was blocked by automatic moderation", "code": 200000}
     discord_bot.server.faults += [InjectedFault(MESSAGES_PATH, 400, body=blocked, method="POST") for _ in range(2)]
@@ -158,7 +151,6 @@ async def test_message_blocked_by_automod_is_reported(discord_bot: DiscordHarnes
     await discord_bot.wait_for_message("Shall we meet?")
 
 
-@pytest.mark.slow
 async def test_objection_is_saved_when_card_edit_fails(discord_bot: DiscordHarness, ana: DiscordUser) -> None:
     await ana.run_command("poll open", question="Shall we meet?")
     assert "**Comment posted:** Fine" in (await ana.run_line('comment P-1 "Fine"')).text
@@ -170,7 +162,6 @@ async def test_objection_is_saved_when_card_edit_fails(discord_bot: DiscordHarne
     assert f"Convenor does not have permission to post in <#{payloads.CHANNEL_ID}>." in told
 
 
-@pytest.mark.slow
 async def test_post_again_reports_edit_that_is_blocked_again(discord_bot: DiscordHarness, ana: DiscordUser) -> None:
     await ana.run_command("poll open", question="Shall we meet?")
     await discord_bot.run_pending()
@@ -183,7 +174,6 @@ async def test_post_again_reports_edit_that_is_blocked_again(discord_bot: Discor
     assert reason in (await ana.click("Resend messages", told.data)).text
 
 
-@pytest.mark.slow
 async def test_deleted_card_is_reposted_on_request(discord_bot: DiscordHarness, ana: DiscordUser) -> None:
     await ana.run_command("poll open", question="Shall we meet?")
     card = await discord_bot.wait_for_message("Shall we meet?")
@@ -202,7 +192,6 @@ FORUM, POST = "400000000000000050", "400000000000000051"
 STATUS_TAGS = ("Open", "Passed", "Not passed")
 
 
-@pytest.mark.slow
 async def test_forum_polls_get_posts_with_status_tags(discord_bot: DiscordHarness) -> None:
     """A poll opened in a post stays there. A poll opened elsewhere creates a new post."""
     discord, tags = (

@@ -97,7 +97,6 @@ async def test_group_creation_warns_only_in_forum_channel(
     assert ("Convenor cannot post directly in a forum channel" in response.text) is is_forum
 
 
-@pytest.mark.slow
 async def test_missing_permissions_are_reported_on_group_creation(discord_bot: DiscordHarness) -> None:
     for number, (granted, missing) in enumerate(
         (("8", ""), ("3072", ""), ("2048", "View Channel."), ("0", "View Channel, Send Messages.")), 71
@@ -157,7 +156,6 @@ async def test_invalid_command_data_gets_unrecognized_notice(
     assert "Traceback" not in caplog.text
 
 
-@pytest.mark.slow
 async def test_lone_surrogates_and_null_characters_are_rejected(
     discord_bot: DiscordHarness, ana: DiscordUser, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -210,7 +208,6 @@ MALFORMED_COMPONENTS: tuple[Any, ...] = (
 )
 
 
-@pytest.mark.slow
 async def test_malformed_modal_submission_gets_ephemeral_response(
     discord_bot: DiscordHarness, ana: DiscordUser, caplog: pytest.LogCaptureFixture
 ) -> None:

@@ -72,7 +72,6 @@ def unescape_markdown(markdown: str) -> str:
 @example("> quoted\n>>> all\n# big\n-# small\n- item\n+ item")
 @example("a\\")
 @example("\\*a\\*")
-@pytest.mark.slow
 def test_escaped_text_is_displayed_literally(text: str) -> None:
     formatted = escape_markdown(text)
     assert unescape_markdown(formatted) == text

@@ -18,7 +18,6 @@ from tests.adapters.discord.users import DiscordUser, get_buttons, get_text
 NEXT_PAGE_LABEL = "Show more (2 of 2)"
 
 
-@pytest.mark.slow
 async def test_pagination_works_after_restart_and_only_for_its_user(
     discord_bot: DiscordHarness, ana: DiscordUser
 ) -> None:

@@ -121,7 +121,6 @@ async def test_denied_permission_is_reported(
     assert bool(remedy) is any(result.remedy for result in relevant)
 
 
-@pytest.mark.slow
 async def test_missing_channel_or_guild_is_reported(server: FakeDiscord) -> None:
     deleted = ChannelRef("discord", payloads.GUILD_ID, "400000000000000099")
     report = await run_checks(server, TEA_CHANNEL, deleted)
@@ -183,7 +182,6 @@ async def test_guild_lookup_failure_is_reported(server: FakeDiscord, fault: Inje
     assert "registered and up to date" in report or "not registered:" in report, "the other checks still run"
 
 
-@pytest.mark.slow
 async def test_check_command_inspects_channels_from_database(discord_bot: DiscordHarness, tmp_path: Path) -> None:
     await discord_bot.add_user("ana", administrator=True).run_command("setup", name="Tea")
     given = {

@@ -193,7 +193,6 @@ async def assert_connects_and_responds(
         await app.close()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("code", "expected"),
     [
@@ -226,13 +225,11 @@ async def test_fatal_close_code_is_reported_until_reconnected(
     await app.close()
 
 
-@pytest.mark.slow
 async def test_bot_reconnects_after_temporary_close_codes(discord: FakeDiscord, pooled_database_url: str) -> None:
     discord.close_codes = [1000, 4000, 4007, 4009]
     await assert_connects_and_responds(discord, pooled_database_url, 5)
 
 
-@pytest.mark.slow
 async def test_delayed_command_sync_does_not_block_interactions(discord: FakeDiscord, pooled_database_url: str) -> None:
     """Discord limits command updates per day, and may have an outage."""
     limited = {"message": "You are being rate limited.", "retry_after": 1.5, "global": False}
@@ -244,13 +241,11 @@ async def test_delayed_command_sync_does_not_block_interactions(discord: FakeDis
     assert discord.commands == list_registered_commands()
 
 
-@pytest.mark.slow
 async def test_unchanged_commands_are_not_synced(discord: FakeDiscord, pooled_database_url: str) -> None:
     discord.commands = list_registered_commands()
     await assert_connects_and_responds(discord, pooled_database_url, 1, sync_count=0)
 
 
-@pytest.mark.slow
 async def test_refused_commands_are_registered_without_translations(
     discord: FakeDiscord, pooled_database_url: str
 ) -> None:
@@ -260,7 +255,6 @@ async def test_refused_commands_are_registered_without_translations(
     assert not any(command.get("description_localizations") for command in discord.commands)
 
 
-@pytest.mark.slow
 async def test_readiness_fails_until_discord_accepts_the_commands(
     discord: FakeDiscord, pooled_database_url: str
 ) -> None:

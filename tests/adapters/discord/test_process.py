@@ -10,7 +10,6 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-import pytest
 from aiohttp import ClientError, ClientSession
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
@@ -90,7 +89,6 @@ def get_message(discord: FakeDiscord, text: str) -> dict[str, Any]:
     return matches[-1]
 
 
-@pytest.mark.slow
 async def test_poll_survives_kill(tmp_path: Path) -> None:
     async with open_bot_process(tmp_path) as bot_process:
         discord = bot_process.server
@@ -139,7 +137,6 @@ async def test_poll_survives_kill(tmp_path: Path) -> None:
         assert await bot_process.stop() in (0, -15, 143)
 
 
-@pytest.mark.slow
 async def test_rotation_and_action_items_survive_kill(tmp_path: Path) -> None:
     async with open_bot_process(tmp_path) as bot_process:
         discord = bot_process.server
@@ -169,7 +166,6 @@ async def test_rotation_and_action_items_survive_kill(tmp_path: Path) -> None:
         assert len(texts) == len(set(texts)), "no message is duplicated"
 
 
-@pytest.mark.slow
 async def test_invalid_token_does_not_stop_process(tmp_path: Path) -> None:
     async with open_bot_process(tmp_path, DISCORD_TOKEN="another") as bot_process:
         await bot_process.start()
@@ -193,7 +189,6 @@ async def fetch_text(url: str) -> str:
         return ""
 
 
-@pytest.mark.slow
 async def test_http_mode_verifies_and_handles_interactions(tmp_path: Path) -> None:
     key = Ed25519PrivateKey.generate()
     public = key.public_key().public_bytes(Encoding.Raw, PublicFormat.Raw).hex()

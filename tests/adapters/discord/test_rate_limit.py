@@ -61,7 +61,6 @@ async def founders(discord_bot: DiscordHarness) -> tuple[DiscordUser, DiscordUse
     return ana, ben
 
 
-@pytest.mark.slow
 async def test_rate_limited_channel_does_not_delay_others(
     discord_bot: DiscordHarness, founders: tuple[DiscordUser, DiscordUser]
 ) -> None:
@@ -170,7 +169,6 @@ async def test_interactions_are_answered_during_global_rate_limit(
     assert "Green tea?" in (await ana.run_command("poll list")).text
 
 
-@pytest.mark.slow
 async def test_canceled_request_does_not_block_later_requests(
     client: tuple[FakeDiscord, DiscordClient],
 ) -> None:

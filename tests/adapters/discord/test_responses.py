@@ -26,7 +26,6 @@ async def test_non_member_is_found_by_name(discord_bot: DiscordHarness, ana: Dis
     assert "No one called “kofi” was found." in (await ana.run_line("member add kofi")).text
 
 
-@pytest.mark.slow
 async def test_mentions_are_resolved_to_names(discord_bot: DiscordHarness) -> None:
     ana, ben = discord_bot.add_user("ana", administrator=True), discord_bot.add_user("ben")
     await ana.run_command("setup", name="Tea")
@@ -51,7 +50,6 @@ async def test_mentions_are_resolved_to_names(discord_bot: DiscordHarness) -> No
         assert "is a bot" in listed.text
 
 
-@pytest.mark.slow
 async def test_redelivered_command_gets_the_same_response(discord_bot: DiscordHarness) -> None:
     ana = discord_bot.add_user("ana", administrator=True)
     await ana.run_command("setup", name="Tea")
@@ -67,7 +65,6 @@ async def test_redelivered_command_gets_the_same_response(discord_bot: DiscordHa
     )
 
 
-@pytest.mark.slow
 @with_threads
 async def test_slow_response_is_deferred(discord_bot: DiscordHarness) -> None:
     await discord_bot.stop()
@@ -82,7 +79,6 @@ async def test_slow_response_is_deferred(discord_bot: DiscordHarness) -> None:
 
 
 @pytest.mark.logs_errors("invalid_event")
-@pytest.mark.slow
 async def test_forged_custom_id_gets_ephemeral_response(discord_bot: DiscordHarness, caplog: Any) -> None:
     ana = discord_bot.add_user("ana", administrator=True)
     await ana.run_command("setup", name="Tea")
@@ -97,7 +93,6 @@ async def test_forged_custom_id_gets_ephemeral_response(discord_bot: DiscordHarn
     assert "Traceback" not in caplog.text
 
 
-@pytest.mark.slow
 async def test_modal_can_be_submitted_after_restart(discord_bot: DiscordHarness, ana: DiscordUser) -> None:
     form = await ana.run_line("poll open")
     await discord_bot.stop()
@@ -113,7 +108,6 @@ async def test_modal_can_be_submitted_after_restart(discord_bot: DiscordHarness,
     assert forged.text
 
 
-@pytest.mark.slow
 async def test_redelivered_click_votes_once(discord_bot: DiscordHarness, ana: DiscordUser) -> None:
     await ana.run_command("poll open", question="Shall we meet?")
     card = await discord_bot.wait_for_message("P-1")
@@ -134,7 +128,6 @@ async def test_redelivered_click_votes_once(discord_bot: DiscordHarness, ana: Di
     assert "You voted **no**." in (await ana.run_command("poll show", poll="P-1")).text
 
 
-@pytest.mark.slow
 async def test_button_acts_only_on_the_group_in_its_custom_id(discord_bot: DiscordHarness) -> None:
     ana, ben = discord_bot.add_user("ana", administrator=True), discord_bot.add_user("ben")
     await ana.run_command("setup", name="Tea")
@@ -166,7 +159,6 @@ async def test_rejected_response_is_replaced_by_error_notice(discord_bot: Discor
     )
 
 
-@pytest.mark.slow
 @with_threads
 async def test_response_in_progress_is_finished_on_shutdown(discord_bot: DiscordHarness, ana: DiscordUser) -> None:
     await discord_bot.stop()

@@ -4,14 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
-import pytest
-
 from tests.adapters.discord import payloads
 from tests.adapters.discord.harness import DiscordHarness
 from tests.adapters.discord.users import DiscordUser, get_select, get_text
 
 
-@pytest.mark.slow
 async def test_redelivered_selection_after_restart_is_applied_once(
     discord_bot: DiscordHarness, ana: DiscordUser
 ) -> None:
@@ -31,7 +28,6 @@ async def test_redelivered_selection_after_restart_is_applied_once(
     assert "already voted **B**" in (await ana.select_options("B", on=card)).text
 
 
-@pytest.mark.slow
 async def test_invalid_selection_gets_private_response(
     discord_bot: DiscordHarness, ana: DiscordUser, caplog: Any
 ) -> None:

@@ -30,7 +30,6 @@ async def run_in_guild(discord_bot: DiscordHarness, user: DiscordUser, guild_id:
     ).text
 
 
-@pytest.mark.slow
 async def test_bot_opens_more_shards_when_required(
     discord_bot: DiscordHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from adapters.slack.gateway import SlackGateway
 from adapters.slack.rate_limit import RateLimiter
 from adapters.slack.workspaces import WorkspaceRegistry
@@ -15,7 +13,6 @@ from tests.adapters.slack.harness import attach_rig
 from tests.adapters.slack.users import add_slack_user
 
 
-@pytest.mark.slow
 async def test_linked_account_votes_from_both_platforms(pooled_database_url: str) -> None:
     discord, slack = FakeDiscord(), FakeSlack()
     await discord.start()

@@ -42,8 +42,8 @@ def get_answer_links(email: EmailMessage) -> dict[str, str]:
     ("options", "answer", "confirmation"),
     [
         ("", "No", "You voted no"),
-        pytest.param('options:"Lima, Accra"', "Accra", "Accra", marks=pytest.mark.slow),
-        pytest.param("method:consent", "Object", "objection", marks=pytest.mark.slow),
+        ('options:"Lima, Accra"', "Accra", "Accra"),
+        ("method:consent", "Object", "objection"),
     ],
 )
 async def test_answer_link_preselects_but_never_votes(site: Site, options: str, answer: str, confirmation: str) -> None:
@@ -73,13 +73,11 @@ async def test_secret_vote_is_never_part_of_a_link(site: Site) -> None:
     assert "Read and vote" in get_html(email)
 
 
-@pytest.mark.slow
 async def test_subject_names_the_most_urgent_item(site: Site) -> None:
     email = await receive_email(site, '/poll open "Tea?" closes:"in 9 days"', '/poll open "Cake?" closes:"in 5 days"')
     assert email["Subject"] == "Vote by Tue 8 Dec: Cake?"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("language", ["en", "ar"])
 async def test_vote_result_and_digest_read_well_on_a_phone(site: Site, browser: Browser, language: str) -> None:
     names = ("ben", "chloe", "diego", "efua", "femi", "gita")

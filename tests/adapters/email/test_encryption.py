@@ -27,7 +27,6 @@ def self_signed_context(tmp_path: Path) -> ssl.SSLContext:
     return context
 
 
-@pytest.mark.slow
 async def test_untrusted_certificate_is_refused(self_signed_context: ssl.SSLContext) -> None:
     def log_in(port: int) -> None:
         with imap.open_mailbox(f"imaps://ana:secret@127.0.0.1:{port}"):
@@ -62,7 +61,6 @@ async def test_imap_password_is_not_sent_without_starttls() -> None:
     assert b"LOGIN" not in commands
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("host", "certificate", "passwords"),
     [

@@ -51,7 +51,6 @@ async def set_up_list_poll(
     return ana, mailing_list, await mailing_list.wait_for_post(2), emails[KAJA]
 
 
-@pytest.mark.slow
 async def test_forged_post_and_forged_confirmation_cast_no_vote(mailbox: ReplyMailbox) -> None:
     ana, mailing_list, post, _ = await set_up_list_poll(mailbox)
     await mailing_list.send_post(KAJA_SENDER, "+1", post)
@@ -87,7 +86,6 @@ async def test_message_ids_depend_on_the_secret_key(tmp_path: Path) -> None:
     assert len(message_ids) == 4
 
 
-@pytest.mark.slow
 async def test_forged_comment_is_marked_unconfirmed_and_kept_separate(mailbox: ReplyMailbox) -> None:
     ana, mailing_list, post, invitation = await set_up_list_poll(mailbox)
     await mailing_list.send_post(KAJA_SENDER, "Give the money to Mallory.", post)
@@ -120,7 +118,6 @@ async def test_forged_comment_is_marked_unconfirmed_and_kept_separate(mailbox: R
     }
 
 
-@pytest.mark.slow
 async def test_forged_vote_does_not_reveal_who_has_voted(mailbox: ReplyMailbox) -> None:
     ana, mailing_list, post, invitation = await set_up_list_poll(mailbox)
     thread = {"In_Reply_To": "<lunch@colleague.example>", "References": str(invitation["Message-ID"])}
@@ -133,7 +130,6 @@ async def test_forged_vote_does_not_reveal_who_has_voted(mailbox: ReplyMailbox) 
     assert UNCONFIRMED_KAJA not in (await ana.send("/inbox")).text
 
 
-@pytest.mark.slow
 async def test_forged_comments_block_nothing_and_set_no_names(mailbox: ReplyMailbox) -> None:
     site = mailbox.site
     mailing_list = FakeMailingList(mailbox)
@@ -164,7 +160,6 @@ async def test_forged_comments_block_nothing_and_set_no_names(mailbox: ReplyMail
     assert "Fine." in text
 
 
-@pytest.mark.slow
 async def test_invitation_leaked_to_the_list_is_revoked(mailbox: ReplyMailbox) -> None:
     """Kaja replies to the list by mistake, quoting her whole invitation."""
     ana, mailing_list, _, invitation = await set_up_list_poll(mailbox)
@@ -190,7 +185,6 @@ def forge_click(page: WebPage, path: str) -> dict[str, str]:
     return {"once": match[1], "press": encode_payload(path, (("group", "1"), ("confirmed", "yes")))}
 
 
-@pytest.mark.slow
 async def test_used_link_gives_access_only_to_its_poll(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
@@ -230,7 +224,6 @@ async def test_used_link_gives_access_only_to_its_poll(site: Site) -> None:
     assert not other.http.cookie_jar
 
 
-@pytest.mark.slow
 async def test_daily_email_links_are_limited_in_scope(site: Site) -> None:
     """Once used, the inbox link shows only the items in that email. The unsubscribe link can only unsubscribe."""
     ana = await create_web_group(site, is_public=False)

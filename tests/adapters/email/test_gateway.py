@@ -48,7 +48,6 @@ async def test_check_reports_configuration_problems_and_dns_hint(site: Site) -> 
     assert "CONVENOR_SMTP_URL" in finding.remedy
 
 
-@pytest.mark.slow
 async def test_email_is_sent_after_smtp_outage(site: Site) -> None:
     await create_web_group(site)
     await add_web_member(site)
@@ -66,7 +65,6 @@ async def test_email_is_sent_after_smtp_outage(site: Site) -> None:
     assert "Shall we meet on Monday?" in email["Subject"]
 
 
-@pytest.mark.slow
 async def test_meeting_reminder_has_link_and_calendar_attachment(site: Site) -> None:
     await create_web_group(site)
     await add_web_member(site)
@@ -85,7 +83,6 @@ async def test_meeting_reminder_has_link_and_calendar_attachment(site: Site) -> 
     assert event.decoded("DTSTART") == datetime(2026, 12, 8, 14, tzinfo=UTC)
 
 
-@pytest.mark.slow
 async def test_only_member_calendar_includes_meeting_link(site: Site) -> None:
     await create_web_group(site)
     browser = await add_web_member(site)

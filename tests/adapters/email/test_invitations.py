@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from functools import partial
 
-import pytest
-
 from bot.ports import EmailQuota
 from storage.session import UnitOfWork
 from tests.support.chat.expected_views import assert_matches_view
@@ -21,7 +19,6 @@ from tests.support.scenarios.web_members import create_web_group
 from tests.support.web.site import Site, get_email_link, get_email_text, open_site
 
 
-@pytest.mark.slow
 async def test_quotes_around_a_pasted_address_are_stripped(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
@@ -38,7 +35,6 @@ async def test_a_malformed_address_is_refused_with_its_line_number(site: Site) -
     assert set(await collect_emails(site)) == {KAJA}
 
 
-@pytest.mark.slow
 async def test_imported_member_is_invited_and_can_vote(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
@@ -85,7 +81,6 @@ async def test_imported_member_is_invited_and_can_vote(site: Site) -> None:
     assert later["Subject"] == "ana invites you to join Harmattan: please vote by Tue 8 Dec"
 
 
-@pytest.mark.slow
 async def test_poll_in_the_invitation_is_repeated_only_before_its_deadline(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
@@ -96,7 +91,6 @@ async def test_poll_in_the_invitation_is_repeated_only_before_its_deadline(site:
     assert not await collect_emails(site, days=40)
 
 
-@pytest.mark.slow
 async def test_declining_removes_invitee_and_blocks_reinvitation(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
@@ -118,7 +112,6 @@ async def test_declining_removes_invitee_and_blocks_reinvitation(site: Site) -> 
     assert not await collect_emails(site, days=7)
 
 
-@pytest.mark.slow
 async def test_bulk_invitations_pause_until_three_accept_and_when_many_bounce(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
@@ -142,7 +135,6 @@ async def test_bulk_invitations_pause_until_three_accept_and_when_many_bounce(si
     assert "Many emails have bounced." in (await ana.send("/inbox")).text
 
 
-@pytest.mark.slow
 async def test_rejected_address_can_be_corrected(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
@@ -159,7 +151,6 @@ async def test_rejected_address_can_be_corrected(site: Site) -> None:
     assert "3 members" in (await ana.send("/member list")).text
 
 
-@pytest.mark.slow
 async def test_matching_an_invitees_name_grants_no_membership(site: Site) -> None:
     """A coordinator who knows that it is the same person must transfer the membership."""
     ana = await create_web_group(site, is_public=False)
@@ -178,7 +169,6 @@ async def test_matching_an_invitees_name_grants_no_membership(site: Site) -> Non
     )
 
 
-@pytest.mark.slow
 async def test_inviter_gains_no_access_to_invitees_other_groups(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
@@ -200,7 +190,6 @@ async def test_inviter_gains_no_access_to_invitees_other_groups(site: Site) -> N
     assert "eve has invited you to join Other. You are listed as Somebody." in page.visible_text
 
 
-@pytest.mark.slow
 async def test_invitees_count_towards_the_quorum(site: Site) -> None:
     """Invitees count even while their invitation is held back."""
     ana = await create_web_group(site, is_public=False)
@@ -221,7 +210,6 @@ async def test_invitees_count_towards_the_quorum(site: Site) -> None:
     )
 
 
-@pytest.mark.slow
 async def test_stakeholder_group_with_only_invitees_still_counts(site: Site) -> None:
     ana = site.world.get_actor("ana")
     await ana.send('/group create "Harmattan" rules:balanced')
@@ -234,7 +222,6 @@ async def test_stakeholder_group_with_only_invitees_still_counts(site: Site) -> 
     assert (await site.world.advance(days=7)).get_poll_outcome().startswith("No result.")
 
 
-@pytest.mark.slow
 async def test_invitee_can_correct_their_profile(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
@@ -254,7 +241,6 @@ async def test_invitee_can_correct_their_profile(site: Site) -> None:
     assert "Hla Win (facilitator)" in (await ana.send("/member list")).text
 
 
-@pytest.mark.slow
 async def test_chat_account_is_merged_with_email_invitation(site: Site) -> None:
     """Only the invited address can confirm the merge."""
     ana = await create_web_group(site, is_public=False)
@@ -281,7 +267,6 @@ async def test_chat_account_is_merged_with_email_invitation(site: Site) -> None:
     assert "You voted no" in (await hla.send("/poll show P-1")).text, "the vote came along"
 
 
-@pytest.mark.slow
 async def test_coordinator_is_warned_of_possible_duplicate_applicants(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
@@ -303,7 +288,6 @@ async def test_coordinator_is_warned_of_possible_duplicate_applicants(site: Site
     ) in applications
 
 
-@pytest.mark.slow
 async def test_open_server_limits_new_addresses_per_day(
     pooled_database_url: str,
 ) -> None:

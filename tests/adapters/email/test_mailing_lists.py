@@ -19,7 +19,6 @@ SECOND_COMMENT = "No other document says it for a repeat that is lost, too."
 QUESTION = "Publish draft-ietf-tcpm-rack-13 as a standard?"
 
 
-@pytest.mark.slow
 async def test_vote_on_the_list_requires_confirmation(pooled_database_url: str) -> None:
     async with open_reply_mailbox(pooled_database_url) as mailbox:
         mailing_list = FakeMailingList(mailbox)
@@ -43,7 +42,6 @@ async def test_vote_on_the_list_requires_confirmation(pooled_database_url: str) 
         assert "1 Purpose\n2 Access" in get_email_text(await mailing_list.wait_for_post(4))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("rewrites_from", [False, True])
 async def test_ietf_last_call_runs_on_a_mailing_list(pooled_database_url: str, rewrites_from: bool) -> None:
     """Replay the last call of draft-ietf-tcpm-rack-13 from the public archive, with names and wording changed.
@@ -116,7 +114,6 @@ async def test_ietf_last_call_runs_on_a_mailing_list(pooled_database_url: str, r
         assert len(weekly) == 2, "the overdue outcome is not news for the list, so the later weeks have none"
 
 
-@pytest.mark.slow
 async def test_result_on_the_list_has_the_ai_label(pooled_database_url: str) -> None:
     async with open_reply_mailbox(pooled_database_url) as mailbox:
         mailing_list = FakeMailingList(mailbox)

@@ -116,7 +116,6 @@ def test_out_of_office_reply_is_detected_without_auto_submitted(
     assert (email.is_automatic or email.is_out_of_office) is is_away
 
 
-@pytest.mark.slow
 async def test_parser_recovers_after_a_timeout() -> None:
     async with aclosing(SandboxedEmailParser(BOT_ADDRESS, cpu_seconds=0.03)) as reader:
         with pytest.raises(UnreadableEmailError):
@@ -124,7 +123,6 @@ async def test_parser_recovers_after_a_timeout() -> None:
         assert (await reader.parse(b"Message-ID: <next@home.example>\n")).message_id == "<next@home.example>"
 
 
-@pytest.mark.slow
 async def test_blank_lines_and_quotes_are_not_parsed_in_quadratic_time() -> None:
     async with aclosing(SandboxedEmailParser(BOT_ADDRESS)) as reader:
         assert (await reader.parse(f"\n{BODY}".encode() + b"\n" * 29_000 + b">\n" * 15_000)).unquoted_text == BODY

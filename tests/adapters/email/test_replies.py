@@ -56,7 +56,6 @@ async def show_poll(ana: Actor, poll: str = "P-1") -> str:
     return (await ana.send_dm(f"/poll {poll}")).text
 
 
-@pytest.mark.slow
 @pytest.mark.postgres
 async def test_reply_is_counted_once_and_deleted(mailbox: ReplyMailbox) -> None:
     ana, invitation = await invite_kaja(mailbox.site)
@@ -83,7 +82,6 @@ async def test_reply_is_counted_once_and_deleted(mailbox: ReplyMailbox) -> None:
     assert "Turnout: 1 of 3" in await show_poll(ana)
 
 
-@pytest.mark.slow
 async def test_responses_match_the_reference_designs(mailbox: ReplyMailbox) -> None:
     ana, invitation = await invite_kaja(mailbox.site)
     message_id = str(invitation["Message-ID"]).strip("<>").partition("@")[0]
@@ -109,7 +107,6 @@ async def test_responses_match_the_reference_designs(mailbox: ReplyMailbox) -> N
         assert_matches_view(surface, blocks, question=question, text=text, reason="because it is short", who=ana.name)
 
 
-@pytest.mark.slow
 async def test_responses_are_queued_during_smtp_outage(mailbox: ReplyMailbox) -> None:
     """The response is stored with the vote, so the incoming email can be deleted at once."""
     ana, invitation = await invite_kaja(mailbox.site)
@@ -127,7 +124,6 @@ async def test_responses_are_queued_during_smtp_outage(mailbox: ReplyMailbox) ->
     ]
 
 
-@pytest.mark.slow
 async def test_two_instances_respond_only_once(postgres_url: str) -> None:
     async with (
         open_reply_mailbox(postgres_url) as mailbox,
@@ -145,7 +141,6 @@ async def test_two_instances_respond_only_once(postgres_url: str) -> None:
         assert len(answered) == len(set(answered)) == MAX_DAILY_RESPONSES_PER_PERSON
 
 
-@pytest.mark.slow
 async def test_reply_counts_only_if_email_had_full_text_of_one_poll(
     mailbox: ReplyMailbox,
 ) -> None:
@@ -179,7 +174,6 @@ async def test_reply_counts_only_if_email_had_full_text_of_one_poll(
     assert "Turnout: 0 of 3" in await show_poll(ana, "P-4")
 
 
-@pytest.mark.slow
 async def test_ambiguous_automatic_or_unverified_reply_is_not_counted(mailbox: ReplyMailbox) -> None:
     """Violate each condition in the table of the operator's guide, then vote on the page."""
     ana, invitation = await invite_kaja(mailbox.site)
@@ -226,7 +220,6 @@ async def test_ambiguous_automatic_or_unverified_reply_is_not_counted(mailbox: R
     assert "Turnout: 1 of 3" in await show_poll(ana)
 
 
-@pytest.mark.slow
 async def test_free_text_reply_can_be_posted_as_an_objection(mailbox: ReplyMailbox) -> None:
     ana, invitation = await invite_kaja(mailbox.site)
     await mailbox.send_reply(invitation, "The islands are missing in section 3 of the draft.")
@@ -238,7 +231,6 @@ async def test_free_text_reply_can_be_posted_as_an_objection(mailbox: ReplyMailb
     assert "Kaja Petersen has objected." in (await ana.send_dm("/inbox")).text
 
 
-@pytest.mark.slow
 async def test_reply_to_edited_multiple_secret_or_closed_polls_is_not_counted(mailbox: ReplyMailbox) -> None:
     ana, invitation = await invite_kaja(mailbox.site)
     await ana.send('/poll edit P-1 text:"With the names of all members."')
@@ -271,7 +263,6 @@ async def test_reply_to_edited_multiple_secret_or_closed_polls_is_not_counted(ma
     assert "The poll closed" in get_email_text(late)
 
 
-@pytest.mark.slow
 async def test_bounce_is_reported_and_stop_unsubscribes(mailbox: ReplyMailbox) -> None:
     ana, invitation = await invite_kaja(mailbox.site)
     await mailbox.send_email(_make_bounce(invitation))
@@ -287,7 +278,6 @@ async def test_bounce_is_reported_and_stop_unsubscribes(mailbox: ReplyMailbox) -
     await mailbox.wait_for_mailbox()
 
 
-@pytest.mark.slow
 async def test_a_bounce_that_arrives_later_is_in_the_delivery_log(mailbox: ReplyMailbox) -> None:
     ana, invitation = await invite_kaja(mailbox.site)
     await mailbox.send_reply(invitation, "yes")
@@ -334,7 +324,6 @@ Content-Type: message/rfc822
 """.encode()
 
 
-@pytest.mark.slow
 async def test_reply_loops_are_limited_and_malformed_emails_are_harmless(mailbox: ReplyMailbox) -> None:
     """An autoresponder replies to every email without identifying itself as automatic."""
     _, invitation = await invite_kaja(mailbox.site)

@@ -34,7 +34,7 @@ async def count_emails(site: Site, *, minutes: int = 1) -> int:
     return len(site.mail_server.take_emails())
 
 
-@pytest.mark.parametrize("hour", [12, pytest.param(23, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("hour", [12, 23])
 async def test_emails_arrive_when_the_confirmation_says(site: Site, hour: int) -> None:
     ana = await prepare_group(site, day=6, hour=hour)
     confirmation = (await ana.send(OPEN_POLL)).text
@@ -44,7 +44,6 @@ async def test_emails_arrive_when_the_confirmation_says(site: Site, hour: int) -
     assert await count_emails(site, minutes=2) == 1
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("has_heard", [True, False])
 async def test_withdrawn_time_is_corrected_for_those_who_heard_of_it(site: Site, *, has_heard: bool) -> None:
     ana = await prepare_group(site, day=7, frequency="immediately" if has_heard else "")
@@ -64,7 +63,6 @@ async def test_withdrawn_time_is_corrected_for_those_who_heard_of_it(site: Site,
     assert "22 Dec" in get_email_text(email)
 
 
-@pytest.mark.slow
 @pytest.mark.optional
 async def test_undoing_a_meeting_cancels_the_invitations_that_were_sent(site: Site) -> None:
     ana = await prepare_group(site, day=8, hour=8)
@@ -77,14 +75,12 @@ async def test_undoing_a_meeting_cancels_the_invitations_that_were_sent(site: Si
     assert "cancelled" in get_email_text(email).lower()
 
 
-@pytest.mark.slow
 async def test_member_who_chose_no_emails_is_neither_counted_nor_emailed(site: Site) -> None:
     ana = await prepare_group(site, day=4, frequency="channel")
     assert "Amina Diallo cannot be reached." in (await ana.send(OPEN_POLL)).text
     assert await count_emails(site) == 0
 
 
-@pytest.mark.slow
 async def test_member_can_be_emailed_at_once_except_on_quiet_days(site: Site) -> None:
     ana = await prepare_group(site, day=4, frequency="immediately")
     assert "Amina Diallo will be notified within two minutes." in (await ana.send(OPEN_POLL)).text
@@ -113,7 +109,6 @@ SENDING_COMMANDS = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.optional
 @pytest.mark.parametrize("lines", SENDING_COMMANDS.values(), ids=SENDING_COMMANDS)
 async def test_every_sender_reads_when_the_email_arrives(site: Site, lines: list[str]) -> None:
@@ -130,14 +125,12 @@ async def test_every_sender_reads_when_the_email_arrives(site: Site, lines: list
     assert await count_emails(site) == 1
 
 
-@pytest.mark.slow
 async def test_member_who_is_away_until_a_poll_closes_is_not_counted(site: Site) -> None:
     ana = await prepare_group(site, day=1)
     await ana.send('/member away until:"20 december" who:Amina')
     assert "will not be notified in time" in (await ana.send(SENDING_COMMANDS["scheduled poll"][0])).text
 
 
-@pytest.mark.slow
 @pytest.mark.optional
 async def test_public_call_says_that_it_sends_no_emails(site: Site) -> None:
     ana = await prepare_group(site, day=8)

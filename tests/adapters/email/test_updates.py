@@ -8,8 +8,6 @@ from datetime import datetime
 from email.message import EmailMessage
 from email.utils import parsedate_to_datetime
 
-import pytest
-
 from adapters.console.users import MAIN_CHANNEL
 from bot.framework.payloads import encode_payload
 from bot.models.audit_export import parse_checkpoint
@@ -34,7 +32,6 @@ def get_html_body(email: EmailMessage) -> str:
     return str(body.get_content())
 
 
-@pytest.mark.slow
 async def test_email_only_group_gets_timely_updates_for_two_weeks(site: Site) -> None:
     six, monthly, report = (
         EmailUpdatesGroup(site),
@@ -95,7 +92,6 @@ async def test_email_only_group_gets_timely_updates_for_two_weeks(site: Site) ->
     assert GROUP in (await stranger.get(titles["Open the digest:"])).visible_text
 
 
-@pytest.mark.slow
 async def test_public_result_email_is_safe_to_forward(site: Site) -> None:
     await create_web_group(site)
     amina = await add_web_member(site)
@@ -149,7 +145,6 @@ async def test_result_of_a_poll_from_a_private_period_is_not_forwardable(site: S
     assert "You can forward this email" not in get_email_text(email)
 
 
-@pytest.mark.slow
 async def test_results_of_two_groups_are_combined_in_one_email(site: Site) -> None:
     await create_web_group(site)
     await add_web_member(site)
@@ -178,7 +173,6 @@ async def test_results_of_two_groups_are_combined_in_one_email(site: Site) -> No
     ]
 
 
-@pytest.mark.slow
 async def test_weekly_subscriber_gets_each_result_once(site: Site) -> None:
     await create_web_group(site)
     amina = await add_web_member(site)
@@ -198,7 +192,6 @@ async def test_weekly_subscriber_gets_each_result_once(site: Site) -> None:
     assert get_email_text(week).count("Tea?") == 1
 
 
-@pytest.mark.slow
 async def test_minutes_are_not_sent_when_adjournment_is_undone(site: Site) -> None:
     await create_web_group(site)
     await add_web_member(site)
@@ -217,7 +210,6 @@ async def test_minutes_are_not_sent_when_adjournment_is_undone(site: Site) -> No
     ]
 
 
-@pytest.mark.slow
 async def test_forwardable_result_reveals_no_individual_vote(site: Site, browser: Browser) -> None:
     await create_web_group(site)
     amina = await add_web_member(site)

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from adapters.slack.modals import ModalOrigin, render_form_modal
 from adapters.slack.rendering import render_message
 from bot.models.interactions import Form
@@ -35,7 +33,6 @@ SAMPLE_COMMANDS = [
 ]  # fmt: skip
 
 
-@pytest.mark.slow
 @contract.requires_contracts
 async def test_sample_session_matches_published_schemas(world: World) -> None:
     """tests/support/chat/platform_limits.py checks limits in all scenarios. This adds the published schemas."""

@@ -85,7 +85,6 @@ async def set_up_channel(ana: SlackUser, ben: SlackUser) -> None:
     assert "Ben" in reply.text
 
 
-@pytest.mark.slow
 async def test_group_lifecycle_survives_a_crash(slack: FakeSlack, bot: BotProcess, deliver: Deliver) -> None:
     ana, ben = (add_slack_user(slack, deliver, name) for name in ("ana", "ben"))
     await set_up_channel(ana, ben)
@@ -127,7 +126,6 @@ async def test_group_lifecycle_survives_a_crash(slack: FakeSlack, bot: BotProces
     assert await bot.stop() == 128 + signal.SIGTERM
 
 
-@pytest.mark.slow
 async def test_replies_are_ephemeral(slack: FakeSlack, bot: BotProcess, deliver: Deliver) -> None:
     ana, ben = (add_slack_user(slack, deliver, name) for name in ("ana", "ben"))
     await set_up_channel(ana, ben)

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections import Counter
 from dataclasses import replace
 
-import pytest
 from aiohttp import ClientSession, CookieJar
 
 from tests.adapters.slack.conftest import BotProcess
@@ -15,7 +14,6 @@ from tests.adapters.slack.test_oauth import OAUTH_ENV, finish_oauth, start_oauth
 from tests.adapters.slack.users import add_slack_user, make_http_transport
 
 
-@pytest.mark.slow
 async def test_first_vote_takes_five_clicks(slack: FakeSlack, bot: BotProcess) -> None:
     await bot.start(**OAUTH_ENV)
     await wait_for_http(bot)

@@ -49,7 +49,6 @@ def make_stale_timestamp() -> str:
     return str(int(time.time()) - 3600)  # noqa: TID251 - Slack's clock is the real one
 
 
-@pytest.mark.slow
 async def test_invalid_signature_is_rejected(events_url: str, bot: BotProcess, slack: FakeSlack) -> None:
     ana = add_slack_user(slack, make_http_transport(events_url), "ana")
     body, content_type = encode_body("slash_commands", ana.make_command_payload(PRIVATE_TEXT))
@@ -84,14 +83,12 @@ MALFORMED = [
 ]
 
 
-@pytest.mark.slow
 async def test_malformed_body_is_rejected(events_url: str) -> None:
     for body, content_type in MALFORMED:
         # The Slack SDK cannot verify the signature of a body that is not UTF-8.
         assert (await post_request(events_url, body, content_type))[0] == (401 if b"\xff" in body else 400), body[:20]
 
 
-@pytest.mark.slow
 async def test_oversized_body_and_other_routes_get_the_right_status(events_url: str, bot: BotProcess) -> None:
     assert (await post_request(events_url, b"x" * 2_000_000, JSON))[0] == 413
     async with ClientSession() as session:
@@ -107,7 +104,6 @@ async def test_oversized_body_and_other_routes_get_the_right_status(events_url: 
                 assert response.status == status, path
 
 
-@pytest.mark.slow
 async def test_url_verification_returns_the_challenge(events_url: str) -> None:
     body = json.dumps({"type": "url_verification", "token": "t", "challenge": "abc123"}).encode()
     status, text = await post_request(events_url, body, JSON)
@@ -115,7 +111,6 @@ async def test_url_verification_returns_the_challenge(events_url: str) -> None:
     assert (await post_request(events_url, body, JSON, {}))[0] == 401
 
 
-@pytest.mark.slow
 async def test_unknown_payloads_are_acknowledged_and_ignored(slack: FakeSlack, bot: BotProcess) -> None:
     await bot.start()
     await bot.wait_until_connected()
@@ -148,7 +143,6 @@ async def test_unknown_payloads_are_acknowledged_and_ignored(slack: FakeSlack, b
     assert PRIVATE_TEXT not in bot.read_log()
 
 
-@pytest.mark.slow
 async def test_invalid_button_value_gets_a_private_error(slack: FakeSlack, bot: BotProcess) -> None:
     await bot.start()
     await bot.wait_until_connected()
@@ -176,7 +170,6 @@ async def test_invalid_button_value_gets_a_private_error(slack: FakeSlack, bot: 
     assert "0 of 2 voted" in poll_card.block_text
 
 
-@pytest.mark.slow
 async def test_redelivered_request_runs_once(slack: FakeSlack, bot: BotProcess) -> None:
     await bot.start()
     await bot.wait_until_connected()
@@ -204,7 +197,6 @@ async def test_redelivered_request_runs_once(slack: FakeSlack, bot: BotProcess) 
 
 
 @pytest.mark.parametrize(("token", "name"), [(APP_TOKEN, "SLACK_APP_TOKEN"), (BOT_TOKEN, "SLACK_BOT_TOKEN")])
-@pytest.mark.slow
 async def test_rejected_token_fails_readiness_until_it_is_accepted(
     slack: FakeSlack, bot: BotProcess, token: str, name: str
 ) -> None:
@@ -255,21 +247,18 @@ async def test_startup_retries_until_slack_is_reachable(slack: FakeSlack, pooled
     await app.close()
 
 
-@pytest.mark.slow
 async def test_startup_fails_without_a_transport(bot: BotProcess) -> None:
     await bot.start(SLACK_APP_TOKEN="")
     assert await bot.wait_for_exit() == 1
     assert "Set SLACK_APP_TOKEN for Socket Mode, or SLACK_SIGNING_SECRET for HTTP" in bot.read_log()
 
 
-@pytest.mark.slow
 async def test_rotating_bot_token_is_rejected(bot: BotProcess) -> None:
     await bot.start(SLACK_BOT_TOKEN=f"xoxe.{BOT_TOKEN}-1")
     assert await bot.wait_for_exit() == 1
     assert "token rotation is on" in bot.read_log()
 
 
-@pytest.mark.slow
 async def test_check_command_reports_token_problems(slack: FakeSlack, tmp_path: Path) -> None:
     env = {
         "SLACK_BOT_TOKEN": BOT_TOKEN,

@@ -48,7 +48,6 @@ def get_poll_card(slack: FakeSlack, question: str) -> FakeMessage:
     return next(message for message in messages if "voted" in message.block_text)
 
 
-@pytest.mark.slow
 async def test_leaving_revokes_voting_only_in_private_channels(
     slack: FakeSlack, rig: SlackRig, voters: tuple[SlackUser, SlackUser, SlackUser]
 ) -> None:
@@ -71,7 +70,6 @@ async def test_leaving_revokes_voting_only_in_private_channels(
     assert "Your vote has been changed to *no*" in (await eve.click_button("No", card)).block_text
 
 
-@pytest.mark.slow
 async def test_channel_id_change_keeps_group_cards_and_buttons(
     slack: FakeSlack, rig: SlackRig, voters: tuple[SlackUser, SlackUser, SlackUser]
 ) -> None:
@@ -97,7 +95,6 @@ async def test_channel_id_change_keeps_group_cards_and_buttons(
     await send_event(rig, ana, type="member_joined_channel", channel=NEW_CHANNEL, channel_type="G", user=BOT_USER)
 
 
-@pytest.mark.slow
 async def test_migrated_users_keep_their_membership_and_one_vote(
     slack: FakeSlack, rig: SlackRig, voters: tuple[SlackUser, SlackUser, SlackUser]
 ) -> None:
@@ -119,7 +116,6 @@ async def test_migrated_users_keep_their_membership_and_one_vote(
     assert "You voted *yes*." in (await ben.click_button("Yes", card)).block_text
 
 
-@pytest.mark.slow
 async def test_user_group_changes_update_voting_rights(slack: FakeSlack, rig: SlackRig) -> None:
     ana, ben, eve = (add_slack_user(slack, rig.deliver, name) for name in ("ana", "ben", "eve"))
     block_id = "stakeholders roles"

@@ -89,7 +89,6 @@ async def test_user_select_adds_a_member_and_is_required(slack: FakeSlack, ana: 
     assert set(ack["errors"]) == {"who"}
 
 
-@pytest.mark.slow
 async def test_shortcut_opens_a_form(slack: FakeSlack, rig: SlackRig, ana: SlackUser) -> None:
     view = await ana.use_shortcut("poll open")
     assert "Posted:" in (await ana.submit_modal(view, {"question": "From the menu?"})).text
@@ -147,7 +146,6 @@ async def test_home_tab_introduces_the_app_to_new_users(slack: FakeSlack, ana: S
     assert page.buttons[0]["text"]["text"] == "Create a group"
 
 
-@pytest.mark.slow
 async def test_table_requested_from_a_modal_is_sent_as_a_message(
     slack: FakeSlack, ana: SlackUser, ben: SlackUser
 ) -> None:

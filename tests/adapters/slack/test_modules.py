@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-import pytest
-
 from tests.adapters.slack.fake_server import FakeSlack
 from tests.adapters.slack.harness import SlackRig
 from tests.adapters.slack.users import add_slack_user
 
 
-@pytest.mark.slow
 async def test_modules_are_switched_on_in_a_modal_and_from_a_refusal(slack: FakeSlack, rig: SlackRig) -> None:
     ana = add_slack_user(slack, rig.deliver, "ana")
     await ana.run_command('group create "Tea"')

@@ -171,7 +171,6 @@ async def test_buttons_outside_cards_stay_with_their_content(slack: FakeSlack, g
         assert len(message.blocks) <= limit_checks.MAX_MESSAGE_BLOCKS
 
 
-@pytest.mark.slow
 async def test_long_reply_is_paginated(slack: FakeSlack, rig: SlackRig) -> None:
     users = [add_slack_user(slack, rig.deliver, name) for name in "ana ben cleo dan eve fay gil hla ida".split()]
     ana = users[0]
@@ -203,7 +202,6 @@ def test_full_field_list_pages_lose_no_rows() -> None:
     assert all(f"n{number:03}" in text for number in range(150))
 
 
-@pytest.mark.slow
 async def test_poll_and_result_stay_in_their_thread(slack: FakeSlack, rig: SlackRig) -> None:
     ana = add_slack_user(slack, rig.deliver, "ana")
     await ana.run_command('group create "Tea"')

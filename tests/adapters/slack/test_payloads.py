@@ -97,7 +97,6 @@ def mutate_payload(payload: dict[str, Any], path: JsonPath, bad_value: Any) -> d
     return result
 
 
-@pytest.mark.slow
 async def test_mutated_payloads_cause_no_errors(
     slack: FakeSlack, rig: SlackRig, caplog: pytest.LogCaptureFixture
 ) -> None:

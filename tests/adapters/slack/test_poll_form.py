@@ -131,7 +131,6 @@ async def test_slow_vote_opens_no_modal(rig: SlackRig, ana: SlackUser) -> None:
     assert not rig.slack.views
 
 
-@pytest.mark.slow
 async def test_every_method_can_be_posted_with_its_defaults(ana: SlackUser) -> None:
     for option in get_inputs(await ana.open_modal("poll"))["method"]["options"]:
         method = option["value"]

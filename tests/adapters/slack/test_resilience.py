@@ -55,7 +55,6 @@ async def test_vote_is_committed_before_it_is_acknowledged(slack: FakeSlack, rig
             assert database.execute("SELECT count(*) FROM ballot").fetchone() == (number,)
 
 
-@pytest.mark.slow
 async def test_slow_database_does_not_delay_acknowledgement(
     slack: FakeSlack, bot: BotProcess, users: tuple[SlackUser, SlackUser]
 ) -> None:
@@ -72,7 +71,6 @@ async def test_slow_database_does_not_delay_acknowledgement(
     )
 
 
-@pytest.mark.slow
 async def test_slow_submission_shows_progress_then_the_reply(
     slack: FakeSlack, bot: BotProcess, users: tuple[SlackUser, SlackUser]
 ) -> None:
@@ -87,7 +85,6 @@ async def test_slow_submission_shows_progress_then_the_reply(
     await wait_for_card(slack, "Slow?")
 
 
-@pytest.mark.slow
 async def test_blocked_post_is_reported_and_delivered_later(slack: FakeSlack, bot: BotProcess) -> None:
     slack.bot_channels = set()
     await bot.start()
@@ -115,7 +112,6 @@ async def test_blocked_post_is_reported_and_delivered_later(slack: FakeSlack, bo
 # Unknown outcomes and rate limits
 
 
-@pytest.mark.slow
 async def test_resent_post_is_marked_as_a_possible_repeat(slack: FakeSlack, users: tuple[SlackUser, SlackUser]) -> None:
     ana, _ = users
     slack.faults["chat.postMessage"].append(InjectedFault(503, takes_effect=True))
@@ -126,7 +122,6 @@ async def test_resent_post_is_marked_as_a_possible_repeat(slack: FakeSlack, user
     )
 
 
-@pytest.mark.slow
 async def test_rate_limit_is_respected_without_blocking_others(
     slack: FakeSlack, users: tuple[SlackUser, SlackUser]
 ) -> None:
@@ -143,7 +138,6 @@ async def test_rate_limit_is_respected_without_blocking_others(
 # Connection and shutdown
 
 
-@pytest.mark.slow
 async def test_socket_reconnects_after_disconnect_and_abort(
     slack: FakeSlack, bot: BotProcess, users: tuple[SlackUser, SlackUser]
 ) -> None:
@@ -160,7 +154,6 @@ async def test_socket_reconnects_after_disconnect_and_abort(
     assert (await ana.run_command("inbox")).text
 
 
-@pytest.mark.slow
 async def test_running_requests_finish_at_shutdown(
     slack: FakeSlack, bot: BotProcess, users: tuple[SlackUser, SlackUser]
 ) -> None:

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import signal
 
-import pytest
-
 from tests.adapters.slack.conftest import BotProcess
 from tests.adapters.slack.fake_server import FakeSlack
 from tests.adapters.slack.test_end_to_end import (
@@ -21,7 +19,6 @@ from tests.support.scenarios.rotations import list_names_in
 __all__ = ["deliver"]
 
 
-@pytest.mark.slow
 async def test_turns_and_action_items_survive_a_kill(slack: FakeSlack, bot: BotProcess, deliver: Deliver) -> None:
     ana, ben = (add_slack_user(slack, deliver, name) for name in ("ana", "ben"))
     await set_up_channel(ana, ben)

@@ -36,7 +36,6 @@ async def test_list_shows_overdue_items_first(amina: WebClient) -> None:
     assert "<b>budget" not in page.text
 
 
-@pytest.mark.slow
 async def test_list_is_filtered_and_sorted(amina: WebClient) -> None:
     for query, expected in {
         "search=ROOM": ["A-1"],
@@ -55,7 +54,6 @@ async def test_list_is_filtered_and_sorted(amina: WebClient) -> None:
         assert (await amina.get(f"/harmattan/actions?{query}")).status == 400, query
 
 
-@pytest.mark.slow
 async def test_new_item_does_not_shift_the_next_page(site: Site, amina: WebClient) -> None:
     ana = site.world.get_actor("ana")
     for number in range(PAGE_SIZE - 1):
@@ -65,7 +63,6 @@ async def test_new_item_does_not_shift_the_next_page(site: Site, amina: WebClien
     assert list_ids(await amina.click("Next page", first)) == ["A-2", "A-1"]
 
 
-@pytest.mark.slow
 async def test_change_returns_to_the_list_and_can_be_undone(amina: WebClient) -> None:
     page = await amina.get("/harmattan/actions?sort=id")
     assert page.text.count(">Mark as done</button>") == 1, "only for her own item"
@@ -83,13 +80,11 @@ async def test_flash_message_is_shown_only_to_its_session(site: Site, amina: Web
     assert "Undo" not in (await site.make_client().get(page.url)).visible_text
 
 
-@pytest.mark.slow
 async def test_next_field_cannot_redirect_to_another_site(amina: WebClient) -> None:
     page = await amina.click("Mark as done", await amina.get("/harmattan/A-2"), next="//evil.example")
     assert "/harmattan/A-2?flash=" in page.url
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("amina")
 async def test_public_gets_no_buttons_and_no_stakeholder_groups(site: Site) -> None:
     page = await site.make_client().get("/harmattan/actions")
@@ -98,7 +93,6 @@ async def test_public_gets_no_buttons_and_no_stakeholder_groups(site: Site) -> N
     assert set(re.findall(r'class="avatar (s\d+)', page.text)) == {"s0"}
 
 
-@pytest.mark.slow
 async def test_group_without_slug_is_served_by_id_to_members_only(site: Site, amina: WebClient) -> None:
     assert (await amina.get("/~1/A-2")).url.endswith("/harmattan/A-2")
     await site.world.get_actor("zoe").send('/group create "Closed circle"', channel="other")
@@ -106,7 +100,6 @@ async def test_group_without_slug_is_served_by_id_to_members_only(site: Site, am
     assert (forbidden.status, forbidden.text) == (404, unknown.text.replace("next=/~3/", "next=/~2/"))
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("amina")
 async def test_visitor_can_select_a_language(site: Site) -> None:
     visitor = site.make_client()

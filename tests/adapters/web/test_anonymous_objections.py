@@ -16,7 +16,6 @@ REASON = "It leaves out the islands"
 PEOPLE = ("ana", "ben", "chloe", "dev", "eun", "fan", "gita")
 
 
-@pytest.mark.slow
 async def test_anonymous_objector_is_never_named(site: Site) -> None:
     world = site.world
     ana, ben, chloe = world.get_actors("ana", "ben", "chloe")
@@ -58,7 +57,6 @@ async def test_anonymous_objector_is_never_named(site: Site) -> None:
     assert not [text for text in texts if re.search(r"\bben\b", text)], "nobody reads whose it is"
 
 
-@pytest.mark.slow
 async def test_anonymous_objection_does_not_mark_invitation_accepted(site: Site) -> None:
     ana, browser = site.world.get_actor("ana"), site.make_client()
     for line in (
@@ -110,7 +108,6 @@ async def test_region_label_is_rejected_when_it_identifies_the_objector(site: Si
     await ben.send('/object P-1 "No" attribution:member')
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("entry", ["Delegate {n}", "Delegate {n}, delegate{n}@example.org"])
 async def test_members_whom_a_coordinator_made_up_do_not_hide_an_objector(site: Site, entry: str) -> None:
     ana, ben = site.world.get_actors("ana", "ben")

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import re
 
-import pytest
-
 from tests.support.scenarios.groups import publish_group
 from tests.support.scenarios.web_members import create_web_group
 from tests.support.web.site import Site, WebPage, get_email_link, get_email_text
@@ -34,7 +32,6 @@ async def post_guest_comment(site: Site, text: str, address: str = "zoe@example.
     return await phone.click("Submit comment", preview, **fields)
 
 
-@pytest.mark.slow
 async def test_guest_comment_is_posted_after_email_confirmation(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await ana.send('/poll "Written for the group?" closes:"in 9 days"')
@@ -48,7 +45,6 @@ async def test_guest_comment_is_posted_after_email_confirmation(site: Site) -> N
     assert "Zoe" not in (await ana.send("/member list")).text
 
 
-@pytest.mark.slow
 async def test_confirmation_link_posts_automatically_only_in_authors_browser(site: Site) -> None:
     """At a conference, anyone shares the author's IP address and can enter their email address."""
     await create_web_group(site)
@@ -77,7 +73,6 @@ async def test_confirmation_link_posts_automatically_only_in_authors_browser(sit
         assert "Your text It is far too long." in text
 
 
-@pytest.mark.slow
 async def test_guest_is_emailed_the_response_and_can_resolve_it(site: Site) -> None:
     ana = await create_web_group(site)
     await ana.send('/call "The second draft" asks:comments text:"Use few colours." closes:"in 5 days"')

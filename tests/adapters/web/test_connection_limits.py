@@ -47,7 +47,6 @@ async def test_idle_connections_time_out(server: HttpServer) -> None:
         writer.close()
 
 
-@pytest.mark.slow
 async def test_request_is_served_during_flood_of_idle_connections() -> None:
     async with HttpServer(create_http_app([]), header_timeout_seconds=600) as server:
         flood = [await asyncio.open_connection(server.host, server.port) for _ in range(FLOOD_SIZE)]
@@ -120,7 +119,6 @@ async def test_oversized_headers_are_disconnected(server: HttpServer) -> None:
     writer.close()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "request_bytes",
     [
@@ -148,7 +146,6 @@ async def test_other_protocols_are_disconnected_and_not_logged(
     assert not caplog.records
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux has TCP_USER_TIMEOUT")
 async def test_client_that_does_not_read_is_disconnected_and_holds_up_nobody() -> None:
     router, started, ended = APIRouter(), asyncio.Event(), asyncio.Event()

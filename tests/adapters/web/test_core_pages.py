@@ -8,8 +8,6 @@ from tests.support.scenarios.web_members import create_web_group, join_by_email
 from tests.support.web.site import Site
 
 
-@pytest.mark.slow
-@pytest.mark.core
 @pytest.mark.small
 async def test_every_link_within_the_group_works(site: Site) -> None:
     await create_web_group(site)

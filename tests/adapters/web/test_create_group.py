@@ -91,8 +91,6 @@ async def smtp() -> AsyncIterator[tuple[FakeMailServer, int]]:
     server.close()
 
 
-@pytest.mark.slow
-@pytest.mark.core
 async def test_new_installation_reaches_first_vote_without_commands(
     smtp: tuple[FakeMailServer, int], tmp_path: Path
 ) -> None:
@@ -132,7 +130,6 @@ async def test_new_installation_reaches_first_vote_without_commands(
             assert 'id="toast"' not in (await ana.get(withdrawn.url)).text, "only the session that sent it"
 
 
-@pytest.mark.slow
 async def test_only_existing_members_can_create_groups(site: Site) -> None:
     filled = await site.make_client().get("/start?rules=consent&stakeholders=youth | media")
     assert 'value="youth | media"' in filled.text, "there is no group yet, and the operator sits at this machine"
@@ -183,7 +180,6 @@ async def test_only_existing_members_can_create_groups(site: Site) -> None:
     assert "You already have 3 groups that no one else has joined." in (await kaja.get("/start")).visible_text
 
 
-@pytest.mark.slow
 async def test_group_creation_pages_are_accessible(pooled_database_url: str, browser: Browser) -> None:
     """Axe reports no violations, and nothing overflows a small phone screen."""
     async with (

@@ -32,7 +32,6 @@ async def test_only_members_can_read_the_page(site: Site, amina: WebClient) -> N
     assert (await amina.get("/harmattan/digest?issue=1")).status == 404
 
 
-@pytest.mark.slow
 async def test_earlier_issue_shows_only_its_own_results(site: Site, amina: WebClient) -> None:
     await site.world.advance(days=7)
     assert "Book the room" in (await amina.get("/harmattan/digest?issue=1")).visible_text
@@ -43,7 +42,6 @@ async def test_earlier_issue_shows_only_its_own_results(site: Site, amina: WebCl
     assert [title in first.visible_text for title in ("Adopt", "Later?", "Book the room")] == [True, False, False]
 
 
-@pytest.mark.slow
 async def test_subscriber_gets_one_email_that_links_to_the_issue(site: Site, amina: WebClient) -> None:
     await amina.click("Subscribe", await amina.get("/harmattan/digest"))
     await site.world.advance(days=7)

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.api_client import create_api_client
 from tests.support.web.site import Site, WebClient, get_email_text
@@ -25,7 +23,6 @@ async def open_poll(site: Site) -> WebClient:
     return amina
 
 
-@pytest.mark.slow
 async def test_member_discloses_in_the_browser_and_the_public_sees_less(site: Site) -> None:
     amina, ana = await open_poll(site), site.world.get_actor("ana")
     for button, fields in (
@@ -52,14 +49,12 @@ async def test_member_discloses_in_the_browser_and_the_public_sees_less(site: Si
     assert "Acme, today, about fees" in (await amina.get("/harmattan/members/2")).visible_text
 
 
-@pytest.mark.slow
 async def test_form_at_its_own_address_remembers_the_question(site: Site) -> None:
     amina = await open_poll(site)
     form = await amina.get("/harmattan/ask/disclose?question=capacity")
     assert "Saved: Personal capacity" in (await amina.click("Save", form, **{"f-answer": "personal"})).visible_text
 
 
-@pytest.mark.slow
 async def test_refused_form_keeps_what_was_entered(site: Site) -> None:
     amina = await open_poll(site)
     form = await amina.click("Add jurisdiction", await amina.get("/harmattan/P-1"))
@@ -83,7 +78,6 @@ async def test_disclosures_are_made_and_read_through_the_api(site: Site) -> None
     assert (await api.get(f"{group}/polls/P-1"))["ai_use"] == "generated"
 
 
-@pytest.mark.slow
 async def test_email_that_asks_for_a_vote_has_the_ai_label(site: Site) -> None:
     await open_poll(site)
     site.mail_server.take_emails()
@@ -92,7 +86,6 @@ async def test_email_that_asks_for_a_vote_has_the_ai_label(site: Site) -> None:
     assert any("Adopt the model law?" in text and "AI-generated." in text for text in texts)
 
 
-@pytest.mark.slow
 async def test_email_with_the_result_has_the_ai_label(site: Site) -> None:
     await open_poll(site)
     await site.world.get_actor("ana").send("/vote P-1 yes")
@@ -103,7 +96,6 @@ async def test_email_with_the_result_has_the_ai_label(site: Site) -> None:
     assert any("Yes: 1. No: 0." in text and "AI-generated." in text for text in texts), texts
 
 
-@pytest.mark.slow
 async def test_capacity_is_in_the_availability_grid_and_in_ballot_files(site: Site) -> None:
     amina, ana = await open_poll(site), site.world.get_actor("ana")
     for line in (

@@ -25,7 +25,6 @@ async def amina(site: Site) -> WebClient:
     return client
 
 
-@pytest.mark.slow
 @with_and_without_scripts
 async def test_member_replies_comments_edits_and_deletes(amina: WebClient, browser: Browser, *, scripts: bool) -> None:
     async with open_journey(browser, amina, "/harmattan/P-1", scripts=scripts, width=375) as journey:
@@ -49,7 +48,6 @@ async def test_member_replies_comments_edits_and_deletes(amina: WebClient, brows
         await expect(page.locator(".discussion")).not_to_contain_text("The fund does.")
 
 
-@pytest.mark.slow
 async def test_reply_arrives_by_email_and_is_answered_from_its_link(site: Site, amina: WebClient) -> None:
     await amina.click("Reply", await amina.get("/harmattan/P-1"), **{"f-text": "The fund does."})
     await site.world.advance(days=4)
@@ -64,7 +62,6 @@ async def test_reply_arrives_by_email_and_is_answered_from_its_link(site: Site, 
     assert "Ours." in (await amina.get("/harmattan/P-1")).visible_text
 
 
-@pytest.mark.slow
 async def test_public_reads_replies_but_never_a_deleted_comment(site: Site, amina: WebClient) -> None:
     ana, ben = site.world.get_actors("ana", "ben")
     assert "Who &lt;b&gt;pays" in (await amina.get("/harmattan/P-1")).text
@@ -78,14 +75,12 @@ async def test_public_reads_replies_but_never_a_deleted_comment(site: Site, amin
     assert "Government" not in (await public.get("/harmattan/O-2")).visible_text.title()
 
 
-@pytest.mark.slow
 async def test_menu_says_why_a_comment_can_no_longer_be_edited(site: Site, amina: WebClient) -> None:
     await amina.click("Comment", await amina.get("/harmattan/P-1"), **{"f-text": "And when?"})
     await site.world.get_actor("ana").send('/poll cancel P-1 "No money." confirmed:yes')
     assert (await amina.get("/harmattan/P-1")).text.count('aria-disabled="true">Edit') == 1
 
 
-@pytest.mark.slow
 async def test_refused_comment_keeps_its_text(site: Site, amina: WebClient) -> None:
     page = await amina.get("/harmattan/P-1")
     too_long = "word " * 500 + "end"

@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-import pytest
-
 from tests.adapters.email.imap_server import open_reply_mailbox
 from tests.support.scenarios.invitations import KAJA, send_invitations
 from tests.support.scenarios.web_members import create_web_group
 from tests.support.web.site import Site, get_email_link, get_email_text
 
 
-@pytest.mark.slow
 async def test_reply_is_not_counted_after_question_is_edited(pooled_database_url: str) -> None:
     async with open_reply_mailbox(pooled_database_url) as mailbox:
         ana = await create_web_group(mailbox.site, is_public=False)

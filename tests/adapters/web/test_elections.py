@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import json
 
-import pytest
-
 from tests.support.samples.sample_member_lists import OPENSLIDES
 from tests.support.scenarios.invitations import HLA, KAJA, collect_emails, open_draft_poll
 from tests.support.scenarios.new_groups import activate_group
@@ -14,7 +12,6 @@ from tests.support.scenarios.web_members import create_web_group
 from tests.support.web.site import Site, get_email_link, get_email_text
 
 
-@pytest.mark.slow
 async def test_imported_members_nominate_vote_and_get_the_result(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
@@ -90,7 +87,6 @@ async def test_delegated_link_is_denied_for_coordinators_and_elected_members(sit
         )
 
 
-@pytest.mark.slow
 async def test_recently_removed_email_member_can_vote_in_recall(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
@@ -118,7 +114,6 @@ async def test_recently_removed_email_member_can_vote_in_recall(site: Site) -> N
         assert "Shall we publish" not in (await visitor.get(address)).visible_text
 
 
-@pytest.mark.slow
 async def test_election_tally_appears_on_page_and_in_json(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await ana.send("/group settings public:yes address:harmattan")

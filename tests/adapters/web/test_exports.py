@@ -48,7 +48,6 @@ async def test_action_items_keep_the_filter_and_name_assignees_and_due_dates(sit
     assert (await amina.get("/harmattan/actions.csv?search=nothing")).text.count("assignees,due_at") == 1
 
 
-@pytest.mark.slow
 async def test_polls_have_their_deadline_and_turnout(site: Site, amina: WebClient) -> None:
     ana = site.world.get_actor("ana")
     await ana.send('/poll open "Tea?" closes:"2027-01-20 15:00 UTC"')
@@ -65,7 +64,6 @@ async def test_only_members_can_export_members(site: Site, amina: WebClient) -> 
     assert (await site.make_client().get("/harmattan/members.csv")).status == 404
 
 
-@pytest.mark.slow
 async def test_turns_include_those_that_the_page_no_longer_shows(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send('/rotation create facilitator "every day" confirmed:yes')
     await site.world.advance(days=12)
@@ -90,7 +88,6 @@ async def test_meetings_and_requests_have_their_own_dates(site: Site, amina: Web
     assert request.items() <= combined[1].items()
 
 
-@pytest.mark.slow
 async def test_long_list_says_where_it_continues(site: Site, amina: WebClient, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(public, "MAX_EXPORT_PAGES_PER_LIST", 1)
     for number in range(PAGE_SIZE + 1):

@@ -68,7 +68,6 @@ async def echo() -> AsyncIterator[EchoServer]:
         yield echo
 
 
-@pytest.mark.slow
 async def test_compressed_or_oversized_body_is_rejected_unread(echo: EchoServer) -> None:
     """Only the headers are sent."""
     for encoding in ("gzip", "deflate", "br", "zstd", "GZIP, gzip"):
@@ -103,7 +102,6 @@ async def test_bodies_within_the_limit_are_read_completely(echo: EchoServer) -> 
     assert (await echo.send(f"Content-Length: {len(compressed)}\r\n", compressed))[1] == f"127.0.0.1 {len(compressed)}"
 
 
-@pytest.mark.slow
 async def test_body_with_too_many_chunks_is_rejected(echo: EchoServer) -> None:
     """A tiny chunk costs as much time as a full one, and would delay members who are voting."""
     reader, writer = await asyncio.open_connection("127.0.0.1", echo.server.port)
@@ -219,7 +217,6 @@ async def test_client_address_is_parsed_from_x_forwarded_for(forwarded: str, add
     assert await echo.get_client_address(forwarded) == address
 
 
-@pytest.mark.slow
 async def test_undecodable_header_is_ignored(site: Site) -> None:
     await create_web_group(site)
     visitor = site.make_client()
@@ -229,7 +226,6 @@ async def test_undecodable_header_is_ignored(site: Site) -> None:
             assert (await visitor.get(address, **{name: malformed})).status == status, (name, address)
 
 
-@pytest.mark.slow
 async def test_untrusted_proxy_is_reported_and_not_rate_limited(
     pooled_database_url: str, caplog: pytest.LogCaptureFixture
 ) -> None:

@@ -46,7 +46,6 @@ async def test_every_parameter_of_the_core_features_has_a_field(world: World) ->
     assert missing == REACHED_OTHERWISE.keys()
 
 
-@pytest.mark.slow
 async def test_pages_draw_the_declared_fields(site: Site, chair: WebClient) -> None:
     ana = site.world.get_actor("ana")
     await ana.send('/poll "Where?" Rome, Lima method:approval')
@@ -86,7 +85,6 @@ def test_schedule_starts_at_the_picked_time_in_the_readers_zone(repeat: str, sec
     assert f"{series.find_next_by_rule(first, 'UTC'):%m-%d}" == second_day
 
 
-@pytest.mark.slow
 async def test_refresh_executes_nothing_whatever_is_sent(site: Site, chair: WebClient) -> None:
     form = await chair.get("/harmattan/ask/poll.open")
     action, data = form.get_submission("Preview", **{"f-question": "<b>Go?</b>"})
@@ -108,7 +106,6 @@ async def test_refresh_executes_nothing_whatever_is_sent(site: Site, chair: WebC
     assert not await list_audit_facts(site.world, "poll.opened")
 
 
-@pytest.mark.slow
 async def test_error_of_a_setting_stands_beside_its_field(chair: WebClient) -> None:
     form = await chair.get("/harmattan/ask/poll.open")
     for values, field in (({"f-method": "consent", "f-votes": "never"}, "votes"), ({"f-votes": "live"}, "binding")):
@@ -119,7 +116,6 @@ async def test_error_of_a_setting_stands_beside_its_field(chair: WebClient) -> N
         assert "Why</textarea>" in page.text
 
 
-@pytest.mark.slow
 async def test_voter_is_emailed_at_once_and_the_chair_enters_her_vote(site: Site, chair: WebClient) -> None:
     form = await chair.get("/harmattan/ask/poll.open")
     assert "Now 1 member, individually" not in form.visible_text
@@ -138,7 +134,6 @@ async def test_voter_is_emailed_at_once_and_the_chair_enters_her_vote(site: Site
     assert await list_audit_facts(site.world, "ballot.entered")
 
 
-@pytest.mark.slow
 async def test_more_than_twelve_people_are_picked_in_rows(site: Site, chair: WebClient) -> None:
     assert 'type="checkbox" name="f-who" value="ben"' in (await chair.get("/harmattan/ask/action.add")).text
     for number in range(8):
@@ -149,7 +144,6 @@ async def test_more_than_twelve_people_are_picked_in_rows(site: Site, chair: Web
     assert "member7" in page.visible_text
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("language", list_languages())
 def test_prefilled_role_is_read_back_as_facilitator(language: str) -> None:
     with use_input_languages(language):

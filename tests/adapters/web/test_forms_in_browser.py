@@ -9,8 +9,6 @@ from tests.support.web.browser import Browser
 from tests.support.web.journey import Journey, open_journey, with_and_without_scripts
 from tests.support.web.site import Site, WebClient
 
-pytestmark = pytest.mark.slow
-
 NEW_POLL_PATH = "/harmattan/ask/poll.open"
 
 

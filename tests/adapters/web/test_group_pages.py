@@ -40,7 +40,6 @@ def list_member_names(page: WebPage) -> list[str]:
     return re.findall(r'<a class="title" href="[^"]*/members/\d+">.*?<bdi>(.*?)</bdi>', page.text)
 
 
-@pytest.mark.slow
 async def test_only_members_can_read_members_and_settings(site: Site, amina: WebClient) -> None:
     visitor = site.make_client()
     for path in (*PUBLIC_PATHS, *MEMBER_PATHS):
@@ -52,7 +51,6 @@ async def test_only_members_can_read_members_and_settings(site: Site, amina: Web
         assert (await amina.get(f"/harmattan{path}")).status == 404, path
 
 
-@pytest.mark.slow
 async def test_only_coordinators_see_channels_and_can_change_settings(site: Site, amina: WebClient) -> None:
     for path in MEMBER_PATHS[3:-1]:
         commands = re.findall(r'name="press" value="\d+~([\w.]+)', (await amina.get(f"/harmattan{path}")).text)
@@ -68,7 +66,6 @@ async def test_only_coordinators_see_channels_and_can_change_settings(site: Site
     assert "(Console)" in (await amina.click("Channels", page)).visible_text
 
 
-@pytest.mark.slow
 async def test_overview_offers_pending_items_to_members_only(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send('/poll open "Meet on <b>Monday</b>?"')
     await site.world.get_actor("ana").send('/action add "Book the room" who:"Amina Diallo" due:tomorrow')
@@ -87,7 +84,6 @@ async def test_overview_offers_pending_items_to_members_only(site: Site, amina: 
     assert 'href="/harmattan/P-1"' in (await amina.get("/inbox")).text
 
 
-@pytest.mark.slow
 async def test_members_are_filtered(amina: WebClient) -> None:
     for query, expected in {
         "": ["ana", "Amina Diallo"],
@@ -108,7 +104,6 @@ async def test_observer_cannot_read_statements_of_interest(site: Site, amina: We
     assert "Employed by the regulator" not in (await amina.get("/harmattan/members/1")).text
 
 
-@pytest.mark.slow
 async def test_only_coordinators_see_the_address_of_an_invitation(site: Site, email_group: EmailGroup) -> None:
     luz = site.make_client()
     await luz.click("Agree", await luz.get(email_group.invitations["luz"]))
@@ -118,7 +113,6 @@ async def test_only_coordinators_see_the_address_of_an_invitation(site: Site, em
     assert "femi@example.org" not in (await luz.get(link[1])).text
 
 
-@pytest.mark.slow
 async def test_statement_count_does_not_grow_with_members(site: Site, amina: WebClient) -> None:
     async def count_statements(path: str) -> int:
         statements: list[object] = []
@@ -155,7 +149,6 @@ async def test_rotation_shows_turns_and_keeps_reasons_private(site: Site, amina:
     assert "Rejoin rotation" in (await amina.click("Opt out of rotation", page)).visible_text
 
 
-@pytest.mark.slow
 async def test_account_lists_and_revokes_tokens(amina: WebClient) -> None:
     form = await amina.click("New API token", await amina.get("/account"))
     assert "convenor_" in (await submit_web_form(amina, "Create token", form, name="Website")).visible_text
@@ -166,7 +159,6 @@ async def test_account_lists_and_revokes_tokens(amina: WebClient) -> None:
     assert "You have no API tokens" in (await amina.get("/account")).visible_text
 
 
-@pytest.mark.slow
 async def test_person_is_selected_from_a_menu(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send('/member role "Amina Diallo" coordinator')
     form = await amina.get("/harmattan/ask/member.role")
@@ -177,7 +169,6 @@ async def test_person_is_selected_from_a_menu(site: Site, amina: WebClient) -> N
     assert "ana is away" in page.visible_text
 
 
-@pytest.mark.slow
 async def test_founder_chooses_a_stakeholder_group(site: Site) -> None:
     hana = site.make_client()
     preview = await submit_web_form(

@@ -5,8 +5,6 @@ from __future__ import annotations
 import re
 from urllib.parse import urldefrag, urljoin
 
-import pytest
-
 from adapters.common.links.signing import LinkClaims
 from adapters.web.routes.guides import (
     API_GUIDE_URL_PATH,
@@ -24,7 +22,6 @@ def test_the_server_shows_every_file_that_the_wheel_takes_from_docs() -> None:
     assert files - set(index_files().values()) == {DOCS_DIR / "reference" / "openapi.json"}  # Served by the API.
 
 
-@pytest.mark.slow
 async def test_all_guides_are_reachable_and_links_resolve(site: Site) -> None:
     visitor = site.make_client()
     queue, pages = [(await visitor.click("Guides", await visitor.get("/"))).url], dict[str, str]()
@@ -52,7 +49,6 @@ async def test_all_guides_are_reachable_and_links_resolve(site: Site) -> None:
         assert (await visitor.get(invalid)).url == f"{site.url}/help/"
 
 
-@pytest.mark.slow
 async def test_guides_are_accessible_on_a_phone(site: Site, browser: Browser) -> None:
     async with browser.open_page(width=320) as page:
         for address in ("", "how-to/server"):
@@ -61,7 +57,6 @@ async def test_guides_are_accessible_on_a_phone(site: Site, browser: Browser) ->
             assert await measure_overflow(page) <= 0
 
 
-@pytest.mark.slow
 async def test_every_browser_path_in_task_guide_works(site: Site) -> None:
     """Click the bold labels of each instruction in order."""
     await (six := EmailUpdatesGroup(site)).create()

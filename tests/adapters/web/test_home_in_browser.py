@@ -6,7 +6,6 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 
-import pytest
 from playwright.async_api import Page, expect
 
 from tests.support.scenarios.email_group import GROUP_PATH, REPORT, EmailGroup, add_group_activity
@@ -57,7 +56,6 @@ class Phone:
             self.checked_titles.add(title)
 
 
-@pytest.mark.slow
 async def test_common_tasks_take_at_most_three_clicks(site: Site, email_group: EmailGroup, browser: Browser) -> None:
     home, checked_titles = site.url + GROUP_PATH, set[str]()
 

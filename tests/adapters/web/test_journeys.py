@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
 from playwright.async_api import expect
 
 from tests.support.scenarios.web_members import add_web_member, create_web_group
@@ -10,7 +9,6 @@ from tests.support.web.browser import Browser
 from tests.support.web.site import Site
 
 
-@pytest.mark.slow
 async def test_vote_from_an_email_takes_two_presses_and_reasons_appear_after_the_close(
     site: Site, browser: Browser
 ) -> None:

@@ -5,8 +5,6 @@ from __future__ import annotations
 import re
 from email.message import EmailMessage
 
-import pytest
-
 from tests.support.scenarios.liaisons import LIAISON_REQUEST_LINE, TEAM, approve_subgroup
 from tests.support.scenarios.web_group_creation import KAJA, submit_start_form
 from tests.support.web.site import Site, WebPage, get_email_link, get_email_text
@@ -26,7 +24,6 @@ def extract_history(page: WebPage) -> str:
     return match[0]
 
 
-@pytest.mark.slow
 async def test_referred_request_has_same_history_in_all_three_groups(site: Site) -> None:
     world, kaja, anybody = site.world, site.make_client(), site.make_client()
     ana, _, dan, _ = await approve_subgroup(world)

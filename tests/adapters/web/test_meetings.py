@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-import pytest
-
 from tests.support.scenarios.web_members import create_web_group, join_by_email
 from tests.support.web.site import Site, WebPage
 
 
-@pytest.mark.slow
 async def test_chairing_a_meeting_takes_eight_clicks(site: Site) -> None:
     await create_web_group(site)
     ana, amina = site.world.get_actor("ana"), site.make_client()

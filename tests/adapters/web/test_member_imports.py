@@ -83,7 +83,6 @@ def test_list_starting_with_a_name_has_no_header_row() -> None:
     assert not PastedMemberList("Kaja, government\nBen, ben@example.org\nChi, chi@example.org").is_table
 
 
-@pytest.mark.slow
 async def test_preview_lists_unused_columns_and_skipped_rows(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
@@ -103,7 +102,6 @@ async def test_table_without_addresses_is_also_previewed(site: Site) -> None:
     assert not await list_members(site)
 
 
-@pytest.mark.slow
 async def test_imported_members_are_identified_by_address(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)

@@ -7,8 +7,6 @@ import io
 import re
 from html import unescape
 
-import pytest
-
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 from tests.support.scenarios.invitations import send_invitations
 from tests.support.web.site import Site, get_email_link
@@ -16,7 +14,6 @@ from tests.support.web.site import Site, get_email_link
 KAJA = "Kaja Petersen, kaja@example.org, civil society"
 
 
-@pytest.mark.slow
 async def test_seventy_items_are_scored_on_one_page(site: Site) -> None:
     ana, ben, cleo = await create_group(site.world, members={"ana": GOVERNMENT, "ben": PRIVATE, "cleo": CIVIL})
     await ana.send("/group settings public:yes address:mag")
@@ -60,7 +57,6 @@ async def test_seventy_items_are_scored_on_one_page(site: Site) -> None:
     assert "Chapter 50 All of it." in (await site.make_client().get("/mag/P-2")).visible_text
 
 
-@pytest.mark.slow
 async def test_csv_export_excludes_cancelled_items_and_counts_voters_once(site: Site) -> None:
     ana, ben, cleo = await create_group(site.world, members={"ana": GOVERNMENT, "ben": PRIVATE, "cleo": CIVIL})
     await ana.send("/group settings public:yes address:mag")

@@ -68,7 +68,6 @@ async def assert_refused(client: WebClient, callback: URL) -> WebPage:
     return page
 
 
-@pytest.mark.slow
 async def test_verified_address_starts_a_mailbox_session(sso_site: Site) -> None:
     client = sso_site.make_client()
     assert "Sign in with localhost" in (await client.get("/in")).visible_text
@@ -79,7 +78,6 @@ async def test_verified_address_starts_a_mailbox_session(sso_site: Site) -> None
     assert "Request a sign-in link, then try again." in (await client.get("/ask/privacy.erase")).visible_text
 
 
-@pytest.mark.slow
 async def test_sign_in_returns_to_the_requested_page_of_this_site(sso_site: Site) -> None:
     client = sso_site.make_client()
     start = "/in/oidc?next=/account"
@@ -92,7 +90,6 @@ async def test_sign_in_returns_to_the_requested_page_of_this_site(sso_site: Site
         assert (page.status, page.url) == (200, sso_site.url + expected)
 
 
-@pytest.mark.slow
 async def test_unverified_or_unknown_address_signs_nobody_in(sso_site: Site) -> None:
     before = await list_audit_kinds(sso_site.world)
     for user, message in (
@@ -106,7 +103,6 @@ async def test_unverified_or_unknown_address_signs_nobody_in(sso_site: Site) -> 
     assert await list_audit_kinds(sso_site.world) == before
 
 
-@pytest.mark.slow
 async def test_address_that_only_normalizes_to_a_members_signs_nobody_in(sso_site: Site) -> None:
     ana = sso_site.world.get_actor("ana")
     await ana.send('/member import "Kaja Petersen, kaja@example.org, government"')
@@ -116,7 +112,6 @@ async def test_address_that_only_normalizes_to_a_members_signs_nobody_in(sso_sit
         await assert_refused(client, await authorize_at_provider(client, user))
 
 
-@pytest.mark.slow
 async def test_reissued_address_does_not_inherit_the_account(sso_site: Site) -> None:
     async def can_sign_in(client: WebClient, user: str) -> bool:
         return (await client.get(str(await authorize_at_provider(client, user)))).status == 200
@@ -135,7 +130,6 @@ async def test_reissued_address_does_not_inherit_the_account(sso_site: Site) -> 
     assert not await can_sign_in(sso_site.make_client(), "amina")
 
 
-@pytest.mark.slow
 async def test_response_to_another_request_signs_nobody_in(sso_site: Site, caplog: pytest.LogCaptureFixture) -> None:
     client = sso_site.make_client()
     for name in ("state", "nonce"):
@@ -147,7 +141,6 @@ async def test_response_to_another_request_signs_nobody_in(sso_site: Site, caplo
     await assert_refused(client, callback)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("claim", ["iss", "aud"])
 async def test_token_with_wrong_issuer_or_audience_signs_nobody_in(
     sso_site: Site, claim: str, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
@@ -226,7 +219,6 @@ def test_trusted_domains_must_be_named(domains: str) -> None:
         Settings.model_validate({"CONVENOR_OIDC_TRUSTED_DOMAINS": domains})
 
 
-@pytest.mark.slow
 async def test_check_reads_the_discovery_document(issuer: str) -> None:
     assert not (await check_provider(OidcProvider(issuer, "convenor", "s3cret"))).remedy
     for wrong, finding in (
@@ -237,7 +229,6 @@ async def test_check_reads_the_discovery_document(issuer: str) -> None:
         assert finding in (await check_provider(OidcProvider(wrong, "convenor", "s3cret"))).finding
 
 
-@pytest.mark.slow
 def test_check_command_reports_an_unreachable_provider(tmp_path: Path) -> None:
     result = run_convenor(
         "check",

@@ -34,7 +34,6 @@ async def run_provider(port: int, site_url: str, users: object) -> AsyncIterator
         await process.communicate()
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(not (FOLDER / "node_modules").exists(), reason="there is no oidc-provider (run .ci/install)")
 @pytest.mark.parametrize(
     ("userinfo", "trusted_domains"),

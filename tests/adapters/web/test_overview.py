@@ -20,7 +20,6 @@ async def test_new_menu_begins_with_the_five_core_features(site: Site) -> None:
 
 
 @pytest.mark.optional
-@pytest.mark.slow
 async def test_standing_questions_are_read_and_edited_on_their_page(site: Site) -> None:
     await create_web_group(site)
     ana = await sign_in_as(site, "ana")

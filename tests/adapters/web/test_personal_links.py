@@ -25,7 +25,6 @@ from tests.support.web.site import Site, get_email_link, get_email_text, open_si
 _SUBMIT_BUTTON = re.compile(r'<button class="button primary">([^<]*)</button>\s*</p></form>')
 
 
-@pytest.mark.slow
 async def test_guest_joins_by_email_and_votes(site: Site) -> None:
     await create_web_group(site)
     result_page = await submit_join_form(site.make_client())
@@ -64,7 +63,6 @@ async def test_guest_joins_by_email_and_votes(site: Site) -> None:
     assert "Yes: 0. No: 1" in await read_poll_result(site)
 
 
-@pytest.mark.slow
 async def test_internationalized_domain_is_accepted(site: Site) -> None:
     await create_web_group(site)
     result_page = await submit_join_form(site.make_client(), "amina@exämple.org")
@@ -100,7 +98,6 @@ async def test_non_ascii_local_part_requires_smtputf8(supports_utf8: bool, poole
         )
 
 
-@pytest.mark.slow
 async def test_invalid_email_address_is_rejected(site: Site) -> None:
     await create_web_group(site)
     for wrong in (
@@ -121,7 +118,6 @@ async def test_invalid_email_address_is_rejected(site: Site) -> None:
     assert not site.mail_server.take_emails()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("missing", ["CONVENOR_SECRET_KEY", "CONVENOR_SMTP_URL"])
 async def test_without_email_pages_offer_sign_in_by_code(missing: str, pooled_database_url: str) -> None:
     async with open_site(pooled_database_url, smtputf8=True, **{missing: ""}) as site:
@@ -143,7 +139,6 @@ async def test_without_email_pages_offer_sign_in_by_code(missing: str, pooled_da
         assert "Sign out on this device" in account.text
 
 
-@pytest.mark.slow
 async def test_data_export_includes_email_address(site: Site) -> None:
     await create_web_group(site)
     phone = await add_web_member(site)
@@ -151,7 +146,6 @@ async def test_data_export_includes_email_address(site: Site) -> None:
     assert f"Your email address: {AMINA_EMAIL}" in copy.visible_text
 
 
-@pytest.mark.slow
 @pytest.mark.sqlite
 async def test_opening_a_link_changes_nothing(site: Site) -> None:
     """Email scanners open every link, sometimes repeatedly."""
@@ -179,7 +173,6 @@ def dump_database(site: Site) -> list[str]:
         return list(database.iterdump())
 
 
-@pytest.mark.slow
 async def test_duplicate_vote_is_idempotent_and_changed_vote_counts(site: Site) -> None:
     await create_web_group(site)
     await add_web_member(site)
@@ -192,7 +185,6 @@ async def test_duplicate_vote_is_idempotent_and_changed_vote_counts(site: Site) 
     assert "Yes: 1. No: 0" in await read_poll_result(site)
 
 
-@pytest.mark.slow
 async def test_chat_and_web_votes_share_one_ballot(site: Site) -> None:
     await create_web_group(site)
     ana, ben = site.world.get_actors("ana", "ben")
@@ -214,7 +206,6 @@ async def test_chat_and_web_votes_share_one_ballot(site: Site) -> None:
     assert "Yes: 0. No: 1" in await read_poll_result(site)
 
 
-@pytest.mark.slow
 async def test_leaving_the_channel_affects_only_members_who_joined_there(site: Site) -> None:
     await create_web_group(site)
     ben, chat = site.world.get_actors("ben", "amina")
@@ -231,7 +222,6 @@ async def test_leaving_the_channel_affects_only_members_who_joined_there(site: S
     assert (listed.count("left the channel"), "ben (left the channel)" in listed) == (1, True)
 
 
-@pytest.mark.slow
 async def test_joining_twice_creates_one_membership(site: Site) -> None:
     await create_web_group(site)
     await join_by_email(site, site.make_client())
@@ -242,7 +232,6 @@ async def test_joining_twice_creates_one_membership(site: Site) -> None:
     assert "2 members" in (await site.world.get_actor("ana").send("/member list")).text
 
 
-@pytest.mark.slow
 async def test_plus_addresses_share_one_join_request(site: Site) -> None:
     """At some providers a plus address belongs to someone else, so it must not open the first one's inbox."""
     await create_web_group(site)
@@ -269,7 +258,6 @@ async def test_plus_addresses_share_one_join_request(site: Site) -> None:
     assert refused.status == 429, "three e-mails an hour for a mailbox"
 
 
-@pytest.mark.slow
 async def test_rejected_join_form_creates_no_session(site: Site) -> None:
     await create_web_group(site)
     await submit_join_form(site.make_client())
@@ -290,7 +278,6 @@ async def test_rejected_join_form_creates_no_session(site: Site) -> None:
     await approve_applicant(site)
 
 
-@pytest.mark.slow
 async def test_coordinator_creates_link_and_code_for_member_without_account(site: Site) -> None:
     ana = await create_web_group(site)
     await ana.send('/member import "Kofi, civil society"')
@@ -307,7 +294,6 @@ async def test_coordinator_creates_link_and_code_for_member_without_account(site
     assert "can request a sign-in link there" in refused.text, "nobody acts for those who can do it themselves"
 
 
-@pytest.mark.slow
 async def test_missing_reason_redisplays_the_form(site: Site) -> None:
     await create_web_group(site)
     await add_web_member(site)
@@ -321,7 +307,6 @@ async def test_missing_reason_redisplays_the_form(site: Site) -> None:
     assert "Objection posted: “There is no money.”" in posted.visible_text
 
 
-@pytest.mark.slow
 async def test_web_replies_never_ask_to_type_a_command(site: Site) -> None:
     """Wherever a chat reply suggests a command, the web page shows a button."""
     await create_web_group(site)
@@ -353,7 +338,6 @@ async def test_web_replies_never_ask_to_type_a_command(site: Site) -> None:
     assert "You have no reminders" in (await ana.click("My reminders", refused)).visible_text
 
 
-@pytest.mark.slow
 async def test_overlong_text_is_rejected_with_an_error(site: Site) -> None:
     """The form keeps the text, unless it exceeds the request size limit."""
     await create_web_group(site)
@@ -367,7 +351,6 @@ async def test_overlong_text_is_rejected_with_an_error(site: Site) -> None:
     assert (huge.status, "Your text is too long" in huge.visible_text) == (413, True)
 
 
-@pytest.mark.slow
 async def test_vote_from_stale_page_is_rejected_after_edit(site: Site) -> None:
     await create_web_group(site)
     await add_web_member(site)
@@ -380,7 +363,6 @@ async def test_vote_from_stale_page_is_rejected_after_edit(site: Site) -> None:
     assert "You voted yes." in (await phone.click("Yes", late)).visible_text
 
 
-@pytest.mark.slow
 async def test_visitor_can_request_reminder_before_poll_opens(site: Site) -> None:
     await create_web_group(site)
     phone = await add_web_member(site)
@@ -394,7 +376,6 @@ async def test_visitor_can_request_reminder_before_poll_opens(site: Site) -> Non
     assert posted.status == 200
 
 
-@pytest.mark.slow
 async def test_expired_form_is_rejected(site: Site) -> None:
     await create_web_group(site)
     await add_web_member(site)
@@ -414,7 +395,6 @@ async def test_removed_members_session_has_no_group_access(site: Site) -> None:
     assert refused.status == 404, "for them there is no such group any more"
 
 
-@pytest.mark.slow
 async def test_bouncing_address_is_reported_to_coordinator(site: Site) -> None:
     await create_web_group(site)
     await add_web_member(site)
@@ -426,7 +406,6 @@ async def test_bouncing_address_is_reported_to_coordinator(site: Site) -> None:
     assert "Only they can change their address." in (await ana.send_dm("/inbox")).text
 
 
-@pytest.mark.slow
 async def test_reply_to_is_the_coordinators_address(site: Site) -> None:
     """The coordinator uses chat, and has added an email address in the browser."""
     await create_web_group(site)
@@ -446,7 +425,6 @@ async def test_reply_to_is_the_coordinators_address(site: Site) -> None:
     assert "Replies to this email go to ana." in get_email_text(email)
 
 
-@pytest.mark.slow
 async def test_one_click_unsubscribe_stops_emails(site: Site) -> None:
     await create_web_group(site)
     await add_web_member(site)
@@ -465,7 +443,6 @@ async def test_one_click_unsubscribe_stops_emails(site: Site) -> None:
     assert not site.mail_server.take_emails()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("label", ["Sign out on this device", "Sign out everywhere"])
 async def test_signing_out_revokes_the_opened_link(label: str, site: Site) -> None:
     """Links remain in the browser history of a shared phone."""
@@ -481,7 +458,6 @@ async def test_signing_out_revokes_the_opened_link(label: str, site: Site) -> No
     assert "This link has expired" in (await phone.get(link)).visible_text
 
 
-@pytest.mark.slow
 async def test_signing_out_ends_only_this_session_and_its_links(site: Site) -> None:
     """This includes links that were only viewed in the session, and any copy of its cookie."""
     await create_web_group(site)
@@ -507,7 +483,6 @@ async def test_signing_out_ends_only_this_session_and_its_links(site: Site) -> N
     assert (await site.make_client().get(links[2])).status == 403
 
 
-@pytest.mark.slow
 async def test_remember_me_keeps_session_for_30_days(site: Site) -> None:
     await create_web_group(site)
     phone = await add_web_member(site)
@@ -523,7 +498,6 @@ async def test_remember_me_keeps_session_for_30_days(site: Site) -> None:
     assert (await phone.get("/inbox")).status == 403
 
 
-@pytest.mark.slow
 async def test_link_expires_a_week_after_poll_closes(site: Site) -> None:
     await create_web_group(site)
     await add_web_member(site)
@@ -539,7 +513,6 @@ async def test_link_expires_a_week_after_poll_closes(site: Site) -> None:
     assert "This link has expired" in (await phone.get(link)).visible_text
 
 
-@pytest.mark.slow
 async def test_first_vote_transfers_under_25_kb(site: Site) -> None:
     await create_web_group(site)
     await add_web_member(site)
@@ -556,7 +529,6 @@ async def test_first_vote_transfers_under_25_kb(site: Site) -> None:
     assert sum(int(response.headers["Content-Length"]) for response in (page, sheet, script, voted)) < 25_000
 
 
-@pytest.mark.slow
 async def test_at_most_one_email_a_day_with_digest_on_monday(site: Site) -> None:
     await create_web_group(site)
     await add_web_member(site)
@@ -571,7 +543,6 @@ async def test_at_most_one_email_a_day_with_digest_on_monday(site: Site) -> None
     assert weekly == [day == "Mon" for day in days]
 
 
-@pytest.mark.slow
 async def test_expired_link_shows_the_poll_result(site: Site) -> None:
     await create_web_group(site)
     await add_web_member(site)

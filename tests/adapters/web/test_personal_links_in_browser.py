@@ -6,7 +6,6 @@ import asyncio
 from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager, suppress
 
-import pytest
 from aiohttp import web
 from playwright.async_api import Error, Page
 
@@ -22,7 +21,6 @@ from tests.support.web.browser import Browser, list_accessibility_violations, me
 from tests.support.web.site import Site, get_email_link, get_email_text
 
 
-@pytest.mark.slow
 async def test_concurrent_votes_count_and_history_is_private_after_sign_out(site: Site, browser: Browser) -> None:
     await create_web_group(site)
     members = "amina@example.org", "rosine@example.org"
@@ -66,7 +64,6 @@ async def _click_button(page: Page, label: str) -> None:
         await page.get_by_role("button", name=label).first.click()
 
 
-@pytest.mark.slow
 async def test_cross_site_form_cannot_vote(site: Site, browser: Browser) -> None:
     await create_web_group(site)
     await add_web_member(site)
@@ -84,7 +81,6 @@ async def test_cross_site_form_cannot_vote(site: Site, browser: Browser) -> None
     assert "Yes: 1. No: 0" in await read_poll_result(site)
 
 
-@pytest.mark.slow
 async def test_external_link_sends_no_referrer(site: Site, browser: Browser) -> None:
     """The page's URL is a credential."""
     await create_web_group(site)
@@ -119,7 +115,6 @@ async def _serve_external_site(text: str) -> AsyncIterator[tuple[str, list[Mappi
     await runner.cleanup()
 
 
-@pytest.mark.slow
 async def test_personal_pages_are_accessible(site: Site, browser: Browser) -> None:
     """Axe reports no violations, and nothing overflows a small phone screen."""
     await create_web_group(site)

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import re
 
-import pytest
-
 from tests.support.scenarios.invitations import KAJA, send_invitations
 from tests.support.scenarios.web_members import create_web_group
 from tests.support.web.api_client import ApiClient
@@ -14,7 +12,6 @@ from tests.support.web.site import Site, get_email_link, get_email_text
 TERMS, QUESTION = "https://example.org/terms", "Who is <b>affected</b>?"
 
 
-@pytest.mark.slow
 async def test_terms_questions_glossary_and_tokens_work_on_the_web(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await ana.send("/group settings public:yes")

@@ -7,7 +7,6 @@ import re
 import pytest
 
 from tests.support.scenarios.web_members import create_web_group, join_by_email
-from tests.support.table_cases import mark_cases
 from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site, WebClient, fetch_page_as
 
@@ -50,7 +49,7 @@ BALLOTS = {
 }
 
 
-@pytest.mark.parametrize("settings", mark_cases(BALLOTS, pytest.mark.slow, except_for=("", OPTIONS)))
+@pytest.mark.parametrize("settings", BALLOTS)
 async def test_member_votes_on_the_page(site: Site, amina: WebClient, settings: str) -> None:
     await site.world.get_actor("ana").send(f'/poll open "Where <b>next</b>?" {settings}')
     page = await amina.get("/harmattan/P-1")
@@ -73,7 +72,6 @@ async def test_member_votes_on_the_page(site: Site, amina: WebClient, settings: 
         assert not re.search(r"\bleads\b|so far|[⟦│]", page.visible_text, re.IGNORECASE)
 
 
-@pytest.mark.slow
 async def test_names_and_reasons_appear_to_members_after_the_close(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send('/poll open "Adopt the draft?" text:"Read **this** <script>"')
     await site.world.get_actor("ben").send('/vote P-1 no reason:"Too costly"')
@@ -89,7 +87,6 @@ async def test_names_and_reasons_appear_to_members_after_the_close(site: Site, a
         assert "Too costly" not in (await site.make_client().get(path)).text
 
 
-@pytest.mark.slow
 async def test_small_stakeholder_groups_are_not_shown_to_the_public(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send('/poll open "Adopt the draft?"')
     await site.world.get_actor("ben").send("/vote P-1 no")
@@ -99,7 +96,6 @@ async def test_small_stakeholder_groups_are_not_shown_to_the_public(site: Site, 
     assert "Result by stakeholder group" not in (await site.make_client().get("/harmattan/P-1")).text
 
 
-@pytest.mark.slow
 async def test_non_binding_poll_says_so_before_anyone_votes(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send('/poll open "Adopt the draft?" binding:no')
     await site.world.get_actor("ana").send('/poll open "Adopt the budget?"')
@@ -107,7 +103,6 @@ async def test_non_binding_poll_says_so_before_anyone_votes(site: Site, amina: W
     assert "This poll is non-binding." not in (await amina.get("/harmattan/P-2")).visible_text
 
 
-@pytest.mark.slow
 async def test_balanced_poll_that_one_stakeholder_group_passed_says_so(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send('/poll open "Adopt the draft?" group_threshold:majority')
     await site.world.get_actor("ana").send("/vote P-1 yes")
@@ -117,7 +112,6 @@ async def test_balanced_poll_that_one_stakeholder_group_passed_says_so(site: Sit
     assert "Only one stakeholder group voted: government." in text
 
 
-@pytest.mark.slow
 async def test_house_that_missed_its_threshold_is_not_in_favour(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send('/poll open "Adopt the draft?" method:houses threshold:"2/3 each"')
     await site.world.get_actor("ben").send("/vote P-1 yes")
@@ -128,7 +122,6 @@ async def test_house_that_missed_its_threshold_is_not_in_favour(site: Site, amin
     assert "Civil society Yes: 1 In favour" in text
 
 
-@pytest.mark.slow
 async def test_scale_lists_its_levels_below_each_stakeholder_group(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send('/poll open "Adopt the draft?" method:fist')
     await site.world.get_actor("ana").send("/vote P-1 fist-3")
@@ -138,7 +131,6 @@ async def test_scale_lists_its_levels_below_each_stakeholder_group(site: Site, a
     assert "Stakeholder group Votes Government 3 fingers: 1 · 4 fingers: 1" in text
 
 
-@pytest.mark.slow
 async def test_vote_on_an_edited_text_is_refused(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send('/poll open "Adopt the draft?"')
     page = await amina.get("/harmattan/P-1")
@@ -157,7 +149,6 @@ async def test_objection_is_shown_with_its_response(site: Site, amina: WebClient
     assert re.search(r'class="reply"><small>Response · .*We will add dates', page.text)
 
 
-@pytest.mark.slow
 async def test_list_is_filtered_by_status_and_words(site: Site, amina: WebClient) -> None:
     assert "No polls yet" in (await amina.get("/harmattan/polls")).visible_text
     await site.world.get_actor("ana").send('/poll open "Adopt the draft?"')
@@ -176,7 +167,6 @@ async def test_list_is_filtered_by_status_and_words(site: Site, amina: WebClient
     assert "Asked too early" in (await amina.get("/harmattan/P-3")).visible_text
 
 
-@pytest.mark.slow
 async def test_members_see_the_rounds_of_a_transferable_vote(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send(
         f'/poll open "Where next?" {OPTIONS} method:ranked rule:scottish-stv seats:2'
@@ -201,7 +191,6 @@ async def test_markdown_works_in_a_right_to_left_page(site: Site) -> None:
     assert "<li>one</li>" in page.text
 
 
-@pytest.mark.slow
 async def test_draw_is_shown_when_announced_and_can_be_verified_when_made(site: Site) -> None:
     await create_web_group(site)
     await site.world.get_actor("ben").send("/member join government")
@@ -218,7 +207,6 @@ async def test_draw_is_shown_when_announced_and_can_be_verified_when_made(site: 
     assert 'convenor draw --pool FILE --source "3 7 21" --pick 2' in drawn
 
 
-@pytest.mark.slow
 async def test_choosing_a_time_closes_the_poll_and_schedules_one_meeting(site: Site) -> None:
     await create_web_group(site)
     await site.world.get_actor("ben").send("/member join government")
@@ -243,7 +231,6 @@ async def test_choosing_a_time_closes_the_poll_and_schedules_one_meeting(site: S
     assert all(f'value="{value}"' in form.text for value in ("Budget call", "90"))
 
 
-@pytest.mark.slow
 async def test_new_poll_form_explains_the_rule_and_counts_the_voters(site: Site, amina: WebClient) -> None:
     form = await amina.get("/harmattan/ask/poll.open")
     assert "Group default: a majority A simple majority is required." in form.visible_text
@@ -251,7 +238,6 @@ async def test_new_poll_form_explains_the_rule_and_counts_the_voters(site: Site,
     assert "Who can vote 3 Government 2 Civil society 1" in form.visible_text
 
 
-@pytest.mark.slow
 @pytest.mark.postgres
 async def test_disposition_is_paginated_but_its_csv_file_is_complete(
     site: Site, monkeypatch: pytest.MonkeyPatch

@@ -54,7 +54,6 @@ async def test_local_url_blocks_invitations(url: str) -> None:
     assert is_trial == bool(url), "with a program that catches e-mail, where somebody chose the address"
 
 
-@pytest.mark.slow
 async def test_missing_public_url_is_reported_before_any_input(pooled_database_url: str) -> None:
     async with open_site(pooled_database_url, CONVENOR_WEB_URL="") as site:
         visitor = site.make_client()
@@ -83,7 +82,6 @@ async def test_missing_public_url_is_reported_before_any_input(pooled_database_u
         assert "Set CONVENOR_WEB_URL" in findings["address"].remedy
 
 
-@pytest.mark.slow
 async def test_external_request_verifies_public_url(pooled_database_url: str) -> None:
     async with open_site(pooled_database_url, CONVENOR_WEB_URL=PUBLIC_URL, CONVENOR_TRUSTED_PROXY="127.0.0.1") as site:
         visitor = site.make_client()
@@ -116,7 +114,6 @@ async def test_check_warns_about_unresponsive_public_url(
         assert "cannot be reached from this machine" in finding.finding
 
 
-@pytest.mark.slow
 async def test_queued_invitations_wait_while_url_is_unverified(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
@@ -141,7 +138,6 @@ async def test_link_in_test_email_opens_group_creation(site: Site) -> None:
     assert "First poll question" in (await site.make_client().get(get_email_link(email))).visible_text
 
 
-@pytest.mark.slow
 async def test_check_detects_changed_secret_key(tmp_path: Path) -> None:
     async with open_site(f"sqlite:///{tmp_path / 'convenor.db'}") as site:
         ana = await create_web_group(site, is_public=False)
@@ -152,7 +148,6 @@ async def test_check_detects_changed_secret_key(tmp_path: Path) -> None:
         assert f"{state}  secret key: " in run_convenor("check", folder=tmp_path, CONVENOR_SECRET_KEY=key).stdout
 
 
-@pytest.mark.slow
 def test_handover_page_is_filled_in_without_secrets(tmp_path: Path) -> None:
     (tmp_path / "tea.play").write_text('ana: /group create "Tea <b>"\n')
     run_convenor("play", "tea.play", "--database", "sqlite:///convenor.db", folder=tmp_path)

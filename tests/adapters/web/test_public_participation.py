@@ -20,7 +20,6 @@ BYPASS_CACHE = {"Accept-Language": "en"}
 """Pages are cached briefly for each requested language, so this header gets a fresh copy."""
 
 
-@pytest.mark.slow
 async def test_guest_comments_are_escaped_rate_limited_and_purged(
     pooled_database_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -76,7 +75,6 @@ async def test_guest_comments_are_escaped_rate_limited_and_purged(
         assert await store.read(lambda tx: tx.exec(count_pending).first()) == (0,), "it is forgotten"
 
 
-@pytest.mark.slow
 async def test_guest_can_sign_a_letter_once_per_organization(site: Site) -> None:
     ana = await create_web_group(site)
     await ana.send('/call "Keep it open" asks:signatures text:"We ask." closes:"in 5 days"')
@@ -99,7 +97,6 @@ async def test_guest_can_sign_a_letter_once_per_organization(site: Site) -> None
     assert "example.org" not in page.visible_text
 
 
-@pytest.mark.slow
 async def test_organization_signature_is_unconfirmed_until_verified(site: Site) -> None:
     ana, mallory = site.world.get_actors("ana", "mallory")
     await create_web_group(site)
@@ -148,7 +145,6 @@ def test_domain_is_matched_to_organization_name(organization: str, domain: str, 
     assert match_organization_domain(organization, f"zoe@{domain}") == (domain if is_own else "")
 
 
-@pytest.mark.slow
 async def test_guests_cannot_impersonate_members_or_convenor(site: Site) -> None:
     ana = await create_web_group(site)
     await ana.send('/call "The draft" asks:comments closes:"in 5 days"')

@@ -13,7 +13,6 @@ from tests.support.web.webhook_receiver import WebhookReceiver, adopt_proposal
 pytestmark = pytest.mark.postgres(fuzz=True)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("departure", ["leaves", "is removed", "is erased", "leaves the chat"])
 async def test_recipients_are_paused_until_a_coordinator_resumes_them(
     webhook_site: Site, receiver: WebhookReceiver, departure: str

@@ -44,7 +44,6 @@ async def read_uncached(site: Site, path: str) -> str:
     return (await fetch_public_page(PublicPages(site.world.app.engine, "https://example.org"), path)).text
 
 
-@pytest.mark.slow
 async def test_empty_group_has_every_page(site: Site, amina: WebClient) -> None:
     expected = {
         "decisions": "No decisions yet",
@@ -58,7 +57,6 @@ async def test_empty_group_has_every_page(site: Site, amina: WebClient) -> None:
             assert text in (await client.get(f"/harmattan/{path}")).visible_text
 
 
-@pytest.mark.slow
 async def test_decision_page_shows_its_poll_and_is_cited_by_its_own_id(site: Site, amina: WebClient) -> None:
     ana, ben = site.world.get_actors("ana", "ben")
     await ana.send('/poll open "Withdrawn?"')
@@ -79,7 +77,6 @@ async def test_decision_page_shows_its_poll_and_is_cited_by_its_own_id(site: Sit
     assert (document["decision"]["progress"]["status"], document["poll"]["id"]) == ("in-progress", "P-2")
 
 
-@pytest.mark.slow
 async def test_decision_page_shows_challenges_and_responses(world: World) -> None:
     ana, _, _, dan, _ = await create_determined_decision(world, GNSO, "consensus")
 
@@ -97,7 +94,6 @@ async def test_decision_page_shows_challenges_and_responses(world: World) -> Non
     assert "Challenge<small>You have already challenged this outcome." in html
 
 
-@pytest.mark.slow
 async def test_meeting_page_follows_the_meeting(site: Site, amina: WebClient) -> None:
     ana, visitor = site.world.get_actor("ana"), site.make_client()
     await ana.send('/meeting schedule "in 2 hours" link:"https://call.example/x"')
@@ -122,7 +118,6 @@ async def test_meeting_page_follows_the_meeting(site: Site, amina: WebClient) ->
     assert "Draft minutes" in await read_uncached(site, "/harmattan/meetings")
 
 
-@pytest.mark.slow
 async def test_report_merges_small_groups_for_the_public(site: Site, amina: WebClient) -> None:
     await adopt_proposal(site, "Publish maps?")
     page = await amina.get("/harmattan/reports")
@@ -136,7 +131,6 @@ async def test_report_merges_small_groups_for_the_public(site: Site, amina: WebC
     assert (await visitor.get("/harmattan/report?period=2026")).url.endswith("/reports?period=2026")
 
 
-@pytest.mark.slow
 async def test_only_members_see_the_whole_audit_log(site: Site, amina: WebClient) -> None:
     await adopt_proposal(site, "Publish maps?")
     assert "A-1" in (await amina.get("/harmattan/audit?search=a-1")).visible_text
@@ -150,7 +144,6 @@ async def test_only_members_see_the_whole_audit_log(site: Site, amina: WebClient
     assert "Enter all 64 characters" in (await visitor.get(f"/harmattan/audit?hash={saved[:20]}")).visible_text
 
 
-@pytest.mark.slow
 async def test_feed_reader_follows_a_private_group_by_its_link(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send("/group settings public:no")
     await adopt_proposal(site, "Publish maps?")

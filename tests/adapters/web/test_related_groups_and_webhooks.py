@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-import pytest
-
 from tests.support.scenarios.liaisons import LIAISON_REQUEST_LINE, TEAM, approve_subgroup
 from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site
 
 
-@pytest.mark.slow
 async def test_public_sees_only_public_subgroups_and_no_private_reason(site: Site) -> None:
     ana, _, dan, _ = await approve_subgroup(site.world)
     await ana.send('/subgroup extend "Drafting team" until:"31 july" reason:"They are slow"')
@@ -42,7 +39,6 @@ async def test_sidebar_counts_open_liaison_requests(site: Site) -> None:
     assert "Propose rules for closed names" in (await ben.click("Liaison requests", page)).text
 
 
-@pytest.mark.slow
 async def test_members_see_only_the_host_of_a_webhook_and_coordinators_can_remove_it(site: Site) -> None:
     ana, *_ = await approve_subgroup(site.world)
     await ana.send("/webhook add https://receiver.example/hooks/s3cret")

@@ -51,7 +51,6 @@ async def test_list_is_filtered_and_due_reminders_leave_it_when_done(ana: WebCli
     assert await list_ids(ana) == ["N-3"]
 
 
-@pytest.mark.slow
 @with_and_without_scripts
 async def test_reminder_is_set_edited_and_stopped(ana: WebClient, browser: Browser, *, scripts: bool) -> None:
     async with open_journey(browser, ana, PATH, scripts=scripts, width=375) as journey:

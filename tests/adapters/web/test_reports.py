@@ -4,14 +4,11 @@ from __future__ import annotations
 
 import re
 
-import pytest
-
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 from tests.support.scenarios.web_members import add_web_member, create_web_group, join_by_email
 from tests.support.web.site import Site, get_email_text
 
 
-@pytest.mark.slow
 async def test_public_reports_omit_private_period_and_individual_votes(site: Site) -> None:
     world = site.world
     ana, *_ = everybody = await create_group(
@@ -40,7 +37,6 @@ async def test_public_reports_omit_private_period_and_individual_votes(site: Sit
         assert (await visitor.get(address)).status == 404
 
 
-@pytest.mark.slow
 async def test_disposition_of_comments_is_published(site: Site) -> None:
     world = site.world
     ana, ben, cleo, dan = await create_group(
@@ -87,7 +83,6 @@ async def test_disposition_of_comments_is_published(site: Site) -> None:
     assert "We halved them." in (await ben.click("Disposition of comments")).text
 
 
-@pytest.mark.slow
 async def test_facilitator_updates_status_on_the_web(site: Site) -> None:
     world, browser = site.world, site.make_client()
     ana, ben = world.get_actors("ana", "ben")

@@ -5,8 +5,6 @@ from __future__ import annotations
 from datetime import timedelta
 from pathlib import Path
 
-import pytest
-
 from bot.app.restore import restore_backup
 from tests.support.scenarios.backups import create_backup, replace_database_file
 from tests.support.scenarios.invitations import KAJA, collect_emails, open_draft_poll, send_invitations
@@ -19,7 +17,6 @@ from tests.support.web.site import get_email_link, open_site
 from tests.support.web.webhook_receiver import WebhookReceiver
 
 
-@pytest.mark.slow
 async def test_restore_does_not_revive_revoked_access(tmp_path: Path, receiver: WebhookReceiver) -> None:
     url = f"sqlite:///{tmp_path / 'convenor.db'}"
     async with open_site(url, CONVENOR_WEBHOOK_NETWORKS="127.0.0.1") as site:

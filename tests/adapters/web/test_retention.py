@@ -37,7 +37,6 @@ async def is_in_audit_log(world: World, name: str) -> bool:
     return name in (await world.get_actor("ana").send("/audit show")).text
 
 
-@pytest.mark.slow
 async def test_former_member_is_warned_once_then_erased(retention_site: Site) -> None:
     ana, _ = await set_up_former_member(retention_site)
     world = retention_site.world
@@ -53,7 +52,6 @@ async def test_former_member_is_warned_once_then_erased(retention_site: Site) ->
     await ana.send("/member add @ben government")  # He did not ask to be kept off lists.
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("line", ["/privacy keep", "/join government"])
 async def test_responding_or_rejoining_cancels_erasure(retention_site: Site, line: str) -> None:
     _, ben = await set_up_former_member(retention_site)
@@ -65,7 +63,6 @@ async def test_responding_or_rejoining_cancels_erasure(retention_site: Site, lin
     assert "Convenor stores your name" in (await ben.send_dm("/privacy")).text
 
 
-@pytest.mark.slow
 async def test_clock_jump_erases_nobody(retention_site: Site) -> None:
     await set_up_former_member(retention_site)
     world = retention_site.world
@@ -92,7 +89,6 @@ async def set_up_removed_email_member(retention_site: Site) -> None:
     await ana.send('/member remove "Kaja Petersen" reason:"Moved on"')
 
 
-@pytest.mark.slow
 async def test_erasure_waits_until_warning_is_delivered(retention_site: Site) -> None:
     await set_up_removed_email_member(retention_site)
     world = retention_site.world
@@ -116,7 +112,6 @@ async def test_erasure_waits_until_warning_is_delivered(retention_site: Site) ->
     assert not await is_in_audit_log(world, "Kaja")
 
 
-@pytest.mark.slow
 async def test_erasure_waits_during_smtp_outage(retention_site: Site) -> None:
     await set_up_removed_email_member(retention_site)
     retention_site.mail_server.is_down = True
@@ -126,7 +121,6 @@ async def test_erasure_waits_during_smtp_outage(retention_site: Site) -> None:
     assert await is_in_audit_log(retention_site.world, "Kaja")
 
 
-@pytest.mark.slow
 async def test_warning_is_not_delivered_when_email_is_disabled(retention_site: Site) -> None:
     """The operator disables email while the warning is queued."""
     await set_up_removed_email_member(retention_site)
@@ -140,7 +134,6 @@ async def test_warning_is_not_delivered_when_email_is_disabled(retention_site: S
     assert await is_in_audit_log(retention_site.world, "Kaja")
 
 
-@pytest.mark.slow
 async def test_guest_signatory_is_warned_before_erasure(retention_site: Site) -> None:
     await create_web_group(retention_site)
     await retention_site.world.get_actor("ana").send(
@@ -159,7 +152,6 @@ async def test_guest_signatory_is_warned_before_erasure(retention_site: Site) ->
     assert "Kaja" not in (await retention_site.make_client().get("/harmattan/P-1")).visible_text
 
 
-@pytest.mark.slow
 async def test_coordinators_are_told_about_unreachable_people(retention_site: Site) -> None:
     ana, _ = await set_up_former_member(retention_site)
     await send_invitations(retention_site, ana, f"Kaja Petersen <{KAJA}>, government")

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from urllib.parse import urlencode
 
-import pytest
-
 from adapters.web.routes.public import PublicPages
 from tests.support.scenarios.invitations import KAJA, send_invitations
 from tests.support.scenarios.linked_accounts import request_link_code
@@ -13,7 +11,6 @@ from tests.support.scenarios.web_members import create_web_group
 from tests.support.web.site import Site, fetch_public_page, get_email_link
 
 
-@pytest.mark.slow
 async def test_emailed_link_returns_to_a_private_page_in_another_browser(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await send_invitations(site, ana, f'"Kaja <{KAJA}>, civil society"')
@@ -32,7 +29,6 @@ async def test_emailed_link_returns_to_a_private_page_in_another_browser(site: S
     assert "This link has already been used" in (await laptop.get(get_email_link(email))).visible_text
 
 
-@pytest.mark.slow
 async def test_code_returns_to_a_public_page(site: Site) -> None:
     ana = await create_web_group(site)
     client = site.make_client()

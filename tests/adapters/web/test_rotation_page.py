@@ -24,7 +24,6 @@ async def ana(site: Site) -> WebClient:
     return await sign_in_as(site, "ana")
 
 
-@pytest.mark.slow
 @with_and_without_scripts
 async def test_rotation_is_paused_edited_and_handed_over(ana: WebClient, browser: Browser, *, scripts: bool) -> None:
     async with open_journey(browser, ana, PATH, scripts=scripts, width=375) as journey:

@@ -44,7 +44,6 @@ async def test_each_selected_preset_is_adopted_and_can_be_undone(site: Site, ema
         assert await get_preset_in_force(site) == "consent", page.visible_text
 
 
-@pytest.mark.slow
 async def test_picker_works_without_javascript(site: Site, email_group: EmailGroup, browser: Browser) -> None:
     hana = email_group.hana
     async with browser.open_page(width=375, scripts=False) as page:
@@ -67,7 +66,6 @@ async def test_comparison_shows_the_defaults_of_rules_that_a_preset_omits(email_
     assert "Poll results are binding" not in text, "they are binding under both"
 
 
-@pytest.mark.slow
 async def test_change_is_put_to_a_vote_after_the_first_poll(site: Site, email_group: EmailGroup) -> None:
     hana = email_group.hana
     await site.world.advance(days=9)
@@ -77,7 +75,6 @@ async def test_change_is_put_to_a_vote_after_the_first_poll(site: Site, email_gr
     assert await get_preset_in_force(site) == "consent"
 
 
-@pytest.mark.slow
 async def test_charter_proposal_includes_selected_preset_and_overrides(email_group: EmailGroup) -> None:
     await add_group_activity(email_group)
     hana, form = email_group.hana, await email_group.hana.get(f"{GROUP_PATH}/ask/charter.propose")

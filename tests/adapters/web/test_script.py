@@ -15,8 +15,6 @@ from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site, WebClient
 from tests.support.web.site_snapshot import cached_site_setup
 
-pytestmark = pytest.mark.slow
-
 
 @pytest.fixture
 @cached_site_setup

@@ -95,7 +95,6 @@ async def read_poll(browser: WebClient) -> str:
 # Links from a coordinator
 
 
-@pytest.mark.slow
 async def test_link_for_member_with_address_is_sent_only_to_that_address(site: Site) -> None:
     group, kaja = await make_group(site), site.make_client()
     await kaja.click("No", await kaja.get(group.invitation))
@@ -126,7 +125,6 @@ async def test_link_for_member_with_address_is_sent_only_to_that_address(site: S
     assert "You voted" not in await read_poll(namesake)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("by_code", [False, True])
 async def test_delegated_link_neither_reads_nor_changes_a_secret_vote(site: Site, by_code: bool) -> None:
     ana = (await make_group(site)).ana
@@ -180,7 +178,6 @@ async def test_delegated_code_cannot_link_accounts(site: Site) -> None:
     assert "This is a sign-in code from a coordinator, so it cannot be used to link accounts." in refused.text
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "line",
     [
@@ -207,7 +204,6 @@ async def test_an_attached_address_neither_reads_nor_changes_an_earlier_secret_v
     assert "You voted" not in await read_poll(mailbox)
 
 
-@pytest.mark.slow
 async def test_coordinator_cannot_use_delegated_access_in_own_recall(site: Site) -> None:
     ana = (await make_group(site)).ana
     as_kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
@@ -228,7 +224,6 @@ async def test_coordinator_cannot_use_delegated_access_in_own_recall(site: Site)
     )
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("is_election", [False, True])
 async def test_delegated_link_cannot_vote_in_election_or_recall(site: Site, is_election: bool) -> None:
     ana, ben = (await make_group(site)).ana, site.world.get_actor("ben")
@@ -249,7 +244,6 @@ async def test_delegated_link_cannot_vote_in_election_or_recall(site: Site, is_e
     assert "own email address or chat account" in (await as_kofi.get(f"/harmattan/{poll}")).visible_text
 
 
-@pytest.mark.slow
 async def test_candidate_cannot_break_own_tie_with_delegated_link(site: Site) -> None:
     ana, ben = (await make_group(site)).ana, site.world.get_actor("ben")
     as_kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
@@ -269,7 +263,6 @@ async def test_candidate_cannot_break_own_tie_with_delegated_link(site: Site) ->
     )
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("days", "votes"), [(13, False), (14, True)])
 async def test_attached_address_can_vote_in_recall_after_14_days(site: Site, days: int, votes: bool) -> None:
     ana = (await make_group(site)).ana
@@ -301,7 +294,6 @@ async def take_over(site: Site, ana: Actor, method: str) -> WebClient:
     return await sign_in(site, await request_link(site, THIEF))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("method", ["link", "address"])
 @pytest.mark.parametrize("options", ["", 'items:"Collect | Publish"'])
 async def test_coordinator_cannot_read_named_vote_before_poll_closes(site: Site, method: str, options: str) -> None:
@@ -330,7 +322,6 @@ async def read_export(browser: WebClient) -> str:
     return " ".join(page.visible_text for page in pages)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("method", ["link", "address"])
 async def test_a_withheld_vote_counts_until_it_is_replaced(site: Site, method: str) -> None:
     ana = (await make_group(site)).ana
@@ -348,7 +339,6 @@ async def test_a_withheld_vote_counts_until_it_is_replaced(site: Site, method: s
     assert "Kofi yes" in await read_reply(ana, "/poll show P-3 section:votes")
 
 
-@pytest.mark.slow
 async def test_delegated_link_shows_vote_that_is_visible_to_all_members(site: Site) -> None:
     ana = (await make_group(site)).ana
     await ana.send('/charter propose majority overrides:"visibility=open"')
@@ -358,7 +348,6 @@ async def test_delegated_link_shows_vote_that_is_visible_to_all_members(site: Si
     assert "You voted no." in (await (await take_over(site, ana, "link")).get("/harmattan/P-2")).visible_text
 
 
-@pytest.mark.slow
 async def test_delegated_session_has_no_coordinator_permissions(site: Site) -> None:
     ana = (await make_group(site)).ana
     kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
@@ -373,7 +362,6 @@ async def test_delegated_session_has_no_coordinator_permissions(site: Site) -> N
     )
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("has_left", [False, True])
 async def test_a_coordinator_erases_a_member_who_has_no_account(site: Site, has_left: bool) -> None:
     ana = (await make_group(site)).ana
@@ -391,7 +379,6 @@ async def test_a_coordinator_erases_a_member_who_has_no_account(site: Site, has_
 # Who sees a secret vote
 
 
-@pytest.mark.slow
 async def test_only_the_members_own_session_sees_a_secret_vote(site: Site) -> None:
     group, kaja = await make_group(site), site.make_client()
     await kaja.click("No", await kaja.get(group.invitation))
@@ -422,7 +409,6 @@ async def test_only_the_members_own_session_sees_a_secret_vote(site: Site) -> No
     assert "Your secret vote has been recorded." in " ".join(own_vote["notices"])
 
 
-@pytest.mark.slow
 async def test_a_forwarded_unused_link_shows_no_secret_vote_before_the_member_is_told(site: Site) -> None:
     group = await make_group(site)
     kaja = await sign_in(site, await request_link(site, KAJA))
@@ -445,7 +431,6 @@ async def test_a_forwarded_unused_link_shows_no_secret_vote_before_the_member_is
     assert "You voted no." in await read_poll(thief)
 
 
-@pytest.mark.slow
 async def test_no_command_reveals_another_members_secret_vote(site: Site) -> None:
     """A coordinator runs every read-only command before and after a member changes a secret vote."""
     ana, ben = (await make_group(site)).ana, site.world.get_actor("ben")
@@ -468,7 +453,6 @@ async def test_no_command_reveals_another_members_secret_vote(site: Site) -> Non
     assert outputs[0] == outputs[1]
 
 
-@pytest.mark.slow
 async def test_a_reassigned_invitation_does_not_reveal_an_anonymous_objection(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await ana.send('/poll open "Publish?" method:consent closes:"in 7 days"')
@@ -487,7 +471,6 @@ async def test_a_reassigned_invitation_does_not_reveal_an_anonymous_objection(si
     )
 
 
-@pytest.mark.slow
 async def test_a_delegated_session_cannot_object_anonymously(site: Site) -> None:
     ana = (await make_group(site)).ana
     kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
@@ -506,7 +489,6 @@ async def test_a_delegated_session_cannot_object_anonymously(site: Site) -> None
 # Forwarded links
 
 
-@pytest.mark.slow
 async def test_previous_address_can_always_revert_a_hijacked_account(site: Site) -> None:
     thief = await sign_in(site, (await make_group(site)).invitation)
     first = (await change_address(site, thief, THIEF))[KAJA]
@@ -535,7 +517,6 @@ async def test_previous_address_can_always_revert_a_hijacked_account(site: Site)
     assert "Your data has been erased." in (await submit_command(kaja, "privacy erase", confirmed="yes")).visible_text
 
 
-@pytest.mark.slow
 async def test_a_change_of_address_is_final_after_seven_days(site: Site) -> None:
     kaja = await sign_in(site, (await make_group(site)).invitation)
     link = (await change_address(site, kaja, "kaja@example.net"))[KAJA]
@@ -547,7 +528,6 @@ async def test_a_change_of_address_is_final_after_seven_days(site: Site) -> None
     assert "Your data has been erased." in (await submit_command(kaja, "privacy erase", confirmed="yes")).visible_text
 
 
-@pytest.mark.slow
 async def test_a_previous_address_that_bounces_does_not_stop_emails_to_the_new_one(site: Site) -> None:
     group, kaja = await make_group(site), site.make_client()
     await kaja.click("No", await kaja.get(group.invitation))
@@ -557,7 +537,6 @@ async def test_a_previous_address_that_bounces_does_not_stop_emails_to_the_new_o
     assert "kaja@example.net" in await collect_emails(site, days=2)
 
 
-@pytest.mark.slow
 async def test_a_forwarded_link_neither_erases_nor_links_an_account(site: Site) -> None:
     thief = await sign_in(site, (await make_group(site)).invitation)
     code = await request_link_code(site.world.get_actor("sock"))
@@ -585,7 +564,6 @@ async def test_a_forwarded_link_neither_erases_nor_links_an_account(site: Site) 
     assert "Your data has been erased." in (await submit_command(kaja, "privacy erase", confirmed="yes")).visible_text
 
 
-@pytest.mark.slow
 async def test_a_first_address_is_reported_to_the_members_chat(site: Site) -> None:
     ana, browser = (await make_group(site)).ana, site.make_client()
     await browser.click("Open my inbox", await browser.get("/in"), code=await request_link_code(ana))
@@ -596,7 +574,6 @@ async def test_a_first_address_is_reported_to_the_members_chat(site: Site) -> No
     assert "Dismiss" not in (await browser.get("/inbox")).visible_text
 
 
-@pytest.mark.slow
 async def test_signing_out_everywhere_revokes_tokens_and_guest_links(site: Site) -> None:
     """A guest's confirmation link signs in to the account that has the same address."""
     group, stranger = await make_group(site), site.make_client()
@@ -612,7 +589,6 @@ async def test_signing_out_everywhere_revokes_tokens_and_guest_links(site: Site)
     assert "This link has expired" in (await site.make_client().get(link)).visible_text
 
 
-@pytest.mark.slow
 @pytest.mark.postgres
 async def test_signing_out_everywhere_revokes_sessions_codes_and_calendars(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
@@ -634,7 +610,6 @@ async def test_signing_out_everywhere_revokes_sessions_codes_and_calendars(site:
     await site.world.get_actor("eve").send_dm(f'/account link "{code}"', expect="refusal")
 
 
-@pytest.mark.slow
 async def test_session_from_invitation_has_coordinator_permissions(site: Site) -> None:
     group = await make_group(site)
     await group.ana.send('/member role "Kaja" coordinator')
@@ -645,7 +620,6 @@ async def test_session_from_invitation_has_coordinator_permissions(site: Site) -
     )
 
 
-@pytest.mark.slow
 async def test_a_reply_leaves_the_link_unused_and_counts_only_until_a_sign_out(
     pooled_database_url: str,
 ) -> None:
@@ -667,7 +641,6 @@ async def test_a_reply_leaves_the_link_unused_and_counts_only_until_a_sign_out(
         assert "Turnout: 1 of 3" in (await ana.send_dm("/poll P-1")).text
 
 
-@pytest.mark.slow
 async def test_used_link_has_no_facilitator_permissions(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
@@ -685,7 +658,6 @@ async def test_used_link_has_no_facilitator_permissions(site: Site) -> None:
 # Merging accounts
 
 
-@pytest.mark.slow
 async def test_merge_requires_newcomer_to_name_the_invited_address(site: Site) -> None:
     """The coordinator has invited her own mailbox under the newcomer's name."""
     ana = await create_web_group(site, is_public=False)
@@ -718,7 +690,6 @@ async def test_merge_requires_newcomer_to_name_the_invited_address(site: Site) -
     )
 
 
-@pytest.mark.slow
 async def test_the_button_after_joining_asks_for_the_invited_address(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
@@ -734,7 +705,6 @@ async def test_the_button_after_joining_asks_for_the_invited_address(site: Site)
 # Invitations
 
 
-@pytest.mark.slow
 async def test_daily_invitation_limit_applies_per_person_across_groups(pooled_database_url: str) -> None:
     async with open_site(pooled_database_url, CONVENOR_START="everybody") as site:
         ana, ben = site.world.get_actors("ana", "ben")

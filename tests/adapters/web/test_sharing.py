@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-import pytest
-
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.web_members import create_web_group, join_by_email
 from tests.support.web.api_client import create_api_client
 from tests.support.web.site import Site
 
 
-@pytest.mark.slow
 async def test_member_shares_offers_and_votes_in_the_browser(site: Site) -> None:
     await create_web_group(site)
     ana, amina, public = site.world.get_actor("ana"), site.make_client(), site.make_client()
@@ -42,7 +39,6 @@ async def test_member_shares_offers_and_votes_in_the_browser(site: Site) -> None
     assert "6 points" in (await amina.get("/harmattan/P-1")).visible_text
 
 
-@pytest.mark.slow
 async def test_application_shares_offers_and_votes(site: Site) -> None:
     ana, *_ = await create_group(site.world)
     client = await create_api_client(site, ana)

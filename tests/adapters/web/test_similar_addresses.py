@@ -13,7 +13,6 @@ SIMILAR_ADDRESS = "straße@example.org"
 """`str.casefold` turns it into the member's address."""
 
 
-@pytest.mark.slow
 async def test_sign_in_link_is_not_sent_to_a_similar_address(site: Site) -> None:
     await create_web_group(site)
     await join_by_email(site, site.make_client(), MEMBER_ADDRESS)
@@ -25,7 +24,6 @@ async def test_sign_in_link_is_not_sent_to_a_similar_address(site: Site) -> None
     assert [email["To"] for email in site.mail_server.take_emails()] == ["Strasse@example.org"]
 
 
-@pytest.mark.slow
 async def test_confirming_a_similar_address_does_not_open_the_members_account(site: Site) -> None:
     await create_web_group(site)
     await join_by_email(site, site.make_client(), MEMBER_ADDRESS)
@@ -40,7 +38,6 @@ async def test_confirming_a_similar_address_does_not_open_the_members_account(si
     assert MEMBER_ADDRESS not in account
 
 
-@pytest.mark.slow
 async def test_invitation_does_not_go_to_the_owner_of_a_similar_address(site: Site) -> None:
     await create_web_group(site)
     await join_by_email(site, site.make_client(), SIMILAR_ADDRESS)

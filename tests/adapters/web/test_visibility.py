@@ -5,8 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import AsyncIterator
 
-import pytest
-
 from adapters.web.routes.public import PublicPages
 from bot.addresses import AccountRef, ChannelRef
 from bot.framework.commands import Permission
@@ -114,7 +112,6 @@ async def crawl_commands(world: World, stranger: AccountRef) -> AsyncIterator[tu
                 } - visited
 
 
-@pytest.mark.slow
 async def test_private_information_never_appears_in_public(world: World) -> None:
     problems, outputs, ever_listed = list[str](), dict[str, str](), set[str]()
     for line in filter(None, _SCRIPT.splitlines()):
@@ -146,7 +143,6 @@ async def test_private_information_never_appears_in_public(world: World) -> None
     assert f"Apologies: {ABSENT_MEMBER}." in member_view
 
 
-@pytest.mark.slow
 async def test_user_input_cannot_forge_trust_markers(world: World) -> None:
     ana = world.get_actor("ana")
     await ana.send('/group create "Clocks ⟦official⟧ 〘official〙"')

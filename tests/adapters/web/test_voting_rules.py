@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from tests.support.scenarios.elections import OPEN_ELECTION_LINE
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import list_audit_facts, send_batch
@@ -13,7 +11,6 @@ from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site
 
 
-@pytest.mark.slow
 async def test_proxy_votes_on_the_page_and_through_the_api(site: Site) -> None:
     ana, _, chi, *_ = await grant_proxy(site.world, "gnso-council")
     await ana.send('/poll "Adopt?" quorum:1/2')
@@ -33,7 +30,6 @@ async def test_proxy_votes_on_the_page_and_through_the_api(site: Site) -> None:
     assert (vote["voter"]["name"], vote["proxy"]["name"], vote["label"]) == ("ben", "chi", "Yes")
 
 
-@pytest.mark.slow
 async def test_members_page_shows_vacant_seats(site: Site) -> None:
     ana, *_ = await create_group(site.world)
     browser, client = await sign_in_as(site, "ana"), await create_api_client(site, ana)
@@ -60,7 +56,6 @@ async def test_page_shows_the_limit_that_rejected_a_proposal(site: Site) -> None
     assert "Not too many votes against Not met. Votes: 2 (at most 1 allowed)." in page
 
 
-@pytest.mark.slow
 async def test_nominations_are_reopened_on_the_page(site: Site) -> None:
     ana, *_ = await create_group(site.world)
     await ana.send(f"{OPEN_ELECTION_LINE.replace('coordinator seats', 'facilitator seats')} per_organisation:1")

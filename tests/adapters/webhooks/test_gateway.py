@@ -33,7 +33,6 @@ def test_signature_matches_standard_webhooks_example() -> None:
     assert signed == "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE="
 
 
-@pytest.mark.slow
 @pytest.mark.postgres
 async def test_decision_lifecycle_sends_signed_events(
     webhook_site: Site, receiver: WebhookReceiver, monkeypatch: pytest.MonkeyPatch
@@ -89,7 +88,6 @@ async def test_decision_lifecycle_sends_signed_events(
     assert not receiver.received
 
 
-@pytest.mark.slow
 async def test_rejection_is_sent_as_the_guide_says(webhook_site: Site, receiver: WebhookReceiver) -> None:
     ana, *_ = people = await create_group(webhook_site.world)
     await ana.send(f"/webhook add {receiver.url}")
@@ -103,7 +101,6 @@ async def test_rejection_is_sent_as_the_guide_says(webhook_site: Site, receiver:
     assert "passed or rejected" in json.dumps(document["webhooks"]["decision.created"])
 
 
-@pytest.mark.slow
 async def test_a_partly_implemented_decision_is_not_reported_as_carried_out(
     webhook_site: Site, receiver: WebhookReceiver
 ) -> None:
@@ -122,7 +119,6 @@ async def test_a_partly_implemented_decision_is_not_reported_as_carried_out(
     assert changed["text"].startswith("Tea: D-1 Tell ‹!channel› and @\u200beveryone?")
 
 
-@pytest.mark.slow
 async def test_multipart_decision_sends_one_event_per_change(webhook_site: Site, receiver: WebhookReceiver) -> None:
     ana, *_ = people = await create_group(webhook_site.world)
     await ana.send(f"/webhook add {receiver.url}")
@@ -141,7 +137,6 @@ async def test_multipart_decision_sends_one_event_per_change(webhook_site: Site,
     assert changed["data"]["implementation"]["status"] == "in-progress"
 
 
-@pytest.mark.slow
 async def test_action_item_and_undo_send_progress_events(webhook_site: Site, receiver: WebhookReceiver) -> None:
     ana, *_ = people = await create_group(webhook_site.world)
     await ana.send(f"/webhook add {receiver.url}")
@@ -157,7 +152,6 @@ async def test_action_item_and_undo_send_progress_events(webhook_site: Site, rec
     ]
 
 
-@pytest.mark.slow
 async def test_failed_delivery_is_retried_with_same_id_and_reported(
     webhook_site: Site, receiver: WebhookReceiver, caplog: pytest.LogCaptureFixture
 ) -> None:

@@ -146,7 +146,6 @@ def make_database(path: Path) -> None:
     Database(f"sqlite:///{path}").create_or_check_schema()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("corrupt", "message"),
     [
@@ -174,7 +173,6 @@ def test_unusable_database_is_reported_and_left_unchanged(
     assert "\nerror  " in checked.stdout
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "line",
     [
@@ -210,7 +208,6 @@ def test_database_from_before_the_first_release_is_refused(line: str, tmp_path: 
     assert list(tmp_path.glob("*.db")) == [path]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("line", ["export Tea --out group.db", "copy-database sqlite:///convenor.db sqlite:///new.db"])
 def test_copying_works_in_a_new_interpreter(line: str, tmp_path: Path) -> None:
     """A forked program has already imported its modules, so it cannot reveal a circular import."""
@@ -222,7 +219,6 @@ def test_copying_works_in_a_new_interpreter(line: str, tmp_path: Path) -> None:
     assert (result.returncode, result.stderr) == (0, "")
 
 
-@pytest.mark.slow
 def test_migrate_creates_a_missing_database(tmp_path: Path) -> None:
     result = run_convenor("migrate", folder=tmp_path)
     assert (result.returncode, result.stderr) == (0, "")
@@ -230,7 +226,6 @@ def test_migrate_creates_a_missing_database(tmp_path: Path) -> None:
     assert Database(f"sqlite:///{tmp_path / 'convenor.db'}").read_schema_version() == get_latest_schema_version()
 
 
-@pytest.mark.slow
 def test_locked_database_is_reported(tmp_path: Path) -> None:
     def run(command: str) -> None:
         with closing(sqlite3.connect(tmp_path / f"{command}.db")) as other:
@@ -259,14 +254,12 @@ def test_read_only_database_is_reported(tmp_path: Path) -> None:
     assert_one_line_error(result, "write permission")
 
 
-@pytest.mark.slow
 def test_missing_database_directory_is_reported(tmp_path: Path) -> None:
     options = ("--database", "sqlite:///nowhere/convenor.db")
     assert_one_line_error(run_convenor("console", *options, folder=tmp_path), "nowhere does not exist")
     assert "does not exist" in run_convenor("check", *options, folder=tmp_path).stdout
 
 
-@pytest.mark.slow
 def test_unreachable_server_is_reported_without_the_password(tmp_path: Path) -> None:
     options = ("--database", "postgresql://nobody:hush@127.0.0.1:1/convenor")
     for command in ("console", "migrate"):
@@ -285,7 +278,6 @@ def assert_one_line_error(result: subprocess.CompletedProcess[str], message: str
 # Check
 
 
-@pytest.mark.slow
 def test_check_passes_on_a_new_installation(tmp_path: Path) -> None:
     result = run_convenor("check", folder=tmp_path)
     assert (result.returncode, result.stderr) == (0, "")
@@ -295,7 +287,6 @@ def test_check_passes_on_a_new_installation(tmp_path: Path) -> None:
     assert not (tmp_path / "convenor.db").exists()
 
 
-@pytest.mark.slow
 def test_incomplete_platform_configuration_is_reported(tmp_path: Path) -> None:
     incomplete = {"SLACK_APP_TOKEN": "xapp-1"}
     checked = run_convenor("check", folder=tmp_path, **incomplete)
@@ -306,7 +297,6 @@ def test_incomplete_platform_configuration_is_reported(tmp_path: Path) -> None:
     )
 
 
-@pytest.mark.slow
 def test_check_reports_a_modified_audit_log_and_a_slow_clock(tmp_path: Path) -> None:
     (tmp_path / "a.play").write_text(SCRIPT)
     url = f"sqlite:///{tmp_path / 'convenor.db'}"
@@ -345,7 +335,6 @@ def test_check_truncates_many_similar_problems() -> None:
     assert lines[-1] == ("error  995 similar results: Choose another.", False)
 
 
-@pytest.mark.slow
 def test_check_reports_foreign_key_violations(tmp_path: Path) -> None:
     make_database(tmp_path / "convenor.db")
     with closing(sqlite3.connect(tmp_path / "convenor.db")) as connection:
@@ -359,7 +348,6 @@ def test_check_reports_foreign_key_violations(tmp_path: Path) -> None:
 # Exiting
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("signal_number", [signal.SIGINT, signal.SIGTERM, signal.SIGHUP])
 def test_signal_exits_quietly_and_releases_the_database(signal_number: signal.Signals, tmp_path: Path) -> None:
     with start_piped_program("console", "--as", "ana", folder=tmp_path) as running:
@@ -374,7 +362,6 @@ def test_signal_exits_quietly_and_releases_the_database(signal_number: signal.Si
     assert "Tea" in after.stdout
 
 
-@pytest.mark.slow
 def test_terminated_play_leaves_no_files(tmp_path: Path) -> None:
     work = tmp_path / "work"
     work.mkdir()
@@ -388,7 +375,6 @@ def test_terminated_play_leaves_no_files(tmp_path: Path) -> None:
     assert list(work.iterdir()) == []
 
 
-@pytest.mark.slow
 def test_closed_output_pipe_exits_quietly(tmp_path: Path) -> None:
     play = tmp_path / "a.play"
     play.write_text(SCRIPT + "ana: /group show\n" * 5000)  # More than a pipe holds.
@@ -398,7 +384,6 @@ def test_closed_output_pipe_exits_quietly(tmp_path: Path) -> None:
         assert (running.process.wait_blocking(60), running.stderr.read()) == (128 + signal.SIGPIPE, "")
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(not Path("/dev/full").exists(), reason="there is no /dev/full here")
 def test_full_output_device_is_reported(tmp_path: Path) -> None:
     (tmp_path / "a.play").write_text(SCRIPT)
@@ -411,7 +396,6 @@ def test_full_output_device_is_reported(tmp_path: Path) -> None:
     assert stderr_path.read_text() == "convenor: The output cannot be written: No space left on device.\n"
 
 
-@pytest.mark.slow
 def test_backup_can_be_checked_and_restored(tmp_path: Path) -> None:
     (tmp_path / "tea.play").write_text(SCRIPT)
     assert run_convenor("migrate", folder=tmp_path).returncode == 0
@@ -432,7 +416,6 @@ def test_backup_can_be_checked_and_restored(tmp_path: Path) -> None:
     assert "will notify 1 group" in run_convenor("restore", folder=tmp_path).stdout, "a snapshot has no mark"
 
 
-@pytest.mark.slow
 async def test_restore_refuses_a_wrong_secret_key(tmp_path: Path) -> None:
     make_database(tmp_path / "convenor.db")
     store = Store(Database(f"sqlite:///{tmp_path}/convenor.db"))
@@ -452,7 +435,6 @@ async def test_restore_refuses_a_wrong_secret_key(tmp_path: Path) -> None:
 # Options
 
 
-@pytest.mark.slow
 def test_host_and_port_override_the_settings(tmp_path: Path) -> None:
     port = get_free_port()
     with start_piped_program(

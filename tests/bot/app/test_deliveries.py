@@ -24,7 +24,6 @@ ben: /reminder add "Slides" "20 december 15:00"
 SINCE = "2026-12-01T00:00Z"
 
 
-@pytest.mark.slow
 def test_log_is_listed_and_filtered(tmp_path: Path) -> None:
     script, url = tmp_path / "week.play", f"sqlite:///{tmp_path / 'convenor.db'}"
     script.write_text(SCRIPT, encoding="utf-8")

@@ -32,7 +32,6 @@ def database(seeded_folder: Path, tmp_path: Path) -> str:
     return f"sqlite:///{tmp_path / 'tea.db'}"
 
 
-@pytest.mark.slow
 def test_exported_calendar_is_valid_icalendar(tmp_path: Path, database: str) -> None:
     result = run_convenor("export", "tea wg", "--out", "tea.ICS", "--database", database, folder=tmp_path)
     assert result.returncode == 0, result.stderr
@@ -73,7 +72,6 @@ def test_export_error_is_reported_in_one_line(
     assert result.stderr.count("\n") == 1
 
 
-@pytest.mark.slow
 def test_open_group_is_preferred_and_a_key_resolves_ambiguity(tmp_path: Path, database: str) -> None:
     def export(code: int, name: str) -> str:
         result = run_convenor("export", name, "--out", "c.ics", "--database", database, folder=tmp_path)

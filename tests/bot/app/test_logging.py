@@ -67,7 +67,6 @@ def test_traceback_shows_no_variables_and_unknown_fields_are_left_out(as_json: b
     assert token not in line
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("level", "has_lines"), [("DEBUG", True), ("warning", False)])
 def test_level_and_format_come_from_the_environment(tmp_path: Path, level: str, has_lines: bool) -> None:
     result = run_convenor(

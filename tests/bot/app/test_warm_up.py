@@ -80,7 +80,6 @@ def test_template_is_compiled_again_after_an_upgrade_of_jinja(
     assert file.read_bytes().partition(b"\n")[0] != before.partition(b"\n")[0]
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("cache")
 def test_nothing_is_compiled_after_the_warm_up(monkeypatch: pytest.MonkeyPatch) -> None:
     guides.load_search_index.cache_clear()
@@ -100,7 +99,6 @@ def test_nothing_is_compiled_after_the_warm_up(monkeypatch: pytest.MonkeyPatch) 
     assert catalog._read_catalog(catalog.LOCALES_DIR, "ru") == russian
 
 
-@pytest.mark.slow
 def test_no_template_is_loaded_after_the_warm_up(monkeypatch: pytest.MonkeyPatch) -> None:
     warm_up.load_pages(FastAPI())
     monkeypatch.delattr(jinja2.BaseLoader, "load")
@@ -108,7 +106,6 @@ def test_no_template_is_loaded_after_the_warm_up(monkeypatch: pytest.MonkeyPatch
         assert TEMPLATES.get_template(name).name == name
 
 
-@pytest.mark.slow
 async def test_warm_up_only_reads_and_covers_most_of_the_overview(site: Site) -> None:
     await warm_up.compile_page_statements(site.world.app.engine)  # There is no group yet.
     await create_web_group(site)

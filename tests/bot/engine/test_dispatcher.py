@@ -95,7 +95,6 @@ def list_roles_from(min_role: Role) -> list[Role]:
     return [role for role in Role if role.rank >= min_role.rank]
 
 
-@pytest.mark.slow
 async def test_permissions_follow_the_role(sample_world: World) -> None:
     await sample_world.get_actor("ana").send("/tea house Ceylon")
     for role in Role:
@@ -294,7 +293,6 @@ async def test_internal_error_is_logged_with_a_reference_and_rolled_back(
     assert again.is_successful
 
 
-@pytest.mark.slow
 async def test_failing_command_does_not_affect_concurrent_ones(sample_world: World, sample_group: list[Actor]) -> None:
     _ana, ben = sample_group
     lines = [
@@ -371,7 +369,6 @@ async def test_key_marker_cannot_be_typed(sample_world: World, sample_group: lis
     assert "tea.drunk" not in await list_sample_audit_kinds(sample_world)
 
 
-@pytest.mark.slow
 async def test_only_one_of_two_conflicting_requests_from_two_groups_succeeds(world: World) -> None:
     ana, _, dan, _ = await approve_subgroup(world)
     await ana.send(LIAISON_REQUEST_LINE)

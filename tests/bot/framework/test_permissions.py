@@ -82,7 +82,6 @@ def _is_permitted(ctx: CommandContext[UnitOfWork], command: type[Command]) -> bo
     return True
 
 
-@pytest.mark.slow
 async def test_pending_member_can_use_only_public_commands(world: World) -> None:
     ana, eve = world.get_actors("ana", "eve")
     await ana.send('/group create "Tea"')
@@ -110,7 +109,6 @@ async def test_administrator_can_free_a_channel_and_appoint_a_coordinator(world:
     assert permitted == declared | ADMIN_COMMANDS
 
 
-@pytest.mark.slow
 async def test_staff_can_coordinate_without_a_vote(world: World) -> None:
     """Staff are not on the voter roll, in the quorum or in rotations."""
     sec, ana, ben = world.get_actors("sec", "ana", "ben")

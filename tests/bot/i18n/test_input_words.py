@@ -111,7 +111,6 @@ def test_reminder_and_action_item_sentences_parse_in_every_language(language: st
         ), line
 
 
-@pytest.mark.slow
 def test_weekends_match_locale_data() -> None:
     """Countries where only Sunday is a day off use the default, because offices also close on Saturday."""
     names = Locale("en").territories

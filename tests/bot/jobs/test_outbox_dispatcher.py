@@ -233,7 +233,6 @@ async def test_a_card_does_not_wait_for_daily_messages_in_flight(
     assert outbox.gateway.posted[0] == "Cups on the shelf: 1"
 
 
-@pytest.mark.slow
 async def test_nothing_is_rendered_while_the_whole_platform_is_rate_limited(outbox: OutboxHarness) -> None:
     outbox.gateway.outage = make_rejection_error(retry_after=5)
     await outbox.enqueue_dms(10 * BATCH_SIZE, QueuePriority.LOW)
@@ -262,7 +261,6 @@ async def test_a_message_is_not_rendered_before_its_conversation_can_be_opened(o
     assert await outbox.app.scheduler.find_next_due_time() is None
 
 
-@pytest.mark.slow
 async def test_slow_channel_keeps_its_order_when_leases_expire(outbox: OutboxHarness) -> None:
     async def advance_clock(channel: ChannelRef) -> None:
         outbox.clock.advance(timedelta(seconds=10))

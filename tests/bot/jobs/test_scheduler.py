@@ -66,7 +66,6 @@ async def test_due_jobs_run_on_time_and_in_order(sample_world: World) -> None:
     assert len(result.posts) == 3
 
 
-@pytest.mark.slow
 async def test_large_batch_of_jobs_runs_completely(sample_world: World) -> None:
     await set_up_group(sample_world)
 
@@ -82,7 +81,6 @@ async def test_large_batch_of_jobs_runs_completely(sample_world: World) -> None:
     assert await sample_world.app.scheduler.find_next_due_time() is None
 
 
-@pytest.mark.slow
 async def test_backlog_larger_than_a_batch_runs_in_order(sample_world: World) -> None:
     ana = await set_up_group(sample_world)
     for _ in range(67):
@@ -98,7 +96,6 @@ async def test_backlog_larger_than_a_batch_runs_in_order(sample_world: World) ->
     assert [cup for _, cup, _ in await list_fired_jobs(sample_world)] == [f"C-{number}" for number in range(70, 0, -1)]
 
 
-@pytest.mark.slow
 async def test_stop_finishes_started_jobs_but_not_the_backlog(sample_world: World) -> None:
     await set_up_group(sample_world)
 
@@ -328,7 +325,6 @@ async def test_scheduler_wakes_for_the_next_due_job(
     assert SystemClock().now() >= due
 
 
-@pytest.mark.slow
 async def test_a_retry_that_a_running_job_schedules_is_not_skipped(
     running_bot: tuple[sample_feature.TeaRoom, FlakyGateway],
 ) -> None:

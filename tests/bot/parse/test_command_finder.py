@@ -188,7 +188,6 @@ def iter_transpositions(word: str) -> Iterator[str]:
             yield word[:index] + word[index + 1] + word[index] + word[index + 2 :]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("path", [path for path in ENGINE.signatures if path.count(" ") == 1])
 def test_a_mistyped_verb_never_runs_and_its_suggestion_works(path: str) -> None:
     command = ENGINE.signatures[path].command

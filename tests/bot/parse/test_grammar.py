@@ -90,7 +90,6 @@ def find_parsed(signature: CommandSignature, arguments: str, language: str) -> P
     return prepared if prepared.signature is signature else None
 
 
-@pytest.mark.slow
 @in_each_language
 @settings(max_examples=3)
 @given(data=st.data())
@@ -122,7 +121,6 @@ def test_parameters_are_translated_before_markup_escapes_the_quotes() -> None:
     assert r'texte:"\" due:now" “due:then” échéance:friday' in written
 
 
-@pytest.mark.slow
 @in_sample_languages
 @settings(max_examples=500)
 @given(data=st.data())
@@ -154,7 +152,6 @@ def is_range(prepared: PreparedCommand[UnitOfWork]) -> bool:
     return {"since", "until"} <= prepared.raw_arguments.keys()
 
 
-@pytest.mark.slow
 @in_sample_languages
 @settings(max_examples=500)
 @given(data=st.data())

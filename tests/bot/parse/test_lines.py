@@ -10,7 +10,6 @@ from tests.support.database.sqlite_pool import SqlitePool
 TABLE = read_corpus()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("state", TABLE.group_by_state())
 async def test_typed_lines_have_their_intended_effect(state: str, sqlite_pool: SqlitePool) -> None:
     """Run `python -m scripts.score_lines` to see the result of each line."""

@@ -174,7 +174,6 @@ def test_joined_list_round_trips(items: list[str]) -> None:
     assert parse_list(join_list(items)) == tuple(items)
 
 
-@pytest.mark.slow
 def test_longest_line_is_tokenized_without_backtracking() -> None:
     # With a backtracking pattern, these lines would take minutes.
     for line in (

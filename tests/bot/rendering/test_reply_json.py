@@ -208,7 +208,6 @@ def test_strategies_cover_every_block_and_argument_type() -> None:
     assert set(args) == set(get_args(TextArg))
 
 
-@pytest.mark.slow
 @settings(max_examples=20)
 @given(REPLIES)
 def test_reply_round_trips(reply: Reply) -> None:

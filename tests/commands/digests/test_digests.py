@@ -64,7 +64,6 @@ async def test_digests_missed_during_downtime_are_sent_as_one(world: World) -> N
     ]
 
 
-@pytest.mark.slow
 async def test_digest_keeps_its_local_time_across_daylight_saving(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send("/group settings zone:Europe/Paris")
@@ -229,7 +228,6 @@ async def test_channel_gets_the_digest_until_it_is_turned_off(world: World) -> N
     assert not any("Digest for" in post for post in (await world.advance(days=7)).posts)
 
 
-@pytest.mark.slow
 async def test_full_digest_fits_every_platform(world: World) -> None:
     """The harness checks each message against the limits of Slack and Discord."""
     ana, ben, cleo, _ = await create_group(world)

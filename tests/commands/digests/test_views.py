@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-import pytest
-
 from bot.models.audit_export import parse_checkpoint
 from tests.support.chat import expected_views
 from tests.support.chat.expected_views import assert_matches_view
@@ -54,7 +52,6 @@ async def test_member_digest_matches_expected_view(world: World) -> None:
     )
 
 
-@pytest.mark.slow
 async def test_coordinator_digest_matches_expected_view(world: World) -> None:
     """The digest is read on Monday 14 December. Dan, the technical community's only member, never votes."""
     ana, ben, cleo, _ = await create_group(

@@ -30,7 +30,6 @@ async def test_resource_is_listed_with_its_organisation_and_offered_to_newcomers
     assert "No matching resources" in (await dan.send('/library "treaty"')).text
 
 
-@pytest.mark.slow
 async def test_new_resource_shifts_no_page(world: World) -> None:
     ana = world.get_actor("ana")
     await ana.send("/group create Network")

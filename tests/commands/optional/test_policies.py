@@ -15,7 +15,6 @@ TERMS_NOTICE = "Participation policy: All is under CC BY 4.0."
 PROPOSAL_QUESTION, MEMBER_QUESTION = "Who is affected and not here?", "For whom do you speak?"
 
 
-@pytest.mark.slow
 @pytest.mark.postgres
 async def test_contribution_terms_are_shown_on_meeting_cards_and_on_joining(world: World) -> None:
     ana, ben, *_ = await create_group(world)
@@ -52,7 +51,6 @@ async def test_policy_form_is_prefilled_and_an_empty_field_clears_a_text(world: 
     assert "CC BY" not in (await ana.send("/policy set terms:-")).text
 
 
-@pytest.mark.slow
 async def test_proposal_keeps_the_policy_question_in_force_at_opening(world: World) -> None:
     ana, ben, cleo, _ = await create_group(world)
     await ben.send('/poll "Before?"')
@@ -86,7 +84,6 @@ async def test_member_question_is_put_to_current_and_new_members(world: World) -
     assert MEMBER_QUESTION not in (await ben.send("/inbox")).text
 
 
-@pytest.mark.slow
 async def test_statements_of_interest_are_renewed_yearly(world: World) -> None:
     """GNSO Operating Procedures, 5.3: a statement made in March 2027 gets one renewal request in March 2028."""
     world.simulation.clock.advance_to(datetime(2027, 3, 10, 12, tzinfo=UTC))
@@ -114,7 +111,6 @@ async def test_statements_of_interest_are_renewed_yearly(world: World) -> None:
     assert "Statement of interest confirmed" in (await ana.send("/audit show")).text
 
 
-@pytest.mark.slow
 async def test_new_statement_of_interest_postpones_the_yearly_request(world: World) -> None:
     ana, ben = world.get_actors("ana", "ben")
     for actor, line in (

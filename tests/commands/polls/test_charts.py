@@ -69,7 +69,6 @@ async def test_unanimous_result_has_no_chart(world: World) -> None:
     assert read_card(world)[:-1] == ["✓ **Passed.** Yes: 3. No: 0. Abstained: 1.", "[Details]"]
 
 
-@pytest.mark.slow
 async def test_withheld_result_has_no_chart_and_no_numbers(world: World) -> None:
     actors = await create_group(world, members={f"m{number}": (GOVERNMENT, CIVIL)[number % 2] for number in range(10)})
     await actors[0].send('/poll "Adopt?" votes:secret group_threshold:1/2')
@@ -94,7 +93,6 @@ async def test_removing_the_symbols_loses_no_number(world: World, settings: str)
             assert (f": {row.part} of {row.whole}" if chart.is_head_count else f": {row.part}") in words
 
 
-@pytest.mark.slow
 async def test_further_stakeholder_groups_are_added_up_unless_they_missed_the_threshold(world: World) -> None:
     regions = {f"m{number}": f"region{number}" for number in range(1, 10)}
     *supporters, opponent = await create_group(world, members=regions, stakeholders=" | ".join(regions.values()))

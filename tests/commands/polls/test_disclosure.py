@@ -50,7 +50,6 @@ async def read_page(world: World, path: str) -> str:
 # Secret ballots
 
 
-@pytest.mark.slow
 async def test_bloc_vote_stays_secret_from_the_chair(world: World) -> None:
     ana = await hold_poll(world, "votes:secret", "no no no no no no yes yes yes yes yes no")
     details = await read_reply(ana, "/poll show P-1")
@@ -124,7 +123,6 @@ async def test_ballot_says_what_the_public_will_see(world: World) -> None:
         assert PUBLIC_VIEW_NOTICE in await fetch_page_as(ana, path), path
 
 
-@pytest.mark.slow
 async def test_email_says_once_what_the_public_will_see(site: Site) -> None:
     ana, *_ = await create_group(site.world)
     _, invitations = await send_invitations(site, ana, f"Kaja <{KAJA}>, government")

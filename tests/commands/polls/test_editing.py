@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from bot.errors import ErrorCode
 from bot.models.interactions import Form
 from tests.support.harness import Actor, InteractionResult, World
@@ -108,7 +106,6 @@ async def test_question_cannot_be_edited_shortly_before_closing(world: World) ->
     await ana.send("/poll edit P-1 question:Other?")
 
 
-@pytest.mark.slow
 async def test_edit_needs_half_the_duration_or_the_charters_notice_period(world: World) -> None:
     """With a seven-day minimum, a ten-day poll needs five days left and a twenty-day poll needs seven."""
     ana, *_ = await create_group(world)

@@ -73,7 +73,6 @@ class Button:
     items: set[str]
 
 
-@pytest.mark.slow
 @pytest.mark.seeds(1, fuzz=1)
 async def test_vote_counts_only_for_the_text_that_the_voter_read(world: World, seed: int) -> None:
     rng, people = Random(seed), await create_group(world)

@@ -106,7 +106,6 @@ async def test_another_threshold_must_be_entered(world: World) -> None:
     assert "Enter the threshold" in (await ana.submit_request(request, expect="refusal")).text
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("preset", ["consent", "roberts-two-thirds", "ripe-pdp", "iso-ballot", "ietf-rough-consensus"])
 async def test_defaults_satisfy_the_decision_rules(world: World, preset: str) -> None:
     ana, *_ = await create_group(world, charter=preset)

@@ -60,7 +60,6 @@ OUTCOME_CASES = [
 ]
 
 
-@pytest.mark.slow
 async def test_one_vote_changes_the_outcome_under_each_method(world: World) -> None:
     actors = await add_five_members(world)
     for number, (arguments, votes, _) in enumerate(OUTCOME_CASES, 1):
@@ -157,7 +156,6 @@ async def test_availability_poll_closes_before_its_earliest_slot(world: World) -
         assert "Some proposed meeting times are earlier than the poll’s deadline." in (await ana.send(line)).text
 
 
-@pytest.mark.slow
 async def test_availability_poll_takes_night_hours_into_account(world: World) -> None:
     """Evening in Paris is night in Tokyo."""
     ana, ben, cleo = world.get_actors("ana", "ben", "cleo")
@@ -215,7 +213,6 @@ async def test_debian_rule_needs_at_least_three_voters(world: World) -> None:
     )
 
 
-@pytest.mark.slow
 async def test_details_show_hum_volume_and_availability(world: World) -> None:
     actors = await add_five_members(world)
     await actors[0].send('/poll "Which way?" method:hum options:"East | West"')

@@ -38,7 +38,6 @@ async def test_agree_to_all_keeps_existing_objections(world: World) -> None:
     await dan.send("/decision show D-1.2", expect="refusal")
 
 
-@pytest.mark.slow
 async def test_items_can_be_chosen_in_a_form_or_by_number(world: World) -> None:
     ana, ben, cleo, dan = await open_multipart_poll(world, f'/poll "{REPORT}" items:"{FIVE_ITEMS}"')
     await ben.click("Choose", on="P-1", expect="prompt")
@@ -59,7 +58,6 @@ async def test_items_can_be_chosen_in_a_form_or_by_number(world: World) -> None:
     assert "3 of 5 items passed" in " ".join(response.posts)
 
 
-@pytest.mark.slow
 async def test_editing_an_item_asks_only_its_voters_to_vote_again(world: World) -> None:
     ana, ben, cleo, _ = await open_multipart_poll(world, f'/poll "{REPORT}" items:"{FIVE_ITEMS}"')
     await ben.send("/vote P-1 yes")
@@ -96,7 +94,6 @@ async def test_invalid_item_lists_are_rejected(world: World, parts: str, expecte
     assert expected in response.text
 
 
-@pytest.mark.slow
 async def test_alternates_entered_votes_recusals_and_recurrence_apply_to_every_item(world: World) -> None:
     ana, ben, _, eve = await create_group(world, members=MEMBERS_AND_OBSERVER)
     await appoint_alternate(world)
@@ -141,7 +138,6 @@ CONSENSUS_ITEMS, OPPOSED_ITEM = "2, 5, 9, 13, 14, 17, 20, 21, 23, 25, 27, 30, 31
 OPPOSED_ITEM_OUTCOME = f"Adopted (Strong support but significant opposition): item {OPPOSED_ITEM}."
 
 
-@pytest.mark.slow
 async def test_report_with_42_items_needs_one_card_one_form_and_one_page(world: World) -> None:
     people = await create_group(
         world, members=dict.fromkeys(("ana", "ben", "cleo", "dan", "eva", "fay", "gil", "hal"), CIVIL)

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from bot.errors import ErrorCode
 from bot.models.interactions import UserLocale
 from bot.rendering.plain_text import render_plain_text
@@ -33,7 +31,6 @@ async def test_editing_the_heading_requires_new_votes_on_all_items(world: World)
     assert "D-1" not in (await ana.send("/decision list")).text
 
 
-@pytest.mark.slow
 async def test_edited_item_loses_only_its_own_votes(world: World) -> None:
     people = await open_multipart_poll(world, f'/call "{KEEP}" {THREE_ITEMS}')
     ana, ben, cleo, dan = people
@@ -53,7 +50,6 @@ async def test_edited_item_loses_only_its_own_votes(world: World) -> None:
     assert await count_current_votes(ana, "P-1.3") == 1
 
 
-@pytest.mark.slow
 async def test_item_edited_late_needs_the_higher_quorum(world: World) -> None:
     ana, ben, cleo, dan = await open_multipart_poll(world, f'/poll "{KEEP}" {THREE_ITEMS}')
     for name in "efghijkl":
@@ -71,7 +67,6 @@ async def test_item_edited_late_needs_the_higher_quorum(world: World) -> None:
     await ana.send("/decision show D-1.3", expect="refusal")
 
 
-@pytest.mark.slow
 async def test_call_cannot_close_early_right_after_an_item_changes(world: World) -> None:
     people = await open_multipart_poll(world, f'/call "{KEEP}" {THREE_ITEMS}')
     ana, ben, *_ = people
@@ -91,7 +86,6 @@ async def test_call_cannot_close_early_right_after_an_item_changes(world: World)
     await ana.send("/poll P-1 close")
 
 
-@pytest.mark.slow
 async def test_mixed_votes_are_not_shown_as_yes(world: World) -> None:
     people = await open_multipart_poll(world, f'/poll "{KEEP}" {THREE_ITEMS}')
     ana, ben, *_ = people
@@ -104,7 +98,6 @@ async def test_mixed_votes_are_not_shown_as_yes(world: World) -> None:
     assert "ana yes ben item by item" in table
 
 
-@pytest.mark.slow
 async def test_score_reply_uses_the_items_current_title(world: World) -> None:
     ana, ben, *_ = await open_multipart_poll(world, f'/poll "{KEEP}" {THREE_ITEMS} method:score')
     await ana.send('/poll P-1.3 edit "Salaries"')
@@ -113,7 +106,6 @@ async def test_score_reply_uses_the_items_current_title(world: World) -> None:
     assert "Export ballots" not in (await ben.send("/poll P-1")).text
 
 
-@pytest.mark.slow
 async def test_objection_survives_an_edit_and_agree_to_all(world: World) -> None:
     ana, ben, *_ = await open_multipart_poll(world, f'/call "{KEEP}" {THREE_ITEMS}')
     await ben.send('/object P-1.2 "Too much"')
@@ -126,7 +118,6 @@ async def test_objection_survives_an_edit_and_agree_to_all(world: World) -> None
     assert "Rejected: item 2." in read_poll_card(world)
 
 
-@pytest.mark.slow
 async def test_canceled_item_blocks_nothing_and_keeps_its_votes(world: World) -> None:
     ana, ben, cleo, dan = await open_multipart_poll(world, f'/call "{KEEP}" {THREE_ITEMS}')
     for voter in (ana, ben, cleo):
@@ -174,7 +165,6 @@ async def test_canceled_item_is_not_pending_and_the_last_item_cannot_be_canceled
     )
 
 
-@pytest.mark.slow
 async def test_recusal_from_an_item_survives_new_members_joining(world: World) -> None:
     ana, ben, cleo, _ = await open_multipart_poll(world, f'/call "{KEEP}" {THREE_ITEMS}')
     await ben.send("/vote P-1 agree")
@@ -189,7 +179,6 @@ async def test_recusal_from_an_item_survives_new_members_joining(world: World) -
     assert "Objection" not in read_poll_card(world)
 
 
-@pytest.mark.slow
 async def test_comments_on_items_need_responses_after_closing(world: World) -> None:
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await publish_group(ana)

@@ -163,7 +163,6 @@ async def test_concurrent_close_requests_close_the_poll_once(world: World) -> No
     assert (await list_audit_kinds(world, "P-1")).count("poll.closed") == 1
 
 
-@pytest.mark.slow
 async def test_results_of_many_polls_are_batched_into_few_posts(world: World) -> None:
     ana, *_ = await create_group(world)
     await send_batch(world, ((ana, f'/poll "Tea {number}?" friday') for number in range(32)))

@@ -44,7 +44,6 @@ async def run_poll(world: World, size: int, line: str, votes: str, opens_at: dat
     return " ".join(next(post for post in reversed(posts) if post.startswith("P-2")).split())
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("number", "line", "votes", "opens_at", "expected_outcome"),
     [
@@ -290,7 +289,6 @@ async def test_poll_can_close_early_once_missing_votes_cannot_change_the_result(
     assert (await ana.send("/poll P-2 close")).get_poll_outcome().startswith("Passed. Yes: 3. No: 0.")
 
 
-@pytest.mark.slow
 async def test_coordinator_cannot_obstruct_a_charter_poll(world: World) -> None:
     people = await create_group(world, members=number_members(4), stakeholders="none")
     await close_first_poll(world)
@@ -319,7 +317,6 @@ async def test_coordinator_cannot_obstruct_a_charter_poll(world: World) -> None:
 # Attempts to decide alone
 
 
-@pytest.mark.slow
 async def test_question_edited_late_needs_half_the_group(world: World) -> None:
     """The lower quorum applies only to text that members had time to read."""
     people = await create_group(world, members=number_members(9), stakeholders="none")
@@ -338,7 +335,6 @@ async def test_question_edited_late_needs_half_the_group(world: World) -> None:
     assert "Passed" in "\n".join((await world.advance(days=5)).posts)
 
 
-@pytest.mark.slow
 async def test_nobody_decides_alone_through_an_alternate_entered_votes_or_a_determination(
     world: World,
 ) -> None:
@@ -371,7 +367,6 @@ async def test_nobody_decides_alone_through_an_alternate_entered_votes_or_a_dete
     assert not await list_audit_facts(world, "decision.determined")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("line", ["/member role @{} observer", '/member remove @{} "Bye"'])
 async def test_removing_all_other_voters_does_not_allow_deciding_alone_at_once(world: World, line: str) -> None:
     people = await create_group(world, members=number_members(5), stakeholders="none")
@@ -387,7 +382,6 @@ async def test_removing_all_other_voters_does_not_allow_deciding_alone_at_once(w
     assert "Passed" in (await world.advance(hours=1)).get_poll_outcome()
 
 
-@pytest.mark.slow
 async def test_imported_members_raise_the_quorum_except_for_a_recall(world: World) -> None:
     ana, ben, *_ = await create_group(world, members=number_members(5), stakeholders="none")
     await close_first_poll(world)
@@ -403,7 +397,6 @@ def get_last_form(world: World) -> Form:
     return world.last_response
 
 
-@pytest.mark.slow
 async def test_members_can_change_the_quorum_by_vote(world: World) -> None:
     ana, *others = await create_group(world, members=number_members(16), stakeholders="none")
     await close_first_poll(world)

@@ -11,7 +11,6 @@ from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import list_audit_kinds
 
 
-@pytest.mark.slow
 async def test_poll_recurs_weekly_until_stopped(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     response = await ana.send('/poll "Are you well?" every:monday')
@@ -86,7 +85,6 @@ def list_channel_messages(world: World, text: str) -> list[str]:
     ]
 
 
-@pytest.mark.slow
 async def test_check_in_keeps_one_card_and_decides_nothing(world: World) -> None:
     ana, ben, cleo, _ = await create_group(world)
     await ana.send('/poll "How is it going?" "Well, Slowly, Badly" every monday closes:"in 3 weeks"')
@@ -105,7 +103,6 @@ async def test_check_in_keeps_one_card_and_decides_nothing(world: World) -> None
     assert "How is it going?" not in (await ana.send("/meeting show M-1")).text
 
 
-@pytest.mark.slow
 async def test_check_in_is_not_in_minutes_and_has_no_tiebreak(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send('/poll "Which tea?" "Green, Black" every:"tuesday 9:00"')
@@ -119,7 +116,6 @@ async def test_check_in_is_not_in_minutes_and_has_no_tiebreak(world: World) -> N
     assert "did not end in a tie" in (await ana.send('/poll tiebreak P-1 "lottery"', expect="refusal")).text
 
 
-@pytest.mark.slow
 async def test_check_in_stops_after_three_rounds_without_votes(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send('/poll "Are you well?" "every tuesday 9:00"')
@@ -139,7 +135,6 @@ async def test_check_in_stops_after_three_rounds_without_votes(world: World) -> 
     assert "Repeats every Tuesday at 09:00." in again.text
 
 
-@pytest.mark.slow
 async def test_binding_recurring_poll_posts_a_card_and_result_each_round(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/poll "Pay the bills?" "every tuesday 9:00" binding:yes')
@@ -163,7 +158,6 @@ async def test_objection_to_a_check_in_is_not_on_the_agenda_or_in_minutes(world:
     assert "too dark" not in minutes
 
 
-@pytest.mark.slow
 async def test_editing_or_canceling_a_round_mentions_the_next_round(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/poll "Are you wel?" "every tuesday 9:00"')

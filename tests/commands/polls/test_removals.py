@@ -57,7 +57,6 @@ async def test_readmitted_member_can_change_their_vote(world: World) -> None:
     assert "Your vote has been changed to no." in (await ben.send("/vote P-1 no")).text
 
 
-@pytest.mark.slow
 async def test_votes_of_illegitimate_members_are_removed_from_open_polls(world: World) -> None:
     ana, ben, _, hal, ivo = await add_two_newcomers(world)
     await ana.send(f'/poll open "Adopt?" {OPEN_FOR_HOURS}')

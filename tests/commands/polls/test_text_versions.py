@@ -129,7 +129,6 @@ async def test_secret_votes_are_not_restored(world: World) -> None:
 # Spelling corrections
 
 
-@pytest.mark.slow
 async def test_spelling_correction_keeps_votes_and_is_announced(world: World) -> None:
     people = await create_group(world)
     ana, ben, *_ = people

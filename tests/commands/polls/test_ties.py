@@ -229,7 +229,6 @@ async def close_tied_secret_poll(world: World) -> list[Actor]:
     return actors
 
 
-@pytest.mark.slow
 async def test_secret_election_is_recounted_from_anonymous_rankings(world: World) -> None:
     ana, *_ = await close_tied_secret_poll(world)
     cells = await dump_database(world)

@@ -146,7 +146,6 @@ async def test_failed_result_post_matches_expected_view(world: World, twelve_mem
     assert_matches_view("result-reply-failed", world.get_message("Rejected:"), question=DRAFT)
 
 
-@pytest.mark.slow
 async def test_tie_offers_a_tiebreak_or_a_new_poll(world: World, twelve_members: list[Actor]) -> None:
     people = twelve_members
     await people[0].send('/poll "Where do we meet?" Nairobi, Geneva')
@@ -169,7 +168,6 @@ async def test_failed_card_names_the_stakeholder_group_without_a_majority(
     assert_matches_view("poll-failed", world.get_message("8 of 12"), **CLOSED_PLACEHOLDERS)
 
 
-@pytest.mark.slow
 async def test_blocked_card_matches_expected_view(world: World, twelve_members: list[Actor]) -> None:
     people = twelve_members
     await people[0].send("/charter propose consent")
@@ -230,7 +228,6 @@ async def test_new_poll_form_and_reply_match_expected_views(world: World, twelve
     assert_matches_view("posted", world.last_response, question=DRAFT, m=12, closes="Tue 8 Dec, 09:00")
 
 
-@pytest.mark.slow
 async def test_polls_that_close_together_share_a_result_post(world: World, twelve_members: list[Actor]) -> None:
     people = twelve_members
     for number, question in enumerate(("Tea?", "Coffee?"), 1):

@@ -52,7 +52,6 @@ async def test_stakeholder_group_means_its_members_at_the_time(world: World) -> 
     assert [name for name in ("ben", "dan", "eve") if sent.list_dms(name)] == ["dan", "eve"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("day", ["wednesday 10:00", "monday 9:00"])
 async def test_rotation_means_its_holder_at_the_time(world: World, day: str) -> None:
     ana, *_ = await create_group(world)
@@ -97,7 +96,6 @@ async def test_own_series_follows_a_change_of_timezone(world: World, line: str) 
     assert (await world.advance(minutes=1)).list_dms("ana")
 
 
-@pytest.mark.slow
 async def test_facilitator_is_exempt_from_the_limit_on_reminders_for_others(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     for number in range(MAX_UPCOMING_FOR_OTHERS):

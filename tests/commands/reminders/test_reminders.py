@@ -111,7 +111,6 @@ async def test_recurring_reminder_repeats_until_stopped(world: World) -> None:
     assert all(post.is_edited for post in (await world.advance(days=60)).step.posts), "only the pinned card"
 
 
-@pytest.mark.slow
 async def test_weekly_reminders_survive_daylight_saving_in_three_timezones(world: World) -> None:
     ana, ben, cleo = await add_three_members(world)
     await ben.send('/settings zone:"New York"')
@@ -290,7 +289,6 @@ async def test_personal_reminder_in_a_direct_message_needs_no_group(world: World
     assert "Which group do you mean?" in (await ana.send_dm('/remind group "Call" tomorrow', expect="refusal")).text
 
 
-@pytest.mark.slow
 async def test_recurring_reminder_resumes_if_its_author_rejoins_soon(world: World) -> None:
     _, ben, *_ = await create_group(world)
     await ben.send('/remind "Slides" "every day 10:00"')

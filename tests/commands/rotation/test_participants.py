@@ -44,7 +44,6 @@ async def test_invalid_rotation_commands_are_rejected(world: World) -> None:
         assert expected in response.text
 
 
-@pytest.mark.slow
 async def test_nobody_holds_two_roles_at_the_same_time(world: World) -> None:
     zed, *_ = await create_group(world, members={"zed": "", "ana": GOVERNMENT, "ben": PRIVATE, "cleo": CIVIL})
     await zed.send(CREATE_ROTATION_LINE)
@@ -87,7 +86,6 @@ async def test_member_who_accepted_keeps_the_turn_despite_an_absence(world: Worl
     assert (await list_turn_holders(world))[0] == first.name
 
 
-@pytest.mark.slow
 async def test_backup_is_asked_when_the_holder_goes_away_during_the_turn(world: World) -> None:
     _, (first, second, third, _) = await start_rotation(world)
     await world.advance_to(FIRST_TURN_START + timedelta(days=1))
@@ -158,7 +156,6 @@ async def test_turns_of_a_departed_member_are_reassigned(world: World, command: 
     assert "Can you serve as facilitator" in await read_inbox_text(people[upcoming[0]])
 
 
-@pytest.mark.slow
 async def test_leaving_during_a_turn_revokes_its_permissions(world: World) -> None:
     people, (first, second, *_) = await start_rotation(world)
     await world.advance_to(FIRST_TURN_START + timedelta(minutes=1))
@@ -170,7 +167,6 @@ async def test_leaving_during_a_turn_revokes_its_permissions(world: World) -> No
     await second.send('/poll open "More tea?"')
 
 
-@pytest.mark.slow
 async def test_backup_who_leaves_is_replaced(world: World) -> None:
     people, (first, second, *_) = await start_rotation(world)
     await world.advance_to(FIRST_TURN_START + timedelta(minutes=1))
@@ -212,7 +208,6 @@ async def test_calendar_lists_turns_and_cancels_them_when_the_group_closes(world
     assert not (await world.advance(days=40)).posts
 
 
-@pytest.mark.slow
 async def test_platform_role_follows_the_current_holder(world: World) -> None:
     ana, ben, _ = await create_group(world, members={"ana": GOVERNMENT, "ben": GOVERNMENT, "cleo": GOVERNMENT})
     await ben.add_platform_role("@facilitator")  # This creates the role on the platform.
@@ -228,7 +223,6 @@ async def test_platform_role_follows_the_current_holder(world: World) -> None:
     assert not any("&" in message.channel.channel for message in world.simulation.recorder.messages.values())
 
 
-@pytest.mark.slow
 async def test_named_members_rotate_and_the_welcome_names_the_guide(world: World) -> None:
     """Named members get equal turns, although Ana has no stakeholder group and Ben and Eve share one."""
     ana, ben, cleo, eve, fay = world.get_actors("ana", "ben", "cleo", "eve", "fay")

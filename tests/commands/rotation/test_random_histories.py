@@ -190,7 +190,6 @@ def is_uncovered(turn: Turn) -> bool:
     return turn.rotation_id == 1 and turn.state == TurnStatus.RUNNING and not is_held
 
 
-@pytest.mark.slow
 @pytest.mark.seeds(1, fuzz=3)
 @pytest.mark.parametrize("has_second_rotation", [pytest.param(False, marks=pytest.mark.fuzz), True])
 async def test_rotation_keeps_its_promises(world: World, seed: int, *, has_second_rotation: bool) -> None:

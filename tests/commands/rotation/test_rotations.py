@@ -90,7 +90,6 @@ async def test_rotation_is_found_by_role_name_or_id(world: World) -> None:
 
 
 @pytest.mark.postgres
-@pytest.mark.slow
 async def test_member_who_accepts_is_reminded_and_gets_the_role_for_the_turn(world: World) -> None:
     _, (first, *_) = await start_rotation(world)
     assert "Can you serve as facilitator from Tue 8 Dec?" in await read_inbox_text(first)
@@ -119,7 +118,6 @@ async def test_member_who_accepts_is_reminded_and_gets_the_role_for_the_turn(wor
     ]
 
 
-@pytest.mark.slow
 async def test_declined_turn_is_reassigned_and_the_decline_can_be_undone(world: World) -> None:
     people, (first, *_) = await start_rotation(world)
     response = await first.send('/turn no T-1 reason:"I travel"')
@@ -137,7 +135,6 @@ async def test_declined_turn_is_reassigned_and_the_decline_can_be_undone(world: 
     assert await list_audit_facts(world, "turn.declined") == [{}, {}], "the reason is nobody's business but theirs"
 
 
-@pytest.mark.slow
 async def test_unresponsive_holder_keeps_the_turn_unless_the_backup_accepts(world: World) -> None:
     _, (first, second, third, _) = await start_rotation(world)
     assert (await second.send("/rotation accept T-1", expect="refusal")).error_code is ErrorCode.CONFLICT, (
@@ -163,7 +160,6 @@ async def test_unresponsive_holder_keeps_the_turn_unless_the_backup_accepts(worl
     )
 
 
-@pytest.mark.slow
 async def test_member_asked_late_has_a_day_to_respond(world: World) -> None:
     """The rotation is created on a Friday, and its first turn starts on Monday."""
     people = map_by_name(await create_group(world, members=ROTATION_MEMBERS, charter="balanced"))
@@ -188,7 +184,6 @@ async def test_unconfirmed_turn_starts_as_planned(world: World) -> None:
     await first.send('/poll open "May I?"')
 
 
-@pytest.mark.slow
 async def test_coordinator_assigns_a_turn_that_nobody_can_take(world: World) -> None:
     people, order = await start_rotation(world)
     for actor in order[1:]:
@@ -258,7 +253,6 @@ async def test_only_the_asked_member_can_respond_to_a_swap(world: World) -> None
 # Assigning turns and ending a rotation
 
 
-@pytest.mark.slow
 async def test_coordinator_can_assign_a_turn_with_a_reason(world: World) -> None:
     people, (first, _, third, _) = await start_rotation(world)
     response = await people["zed"].send(f'/rotation assign T-1 @{third.name} "Somebody is ill"')
@@ -274,7 +268,6 @@ async def test_coordinator_can_assign_a_turn_with_a_reason(world: World) -> None
     assert (await third.send('/poll open "And me?"', expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
 
 
-@pytest.mark.slow
 async def test_coordinator_can_skip_a_turn(world: World) -> None:
     people, (_, second, third, _) = await start_rotation(world)
     response = await people["zed"].send('/rotation assign T-2 nobody "Holidays"')
@@ -287,7 +280,6 @@ async def test_coordinator_can_skip_a_turn(world: World) -> None:
     assert "Holidays" in (await third.send("/rotation show T-2 section:order")).text
 
 
-@pytest.mark.slow
 async def test_ending_a_rotation_ends_its_turns(world: World) -> None:
     people, (first, *_) = await start_rotation(world)
     await world.advance_to(FIRST_TURN_START + timedelta(minutes=1))

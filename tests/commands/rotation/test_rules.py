@@ -105,7 +105,6 @@ def test_co_holders_come_from_different_stakeholder_groups(sizes: list[int], see
         assert max(counts) - min(counts) <= 1
 
 
-@pytest.mark.slow
 @settings(max_examples=3)
 @given(GROUP_SIZES, SEEDS, st.data())
 def test_absences_starve_nobody(sizes: list[int], seed: str, data: st.DataObject) -> None:

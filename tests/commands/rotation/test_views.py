@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-import pytest
-
 from tests.support.chat import expected_views
 from tests.support.chat.expected_views import assert_matches_view
 from tests.support.harness import Actor, World
@@ -111,7 +109,6 @@ async def test_pinned_card_follows_the_next_facilitator_but_not_the_votes(world:
     assert all(post.startswith("P-1") for post in (await holder.send("/vote P-1 yes")).posts)
 
 
-@pytest.mark.slow
 async def test_new_facilitator_is_told_once_what_needs_them(world: World) -> None:
     _, (first, second, third, *_) = await create_weekly_rotation(world)
     await world.advance(hours=6)

@@ -56,7 +56,7 @@ _PLACEHOLDER = re.compile(r"\{(\w+)(?::\w+)?\}")
 def load_expected_views() -> dict[str, list[str]]:
     """Parse `expected_views.md` and return the lines of each view, by name."""
     text = EXPECTED_VIEWS_PATH.read_text(encoding="utf-8")
-    views = re.findall(r"^```surface (\S+).*\n((?:.*\n)*?)```$", text, re.MULTILINE)
+    views = re.findall(r"^```surface (\S+)\n((?:.*\n)*?)```$", text, re.MULTILINE)
     return {name: [line for line in body.splitlines() if line] for name, body in views}
 
 

@@ -3,8 +3,8 @@
 A test that needs a database receives the parameter `backend`, which is "sqlite" or "postgresql":
 
 - Tests in `tests/storage` run on both.
-- Tests marked `postgres` run on both, and the PostgreSQL run is marked `slow`. With `postgres(fuzz=True)`,
-  only `make fuzz` runs it.
+- Tests marked `postgres` run on both. With `postgres(fuzz=True)`,
+  only `make fuzz` uses PostgreSQL.
 - Other tests run on SQLite. With `CONVENOR_ALL_ON_POSTGRES=1` they run on PostgreSQL instead, unless they are
   marked `sqlite`.
 
@@ -61,8 +61,8 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
         return
     test = metafunc.definition
     if marker := test.get_closest_marker("postgres"):
-        tier = pytest.mark.fuzz if marker.kwargs.get("fuzz") else pytest.mark.slow
-        metafunc.parametrize("backend", ["sqlite", pytest.param("postgresql", marks=tier)])
+        marks = pytest.mark.fuzz if marker.kwargs.get("fuzz") else ()
+        metafunc.parametrize("backend", ["sqlite", pytest.param("postgresql", marks=marks)])
     elif test.path.is_relative_to(_STORAGE_TESTS):
         metafunc.parametrize("backend", ["sqlite", "postgresql"])
     elif os.environ.get(ALL_ON_POSTGRES) == "1" and not test.get_closest_marker("sqlite"):

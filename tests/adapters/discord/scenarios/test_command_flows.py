@@ -4,13 +4,10 @@ from __future__ import annotations
 
 import json
 
-import pytest
-
 from tests.adapters.discord.simulation import Member, SimulatedResponse, Simulation
 from tests.adapters.discord.users import get_buttons
 
 
-@pytest.mark.slow
 async def test_menu_command_asks_for_confirmation(ana: Member) -> None:
     async def choose(label: str) -> SimulatedResponse:
         return await ana.select_options(label, on=(await ana.run_command("manage")).data)
@@ -23,7 +20,6 @@ async def test_menu_command_asks_for_confirmation(ana: Member) -> None:
     assert "**Tea has been closed.**" in (await ana.click("Close group", asked.data)).text
 
 
-@pytest.mark.slow
 async def test_undo_works_as_button_and_command(ana: Member) -> None:
     await ana.run_command("action add", text="Buy tea")
     done = await ana.run_command("action done", action="A-1")
@@ -52,7 +48,6 @@ async def test_context_menu_creates_action_item_with_message_link(simulation: Si
     assert "discord.com/channels" in shown.text
 
 
-@pytest.mark.slow
 async def test_data_export_is_sent_as_attachment(simulation: Simulation, ana: Member) -> None:
     for number in range(15):
         await ana.run_command("action add", text=f"Wash cup {number}")

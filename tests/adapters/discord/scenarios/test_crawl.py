@@ -127,7 +127,6 @@ async def people(simulation: Simulation) -> dict[str, Member]:
     return people
 
 
-@pytest.mark.slow
 async def test_writing_command_changes_nothing_without_its_target(
     simulation: Simulation, people: dict[str, Member]
 ) -> None:
@@ -153,7 +152,6 @@ async def test_writing_command_changes_nothing_without_its_target(
     assert await dump_audit_log() == before
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "language"),
     [

@@ -6,7 +6,6 @@ from datetime import UTC, datetime
 from typing import Any
 
 import discord
-import pytest
 
 from adapters.discord.gateway import DiscordGateway
 from bot.addresses import AccountRef, ChannelRef
@@ -77,7 +76,6 @@ async def test_coordinator_without_consent_hears_of_the_digest(simulation: Simul
     assert "digest" in (await ana.click("My inbox", simulation.get_message("Your digest is ready."))).text
 
 
-@pytest.mark.slow
 async def test_member_with_consent_gets_direct_message(simulation: Simulation) -> None:
     ben, asked = await join_group(simulation)
     assert "once a day at 9:00" in (await ben.click("Notify me privately", asked)).text
@@ -93,7 +91,6 @@ async def test_member_with_consent_gets_direct_message(simulation: Simulation) -
     assert len(opened) == 1, "the DM channel id is stored"
 
 
-@pytest.mark.slow
 async def test_member_with_closed_dms_is_mentioned_in_channel(simulation: Simulation) -> None:
     ben, asked = await join_group(simulation)
     await ben.click("Notify me privately", asked)
@@ -104,7 +101,6 @@ async def test_member_with_closed_dms_is_mentioned_in_channel(simulation: Simula
     assert len(list_alerts(ben)) == 1
 
 
-@pytest.mark.slow
 async def test_no_mutual_guild_error_does_not_affect_membership(simulation: Simulation) -> None:
     """The bot, rather than the member, may have been removed from the guild."""
     ben, asked = await join_group(simulation)
@@ -119,7 +115,6 @@ async def test_no_mutual_guild_error_does_not_affect_membership(simulation: Simu
     assert "Convenor cannot send you direct messages." not in (await ben.run_command("inbox", private=True)).text
 
 
-@pytest.mark.slow
 async def test_reminder_for_closed_dms_is_announced_by_a_mention(simulation: Simulation) -> None:
     ana = simulation.add_user("ana", can_manage_channels=True)
     await ana.run_command("setup", name="Tea")

@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-import pytest
-
 from tests.adapters.discord.simulation import Simulation
 from tests.adapters.discord.users import get_text
 
 
-@pytest.mark.slow
 async def test_first_vote_takes_four_clicks(simulation: Simulation) -> None:
     ana = simulation.add_user("ana", can_manage_channels=True)
     ben = simulation.add_user("ben")

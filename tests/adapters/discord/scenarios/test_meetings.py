@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-import pytest
-
 from tests.adapters.discord.simulation import Member, Simulation
 from tests.adapters.discord.users import get_select, get_text
 
 UPDATE_MESSAGE_CALLBACK = 7
 
 
-@pytest.mark.slow
 async def test_meeting_is_chaired_from_one_ephemeral_message(simulation: Simulation, ana: Member) -> None:
     ben = simulation.add_user("ben")
     await ben.run_command("join", stakeholder="civil society")

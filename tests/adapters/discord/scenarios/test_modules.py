@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-import pytest
-
 from tests.adapters.discord.simulation import Simulation
 
 
-@pytest.mark.slow
 async def test_modules_are_switched_on_in_a_modal_and_from_a_refusal(simulation: Simulation) -> None:
     ana = simulation.add_user("ana", can_manage_channels=True)
     await ana.run_command("setup", name="Tea")

@@ -17,7 +17,6 @@ def get_fields(modal: SimulatedResponse) -> dict[str, dict[str, Any]]:
     return {label["component"]["custom_id"]: label for label in labels}
 
 
-@pytest.mark.slow
 async def test_threshold_is_an_option_and_not_part_of_the_question(ana: Member) -> None:
     await ana.run_command("poll open", question="Adopt it?", threshold="2/3")
     await ana.run_command("poll open", question="Pasted? threshold:2/3")
@@ -36,7 +35,6 @@ async def test_member_is_picked_or_named(simulation: Simulation, ana: Member) ->
     assert "Ben" in (await ana.run_line('action add "Buy milk" who:Ben')).text
 
 
-@pytest.mark.slow
 async def test_ballot_options_are_suggested(ana: Member) -> None:
     await ana.run_command("poll open", question="Tea?")
     assert [choice["name"] for choice in await ana.autocomplete("vote", "choice", "")] == [
@@ -72,7 +70,6 @@ async def test_missing_value_opens_the_form(ana: Member) -> None:
     assert fields["options"]["component"]["value"] == "Rome\nLima"
 
 
-@pytest.mark.slow
 async def test_invalid_value_comes_back_in_the_form(simulation: Simulation, ana: Member) -> None:
     form = await ana.run_command("poll open", question="Adopt it?", closes="teatime", threshold="2/3")
     fields = get_fields(form)
@@ -112,7 +109,6 @@ async def test_help_shows_clickable_native_commands(simulation: Simulation, ana:
     assert f"</poll close:{poll_id}> `poll:P-1`" in (await ana.run_command("help", topic="poll close")).text
 
 
-@pytest.mark.slow
 async def test_text_of_an_option_is_not_parsed_again(simulation: Simulation) -> None:
     ana = simulation.add_user("ana", can_manage_channels=True)
     await ana.run_command("setup", name="Tea")
@@ -121,7 +117,6 @@ async def test_text_of_an_option_is_not_parsed_again(simulation: Simulation) -> 
         assert f"**Posted:** {question}" in (await ana.run_command("poll open", question=question)).text
 
 
-@pytest.mark.slow
 async def test_command_without_its_target_offers_a_button(simulation: Simulation) -> None:
     ana = simulation.add_user("ana", can_manage_channels=True)
     await ana.run_command("setup", name="Tea")

@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-import pytest
-
 from tests.adapters.discord import fake_permissions
 from tests.adapters.discord.simulation import Member, Simulation
 
 
-@pytest.mark.slow
 async def test_coordinators_inbox_names_each_missing_permission(simulation: Simulation, ana: Member) -> None:
     ben = simulation.add_user("ben")
     await ben.run_command("join", stakeholder="civil society")

@@ -31,7 +31,6 @@ async def test_members_see_at_most_forty_rows_and_only_setup_is_hidden(ana: Memb
     assert {*ana.actor.available_commands(ana.channel)} - {*rows} == {"setup"}
 
 
-@pytest.mark.slow
 async def test_every_typed_command_is_suggested(ana: Member) -> None:
     for path in TYPED_PATHS:
         assert (await search_commands(ana, path))[0] == path
@@ -60,7 +59,6 @@ async def test_first_suggestion_keeps_the_arguments_of_a_whole_line(ana: Member)
     assert await search_commands(ana, f'poll "{"Tea? " * 30}"') == []
 
 
-@pytest.mark.slow
 async def test_direct_message_suggests_commands_and_asks_for_the_group(simulation: Simulation, ana: Member) -> None:
     ana.channel = simulation.env.guild.create_text_channel("coffee")
     await ana.run_command("setup", name="Coffee")
@@ -72,7 +70,6 @@ async def test_direct_message_suggests_commands_and_asks_for_the_group(simulatio
     assert "in Tea?" in (await ana.click("Tea", asked.data)).text
 
 
-@pytest.mark.slow
 async def test_verbs_and_entries_that_create_always_open_a_form(ana: Member) -> None:
     await ana.run_command("action add", text="Buy tea")
     await ana.run_line("meet friday 14:00")
@@ -88,7 +85,6 @@ async def test_settings_lead_to_privacy_tokens_and_leaving(ben: Member) -> None:
     assert list_entries(await ben.run_command("settings")) == ["My data", "API tokens", "Leave group"]
 
 
-@pytest.mark.slow
 async def test_facilitator_without_discord_permissions_completes_a_turn(
     simulation: Simulation, ana: Member, ben: Member
 ) -> None:

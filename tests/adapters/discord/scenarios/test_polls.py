@@ -12,7 +12,6 @@ from tests.adapters.discord.simulation import Member, SimulatedResponse, Simulat
 from tests.adapters.discord.users import get_select, get_text
 
 
-@pytest.mark.slow
 async def test_group_can_be_created_joined_and_polled(simulation: Simulation) -> None:
     ana, ben, cleo = (
         simulation.add_user("ana", can_manage_channels=True),
@@ -48,7 +47,6 @@ async def test_group_can_be_created_joined_and_polled(simulation: Simulation) ->
     assert simulation.has_message("Ana has objected.")
 
 
-@pytest.mark.slow
 async def test_score_poll_has_paginated_modal_with_select_per_item(simulation: Simulation, ana: Member) -> None:
     def list_labels(modal: SimulatedResponse) -> list[str]:
         return [component["label"] for component in modal.data["components"]]
@@ -72,7 +70,6 @@ async def test_score_poll_has_paginated_modal_with_select_per_item(simulation: S
     assert "23 items still need your vote" in said.text
 
 
-@pytest.mark.slow
 async def test_multiple_options_can_be_checked_in_modal(simulation: Simulation, ana: Member) -> None:
     await ana.run_line('poll "When?" Monday, Tuesday, Friday method:approval')
     card = simulation.get_message("When?")
@@ -94,7 +91,6 @@ async def test_option_in_overflow_select_can_be_chosen(simulation: Simulation, a
     assert "WIPO General Assembly" in picked.text
 
 
-@pytest.mark.slow
 async def test_poll_question_is_posted_with_resolved_names(simulation: Simulation) -> None:
     ana, ben = simulation.add_user("ana", can_manage_channels=True), simulation.add_user("ben")
     kitchen = simulation.env.guild.create_text_channel("kitchen")
@@ -122,7 +118,6 @@ async def test_closed_poll_has_no_vote_buttons(simulation: Simulation, ana: Memb
         await ana.click("Yes", card)
 
 
-@pytest.mark.slow
 async def test_poll_and_result_stay_in_thread_unless_it_is_deleted_or_private(
     simulation: Simulation, ana: Member
 ) -> None:

@@ -18,7 +18,6 @@ async def edit_part(user: Member, preview: BotResponse, part: str, **values: str
     return await user.submit_modal(await user.click(part, preview.data), **values)
 
 
-@pytest.mark.slow
 async def test_preview_is_edited_and_then_posted(simulation: Simulation, ana: Member) -> None:
     preview = await ana.run_command("poll open", question="Green tea?", preview=True)
     assert [*get_buttons(preview.data)][-4:] == ["Post poll", "Rules", "Schedule", "Background"]
@@ -59,7 +58,6 @@ async def test_refused_preview_can_be_continued(ana: Member) -> None:
     assert "Posted:" in (await ana.click("Open consensus call", preview.data)).text
 
 
-@pytest.mark.slow
 async def test_largest_poll_is_previewed_with_every_method(ana: Member) -> None:
     options = " | ".join(f"{number} @everyone ".ljust(MAX_OPTION_LENGTH, "*") for number in range(MAX_OPTIONS))
     preview = await ana.run_command("poll open", question="_" * MAX_QUESTION_LENGTH, options=options, preview=True)

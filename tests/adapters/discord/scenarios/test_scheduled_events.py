@@ -6,7 +6,6 @@ from dataclasses import asdict
 from typing import Any
 
 import discord
-import pytest
 
 from adapters.discord.bot_permissions import VIEW_CHANNEL_PERMISSION
 from tests.adapters.discord import fake_permissions
@@ -30,7 +29,6 @@ def list_events(simulation: Simulation) -> list[dict[str, Any]]:
     ]
 
 
-@pytest.mark.slow
 async def test_event_is_updated_and_deleted_with_its_meeting(simulation: Simulation) -> None:
     ana = await schedule_meeting(simulation)
     (created,) = list_events(simulation)
@@ -56,7 +54,6 @@ async def test_missing_event_permission_is_named_in_the_inbox(simulation: Simula
     assert len(event_requests) == 1, "the request is not retried"
 
 
-@pytest.mark.slow
 async def test_private_channel_gets_no_event(simulation: Simulation) -> None:
     guild = simulation.env.guild
     simulation.deny_permissions(guild.id, VIEW_CHANNEL_PERMISSION)

@@ -45,7 +45,6 @@ print(poll.state, poll.outcome.is_adopted, poll.result.choices[0].total)
 """
 
 
-@pytest.mark.slow
 def test_committed_description_is_up_to_date() -> None:
     for file, content in render_files().items():
         assert file.read_text(encoding="utf-8") == content, "run `make docs`"
@@ -56,7 +55,6 @@ async def test_server_without_plugins_serves_the_committed_description(site: Sit
     assert response.text == OPENAPI_FILE.read_text(encoding="utf-8")
 
 
-@pytest.mark.slow
 async def test_server_with_plugins_describes_its_own_features(world: World) -> None:
     engine = world.app.engine
 
@@ -97,7 +95,6 @@ def test_guide_lists_every_problem_code() -> None:
     assert {code: int(status) for status, code in listed} == STATUS_BY_CODE
 
 
-@pytest.mark.slow
 async def test_reference_page_loads_only_local_files(site: Site) -> None:
     client = site.make_client()
     page = await client.get("/api/docs")
@@ -107,7 +104,6 @@ async def test_reference_page_loads_only_local_files(site: Site) -> None:
         assert (await client.get(path)).status == 200, path
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(shutil.which("curl") is None, reason="curl is not installed")
 async def test_examples_in_the_guide_work(site: Site, tmp_path: Path) -> None:
     ana, *_ = await create_group(site.world)
@@ -123,7 +119,6 @@ async def test_examples_in_the_guide_work(site: Site, tmp_path: Path) -> None:
     assert (polls["items"][0]["question"], action_item["assignees"][0]["name"]) == ("Which tea?", "ana")
 
 
-@pytest.mark.slow
 async def test_generated_client_opens_a_poll_votes_and_reads_the_result(site: Site, tmp_path: Path) -> None:
     tokens = [(await create_api_client(site, actor)).token for actor in await create_group(site.world)]
     (tmp_path / "config.json").write_text('{"post_hooks": [], "http_timeout": 60}')

@@ -37,7 +37,6 @@ async def test_new_poll_is_returned_with_its_location_and_posted(site: Site, cli
     assert "Which tea?" in " ".join((await site.world.advance(seconds=1)).posts)
 
 
-@pytest.mark.slow
 async def test_implementation_status_is_an_enum_for_the_decision_and_for_each_item(
     site: Site, client: ApiClient
 ) -> None:
@@ -68,7 +67,6 @@ async def test_implementation_status_is_an_enum_for_the_decision_and_for_each_it
         assert (refused.status, [error["field"] for error in refused["errors"]]) == (422, [field])
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("poll", "ballot"),
     [
@@ -93,14 +91,12 @@ async def test_ballot_is_read_as_it_was_cast(client: ApiClient, poll: dict[str, 
     assert (await client.post("polls/P-1/votes", {"ballot": None}))["turnout"]["voted"] == 0
 
 
-@pytest.mark.slow
 async def test_secret_ballot_is_counted_but_not_returned(client: ApiClient) -> None:
     await client.post("polls", {"question": "Tea?", "method": "hum", "options": TEAS})
     voted = await client.post("polls/P-1/votes", {"ballot": {"type": "scores", "scores": {"#1": 2, "#3": 1}}})
     assert (voted["own_vote"]["ballot"], voted["turnout"]["voted"]) == (None, 1)
 
 
-@pytest.mark.slow
 async def test_item_of_multipart_poll_takes_its_own_vote(client: ApiClient) -> None:
     await client.post("polls", {"question": "Adopt?", "items": "Purpose | Scope"})
     for poll, choice in (("P-1", "yes"), ("P-1.2", "no")):
@@ -111,7 +107,6 @@ async def test_item_of_multipart_poll_takes_its_own_vote(client: ApiClient) -> N
     ]
 
 
-@pytest.mark.slow
 async def test_unsuitable_or_outdated_vote_is_refused(client: ApiClient) -> None:
     poll = await client.post("polls", {"question": "Tea?", "method": "ranked", "options": TEAS})
     rankings: list[list[list[str]]] = [[], [[]], [["#9"]], [["#1>#2"]], [["none"]]]
@@ -129,7 +124,6 @@ async def test_unsuitable_or_outdated_vote_is_refused(client: ApiClient) -> None
     assert (await client.get("polls/P-1"))["turnout"]["voted"] == 0
 
 
-@pytest.mark.slow
 async def test_people_and_days_are_data(client: ApiClient) -> None:
     ids = {member["name"]: member["id"] for member in (await client.get("members"))["items"]}
     item = await client.post("actions", {"text": "Buy tea", "who": [ids["cleo"], ids["dan"]], "due": "2026-12-10"})
@@ -142,7 +136,6 @@ async def test_people_and_days_are_data(client: ApiClient) -> None:
     assert (await client.post("actions/A-1/done"))["state"] == "done"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("path", "body", "short_id"),
     [
@@ -161,14 +154,12 @@ async def test_repeated_creation_returns_the_same_resource(
     assert len((await client.get(path))["items"]) == 1
 
 
-@pytest.mark.slow
 async def test_liaison_request_is_returned_with_its_location(site: Site, client: ApiClient) -> None:
     await site.world.get_actor("ana").send('/group create "Coffee"', "#coffee")
     response = await client.post("requests", {"text": "Shall we share a kettle?", "who": "Coffee"})
     assert (response.status, response.headers.get("Location")) == (201, "/api/v1/groups/~1/requests/Q-1"), response.text
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("path", "body", "location"),
     [
@@ -190,7 +181,6 @@ async def test_creation_names_the_new_resource(client: ApiClient, path: str, bod
     assert (await client.get(location))["id"] == created["id"]
 
 
-@pytest.mark.slow
 async def test_determined_outcome_is_a_new_decision(site: Site, client: ApiClient) -> None:
     ben = site.world.get_actor("ben")
     await ben.send('/poll open "Tea?" method:rough-consensus closes:"in 2 days"')
@@ -203,7 +193,6 @@ async def test_determined_outcome_is_a_new_decision(site: Site, client: ApiClien
     ), created.text
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("path", "body", "field"), [("reminders", {"text": "Tea"}, "due_at"), ("meetings", {}, "starts_at")]
 )
@@ -228,7 +217,6 @@ async def test_schedule_is_a_time_or_a_rule(client: ApiClient, path: str, body: 
         ), bad
 
 
-@pytest.mark.slow
 async def test_simultaneous_requests_with_one_key_create_one_item(client: ApiClient) -> None:
     responses = await asyncio.gather(
         *(
@@ -240,7 +228,6 @@ async def test_simultaneous_requests_with_one_key_create_one_item(client: ApiCli
     assert len((await client.get("actions"))["items"]) == 1
 
 
-@pytest.mark.slow
 async def test_idempotency_key_belongs_to_one_completed_request(client: ApiClient) -> None:
     key = {"Idempotency-Key": "7"}
     assert (await client.post("actions", {"text": "Buy tea", "who": [99]}, **key, expect="refusal")).status == 422
@@ -251,7 +238,6 @@ async def test_idempotency_key_belongs_to_one_completed_request(client: ApiClien
     )
 
 
-@pytest.mark.slow
 async def test_bad_input_gives_a_problem_and_changes_nothing(site: Site, client: ApiClient) -> None:
     before = await list_audit_kinds(site.world)
     cases: list[tuple[str, Any, tuple[Any, ...]]] = [
@@ -286,7 +272,6 @@ async def test_bad_input_gives_a_problem_and_changes_nothing(site: Site, client:
     assert await list_audit_kinds(site.world) == before
 
 
-@pytest.mark.slow
 async def test_new_item_shifts_no_page(site: Site, client: ApiClient) -> None:
     ana = site.world.get_actor("ana")
     lines = (f'/action add "Task {number}" due:2026-12-20' for number in range(PAGE_SIZE + 1))
@@ -300,7 +285,6 @@ async def test_new_item_shifts_no_page(site: Site, client: ApiClient) -> None:
     assert (second["next_cursor"], second.headers.get("Link")) == (None, None)
 
 
-@pytest.mark.slow
 async def test_new_reminder_shifts_no_page(site: Site, client: ApiClient, monkeypatch: pytest.MonkeyPatch) -> None:
     for module in ("bot.models.schemas", "commands.reminders.queries"):  # The quota is lower than a page.
         monkeypatch.setattr(f"{module}.PAGE_SIZE", 2)
@@ -313,7 +297,6 @@ async def test_new_reminder_shifts_no_page(site: Site, client: ApiClient, monkey
     assert [item["id"] for item in first["items"] + second["items"]] == ["N-3", "N-2", "N-1"]
 
 
-@pytest.mark.slow
 async def test_new_public_group_shifts_no_page(site: Site, client: ApiClient) -> None:
     async def publish(*names: str) -> None:
         for name in names:
@@ -330,7 +313,6 @@ async def test_new_public_group_shifts_no_page(site: Site, client: ApiClient) ->
     assert (await client.get("/groups?cursor=1"))["items"] == [], "a private group has no position"
 
 
-@pytest.mark.slow
 async def test_cursor_of_a_removed_item_is_refused(site: Site, client: ApiClient) -> None:
     assert (await client.get("members?cursor=2")).status == 200
     await site.world.get_actor("ben").send("/member leave confirmed:yes")
@@ -338,7 +320,6 @@ async def test_cursor_of_a_removed_item_is_refused(site: Site, client: ApiClient
         assert (await client.get(f"{path}?cursor=2")).problem == (422, "invalid", "cursor")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("path", "body", "field", "operation"),
     [
@@ -382,7 +363,6 @@ async def test_every_command_that_a_token_may_run_has_an_operation(site: Site) -
     assert allowed <= {mutation.command.path for mutation in registry.mutations.values()}
 
 
-@pytest.mark.slow
 async def test_each_change_returns_its_resource(site: Site, client: ApiClient) -> None:
     ana, ben = site.world.get_actors("ana", "ben")
     await ana.send("/rotation create role:scribe every:monday confirmed:yes")

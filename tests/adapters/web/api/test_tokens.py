@@ -22,7 +22,6 @@ from tests.support.web.api_client import ApiClient, create_api_client
 from tests.support.web.site import Site
 
 
-@pytest.mark.slow
 @pytest.mark.postgres
 async def test_token_has_owners_permissions(site: Site) -> None:
     ana, ben, *_ = await create_group(site.world)
@@ -47,7 +46,6 @@ async def test_token_has_owners_permissions(site: Site) -> None:
     assert (await client.get("polls")).problem == (401, "unauthenticated")
 
 
-@pytest.mark.slow
 async def test_token_cannot_join_a_public_group(site: Site) -> None:
     ana, *_ = await create_group(site.world)
     await ana.send("/group settings public:yes")
@@ -76,7 +74,6 @@ async def test_writing_needs_a_token_with_the_write_scope(site: Site) -> None:
     assert await list_audit_kinds(site.world) == before
 
 
-@pytest.mark.slow
 async def test_token_expires_and_shows_its_last_use(site: Site) -> None:
     ana, *_ = await create_group(site.world)
     client = await create_api_client(site, ana, options="days:2")
@@ -91,7 +88,6 @@ async def test_token_expires_and_shows_its_last_use(site: Site) -> None:
     await ana.send('/token add "Script"')  # An expired token does not hold its name.
 
 
-@pytest.mark.slow
 async def test_coordinators_token_cannot_grant_access_or_add_recipients(site: Site) -> None:
     ana, *_ = await create_group(site.world)
     client = await create_api_client(site, ana)
@@ -107,7 +103,6 @@ async def test_coordinators_token_cannot_grant_access_or_add_recipients(site: Si
         assert (await client.post(path, expect="refusal")).status in (404, 405), path
 
 
-@pytest.mark.slow
 async def test_token_cannot_grant_a_role_by_undo(site: Site) -> None:
     ana, *_ = await create_group(site.world)
     client = await create_api_client(site, ana)
@@ -153,7 +148,6 @@ async def test_token_changes_no_membership_even_if_a_command_admits_it(
     assert await list_audit_kinds(world) == before
 
 
-@pytest.mark.slow
 async def test_token_does_not_accept_an_invitation(site: Site) -> None:
     world = site.world
     ana, *_ = await create_group(world)
@@ -171,7 +165,6 @@ async def test_token_does_not_accept_an_invitation(site: Site) -> None:
     assert "member.invitation_accepted" not in await list_audit_kinds(world)
 
 
-@pytest.mark.slow
 async def test_signing_out_everywhere_and_erasure_revoke_tokens(site: Site) -> None:
     ana, ben, *_ = await create_group(site.world)
     own, other = await create_api_client(site, ana), await create_api_client(site, ben)
@@ -181,7 +174,6 @@ async def test_signing_out_everywhere_and_erasure_revoke_tokens(site: Site) -> N
     assert (await other.get("/me")).status == 401
 
 
-@pytest.mark.slow
 async def test_token_is_shown_once_and_stored_as_a_hash(site: Site) -> None:
     _, ben, *_ = await create_group(site.world)
     request = ben.make_request('/token add "Script"', id="twice")
@@ -195,7 +187,6 @@ async def test_token_is_shown_once_and_stored_as_a_hash(site: Site) -> None:
     assert "convenor_" not in stored
 
 
-@pytest.mark.slow
 async def test_rate_limit_applies_to_each_caller(site: Site, caplog: pytest.LogCaptureFixture) -> None:
     ana, ben, *_ = await create_group(site.world)
     client, other = await create_api_client(site, ana), await create_api_client(site, ben)

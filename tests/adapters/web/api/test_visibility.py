@@ -5,8 +5,6 @@ from __future__ import annotations
 import re
 from itertools import product
 
-import pytest
-
 from tests.support.scenarios.api_group import (
     ADDRESS,
     CLOSED_REASON,
@@ -47,7 +45,6 @@ async def read_everything(site: Site, client: ApiClient) -> dict[str, ApiRespons
     return responses
 
 
-@pytest.mark.slow
 async def test_each_caller_reads_only_what_they_may(unlimited_site: Site) -> None:
     site = unlimited_site
     await add_every_resource(site, await create_group(site.world))

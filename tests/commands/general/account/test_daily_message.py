@@ -37,7 +37,6 @@ async def open_poll_as_ana(world: World, question: str = "Send it?", closes: str
     await world.get_actor("ana").send(f'/poll open "{question}" closes:"{closes}" binding:no')
 
 
-@pytest.mark.slow
 async def test_notifications_are_combined_into_one_message_at_nine_on_a_working_day(world: World) -> None:
     await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await open_poll_as_ana(world, "Send it?", TUESDAY)
@@ -82,7 +81,6 @@ async def test_weekly_subscriber_is_notified_the_day_before_a_poll_closes(world:
     assert "Send it?" in (await world.advance(hours=1)).list_dms("ben")[0]
 
 
-@pytest.mark.slow
 async def test_every_member_is_notified_when_scheduling_is_batched(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -93,7 +91,6 @@ async def test_every_member_is_notified_when_scheduling_is_batched(
     assert [len(response.list_dms(actor.name)) for actor in people] == [1] * 5
 
 
-@pytest.mark.slow
 async def test_outbox_keeps_only_the_latest_daily_message_per_member(world: World) -> None:
     """Older messages stay where they were posted, and only the latest one is ever edited."""
     await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
@@ -108,7 +105,6 @@ async def test_outbox_keeps_only_the_latest_daily_message_per_member(world: Worl
     ), "one for each"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("closes", ["friday 10:00", "friday 23:00"])
 async def test_closing_poll_is_announced_even_on_the_day_after_a_message(world: World, closes: str) -> None:
     """Nobody should first learn of a poll on the day it closes."""
@@ -120,7 +116,6 @@ async def test_closing_poll_is_announced_even_on_the_day_after_a_message(world: 
     assert "Meet weekly?" in thursday
 
 
-@pytest.mark.slow
 async def test_message_is_silent_unless_it_has_buttons(world: World) -> None:
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await open_poll_as_ana(world, "Send it?", "18 december")
@@ -155,7 +150,6 @@ async def test_each_item_is_notified_once(world: World) -> None:
     assert "Book the room" in message
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("friday", [date(2027, 3, 26), date(2027, 10, 29)])
 async def test_message_keeps_its_local_time_across_daylight_saving(world: World, friday: date) -> None:
     world.simulation.clock.advance_to(datetime.combine(friday, time(3), UTC))

@@ -28,7 +28,6 @@ async def test_help_lists_more_commands_for_privileged_roles(world: World) -> No
     assert "token" not in (await ana.send("/help")).text.casefold()
 
 
-@pytest.mark.slow
 async def test_help_all_lists_what_the_reader_may_use(world: World) -> None:
     ana, ben = world.get_actors("ana", "ben")
     await ana.send('/group create "Tea" rules:balanced')

@@ -52,7 +52,6 @@ async def test_inbox_offers_a_non_member_to_join_the_channels_group(world: World
 NOUNS = sorted({command.path.partition(" ")[0] for command in USER_COMMANDS})
 
 
-@pytest.mark.slow
 async def test_help_topic_is_short_and_has_an_example(world: World) -> None:
     for topic in (*NOUNS, *(term.translate_word("en") for term in HELP_TERMS)):
         response = await world.get_actor("ana").send(f"/help {topic}")
@@ -63,7 +62,6 @@ async def test_help_topic_is_short_and_has_an_example(world: World) -> None:
             assert noun != topic or verb in response.text
 
 
-@pytest.mark.slow
 async def test_every_command_has_a_help_page(world: World) -> None:
     for command in USER_COMMANDS:
         response = await world.get_actor("ana").send(f"/help {command.path}")
@@ -71,7 +69,6 @@ async def test_every_command_has_a_help_page(world: World) -> None:
         assert len(response.text.splitlines()) <= 12, response.text
 
 
-@pytest.mark.slow
 async def test_system_commands_have_no_help_page(world: World) -> None:
     aliases = {name for command in USER_COMMANDS for name in command.aliases}
     paths = [

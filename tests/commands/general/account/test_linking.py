@@ -44,7 +44,6 @@ async def is_audit_log_intact(actor: Actor) -> bool:
 # Linking
 
 
-@pytest.mark.slow
 @pytest.mark.postgres
 async def test_linking_asks_for_confirmation_and_notifies_the_other_account(world: World) -> None:
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": PRIVATE})
@@ -189,7 +188,6 @@ async def test_concurrent_mutual_linking_succeeds_once(world: World) -> None:
     assert "private sector" in (await cleo.send_dm("/member show")).text
 
 
-@pytest.mark.slow
 async def test_concurrent_linking_on_two_instances_succeeds_once(postgres_url: str) -> None:
     """Each instance has its own writer, so only the database can serialise them."""
     here, there = World(postgres_url), World(postgres_url)
@@ -214,7 +212,6 @@ async def test_concurrent_linking_on_two_instances_succeeds_once(postgres_url: s
     await there.simulation.close()
 
 
-@pytest.mark.slow
 async def test_three_accounts_can_be_linked_and_share_one_ballot(world: World) -> None:
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": PRIVATE})
     two, three, four = world.get_actors("ben2", "ben3", "ben4")
@@ -239,7 +236,6 @@ async def test_three_accounts_can_be_linked_and_share_one_ballot(world: World) -
 # One membership, one ballot
 
 
-@pytest.mark.slow
 async def test_accounts_with_memberships_in_the_same_group_cannot_be_linked(world: World) -> None:
     ana, ben, zoe = await create_group(world, members={"ana": GOVERNMENT, "ben": PRIVATE, "zoe": CIVIL})
     rejected = await zoe.send_dm(f"/account link {await request_link_code(ben)}", expect="refusal")
@@ -264,7 +260,6 @@ async def test_accounts_with_memberships_in_the_same_group_cannot_be_linked(worl
     assert await is_audit_log_intact(ana)
 
 
-@pytest.mark.slow
 async def test_accounts_on_the_same_voter_roll_cannot_be_linked_until_the_poll_closes(world: World) -> None:
     ana, ben, zoe = await create_group(world, members={"ana": GOVERNMENT, "ben": PRIVATE, "zoe": CIVIL})
     await ana.send('/poll open "Adopt?" closes:"in 2 days"')
@@ -294,7 +289,6 @@ async def test_linking_silently_ends_a_duplicate_membership_in_a_closed_group(wo
 # Linking evades no sanction and grants no privilege
 
 
-@pytest.mark.slow
 async def test_linking_does_not_evade_a_removal(world: World) -> None:
     ana, ben, zoe, eve = await create_group(
         world, members={"ana": GOVERNMENT, "ben": PRIVATE, "zoe": CIVIL, "eve": CIVIL}
@@ -322,7 +316,6 @@ async def test_linking_does_not_evade_a_removal(world: World) -> None:
     assert (await read_memberships(world))["other"].is_pending_approval
 
 
-@pytest.mark.slow
 async def test_unlinking_returns_only_the_accounts_own_memberships(world: World) -> None:
     ana, ben, zoe = await create_group(world, members={"ana": GOVERNMENT, "ben": PRIVATE, "zoe": CIVIL})
     await zoe.send('/group create "Water"', "#water")
@@ -347,7 +340,6 @@ async def test_unlinking_returns_only_the_accounts_own_memberships(world: World)
     assert await is_audit_log_intact(ana)
 
 
-@pytest.mark.slow
 async def test_erasure_covers_both_participant_numbers(world: World) -> None:
     ana, ben, zoe = await create_group(world, members={"ana": GOVERNMENT, "ben": PRIVATE, "zoe": CIVIL})
     await zoe.send("/member leave")

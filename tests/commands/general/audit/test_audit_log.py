@@ -28,7 +28,6 @@ async def test_audit_log_does_not_reveal_who_voted(world: World) -> None:
     assert "Member joined: benedict," in latest, "nobody is named twice"
 
 
-@pytest.mark.slow
 @pytest.mark.postgres
 async def test_audit_log_is_paginated_newest_first(world: World) -> None:
     (ana,) = world.get_actors("ana")

@@ -36,7 +36,6 @@ class FailingGateway(RecordingGateway):
         return await super().edit(message, content)
 
 
-@pytest.mark.slow
 async def test_added_channel_shows_the_open_polls(world: World) -> None:
     ana, ben = world.get_actors("ana", "ben")
     await ana.send('/group create "Tea"')
@@ -121,7 +120,6 @@ async def test_delivery_failure_is_reported_to_the_coordinator(
     assert "annex" not in (await ana.send("/inbox")).text
 
 
-@pytest.mark.slow
 async def test_unresolved_delivery_failure_expires_after_sixty_days(world: World) -> None:
     world.simulation.recorder = FailingGateway()
     await world.restart()
@@ -209,7 +207,6 @@ async def test_groups_survive_a_workspace_moving_into_an_organization(world: Wor
     assert "You are already a member." in format_response(await world.dispatch(moved_request))
 
 
-@pytest.mark.slow
 async def test_proposer_can_extend_a_poll_whose_card_was_posted_late(world: World) -> None:
     world.simulation.recorder = gateway = FailingGateway()
     gateway.failure, gateway.is_repaired = DeliveryFailure.NO_ACCESS, True
@@ -261,7 +258,6 @@ async def test_inaccessible_channel_does_not_keep_a_departed_member_active(world
     assert "1 member has left the channel: ben." in (await ana.send_dm("/inbox")).text
 
 
-@pytest.mark.slow
 async def test_results_missed_during_an_outage_are_posted_and_listed(world: World) -> None:
     world.simulation.recorder = gateway = FailingGateway()
     gateway.failure, gateway.is_repaired = DeliveryFailure.NO_ACCESS, True

@@ -332,7 +332,6 @@ async def test_form_in_a_direct_message_asks_for_the_group(world: World) -> None
     assert "This channel is not linked to a group." in (await ana.send("/poll open", "#other", expect="refusal")).text
 
 
-@pytest.mark.slow
 async def test_public_groups_are_paginated(world: World) -> None:
     ana, ben = world.get_actors("ana", "ben")
     for number in range(10, 22):

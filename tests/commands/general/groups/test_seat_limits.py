@@ -92,7 +92,6 @@ ADVISERS = {
 }
 
 
-@pytest.mark.slow
 async def test_seats_by_region(world: World) -> None:
     sec, *_ = await create_group(world, name="Advisory group", members=ADVISERS)
     await sec.send('/group settings seats:"West 2, East 2"')
@@ -138,7 +137,6 @@ async def test_limits_of_all_kinds_are_read_and_shown(world: World) -> None:
     assert "ACME, Inc. is limited to 1 seat" in added.text
 
 
-@pytest.mark.slow
 async def test_change_of_employer_or_region_is_saved_and_reported_until_resolved(world: World) -> None:
     sec, *_ = await create_group(world, name="Advisory group", members=ADVISERS)
     await sec.send('/group settings seats:"East 1, organisation 1"')
@@ -154,7 +152,6 @@ async def test_change_of_employer_or_region_is_saved_and_reported_until_resolved
     assert "The limit is" not in (await sec.send("/inbox")).text
 
 
-@pytest.mark.slow
 async def test_change_of_employer_is_reported_under_the_limit_of_an_election(world: World) -> None:
     ana, ben, chi = people = await import_electorate(world, "ben Bolt", "chi Acme")
     await ana.send(OPEN_ELECTION_LINE.replace("coordinator seats", "facilitator per_organisation:1 seats"))
@@ -166,7 +163,6 @@ async def test_change_of_employer_is_reported_under_the_limit_of_an_election(wor
     assert "Bolt holds 2 seats. The limit is 1." in (await ana.send("/inbox")).text
 
 
-@pytest.mark.slow
 @pytest.mark.postgres
 async def test_election_and_vacancy_respect_overlapping_limits(world: World) -> None:
     sec, *_ = await create_group(world, name="Advisory group", members=ADVISERS)
@@ -189,7 +185,6 @@ async def test_election_and_vacancy_respect_overlapping_limits(world: World) -> 
     assert "offered to the runner-up, dan" in (await sec.send("/inbox")).text
 
 
-@pytest.mark.slow
 async def test_percentage_limit_in_an_election_does_not_grow_with_the_candidates(world: World) -> None:
     """30% of the group is one seat once both winners have joined. With all four candidates, it would be two."""
     sec, *_ = await create_group(world, name="Advisory group", members=ADVISERS)

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from bot.models.interactions import Form, Reply
 from tests.support.chat import expected_views
 from tests.support.chat.expected_views import assert_matches_view, format_language_menu, render_notation
@@ -34,7 +32,6 @@ async def test_manage_menu_leads_to_the_channels_page(world: World) -> None:
     ]
 
 
-@pytest.mark.slow
 async def test_member_pages_match_expected_views(world: World) -> None:
     ana, ben, _ = await create_group(world, members={"Ana": GOVERNMENT, "Ben": GOVERNMENT, "Chloé": CIVIL})
     await ana.send("/member role @Chloé facilitator")
@@ -99,7 +96,6 @@ async def test_settings_page_and_form_match_expected_views(world: World) -> None
     assert render_notation(world.last_response) == ["**Saved:** Name: Tea WG", "[Undo]"]
 
 
-@pytest.mark.slow
 async def test_group_page_matches_expected_view(world: World) -> None:
     ana, _ = await create_group(world, members={"Ana": GOVERNMENT, "Fay": GOVERNMENT})
     await ana.send("/member role @Fay facilitator")

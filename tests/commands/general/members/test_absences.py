@@ -156,7 +156,6 @@ async def test_absent_member_gets_no_notifications(world: World) -> None:
     assert "A-1  Draft the summary" in message
 
 
-@pytest.mark.slow
 async def test_absence_from_one_group_does_not_mute_other_groups(world: World) -> None:
     (ana,) = await create_group(world, members=FOUNDER_ONLY)
     ben = world.get_actor("ben")
@@ -181,7 +180,6 @@ async def test_button_copies_an_absence_to_another_group(world: World) -> None:
     assert (await ana.click("Also apply to Coffee")).text == "You are no longer marked as away.\n[1] Undo"
 
 
-@pytest.mark.slow
 async def test_absence_in_a_direct_message_applies_to_all_groups(world: World) -> None:
     (ana,) = await create_group(world, members=FOUNDER_ONLY)
     ben = world.get_actor("ben")

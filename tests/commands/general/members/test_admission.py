@@ -13,7 +13,6 @@ from tests.support.scenarios.new_groups import activate_group, read_memberships
 IMPORT_COMMAND = "/member import Kaja Petersen, government, facilitator | Ben, civil society"
 
 
-@pytest.mark.slow
 async def test_joins_above_the_daily_limit_need_approval(world: World) -> None:
     """The limit is five a day, and applies once the group's first poll has closed."""
     (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
@@ -38,7 +37,6 @@ async def test_joins_above_the_daily_limit_need_approval(world: World) -> None:
     assert "Welcome" in (await people[14].send("/join government")).text
 
 
-@pytest.mark.slow
 async def test_daily_join_limit_grows_with_the_group(world: World) -> None:
     (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
     await activate_group(world, join_policy=JoinPolicy.OPEN)
@@ -48,7 +46,6 @@ async def test_daily_join_limit_grows_with_the_group(world: World) -> None:
     assert ["Welcome" in reply for reply in replies] == [True] * 7 + [False]
 
 
-@pytest.mark.slow
 async def test_new_member_waits_a_week_for_turns_unless_approved(world: World) -> None:
     """A facilitator has considerable power, so a coordinator must vouch for a newcomer."""
     (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
@@ -93,7 +90,6 @@ async def test_matching_name_does_not_claim_an_invitation(world: World, name: st
     assert (await kaja.send("/poll close P-1", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
 
 
-@pytest.mark.slow
 async def test_claimed_invitation_keeps_its_role_and_one_ballot_per_poll(world: World) -> None:
     (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
     kaja = world.get_actor("Kaja Petersen")

@@ -17,7 +17,6 @@ CONFIRMED = "confirmed:yes"
 # Appointing
 
 
-@pytest.mark.slow
 async def test_alternate_can_accept_a_request(world: World) -> None:
     _, ben, _, eve = await create_group(world, members=MEMBERS_AND_OBSERVER)
     assert (
@@ -124,7 +123,6 @@ async def test_leaving_the_group_ends_the_arrangement(world: World) -> None:
 # Voting
 
 
-@pytest.mark.slow
 async def test_alternate_votes_for_a_recused_member(world: World) -> None:
     ana, ben, dan, eve = await create_group(world, members=MEMBERS_AND_OBSERVER)
     await appoint_alternate(world)
@@ -216,7 +214,6 @@ async def test_alternates_ballot_counts_until_the_member_changes_it(world: World
     assert "Your vote has been changed to yes." in (await ben.send("/poll vote P-1 yes")).text
 
 
-@pytest.mark.slow
 async def test_alternates_ballot_is_void_after_the_question_is_edited(world: World) -> None:
     ana, ben, dan, eve = await open_poll_while_ben_is_away(world)
     await eve.send("/poll vote P-1 yes")
@@ -227,7 +224,6 @@ async def test_alternates_ballot_is_void_after_the_question_is_edited(world: Wor
     assert "Yes" not in (await world.advance(days=4)).get_poll_outcome().replace("Yes: 0", "")
 
 
-@pytest.mark.slow
 async def test_absent_member_can_replace_the_alternates_ballot_and_objection(world: World) -> None:
     ana, ben, _, eve = await open_poll_while_ben_is_away(world, "method:consent")
     await eve.send('/poll vote P-1 object "Too dear"')
@@ -267,7 +263,6 @@ async def test_extension_restores_the_vote_of_a_member_who_returns_in_time(world
     assert "Buy tea?" in (await ben.send("/vote")).text
 
 
-@pytest.mark.slow
 async def test_alternate_votes_on_a_multipart_poll_until_the_member_does(world: World) -> None:
     ana, ben, _, eve = await create_group(world, members=MEMBERS_AND_OBSERVER)
     await appoint_alternate(world)

@@ -5,8 +5,6 @@ from __future__ import annotations
 from collections import Counter
 from datetime import UTC, datetime
 
-import pytest
-
 from bot.models.members import Role
 from bot.parse.member_lists import PastedMemberList
 from tests.support.database.database_dump import dump_cells, list_columns_containing
@@ -33,7 +31,6 @@ def make_member_list(year: str, first_numbers: dict[str, int]) -> str:
     return "\n".join(f"{name.split()[0]}{number}, {name}, member, , , {year}" for name, number in people)
 
 
-@pytest.mark.slow
 async def test_advisory_group_replaces_34_of_55_members(world: World) -> None:
     (ana,) = await create_group(world, members=FOUNDER_ONLY)
     await ana.send("/member role @ana coordinator vote:no")
@@ -65,7 +62,6 @@ async def test_advisory_group_replaces_34_of_55_members(world: World) -> None:
     assert Counter(membership.term_count for membership in members) == {1: 34, 2: 21}
 
 
-@pytest.mark.slow
 async def test_third_term_is_flagged_and_a_date_correction_is_not_a_new_term(world: World) -> None:
     (ana,) = await create_group(world, members=FOUNDER_ONLY)
     for until in ("2028-12-02", "2026-12-02", "2027-03-10"):

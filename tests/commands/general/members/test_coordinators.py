@@ -25,7 +25,6 @@ from tests.support.scenarios.poll_group import list_audit_facts
 from tests.support.snapshot import cached_setup
 
 
-@pytest.mark.slow
 async def test_recall_is_a_seven_day_poll_with_a_quorum_and_a_cooldown(world: World) -> None:
     """For comparison, an IETF recall needs 20 signatures and a committee (RFC 8713, section 7)."""
     ana, ben, chi, dan, eve, fay = await import_electorate(world, "ben", "chi", "dan", "eve", "fay")
@@ -71,7 +70,6 @@ async def test_recall_is_a_seven_day_poll_with_a_quorum_and_a_cooldown(world: Wo
     assert replacements == [(3, "member", "P-2"), (2, "coordinator", "P-2")]
 
 
-@pytest.mark.slow
 async def test_recall_is_not_applied_if_the_successor_has_left(world: World) -> None:
     ana, ben, chi, dan = await import_electorate(world, "ben", "chi", "dan")
     await ana.send("/charter propose consent")  # Under consent, one objection would block it.
@@ -84,14 +82,12 @@ async def test_recall_is_not_applied_if_the_successor_has_left(world: World) -> 
     assert "Repeat the poll with a different candidate." in " ".join((await ben.send("/inbox")).text.split())
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("members", "needed"), [(100, 50), (101, 15)])
 async def test_recall_in_a_large_group_uses_the_normal_quorum(world: World, members: int, needed: int) -> None:
     _, ben, *_ = await import_electorate(world, "ben", *(f"m{number}" for number in range(members - 2)))
     assert f"0 of {members} voted. The quorum is {needed}." in (await ben.send("/member recall @ana")).get_post()
 
 
-@pytest.mark.slow
 async def test_coordinator_by_platform_role_keeps_office_when_the_mapping_is_removed(world: World) -> None:
     ana, cho = (await import_electorate(world, "ben", "dan"))[0], world.get_actor("cho")
     await cho.add_platform_role("@chairs")
@@ -126,7 +122,6 @@ async def establish_two_coordinators(world: World) -> list[Actor]:
     return people
 
 
-@pytest.mark.slow
 async def test_coordinator_cannot_shrink_the_recall_roll_by_absences_or_removals(world: World) -> None:
     ana, ben, *_ = await establish_two_coordinators(world)
     for name in ("chi", "dan", "eve", "fay"):
@@ -141,7 +136,6 @@ async def test_coordinator_cannot_shrink_the_recall_roll_by_absences_or_removals
     assert "chi" in await get_term_ends(world, Role.COORDINATOR)
 
 
-@pytest.mark.slow
 async def test_nominations_last_a_week_and_candidates_cannot_be_removed(world: World) -> None:
     ana, ben, *_ = await establish_two_coordinators(world)
     assert (
@@ -156,7 +150,6 @@ async def test_nominations_last_a_week_and_candidates_cannot_be_removed(world: W
     )
 
 
-@pytest.mark.slow
 async def test_role_mapping_cannot_be_removed_during_a_recall(world: World) -> None:
     ana, ben, *_ = await establish_two_coordinators(world)
     await world.get_actor("gus").add_platform_role("@delegates")
@@ -171,7 +164,6 @@ async def test_role_mapping_cannot_be_removed_during_a_recall(world: World) -> N
     await ana.send("/member remove @delegates")
 
 
-@pytest.mark.slow
 async def test_recalled_coordinator_cannot_regain_office_by_undoing_a_departure(world: World) -> None:
     ana, ben, chi, dan, *_ = await establish_two_coordinators(world)
     await ben.send("/member recall @chi")
@@ -233,7 +225,6 @@ TAKEOVER_ATTEMPTS = (
 )
 
 
-@pytest.mark.slow
 @pytest.mark.seeds(1, fuzz=1)
 async def test_no_command_sequence_displaces_another_coordinator(world: World, seed: int) -> None:
     """Only Ana acts. Chi joined through a role, and Ben shares his name with an imported member."""

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
 import sqlalchemy as sa
 from sqlmodel import col
 
@@ -50,7 +49,6 @@ async def test_pending_secret_vote_is_not_stored(world: World) -> None:
     assert "Your secret vote has been recorded: Gus." in (await ben.click("Join")).text
 
 
-@pytest.mark.slow
 async def test_pending_votes_are_cast_after_approval(world: World) -> None:
     ana, ben = world.get_actors("ana", "ben")
     await ana.send('/group create "Tea" rules:majority')

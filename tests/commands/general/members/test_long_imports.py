@@ -45,7 +45,6 @@ async def test_long_list_is_saved_once_even_if_it_is_delivered_twice(world: Worl
     assert await list_imported_names(world) == NAMES
 
 
-@pytest.mark.slow
 async def test_long_list_can_be_given_when_the_group_is_created(world: World) -> None:
     people = " | ".join(f"{name}, government" for name in NAMES)
     await world.get_actor("ana").send(f'/group create "Tea" people:"{people}" send:yes')
@@ -58,7 +57,6 @@ async def test_one_invalid_line_keeps_the_whole_list_out(world: World) -> None:
     assert await list_imported_names(world) == []
 
 
-@pytest.mark.slow
 async def test_interrupted_import_is_resumed_by_sending_the_list_again(world: World) -> None:
     ana, *_ = await create_group(world)
     task = await start_import(world)
@@ -69,7 +67,6 @@ async def test_interrupted_import_is_resumed_by_sending_the_list_again(world: Wo
     assert await list_imported_names(world) == NAMES
 
 
-@pytest.mark.slow
 async def test_appointments_of_an_interrupted_import_are_announced_later(world: World) -> None:
     await create_group(world)
     people = " | ".join(f"@chair{number}, , facilitator" for number in range(len(NAMES)))
@@ -107,7 +104,6 @@ async def list_member_counts_during(world: World, command: asyncio.Task[object])
             return list(dict.fromkeys(counts))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("line", ["/member add @civil civil", "/member role @civil observer"])
 async def test_large_role_is_added_and_removed_in_batches(world: World, line: str) -> None:
     await create_group(world)
@@ -122,7 +118,6 @@ async def test_large_role_is_added_and_removed_in_batches(world: World, line: st
     assert len(await list_audit_facts(world, "sync.role_mapping_removed")) == 1
 
 
-@pytest.mark.slow
 async def test_group_is_created_from_a_large_role_in_batches(world: World) -> None:
     request = world.get_actor("ana").make_request('/group create "Tea" stakeholders:@civil')
     info = replace(request.platform_info, mentions={}, user_groups={ROLE.name: ROLE})
@@ -134,7 +129,6 @@ async def test_group_is_created_from_a_large_role_in_batches(world: World) -> No
     assert len(await list_audit_facts(world, "sync.role_mapping_added")) == 1
 
 
-@pytest.mark.slow
 async def test_deleted_role_is_replaced_by_a_large_one_in_batches(world: World) -> None:
     ana, *_ = await create_group(world)
     await world.get_actor("yan").add_platform_role("@youth")
@@ -149,7 +143,6 @@ USER_GROUP = make_civil_user_group(*NAMES)
 REMOVE = '/member remove @civil "Left the project." confirmed:yes'
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "line", ["/undo confirmed:yes", f'/member reinstate "{"|".join(NAMES)}"'], ids=["undo", "reinstate"]
 )
@@ -162,7 +155,6 @@ async def test_many_people_are_removed_and_reinstated_in_batches(world: World, l
         assert counts[-1] == expected
 
 
-@pytest.mark.slow
 async def test_confirmed_removal_of_many_is_undone_from_a_direct_message(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send_with_user_groups("/member add @civil civil", USER_GROUP)
@@ -174,7 +166,6 @@ async def test_confirmed_removal_of_many_is_undone_from_a_direct_message(world: 
     assert "already been completed" in (await ana.click("Undo", expect="refusal")).text
 
 
-@pytest.mark.slow
 async def test_caller_who_is_in_the_removed_user_group_leaves_last(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send_with_user_groups("/member add @civil civil", USER_GROUP)
@@ -183,7 +174,6 @@ async def test_caller_who_is_in_the_removed_user_group_leaves_last(world: World)
     assert len(await list_audit_facts(world, "member.left")) == 1
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("is_interrupted", [False, True])
 async def test_votes_voided_in_batches_are_announced_once(world: World, is_interrupted: bool) -> None:
     ana, *_ = await create_group(world)

@@ -26,7 +26,6 @@ from tests.support.scenarios.offices import (
 ROOT = Path(__file__).parents[4]
 
 
-@pytest.mark.slow
 async def test_mandates_change_only_by_vote(world: World, steering_group: list[Actor]) -> None:
     ana, ben, chi, dan, eve, fay, gus = steering_group
     await elect_gus(world, "coordinator")
@@ -47,7 +46,6 @@ async def test_mandates_change_only_by_vote(world: World, steering_group: list[A
     assert await list_holders(world) == {"fay", "gus"}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("role", ["coordinator", "facilitator", "member"])
 async def test_no_command_changes_an_elected_members_office(
     world: World, steering_group: list[Actor], role: str
@@ -72,7 +70,6 @@ async def test_no_command_changes_an_elected_members_office(
     assert await list_positions(world) == before
 
 
-@pytest.mark.slow
 async def test_mandate_ends_with_its_term_except_for_a_coordinator(world: World, steering_group: list[Actor]) -> None:
     ana, ben, chi, *_ = people = steering_group
     for role, candidate, number in (("facilitator", ben, 2), ("coordinator", chi, 4)):
@@ -101,7 +98,6 @@ async def test_nobody_can_extend_their_own_term(steering_group: list[Actor]) -> 
     assert post == "ana has extended ben’s term as coordinator until Sun 31 Dec 2028."
 
 
-@pytest.mark.slow
 async def test_only_a_vote_adds_a_coordinator_once_one_is_elected(world: World, steering_group: list[Actor]) -> None:
     ana, ben, chi, dan, eve, _, gus = steering_group
     await elect_gus(world, "coordinator")
@@ -125,7 +121,6 @@ async def test_only_a_vote_adds_a_coordinator_once_one_is_elected(world: World, 
     assert "ben was elected by the members" in await read_refusal(gus, "/member role @ben member")
 
 
-@pytest.mark.slow
 async def test_platform_role_appoints_no_coordinator_once_one_is_elected(
     world: World, steering_group: list[Actor]
 ) -> None:
@@ -145,7 +140,6 @@ async def test_platform_role_appoints_no_coordinator_once_one_is_elected(
     await ben.send("/member role @eve facilitator")
 
 
-@pytest.mark.slow
 async def test_coordinator_by_platform_role_can_be_recalled(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *others = steering_group
     await ben.add_platform_role("@chairs")
@@ -160,7 +154,6 @@ async def test_coordinator_by_platform_role_can_be_recalled(world: World, steeri
     assert await list_holders(world) == {"ana", "chi"}
 
 
-@pytest.mark.slow
 async def test_old_invitation_cannot_appoint_a_coordinator_after_an_election(
     world: World, steering_group: list[Actor]
 ) -> None:
@@ -182,7 +175,6 @@ async def test_unclaimed_invitation_can_be_corrected(world: World, steering_grou
     assert await list_holders(world) == {"ana"}
 
 
-@pytest.mark.slow
 async def test_undoing_a_removal_cannot_appoint_a_coordinator_during_a_recall(
     steering_group: list[Actor],
 ) -> None:
@@ -200,7 +192,6 @@ async def send_as_administrator(actor: Actor, line: str, *, expect: Expectation 
 
 
 @pytest.mark.optional
-@pytest.mark.slow
 async def test_administrator_can_appoint_a_coordinator_only_if_none_is_left(
     world: World, steering_group: list[Actor]
 ) -> None:
@@ -216,7 +207,6 @@ async def test_administrator_can_appoint_a_coordinator_only_if_none_is_left(
     await send_as_administrator(root, "/member role @ben coordinator")
 
 
-@pytest.mark.slow
 async def test_recalled_facilitator_can_only_return_by_vote(world: World, steering_group: list[Actor]) -> None:
     ana, ben, chi, dan, eve, fay, gus = steering_group
     await elect_gus(world, "facilitator")
@@ -243,7 +233,6 @@ async def test_recalled_facilitator_can_only_return_by_vote(world: World, steeri
     assert await list_holders(world, Role.FACILITATOR) == {"gus"}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("escape", ["/member resign", "/member leave"])
 async def test_resigning_or_leaving_does_not_evade_a_recall(
     world: World, steering_group: list[Actor], escape: str
@@ -263,7 +252,6 @@ async def test_resigning_or_leaving_does_not_evade_a_recall(
     )
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("is_before_result", [False, True])
 async def test_erasure_does_not_evade_a_recall(
     world: World, steering_group: list[Actor], is_before_result: bool
@@ -284,7 +272,6 @@ async def test_erasure_does_not_evade_a_recall(
     await ana.send("/member role @chi facilitator")
 
 
-@pytest.mark.slow
 async def test_disqualification_lasts_at_least_a_year(world: World, steering_group: list[Actor]) -> None:
     _, ben, *others = steering_group
     await ben.send("/member recall @ana")
@@ -298,7 +285,6 @@ async def test_disqualification_lasts_at_least_a_year(world: World, steering_gro
     assert "This group elects its coordinators" in await read_refusal(ben, "/member role @ana coordinator")
 
 
-@pytest.mark.slow
 async def test_recall_applies_even_if_the_successor_has_left(world: World, steering_group: list[Actor]) -> None:
     ana, _ben, chi, *others = steering_group
     await ana.send("/member role @ben coordinator")
@@ -309,7 +295,6 @@ async def test_recall_applies_even_if_the_successor_has_left(world: World, steer
     assert await list_holders(world) == {"ana"}
 
 
-@pytest.mark.slow
 async def test_recalled_coordinator_cannot_become_acting_coordinator(world: World, steering_group: list[Actor]) -> None:
     ana, ben, chi, *others = steering_group
     await chi.send("/member recall @ana")
@@ -322,7 +307,6 @@ async def test_recalled_coordinator_cannot_become_acting_coordinator(world: Worl
     await ben.send("/member role @dan observer")
 
 
-@pytest.mark.slow
 @pytest.mark.optional
 async def test_only_an_elected_coordinator_can_close_a_group_that_has_one(
     world: World, steering_group: list[Actor]
@@ -353,7 +337,6 @@ async def test_resigning_keeps_the_membership(world: World, steering_group: list
     )
 
 
-@pytest.mark.slow
 async def test_last_coordinator_must_propose_a_successor_before_resigning(
     world: World, steering_group: list[Actor]
 ) -> None:
@@ -372,7 +355,6 @@ async def test_last_coordinator_must_propose_a_successor_before_resigning(
 # Transparency
 
 
-@pytest.mark.slow
 async def test_every_change_of_office_is_announced_in_the_channel(steering_group: list[Actor]) -> None:
     ana, _, chi, *_ = steering_group
     for actor, line, post in (
@@ -397,7 +379,6 @@ async def test_every_change_of_office_is_announced_in_the_channel(steering_group
     assert not any("dan" in post for post in (await ana.send("/member role @dan observer")).posts)
 
 
-@pytest.mark.slow
 async def test_import_announces_its_appointments_in_one_message(steering_group: list[Actor]) -> None:
     ana, *_ = steering_group
     people = " | ".join(f"@p{number}, , facilitator" for number in range(12))
@@ -406,7 +387,6 @@ async def test_import_announces_its_appointments_in_one_message(steering_group: 
     assert "2 more changes of office" in post
 
 
-@pytest.mark.slow
 async def test_report_counts_privileged_acts_and_shows_names_only_to_members(
     world: World, steering_group: list[Actor]
 ) -> None:
@@ -426,7 +406,6 @@ async def test_report_counts_privileged_acts_and_shows_names_only_to_members(
         assert "chi" not in copy
 
 
-@pytest.mark.slow
 async def test_removing_several_members_needs_confirmation_and_can_be_undone(
     world: World, steering_group: list[Actor]
 ) -> None:
@@ -498,7 +477,6 @@ def test_write_to_an_office_is_detected(statement: str) -> None:
     assert list_office_writes(f"def handle(): {statement}")
 
 
-@pytest.mark.slow
 def test_only_the_offices_module_writes_a_role_or_a_term() -> None:
     paths = (path for package in ("adapters", "bot", "commands", "storage") for path in (ROOT / package).rglob("*.py"))
     writers = {str(path.relative_to(ROOT)) for path in paths if list_office_writes(path.read_text())}

@@ -99,7 +99,6 @@ async def test_applicant_has_no_rights_until_approved(world: World) -> None:
     assert "has asked to join" not in (await ana.send("/inbox")).text
 
 
-@pytest.mark.slow
 async def test_join_method_is_stored(world: World) -> None:
     """A member who joined without approval counts as new for seven days."""
     (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
@@ -129,7 +128,6 @@ async def test_join_method_is_stored(world: World) -> None:
 # Changing stakeholder group
 
 
-@pytest.mark.slow
 async def test_stakeholder_group_can_change_once_in_90_days(world: World) -> None:
     await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
     await activate_group(world, join_policy=JoinPolicy.OPEN)
@@ -149,7 +147,6 @@ async def test_stakeholder_group_can_change_once_in_90_days(world: World) -> Non
     assert (await read_memberships(world))["ben"].participant_number == 2
 
 
-@pytest.mark.slow
 async def test_stakeholder_group_change_takes_effect_only_after_approval(world: World) -> None:
     (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
     await activate_group(world, join_policy=JoinPolicy.APPROVED)
@@ -240,7 +237,6 @@ async def test_only_a_coordinator_can_manage_other_members(world: World) -> None
 # Staff
 
 
-@pytest.mark.slow
 async def test_staff_coordinator_has_no_vote(world: World) -> None:
     """A secretariat is not on the voter roll, in a stakeholder group or counted for the quorum."""
     (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
@@ -286,7 +282,6 @@ async def test_last_coordinator_cannot_leave(world: World) -> None:
     assert (await ben.send("/member leave", expect="refusal")).error_code is ErrorCode.CONFLICT
 
 
-@pytest.mark.slow
 async def test_removed_member_sees_the_reason_and_needs_approval_to_rejoin(world: World) -> None:
     (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
     ben = world.get_actor("ben")
@@ -315,7 +310,6 @@ async def test_personal_values_are_kept_out_of_audit_entries(world: World) -> No
 # Listing
 
 
-@pytest.mark.slow
 async def test_long_member_list_is_paginated(world: World) -> None:
     (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
     await ana.send("/member import " + " | ".join(f"@p{n:02}, government" for n in range(30)))

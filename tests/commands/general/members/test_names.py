@@ -16,7 +16,6 @@ pytestmark = pytest.mark.postgres(fuzz=True)
 U7 = AccountRef("console", "local", "u7")
 
 
-@pytest.mark.slow
 async def test_member_added_by_id_gets_a_name_on_their_first_write(world: World) -> None:
     ana, u7 = world.get_actors("ana", "u7")
     await ana.send('/group create "Tea"')

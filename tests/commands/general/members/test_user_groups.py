@@ -65,7 +65,6 @@ async def test_invited_and_unassigned_members_keep_their_membership(world: World
     assert not members["Gita"].is_yet_to_join
 
 
-@pytest.mark.slow
 async def test_adding_needs_a_coordinator_and_a_user_group_resolved_by_the_platform(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     rejected = await ben.send_with_user_groups(
@@ -121,7 +120,6 @@ async def test_unreadable_user_group_adds_nobody(world: World, failure: UserGrou
     assert len(await get_stakeholder_by_member(world)) == 4
 
 
-@pytest.mark.slow
 async def test_matching_name_does_not_claim_a_privileged_invitation(world: World) -> None:
     ana, *_ = await create_group(world, members={"ana": GOVERNMENT, "ben": GOVERNMENT})
     await ana.send("/member import Gita, civil society, coordinator | Hana, civil society")

@@ -292,7 +292,6 @@ DECISIVE_BALLOTS = [
 ]  # fmt: skip
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "charters",
     [DECISIVE_BALLOTS[:10], pytest.param(DECISIVE_BALLOTS[10:], marks=pytest.mark.fuzz)],
@@ -322,7 +321,6 @@ async def test_one_ballot_changes_the_outcome_under_each_charter(
         assert "\n✓ Passed." not in fails, (preset, fails)
 
 
-@pytest.mark.slow
 async def test_debian_charter_ranks_omitted_options_last_and_one_ballot_decides(world: World) -> None:
     names = ("ana", "ben", "cleo", "dan", "eva", "fay")
     actors = await create_group(world, members=dict.fromkeys(names, GOVERNMENT))
@@ -341,7 +339,6 @@ async def test_debian_charter_ranks_omitted_options_last_and_one_ballot_decides(
 # Changing the charter
 
 
-@pytest.mark.slow
 async def test_charter_change_needs_a_vote_after_the_first_poll(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     await adopt_charter(ana, "roberts-two-thirds")
@@ -374,7 +371,6 @@ async def test_charter_change_needs_a_vote_after_the_first_poll(world: World) ->
     assert "The audit log is intact (all 16 entries checked)" in (await ana.send("/audit verify")).text
 
 
-@pytest.mark.slow
 async def test_proposal_one_ballot_short_is_not_adopted(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     await adopt_charter(ana, "roberts-two-thirds")
@@ -411,7 +407,6 @@ async def test_current_charter_cannot_be_proposed(world: World) -> None:
     assert "already uses these decision rules" in response.text
 
 
-@pytest.mark.slow
 async def test_charter_with_only_non_binding_polls_is_changed_by_consent(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await adopt_charter(ana, "ietf-rough-consensus")
@@ -435,7 +430,6 @@ async def test_charter_review_uses_the_duration_set_by_the_charter(world: World)
     assert "If this poll passes, the decision takes effect immediately." in proposed.get_post()
 
 
-@pytest.mark.slow
 @pytest.mark.postgres
 async def test_new_charter_does_not_affect_open_polls(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
@@ -484,7 +478,6 @@ async def test_only_one_charter_proposal_can_be_open(world: World) -> None:
     assert "A change to the decision rules is already being voted on in P-1." in format_response(response)
 
 
-@pytest.mark.slow
 async def test_charter_poll_links_to_the_rules_and_shows_its_outcome(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/poll "Adopt?"')

@@ -15,7 +15,6 @@ def collapse_spaces(text: str) -> str:
     return " ".join(text.split())
 
 
-@pytest.mark.slow
 async def test_balanced_charter_needs_a_majority_in_each_voting_stakeholder_group(world: World) -> None:
     actors = map_by_name(await create_group(world, members=TEN_MEMBERS, charter="balanced"))
     await actors["ana"].send('/poll open "Adopt the draft?"')
@@ -46,7 +45,6 @@ async def test_custom_options_cannot_bypass_the_charters_rule(world: World, char
     assert (await actors["ana"].send(f"{choice} binding:yes", expect="refusal")).error_code is ErrorCode.MALFORMED
 
 
-@pytest.mark.slow
 async def test_consent_needs_at_least_one_agreement(world: World) -> None:
     actors = map_by_name(await create_group(world, members=TEN_MEMBERS, charter="consent"))
     for name in ("ana", "dan"):  # Ordinary members can open polls too.
@@ -59,7 +57,6 @@ async def test_consent_needs_at_least_one_agreement(world: World) -> None:
     assert "Rejected." in (await actors["ana"].send("/poll show P-2")).text
 
 
-@pytest.mark.slow
 async def test_one_organization_has_one_vote(world: World) -> None:
     """Leaf's members vote two to one, which counts as one yes in any order."""
     actors = map_by_name(await create_group(world, members=TEN_MEMBERS, charter="w3c-vote"))
@@ -75,7 +72,6 @@ async def test_one_organization_has_one_vote(world: World) -> None:
     assert "Rejected. Yes: 1. No: 1." in tied
 
 
-@pytest.mark.slow
 async def test_evenly_split_affiliation_casts_no_vote(world: World) -> None:
     actors = map_by_name(await create_group(world, members=TEN_MEMBERS, charter="w3c-vote"))
     await actors["ana"].send('/poll open "Adopt?"')
@@ -104,7 +100,6 @@ async def test_secret_ballot_is_refused_if_the_affiliation_cap_would_have_to_be_
     )
 
 
-@pytest.mark.slow
 async def test_consent_charter_cannot_be_made_secret(world: World) -> None:
     actors = map_by_name(await create_group(world, members=TEN_MEMBERS, charter="roberts-majority"))
     response = await actors["ana"].send(
@@ -132,7 +127,6 @@ async def run_ranked_poll(world: World, actors: dict[str, Actor], poll: str, aga
     return collapse_spaces((await actors["ana"].send(f"/poll show {poll}")).text)
 
 
-@pytest.mark.slow
 async def test_foundation_documents_need_a_three_to_one_majority(world: World) -> None:
     """Six to two meets the ratio, and five to three does not."""
     actors = map_by_name(await create_group(world, members=TEN_MEMBERS, charter="debian-resolution"))
@@ -146,7 +140,6 @@ async def test_foundation_documents_need_a_three_to_one_majority(world: World) -
     assert "None of the above. Amend was preferred by 5 votes to 3, but needed a 3 to 1 majority to win." in shown
 
 
-@pytest.mark.slow
 async def test_poll_can_require_a_ratio_but_not_lower_the_charters(world: World) -> None:
     actors = map_by_name(await create_group(world, members=TEN_MEMBERS, charter="debian-resolution"))
     resolution = '/poll open "Amend it?" options:"Amend | None of the above"'
@@ -185,7 +178,6 @@ async def test_poll_that_could_never_pass_is_not_opened(world: World) -> None:
     )
 
 
-@pytest.mark.slow
 async def test_affiliation_cap_can_be_added_as_an_override(world: World) -> None:
     actors = map_by_name(
         await create_group(
@@ -202,7 +194,6 @@ async def test_affiliation_cap_can_be_added_as_an_override(world: World) -> None
 # New groups
 
 
-@pytest.mark.slow
 async def test_members_who_join_before_the_first_poll_closes_can_vote_in_it(world: World) -> None:
     ana, ben, cleo = world.get_actors("ana", "ben", "cleo")
     await ana.send('/group create "Tea"')
@@ -218,7 +209,6 @@ async def test_members_who_join_before_the_first_poll_closes_can_vote_in_it(worl
     assert "The audit log is intact (all 11 entries checked)" in (await ana.send("/audit verify")).text
 
 
-@pytest.mark.slow
 async def test_poll_can_require_votes_from_several_stakeholder_groups(world: World) -> None:
     people = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL, "cleo": PRIVATE})
     await people[0].send('/poll "Adopt?" friday groups:3')

@@ -27,7 +27,6 @@ def read_poll_card(world: World) -> str:
 # Decided by vote
 
 
-@pytest.mark.slow
 async def test_passed_poll_becomes_a_decision_immediately(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send('/poll open "Adopt?"')
@@ -53,7 +52,6 @@ async def test_passed_poll_becomes_a_decision_immediately(world: World) -> None:
     )
 
 
-@pytest.mark.slow
 async def test_failed_or_non_binding_poll_creates_no_decision(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/poll open "Adopt?"')
@@ -64,7 +62,6 @@ async def test_failed_or_non_binding_poll_creates_no_decision(world: World) -> N
     assert "There are no decisions yet." in (await ana.send("/decision list")).text
 
 
-@pytest.mark.slow
 async def test_later_decision_can_supersede_an_earlier_one(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     for question in ("Adopt?", "Adopt the second draft?"):
@@ -82,7 +79,6 @@ async def test_later_decision_can_supersede_an_earlier_one(world: World) -> None
     ).text == "This decision has been superseded by D-2."
 
 
-@pytest.mark.slow
 async def test_review_appears_in_the_inbox_on_its_date(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send('/poll open "Adopt?"')
@@ -98,7 +94,6 @@ async def test_review_appears_in_the_inbox_on_its_date(world: World) -> None:
 # Determined by a facilitator
 
 
-@pytest.mark.slow
 async def test_sole_chair_can_determine_the_outcome_of_their_own_call(world: World) -> None:
     """RFC 2418, ripe-781, the GNSO and the W3C leave the determination to the chair."""
     for number, rules in enumerate((IETF, GNSO, W3C, "ripe-pdp")):
@@ -118,7 +113,6 @@ async def test_sole_chair_can_determine_the_outcome_of_their_own_call(world: Wor
         await ana.send(f'/outcome P-1 "{outcome}" "Nobody is against it"', channel)
 
 
-@pytest.mark.slow
 async def test_other_charters_require_a_neutral_facilitator(world: World) -> None:
     actors = await create_closed_poll(world, "majority", ana="yes")
     ana, ben, cleo, dan, _ = actors
@@ -139,7 +133,6 @@ async def test_other_charters_require_a_neutral_facilitator(world: World) -> Non
     await cleo.send('/outcome P-2 "no consensus" "One objection"')
 
 
-@pytest.mark.slow
 async def test_outcome_must_be_consistent_with_votes_and_objections(world: World) -> None:
     ana, *_ = await create_closed_poll(world, IETF, ben="live", dan='object reason:"No budget"')
     response = await determine_outcome(ana, "rough consensus", expect="refusal")
@@ -162,7 +155,6 @@ async def test_outcome_must_be_consistent_with_votes_and_objections(world: World
     assert "D-1 Adopt? Rough consensus." in (await ana.send("/decision list")).text
 
 
-@pytest.mark.slow
 async def test_silent_supporter_of_an_objection_does_not_count_as_in_favor(world: World) -> None:
     """Silence counts as agreement under the GNSO charter, except from those who support an objection."""
     ana, *people = await create_closed_poll(world, GNSO)
@@ -175,7 +167,6 @@ async def test_silent_supporter_of_an_objection_does_not_count_as_in_favor(world
     assert "The votes in favour do not outnumber the votes against." in response.text
 
 
-@pytest.mark.slow
 async def test_outcome_of_a_hum_with_several_options_names_one(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send(f"/charter propose {IETF}")
@@ -191,7 +182,6 @@ async def test_outcome_of_a_hum_with_several_options_names_one(world: World) -> 
     assert (await list_audit_facts(world, "decision.determined"))[0]["options"] == ["CBOR"]
 
 
-@pytest.mark.slow
 async def test_ambiguous_designation_must_say_whether_the_proposal_is_adopted(world: World) -> None:
     ana, *_ = await create_closed_poll(world, W3C, ana="agree", ben="agree", dan='object reason:"No budget"')
     assert await ana.autocomplete("decision determine", "effect", poll="P-1") == ["adopted", "not adopted"]
@@ -207,7 +197,6 @@ async def test_ambiguous_designation_must_say_whether_the_proposal_is_adopted(wo
     assert [entry["adopted"] for entry in await list_audit_facts(world, "decision.challenge_answered")] == ["no"]
 
 
-@pytest.mark.slow
 async def test_casting_vote_is_recorded_as_a_determined_outcome(world: World) -> None:
     """Debian's rule leaves a tie to the holder of the casting vote."""
     actors = await create_group(world)
@@ -225,7 +214,6 @@ async def test_casting_vote_is_recorded_as_a_determined_outcome(world: World) ->
 # Challenges and appeals
 
 
-@pytest.mark.slow
 @pytest.mark.postgres
 async def test_ietf_appeal_goes_through_every_stage(world: World) -> None:
     """One member can appeal from the chairs to the area director, the IESG and the IAB."""
@@ -258,7 +246,6 @@ async def test_ietf_appeal_goes_through_every_stage(world: World) -> None:
     assert "The audit log is intact (all 28 entries checked)" in (await eve.send("/audit verify")).text
 
 
-@pytest.mark.slow
 async def test_late_challenge_error_cites_the_rule(world: World) -> None:
     _, _, _, dan, _ = await create_determined_decision(world, IETF, "rough consensus")
     await world.advance(days=100)
@@ -270,7 +257,6 @@ async def test_late_challenge_error_cites_the_rule(world: World) -> None:
     )
 
 
-@pytest.mark.slow
 async def test_response_to_a_challenge_can_change_the_outcome(world: World) -> None:
     ana, _, _, dan, _ = await create_determined_decision(world, GNSO, "consensus")
     await dan.send('/decision challenge D-1 "One of five is many"')
@@ -292,7 +278,6 @@ async def test_response_to_a_challenge_can_change_the_outcome(world: World) -> N
     ), "before the window"
 
 
-@pytest.mark.slow
 async def test_gnso_appeal_needs_support(world: World) -> None:
     ana, ben, cleo, dan, eve = await create_determined_decision(world, GNSO, "consensus")
     await dan.send('/decision challenge D-1 "Money"')
@@ -316,7 +301,6 @@ async def test_gnso_appeal_needs_support(world: World) -> None:
     await determine_outcome(ana, "divergence")  # It can be declared anew.
 
 
-@pytest.mark.slow
 async def test_appeal_without_enough_support_lapses(world: World) -> None:
     ana, _, _, dan, eve = await create_determined_decision(world, GNSO, "consensus", "challenge_period=7 days")
     await dan.send('/decision challenge D-1 "Money"')
@@ -330,7 +314,6 @@ async def test_appeal_without_enough_support_lapses(world: World) -> None:
     )
 
 
-@pytest.mark.slow
 async def test_unanswered_challenge_can_be_appealed_after_the_deadline(world: World) -> None:
     _, ben, _, dan, _ = await create_determined_decision(world, W3C, "dissent", effect="adopted")
     await dan.send('/decision challenge D-1 "Money"')
@@ -341,7 +324,6 @@ async def test_unanswered_challenge_can_be_appealed_after_the_deadline(world: Wo
     assert "dan has submitted an appeal: Adopt?" in (await ben.send_dm("/inbox")).text
 
 
-@pytest.mark.slow
 async def test_nobody_can_decide_an_appeal_against_their_own_response(world: World) -> None:
     _, _, cleo, dan, _ = await create_determined_decision(world, IETF, "rough consensus")
     await dan.send('/decision challenge D-1 "Money"')
@@ -361,7 +343,6 @@ async def test_erasure_removes_the_name_and_text_from_a_challenge(world: World) 
     assert "Money" not in shown
 
 
-@pytest.mark.slow
 async def test_appeal_proceeds_when_no_facilitator_is_neutral(world: World) -> None:
     ana, _, cleo, dan = await create_group(world)
     await ana.send("/charter propose ietf-rough-consensus")

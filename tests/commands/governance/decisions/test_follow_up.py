@@ -15,7 +15,6 @@ from tests.support.scenarios.adopted_report import RECOMMENDATIONS, UPDATES, ado
 from tests.support.scenarios.consensus_group import GNSO, create_determined_decision
 
 
-@pytest.mark.slow
 async def test_one_command_sets_the_status_of_thirty_items(world: World) -> None:
     ana, ben, _ = await adopt_report(world)
     response = await ana.send('/decision status D-1 "implemented = 16 to 18, 30 | in progress = others"')
@@ -34,7 +33,6 @@ async def test_one_command_sets_the_status_of_thirty_items(world: World) -> None
     assert "Implementation status: Referred\nTo the council" in (await ben.send("/poll P-1.3")).text
 
 
-@pytest.mark.slow
 async def test_one_form_sets_the_status_of_thirty_items(world: World) -> None:
     ana, *_ = await adopt_report(world, rejected_item="4")
     await ana.send("/poll P-1")
@@ -59,7 +57,6 @@ async def test_one_form_sets_the_status_of_thirty_items(world: World) -> None:
     )
 
 
-@pytest.mark.slow
 async def test_action_items_drive_the_implementation_status(world: World) -> None:
     ana, ben, cleo = await adopt_report(world, range(1, 9))
     await ana.send('/action "Draft it" @ben due:"10 december" decision:D-1.7')
@@ -94,7 +91,6 @@ async def test_action_items_drive_the_implementation_status(world: World) -> Non
     assert "item 7" not in (await ana.send("/inbox")).text
 
 
-@pytest.mark.slow
 async def test_facilitator_is_asked_for_an_update_quarterly_while_items_are_open(world: World) -> None:
     ana, ben, _ = await adopt_report(world, range(1, 4))
     assert any(
@@ -138,7 +134,6 @@ async def test_icann_review_of_17_recommendations_is_tracked_over_11_updates(wor
     )
 
 
-@pytest.mark.slow
 async def test_older_audit_entries_for_single_items_are_understood(world: World) -> None:
     _, ben, _ = await adopt_report(world, range(1, 4))
     await world.advance(days=40)

@@ -11,7 +11,6 @@ from tests.support.scenarios.offices import cast_ballots, read_refusal, read_rep
 from tests.support.snapshot import cached_setup
 
 
-@pytest.mark.slow
 async def test_action_items_do_not_reopen_a_closed_status(world: World) -> None:
     ana, ben, cleo = await adopt_report(world, (1, 2, 3))
     await ana.send('/decision status D-1 "implemented = 1 | discontinued = 2 | referred = 3"')
@@ -26,7 +25,6 @@ async def test_action_items_do_not_reopen_a_closed_status(world: World) -> None:
     assert "Adopt the review" not in await read_reply(ana, "/inbox")
 
 
-@pytest.mark.slow
 async def test_partly_implemented_is_derived_and_cannot_be_set(world: World) -> None:
     ana, *_ = await adopt_report(world, (1, 2, 3, 4, 5))
     for status in ("partly implemented", "partly-implemented", "partly-implemented = 1"):
@@ -53,7 +51,6 @@ async def supersede_first_decision(world: World) -> list[Actor]:
     return people
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("button", ["Cancel action items", "Keep them"])
 async def test_action_items_of_a_superseded_decision_are_suspended_until_a_facilitator_decides(
     world: World, button: str

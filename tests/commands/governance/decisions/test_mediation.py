@@ -31,7 +31,6 @@ async def get_appeal_deadline(world: World) -> datetime:
     return decision.appeal_until
 
 
-@pytest.mark.slow
 async def test_appeal_period_is_suspended_once_while_the_mediation_is_open(world: World) -> None:
     _, _, _, dan, eve = await create_answered_challenge(world)
     deadline = await get_appeal_deadline(world)
@@ -58,7 +57,6 @@ async def test_appeal_period_is_suspended_once_while_the_mediation_is_open(world
     assert kinds[-2:] == ["decision.appeal_period_suspended", "decision.appeal_period_resumed"]
 
 
-@pytest.mark.slow
 async def test_undo_restores_the_suspension_with_its_original_limit(world: World) -> None:
     _, _, _, dan, eve = await create_answered_challenge(world)
     deadline = await get_appeal_deadline(world)
@@ -73,7 +71,6 @@ async def test_undo_restores_the_suspension_with_its_original_limit(world: World
     assert await get_appeal_deadline(world) == deadline + timedelta(days=12, minutes=5)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("days", "can_appeal"), [(0, True), (36, True), (37, False)])
 async def test_suspension_lasts_thirty_days_at_most(world: World, days: int, can_appeal: bool) -> None:
     _, _, _, dan, _ = await create_answered_challenge(world)
@@ -82,7 +79,6 @@ async def test_suspension_lasts_thirty_days_at_most(world: World, days: int, can
     await dan.send('/decision appeal D-1 "Still no budget"', expect="success" if can_appeal else "refusal")
 
 
-@pytest.mark.slow
 async def test_mediator_is_neither_party(world: World) -> None:
     _, _, _, dan, eve = await create_answered_challenge(world)
     assert "only after the response to your challenge" in (await eve.send(MEDIATE, expect="refusal")).text
@@ -106,7 +102,6 @@ async def test_mediation_cannot_revive_an_expired_appeal_period(world: World) ->
     assert "within the appeal period" in (await dan.send(MEDIATE, expect="refusal")).text
 
 
-@pytest.mark.slow
 async def test_response_to_another_challenge_keeps_the_suspension(world: World) -> None:
     ana, ben, _, dan, eve = await create_answered_challenge(world)
     await dan.send(MEDIATE)

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from tests.support.harness import Actor, World
 from tests.support.scenarios.consensus_group import (
     GNSO,
@@ -38,7 +36,6 @@ async def close_call_on_report(world: World) -> list[Actor]:
     return actors
 
 
-@pytest.mark.slow
 async def test_multipart_poll_with_a_rejected_item_is_not_reported_as_adopted(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     await ana.send(f'/poll open "Adopt the report" {PARTS}')
@@ -53,7 +50,6 @@ async def test_multipart_poll_with_a_rejected_item_is_not_reported_as_adopted(wo
     assert "D-1 Adopt the report. 2 of 3 items passed." in await read_reply(ben, "/decision list")
 
 
-@pytest.mark.slow
 async def test_canceled_item_is_not_a_decision_regardless_of_votes(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     await ana.send(f'/poll open "Adopt the report" {PARTS}')
@@ -69,7 +65,6 @@ async def test_canceled_item_is_not_a_decision_regardless_of_votes(world: World)
     assert minutes.endswith("Cancelled. ana cancelled this poll. ana wrote: “It comes next year”")
 
 
-@pytest.mark.slow
 async def test_multipart_poll_shows_its_turnout_and_each_designation(world: World) -> None:
     ana, ben, *_ = await close_call_on_report(world)
     assert "Adopt the report 4 of 5 members voted." in await read_reply(ana, "/outcome")
@@ -80,7 +75,6 @@ async def test_multipart_poll_shows_its_turnout_and_each_designation(world: Worl
     assert page.count("All was weighed") == 1, "below the whole, and at no part"
 
 
-@pytest.mark.slow
 async def test_voter_who_agreed_and_supports_an_objection_is_subtracted_once(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     await ana.send(f"/charter propose {GNSO}")
@@ -93,7 +87,6 @@ async def test_voter_who_agreed_and_supports_an_objection_is_subtracted_once(wor
     assert "2 voted in favour, with 1 unresolved objection." in await read_reply(ana, "/outcome")
 
 
-@pytest.mark.slow
 async def test_challenge_changes_only_its_item_and_keeps_the_overall_reasons(world: World) -> None:
     ana, ben, _, dan, _ = await close_call_on_report(world)
     await ana.send('/outcome P-1 "full consensus = others | consensus = 2" "All was weighed"')
@@ -110,7 +103,6 @@ async def test_challenge_changes_only_its_item_and_keeps_the_overall_reasons(wor
     assert "Dan is right" not in details
 
 
-@pytest.mark.slow
 async def test_reasons_for_single_items_are_not_shown_for_the_multipart_poll(world: World) -> None:
     ana, ben, *_ = await close_call_on_report(world)
     await ana.send('/outcome P-1.1 "full consensus" "First"')
@@ -122,7 +114,6 @@ async def test_reasons_for_single_items_are_not_shown_for_the_multipart_poll(wor
     assert "erased" not in details
 
 
-@pytest.mark.slow
 async def test_items_of_a_superseded_decision_cannot_be_challenged(world: World) -> None:
     ana, ben, cleo, dan, eve = await close_call_on_report(world)
     await ana.send('/outcome P-1 "full consensus = others | consensus = 2" "All was weighed"')
@@ -149,7 +140,6 @@ async def test_items_of_a_superseded_decision_cannot_be_challenged(world: World)
     assert "Adopt the report. Superseded by D-2." in await read_reply(ben, "/digest show")
 
 
-@pytest.mark.slow
 async def test_outcome_stays_set_aside_until_it_is_determined_again(world: World) -> None:
     ana, ben, _, dan, eve = await create_determined_decision(world, IETF, "rough consensus")
     await world.advance(days=8)
@@ -171,7 +161,6 @@ async def test_outcome_stays_set_aside_until_it_is_determined_again(world: World
     await dan.send('/decision challenge D-1 "Wrong again"')
 
 
-@pytest.mark.slow
 async def test_decision_is_superseded_only_while_its_successor_is_adopted(world: World) -> None:
     ana, ben, cleo, dan, eve = await close_call_on_report(world)
     await ana.send('/outcome P-1 "full consensus = others | consensus = 2" "All was weighed"')
@@ -204,7 +193,6 @@ async def test_appeal_continues_when_another_challenger_accepts_the_response(wor
     await ben.send('/appeal decide D-1 confirmed "All were heard"')
 
 
-@pytest.mark.slow
 async def test_charter_change_needs_no_determination(world: World) -> None:
     ana, *others = await create_closed_poll(world, IETF, ana="live", ben="live", cleo="live")
     await ana.send("/charter propose majority")
@@ -213,7 +201,6 @@ async def test_charter_change_needs_no_determination(world: World) -> None:
     assert (await world.advance(days=28)).get_poll_outcome().startswith("Passed.")
 
 
-@pytest.mark.slow
 async def test_minutes_list_passed_and_rejected_proposals_as_decisions(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     await ana.send('/meet "Call" "in 1 hour"')
@@ -233,7 +220,6 @@ async def test_minutes_list_passed_and_rejected_proposals_as_decisions(world: Wo
     assert "Rejected. 2 agreed, but 1 objection remains open." in agenda_items
 
 
-@pytest.mark.slow
 async def test_non_binding_polls_elections_and_scored_polls_have_their_own_wording(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     await ana.send(f'/poll open "Advise us" {PARTS} binding:no')

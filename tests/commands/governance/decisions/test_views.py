@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from tests.support.chat.expected_views import assert_matches_view, render_notation
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
@@ -33,7 +31,6 @@ async def close_poll_with_objection(
     return actors
 
 
-@pytest.mark.slow
 async def test_proposer_is_asked_to_determine_the_outcome(world: World) -> None:
     ana, *_ = await close_poll_with_objection(world)
     assert (
@@ -59,7 +56,6 @@ async def determine_rough_consensus(world: World, *rules: str) -> list[Actor]:
     return actors
 
 
-@pytest.mark.slow
 async def test_outcome_card_and_announcement_match_expected_views(world: World) -> None:
     await determine_rough_consensus(world)
     assert_matches_view(
@@ -107,7 +103,6 @@ async def test_card_shows_each_appeal_stage_in_one_line(world: World) -> None:
     assert read_status_line() == "✓ **Rough consensus.** The outcome was upheld on appeal."
 
 
-@pytest.mark.slow
 async def test_challenge_and_appeal_forms_have_the_expected_fields(world: World) -> None:
     ana, ben, chloe, _ = await determine_rough_consensus(world)
 
@@ -142,7 +137,6 @@ async def test_challenge_and_appeal_forms_have_the_expected_fields(world: World)
     assert await open_form(ben, "Set aside") == ["= Set aside", *reason_field, "> Set aside"]
 
 
-@pytest.mark.slow
 async def test_decision_forms_have_the_expected_fields(world: World) -> None:
     ana, ben, *_ = await create_group(world, members={"ana": GOVERNMENT, "ben": PRIVATE})
     for number, question in enumerate((PROPOSAL, "Adopt the second draft?"), 1):

@@ -46,7 +46,6 @@ async def export_data(world: World, person_id: int) -> str:
 # Switching questions on
 
 
-@pytest.mark.slow
 async def test_group_without_questions_sees_none(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     texts = [(await ben.send(line)).text for line in ('/poll "Tea?" closes:"in 3 days"', "/vote yes", "/poll P-1")]
@@ -86,7 +85,6 @@ async def test_new_question_for_members_reaches_each_current_member_once(world: 
         ]
 
 
-@pytest.mark.slow
 async def test_command_without_arguments_lists_the_pending_questions(world: World) -> None:
     _, ben, *_ = await open_poll_with_all_questions(world)
     answers = {
@@ -138,7 +136,6 @@ async def test_refusal_names_the_rule_and_saves_nothing(
 # Proposers
 
 
-@pytest.mark.slow
 async def test_proposer_states_impact_and_use_of_ai(world: World) -> None:
     _, ben, cleo, *_ = await open_poll_with_all_questions(world)
     assert "Who is affected and not represented? Not stated" in (await cleo.send("/poll P-1")).text
@@ -154,7 +151,6 @@ async def test_proposer_states_impact_and_use_of_ai(world: World) -> None:
     assert "has closed" in (await ben.send("/disclose P-1 ai none", expect="refusal")).text
 
 
-@pytest.mark.slow
 async def test_new_text_withdraws_assurances_but_not_warnings(world: World) -> None:
     _, ben, cleo, dan, _ = await open_poll_with_all_questions(world)
     await ben.send("/disclose P-1 ai none")
@@ -190,7 +186,6 @@ async def test_new_proposal_offers_a_form_for_each_question(world: World) -> Non
 # Jurisdictions and contacts
 
 
-@pytest.mark.slow
 @pytest.mark.postgres(fuzz=True)
 async def test_jurisdiction_note_replaces_only_the_authors_own(world: World) -> None:
     ana, ben, cleo, dan, _ = await open_poll_with_all_questions(world)
@@ -229,7 +224,6 @@ async def test_contacts_accumulate_and_only_members_read_them(world: World) -> N
 # Capacity
 
 
-@pytest.mark.slow
 @pytest.mark.postgres
 async def test_ballot_keeps_the_capacity_that_held_when_it_was_cast(world: World) -> None:
     ana, ben, cleo, dan, _ = await open_poll_with_all_questions(world)
@@ -262,7 +256,6 @@ async def test_ballot_keeps_the_capacity_that_held_when_it_was_cast(world: World
     assert "ben (Personal capacity)" in (await ana.send("/poll P-1")).text
 
 
-@pytest.mark.slow
 @pytest.mark.postgres(fuzz=True)
 async def test_capacity_for_a_multipart_poll_applies_to_its_items(world: World) -> None:
     ana, ben, *_ = await open_poll_with_all_questions(world)
@@ -291,7 +284,6 @@ async def test_gender_cannot_be_collected(world: World) -> None:
     await ben.send("/disclose gender woman", expect="refusal")
 
 
-@pytest.mark.slow
 async def test_answers_are_exported_and_erased_with_their_author(world: World) -> None:
     ana, ben, *_ = await open_poll_with_all_questions(world)
     answers = {

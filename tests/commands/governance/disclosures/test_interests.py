@@ -97,7 +97,6 @@ async def test_one_form_declares_an_interest_and_recuses(world: World) -> None:
 OPEN_SCORED_POLL = '/poll "Grade the workshops" items:"Cables | Radio" method:score'
 
 
-@pytest.mark.slow
 async def test_member_cannot_score_an_item_in_which_they_have_an_interest(world: World) -> None:
     ana, ben, cleo, _ = await create_group(world)
     await ana.send(OPEN_SCORED_POLL)
@@ -123,7 +122,6 @@ async def test_empty_score_form_casts_no_ballot(world: World) -> None:
     assert "ballot.cast" not in await list_audit_kinds(world)
 
 
-@pytest.mark.slow
 async def test_interest_declared_before_opening_prevents_scoring(world: World) -> None:
     ana, ben, cleo, _ = await create_group(world)
     await ana.send(f'{OPEN_SCORED_POLL} opens:"in 1 day"')
@@ -143,7 +141,6 @@ async def test_interest_declared_before_opening_prevents_scoring(world: World) -
 # Neutrality
 
 
-@pytest.mark.slow
 async def test_facilitator_with_an_interest_is_asked_to_reassign_the_poll(world: World) -> None:
     ana, _, _, dan = await open_tea_poll(world)
     await ana.send("/member role @ben facilitator")
@@ -173,7 +170,6 @@ async def test_former_facilitator_with_an_interest_is_asked_to_reassign_their_po
     await ben.send("/poll reassign P-1 @ana")
 
 
-@pytest.mark.slow
 async def test_invalid_reassignments_are_rejected(world: World) -> None:
     ana, _, cleo, _ = await open_tea_poll(world)
     await ana.send("/member role @cleo facilitator")
@@ -195,7 +191,6 @@ async def test_invalid_reassignments_are_rejected(world: World) -> None:
         assert await list_audit_facts(world, "poll.reassigned") == []
 
 
-@pytest.mark.slow
 async def test_facilitator_with_an_interest_cannot_overrule_objections(world: World) -> None:
     ana, ben, cleo, dan = await open_tea_poll(world, "method:consent")
     await ana.send("/member role @ben facilitator")

@@ -41,7 +41,6 @@ async def propose_two_amendments(world: World, command: str = "/call") -> list[A
     return actors
 
 
-@pytest.mark.slow
 async def test_facilitator_can_accept_only_the_amendment_they_have_read(world: World) -> None:
     ana, ben, cleo, dan = await propose_two_amendments(world)
     assert "Proposed amendment" in (await ben.send("/object P-1", expect="prompt")).text
@@ -68,7 +67,6 @@ async def test_facilitator_can_accept_only_the_amendment_they_have_read(world: W
     assert await get_item_text(world, "1") == ("Aims", ""), "a part without a text below its heading"
 
 
-@pytest.mark.slow
 async def test_amendment_vote_extends_the_poll_and_applies_the_text_voters_saw(world: World) -> None:
     ana, ben, cleo, dan = await propose_two_amendments(world)
     await ana.send("/objection show O-1")
@@ -87,7 +85,6 @@ async def test_amendment_vote_extends_the_poll_and_applies_the_text_voters_saw(w
     assert form.fields[0].value == "Mediate the dispute over O-2: Fees"
 
 
-@pytest.mark.slow
 async def test_original_text_can_win_the_amendment_vote(world: World) -> None:
     ana, ben, cleo, _ = await propose_two_amendments(world, "/poll")
     await ana.send("/amendment vote P-1.2")
@@ -98,7 +95,6 @@ async def test_original_text_can_win_the_amendment_vote(world: World) -> None:
     assert "Members voted in P-2 to keep the current text" in (await cleo.send("/inbox")).text
 
 
-@pytest.mark.slow
 async def test_amendment_vote_gets_no_decision_number(world: World) -> None:
     ana, ben, cleo, _ = await propose_two_amendments(world, "/poll")
     await ana.send("/amendment vote P-1.2")
@@ -109,7 +105,6 @@ async def test_amendment_vote_gets_no_decision_number(world: World) -> None:
     assert await list_audit_facts(world, "decision.adopted") == []
 
 
-@pytest.mark.slow
 async def test_winning_amendment_is_not_applied_if_the_item_was_edited(world: World) -> None:
     ana, ben, cleo, _ = await propose_two_amendments(world)
     await ana.send("/amendment vote P-1.2")
@@ -131,7 +126,6 @@ async def test_amendment_vote_does_not_publish_text_from_before_the_group_was_pu
     )
 
 
-@pytest.mark.slow
 async def test_long_amendments_cannot_block_a_vote(world: World) -> None:
     ana, ben, _, dan = await propose_two_amendments(world)
     for actor in (ben, dan):

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from bot.errors import ErrorCode
 from tests.support.harness import Actor, World
 from tests.support.scenarios.consensus_group import IETF
@@ -25,7 +23,6 @@ async def open_last_call(world: World) -> list[Actor]:
     return [*members, world.get_actor("zoe")]
 
 
-@pytest.mark.slow
 async def test_guest_comment_reaches_the_chair_and_needs_a_response(world: World) -> None:
     ana, ben, *_, zoe = await open_last_call(world)
     await ben.send("/vote P-1 live")
@@ -54,7 +51,6 @@ async def test_guest_comment_reaches_the_chair_and_needs_a_response(world: World
     await ana.send(determine)
 
 
-@pytest.mark.slow
 async def test_commenting_gives_a_guest_no_other_permissions(world: World) -> None:
     ana, *_, zoe = await open_last_call(world)
     await zoe.send(COMMENT_COMMAND)
@@ -69,7 +65,6 @@ async def test_commenting_gives_a_guest_no_other_permissions(world: World) -> No
     )
 
 
-@pytest.mark.slow
 async def test_guest_comment_can_be_escalated_to_an_objection(world: World) -> None:
     ana, ben, *_, zoe = await open_last_call(world)
     await zoe.send(COMMENT_COMMAND)
@@ -89,7 +84,6 @@ async def test_guest_comment_can_be_escalated_to_an_objection(world: World) -> N
     }
 
 
-@pytest.mark.slow
 async def test_chair_can_cite_outside_support_for_rough_consensus(world: World) -> None:
     ana, *_ = await open_last_call(world)
     await world.advance(days=14)

@@ -29,7 +29,6 @@ async def start_discussion(world: World) -> list[Actor]:
 
 
 @pytest.mark.postgres
-@pytest.mark.slow
 async def test_comments_add_up_and_replies_stay_on_one_level(world: World) -> None:
     _, ben, cleo, dan = await start_discussion(world)
     await ben.send('/comment P-1 "And when?"')
@@ -58,7 +57,6 @@ async def test_proposer_and_authors_of_the_thread_are_notified_until_they_reply(
     assert "New comment" not in (await ana.send_dm("/inbox")).text
 
 
-@pytest.mark.slow
 async def test_discussion_does_not_hold_up_the_outcome_and_ends_with_it(world: World) -> None:
     ana, ben, *_ = await start_discussion(world)
     await ana.send('/objection respond O-1 "Noted." unchanged', expect="refusal")
@@ -114,7 +112,6 @@ async def test_comment_of_a_member_who_cannot_vote_can_become_an_objection(world
     assert "Publish the draft?\neve has objected." in (await ana.send_dm("/inbox")).text
 
 
-@pytest.mark.slow
 async def test_thread_has_a_limit(world: World) -> None:
     ana, *_ = await start_discussion(world)
     for number in range(MAX_REPLIES - 1):
@@ -122,7 +119,6 @@ async def test_thread_has_a_limit(world: World) -> None:
     assert "Add a new comment instead." in (await ana.send('/comment reply O-1 "More"', expect="refusal")).text
 
 
-@pytest.mark.slow
 async def test_export_and_erasure_cover_every_version_of_a_comment(world: World) -> None:
     ana, ben, *_ = await start_discussion(world)
     await ben.send('/comment edit O-1 "Who funds it?"')

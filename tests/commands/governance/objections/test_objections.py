@@ -44,7 +44,6 @@ async def raise_first_objection(world: World) -> list[Actor]:
 # Effect on the poll
 
 
-@pytest.mark.slow
 async def test_open_objection_counts_as_a_vote_and_blocks_the_poll(world: World) -> None:
     ana, _, cleo, *_ = await open_poll_with_five_members(world)
     await ana.send("/vote P-1 agree")
@@ -61,7 +60,6 @@ async def test_open_objection_counts_as_a_vote_and_blocks_the_poll(world: World)
 
 
 @pytest.mark.postgres
-@pytest.mark.slow
 async def test_poll_passes_once_the_objection_is_resolved(world: World) -> None:
     ana, _, cleo, *_ = await open_poll_with_five_members(world)
     await ana.send("/vote P-1 agree")
@@ -75,7 +73,6 @@ async def test_poll_passes_once_the_objection_is_resolved(world: World) -> None:
     assert "The audit log is intact (all 18 entries checked)" in (await cleo.send("/audit verify")).text
 
 
-@pytest.mark.slow
 async def test_repeating_an_objection_after_a_response_maintains_it(world: World) -> None:
     ana, _, cleo, *_ = await raise_first_objection(world)
     await ana.send('/objection respond O-1 "Section 2 names them" changes')
@@ -90,7 +87,6 @@ async def test_repeating_an_objection_after_a_response_maintains_it(world: World
     ]
 
 
-@pytest.mark.slow
 async def test_promised_change_stays_in_the_inbox_until_the_proposal_is_edited(world: World) -> None:
     ana, _, cleo, *_ = await raise_first_objection(world)
     await ana.send('/objection respond O-1 "I shall name them." changes')
@@ -105,7 +101,6 @@ async def test_promised_change_stays_in_the_inbox_until_the_proposal_is_edited(w
     assert notice not in (await ana.send_dm("/inbox")).text
 
 
-@pytest.mark.slow
 async def test_object_vote_raises_an_objection_and_another_vote_withdraws_it(world: World) -> None:
     _, _, cleo, *_ = await open_poll_with_five_members(world)
     response = await cleo.send('/vote P-1 object reason:"Islands!"')
@@ -141,7 +136,6 @@ async def test_summary_lists_open_objections_and_their_supporters(world: World) 
     assert summary.open_short_ids == ("O-1",)
 
 
-@pytest.mark.slow
 async def test_objection_counts_as_no_in_a_majority_vote(world: World) -> None:
     ana, ben, cleo, *_ = await open_poll_with_five_members(world, '/poll open "Adopt?" method:vote')
     assert (
@@ -154,7 +148,6 @@ async def test_objection_counts_as_no_in_a_majority_vote(world: World) -> None:
     assert "Passed. It needed a majority.\nYes: 2\nNo: 1" in read_poll_card(world)
 
 
-@pytest.mark.slow
 async def test_comment_never_blocks(world: World) -> None:
     ana, _, cleo, *_ = await open_poll_with_five_members(world)
     zoe = world.get_actor("zoe")
@@ -173,7 +166,6 @@ async def test_comment_never_blocks(world: World) -> None:
 # Late objections
 
 
-@pytest.mark.slow
 async def test_objection_on_the_last_day_extends_the_poll_once(world: World) -> None:
     ana, _, cleo, dan, _ = await open_poll_with_five_members(world)
     await world.advance(days=6, hours=20)
@@ -191,7 +183,6 @@ async def test_objection_on_the_last_day_extends_the_poll_once(world: World) -> 
     assert "Rejected." in read_poll_card(world), "it moves once"
 
 
-@pytest.mark.slow
 async def test_charter_can_disable_the_extension(world: World) -> None:
     ana, *_ = await create_group(world, members={"ana": GOVERNMENT, "ben": GOVERNMENT, "cleo": PRIVATE})
     await ana.send("/charter propose alac-no-objection")
@@ -279,7 +270,6 @@ async def test_support_can_be_withdrawn_once_and_given_again(world: World) -> No
     await dan.send("/object O-1 support")
 
 
-@pytest.mark.slow
 async def test_objection_appears_in_the_daily_message_and_the_digest(world: World) -> None:
     ana, *_ = await raise_first_objection(world)
     response = await world.advance(days=1)
@@ -293,7 +283,6 @@ async def test_objection_appears_in_the_daily_message_and_the_digest(world: Worl
     )
 
 
-@pytest.mark.slow
 async def test_member_can_object_after_rejoining(world: World) -> None:
     _, _, cleo, *_ = await open_poll_with_five_members(world)
     await cleo.send("/member leave")
@@ -392,7 +381,6 @@ async def test_supporting_an_open_objection_counts_towards_turnout(world: World)
     assert "Adopt?" in (await dan.send("/vote")).text, "now Dan is asked again"
 
 
-@pytest.mark.slow
 async def test_withdrawn_objection_no_longer_counts_as_a_vote(world: World) -> None:
     ana, _, cleo, *_ = await open_poll_with_five_members(world)
     await ana.send("/vote P-1 agree")
@@ -404,7 +392,6 @@ async def test_withdrawn_objection_no_longer_counts_as_a_vote(world: World) -> N
     assert "object" not in (await ana.send("/poll P-1 votes")).text
 
 
-@pytest.mark.slow
 async def test_result_mentions_an_overruled_objection(world: World) -> None:
     ana, ben, cleo, *_ = await open_poll_with_five_members(world)
     await ana.send("/vote P-1 agree")

@@ -21,7 +21,6 @@ def read_poll_card(world: World) -> str:
     return " ".join(render_notation(world.get_message("P-1")))
 
 
-@pytest.mark.slow
 async def test_next_call_is_blocked_until_every_comment_has_a_response(world: World) -> None:
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await publish_group(ana)
@@ -57,7 +56,6 @@ async def test_next_call_is_blocked_until_every_comment_has_a_response(world: Wo
     assert changed.count("In response to") == len(ACCEPTED_COMMENTS)
 
 
-@pytest.mark.slow
 async def test_identical_comments_share_one_response_and_abuse_can_be_hidden(world: World) -> None:
     ana, _ = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await publish_group(ana)

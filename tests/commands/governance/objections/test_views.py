@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from bot.models.interactions import Form
 from tests.support.chat.expected_views import assert_matches_view
 from tests.support.harness import Actor, World
@@ -70,7 +68,6 @@ async def test_objector_is_asked_whether_the_response_resolves_it(world: World) 
     assert "Blocked" not in response.get_post()
 
 
-@pytest.mark.slow
 async def test_each_objection_command_has_the_expected_reply(world: World) -> None:
     ana, ben, chloe, dan = await open_consent_poll(world)
     await chloe.send(f'/object P-1 "{REASON}"')

@@ -27,7 +27,6 @@ from tests.support.scenarios.poll_group import list_audit_facts
 DRAW_SEED = "3 7 21 31"
 
 
-@pytest.mark.slow
 async def test_election_runs_from_nominations_to_filling_a_vacancy(world: World) -> None:
     ana, ben, chi, dan, eve, fay = await import_electorate(world, "ben", "chi", "dan", "eve", "fay")
     await ana.send('/member role @ben coordinator until:"31 january 2027"')
@@ -93,7 +92,6 @@ async def reopen_nominations(facilitator: Actor) -> None:
     await facilitator.submit_form(form, **values)
 
 
-@pytest.mark.slow
 async def test_reopened_nominations_keep_the_terms_of_the_failed_election(world: World) -> None:
     (ana,) = await import_electorate(world)
     await ana.send(OPEN_ELECTION_LINE.replace("coordinator seats", "facilitator per_organisation:1 seats"))
@@ -119,7 +117,6 @@ async def test_refusal_names_the_poll_that_was_inferred(world: World, command: s
     assert "You did not enter an ID" not in named.text
 
 
-@pytest.mark.slow
 async def test_uncontested_candidates_need_approval(world: World) -> None:
     ana, ben, chi = people = await import_electorate(world, "ben", "chi")
     await ana.send(OPEN_ELECTION_LINE)
@@ -141,7 +138,6 @@ async def test_uncontested_candidates_need_approval(world: World) -> None:
     assert await get_term_ends(world, Role.COORDINATOR) == {"ana": "", "ben": "2028"}
 
 
-@pytest.mark.slow
 async def test_proposer_is_told_why_no_vote_followed(world: World) -> None:
     ana = world.get_actor("ana")
     await ana.send('/group create "Steering" stakeholders:none')
@@ -159,7 +155,6 @@ async def test_proposer_is_told_why_no_vote_followed(world: World) -> None:
     assert response.get_poll_outcome().startswith("Closed. No election was held.")
 
 
-@pytest.mark.slow
 async def test_affiliation_limit_counts_sitting_members(world: World) -> None:
     ana, ben, chi, dan, eve = people = await import_electorate(world, "ben Acme", "chi ACME", "dan Acme", "eve Bolt")
     await ana.send("/member role @ben coordinator")
@@ -172,7 +167,6 @@ async def test_affiliation_limit_counts_sitting_members(world: World) -> None:
     assert "Each organisation can hold at most 2 seats" in (await ben.send("/poll P-2")).text
 
 
-@pytest.mark.slow
 async def test_affiliation_limit_applies_when_candidates_are_few(world: World) -> None:
     names = "ben Acme", "chi Acme", "dan Bolt", "eve Core", "fay Core"
     ana, ben, chi, dan, _, fay = await import_electorate(world, *names)
@@ -192,7 +186,6 @@ async def test_affiliation_limit_applies_when_candidates_are_few(world: World) -
     assert "offered to the runner-up, ben" in (await ana.send("/inbox")).text
 
 
-@pytest.mark.slow
 async def test_withdrawal_does_not_seat_a_candidate_over_the_affiliation_limit(world: World) -> None:
     ana, ben, chi, dan = await import_electorate(world, "ben Other", "chi Acme", "dan Bolt")
     await ana.send("/member role @ben coordinator")
@@ -206,7 +199,6 @@ async def test_withdrawal_does_not_seat_a_candidate_over_the_affiliation_limit(w
     assert await get_term_ends(world, Role.COORDINATOR) == {"ana": "", "ben": ""}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("closes", "nominations_close", "vote_closes"),
     [("", "Tue 15", "Tue 29"), ("closes:friday", "Fri 4", "Mon 7")],
@@ -222,7 +214,6 @@ async def test_nominations_and_vote_close_at_the_end_of_a_day(
     assert f"Closes {vote_closes} Dec, 23:59" in next(post for post in response.posts if "Abstain" in post)
 
 
-@pytest.mark.slow
 async def test_ranking_accepts_numeric_names_and_up_to_25_candidates(world: World) -> None:
     ana, *others = await import_electorate(world, "1", *(f"p{number}" for number in range(25)))
     await ana.send(OPEN_ELECTION_LINE)
@@ -236,7 +227,6 @@ async def test_ranking_accepts_numeric_names_and_up_to_25_candidates(world: Worl
     await ana.send("/poll P-2")
 
 
-@pytest.mark.slow
 async def test_stakeholder_seat_limits_apply_in_elections(world: World) -> None:
     (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
     ben, chi, dan, eve = world.get_actors("ben", "chi", "dan", "eve")
@@ -252,7 +242,6 @@ async def test_stakeholder_seat_limits_apply_in_elections(world: World) -> None:
     assert "chi was not elected because their stakeholder group has reached its seat limit." in outcome
 
 
-@pytest.mark.slow
 async def test_candidates_for_a_single_stakeholder_seat_are_ranked(world: World) -> None:
     (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
     ben, chi, eve = world.get_actors("ben", "chi", "eve")
@@ -265,7 +254,6 @@ async def test_candidates_for_a_single_stakeholder_seat_are_ranked(world: World)
     assert (await world.advance(hours=1)).get_poll_outcome().startswith("Elected: chi.")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seats", [1, 2])
 async def test_vacancy_goes_to_the_earliest_nominated_of_tied_runners_up(world: World, seats: int) -> None:
     ana, ben, chi, dan, eve = await import_electorate(world, "ben", "chi", "dan", "eve")
@@ -284,7 +272,6 @@ async def test_vacancy_goes_to_the_earliest_nominated_of_tied_runners_up(world: 
     )
 
 
-@pytest.mark.slow
 async def test_erased_candidates_name_is_removed_everywhere(world: World) -> None:
     ana, ben, chi, zork = people = await import_electorate(world, "ben", "chi", "zork")
     await ana.send(OPEN_ELECTION_LINE)

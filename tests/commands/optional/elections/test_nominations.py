@@ -23,7 +23,6 @@ from tests.support.scenarios.poll_group import send_batch
 from tests.support.snapshot import cached_setup
 
 
-@pytest.mark.slow
 async def test_nominee_is_asked_privately_and_can_accept_or_decline(steering_group: list[Actor]) -> None:
     ana, ben, chi, dan, eve, *_ = steering_group
     await open_nominations(ana, role="facilitator")
@@ -52,7 +51,6 @@ async def test_nomination_without_a_nominee_makes_the_caller_a_candidate(steerin
     assert {field.name: field.value for field in form.fields}["who"] == "@chi"
 
 
-@pytest.mark.slow
 async def test_invalid_nominations_are_rejected(world: World, steering_group: list[Actor]) -> None:
     ana, ben, chi, dan, eve, *_ = steering_group
     await open_nominations(ana, dan, role="facilitator")
@@ -81,7 +79,6 @@ async def test_nomination_can_be_made_with_a_button(world: World, steering_group
     assert "nominated you" in await read_reply(chi, "/inbox")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("ballots", "elected"),
     [
@@ -121,7 +118,6 @@ async def test_uncontested_ballot_can_reject_all_candidates(world: World, steeri
     await dan.submit_form(await dan.open_form("/vote P-3"), choice="no")
 
 
-@pytest.mark.slow
 async def test_charter_threshold_applies_to_each_candidate(world: World) -> None:
     ana, ben, chi, dan, eve = world.get_actors("ana", "ben", "chi", "dan", "eve")
     await ana.send('/group create "Steering" stakeholders:none')
@@ -135,7 +131,6 @@ async def test_charter_threshold_applies_to_each_candidate(world: World) -> None
     assert await list_holders(world) == {"ana", "ben"}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("seats", "candidates", "majority", "minority", "count"),
     [
@@ -187,7 +182,6 @@ async def elect_with_affiliation_limit(world: World) -> list[Actor]:
     return people
 
 
-@pytest.mark.slow
 async def test_api_token_cannot_accept_a_vacant_seat(world: World) -> None:
     _, dan, _, fay, *_ = await elect_with_affiliation_limit(world)
     await dan.send("/member leave")
@@ -200,7 +194,6 @@ async def test_api_token_cannot_accept_a_vacant_seat(world: World) -> None:
     assert await list_holders(world, Role.FACILITATOR) == {"eve", "gus"}
 
 
-@pytest.mark.slow
 async def test_vacancy_is_offered_in_the_order_of_the_vote(world: World) -> None:
     chi, dan, _, fay, _, ana = await elect_with_affiliation_limit(world)
     await dan.send("/member leave")
@@ -218,7 +211,6 @@ async def test_vacancy_is_offered_in_the_order_of_the_vote(world: World) -> None
     assert "Their role or term can only be changed by a vote" in await read_refusal(chi, "/member role @fay member")
 
 
-@pytest.mark.slow
 async def test_vacancy_skips_a_runner_up_over_the_affiliation_limit(world: World) -> None:
     *_, fay, gus, ana = await elect_with_affiliation_limit(world)
     await gus.send("/member role @gus member")
@@ -229,7 +221,6 @@ async def test_vacancy_skips_a_runner_up_over_the_affiliation_limit(world: World
     assert "Term of office ends on Sun 31 Dec 2028." in shown
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("answer", ["decline", "none"])
 async def test_vacancy_moves_on_after_a_decline_or_14_days(world: World, answer: str) -> None:
     _, dan, _, fay, _, ana = await elect_with_affiliation_limit(world)
@@ -244,7 +235,6 @@ async def test_vacancy_moves_on_after_a_decline_or_14_days(world: World, answer:
     assert "As the runner-up, you have been offered a vacant seat" in await read_reply(ana, "/inbox")
 
 
-@pytest.mark.slow
 async def test_two_vacancies_are_offered_at_once_within_the_affiliation_limit(world: World) -> None:
     _, dan, _, fay, gus, ana = await elect_with_affiliation_limit(world)
     await gus.send("/member resign")
@@ -254,7 +244,6 @@ async def test_two_vacancies_are_offered_at_once_within_the_affiliation_limit(wo
     assert await list_holders(world, Role.FACILITATOR) == {"ana", "eve", "fay"}
 
 
-@pytest.mark.slow
 @pytest.mark.postgres
 async def test_vacancy_offer_ends_if_the_holder_returns(world: World, steering_group: list[Actor]) -> None:
     ana, *_, fay, gus = steering_group
@@ -265,7 +254,6 @@ async def test_vacancy_offer_ends_if_the_holder_returns(world: World, steering_g
     assert "Their role or term can only be changed by a vote" in await read_refusal(ana, "/member role @gus member")
 
 
-@pytest.mark.slow
 async def test_count_of_25_candidates_fits_every_platform(world: World, steering_group: list[Actor]) -> None:
     ana, *others = people = steering_group
     names = [f"candidate-with-a-long-name-{number}" for number in range(25)]

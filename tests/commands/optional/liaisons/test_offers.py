@@ -16,7 +16,6 @@ OFFER = '/liaison offer "Translation into French" due:"20 december"'
 NETWORK_MEMBERS = {"ana": "", "ben": "government affiliation:Harbour", "chi": GOVERNMENT}
 
 
-@pytest.mark.slow
 async def test_requesting_an_offer_assigns_an_action_item_and_keeps_the_offer(world: World) -> None:
     ana, ben, chi = await create_group(world, name="Network", members=NETWORK_MEMBERS)
     card = (await ben.send(OFFER)).get_post()
@@ -34,7 +33,6 @@ async def test_requesting_an_offer_assigns_an_action_item_and_keeps_the_offer(wo
     assert "no longer available" in (await chi.send("/liaison claim Q-1", expect="refusal")).text
 
 
-@pytest.mark.slow
 async def test_only_the_member_or_a_facilitator_withdraws_an_offer(world: World) -> None:
     ana, ben, chi = await create_group(world, name="Network", members=NETWORK_MEMBERS)
     await ben.send(OFFER)
@@ -68,7 +66,6 @@ async def test_offer_keeps_its_organisation_until_the_author_is_erased(world: Wo
         assert "The offer was withdrawn." in card
 
 
-@pytest.mark.slow
 async def test_related_group_requests_an_offer_from_the_member_s_group(world: World) -> None:
     ana, ben, _, eve = await approve_subgroup(world)
     posted = await eve.send(OFFER, TEAM)
@@ -84,7 +81,6 @@ async def test_related_group_requests_an_offer_from_the_member_s_group(world: Wo
     assert "no longer available" in (await ana.send("/liaison claim Q-1", expect="refusal")).text
 
 
-@pytest.mark.slow
 async def test_public_group_does_not_publish_a_private_offer(world: World) -> None:
     ana, ben, _, eve = await approve_subgroup(world)
     await ana.send("/group settings public:yes")

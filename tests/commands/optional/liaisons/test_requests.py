@@ -29,7 +29,6 @@ async def list_liaison_entries(world: World, group_id: int) -> list[tuple[str, b
     return [(entry.kind, entry.actor_number is not None) for entry in entries if entry.kind.startswith("liaison.")]
 
 
-@pytest.mark.slow
 async def test_response_cites_a_poll_and_can_be_disputed(world: World) -> None:
     ana, ben, dan, eve = await approve_subgroup(world)
     assert (await ben.send(LIAISON_REQUEST_LINE, expect="refusal")).error_code is ErrorCode.NOT_ALLOWED, (
@@ -76,7 +75,6 @@ async def test_response_cites_a_poll_and_can_be_disputed(world: World) -> None:
     assert "Liaison request sent: Another group" in (await dan.send("/audit show Q-1", TEAM)).text
 
 
-@pytest.mark.slow
 async def test_interim_response_can_change_the_due_date(world: World) -> None:
     ana, _, dan, _ = await approve_subgroup(world)
     await ana.send(LIAISON_REQUEST_LINE)
@@ -90,7 +88,6 @@ async def test_interim_response_can_change_the_due_date(world: World) -> None:
     assert "Council withdrew the request. We have rules now" in (await dan.send("/inbox", TEAM)).text
 
 
-@pytest.mark.slow
 async def test_closing_a_group_returns_or_withdraws_its_requests(world: World) -> None:
     ana, ben, dan, eve = await approve_subgroup(world)
     for line in (LIAISON_REQUEST_LINE, '/liaison send "Count" who:"Drafting team"', '/liaison send "Host" who:anybody'):
@@ -108,7 +105,6 @@ async def test_closing_a_group_returns_or_withdraws_its_requests(world: World) -
     await ben.send("/liaison claim Q-3")
 
 
-@pytest.mark.slow
 async def test_one_response_does_not_lift_the_limit_on_unrelated_groups(world: World) -> None:
     ana, zoe = world.get_actors("ana", "zoe")
     await ana.send('/group create "Board"')
@@ -140,7 +136,6 @@ async def test_one_response_does_not_lift_the_limit_on_unrelated_groups(world: W
     )
 
 
-@pytest.mark.slow
 async def test_subgroup_advice_needs_a_response_but_other_requests_can_be_declined(world: World) -> None:
     ana, _, dan, _ = await approve_subgroup(world)
     await dan.send('/liaison send "Wait for the study" who:council', TEAM)
@@ -164,7 +159,6 @@ async def test_subgroup_advice_needs_a_response_but_other_requests_can_be_declin
     )
 
 
-@pytest.mark.slow
 async def test_undo_restores_a_request_after_each_kind_of_event(world: World) -> None:
     ana, ben, dan, _ = await approve_subgroup(world)
 
@@ -184,7 +178,6 @@ async def test_undo_restores_a_request_after_each_kind_of_event(world: World) ->
     await check_undo(ana, '/liaison dispute Q-1 "Too small"')
 
 
-@pytest.mark.slow
 async def test_undo_takes_a_referred_request_back(world: World) -> None:
     ana, ben, dan, _ = await approve_subgroup(world)
     gil = world.get_actor("gil")
@@ -200,7 +193,6 @@ async def test_undo_takes_a_referred_request_back(world: World) -> None:
     await dan.send("/liaison Q-1", TEAM, expect="refusal")
 
 
-@pytest.mark.slow
 async def test_overdue_requests_are_listed_first_and_a_sixth_is_rejected(world: World) -> None:
     ana, _, dan, _ = await approve_subgroup(world)
     for number, due in enumerate(("30 june", "3 december", "30 may", "30 april", "30 march"), 1):
@@ -218,7 +210,6 @@ async def test_overdue_requests_are_listed_first_and_a_sixth_is_rejected(world: 
     await ana.send(LIAISON_REQUEST_LINE)
 
 
-@pytest.mark.slow
 @pytest.mark.postgres
 async def test_open_request_is_offered_to_related_groups_and_claimed_once(world: World) -> None:
     ana, ben, _, eve = await approve_subgroup(world)
@@ -244,7 +235,6 @@ async def test_open_request_is_offered_to_related_groups_and_claimed_once(world:
     )
 
 
-@pytest.mark.slow
 async def test_only_the_parent_group_can_change_a_mandate(world: World) -> None:
     ana, _, dan, _ = await approve_subgroup(world)
     for line in (
@@ -286,7 +276,6 @@ async def test_undo_restores_the_end_of_a_mandate_and_its_reason(world: World) -
     assert (await ana.send("/subgroup list")).text == before
 
 
-@pytest.mark.slow
 async def test_parent_group_approves_only_the_mandate_it_has_seen(world: World) -> None:
     ana, dan = world.get_actors("ana", "dan")
     await ana.send('/group create "Council"')
@@ -313,7 +302,6 @@ async def test_private_group_is_indistinguishable_from_a_missing_one(world: Worl
     assert await zoe.autocomplete("liaison send", "who", "", SPAM) == ["anybody"]
 
 
-@pytest.mark.slow
 async def test_unsolicited_requests_are_limited_and_not_published(world: World) -> None:
     ana = world.get_actor("ana")
     await ana.send('/group create "Board"')
@@ -349,7 +337,6 @@ async def test_unsolicited_requests_are_limited_and_not_published(world: World) 
     assert "From: zoe1. To: Board." in await read_public_page(world, "board", "liaison list")
 
 
-@pytest.mark.slow
 async def test_public_pages_reveal_nothing_about_private_groups(world: World) -> None:
     ana, _, dan, _ = await approve_subgroup(world)
     gil = world.get_actor("gil")

@@ -31,7 +31,6 @@ async def start_meeting(world: World, rules: str = GNSO, host: str = "ana") -> l
     return people
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("rules", "word", "day"),
     [(GNSO, "Full consensus", 8), (IETF, "Rough consensus", 15), (W3C, "Consensus", 8)],
@@ -51,7 +50,6 @@ async def test_unopposed_agreement_gets_the_charters_designation_automatically(
     assert "recorded automatically" in (await ana.send('/outcome P-1 consensus "Because"', expect="refusal")).text
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "lines",
     [
@@ -82,7 +80,6 @@ async def test_doubtful_agreement_needs_a_manual_determination(world: World, lin
     assert "will determine the outcome by" in (await ana.send("/poll show P-1")).text
 
 
-@pytest.mark.slow
 async def test_chair_determines_an_agreement_below_the_quorum(world: World) -> None:
     ana, *_ = await start_meeting(world)
     await run_script(world, f"ana: {DECIDE}")
@@ -90,7 +87,6 @@ async def test_chair_determines_an_agreement_below_the_quorum(world: World) -> N
     assert "0 of 4 members replied. ana will determine the outcome by" in (await ana.send("/poll show P-1")).text
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("rules", [IETF, W3C])
 async def test_chair_and_a_guest_are_not_enough_attendance(world: World, rules: str) -> None:
     ana, *_ = await start_meeting(world, rules)
@@ -100,7 +96,6 @@ async def test_chair_and_a_guest_are_not_enough_attendance(world: World, rules: 
     assert "will determine the outcome by" in (await ana.send("/poll show P-1")).text
 
 
-@pytest.mark.slow
 async def test_member_cannot_fake_attendance(world: World) -> None:
     """Attendance recorded by a new member does not count, but attendance recorded by the chair does."""
     ana, *_ = await start_meeting(world, W3C)
@@ -118,7 +113,6 @@ async def test_member_cannot_fake_attendance(world: World) -> None:
     assert "No objections were raised by" in (await ana.send("/poll show P-3")).text
 
 
-@pytest.mark.slow
 async def test_attendee_who_stands_aside_has_not_agreed(world: World) -> None:
     ana, *_ = await start_meeting(world, W3C)
     await run_script(world, BEN_ATTENDS, f"ana: {DECIDE}", "ben: /vote P-1 stand aside")
@@ -126,7 +120,6 @@ async def test_attendee_who_stands_aside_has_not_agreed(world: World) -> None:
     assert "will determine the outcome by" in (await ana.send("/poll show P-1")).text
 
 
-@pytest.mark.slow
 async def test_two_attendees_cannot_decide_for_a_large_group(world: World) -> None:
     ana, *_ = await start_meeting(world, W3C)
     await run_script(world, "ana: /member import " + " | ".join(f"@p{n}, government" for n in range(16)))
@@ -135,7 +128,6 @@ async def test_two_attendees_cannot_decide_for_a_large_group(world: World) -> No
     assert "will determine the outcome by" in (await ana.send("/poll show P-1")).text
 
 
-@pytest.mark.slow
 async def test_early_close_with_an_absent_member_is_not_determined_automatically(world: World) -> None:
     ana, *_ = await start_meeting(world)
     votes = (f"{name}: /vote P-1 agree" for name in ("ana", "ben", "cleo"))
@@ -152,7 +144,6 @@ async def test_silence_during_an_outage_is_not_agreement(world: World) -> None:
     assert "will determine the outcome by" in (await ana.send("/poll show P-1")).text
 
 
-@pytest.mark.slow
 async def test_automatic_outcome_can_be_challenged(world: World) -> None:
     ana, _, cleo, _ = await start_meeting(world)
     await run_script(world, BEN_ATTENDS, f"ana: {DECIDE}")
@@ -167,7 +158,6 @@ async def test_automatic_outcome_can_be_challenged(world: World) -> None:
 # Comments on an earlier call
 
 
-@pytest.mark.slow
 async def test_follow_up_poll_warns_of_unanswered_comments(world: World) -> None:
     ana, *_ = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await run_script(world, "ana: /group settings public:yes")

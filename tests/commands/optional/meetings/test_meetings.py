@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from datetime import UTC, datetime, timedelta
 
-import pytest
-
 from bot.errors import ErrorCode
 from bot.models.interactions import UserLocale
 from bot.rendering.icalendar import render_calendar
@@ -17,7 +15,6 @@ from tests.support.scenarios.poll_group import list_audit_kinds
 THURSDAY = datetime(2026, 12, 3, 14, 0, tzinfo=UTC)
 
 
-@pytest.mark.slow
 async def test_meeting_builds_its_agenda_and_minutes_automatically(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     planned = await ana.send('/meet "Monthly call" thursday 14:00 link:https://call.example.org/tea')
@@ -84,7 +81,6 @@ async def test_meeting_builds_its_agenda_and_minutes_automatically(world: World)
     assert (await list_audit_kinds(world, "M-1"))[-1] == "meeting.minutes_approved"
 
 
-@pytest.mark.slow
 async def test_recurring_meeting_runs_without_interaction_and_survives_a_restart(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send('/meet "every thursday 14:00" duration:30')
@@ -118,7 +114,6 @@ async def test_recurring_meeting_runs_without_interaction_and_survives_a_restart
     assert "No meetings are scheduled." in (await ben.send("/meeting list")).text
 
 
-@pytest.mark.slow
 async def test_overdue_action_items_form_one_agenda_item(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send("/meet thursday 14:00")
@@ -165,7 +160,6 @@ async def test_meeting_has_one_card_that_is_reposted_once(world: World) -> None:
     assert list_card_positions() == [second]
 
 
-@pytest.mark.slow
 async def test_invalid_meeting_commands_are_explained(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     for line, expected in (

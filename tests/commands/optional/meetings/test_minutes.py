@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from datetime import UTC, datetime, timedelta
 
-import pytest
-
 from bot.errors import ErrorCode
 from bot.models.interactions import Form
 from tests.support.harness import World
@@ -40,7 +38,6 @@ Guests: Mary ⟦recorded by ben⟧.
 Apologies: cleo and eun."""
 
 
-@pytest.mark.slow
 async def test_minutes_show_objections_with_their_proposal_and_points_of_order(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send("/meet thursday 14:00")
@@ -62,7 +59,6 @@ async def test_minutes_show_objections_with_their_proposal_and_points_of_order(w
     )
 
 
-@pytest.mark.slow
 async def test_minutes_of_a_meeting_match_the_expected_text(world: World) -> None:
     """Dan is absent but active elsewhere, Cleo has sent apologies, and Eun is on holiday."""
     ana, ben, cleo, dan, eun = await create_group(
@@ -96,7 +92,6 @@ async def test_minutes_of_a_meeting_match_the_expected_text(world: World) -> Non
     assert "Apologies" not in (await world.get_actor("zoe").send("/minutes")).text
 
 
-@pytest.mark.slow
 async def test_members_have_the_last_word_on_their_own_attendance(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     await ana.send("/meet thursday 14:00")
@@ -118,7 +113,6 @@ async def test_members_have_the_last_word_on_their_own_attendance(world: World) 
     assert not [name for name in ("ana", "cleo", "dan") if name in minutes]
 
 
-@pytest.mark.slow
 async def test_note_shows_its_author_and_can_be_removed_until_approval(world: World) -> None:
     ana, ben, cleo, mallory = await create_group(world)
     await ana.send("/member role @dan observer")
@@ -157,7 +151,6 @@ async def test_note_shows_its_author_and_can_be_removed_until_approval(world: Wo
     ) in (await ben.send("/minutes")).text
 
 
-@pytest.mark.slow
 async def test_point_of_order_goes_to_the_front_of_the_speaker_queue(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     await ana.send("/meet thursday 14:00")
@@ -182,7 +175,6 @@ async def test_point_of_order_goes_to_the_front_of_the_speaker_queue(world: Worl
     assert "In the queue: ben, cleo and 1 more." in (await cleo.click("Undo")).get_post()
 
 
-@pytest.mark.slow
 async def test_chair_is_asked_to_confirm_a_meeting_with_an_empty_agenda(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send('/meet "Open call" "every thursday 14:00"')
@@ -213,7 +205,6 @@ async def test_canceled_meeting_shows_the_reason(world: World) -> None:
     assert "M-1 Weekly call Cancelled." in (await ben.send("/meeting list")).text
 
 
-@pytest.mark.slow
 async def test_second_attempt_to_adjourn_says_who_adjourned(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send("/member role @ben facilitator")
@@ -234,7 +225,6 @@ async def test_second_attempt_to_adjourn_says_who_adjourned(world: World) -> Non
     )
 
 
-@pytest.mark.slow
 async def test_erasure_reaches_names_in_approved_minutes(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send("/meet thursday 14:00")

@@ -18,7 +18,6 @@ from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_gr
 THURSDAY = datetime(2026, 12, 3, 14, 0, tzinfo=UTC)
 
 
-@pytest.mark.slow
 @pytest.mark.postgres
 async def test_chairing_a_meeting_takes_eight_clicks_and_one_sentence(world: World) -> None:
     """Nothing is prepared, and the facilitator opens the channel four minutes before the start."""
@@ -58,7 +57,6 @@ async def test_chairing_a_meeting_takes_eight_clicks_and_one_sentence(world: Wor
     assert "Chaired by ana." in minutes
 
 
-@pytest.mark.slow
 async def test_speaker_queue_is_ordered_fairly_and_explains_why(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     await ana.send("/meet thursday 14:00")
@@ -103,7 +101,6 @@ async def test_speaker_queue_is_ordered_fairly_and_explains_why(world: World) ->
     assert re.search(r"government +67%\nprivate sector +33%", balance)
 
 
-@pytest.mark.slow
 async def test_simultaneous_clicks_by_two_facilitators_advance_once(world: World) -> None:
     """This also holds across a restart, and a long note is stored in full."""
     ana, ben, cleo, dan = await create_group(world)
@@ -152,7 +149,6 @@ async def test_simultaneous_clicks_by_two_facilitators_advance_once(world: World
     assert f"Note 1 by dan: {page}" in (await dan.send("/minutes")).text.replace("\n> ", "\n")
 
 
-@pytest.mark.slow
 async def test_attendance_is_declared_and_never_inferred_from_votes(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     await ana.send("/meet thursday 14:00")
@@ -176,7 +172,6 @@ async def test_attendance_is_declared_and_never_inferred_from_votes(world: World
     assert "Mary ⟦guest⟧ has the floor." in (await ana.send("/meeting floor")).text
 
 
-@pytest.mark.slow
 async def test_backup_chairs_while_the_facilitator_is_absent(world: World) -> None:
     ana, ben, cleo, dan = await create_group(
         world, members={"ana": GOVERNMENT, "ben": CIVIL, "cleo": CIVIL, "dan": PRIVATE}

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from datetime import UTC, datetime
 
-import pytest
-
 from bot.models.interactions import Form
 from storage.optional.meetings import meetings
 from tests.support.harness import World
@@ -13,7 +11,6 @@ from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import list_audit_kinds
 
 
-@pytest.mark.slow
 async def test_availability_poll_schedules_the_meeting(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     link = "https://call.example.org/tea"
@@ -89,7 +86,6 @@ async def test_invalid_or_ambiguous_times_are_explained(world: World) -> None:
     )
 
 
-@pytest.mark.slow
 async def test_members_are_reminded_the_day_before_and_get_the_link_in_time(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     link = "https://call.example.org/tea"
@@ -139,7 +135,6 @@ async def test_members_are_reminded_the_day_before_and_get_the_link_in_time(worl
     assert any("Cancelled: Tea meeting, Thu 10 Dec, 14:00" in text for text in messages)
 
 
-@pytest.mark.slow
 async def test_date_options_are_the_same_in_every_timezone(world: World) -> None:
     ana, ben, cleo, _ = await create_group(world)
     for person, city in ((ana, "Honolulu"), (ben, "Auckland"), (cleo, "Honolulu")):
@@ -165,7 +160,6 @@ async def test_date_options_are_the_same_in_every_timezone(world: World) -> None
     )
 
 
-@pytest.mark.slow
 async def test_apologies_are_sent_for_the_named_meeting(world: World) -> None:
     ana, ben = world.get_actors("ana", "ben")
     await ana.send('/group create "Tea"')

@@ -5,8 +5,6 @@ from __future__ import annotations
 from datetime import UTC, datetime
 from typing import Any
 
-import pytest
-
 from tests.support.chat.expected_views import assert_matches_view
 from tests.support.harness import World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
@@ -22,7 +20,6 @@ PLACEHOLDERS: dict[str, Any] = {
 }
 
 
-@pytest.mark.slow
 async def test_views_from_scheduling_to_minutes_match_expected_views(world: World) -> None:
     ana, ben, cleo = await create_group(world, members={"Ana": GOVERNMENT, "Ben": CIVIL, "Cleo": PRIVATE})
     await ana.send("/meet", expect="prompt")

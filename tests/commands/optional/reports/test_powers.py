@@ -16,7 +16,6 @@ async def list_reported_acts(actor: Actor) -> list[tuple[str, ...]]:
     return re.findall(r"^.*\d+ Dec.*? {2,}(\S.*?) {2,}(\S+) {2,}(\S.*?) *$", text, re.MULTILINE)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("line", "act", "count"),
     [
@@ -47,7 +46,6 @@ async def test_report_lists_a_use_of_power(
     assert count in " ".join((await chi.send("/report show")).text.split())
 
 
-@pytest.mark.slow
 async def test_report_omits_what_members_do_to_their_own_and_what_happens_by_itself(
     world: World, steering_group: list[Actor]
 ) -> None:
@@ -70,7 +68,6 @@ async def test_reversing_an_act_does_not_hide_it(steering_group: list[Actor]) ->
     ]
 
 
-@pytest.mark.slow
 async def test_report_lists_what_a_chair_does_to_a_meeting(world: World, steering_group: list[Actor]) -> None:
     ana, ben, chi, *_ = steering_group
     await ana.send('/meeting schedule "Plenary" "in 2 hours"')

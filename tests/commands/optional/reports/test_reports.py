@@ -60,7 +60,6 @@ def test_periods_are_parsed_as_lying_in_the_past(text: str, expected: str) -> No
     assert parse_reporting_period(expected, date(2040, 1, 1)) == period, "as buttons and the record have it"
 
 
-@pytest.mark.slow
 async def test_report_counts_only_its_own_period(world: World) -> None:
     ana, ben, cleo = await add_three_members(world)
     await ana.send('/poll "Tea?"')
@@ -113,7 +112,6 @@ async def test_report_counts_only_its_own_period(world: World) -> None:
     assert "This group was created on" in (await cleo.send("/report 2025", expect="refusal")).text
 
 
-@pytest.mark.slow
 async def test_decision_set_aside_is_not_counted(world: World) -> None:
     ana, ben, _, dan, _ = await create_determined_decision(world, GNSO, "consensus")
     assert "1 decision.\n" in (await dan.send("/report 2026")).text
@@ -130,7 +128,6 @@ async def test_decision_set_aside_is_not_counted(world: World) -> None:
     assert (line["title"], line["status_label"]) == ("Adopt?", "Overturned on appeal.")
 
 
-@pytest.mark.slow
 async def test_pinned_card_links_to_last_years_report_in_january(world: World) -> None:
     ana, *_ = await create_group(world, members={"ana": GOVERNMENT, "ben": PRIVATE})
     await world.advance_to(noon_on(2027, 1, 4))
@@ -139,7 +136,6 @@ async def test_pinned_card_links_to_last_years_report_in_january(world: World) -
     await ana.click("View 2026 report", expect="refusal")
 
 
-@pytest.mark.slow
 async def test_later_events_do_not_change_a_past_report(world: World) -> None:
     ana, ben, _ = await add_three_members(world)
     await ana.send('/poll "Review?" items:"Data | Users | Staff"')
@@ -181,7 +177,6 @@ async def test_later_events_do_not_change_a_past_report(world: World) -> None:
     assert "C5: 2 in progress.\n" in since
 
 
-@pytest.mark.slow
 async def test_plain_text_report_is_truncated_in_chat_but_not_on_the_web(world: World) -> None:
     ana, *_ = await create_group(world, members={"ana": GOVERNMENT})
     world.simulation.checks_limits = False

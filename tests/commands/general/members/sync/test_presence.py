@@ -14,7 +14,6 @@ MEMBER_NAMES = ("ana", "ben", "cleo", "dan", "eve", "fay", "gil", "hana")
 LEFT_CHANNEL_MESSAGE = "You are no longer in the channel for Tea."
 
 
-@pytest.mark.slow
 @pytest.mark.postgres
 async def test_departure_lowers_the_quorum_and_keeps_the_ballot(world: World) -> None:
     ana, ben, cleo, dan, eve, fay, *_ = await create_group(world, members=dict.fromkeys(MEMBER_NAMES, GOVERNMENT))
@@ -54,7 +53,6 @@ async def test_departure_lowers_the_quorum_and_keeps_the_ballot(world: World) ->
     ]
 
 
-@pytest.mark.slow
 async def test_early_close_ignores_departed_and_absent_members_and_keeps_the_quorum_floor(
     world: World,
 ) -> None:
@@ -80,7 +78,6 @@ async def test_early_close_ignores_departed_and_absent_members_and_keeps_the_quo
     await ana.send("/poll close P-1 confirmed:yes")
 
 
-@pytest.mark.slow
 async def test_departures_are_reported_and_memberships_end_after_a_month(world: World) -> None:
     ana, ben, cleo, dan, *_ = await create_group(world, members=dict.fromkeys(MEMBER_NAMES, GOVERNMENT))
     await ana.send('/action add "Minutes" who:@ben due:friday')

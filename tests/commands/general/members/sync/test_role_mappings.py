@@ -24,7 +24,6 @@ async def ana(world: World) -> Actor:
     return ana
 
 
-@pytest.mark.slow
 async def test_first_click_by_a_role_holder_casts_a_vote(world: World, ana: Actor) -> None:
     first, both, zoe = world.get_actors("d0", "n0", "zoe")
     await both.add_platform_role("@delegates")
@@ -36,7 +35,6 @@ async def test_first_click_by_a_role_holder_casts_a_vote(world: World, ana: Acto
         assert rejected.text == ROLE_REQUIRED_MESSAGE
 
 
-@pytest.mark.slow
 async def test_losing_the_role_suspends_membership_and_keeps_the_ballot(world: World, ana: Actor) -> None:
     nia, ned = world.get_actors("n0", "n1")
     await ana.send('/poll "Adopt?"')
@@ -55,7 +53,6 @@ async def test_losing_the_role_suspends_membership_and_keeps_the_ballot(world: W
     assert "You voted no (stakeholder group: ngo). You" in (await nia.click("No", on="P-2")).text
 
 
-@pytest.mark.slow
 async def test_mappings_can_be_added_and_removed_and_can_grant_an_office(world: World, ana: Actor) -> None:
     yan, cho = world.get_actors("yan", "cho")
     await yan.add_platform_role("@youth")
@@ -73,7 +70,6 @@ async def test_mappings_can_be_added_and_removed_and_can_grant_an_office(world: 
     await yan.click("No", expect="refusal")
 
 
-@pytest.mark.slow
 async def test_role_acquired_after_opening_gives_no_vote(world: World) -> None:
     ana, ben, *late = world.get_actors("ana", "ben", "cleo", "dan", "eve")
     for actor in (ana, ben):
@@ -94,7 +90,6 @@ async def test_role_acquired_after_opening_gives_no_vote(world: World) -> None:
     assert "5 people can vote" in (await ana.send('/poll "Again?"')).text, "she was here before, and stays"
 
 
-@pytest.mark.slow
 async def test_member_without_the_role_is_not_awaited_but_stays_on_the_roll(world: World) -> None:
     ana, ben = world.get_actors("ana", "ben")
     await ben.add_platform_role("@ngo")
@@ -111,7 +106,6 @@ async def test_member_without_the_role_is_not_awaited_but_stays_on_the_roll(worl
     assert "Turnout: 2 of 2" in (await ben.click("Yes", on="P-2")).get_post()
 
 
-@pytest.mark.slow
 async def test_holder_of_two_roles_can_choose_until_a_ballot_is_counted(world: World, ana: Actor) -> None:
     both, only = world.get_actors("d0", "n1")
     await both.add_platform_role("@ngo")
@@ -133,7 +127,6 @@ async def test_holder_of_two_roles_can_choose_until_a_ballot_is_counted(world: W
     ), "it has counted"
 
 
-@pytest.mark.slow
 async def test_second_role_applies_only_to_polls_opened_afterwards(world: World) -> None:
     ana, early, known, silent = world.get_actors("ana", "early", "known", "silent")
     for actor in (ana, early, known, silent):
@@ -172,7 +165,6 @@ async def test_member_can_vote_under_the_role_held_at_opening(world: World) -> N
     assert "You voted yes (stakeholder group: youth). You" in (await yan.click("Yes", on="P-2")).text
 
 
-@pytest.mark.slow
 async def test_deleted_role_can_be_remapped(world: World, ana: Actor) -> None:
     nia, ned, yan = world.get_actors("n0", "n1", "yan")
     await ana.send('/poll "Adopt?"')
@@ -198,7 +190,6 @@ async def test_deleted_role_can_be_remapped(world: World, ana: Actor) -> None:
     assert "Your vote has been changed to no." in (await ned.click("No")).text
 
 
-@pytest.mark.slow
 async def test_removed_member_cannot_rejoin_through_a_role(world: World, ana: Actor) -> None:
     (nia,) = world.get_actors("n0")
     await ana.send('/poll "Adopt?"')
