@@ -17,6 +17,7 @@ from bot.i18n import (
     TextArg,
     join_and,
     make_text_from_trusted_source,
+    replace_text_args,
     verbatim_text,
 )
 from bot.models.charters import Charter
@@ -134,6 +135,17 @@ def split_lines(text: LazyText) -> list[LazyText]:
         text = above
         last = [line, *last]
     return [text, *last]
+
+
+def remove_group_name(text: LazyText) -> LazyText:
+    """Reverse `with_group_name` on a text, or on its first line."""
+    if not isinstance(text, Text):
+        return text
+    if text.args.keys() == {"group", "item"} and isinstance(inner := text.args["item"], Text | Plural):
+        return inner
+    if isinstance(above := text.args.get("lines"), Text):
+        return replace_text_args(text, {**text.args, "lines": remove_group_name(above)})
+    return text
 
 
 def mark_essential(line: LazyText) -> LazyText:

@@ -20,7 +20,7 @@ from tests.support.harness import World
 from tests.support.scenarios.consensus_group import GNSO
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group, publish_group
 from tests.support.scenarios.invitations import KAJA, open_draft_poll, send_invitations
-from tests.support.scenarios.web_members import create_web_group
+from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.site import Site, get_email_text
 
 NON_BINDING = "The result is non-binding."
@@ -51,7 +51,7 @@ async def test_non_binding_poll_says_so_before_the_vote(world: World) -> None:
     assert NON_BINDING not in (await ben.send("/vote P-2", expect="prompt")).text
 
 
-async def test_invitation_names_the_group_and_says_that_the_poll_is_non_binding(site: Site) -> None:
+async def test_invitation_names_the_group_and_leaves_out_a_non_binding_poll(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
     await ana.send("/poll cancel P-1")
@@ -59,15 +59,15 @@ async def test_invitation_names_the_group_and_says_that_the_poll_is_non_binding(
     email = (await send_invitations(site, ana))[1][KAJA]
     assert "Harmattan" in email["Subject"]
     assert email["From"].addresses[0].display_name == "Convenor"
-    assert NON_BINDING in get_email_text(email)
+    assert "Tea?" not in get_email_text(email)
 
 
 async def test_time_slots_in_an_email_are_readable(site: Site) -> None:
-    ana = await create_web_group(site, is_public=False)
-    await open_draft_poll(site)
-    await ana.send("/poll cancel P-1")
+    ana = await create_web_group(site)
+    await add_web_member(site)
     await ana.send('/poll open "When?" method:availability options:"12 jan 7:00 | 13 jan 7:00"')
-    text = get_email_text((await send_invitations(site, ana))[1][KAJA])
+    await site.world.advance(days=1)
+    (text,) = map(get_email_text, site.mail_server.take_emails())
     assert re.search(r"1\. Tue 12 Jan 2027, \d\d:00 (UTC|in \w+)", text), text
     assert "2027-01-12T" not in text
 

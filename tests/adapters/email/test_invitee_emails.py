@@ -133,6 +133,15 @@ async def test_groups_share_the_daily_email_and_are_declined_separately(site: Si
     assert "Kaja" in (await ana.send("/member list")).text
 
 
+async def test_another_groups_invitation_does_not_repeat_a_poll(site: Site) -> None:
+    ana, _ = await invite_kaja(site)
+    await ana.send('/poll open "Adopt the plan?" closes:"in 7 days"')
+    await receive(site, days=1)
+    await invite_kaja_to_other_group(site)
+    (email,) = await receive(site, days=1)
+    assert "Adopt the plan?" not in read(email)
+
+
 async def test_limits_also_protect_a_member_of_another_group(site: Site) -> None:
     _, invitation = await invite_kaja(site)
     await accept(site, invitation)

@@ -21,7 +21,13 @@ from bot.models.interactions import MessageContent, UserLocale
 from bot.models.invitations import InviteeTopic
 from bot.models.members import Group, Role
 from bot.rendering.formatter import format_plain_text
-from bot.rendering.phrases import format_participation_policy, join_commas, join_lines, prevent_url_autolinking
+from bot.rendering.phrases import (
+    format_participation_policy,
+    join_commas,
+    join_lines,
+    prevent_url_autolinking,
+    remove_group_name,
+)
 from bot.rendering.role_labels import capitalize_first, format_role, format_stakeholder
 from bot.rendering.truncation import truncate_text
 from commands.general.account.commands import ShowInbox
@@ -160,7 +166,7 @@ def _render_facts(part: EmailPart, locale: UserLocale, now: datetime) -> FieldLi
         rows.append((Text("Your role"), _format_role(part.member)))
     for item in part.items:
         assert item.invitee_topic is not None, "the planner sends invitees nothing else"
-        title = format_plain_text(item.to_list_item(now).title, locale)
+        title = format_plain_text(remove_group_name(item.to_list_item(now).title), locale)
         lines: list[LazyText] = [verbatim_text(truncate_text(remove_links(title), MAX_TITLE_LENGTH))]
         if item.due_at and item.invitee_topic is InviteeTopic.BINDING_POLL:
             lines.append(Text("Vote by {closes}", closes=item.due_at))
