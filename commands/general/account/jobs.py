@@ -8,8 +8,9 @@ from bot.addresses import ChannelRef
 from bot.framework.inbox import InboxItem
 from commands.context import Context
 from commands.delivery import planner
+from commands.delivery.pending import collect_pending_inbox_items
 from commands.general.account.handlers import email_updates
-from commands.general.account.notifications import collect_pending_inbox_items, refresh_daily_messages
+from commands.general.account.notifications import refresh_daily_messages
 from storage.account import delivery_log, notifications, reach
 from storage.account.delivery_log import NotificationPlanningBatch
 from storage.account.notifications import NotificationSettings, NotifiedItem

@@ -13,8 +13,8 @@ from bot.i18n import LazyText, Text, join_and
 from bot.models.interactions import MessageContent
 from bot.rendering.phrases import join_lines
 from commands.delivery import mentions, planner
+from commands.delivery.pending import collect_pending_inbox_items
 from commands.general.account.commands import ShowInbox
-from commands.general.account.notifications import collect_pending_inbox_items
 from storage.account import delivery_log, notifications, reach
 from storage.members import people
 from storage.session import UnitOfWork

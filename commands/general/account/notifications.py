@@ -9,10 +9,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
-from datetime import datetime
-from types import MappingProxyType
 
-from bot.addresses import AccountRef, ChannelRef
+from bot.addresses import ChannelRef
 from bot.blocks import Block, Paragraph, StatusLine
 from bot.framework.calls import button_for
 from bot.framework.context import MessageContext
@@ -21,7 +19,6 @@ from bot.framework.events import GroupHolidayChanged, GroupTimezoneChanged, Memb
 from bot.framework.inbox import InboxItem
 from bot.framework.member_events import MemberDeactivated
 from bot.framework.payloads import ENTITY_KEY_PREFIX
-from bot.framework.registry import Registry
 from bot.i18n import LazyText, Text
 from bot.models.delivery_log import (
     MAX_ITEMS_FOR_NOTIFICATION_PLANNING,
@@ -29,25 +26,19 @@ from bot.models.delivery_log import (
     NotificationKind,
 )
 from bot.models.interactions import MessageContent, Reply
-from bot.models.members import Group, Person
 from bot.rendering.button_limit import fit_buttons
 from bot.rendering.reply_json import deserialize_reply, serialize_text
 from commands.context import Context
-from commands.delivery import planner
+from commands.delivery.pending import collect_pending_inbox_items, find_only_group
 from commands.general.account.handlers import email_updates
 from commands.general.account.views import daily_message, inbox
 from commands.general.groups.commands import ShowGroup
 from storage.account import change_notices, delivery_log, notifications
 from storage.account.notifications import NotificationSettings, NotifiedItem
-from storage.account.reach import MentionRoute
 from storage.engine import outbox
 from storage.groups import groups
-from storage.members import memberships, people
+from storage.members import memberships
 from storage.session import UnitOfWork
-
-_NO_ACCOUNT = AccountRef.from_email_account_key("")
-"""A placeholder for a person who has no account yet, so that the delivery log can say what they missed."""
-
 
 # Planning
 
@@ -60,39 +51,6 @@ def replan_changed_members_notifications(ctx: Context, event: MembersChanged) ->
 def replan_group_notifications(ctx: Context, event: GroupTimezoneChanged | GroupHolidayChanged) -> None:
     """Schedule notification planning for all members, since their working hours may have changed."""
     delivery_log.schedule_member_notification_planning(ctx.tx, ctx.group.id, ctx.now)
-
-
-def collect_pending_inbox_items(
-    registry: Registry[UnitOfWork],
-    tx: UnitOfWork,
-    now: datetime,
-    settings: NotificationSettings,
-    mention_routes: Mapping[int, MentionRoute] = MappingProxyType({}),
-) -> dict[str, InboxItem]:
-    """Return a person's pending items from all features, by planning key and most urgent first.
-
-    `mention_routes` has the groups in which they are notified by a mention, by id.
-    """
-    account = next((route.account for route in mention_routes.values()), settings.account or _NO_ACCOUNT)
-    person = Person(settings.person_id, settings.name, settings.locale.language, settings.locale.timezone)
-    locale = replace(settings.locale, now=now)
-    with tx.cache_reads():
-        items = registry.list_inbox_items_for_notification(
-            tx,
-            now,
-            person,
-            account,
-            locale,
-            _find_only_group(tx, settings),
-            mention_group_ids=frozenset(mention_routes),
-        )
-    return planner.index_pending_items_by_key(items)
-
-
-def _find_only_group(tx: UnitOfWork, settings: NotificationSettings) -> Group | None:
-    """Return the person's group if they have only one. Items then need not name it."""
-    own_groups = groups.list_joined_groups(tx, settings.person_id)
-    return people.get_group(tx, own_groups[0].group_id) if len(own_groups) == 1 else None
 
 
 # The message
@@ -141,7 +99,7 @@ def render_daily_message(context: MessageContext[UnitOfWork]) -> MessageContent 
     else:
         footer: Sequence[Block] = ()
         if settings.is_first_message:
-            group = _find_only_group(tx, settings)
+            group = find_only_group(tx, settings)
             footer = daily_message.render_first_message_footer(group.name if group else None)
         blocks = fit_buttons(daily_message.render_chat_message(shown), footer)
         push_text = daily_message.format_push_notification_text(pending)

@@ -29,7 +29,7 @@ from bot.rendering.phrases import (
 from bot.rendering.role_labels import format_role, with_term_end
 from commands.context import Context
 from commands.delivery import forecast
-from commands.general.account.notifications import collect_pending_inbox_items
+from commands.delivery.pending import collect_pending_inbox_items
 from commands.general.members.commands import AlternateActionChoice, ListMembers, ManageAlternate, ShowMember
 from commands.general.members.lookup import find_unclaimed_membership_with_same_name, get_email_address
 from commands.general.members.permissions import count_daily_joins_if_limit_reached

@@ -64,6 +64,17 @@ async def test_binding_polls_and_own_tasks_share_one_email_without_the_authors_l
     assert not await receive(site, days=8)
 
 
+async def test_task_can_be_completed_from_its_email(site: Site) -> None:
+    ana, _ = await invite_kaja(site)
+    await ana.send('/action add "Book the room" who:Kaja')
+    (email,) = await receive(site, days=1)
+    browser = site.make_client()
+    page = await browser.get(get_email_link(email))
+    assert "Decline invitation" in page.visible_text
+    await browser.click("Mark as done", page)
+    assert "Email: Kaja" in (await ana.send("/member list")).text
+
+
 async def test_invitee_is_offered_a_turn(site: Site) -> None:
     ana, _ = await invite_kaja(site)
     await ana.send('/rotation create facilitator "every monday" confirmed:yes')

@@ -443,6 +443,8 @@ async def test_reply_from_real_email_client_is_counted(mailbox: ReplyMailbox, pr
 
 async def test_email_states_the_limit_on_choices(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
-    await ana.send('/poll "Which topics?" Access, Skills, Safety max:2')
     _, emails = await send_invitations(site, ana)
-    assert "Choose up to 2 options." in get_email_text(emails[KAJA])
+    kaja = site.make_client()
+    await kaja.click("Accept invitation", await kaja.get(get_email_link(emails[KAJA])))
+    await ana.send('/poll "Which topics?" Access, Skills, Safety max:2')
+    assert "Choose up to 2 options." in get_email_text((await collect_emails(site, days=1))[KAJA])

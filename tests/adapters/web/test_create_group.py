@@ -116,9 +116,7 @@ async def test_new_installation_reaches_first_vote_without_commands(
                 in (await ana.click("Save", stakeholder_form, **{"f-stakeholder": "government"})).visible_text
             )
             emails = {str(email["To"]): email for email in [await mailbox.wait_for_email() for _ in range(3)]}
-            assert "Your role is facilitator. Your stakeholder group is government." in get_email_text(
-                emails["zawadi@gov.example"]
-            )
+            assert "Your role: facilitator, Government" in get_email_text(emails["zawadi@gov.example"])
             voted = await kaja.click("Yes", await kaja.get(get_email_link(emails[KAJA])))
             assert "You voted yes." in voted.visible_text
             assert "Turnout 1 of 4 members voted." in (await ana.get("/harmattan-committee/P-1")).visible_text

@@ -72,7 +72,7 @@ async def test_every_browser_path_in_task_guide_works(site: Site) -> None:
     for instruction in instructions:
         visitor = six.clients["Ben"] if "Leave group" in instruction else ana
         page = await visitor.get("/coastal-data-wg")
-        named = instruction.replace("the person's name", "**Ben**")
+        named = instruction.replace("the person's name", "**Ben**").replace("your own name", "**Ben**")
         for label in re.findall(r"\*\*(.+?)\*\*", named):
             if re.search(rf"popovertarget=[^>]*>\s*{re.escape(label)}\s*</button>", page.html_without_icons):
                 continue  # A menu's entries are already on the page.

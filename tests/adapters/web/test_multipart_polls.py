@@ -23,7 +23,8 @@ async def test_seventy_items_are_scored_on_one_page(site: Site) -> None:
     _, emails = await send_invitations(site, ana, KAJA)
     (email,) = emails.values()
     visitor = site.make_client()
-    form = await visitor.get(get_email_link(email))
+    await visitor.click("Accept invitation", await visitor.get(get_email_link(email)))
+    form = await visitor.get("/mag/P-1")
     menus = [*dict.fromkeys(re.findall(r'<input type="radio" name="([^"]+)"', form.text))]
     assert len(menus) == 70
     scores = {unescape(name): f"{n}={n % 6}" for n, name in enumerate(menus, 1)} | {menus[6]: "7=interest"}

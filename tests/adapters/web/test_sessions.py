@@ -98,6 +98,7 @@ async def read_poll(browser: WebClient) -> str:
 async def test_link_for_member_with_address_is_sent_only_to_that_address(site: Site) -> None:
     group, kaja = await make_group(site), site.make_client()
     await kaja.click("No", await kaja.get(group.invitation))
+    await kaja.click("Accept invitation", await kaja.get(group.invitation))
     await collect_emails(site)
     reply = await group.ana.send('/account link who:"Kaja"')
     assert reply.text == "A sign-in link is being emailed to Kaja. No one else will receive it."
@@ -722,3 +723,14 @@ async def test_daily_invitation_limit_applies_per_person_across_groups(pooled_da
         await invite(ben, "three")
         assert len(await collect_emails(site)) == 30, "others are not held up"
         assert len(await collect_emails(site, hours=6)) == 11, "the rest leave on the next day"
+
+
+async def test_corrected_address_neither_reads_nor_changes_an_invitees_secret_vote(site: Site) -> None:
+    group = await make_group(site)
+    kaja, thief = site.make_client(), site.make_client()
+    await kaja.click("No", await kaja.get(group.invitation))
+    await group.ana.send(f'/member reinvite "Kaja" address:"{THIEF}"')
+    page = await thief.get(get_email_link((await collect_emails(site))[THIEF]))
+    assert "You are listed as Kaja" in page.visible_text
+    assert "You voted no" not in page.visible_text
+    assert 'name="f-choice"' not in page.text

@@ -14,8 +14,8 @@ from bot.models.notifications import MemberState
 from bot.rendering.delivery_log import REASON_LABELS
 from bot.rendering.phrases import join_lines, with_group_name
 from commands.context import Context
-from commands.general.account.notifications import collect_pending_inbox_items
-from commands.general.members.views.reach import format_state
+from commands.delivery.labels import format_state
+from commands.delivery.pending import collect_pending_inbox_items
 from storage.account import delivery_log, notifications, reach
 from storage.account.delivery_log import Notification
 from storage.groups import groups

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 from functools import partial
-from typing import Final, assert_never
+from typing import Final
 
 from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, ListItem, Paragraph
 from bot.framework.calls import SELECTED, button_for, by_number, select_for
@@ -17,6 +17,7 @@ from bot.models.invitations import MAX_EMAILS, MIN_ACCEPTANCES_FOR_TRUST
 from bot.models.members import InvitationStatus
 from bot.models.notifications import MemberState
 from bot.rendering.phrases import join_commas, join_lines, with_group_name
+from commands.delivery.labels import format_state
 from commands.general.members.commands import ListMembers, ReinviteMember, ShowMember
 from storage.account.reach import MemberReach
 from storage.members.memberships import Member
@@ -34,24 +35,6 @@ class ReachRow:
     label: LazyText
     detail: LazyText | None
     buttons: tuple[Button, ...]
-
-
-def format_state(reach: MemberReach) -> Text:
-    """Name a member's state."""
-    match reach.state:
-        case MemberState.DIRECT:
-            account = reach.settings.account
-            return Text("Email") if account and account.is_email_account else Text("Direct message")
-        case MemberState.MENTION:
-            return Text("Mention in the channel")
-        case MemberState.INVITED:
-            return Text("Invited")
-        case MemberState.OFF:
-            return Text("Off", context="notifications")
-        case MemberState.UNREACHABLE:
-            return Text("Unreachable")
-        case _:
-            assert_never(reach.state)
 
 
 def make_row(member: Member, reach: MemberReach, bounced_address: str | None) -> ReachRow:
