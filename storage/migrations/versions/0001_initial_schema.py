@@ -31,19 +31,6 @@ def upgrade() -> None:
         batch_op.create_index(batch_op.f("ix_api_token_account"), ["account"], unique=False)
 
     op.create_table(
-        "confidential_message",
-        sa.Column("key", sa.String(), nullable=False),
-        sa.Column("ciphertext", sa.String(), nullable=False),
-        sa.PrimaryKeyConstraint("key", name=op.f("pk_confidential_message")),
-    )
-    op.create_table(
-        "confidential_request",
-        sa.Column("digest", sa.String(), nullable=False),
-        sa.Column("day", UtcDateTime(), nullable=False),
-        sa.PrimaryKeyConstraint("digest", name=op.f("pk_confidential_request")),
-        sqlite_with_rowid=False,
-    )
-    op.create_table(
         "delegation",
         sa.Column("account", sa.String(), nullable=False),
         sa.Column("issuer_number", sa.Integer(), nullable=False),
@@ -305,14 +292,6 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("kind", name=op.f("pk_server_email_quota")),
     )
     op.create_table(
-        "shard_lease",
-        sa.Column("instance_id", sa.String(), nullable=False),
-        sa.Column("shard_count", sa.Integer(), nullable=False),
-        sa.Column("shard_ids", sa.String(), nullable=False),
-        sa.Column("expires_at", UtcDateTime(), nullable=False),
-        sa.PrimaryKeyConstraint("instance_id", name=op.f("pk_shard_lease")),
-    )
-    op.create_table(
         "vault",
         sa.Column("namespace", sa.String(), nullable=False),
         sa.Column("key", sa.String(), nullable=False),
@@ -323,8 +302,11 @@ def upgrade() -> None:
         "account",
         sa.Column("id", sa.Integer(), nullable=False),
         sa.Column("ref", sa.String(), nullable=False),
+        sa.Column("platform_user_id", sa.String(), nullable=True),
         sa.Column("person_id", sa.Integer(), nullable=False),
         sa.Column("is_preferred", sa.Boolean(), server_default=sa.false(), nullable=False),
+        sa.Column("has_opted_in", sa.Boolean(), server_default=sa.false(), nullable=False),
+        sa.Column("refused_at", UtcDateTime(), nullable=True),
         sa.Column("left_channels", sa.Text(), server_default="[]", nullable=False),
         sa.Column("platform_role_ids", sa.Text(), server_default="[]", nullable=False),
         sa.Column("conversation_id", sa.String(), server_default="", nullable=False),
@@ -335,6 +317,7 @@ def upgrade() -> None:
     )
     with op.batch_alter_table("account", schema=None) as batch_op:
         batch_op.create_index(batch_op.f("ix_account_person_id"), ["person_id"], unique=False)
+        batch_op.create_index(batch_op.f("ix_account_platform_user_id"), ["platform_user_id"], unique=False)
 
     op.create_table(
         "action_item",
@@ -390,17 +373,6 @@ def upgrade() -> None:
         batch_op.create_index("ix_audit_entry_group_subject", ["group_id", "subject"], unique=False)
 
     op.create_table(
-        "card_mention",
-        sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("person_id", sa.Integer(), nullable=False),
-        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_card_mention_group_id_group")),
-        sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_card_mention_person_id_person")),
-        sa.PrimaryKeyConstraint("group_id", "person_id", name=op.f("pk_card_mention")),
-    )
-    with op.batch_alter_table("card_mention", schema=None) as batch_op:
-        batch_op.create_index(batch_op.f("ix_card_mention_person_id"), ["person_id"], unique=False)
-
-    op.create_table(
         "change_notice",
         sa.Column("person_id", sa.Integer(), nullable=False),
         sa.Column("entity_key", sa.String(), nullable=False),
@@ -408,6 +380,9 @@ def upgrade() -> None:
         sa.Column("seq", sa.Integer(), nullable=False),
         sa.Column("title", sa.String(), nullable=False),
         sa.Column("headline", sa.String(), server_default="", nullable=False),
+        sa.Column(
+            "speed", sa.Enum("at_once", "daily", "digest", name="speed", native_enum=False, length=None), nullable=False
+        ),
         sa.Column("is_undone", sa.Boolean(), nullable=False),
         sa.Column("buttons", sa.String(), nullable=False),
         sa.Column("created_at", UtcDateTime(), nullable=False),
@@ -469,18 +444,25 @@ def upgrade() -> None:
         sa.Column("recurrence", sa.String(), nullable=False),
         sa.Column("starts_at", UtcDateTime(), nullable=False),
         sa.Column("due_at", UtcDateTime(), nullable=True),
-        sa.Column("period_start", UtcDateTime(), nullable=False),
         sa.Column("period_end", UtcDateTime(), nullable=False),
         sa.Column("issue_count", sa.Integer(), nullable=False),
-        sa.Column("report_recipient", sa.String(), server_default="", nullable=False),
-        sa.Column("report_questions", sa.String(), server_default="", nullable=False),
-        sa.Column("owner_number", sa.Integer(), server_default=sa.text("0"), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_digest_schedule_group_id_group")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_digest_schedule")),
         sa.UniqueConstraint("group_id", "audience", name=op.f("uq_digest_schedule_group_id_audience")),
         sa.UniqueConstraint("key", name=op.f("uq_digest_schedule_key")),
         sqlite_autoincrement=True,
     )
+    op.create_table(
+        "digest_subscription",
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("person_id", sa.Integer(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_digest_subscription_group_id_group")),
+        sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_digest_subscription_person_id_person")),
+        sa.PrimaryKeyConstraint("group_id", "person_id", name=op.f("pk_digest_subscription")),
+    )
+    with op.batch_alter_table("digest_subscription", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_digest_subscription_person_id"), ["person_id"], unique=False)
+
     op.create_table(
         "election",
         sa.Column("id", sa.Integer(), nullable=False),
@@ -520,6 +502,24 @@ def upgrade() -> None:
         sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_invitation_quota_person_id_person")),
         sa.PrimaryKeyConstraint("person_id", name=op.f("pk_invitation_quota")),
     )
+    op.create_table(
+        "invitee_email",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("mailbox_digest", sa.String(), nullable=False),
+        sa.Column("message_subject", sa.String(), nullable=False),
+        sa.Column("is_invitation", sa.Boolean(), nullable=False),
+        sa.Column("has_new_poll", sa.Boolean(), nullable=False),
+        sa.Column("queued_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_invitee_email_group_id_group")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_invitee_email")),
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("invitee_email", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_invitee_email_group_id"), ["group_id"], unique=False)
+        batch_op.create_index(batch_op.f("ix_invitee_email_mailbox_digest"), ["mailbox_digest"], unique=False)
+        batch_op.create_index(batch_op.f("ix_invitee_email_message_subject"), ["message_subject"], unique=False)
+
     op.create_table(
         "liaison_request",
         sa.Column("id", sa.Integer(), nullable=False),
@@ -603,7 +603,9 @@ def upgrade() -> None:
         sa.Column("duration_minutes", sa.Integer(), nullable=False),
         sa.Column("series", sa.Text(), nullable=True),
         sa.Column("occurrence_at", UtcDateTime(), nullable=False),
+        sa.Column("resumes_after", UtcDateTime(), nullable=True),
         sa.Column("creator_number", sa.Integer(), nullable=False),
+        sa.Column("event_address", sa.String(), nullable=True),
         sa.Column("planned_at", UtcDateTime(), nullable=False),
         sa.Column("changed_at", UtcDateTime(), nullable=False),
         sa.Column("calendar_sequence", sa.Integer(), nullable=False),
@@ -614,7 +616,6 @@ def upgrade() -> None:
         sa.Column("approved_at", UtcDateTime(), nullable=True),
         sa.Column("began_seq", sa.Integer(), nullable=False),
         sa.Column("ended_seq", sa.Integer(), nullable=False),
-        sa.Column("resumes_after", UtcDateTime(), nullable=True),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_meeting_group_id_group")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_meeting")),
         sa.UniqueConstraint("group_id", "number", name=op.f("uq_meeting_group_id_number")),
@@ -628,6 +629,7 @@ def upgrade() -> None:
         "notification",
         sa.Column("id", sa.Integer(), nullable=False),
         sa.Column("person_id", sa.Integer(), nullable=True),
+        sa.Column("sender_id", sa.Integer(), nullable=True),
         sa.Column("group_id", sa.Integer(), nullable=True),
         sa.Column(
             "kind",
@@ -662,20 +664,23 @@ def upgrade() -> None:
                 "next_message",
                 "before_deadline",
                 "deadline_near",
-                "urgent",
-                "shared_message",
+                "at_once",
+                "sender_limit",
+                "fallback",
                 "away",
                 "downtime",
                 "outage",
                 "not_needed",
                 "nothing_to_report",
                 "not_a_member",
+                "invitation_limit",
                 "no_address",
                 "not_opted_in",
                 "opted_out",
                 "blocked",
                 "bounced",
                 "no_shared_server",
+                "mention_limit",
                 "rejected",
                 name="deliveryreason",
                 native_enum=False,
@@ -685,8 +690,12 @@ def upgrade() -> None:
         ),
         sa.Column("message_subject", sa.String(), nullable=False),
         sa.Column("address", sa.String(), nullable=False),
+        sa.Column("is_confidential", sa.Boolean(), nullable=False),
         sa.Column("updated_at", UtcDateTime(), nullable=False),
         sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_notification_person_id_person")),
+        sa.ForeignKeyConstraint(
+            ["sender_id"], ["person.id"], name=op.f("fk_notification_sender_id_person"), ondelete="SET NULL"
+        ),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_notification")),
         sqlite_autoincrement=True,
     )
@@ -702,9 +711,7 @@ def upgrade() -> None:
         sa.Column("frequency", sa.String(), nullable=False),
         sa.Column("delivery_hour", sa.Integer(), nullable=False),
         sa.Column("quiet_days", sa.String(), nullable=False),
-        sa.Column("was_asked_to_opt_in", sa.Boolean(), nullable=False),
         sa.Column("notified_at", UtcDateTime(), nullable=True),
-        sa.Column("refused_at", UtcDateTime(), nullable=True),
         sa.Column("is_first_message", sa.Boolean(), server_default=sa.true(), nullable=False),
         sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_notification_settings_person_id_person")),
         sa.PrimaryKeyConstraint("person_id", name=op.f("pk_notification_settings")),
@@ -718,21 +725,15 @@ def upgrade() -> None:
         sa.Column("position", sa.Integer(), nullable=True),
         sa.Column("replacement_text", sa.String(), nullable=False),
         sa.Column("text_hash", sa.String(), nullable=False),
+        sa.Column("requester_id", sa.Integer(), nullable=True),
         sa.Column("deadline", UtcDateTime(), nullable=True),
         sa.Column("notified_at", UtcDateTime(), nullable=False),
         sa.Column("is_delivered", sa.Boolean(), nullable=False),
         sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_notified_item_person_id_person")),
+        sa.ForeignKeyConstraint(
+            ["requester_id"], ["person.id"], name=op.f("fk_notified_item_requester_id_person"), ondelete="SET NULL"
+        ),
         sa.PrimaryKeyConstraint("person_id", "entity_key", name=op.f("pk_notified_item")),
-    )
-    op.create_table(
-        "ombudsperson",
-        sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("position", sa.Integer(), nullable=False),
-        sa.Column("key", sa.String(), nullable=False),
-        sa.Column("participant", sa.Integer(), nullable=False),
-        sa.Column("email_address", sa.String(), nullable=False),
-        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_ombudsperson_group_id_group")),
-        sa.PrimaryKeyConstraint("group_id", "position", name=op.f("pk_ombudsperson")),
     )
     op.create_table(
         "parent_link",
@@ -775,7 +776,6 @@ def upgrade() -> None:
         ),
         sa.Column("question", sa.String(), nullable=False),
         sa.Column("options", sa.Text(), nullable=False),
-        sa.Column("translations", sa.String(), server_default="", nullable=False),
         sa.Column("text_versions", sa.String(), server_default="", nullable=False),
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("number", sa.Integer(), nullable=False),
@@ -807,13 +807,11 @@ def upgrade() -> None:
         sa.Column("is_extended", sa.Boolean(), nullable=False),
         sa.Column("thread_address", sa.String(), server_default="", nullable=False),
         sa.Column("meeting_short_id", sa.String(), server_default="", nullable=False),
-        sa.Column("mentions_roles", sa.Boolean(), server_default=sa.false(), nullable=False),
         sa.Column("was_posted_late", sa.Boolean(), server_default=sa.false(), nullable=False),
         sa.Column("reminded_at", UtcDateTime(), nullable=True),
         sa.Column("ended_at", UtcDateTime(), nullable=True),
         sa.Column("result", sa.String(), nullable=False),
         sa.Column("result_message_subject", sa.String(), nullable=False),
-        sa.Column("reserved_votes", sa.String(), server_default="", nullable=False),
         sa.Column("audit_salt", sa.String(), server_default="", nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_poll_group_id_group")),
         sa.ForeignKeyConstraint(["parent_id"], ["poll.id"], name=op.f("fk_poll_parent_id_poll")),
@@ -859,12 +857,6 @@ def upgrade() -> None:
         sa.Column("platform_role_address", sa.String(), server_default="", nullable=False),
         sa.Column("platform_role_name", sa.String(), server_default="", nullable=False),
         sa.Column("participant_numbers", sa.String(), server_default="", nullable=False),
-        sa.Column("draw_participant_numbers", sa.String(), nullable=False),
-        sa.Column("draw_sources", sa.String(), nullable=False),
-        sa.Column("draw_values", sa.String(), nullable=False),
-        sa.Column("drawn_order", sa.String(), nullable=False),
-        sa.Column("affiliation_limit", sa.Integer(), server_default=sa.text("0"), nullable=False),
-        sa.Column("draw_affiliations", sa.String(), server_default="", nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_rotation_group_id_group")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_rotation")),
         sa.UniqueConstraint("group_id", "number", name=op.f("uq_rotation_group_id_number")),
@@ -878,6 +870,7 @@ def upgrade() -> None:
         sa.Column("title", sa.String(), nullable=False),
         sa.Column("link", sa.String(), nullable=False),
         sa.Column("duration_minutes", sa.Integer(), nullable=False),
+        sa.Column("event_address", sa.String(), nullable=True),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_scheduling_poll_group_id_group")),
         sa.PrimaryKeyConstraint("poll_key", name=op.f("pk_scheduling_poll")),
     )
@@ -922,6 +915,7 @@ def upgrade() -> None:
         sa.Column("participant", sa.Integer(), nullable=False),
         sa.Column("assigner_number", sa.Integer(), nullable=True),
         sa.Column("assigned_at", UtcDateTime(), nullable=True),
+        sa.Column("was_declined", sa.Boolean(), nullable=False),
         sa.ForeignKeyConstraint(
             ["action_item_id"], ["action_item.id"], name=op.f("fk_action_assignee_action_item_id_action_item")
         ),
@@ -1059,16 +1053,6 @@ def upgrade() -> None:
         batch_op.create_index("ix_decision_group_state", ["group_id", "state"], unique=False)
         batch_op.create_index(batch_op.f("ix_decision_replaced_by_id"), ["replaced_by_id"], unique=False)
         batch_op.create_index("ix_decision_review", ["group_id", "review_at"], unique=False)
-
-    op.create_table(
-        "digest_subscription",
-        sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("person_id", sa.Integer(), nullable=False),
-        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_digest_subscription_group_id_group")),
-        sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_digest_subscription_person_id_person")),
-        sa.PrimaryKeyConstraint("group_id", "person_id", name=op.f("pk_digest_subscription")),
-    )
-    op.create_index(op.f("ix_digest_subscription_person_id"), "digest_subscription", ["person_id"])
 
     op.create_table(
         "digest_issue",
@@ -1215,10 +1199,22 @@ def upgrade() -> None:
         ),
         sa.Column(
             "invitation_status",
-            sa.Enum("", "pending", "sent", "reminded", name="invitationstatus", native_enum=False, length=None),
+            sa.Enum(
+                "",
+                "pending",
+                "queued",
+                "sent",
+                "paused",
+                "exhausted",
+                name="invitationstatus",
+                native_enum=False,
+                length=None,
+            ),
             server_default="",
             nullable=False,
         ),
+        sa.Column("invitation_note", sa.String(), nullable=True),
+        sa.Column("invited_mailbox_digest", sa.String(), nullable=True),
         sa.Column("namesake_number", sa.Integer(), server_default=sa.text("0"), nullable=False),
         sa.Column("requested_role", sa.String(), nullable=False),
         sa.Column("requested_stakeholder_id", sa.Integer(), nullable=True),
@@ -1293,6 +1289,7 @@ def upgrade() -> None:
                 "overruled",
                 "withdrawn",
                 "hidden",
+                "posted",
                 name="objectionstatus",
                 native_enum=False,
                 length=None,
@@ -1372,7 +1369,9 @@ def upgrade() -> None:
             sa.Enum(
                 "amended",
                 "corrected",
-                "translated",
+                "options_added",
+                "options_removed",
+                "option_hidden",
                 "extended",
                 "postponed",
                 "renewed",
@@ -1457,18 +1456,21 @@ def upgrade() -> None:
         "progress_note",
         sa.Column("id", sa.Integer(), nullable=False),
         sa.Column("action_item_id", sa.Integer(), nullable=False),
+        sa.Column("number", sa.Integer(), nullable=False),
         sa.Column("author_number", sa.Integer(), nullable=False),
         sa.Column("text", sa.String(), nullable=False),
+        sa.Column("text_seq", sa.Integer(), nullable=False),
         sa.Column("created_at", UtcDateTime(), nullable=False),
+        sa.Column("edited_at", UtcDateTime(), nullable=True),
+        sa.Column("is_deleted", sa.Boolean(), nullable=False),
+        sa.Column("hiding_seq", sa.Integer(), nullable=True),
         sa.ForeignKeyConstraint(
             ["action_item_id"], ["action_item.id"], name=op.f("fk_progress_note_action_item_id_action_item")
         ),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_progress_note")),
+        sa.UniqueConstraint("action_item_id", "number", name=op.f("uq_progress_note_action_item_id_number")),
         sqlite_autoincrement=True,
     )
-    with op.batch_alter_table("progress_note", schema=None) as batch_op:
-        batch_op.create_index(batch_op.f("ix_progress_note_action_item_id"), ["action_item_id"], unique=False)
-
     op.create_table(
         "reminder",
         sa.Column("id", sa.Integer(), nullable=False),
@@ -1478,6 +1480,10 @@ def upgrade() -> None:
         sa.Column("author_number", sa.Integer(), nullable=False),
         sa.Column("text", sa.String(), nullable=False),
         sa.Column("is_for_group", sa.Boolean(), nullable=False),
+        sa.Column(
+            "alert", sa.Enum("here", "channel", name="channelalert", native_enum=False, length=None), nullable=True
+        ),
+        sa.Column("alert_address", sa.String(), nullable=True),
         sa.Column("member_numbers", sa.String(), nullable=False),
         sa.Column("stakeholder_id", sa.Integer(), nullable=True),
         sa.Column("rotation_id", sa.Integer(), nullable=True),
@@ -1500,6 +1506,7 @@ def upgrade() -> None:
     )
     with op.batch_alter_table("reminder", schema=None) as batch_op:
         batch_op.create_index("ix_reminder_due", ["group_id", "author_number", "due_at"], unique=False)
+        batch_op.create_index("ix_reminder_fired", ["group_id", "author_number", "fired_at"], unique=False)
         batch_op.create_index(
             "ix_reminder_for_others",
             ["group_id", "fired_at"],
@@ -1507,7 +1514,6 @@ def upgrade() -> None:
             sqlite_where=sa.text("member_numbers <> '' OR stakeholder_id IS NOT NULL OR rotation_id IS NOT NULL"),
             postgresql_where=sa.text("member_numbers <> '' OR stakeholder_id IS NOT NULL OR rotation_id IS NOT NULL"),
         )
-        batch_op.create_index("ix_reminder_fired", ["group_id", "author_number", "fired_at"], unique=False)
         batch_op.create_index(
             "ix_reminder_message",
             ["message_subject"],
@@ -1529,8 +1535,8 @@ def upgrade() -> None:
             sa.Enum("observer", "member", "facilitator", "coordinator", name="role", native_enum=False, length=None),
             nullable=False,
         ),
-        sa.Column("holder_count", sa.Integer(), nullable=False),
-        sa.Column("counted_at", UtcDateTime(), nullable=False),
+        sa.Column("is_mentionable", sa.Boolean(), nullable=False),
+        sa.Column("verified_at", UtcDateTime(), nullable=False),
         sa.Column("is_deleted", sa.Boolean(), server_default=sa.false(), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_role_mapping_group_id_group")),
         sa.ForeignKeyConstraint(
@@ -1541,7 +1547,18 @@ def upgrade() -> None:
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("role_mapping", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_role_mapping_platform_role_id"), ["platform_role_id"], unique=False)
         batch_op.create_index(batch_op.f("ix_role_mapping_workspace"), ["workspace"], unique=False)
+
+    op.create_table(
+        "rotated_role",
+        sa.Column("rotation_id", sa.Integer(), nullable=False),
+        sa.Column("platform_role_id", sa.String(), nullable=False),
+        sa.ForeignKeyConstraint(["rotation_id"], ["rotation.id"], name=op.f("fk_rotated_role_rotation_id_rotation")),
+        sa.PrimaryKeyConstraint("rotation_id", "platform_role_id", name=op.f("pk_rotated_role")),
+    )
+    with op.batch_alter_table("rotated_role", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_rotated_role_platform_role_id"), ["platform_role_id"], unique=False)
 
     op.create_table(
         "rotation_opt_out",
@@ -1844,6 +1861,7 @@ def upgrade() -> None:
         sa.Column("region", sa.String(), nullable=False),
         sa.Column("affiliation", sa.String(), nullable=False),
         sa.Column("is_available", sa.Boolean(), nullable=False),
+        sa.Column("notified_at", UtcDateTime(), nullable=True),
         sa.Column(
             "exclusion",
             sa.Enum(
@@ -1886,7 +1904,6 @@ def upgrade() -> None:
                 "stepping_down",
                 "handed_over",
                 "withdrawn",
-                "released_as_backup",
                 "declined",
                 "declined_as_backup",
                 "swapped",
