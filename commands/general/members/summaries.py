@@ -9,8 +9,8 @@ from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import Text
 from bot.models.notifications import MemberState
 from bot.rendering.phrases import join_commas
+from commands.delivery.labels import format_state
 from commands.general.members.reach import list_reach_rows
-from commands.general.members.views.reach import format_state
 from storage.account.reach import get_member_reach
 from storage.members import memberships
 from storage.session import UnitOfWork

@@ -85,12 +85,12 @@ async def test_polls_end_after_twelve_emails_and_inviting_again_resets_nothing(s
     ana, _ = await invite_kaja(site)
     emails = []
     for day in range(MAX_EMAILS + 6):
-        opened = await ana.send(f'/poll open "Adopt part {day}?" closes:"in 30 days"')
+        await ana.send(f'/poll open "Adopt part {day}?" closes:"in 30 days"')
         today = await receive(site, days=1)
         assert len(today) <= 1
         emails += today
     assert ["This is the last email" in read(email) for email in emails] == [False] * (MAX_EMAILS - 1) + [True]
-    assert "Kaja cannot be reached." in opened.text
+    assert "Kaja cannot be reached." in (await ana.send('/poll open "Adopt the rest?"')).text
     assert "Has not accepted after 12 emails" in (await ana.send("/inbox")).text
 
     await ana.send("/member reinvite Kaja address:other@pano.example")

@@ -72,11 +72,13 @@ async def test_every_browser_path_in_task_guide_works(site: Site) -> None:
     for instruction in instructions:
         visitor = six.clients["Ben"] if "Leave group" in instruction else ana
         page = await visitor.get("/coastal-data-wg")
-        named = instruction.replace("the person's name", "**Ben**").replace("your own name", "**Ben**")
+        named = instruction.replace("the person's name", "**Ben**").replace("your name in the list", "**Ben**")
         for label in re.findall(r"\*\*(.+?)\*\*", named):
             if re.search(rf"popovertarget=[^>]*>\s*{re.escape(label)}\s*</button>", page.html_without_icons):
                 continue  # A menu's entries are already on the page.
-            page = await visitor.click(label, page)
+            # A member's own name is also in the sidebar, where it leads to their account.
+            row = re.search(rf'<a class="title" href="([^"]+/members/\d+)">.*>{re.escape(label)}<', page.text)
+            page = await visitor.get(row[1]) if row else await visitor.click(label, page)
             assert page.status == 200, (instruction, page.visible_text)
 
 

@@ -76,9 +76,10 @@ def _explain_unreachable(member: Member, reason: DeliveryReason | None, bounced_
             return Text("Receives only the invitation until {minimum} people accept", minimum=MIN_ACCEPTANCES_FOR_TRUST)
         case InvitationStatus.EXHAUSTED:
             return Text("Has not accepted after {maximum} emails", maximum=MAX_EMAILS)
-    if reason is DeliveryReason.NO_ADDRESS:
-        return Text("No email address or chat account")
-    return Text("Receives neither direct messages nor mentions")
+        case _ if reason is DeliveryReason.NO_ADDRESS:
+            return Text("No email address or chat account")
+        case _:
+            return Text("Receives neither direct messages nor mentions")
 
 
 def render_states(group_id: int, rows: Sequence[ReachRow]) -> Iterator[Block]:
