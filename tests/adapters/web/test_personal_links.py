@@ -538,7 +538,7 @@ async def test_at_most_one_email_a_day_with_digest_on_monday(site: Site) -> None
         await site.world.advance(hours=12)
     letters = site.mail_server.take_emails()
     days = [email["Date"].datetime.strftime("%a") for email in letters]
-    assert days == ["Fri", "Sat", "Sun", "Mon", "Tue", "Wed", "Thu"], "a weekend holds back no question"
+    assert days == ["Fri", "Mon", "Tue", "Wed", "Thu"]
     weekly = ["Your week in" in get_email_text(email) for email in letters]
     assert weekly == [day == "Mon" for day in days]
 

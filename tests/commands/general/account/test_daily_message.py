@@ -116,13 +116,13 @@ async def test_closing_poll_is_announced_even_on_the_day_after_a_message(world: 
     assert "Meet weekly?" in thursday
 
 
-async def test_message_is_silent_unless_it_has_buttons(world: World) -> None:
+async def test_message_is_audible_even_without_buttons(world: World) -> None:
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await open_poll_as_ana(world, "Send it?", "18 december")
     await ben.send("/vote P-1 yes")
     await ana.send('/poll cancel P-1 "Not needed"')
     await world.advance(days=1)
-    assert world.get_message("Not needed", "dm:ben").is_silent
+    assert not world.get_message("Not needed", "dm:ben").is_silent
     await open_poll_as_ana(world, "Meet weekly?", "friday 18:00")
     await world.advance(days=2)
     assert not world.get_message("Meet weekly?", "dm:ben").is_silent
@@ -193,10 +193,10 @@ async def test_item_collapses_to_one_line_after_a_click(world: World) -> None:
     assert render_notation(world.get_message("Send it?", "dm:ben"))[0] == "You voted **yes**: Send it?"
 
 
-async def test_coordinator_gets_the_digest_and_the_daily_message_in_one(world: World) -> None:
+async def test_coordinator_gets_the_daily_message_within_the_digest(world: World) -> None:
     await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await open_poll_as_ana(world, closes=TUESDAY)
     await world.advance_to(FRIDAY)
     (digest,) = (await world.advance(days=2, hours=18)).list_dms("ana")
     assert digest.startswith("Your week in Tea")
-    assert "Send it?" in digest
+    assert "Needs you\nSend it?" in digest
