@@ -150,7 +150,7 @@ def render_email_updates(world: World, tx: UnitOfWork) -> None:
 
 
 async def count_list_statements(world: World) -> dict[str, int]:
-    counts = {"notification planner": len(await record_planning(world))}
+    counts = {}
     for line in LIST_COMMANDS:
         counts[line] = len(await record_command(world, line))
     for path in LIST_PAGES:
@@ -158,6 +158,8 @@ async def count_list_statements(world: World) -> dict[str, int]:
     with record_statements() as statements:
         await world.read_db(lambda tx: render_email_updates(world, tx))
     counts["results by email"] = len(statements)
+    await world.advance(days=1)  # The daily message takes what a sender's limit has held back.
+    counts["notification planner"] = len(await record_planning(world))
     return counts
 
 
