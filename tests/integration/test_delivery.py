@@ -304,7 +304,7 @@ async def test_manual_action_item_reminder_reaches_the_assignee_but_not_at_night
 async def test_repeated_changes_before_a_deadline_cause_three_messages_and_then_a_warning(
     tea: ChatAndEmailWorld,
 ) -> None:
-    await tea.send("ana", '/meet "Sync" "1 december 17:00"')
+    reply = await tea.send("ana", '/meet "Sync" "1 december 17:00"')
     for minute in range(1, 6):
         reply = await tea.send("ana", f'/meeting edit M-1 "1 december 17:0{minute}"')
         await tea.world.advance(minutes=5)

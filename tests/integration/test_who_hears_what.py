@@ -140,10 +140,11 @@ async def test_a_holiday_delays_a_reminder_but_not_a_nomination(tea: ChatAndEmai
 )
 async def test_one_sender_causes_three_immediate_messages_a_day(tea: ChatAndEmailWorld, line: str) -> None:
     await tea.send("ana", '/action add "Task" who:@ben')
+    reply = ""
     for n in range(4):
         await tea.world.advance(minutes=5)
-        reply = await tea.send("ana", line.format(n=n))
-    assert "ben will be notified by Wed 2 Dec, 09:00." in reply.text or "not be notified in time" in reply.text
+        reply = (await tea.send("ana", line.format(n=n))).text
+    assert "ben will be notified by Wed 2 Dec, 09:00." in reply or "not be notified in time" in reply
     await tea.send("cleo", '/action add "Other" who:@ben')
     await advance_to(tea, 2)
     assert len(tea.list_times("ben", "Task")) == 3

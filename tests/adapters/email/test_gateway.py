@@ -70,11 +70,12 @@ async def test_meeting_reminder_has_link_and_calendar_attachment(site: Site) -> 
     await add_web_member(site)
     ana = site.world.get_actor("ana")
     reply = await ana.send('/meet "Budget call" "8 december 14:00" link:https://call.example.org/tea')
-    assert "will be notified by Mon 7 Dec, 09:00" in reply.text
+    assert "will be notified by Fri 4 Dec, 09:00" in reply.text
     assert not site.mail_server.take_emails()
     await site.world.advance_to(datetime(2026, 12, 8, 13, 0, tzinfo=UTC))
-    (email,) = site.mail_server.take_emails()
-    assert email["Date"].startswith("Mon, 07 Dec 2026 09:00")
+    email, reminder = site.mail_server.take_emails()
+    assert email["Date"].startswith("Fri, 04 Dec 2026 09:00")
+    assert reminder["Date"].startswith("Mon, 07 Dec 2026 09:00")
     assert email["Subject"] == "Budget call, Tue 8 Dec."
     file = next(part for part in email.walk() if part.get_content_type() == "text/calendar")
     calendar = Calendar.from_ical(file.get_content())
