@@ -173,3 +173,11 @@ async def test_an_erased_sender_disappears_from_the_log_of_others(tea: ChatAndEm
     assert [entry.sender_id is None for entry in await tea.read_log("ben")] == [False]
     await tea.send("cleo", "/privacy erase confirmed:yes")
     assert [entry.sender_id for entry in await tea.read_log("ben")] == [None]
+
+
+@pytest.mark.parametrize("votes", ["live", "after", "secret"])
+async def test_the_roll_names_non_voters_only_if_votes_are_visible(tea: ChatAndEmailWorld, votes: str) -> None:
+    await tea.send("ana", f'/poll "Adopt?" binding:no votes:{votes}')
+    await tea.send("ben", "/vote yes")
+    roll = (await tea.send("ana", "/poll show P-1 section:voters")).text
+    assert roll.partition("Not voted yet: ")[2] == ("ana, cleo and dan" if votes == "live" else "")
