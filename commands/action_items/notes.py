@@ -17,6 +17,7 @@ from bot.models.interactions import Form, Reply
 from commands import moderation
 from commands.action_items import changes, lookup, views
 from commands.action_items.commands import AddProgressNote, DeleteProgressNote, EditProgressNote, HideProgressNote
+from commands.action_items.notifications import render_change_warnings
 from commands.action_items.permissions import require_can_add_note, require_open
 from commands.context import Context
 from storage import action_items, audit
@@ -55,7 +56,8 @@ def add_progress_note(ctx: Context, command: AddProgressNote) -> Reply:
     ctx.tx.add(note)
     changes.notify_participants(ctx, item, [item.creator_number], note.text_seq)
     undo = undo_buttons_for(partial(DeleteProgressNote, action=item, note=note.number), item.group_id)
-    return Reply(views.render_confirmation(Text("Updated:"), views.format_quoted_text(item), *undo, note=note.text))
+    blocks = views.render_confirmation(Text("Updated:"), views.format_quoted_text(item), *undo, note=note.text)
+    return Reply.from_parts(*blocks, *render_change_warnings(ctx, item, [item.creator_number]))
 
 
 def _get_unhidden_note(ctx: Context, item: ActionItemView, number: int) -> ProgressNoteView:

@@ -27,6 +27,7 @@ from bot.models.members import (
     Role,
     get_effective_role,
 )
+from bot.rendering.reply_json import serialize_text
 from bot.rendering.role_labels import format_role, format_term_end
 from commands.context import Context
 from commands.general.members.commands import ProposeRecall
@@ -36,11 +37,11 @@ from commands.offices.procedures import Dispute
 from commands.offices.terms_of_office import Office
 from commands.polls.commands import ShowPoll
 from storage import audit
-from storage.account import delegations, delivery_log, erased_accounts, linking
+from storage.account import change_notices, delegations, delivery_log, erased_accounts, linking, notifications
 from storage.engine import outbox
 from storage.groups import groups
 from storage.groups.modules import switch_modules
-from storage.members import disqualifications, memberships
+from storage.members import alternates, disqualifications, memberships
 from storage.members.memberships import Member
 from storage.offices import elections
 from storage.polls import binding_polls, office_votes, purpose, voter_rolls
@@ -846,6 +847,19 @@ def _log_change(
         announce_change(ctx, audit_seq)
     if new.role is Role.OBSERVER:
         _announce_if_party(ctx, member, audit_seq)
+    elif member.role is Role.OBSERVER and new.can_vote:
+        _notify_of_lost_alternate(ctx, member, audit_seq)
+
+
+def _notify_of_lost_alternate(ctx: Context, former_observer: Member, audit_seq: int) -> None:
+    arrangement = alternates.find_accepted_by_alternate(ctx.tx, former_observer.id)
+    if arrangement is None:
+        return
+    text = Text("Your alternate now has a vote of their own, so they cannot vote for you in new polls.")
+    person_ids = notifications.list_person_ids_for_participants(
+        ctx.tx, ctx.group.id, [arrangement.member_participant_number]
+    )
+    change_notices.add_change_notice(ctx, audit_seq, ctx.group.name, person_ids, headline=serialize_text(text))
 
 
 def _announce_if_party(ctx: Context, member: Member, audit_seq: int) -> None:

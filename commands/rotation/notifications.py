@@ -8,7 +8,7 @@ from datetime import datetime
 from functools import partial
 
 from bot.addresses import ChannelRef
-from bot.blocks import Paragraph
+from bot.blocks import Block, Paragraph
 from bot.framework.calls import button_for, unparsed
 from bot.framework.context import MessageContext
 from bot.framework.inbox import InboxItem
@@ -33,7 +33,7 @@ from commands.rotation.rules.confirmation import (
 )
 from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.summaries import find_next_facilitator_turn
-from storage.account import delivery_log, linking, notifications
+from storage.account import delivery_log, linking, notifications, reach
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import memberships, people
@@ -79,10 +79,18 @@ def _find_inbox_item(ctx: Context, turn: Turn, member: Membership) -> InboxItem 
     holder = turn.find_holder(number)
     is_asked = holder is not None and holder.state == AssigneeStatus.AWAITING_CONFIRMATION
     if member.is_coordinator and not is_asked and needs_coordinator(turn, ctx.now):
-        return views.make_vacancy_notice(turn, ctx.now)
+        return views.make_vacancy_notice(turn, ctx.now, is_backup_notified=_is_backup_notified(ctx, turn))
     if holder is not None:
         return _find_holder_item(ctx, turn, holder)
     return _find_loss_notice(ctx, turn, number)
+
+
+def _is_backup_notified(ctx: Context, turn: Turn) -> bool:
+    if not turn.backup_number:
+        return False
+    person_ids = notifications.list_person_ids_for_participants(ctx.tx, turn.group_id, [turn.backup_number])
+    states = reach.get_member_states(ctx.tx, turn.group_id, ctx.now, person_ids)
+    return any(state.is_notified for state in states.values())
 
 
 def _find_holder_item(ctx: Context, turn: Turn, holder: TurnAssignee) -> InboxItem | None:
@@ -267,6 +275,13 @@ def make_cover_forecast(ctx: Context, turn: Turn) -> forecast.Forecast:
     return forecast.make_forecast(
         ctx, person_ids, Speed.AT_ONCE, deadline=turn.starts_at, has_sender=False, invitee_topic=InviteeTopic.TURN
     )
+
+
+def render_holder_warnings(ctx: Context, changed: Iterable[Turn]) -> tuple[Block, ...]:
+    """Name the holders of some turns who will not hear that they have gained or lost them."""
+    numbers = {holder.participant for turn in changed for holder in turn.holders}
+    person_ids = notifications.list_person_ids_for_participants(ctx.tx, ctx.group.id, numbers)
+    return forecast.render_warnings(ctx, person_ids, invitee_topic=InviteeTopic.TURN)
 
 
 def _get_serving_numbers(turn: Turn | None) -> set[int]:

@@ -395,7 +395,7 @@ def make_called_off_notice(turn: Turn) -> InboxItem:
     return _make_notice(turn, text, f"called off {turn.rescheduled_at}")
 
 
-def make_vacancy_notice(turn: Turn, now: datetime) -> InboxItem:
+def make_vacancy_notice(turn: Turn, now: datetime, *, is_backup_notified: bool) -> InboxItem:
     """Build the inbox item that asks a coordinator to choose a holder for a turn."""
     text = Text("No one is available to serve as facilitator from {day}.", day=ShortDay(turn.starts_at))
     if turn.role != FACILITATOR_ROLE_NAME:
@@ -408,7 +408,10 @@ def make_vacancy_notice(turn: Turn, now: datetime) -> InboxItem:
         reason = _format_cover_reason(turn, now)
         text = Text("{turn} {reason} No one has taken over yet.", turn=_format_turn(turn), reason=reason)
     if turn.backup_name:
-        text = Text("{reason} {request}", reason=text, request=_format_cover_request(turn))
+        request = _format_cover_request(turn)
+        if not is_backup_notified:
+            request = Text("The backup, {name}, cannot be reached.", name=turn.backup_name)
+        text = Text("{reason} {request}", reason=text, request=request)
     title = Text("{turn}: this turn needs cover.", turn=format_role_and_day(turn))
     assign = button_for(Text("Assign turn"), partial(OverrideTurn, turn=turn), turn.group_id)
     return replace(

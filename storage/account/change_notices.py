@@ -39,6 +39,8 @@ class ChangeNoticeRow(Model, table=True):
     headline: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     """A serialised reply whose paragraph replaces the audit log's wording and the title, or an empty string."""
     speed: Speed = enum_column(Speed)
+    deadline: datetime | None = datetime_column(default=None)
+    """When it is too late to hear of the change, if ever."""
     is_undone: bool
     buttons: RetainedText
     """A serialised reply whose buttons are shown below the notice, or an empty string."""
@@ -53,6 +55,7 @@ class ChangeNotice(ReadModel):
     title: str
     headline: str
     speed: Speed
+    deadline: datetime | None
     is_undone: bool
     buttons: str
     audit_kind: str
@@ -90,12 +93,13 @@ def add_change_notice(
     *,
     headline: str = "",
     speed: Speed = Speed.DAILY,
+    deadline: datetime | None = None,
 ) -> None:
     """Store a notice of the audit entry `seq` for each person except the caller.
 
     Notification planning is scheduled for them. `headline` says what the change means for them, where the audit
     log's wording does not. It must name nobody, because it is not erased with a person. Make it with
-    `reply_json.serialize_text`.
+    `reply_json.serialize_text`. A notice does not wait for a daily message that is too close to its `deadline`.
     """
     others = sorted({person_id for person_id in person_ids if person_id != ctx.person.id})
     if not others:
@@ -114,6 +118,7 @@ def add_change_notice(
         "title": title,
         "headline": headline,
         "speed": speed,
+        "deadline": deadline,
         "is_undone": False,
         "buttons": buttons,
         "created_at": ctx.now,
@@ -180,6 +185,7 @@ def list_change_notices(session: Session, person_id: int, since: datetime, limit
         col(ChangeNoticeRow.title),
         col(ChangeNoticeRow.headline),
         col(ChangeNoticeRow.speed),
+        col(ChangeNoticeRow.deadline),
         col(ChangeNoticeRow.is_undone),
         col(ChangeNoticeRow.buttons),
     )

@@ -26,9 +26,9 @@ async def test_both_sides_hear_what_becomes_of_an_alternate(world: World) -> Non
     )
     await ben.send("/member alternate @cleo")
     await cleo.send("/member alternate @ben change:accept")
-    assert "Request to act as alternate accepted" in await read_messages(world, "ben")
+    assert "Your request for an alternate has been accepted." in await read_messages(world, "ben")
     await ben.send("/member alternate @cleo change:end")
-    assert "alternate ended" in await read_messages(world, "cleo")
+    assert "You are no longer needed as an alternate." in await read_messages(world, "cleo")
 
 
 async def test_former_manager_hears_that_a_poll_was_reassigned(world: World) -> None:

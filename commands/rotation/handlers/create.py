@@ -29,12 +29,14 @@ from bot.parse.member_names import format_ambiguous_name
 from bot.parse.series import get_next_occurrence, make_series
 from bot.rendering.reply_json import serialize_text
 from commands.context import Context
+from commands.delivery import forecast
 from commands.rotation import views
 from commands.rotation.commands import PLATFORM_ROLE_FIELD_LABEL, CreateRotation, EndRotation
 from commands.rotation.handlers import platform_role
 from commands.rotation.handlers.dates import add_turn
 from commands.rotation.handlers.planning import replanning
 from commands.rotation.handlers.preview import make_rotation_preview, plan_first_turns
+from commands.rotation.notifications import render_holder_warnings
 from commands.rotation.permissions import require_active_rotation
 from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME, apply_start_hour
 from commands.rotation.rules.schedule import TurnPeriod, TurnSchedule
@@ -185,19 +187,16 @@ def create_rotation(ctx: Context, command: CreateRotation) -> Reply:
         if immediate:
             add_turn(ctx, rotation, immediate)
     has_stakeholders = not rotation.participant_numbers and bool(groups.list_open_stakeholder_groups(tx, group.id))
+    first_turns = turns.list_for_rotation(tx, rotation.id)[:PREVIEW_TURN_COUNT]
     return Reply(
-        views.render_rotation_started(
-            rotation,
-            turns.list_for_rotation(tx, rotation.id)[:PREVIEW_TURN_COUNT],
-            has_stakeholders=has_stakeholders,
-        ),
+        views.render_rotation_started(rotation, first_turns, has_stakeholders=has_stakeholders),
         list_item=ListItem(
             short_id=rotation.short_id,
             title=verbatim_text(rotation.role),
             text=rotation.series.recurrence.describe(),
             created_at=ctx.now,
         ),
-    )
+    ).followed_by(*render_holder_warnings(ctx, first_turns))
 
 
 def _make_rotation(ctx: Context, command: CreateRotation) -> tuple[Rotation, TurnPeriod | None]:
@@ -374,12 +373,8 @@ def end_rotation(ctx: Context, command: EndRotation) -> Reply:
     stopped = [turn for turn in all_turns if turn.is_unfinished]
     asked = {assignee.participant for turn in stopped if turn.state != TurnStatus.PLANNED for assignee in turn.holders}
     asked |= {turn.backup_number for turn in stopped}
-    change_notices.add_change_notice(
-        ctx,
-        audit_seq,
-        rotation.role,
-        notifications.list_person_ids_for_participants(tx, rotation.group_id, asked),
-    )
+    person_ids = notifications.list_person_ids_for_participants(tx, rotation.group_id, asked)
+    change_notices.add_change_notice(ctx, audit_seq, rotation.role, person_ids)
     undo = make_undo_buttons(
         ctx,
         EndRotation,
@@ -388,7 +383,7 @@ def end_rotation(ctx: Context, command: EndRotation) -> Reply:
         ),
     )
     blocks = render_undoable_change(Text("Rotation ended:"), verbatim_text(rotation.role), command.reason, undo)
-    return Reply((*blocks, *warnings))
+    return Reply.from_parts(*blocks, *warnings, *forecast.render_warnings(ctx, person_ids))
 
 
 def _notify_reminder_authors(ctx: Context, rotation: Rotation, audit_seq: int) -> tuple[Paragraph, ...]:

@@ -30,6 +30,7 @@ from commands.rotation.handlers.create import EVERYONE_CHOICE, find_immediate_pe
 from commands.rotation.handlers.dates import add_turn, call_off_turn, reschedule_turn
 from commands.rotation.handlers.planning import load_rotation_state, replanning
 from commands.rotation.handlers.show import describe_schedule, list_remaining_turns
+from commands.rotation.notifications import render_holder_warnings
 from commands.rotation.permissions import require_active_rotation
 from commands.rotation.rules.confirmation import DAY
 from commands.rotation.rules.schedule import TurnPeriod, TurnSchedule
@@ -259,7 +260,8 @@ def skip_period(ctx: Context, rotation: Rotation, period: TurnPeriod, reason: st
     )
     if len(skipped_turns) > 1:
         text = Text("All turns that start on {day} will be skipped.", day=format_day(day))
-    return Reply(render_undoable_change(Text("Updated:"), text, reason, undo))
+    blocks = render_undoable_change(Text("Updated:"), text, reason, undo)
+    return Reply.from_parts(*blocks, *render_holder_warnings(ctx, skipped_turns))
 
 
 def _get_settings(rotation: Rotation) -> _Settings:

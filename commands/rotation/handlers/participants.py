@@ -19,7 +19,7 @@ from commands.rotation.commands import OptOutOfRotation, OverrideTurn
 from commands.rotation.handlers.edit import add_to_pool, skip_period
 from commands.rotation.handlers.planning import mark_planned_turn_as_assigned, replan_turns, replanning
 from commands.rotation.lookup import get_member_available_for_turn, get_pool_member, list_members_available_for_turn
-from commands.rotation.notifications import make_cover_forecast
+from commands.rotation.notifications import make_cover_forecast, render_holder_warnings
 from commands.rotation.permissions import (
     require_active_rotation,
     require_not_assigned,
@@ -71,7 +71,8 @@ def override_turn(ctx: Context, command: OverrideTurn) -> Reply:
         for holder in former:
             turns.release_assignee(ctx.tx, holder, AssigneeStatus.OVERRIDDEN, ctx.now)
         turns.assign_turn(ctx.tx, turn, member.as_turn_holder, AssigneeStatus.AWAITING_CONFIRMATION, ctx.now)
-    return Reply.from_text(views.format_override_confirmation(turns.get_by_id(ctx.tx, turn.id)))
+    updated = turns.get_by_id(ctx.tx, turn.id)
+    return Reply.from_parts(views.format_override_confirmation(updated), *render_holder_warnings(ctx, [turn, updated]))
 
 
 def _list_replaced_holders(ctx: Context, turn: Turn, person: PersonRef | None) -> list[TurnAssignee]:

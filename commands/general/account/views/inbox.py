@@ -241,6 +241,7 @@ def make_change_notice_item(notice: ChangeNotice, event_label: Text, group_name:
         is_informational=True,
         public_line=public_line,
         speed=notice.speed,
+        expires_at=notice.deadline,
         ignores_holiday=notice.speed is Speed.AT_ONCE,  # These include recalls and rulings on appeals.
         sender_number=notice.actor_number,
         entity_key_override=notice.entity_key,

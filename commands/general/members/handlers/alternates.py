@@ -20,6 +20,7 @@ from bot.models.charters import parse_stored_charter
 from bot.models.delivery_log import Speed
 from bot.models.interactions import Reply
 from bot.models.members import Role
+from bot.rendering.reply_json import serialize_text
 from commands.context import Context
 from commands.delivery import forecast
 from commands.general.members.commands import AlternateActionChoice, ManageAlternate
@@ -47,9 +48,10 @@ def manage_alternate(ctx: Context, command: ManageAlternate) -> Reply:
         case AlternateActionChoice.ASK:
             return _request_alternate(ctx, caller, other, command.until)
         case AlternateActionChoice.END:
-            return _end_arrangement(ctx, caller, other)
+            reply = _end_arrangement(ctx, caller, other)
         case AlternateActionChoice.ACCEPT | AlternateActionChoice.DECLINE:
-            return _answer_request(ctx, caller, other, accepted=command.change is AlternateActionChoice.ACCEPT)
+            reply = _answer_request(ctx, caller, other, accepted=command.change is AlternateActionChoice.ACCEPT)
+    return reply.followed_by(*forecast.render_warnings(ctx, [other.person_id]))
 
 
 def _request_alternate(ctx: Context, caller: Member, other: Member, until: datetime | None) -> Reply:
@@ -128,7 +130,35 @@ def _log(ctx: Context, kind: str, member: Member, stand_in: Member, proxy_until:
     seq = log_member_event(ctx, kind, member.participant_number, facts)
     if kind == "member.alternate_requested":  # A request has an inbox item of its own.
         return
-    change_notices.add_change_notice(ctx, seq, ctx.group.name, [member.person_id, stand_in.person_id])
+    headline = _format_change(kind, is_proxy=proxy_until is not None, is_for_stand_in=member.person_id == ctx.person.id)
+    person_ids = [member.person_id, stand_in.person_id]
+    speed = Speed.DAILY if kind == "member.alternate_ended" else Speed.AT_ONCE
+    change_notices.add_change_notice(
+        ctx, seq, ctx.group.name, person_ids, headline=serialize_text(headline), speed=speed
+    )
+
+
+def _format_change(kind: str, *, is_proxy: bool, is_for_stand_in: bool) -> Text:
+    """Say what the answer to a request, or the end of an arrangement, means for the other person."""
+    if kind == "member.alternate_accepted":
+        return (
+            Text("Your request for a proxy has been accepted.")
+            if is_proxy
+            else Text("Your request for an alternate has been accepted.")
+        )
+    if kind == "member.alternate_declined":
+        return (
+            Text("Your request for a proxy has been declined.")
+            if is_proxy
+            else Text("Your request for an alternate has been declined.")
+        )
+    if is_for_stand_in:
+        return (
+            Text("A proxy that you were given has been withdrawn.")
+            if is_proxy
+            else Text("You are no longer needed as an alternate.")
+        )
+    return Text("No one holds your proxy any longer.") if is_proxy else Text("You no longer have an alternate.")
 
 
 def _get_max_proxies(ctx: Context) -> int:

@@ -24,6 +24,7 @@ from bot.models.interactions import Form, FormField, PlatformUserGroup, Reply, S
 from bot.models.members import JoinMethod, Role
 from bot.ports import Draft
 from commands.context import Context
+from commands.delivery import forecast
 from commands.general.members.commands import FINALIZE_REMOVAL_JOB, ReinstateMembers, RemoveMembers
 from commands.general.members.handlers import batches, changes, recall
 from commands.general.members.handlers.add import resolve_user_group_members
@@ -185,6 +186,8 @@ def _finish_removal(
         else make_undo_buttons(ctx, RemoveMembers, Removal(membership_ids=[member.id for member in members]))
     )
     reply = views.render_removed(members, command.reason, undo_buttons)
+    joined_ids = [member.person_id for member in members if not member.is_yet_to_join]
+    reply = reply.followed_by(*forecast.render_warnings(ctx, joined_ids))
     if not command.ineligible:
         return reply
     _announce_voided_votes(ctx, members, held, timedelta())

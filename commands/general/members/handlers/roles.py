@@ -22,6 +22,7 @@ from bot.models.interactions import Form, PlatformUserGroup, Reply
 from bot.models.members import JoinMethod, Role
 from bot.rendering.role_labels import format_role
 from commands.context import Context
+from commands.delivery import forecast
 from commands.general.members.commands import LeaveGroup, ListMembers, ResignOffice, SetMemberRole, ShowMember
 from commands.general.members.handlers import batches, changes, recall
 from commands.general.members.handlers.profile import load_profile_disclosures
@@ -111,7 +112,7 @@ def set_member_role(ctx: Context, command: SetMemberRole) -> Reply:
         return views.render_own_role_changed(role)
     return views.render_role_changed(
         member, office, is_protected=offices.is_removable_only_by_vote(ctx, replace(member, role=role))
-    )
+    ).followed_by(*forecast.render_warnings(ctx, [member.person_id]))
 
 
 def _require_coordinator(ctx: Context) -> None:

@@ -9,6 +9,7 @@ from __future__ import annotations
 from datetime import datetime
 from itertools import groupby
 
+from bot.blocks import Block
 from bot.framework.events import DecisionSuspensionEnded
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
@@ -64,7 +65,7 @@ from commands.governance.decisions.views import cards
 from commands.polls.api import results
 from commands.polls.api.opening import group_rules
 from storage import audit
-from storage.account import change_notices, delivery_log
+from storage.account import change_notices, delivery_log, notifications
 from storage.decisions import appeals, decisions
 from storage.decisions.appeals import AppealCaseRow, AppealStatus
 from storage.decisions.decisions import Decision, DecisionStatus
@@ -127,16 +128,25 @@ def respond_to_challenge(ctx: Context, command: RespondToChallenge) -> Reply:
     recompute_decision_status(ctx, decision, seq)
     if changed:
         results.announce_changed_outcome(ctx, get_decision_poll(tx, decision))
+    person_ids = []
     for case in challenges:  # A challenger who has been removed is told too.
         challenger = memberships.find_latest_by_number(tx, decision.group_id, case.appellant_number)
         if challenger is not None and challenger.keeps_standing:
-            delivery_log.schedule_notification_planning(tx, challenger.person_id, ctx.now)
+            person_ids.append(challenger.person_id)
+    delivery_log.schedule_bulk_notification_planning(tx, person_ids, ctx.now)
     outcome = results.get_outcome(tx, get_decision_poll(tx, decision)).label
     return Reply.from_text(
         cards.format_challenge_response_confirmation(
             outcome, [case.appellant_name for case in challenges], changed=changed
         )
-    )
+    ).followed_by(*_render_forecast(ctx, person_ids, until))
+
+
+def _render_forecast(ctx: Context, person_ids: list[int], deadline: datetime | None) -> tuple[Block, ...]:
+    """Say when people hear that a dispute needs them."""
+    return forecast.make_forecast(
+        ctx, person_ids, Speed.AT_ONCE, deadline=deadline, ignores_holiday=True, has_sender=False
+    ).render()
 
 
 @router.command(guards={"decision": require_can_accept_challenge_response})
@@ -174,24 +184,29 @@ def appeal_outcome(ctx: Context, command: AppealOutcome) -> Reply:
     _add_appeal_case(ctx, decision, seq, level, stage, due_at)
     recompute_decision_status(ctx, decision, seq)
     if due_at is not None:
-        return Reply.from_text(cards.format_appeal_confirmation(stage, due_at, _request_ruling(ctx, decision)))
+        person_ids, coordinators = _request_ruling(ctx, decision)
+        confirmation = cards.format_appeal_confirmation(stage, due_at, coordinators)
+        return Reply.from_parts(confirmation, *_render_forecast(ctx, person_ids, due_at))
     if until := _find_appeal_deadline(ctx, decision):
         outbox.schedule_job(tx, "appeal lapse", decision.key, until)
     return Reply.from_text(cards.format_appeal_confirmation(stage, None))
 
 
-def _request_ruling(ctx: Context, decision: Decision) -> list[str] | None:
+def _request_ruling(ctx: Context, decision: Decision) -> tuple[list[int], list[str] | None]:
     """Notify the neutral facilitators or, if there are none, the coordinators.
 
     Returns:
-        None if there is a neutral facilitator, and otherwise the names of the coordinators who can appoint one.
+        The person ids of those who can act, and the names of the coordinators who can appoint a neutral
+        facilitator, or None if there is one.
     """
     facilitators = DisputeFacilitators(ctx.tx, [decision])
     if neutral := facilitators.list_neutral(decision):
-        delivery_log.schedule_participant_notification_planning(ctx.tx, decision.group_id, neutral, ctx.now)
-        return None
+        person_ids = notifications.list_person_ids_for_participants(ctx.tx, decision.group_id, neutral)
+        delivery_log.schedule_bulk_notification_planning(ctx.tx, person_ids, ctx.now)
+        return person_ids, None
     delivery_log.schedule_coordinator_notification_planning(ctx.tx, decision.group_id, ctx.now)
-    return [member.name for member in facilitators.list_uninvolved_coordinators(decision)]
+    coordinators = facilitators.list_uninvolved_coordinators(decision)
+    return [member.person_id for member in coordinators], [member.name for member in coordinators]
 
 
 @router.command(guards={"decision": require_can_support_appeal})
@@ -208,14 +223,16 @@ def support_appeal(ctx: Context, command: SupportAppeal) -> Reply:
     seq = audit.log_event(ctx, "decision.appeal_supported", decision)
     appeals.add_supporter(tx, appeal.id, ctx.membership.participant_number)
     count = 1 + len(appeals.list_case_supporters(tx, appeal.id))
+    reply = Reply.from_text(phrases.format_supporter_count(count, appeal.required_supporter_count))
     if count >= appeal.required_supporter_count:
         stages = list_appeal_stages(group_rules.get_poll_policy(tx, get_decision_poll(tx, decision)).appeal_stages)
         due_at = _compute_ruling_deadline(ctx, stages[appeal.level - 1])
         appeals.set_case_status(tx, appeal.id, AppealStatus.OPEN, due_at)
         outbox.cancel_jobs(tx, "appeal lapse", decision.key)
-        _request_ruling(ctx, decision)
+        person_ids, _ = _request_ruling(ctx, decision)
+        reply = reply.followed_by(*_render_forecast(ctx, person_ids, due_at))
     recompute_decision_status(ctx, decision, seq)
-    return Reply.from_text(phrases.format_supporter_count(count, appeal.required_supporter_count))
+    return reply
 
 
 @router.command(guards={"decision": require_can_decide_appeal}, customize_form=customize_appeal_ruling_form)

@@ -17,11 +17,12 @@ from bot.frozen import frozen
 from bot.i18n import Plural, Text, verbatim_text
 from bot.models.interactions import Form, Reply
 from commands.context import Context
+from commands.delivery import forecast
 from commands.governance.objections import lookup, permissions
 from commands.governance.objections.commands import DeleteComment, EditComment, ObjectionKind, ReplyToComment
 from commands.governance.objections.views import cards, discussion
 from storage import audit
-from storage.account import delivery_log
+from storage.account import delivery_log, notifications
 from storage.db import short_ids
 from storage.objections import objections
 from storage.objections.objections import Objection, ObjectionRow, ObjectionStatus
@@ -74,7 +75,8 @@ def post_comment(ctx: Context, poll: Poll, text: str, thread: Sequence[Objection
     )
     ctx.tx.add(row)
     notified = {poll.proposer_number, *(earlier.author_number for earlier in thread)} - {author}
-    delivery_log.schedule_participant_notification_planning(ctx.tx, poll.group_id, notified, ctx.now)
+    person_ids = notifications.list_person_ids_for_participants(ctx.tx, poll.group_id, notified)
+    delivery_log.schedule_bulk_notification_planning(ctx.tx, person_ids, ctx.now)
     comment = lookup.get_objection(ctx, row.key, is_key=True)
     undo = undo_buttons_for(partial(DeleteComment, objection=comment), poll.group_id)
     edit = button_for(Text("Edit"), partial(EditComment, objection=comment), poll.group_id)
@@ -82,6 +84,7 @@ def post_comment(ctx: Context, poll: Poll, text: str, thread: Sequence[Objection
         StatusLine(Text("Comment posted:"), verbatim_text(text)),
         Paragraph(Text("A comment does not affect the result.")),
         ButtonRow((*undo, edit)),
+        *forecast.render_warnings(ctx, person_ids),
     )
     return Reply(blocks, list_item=cards.make_objection_list_item(comment))
 

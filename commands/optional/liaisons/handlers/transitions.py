@@ -14,12 +14,15 @@ from bot.framework.commands import Command
 from bot.framework.events import ParticipantErasing
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.frozen import frozen
+from bot.i18n import LazyText, Text
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
+from bot.models.notifications import MemberState
+from bot.rendering.phrases import mark_essential
 from commands.context import Context
 from commands.optional.liaisons.rules import LiaisonEventKind, get_next_reminder_time
 from storage import audit
-from storage.account import delivery_log, notifications
+from storage.account import delivery_log, notifications, reach
 from storage.db.short_ids import allocate_number
 from storage.digests import pinned_card
 from storage.engine import outbox
@@ -201,6 +204,21 @@ def _list_responsible_people(tx: UnitOfWork, request: LiaisonRequest, group_id: 
         else []
     )
     return [*{member.person_id for member in memberships.list_facilitators(tx, group_id)}.union(claimant)]
+
+
+def find_reach_warning(ctx: Context, request: LiaisonRequest) -> LazyText | None:
+    """Return a warning if nobody in the other group hears of a request. It names none of that group's members."""
+    other_id = request.assigned_group_id
+    if other_id in (0, request.group_id):
+        other_id = request.sender_group_id
+    if other_id == request.group_id:
+        return None
+    states = reach.get_member_states(ctx.tx, other_id, ctx.now, _list_responsible_people(ctx.tx, request, other_id))
+    if {MemberState.DIRECT, MemberState.MENTION}.intersection(states.values()):
+        return None
+    return mark_essential(
+        Text("No one who handles the other group’s requests can be reached. Contact them in another way.")
+    )
 
 
 def _notify_party(ctx: Context, request: LiaisonRequest, side: LiaisonSide) -> None:

@@ -20,13 +20,14 @@ from bot.framework.series import add_series_subtitle, format_ended_by_holiday
 from bot.framework.signature import NEEDS_REVIEW_FLAG
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.frozen import frozen
-from bot.i18n import Code, Text
+from bot.i18n import Code, ShortDateTime, Text
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.delivery_log import MAX_REMINDER_LEAD_TIME, Speed
 from bot.models.interactions import Form, Reply
 from bot.parse.schedule import ParsedSchedule
 from bot.parse.series import NO_DATE_LEFT_TEXT, edit_series, get_next_occurrence
+from bot.rendering.reply_json import serialize_text
 from commands.context import Context
 from commands.delivery import forecast
 from commands.optional.meetings.commands import (
@@ -346,7 +347,21 @@ def undo_meeting_change(ctx: Context, saved: MeetingChange) -> Reply:
             *notifications.list_notified_person_ids(tx, meeting.group_id, meeting.key, saved.changed_at),
             *notifications.list_person_ids_for_participants(tx, meeting.group_id, answered),
         )
-        change_notices.add_change_notice(ctx, seq, meeting.title or meeting.short_id, notified)
+        title = meeting.title or meeting.short_id
+        headline = Text(
+            "“{title}” will take place as originally planned: {time}.",
+            title=title,
+            time=ShortDateTime(meeting.starts_at),
+        )
+        change_notices.add_change_notice(
+            ctx,
+            seq,
+            title,
+            notified,
+            headline=serialize_text(headline),
+            speed=Speed.AT_ONCE,
+            deadline=min(meeting.starts_at, saved.after.starts_at),
+        )
         meetings.delete_attendance(tx, meeting.id)
         for participant, response in saved.cleared_rsvps:
             meetings.set_attendance(tx, meeting, participant, response, None)
@@ -459,10 +474,14 @@ def _apply_edit(ctx: Context, meeting: Meeting, after: MeetingSnapshot, reason: 
     undo = _make_undo_buttons(ctx, EditMeeting, before, meeting, rsvps)
     blocks = cards.render_edit_confirmation(before, meeting, ctx.group.name, reason, notified_count, overlap, undo)
     if notified_count:
-        person_ids = meetings.list_person_ids_with_blank_rsvp(ctx.tx, meeting.group_id, meeting.id)
-        deadline = min(before.starts_at, meeting.starts_at)
-        blocks += forecast.make_forecast(ctx, person_ids, Speed.AT_ONCE, deadline=deadline).render()
+        blocks += _render_change_forecast(ctx, meeting, min(before.starts_at, meeting.starts_at))
     return Reply(blocks)
+
+
+def _render_change_forecast(ctx: Context, meeting: Meeting, deadline: datetime) -> tuple[Block, ...]:
+    """Say when those who expect a meeting hear that it has moved or is cancelled."""
+    person_ids = meetings.list_person_ids_with_blank_rsvp(ctx.tx, meeting.group_id, meeting.id)
+    return forecast.make_forecast(ctx, person_ids, Speed.AT_ONCE, deadline=deadline).render()
 
 
 def _save_edit(ctx: Context, meeting: Meeting, after: MeetingSnapshot, reason: str = "") -> int:
@@ -547,7 +566,8 @@ def cancel_meeting(ctx: Context, command: CancelMeeting) -> Reply:
     _save_cancellation(ctx, meeting, command.reason)
     upcoming = None if command.series else schedule_next_in_series(ctx, meeting)
     undo = _make_undo_buttons(ctx, CancelMeeting, before, meeting, rsvps, upcoming)
-    return Reply(cards.render_cancellation_confirmation(meeting, ctx.group.name, upcoming, command.reason, undo))
+    blocks = cards.render_cancellation_confirmation(meeting, ctx.group.name, upcoming, command.reason, undo)
+    return Reply.from_parts(*blocks, *_render_change_forecast(ctx, meeting, meeting.starts_at))
 
 
 def _save_cancellation(ctx: Context, meeting: Meeting, reason: str = "") -> None:
