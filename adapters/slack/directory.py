@@ -7,8 +7,8 @@ import logging
 import re
 import time
 from collections import OrderedDict
-from collections.abc import AsyncIterator, Callable, Collection, Container, Iterator, Mapping, Sequence
-from dataclasses import field, replace
+from collections.abc import AsyncIterator, Callable, Collection, Container, Mapping, Sequence
+from dataclasses import replace
 from functools import partial
 from typing import Any
 
@@ -81,33 +81,11 @@ class UserProfile:
 
 
 @frozen
-class MentionMap(Mapping[str, AccountRef]):
-    """A mapping from mention text to accounts. Slack's raw form, `<@U1>`, always resolves."""
-
-    team_id: str
-    accounts_by_mention_text: Mapping[str, AccountRef] = field(default_factory=dict)
-
-    def __getitem__(self, text: str) -> AccountRef:
-        account = self.accounts_by_mention_text.get(text)
-        if account is None and (raw := _MENTION.fullmatch(text)):
-            account = AccountRef(PLATFORM, self.team_id, raw[1])
-        if account is None:
-            raise KeyError(text)
-        return account
-
-    def __iter__(self) -> Iterator[str]:
-        return iter(self.accounts_by_mention_text)
-
-    def __len__(self) -> int:
-        return len(self.accounts_by_mention_text)
-
-
-@frozen
 class TextWithMentions:
     """User input in which mentions have been replaced by names, with the accounts that they refer to."""
 
     text: str
-    mentions: MentionMap
+    mentions: Mapping[str, AccountRef]
     display_names: Mapping[AccountRef, str]
     bot_accounts: frozenset[AccountRef]
     deactivated_accounts: frozenset[AccountRef]
@@ -319,7 +297,7 @@ class UserDirectory:
         Names in `reserved` already mean something else in this text, so they are not used.
         """
         if "<@" not in text:
-            return TextWithMentions(text, MentionMap(team, {}), {}, frozenset(), frozenset())
+            return TextWithMentions(text, {}, {}, frozenset(), frozenset())
         users = list(dict.fromkeys(match[1] for match in _MENTION.finditer(text)))[:MAX_MENTION_LOOKUPS_PER_TEXT]
         profiles = dict(
             zip(users, await asyncio.gather(*(self.fetch_profile(team, user) for user in users)), strict=True)
@@ -341,7 +319,7 @@ class UserDirectory:
 
         return TextWithMentions(
             _MENTION.sub(replace_mention, text),
-            MentionMap(team, accounts),
+            accounts,
             names,
             filter_accounts(lambda profile: profile.is_bot),
             filter_accounts(lambda profile: profile.is_deactivated),

@@ -10,7 +10,7 @@ from typing import Any, Final, TypeVar
 
 from slack_sdk.errors import SlackClientError
 
-from adapters.slack.directory import MentionMap, UserDirectory
+from adapters.slack.directory import UserDirectory
 from adapters.slack.errors import API_EXCEPTION_TYPES, AUTH_ERROR_CODES, get_error_code
 from adapters.slack.limits import MAX_SELECT_OPTIONS
 from adapters.slack.workspaces import NotInstalledError, WorkspaceRegistry
@@ -103,7 +103,7 @@ class UserGroupResolver:
         users = await self._directory.find_users_by_name(team, workspace, names) if names else {}
         accounts = {name: await self._directory.resolve_account(team, user) for name, (user, _) in users.items()}
         display_names = {accounts[name]: profile.name for name, (_, profile) in users.items()}
-        mentions = MentionMap(team, {**info.mentions, **accounts})
+        mentions = {**info.mentions, **accounts}
         return replace(
             request,
             platform_info=replace(info, mentions=mentions, mentioned_names={**info.mentioned_names, **display_names}),

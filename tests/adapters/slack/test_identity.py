@@ -45,6 +45,7 @@ async def test_user_has_one_vote(
         assert "You are already a member." in (await fay.run_command("join")).block_text
         assert "You are already a member." in (await fay.mention_bot("join")).block_text
         await ana.run_command(f"member add <@{fay.id}>")
+        await ana.run_command(f"member add &lt;@{fay.id}&gt;")  # Typed by hand, so that Slack escapes it.
         assert "2 members" in (await ana.run_command("member list")).block_text
 
         await ana.run_command('poll open "Green tea?"')
