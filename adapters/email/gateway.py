@@ -155,7 +155,6 @@ class EmailGateway(Generic[T]):
                 locale=replace(content.locale, now=None),
                 button_label=direct.label,
                 button_url=direct.url,
-                footer=direct.footer,
             )
             await self.send(email, self._links.make_keyed_digest(content.nonce))
             return MessageRef(channel, content.nonce)

@@ -112,8 +112,6 @@ class MemberReach:
     reason: DeliveryReason | None
     """Why they get no private messages from this group, or None if they do."""
     settings: NotificationSettings
-    mention_route: MentionRoute | None
-    """None unless the state is `MemberState.MENTION`."""
 
 
 @cache
@@ -151,7 +149,7 @@ def get_member_reach(
         route = routes.get(settings.person_id)
         reason = _find_obstacle(settings, invitation, now, has_bounced=has_bounced)
         state = _derive_state(reason, route, invitation)
-        reach[settings.person_id] = MemberReach(state, reason, settings, route)
+        reach[settings.person_id] = MemberReach(state, reason, settings)
     return reach
 
 
