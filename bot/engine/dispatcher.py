@@ -458,6 +458,7 @@ class Engine(Generic[T]):
             group_or_none=group,
             membership_or_none=caller.membership.without_expired_role(now) if caller.membership else None,
             executor=self._executor,
+            typed_params=frozenset(arguments if request.line else ()),
         )
 
     def _make_prompt_context(self, tx: T, prepared: PreparedCommand[T]) -> CommandContext[T]:

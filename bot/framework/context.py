@@ -73,6 +73,13 @@ class CommandContext(Generic[T]):
     """While notifications are planned: the groups in which the caller gets them as public mentions."""
     inbox_limit: int = INBOX_LIMIT
     """The most items of one kind that an inbox hook lists."""
+    typed_params: frozenset[str] = frozenset()
+    """The parameters that the request's line sets. Such a request has no `arguments`."""
+
+    @property
+    def given_params(self) -> frozenset[str]:
+        """The parameters that the caller has set, even if to their default value or to nothing."""
+        return self.typed_params.union(self.request.arguments)
 
     @property
     def web_links(self) -> WebServices | None:

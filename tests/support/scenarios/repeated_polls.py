@@ -35,7 +35,18 @@ SETTINGS = {
     ],
 }
 """In batches, each of which stays within a facilitator's daily quota."""
-_COLUMNS = ("text", "link", "options", "method", "rules", "visibility", "is_binding", "is_check_in", "reason_policy")
+_COLUMNS = (
+    "text",
+    "link",
+    "options",
+    "method",
+    "rules",
+    "visibility",
+    "is_binding",
+    "is_check_in",
+    "reason_policy",
+    "publishes_responses_together",
+)
 
 
 def _read_settings(number: int, tx: UnitOfWork) -> dict[str, Any]:

@@ -24,7 +24,7 @@ from commands.offices.elections import (
     get_latest_election_poll,
 )
 from commands.optional.elections import views
-from commands.optional.elections.commands import OpenElection, WithdrawCandidacy
+from commands.optional.elections.commands import ElectedRole, OpenElection, WithdrawCandidacy
 from commands.optional.elections.lookup import find_own_candidacy
 from commands.optional.elections.permissions import (
     get_election,
@@ -82,22 +82,32 @@ def open_election(ctx: Context, command: OpenElection) -> Reply:
     short, if the term would end before the vote, if another election for the role is running, or if the
     caller's daily quota of polls is used up.
     """
+    if command.like is not None:
+        command = _inherit_settings(ctx, command, get_election(ctx, command.like))
     role = Role(command.role.value)
     term_ends_at = terms_of_office.validate_term_end(command.until, role, ctx.locale.timezone, ctx.now)
     assert term_ends_at is not None, "the end of the term is a required argument"
-    limit = command.per_organisation
-    if limit is None and command.like is not None:  # The form has no room for this field.
-        limit = get_election(ctx, command.like).affiliation_limit
     election = Election(
         key=ctx.generate_key(),
         group_id=ctx.group.id,
         role=role.value,
         seat_count=command.seats,
         term_ends_at=term_ends_at,
-        affiliation_limit=limit or 0,
+        affiliation_limit=command.per_organisation or 0,
     )
     closes_at = command.closes or end_of_day(ctx.now, ctx.group.timezone, DEFAULT_NOMINATION_DAYS)
     return _open_nominations(ctx, election, command.question, closes_at)
+
+
+def _inherit_settings(ctx: Context, command: OpenElection, original: Election) -> OpenElection:
+    """Complete a request with the role and the seats of the election that it repeats."""
+    if "role" not in ctx.given_params:
+        command = replace(command, role=ElectedRole(original.role))
+    if "seats" not in ctx.given_params:
+        command = replace(command, seats=original.seat_count)
+    if command.per_organisation is None:
+        command = replace(command, per_organisation=original.affiliation_limit)
+    return command
 
 
 def require_valid_extension(ctx: Context, event: opening.BindingPollExtending) -> None:

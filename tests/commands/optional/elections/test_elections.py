@@ -84,6 +84,16 @@ async def test_election_runs_from_nominations_to_filling_a_vacancy(world: World)
     assert "offered" not in (await ana.send("/inbox")).text
 
 
+@pytest.mark.parametrize(("change", "expected"), [("", ("member", 2)), ("coordinator seats:1", ("coordinator", 1))])
+async def test_typed_repeat_keeps_the_role_and_the_seats(world: World, change: str, expected: tuple[str, int]) -> None:
+    (ana,) = await import_electorate(world)
+    await ana.send(OPEN_ELECTION_LINE.replace("coordinator seats", "member seats"))
+    await world.advance(hours=1)
+    await ana.send(f'/election open "Again" {change} until:2028-12-31 like:P-1')
+    _, repeated = await list_audit_facts(world, "election.nominations_opened")
+    assert (repeated["role"], repeated["seats"]) == expected
+
+
 async def reopen_nominations(facilitator: Actor) -> None:
     await facilitator.click("Reopen nominations", expect="prompt")
     form = facilitator.world.last_response
