@@ -5,12 +5,19 @@ from __future__ import annotations
 from bot.errors import ErrorCode
 from bot.models.interactions import UserLocale
 from bot.rendering.plain_text import render_plain_text
-from tests.support.harness import World
+from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group, publish_group
 from tests.support.scenarios.multipart_polls import open_multipart_poll
 from tests.support.scenarios.text_versions import KEEP, PUBLISH, count_current_votes
 
 THREE_ITEMS = 'items:"Names | Addresses | Votes"'
+
+
+async def open_call_without_quorum(world: World) -> list[Actor]:
+    people = await create_group(world)
+    await people[0].send("/charter propose gnso-working-group")
+    await people[0].send(f'/call "{KEEP}" {THREE_ITEMS}')
+    return people
 
 
 def read_poll_card(world: World) -> str:
@@ -40,7 +47,7 @@ async def test_edited_item_loses_only_its_own_votes(world: World) -> None:
     response = await ana.send('/poll P-1.3 edit "Salaries"')
     assert "Item 3 was edited" in response.get_post()
     assert "Item 3 has changed." in (await ben.send("/inbox")).text
-    assert KEEP not in (await cleo.send("/inbox")).text
+    assert "has changed" not in (await cleo.send("/inbox")).text
     assert (await dan.click("Agree to all", expect="refusal")).error_code is ErrorCode.CONFLICT, (
         "he has not seen this part"
     )
@@ -68,7 +75,7 @@ async def test_item_edited_late_needs_the_higher_quorum(world: World) -> None:
 
 
 async def test_call_cannot_close_early_right_after_an_item_changes(world: World) -> None:
-    people = await open_multipart_poll(world, f'/call "{KEEP}" {THREE_ITEMS}')
+    people = await open_call_without_quorum(world)
     ana, ben, *_ = people
     await ana.send("/poll P-1.2 cancel")
     for voter in people:
@@ -205,3 +212,35 @@ async def test_poll_closes_early_only_when_every_item_is_certain(world: World) -
     assert "1 person has not voted yet" in (await ana.send("/poll P-1 close", expect="refusal")).text
     await cleo.send("/vote P-1.2 yes")
     await ana.send("/poll P-1 close")
+
+
+async def test_call_with_a_quorum_reminds_of_unanswered_items(world: World) -> None:
+    ana, ben, cleo, _ = await open_multipart_poll(world, f'/call "{KEEP}" {THREE_ITEMS}')
+    await ben.send("/vote P-1 agree 1")
+    await cleo.send("/vote P-1 agree 1, 2")
+    await ana.send("/poll P-1.3 cancel")
+    await world.advance(days=2)
+    later = await world.advance(days=4, hours=23)
+    reminded = {post.channel_name for post in later.step.posts if KEEP in post.text}
+    assert "dm:ben" in reminded
+    assert "dm:cleo" not in reminded
+
+
+async def test_call_without_a_quorum_needs_no_answer_to_every_item(world: World) -> None:
+    _, ben, *_ = await open_call_without_quorum(world)
+    await ben.send("/vote P-1 agree 1")
+    assert KEEP not in (await ben.send("/inbox")).text
+
+
+async def test_vote_on_all_items_is_understood_in_another_language(world: World) -> None:
+    _, ben, *_ = await open_multipart_poll(world, f'/poll "{KEEP}" {THREE_ITEMS}')
+    assert "abstain on all 3 items" in (await ben.send('/vote P-1 "me abstengo"')).text
+
+
+async def test_agreeing_to_a_named_item_withdraws_the_objection(world: World) -> None:
+    _, ben, *_ = await open_multipart_poll(world, f'/call "{KEEP}" {THREE_ITEMS}')
+    for item in (1, 2):
+        await ben.send(f'/object P-1.{item} "Too much"')
+    assert "Your objection has been withdrawn." in (await ben.send("/vote P-1 agree 2, 3")).text
+    await world.advance(days=7)
+    assert "Rejected: item 1." in read_poll_card(world)

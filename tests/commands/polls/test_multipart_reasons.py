@@ -51,3 +51,21 @@ async def test_ballot_form_offers_every_step_of_a_scale(ana: Actor) -> None:
     veto = next(choice.value for choice in menu.choices if choice.value.endswith("step-8"))
     await ana.submit_form(form, **{"choice 2": veto, "reason": "Too dear"})
     assert "Too dear" in await fetch_page_as(ana, "/harmattan/P-2.2")
+
+
+@pytest.mark.parametrize(("first", "again", "poll"), [("no", "no", "P-1"), ("no 2", "yes 1, no 2", "P-1.2")])
+async def test_repeated_vote_keeps_its_reason(site: Site, first: str, again: str, poll: str) -> None:
+    ana = await create_web_group(site)
+    await ana.send('/poll open "Adopt the report?" items:"Scope | Fees" binding:no votes:live')
+    await ana.send(f'/vote P-1 "{first}" reason:"Too dear"')
+    await ana.send(f'/vote P-1 "{again}"')
+    assert "Too dear" in (await ana.send(f"/poll show {poll} section:votes")).text
+
+
+async def test_entered_vote_does_not_replace_the_members_own_vote_on_an_item(site: Site) -> None:
+    ana = await create_web_group(site)
+    amina = await add_web_member(site)
+    await ana.send('/poll open "Adopt the report?" items:"Scope | Fees"')
+    await ana.send('/vote P-1 yes for:"Amina Diallo"')
+    await amina.click("Submit vote", await amina.get("/harmattan/P-1.2"), **{"f-choice": "no"})
+    assert "already voted on item 2" in (await ana.send('/vote P-1 "yes 2" for:"Amina Diallo"', expect="refusal")).text
