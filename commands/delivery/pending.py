@@ -8,7 +8,7 @@ from datetime import datetime
 from types import MappingProxyType
 
 from bot.addresses import AccountRef
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import UNNAMED_ITEM_LINE, InboxItem
 from bot.framework.registry import Registry
 from bot.models.members import Group, Person
 from commands.delivery import planner
@@ -46,7 +46,11 @@ def collect_pending_inbox_items(
             find_only_group(tx, settings),
             mention_group_ids=frozenset(mention_routes),
         )
-    return planner.index_pending_items_by_key(items)
+    pending = planner.index_pending_items_by_key(items)
+    for key, item in pending.items():
+        if mention_routes and item.group_id is None:  # Any channel will do, but must not learn what it is.
+            pending[key] = replace(item, group_id_override=min(mention_routes), public_line=UNNAMED_ITEM_LINE)
+    return pending
 
 
 def find_only_group(tx: UnitOfWork, settings: NotificationSettings) -> Group | None:

@@ -1,9 +1,10 @@
 """Retention: people who have been in no group for a long time, and the warnings before their data is erased."""
 
 from datetime import datetime
-from typing import Final
+from typing import Final, NamedTuple
 
 import sqlalchemy as sa
+from sqlalchemy.orm import aliased
 from sqlmodel import col, func, select
 
 from bot.i18n import Text
@@ -12,7 +13,15 @@ from storage.audit import AuditEntry
 from storage.db.base import Model, datetime_column, personal_column
 from storage.db.session import Session
 from storage.engine import outbox
-from storage.groups.tables import GroupRow, MembershipRow, PersonRow
+from storage.groups.tables import (
+    ACTIVE_MEMBERSHIP_CONDITION,
+    HAS_EMAIL_ADDRESS_CONDITION,
+    IS_COORDINATOR_CONDITION,
+    Account,
+    GroupRow,
+    MembershipRow,
+    PersonRow,
+)
 
 SWEEP_JOB_KIND: Final = "privacy sweep"
 """The kind of the daily job."""
@@ -69,18 +78,46 @@ def list_running_countdowns(session: Session) -> list[RetentionCountdown]:
     return list(session.exec(select(RetentionCountdown).where(~col(RetentionCountdown.is_keep_requested))))
 
 
-def list_warned_former_members(session: Session, group_id: int, started_at: datetime) -> list[tuple[int, str]]:
-    """List the person id and name of a group's former members whose warning was planned at a given time."""
-    query = (
-        select(MembershipRow.person_id, MembershipRow.name)
-        .join(RetentionCountdown, col(RetentionCountdown.person_id) == MembershipRow.person_id)
-        .where(
-            MembershipRow.group_id == group_id,
-            RetentionCountdown.started_at == started_at,
-            ~col(RetentionCountdown.is_keep_requested),
-        )
+class WarnedMember(NamedTuple):
+    """A former member whose notice period is running."""
+
+    group_id: int
+    started_at: datetime
+    elapsed_days: int
+    person_id: int
+    name: str
+
+
+_FORMER = aliased(MembershipRow, name="former")
+_WARNED_MEMBERS = (
+    sa.select(
+        col(_FORMER.group_id),
+        col(RetentionCountdown.started_at),
+        col(RetentionCountdown.elapsed_days),
+        col(_FORMER.person_id),
+        col(_FORMER.name),
     )
-    return [(person_id, name) for person_id, name in session.exec(query).all()]
+    .join_from(MembershipRow, _FORMER, col(_FORMER.group_id) == MembershipRow.group_id)
+    .join(RetentionCountdown, col(RetentionCountdown.person_id) == _FORMER.person_id)
+    .where(col(MembershipRow.person_id) == sa.bindparam("person", type_=sa.Integer))
+    .where(IS_COORDINATOR_CONDITION, ACTIVE_MEMBERSHIP_CONDITION)
+    .where(col(RetentionCountdown.is_warned), ~col(RetentionCountdown.is_keep_requested))
+)
+WARNED_MEMBERS_INBOX_QUERY = _WARNED_MEMBERS.with_only_columns(col(MembershipRow.id))
+"""The inbox query for running notice periods in the groups that the person coordinates."""
+
+
+def list_warned_former_members(session: Session, coordinator_id: int) -> list[WarnedMember]:
+    """List the running notice periods in the groups that a person coordinates, by group and start."""
+    return sorted({WarnedMember(*row) for row in session.read_all(_WARNED_MEMBERS, person=coordinator_id)})
+
+
+def has_bounced_since(session: Session, person_id: int, since: datetime) -> bool:
+    """Return whether an email to any of a person's addresses has bounced at or after a given time."""
+    query = select(Account.id).where(
+        Account.person_id == person_id, HAS_EMAIL_ADDRESS_CONDITION, col(Account.refused_at) >= since
+    )
+    return session.exec(query).first() is not None
 
 
 def _select_idle(since: datetime) -> sa.Select[int]:

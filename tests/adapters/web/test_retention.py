@@ -8,8 +8,12 @@ from datetime import timedelta
 import pytest
 from pydantic import ValidationError
 
+from bot.addresses import AccountRef
 from bot.settings import Settings
 from bot.system import VirtualClock
+from storage.account import notifications
+from storage.members import people
+from storage.session import UnitOfWork
 from tests.support.harness import START, Actor, World
 from tests.support.scenarios.invitations import KAJA, open_draft_poll, send_invitations
 from tests.support.scenarios.web_members import create_web_group, submit_as_guest
@@ -161,7 +165,7 @@ async def test_coordinators_are_told_about_unreachable_people(retention_site: Si
     (notice,) = (
         text
         for text in (await retention_site.world.advance(days=59)).list_dms("ana")
-        if "In 30 days, their names will be erased and replaced with numbers in the audit log" in text
+        if "days, their names will be erased and replaced with numbers in the audit log" in text
     )
     assert "Kaja Petersen and Noor Haddad." in notice
     assert "ben" not in notice, "he was warned himself"
@@ -169,6 +173,34 @@ async def test_coordinators_are_told_about_unreachable_people(retention_site: Si
     assert await is_in_audit_log(retention_site.world, "Noor")
     await retention_site.world.advance(days=3)
     assert "Noor" not in (await ana.send("/audit show")).text
+
+
+async def test_coordinator_without_private_messages_is_mentioned(retention_site: Site) -> None:
+    ana = await create_web_group(retention_site, is_public=False)
+    await ana.send("/settings messages:channel")
+    await ana.send("/member import Noor Haddad, government")
+    await ana.send('/member remove "Noor Haddad" reason:"Never came"')
+    result = await retention_site.world.advance(days=36)
+    assert not result.list_dms("ana")
+    assert sum("@ana: You have a new item in your inbox." in post for post in result.posts) == 1
+    assert "Noor Haddad." in (await ana.send("/inbox")).text
+
+
+async def test_late_bounce_postpones_erasure_despite_another_account(retention_site: Site) -> None:
+    await set_up_removed_email_member(retention_site)
+    world = retention_site.world
+    await world.advance(days=32)
+
+    def bounce(tx: UnitOfWork) -> None:
+        (account,) = retention_site.platform.links.list_accounts_by_email(tx, KAJA)
+        person_id = people.find_person_id(tx, account)
+        assert person_id is not None
+        people.add_account(tx, person_id, AccountRef("console", "local", "kaja"))
+        notifications.record_refusal(tx, account, world.now)
+
+    await world.app.store.write(bounce)
+    await world.advance(days=32)
+    assert await is_in_audit_log(world, "Kaja")
 
 
 def test_retention_setting_is_parsed_and_validated() -> None:

@@ -40,11 +40,11 @@ feature = Feature[UnitOfWork](
             format_id=lambda member: str(member.name),
         ),
     ),
-    message_types=(
-        OutboxMessageType(notifications.ERASURE_WARNING_MESSAGE, notifications.render_erasure_warning),
-        OutboxMessageType(notifications.UNWARNED_ERASURE_NOTICE_MESSAGE, notifications.render_unwarned_erasure_notice),
-    ),
+    message_types=(OutboxMessageType(notifications.ERASURE_WARNING_MESSAGE, notifications.render_erasure_warning),),
     hooks=(
+        hooks.make_inbox_hook(
+            notifications.list_unwarned_erasure_notices, precheck=(retention.WARNED_MEMBERS_INBOX_QUERY,)
+        ),
         hooks.make_inbox_hook(notifications.list_erasure_warnings, precheck=(retention.ERASURE_COUNTDOWN_INBOX_QUERY,)),
     ),
     audit_kinds={

@@ -18,12 +18,11 @@ from commands.general.account.privacy.handlers.erasure import erase_person
 from commands.general.account.privacy.notifications import (
     ERASURE_NOTICE_DAYS,
     ERASURE_WARNING_MESSAGE,
-    UNWARNED_ERASURE_NOTICE_MESSAGE,
-    has_no_account,
+    list_ids_without_account,
 )
-from storage.account import linking, notifications
+from storage.account import delivery_log, linking
 from storage.engine import outbox
-from storage.members import memberships, people
+from storage.members import people
 from storage.services import merging, personal_data, retention
 from storage.services.retention import RetentionCountdown
 
@@ -70,15 +69,11 @@ def warn_idle_people_and_count_down_erasures(ctx: Context, subject: str) -> None
 
 
 def _count_day(ctx: Context, countdown: RetentionCountdown) -> None:
-    settings = notifications.find_settings(ctx.tx, countdown.person_id)
-    has_bounced = (
-        settings is not None and settings.refused_at is not None and settings.refused_at >= countdown.started_at
-    )
     countdown.elapsed_days += 1
     countdown.last_counted_at = ctx.now
     if countdown.elapsed_days < ERASURE_NOTICE_DAYS:
         return
-    if countdown.is_warned and not has_bounced:
+    if countdown.is_warned and not retention.has_bounced_since(ctx.tx, countdown.person_id, countdown.started_at):
         outbox.schedule_job(ctx.tx, ERASE_IDLE_PERSON_JOB, str(countdown.person_id), ctx.now)
     else:
         _send_warning(ctx, countdown.person_id)
@@ -91,7 +86,7 @@ def _send_warning(ctx: Context, person_id: int) -> None:
     coordinators of their groups are notified instead.
     """
     tx = ctx.tx
-    is_unreachable = has_no_account(tx, person_id)
+    is_unreachable = bool(list_ids_without_account(tx, [person_id]))
     retention.save_countdown(
         tx,
         RetentionCountdown(person_id=person_id, started_at=ctx.now, last_counted_at=ctx.now, is_warned=is_unreachable),
@@ -123,12 +118,7 @@ def _notify_coordinators(ctx: Context) -> None:
             for participation in personal_data.list_participations(tx, person_id)
         }
     ):
-        for coordinator in memberships.list_coordinators(tx, group_id):
-            if (settings := notifications.find_settings(tx, coordinator.person_id)) and settings.account:
-                subject = f"{coordinator.person_id} {group_id} {ctx.now.isoformat()}"
-                outbox.enqueue_unless_pending(
-                    tx, UNWARNED_ERASURE_NOTICE_MESSAGE, subject, settings.outbox_address, ctx.now
-                )
+        delivery_log.schedule_coordinator_notification_planning(tx, group_id, ctx.now)
 
 
 def start_erasure_notice_period(ctx: Context, subject: str) -> None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from datetime import datetime
+from itertools import groupby
 from typing import Final
 
 from bot.addresses import ChannelRef
@@ -11,8 +11,10 @@ from bot.blocks import ButtonRow, ButtonStyle, Paragraph
 from bot.framework.calls import button_for
 from bot.framework.context import MessageContext
 from bot.framework.inbox import InboxItem
-from bot.i18n import LazyText, Plural, Text, join_and
+from bot.i18n import LazyText, Plural, Text
+from bot.models.delivery_log import Speed
 from bot.models.interactions import MessageContent
+from bot.rendering.phrases import join_lines, join_with_overflow_count
 from commands.context import Context
 from commands.general.account.privacy.commands import (
     ERASURE_WARNING_DELIVERED_JOB,
@@ -26,41 +28,44 @@ from storage.session import UnitOfWork
 
 ERASURE_WARNING_MESSAGE: Final = "privacy warning"
 """The warning to a person. Its subject is their id."""
-UNWARNED_ERASURE_NOTICE_MESSAGE: Final = "privacy unwarned people"
-"""The notice to a coordinator. Its subject is "coordinator's person id, group id, start of the notice period"."""
+MAX_NAMES_IN_NOTICE: Final = 20
 ERASURE_NOTICE_DAYS: Final = 30
 """Days from the warning to the erasure. An undelivered warning is sent again after the same time."""
 _KEEP_BUTTON: Final = button_for(Text("Keep my data"), PostponeAutomaticErasure, style=ButtonStyle.PRIMARY)
 
 
-def has_no_account(tx: UnitOfWork, person_id: int) -> bool:
-    """Return whether a person has no account to which a warning could be sent."""
-    settings = notifications.find_settings(tx, person_id)
-    return settings is None or settings.account is None
+def list_ids_without_account(tx: UnitOfWork, person_ids: Iterable[int]) -> list[int]:
+    """List those of some people who have no account to which a warning could be sent."""
+    return [settings.person_id for settings in notifications.list_settings(tx, person_ids) if settings.account is None]
 
 
-def render_unwarned_erasure_notice(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """Render one notice to a coordinator that lists the people who will be erased and cannot be warned.
-
-    It covers one group and one day's sweep. Return None if nobody is left to list.
-    """
-    tx = context.tx
-    (coordinator_id, group_id, started_at) = context.subject.split()
-    names_by_id = dict(retention.list_warned_former_members(tx, int(group_id), datetime.fromisoformat(started_at)))
-    names = sorted(name for person_id, name in names_by_id.items() if has_no_account(tx, person_id))
-    if not names or (settings := notifications.find_settings(tx, int(coordinator_id))) is None:
-        return None
-    text = Text(
-        "These former members of {group} have not belonged to any group for a long time and cannot be contacted:",
-        group=people.get_group(tx, int(group_id)).name,
-    )
-    consequence = Plural(
-        "In {n} day, their names will be erased and replaced with numbers in the audit log.",
-        "In {n} days, their names will be erased and replaced with numbers in the audit log.",
-        n=ERASURE_NOTICE_DAYS,
-    )
-    blocks = Paragraph(text), Paragraph(Text("{options}.", options=join_and(*names))), Paragraph(consequence)
-    return MessageContent(blocks, settings.locale, notification_text=Text("Former members’ names will be erased"))
+def list_unwarned_erasure_notices(ctx: Context) -> Iterable[InboxItem]:
+    """Yield a coordinator's notices of people who will be erased and cannot be warned: one for each group and day."""
+    members = retention.list_warned_former_members(ctx.tx, ctx.person_id)
+    unwarned_ids = set(list_ids_without_account(ctx.tx, {member.person_id for member in members}))
+    unwarned = (member for member in members if member.person_id in unwarned_ids)
+    for (group_id, started_at), batch in groupby(unwarned, lambda member: (member.group_id, member.started_at)):
+        listed = list(batch)
+        text = Text(
+            "These former members of {group} have not belonged to any group for a long time and cannot be contacted:",
+            group=people.get_group(ctx.tx, group_id).name,
+        )
+        names = join_with_overflow_count(sorted(member.name for member in listed), MAX_NAMES_IN_NOTICE)
+        consequence = Plural(
+            "In {n} day, their names will be erased and replaced with numbers in the audit log.",
+            "In {n} days, their names will be erased and replaced with numbers in the audit log.",
+            n=max(ERASURE_NOTICE_DAYS - listed[0].elapsed_days, 1),
+        )
+        key = f"erasure {group_id} {started_at.isoformat()}"
+        yield InboxItem(
+            join_lines(text, Text("{options}.", options=names), consequence),
+            is_informational=True,
+            push_notification_text=Text("Former members’ names will be erased"),
+            change_fingerprint=key,
+            entity_key_override=key,
+            group_id_override=group_id,
+            web_link_target=None,
+        )
 
 
 def _format_warning(days: int) -> LazyText:
@@ -111,5 +116,6 @@ def list_erasure_warnings(ctx: Context) -> Iterable[InboxItem]:
         yield InboxItem(
             _format_warning(max(ERASURE_NOTICE_DAYS - countdown.elapsed_days, 1)),
             (_KEEP_BUTTON,),
+            speed=Speed.DIGEST,  # The warning has a message of its own, whose delivery starts the countdown.
             web_link_target=button_for(Text("Details"), ShowPrivacySummary),
         )
