@@ -57,6 +57,11 @@ def spend_quota(ctx: Context, inviter_id: int | None) -> bool:
     return bool(ctx.tx.spend_email_quota(EmailQuota.ESTABLISHED_GROUP_INVITATIONS, ctx.now, 1, inviter_id))
 
 
+def limit_speed(speed: Speed) -> Speed:
+    """Return an item's speed for an invitee, who gets nothing at once."""
+    return Speed.DAILY if speed is Speed.AT_ONCE else speed
+
+
 def apply_daily_limit(schedule: NotificationSchedule, send_at: datetime, last_email_at: datetime | None) -> datetime:
     """Return `send_at`, or the first daily message after the day of the last email if that is later."""
     while last_email_at is not None and schedule.get_local_date(send_at) <= schedule.get_local_date(last_email_at):
@@ -85,9 +90,9 @@ class Invitee:
         return [key for key, member in self.members.items() if member.invitation_status is InvitationStatus.QUEUED]
 
     def select_items(self, pending: Mapping[str, InboxItem]) -> dict[str, InboxItem]:
-        """Return the pending items that invitees receive. None of them is sent at once."""
+        """Return the pending items that invitees receive."""
         return {
-            key: replace(item, speed=Speed.DAILY) if item.speed is Speed.AT_ONCE else item
+            key: replace(item, speed=limit_speed(item.speed))
             for key, item in pending.items()
             if item.group_id in self.members and item.invitee_topic is not None
         }

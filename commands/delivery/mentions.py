@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
-from dataclasses import replace
 from datetime import timedelta
 from typing import Final
 
@@ -18,7 +17,7 @@ from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.delivery_log import DeliveryReason
 from bot.models.members import Group
-from bot.models.notifications import NotificationFrequency, NotificationSchedule, make_default_schedule
+from bot.models.notifications import NotificationFrequency
 from bot.ports import QueuePriority
 from commands.context import Context
 from storage.account import delivery_log, notifications, reach
@@ -36,8 +35,11 @@ MAX_MENTIONS: Final = 70
 MAX_ITEMS_PER_POST: Final = 15
 MAX_MENTIONS_IN_LINES: Final = 120
 """The mentions in all lines of a post, including repeated ones, which keeps the post short enough to be shown."""
-MAX_WAIT_FOR_OTHERS: Final = timedelta(seconds=10)
-"""How long a mention waits for others about the same item, whose planners ran a moment later."""
+MAX_GAP_BETWEEN_MENTIONS: Final = timedelta(seconds=10)
+"""A post waits while another notification about its first item is due within this time."""
+MAX_WAIT_FOR_OTHERS: Final = timedelta(minutes=5)
+"""How long it waits in all. The planners of thousands of members take minutes, and each post would alert their role."""
+_MIN_WAIT: Final = timedelta(seconds=1)
 OPT_IN_BUTTON: Final = Button(
     Text("Notify me privately"), "settings", (("messages", NotificationFrequency.DAILY.value),)
 )
@@ -49,16 +51,6 @@ def render_opt_in_offer(ctx: Context) -> tuple[Block, ...]:
         return ()
     text = Text("Convenor mentions you in the channel when something needs you. It can send direct messages instead.")
     return Paragraph(text), ButtonRow((OPT_IN_BUTTON,))
-
-
-def get_schedule(settings: NotificationSettings, route: MentionRoute | None) -> NotificationSchedule:
-    """Return when a person is notified. Mentions follow the group's hour, so that they share a post."""
-    if route is None:
-        return settings.schedule
-    shared = make_default_schedule(route.timezone)
-    if settings.has_chosen_frequency:
-        return replace(settings.schedule, timezone=shared.timezone, hour=shared.hour)
-    return shared
 
 
 @frozen
@@ -120,19 +112,23 @@ def post_mentions(ctx: Context, group: Group) -> None:
     """Combine a group's queued mentions into as few posts as possible, and drop those for which there is no room."""
     tx = ctx.tx
     people.lock_group(tx, group.id)
+    first = delivery_log.find_first_unposted_mention(tx, group.id)
+    if first is None:
+        return
+    assert first.updated_at is not None, "the entry is stored"
+    last_due_at = delivery_log.find_last_held_time(tx, first.entity_key, ctx.now + MAX_GAP_BETWEEN_MENTIONS)
+    if last_due_at is not None and ctx.now < first.updated_at + MAX_WAIT_FOR_OTHERS:
+        # Jobs that wait for the same second become one.
+        retry_at = max(last_due_at, ctx.now).replace(microsecond=0) + _MIN_WAIT
+        outbox.schedule_job(tx, POST_MENTIONS_JOB, str(group.id), retry_at, QueuePriority.LOW)
+        return
     entries = delivery_log.list_unposted_mentions(tx, group.id)
-    if not entries:
-        return
-    wait_until = min(entry.send_at for entry in entries) + MAX_WAIT_FOR_OTHERS
-    last_due_at = delivery_log.find_last_held_time(tx, {entry.entity_key for entry in entries}, wait_until)
-    if last_due_at is not None and last_due_at > ctx.now:
-        outbox.schedule_job(tx, POST_MENTIONS_JOB, str(group.id), last_due_at, QueuePriority.LOW)
-        return
     routes = reach.get_mention_routes(tx, group.id, {entry.person_id for entry in entries if entry.person_id})
     by_item: dict[tuple[str, str], list[Notification]] = defaultdict(list)
     for entry in entries:
         by_item[entry.address, entry.entity_key].append(entry)
     posts: list[list[Notification]] = []
+    dropped = []
     for item_entries in by_item.values():
         reached = _remove_left_over(
             tx, (routes[entry.person_id] for entry in item_entries if entry.person_id in routes)
@@ -140,9 +136,10 @@ def post_mentions(ctx: Context, group: Group) -> None:
         for entry in item_entries:
             if entry.person_id not in reached:
                 reason = DeliveryReason.MENTION_LIMIT if entry.person_id in routes else DeliveryReason.NOT_A_MEMBER
-                delivery_log.save_notification(tx, entry.as_dropped(reason), ctx.now)
+                dropped.append(entry.as_dropped(reason))
         if reached:
             _add_to_posts(posts, [entry for entry in item_entries if entry.person_id in reached])
+    delivery_log.record_undelivered(tx, dropped, ctx.now)
     for post in posts:
         subject = ctx.generate_key()
         outbox.enqueue_message(

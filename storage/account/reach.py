@@ -192,3 +192,20 @@ def may_need_mention_condition(session: Session) -> sa.ColumnElement[bool]:
         col(NotificationSettingsRow.person_id) == MembershipRow.person_id,
         col(NotificationSettingsRow.frequency) == NotificationFrequency.CHANNEL_ONLY.value,
     )
+
+
+def list_person_ids_in_doubt(session: Session, group_id: int, *, includes_invitees: bool) -> list[int]:
+    """List the members whom a private message may not reach, without loading their states.
+
+    Without `includes_invitees`, an invitee is listed only if their emails have stopped or not begun.
+    """
+    served = [InvitationStatus.NONE]
+    if not includes_invitees:
+        served += (InvitationStatus.QUEUED, InvitationStatus.SENT)
+    is_off = sa.exists().where(
+        col(NotificationSettingsRow.person_id) == MembershipRow.person_id,
+        col(NotificationSettingsRow.frequency) == NotificationFrequency.OFF.value,
+    )
+    is_in_doubt = may_need_mention_condition(session) | is_off | col(MembershipRow.invitation_status).not_in(served)
+    query = sa.select(col(MembershipRow.person_id)).where(_IN_GROUP, MEMBERSHIP_NOT_ENDED_CONDITION, is_in_doubt)
+    return list(session.scalars(query, {"group_id": group_id}))

@@ -2,11 +2,16 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+from datetime import timedelta
+
 import pytest
 from sqlmodel import col, func, select
 
-from commands.delivery import mentions
+from commands.delivery import forecast, mentions
+from storage.account import delivery_log
 from storage.polls.voter_rolls import RollEntryRow
+from storage.session import UnitOfWork
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 
@@ -46,3 +51,36 @@ async def test_sender_is_warned_of_anybody_left_over(world: World) -> None:
     assert world.get_message("@dev: Voting on “Adopt?”").notified_role_ids == ()
     assert await count_not_notified(world) == 1
     assert "too many people to mention" in (await world.get_actor("eli").send("/settings")).text
+    await world.get_actor("eli").send("/settings messages:daily")
+    assert any("Adopt?" in text for text in (await world.advance(days=1)).list_dms("eli"))
+
+
+async def test_sender_is_warned_in_a_large_group(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(forecast, "MAX_RECIPIENTS", 4)
+    await create_group(world, members=dict.fromkeys(("ana", "abe", *NAMES, "fay"), "government"))
+    await world.get_actor("fay").send("/settings messages:off")
+    reply = await open_poll_for_mentioned_members(world)
+    assert "Up to 6 people will be notified" in reply
+    assert "eli cannot be reached.\n1 more person may not be reached." in reply
+
+
+async def test_role_is_alerted_once_although_planning_takes_long(world: World) -> None:
+    ana = world.get_actor("ana")
+    for actor in world.get_actors(*NAMES):
+        await actor.add_platform_role("@delegates")
+    await ana.send('/group create "Tea" stakeholders:"@delegates, @ngo"')
+    for actor in world.get_actors(*NAMES):
+        await actor.send("/settings messages:channel")
+    await ana.send('/remind "in 1 minute" "Cups" to:"@ben, @cleo, @dev, @eli"')
+    await world.advance(minutes=1)
+
+    def spread_send_times(tx: UnitOfWork) -> None:
+        for index, entry in enumerate(delivery_log.list_immediate_notifications(tx, range(10), world.now)):
+            assert entry.person_id is not None
+            send_at = world.now + timedelta(seconds=8 + 8 * index)
+            delivery_log.save_notification(tx, replace(entry, send_at=send_at), world.now)
+            delivery_log.schedule_notification_planning(tx, entry.person_id, send_at)
+
+    await world.app.store.write(spread_send_times)
+    posts = (await world.advance(minutes=1)).posts
+    assert sum("You have a reminder from ana." in post for post in posts) == 1
