@@ -13,6 +13,7 @@ from sqlmodel import col, select
 
 from bot.addresses import AccountRef
 from bot.frozen import frozen
+from bot.models.delivery_log import DeliveryState
 from bot.models.members import GroupStatus
 from storage.account import linking
 from storage.account.change_notices import ChangeNoticeRow
@@ -40,7 +41,7 @@ PER_PERSON_TABLES = (
     get_table(NotificationRow),
     get_table(InvitationQuota),
 )
-"""Personal settings and state. The first person's rows are kept, and the second's are deleted."""
+"""Personal settings and state. The first person's rows are kept, and the second's deleted after `_move_notices`."""
 
 
 @frozen
@@ -171,9 +172,27 @@ def _merge_into(session: Session, first_id: int, second_id: int) -> None:
     The second person must have no account left.
     """
     update_rows(session, MembershipRow, col(MembershipRow.person_id) == second_id, person_id=first_id)
+    _move_notices(session, first_id, second_id)
     for table in PER_PERSON_TABLES:
         session.exec(make_synchronized_delete(table).where(table.c.person_id == second_id))
     session.exec(sa.delete(PersonRow).where(col(PersonRow.id) == second_id))
+
+
+def _move_notices(session: Session, first_id: int, second_id: int) -> None:
+    """Keep what the second person has yet to hear, and the record of what they have heard."""
+
+    def move(table: sa.Table) -> sa.Update:
+        kept = table.alias("kept")
+        is_new = table.c.entity_key.not_in(sa.select(kept.c.entity_key).where(kept.c.person_id == first_id))
+        return sa.update(table).where(table.c.person_id == second_id, is_new).values(person_id=first_id)
+
+    session.send(move(get_table(ChangeNoticeRow)))
+    # A queued message is dropped with its recipient, so its items must be planned again.
+    queued = select(NotificationRow.entity_key).where(
+        NotificationRow.person_id == second_id, NotificationRow.state == DeliveryState.QUEUED
+    )
+    items = get_table(NotifiedItemRow)
+    session.send(move(items).where(items.c.entity_key.not_in(queued)).values(position=None))
 
 
 def _move_account(session: Session, ref: str, person_id: int) -> None:

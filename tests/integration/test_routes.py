@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import AsyncIterator
 
 import pytest
@@ -178,3 +179,61 @@ async def test_email_that_bounces_later_has_notified_nobody(tea: ChatAndEmailWor
     email = SentEmail("id", tea.email_accounts["fay"], (), "", message.received_at, tea.now)
     await tea.world.app.store.write(lambda tx: tx.record_bounce(email, tea.now))
     assert "fay" not in await read_notified(tea)
+
+
+async def test_removing_an_option_mentions_nobody_and_says_so(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/poll open "Where?" Accra, Bern, Cusco binding:no closes:"8 december 12:00"')
+    await tea.send("ben", "/vote P-1 Bern")
+    await tea.world.advance(days=1, hours=1)
+    assert "only if you remind voters" in (await tea.send("ana", "/poll remove P-1 Bern")).text
+    await tea.world.advance(days=2)
+    assert list_lines(tea, "Where?") == []
+
+
+@pytest.mark.parametrize(
+    "lines", [(), (("ana", "/poll remind P-1"),), (("dev", "/vote P-1 no"), ("ana", '/poll cancel P-1 "Wrong draft"'))]
+)
+async def test_mention_after_a_refusal_does_not_show_who_has_voted(
+    tea: ChatAndEmailWorld, lines: tuple[tuple[str, str], ...]
+) -> None:
+    await tea.send("ana", POLL)
+    await tea.world.advance(days=1, hours=1)
+    for name, line in lines:
+        await tea.send(name, line)
+    tea.chat.queue_failures(REFUSAL, channel="@dev")
+    await tea.world.advance(days=5)
+    assert "@dev: You have a new item in your inbox." in tea.list_messages("#main", "@dev:")[0].text
+
+
+async def test_email_to_a_wrong_address_has_notified_nobody(tea: ChatAndEmailWorld) -> None:
+    await tea.invite("ana", "fay", accepts=False)
+    await tea.send("ana", POLL)
+    await tea.world.advance(days=1, hours=1)
+    assert "fay" in await read_notified(tea)
+    tea.email.outage = make_outage_error()
+    await tea.send("ana", "/member reinvite fay address:fay@example.net")
+    assert "fay" not in await read_notified(tea)
+
+
+async def test_linking_accounts_neither_loses_nor_repeats_a_notification(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", POLL)
+    await tea.send("dev", '/action add "Book the room" who:@eli')
+    await tea.world.advance(days=1, hours=1)
+    await tea.send("eli", "/action done A-1")
+    await tea.send("zoe", '/group create "Coffee"', "#coffee")
+    dev, zoe = tea.world.get_actors("dev", "zoe")
+    (code, *_) = re.findall(r"account\s+link\s+([\w-]+)", (await zoe.send_dm("/account link")).text)
+    await dev.send_dm(f"/account link {code}")
+    await dev.click("Link accounts")
+    await tea.world.advance(days=1)
+    assert len(tea.list_messages("zoe", "Book the room")) == 1
+    assert tea.list_messages("zoe", "Adopt?") == []
+
+
+async def test_item_without_a_group_is_mentioned_but_not_named(tea: ChatAndEmailWorld) -> None:
+    await tea.send("zoe", '/group create "Coffee"', "#coffee")
+    await tea.send("ben", "/join government", "#coffee")
+    await tea.send("zoe", '/member remove @ben "Rude"', "#coffee")
+    await tea.world.advance(days=2)
+    assert list_lines(tea, "You have a new item in your inbox.") == ["Wed 09:00 @ben"]
+    assert tea.list_messages("#main", "Coffee") == []

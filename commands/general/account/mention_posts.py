@@ -9,14 +9,18 @@ from bot.addresses import AccountRef
 from bot.blocks import ButtonRow, Paragraph
 from bot.framework.calls import button_for
 from bot.framework.context import MessageContext
+from bot.framework.inbox import UNNAMED_ITEM_LINE, InboxItem
 from bot.i18n import LazyText, Text, join_and
+from bot.models.delivery_log import DeliveryReason
 from bot.models.interactions import MessageContent
 from bot.rendering.phrases import join_lines
 from commands.delivery import mentions, planner
 from commands.delivery.pending import collect_pending_inbox_items
 from commands.general.account.commands import ShowInbox
 from storage.account import delivery_log, notifications, reach
+from storage.account.delivery_log import Notification
 from storage.members import people
+from storage.polls import notified_voters
 from storage.session import UnitOfWork
 
 _ROLE_HOLDER_SAMPLE_SIZE = 10
@@ -48,7 +52,7 @@ def render_mention_post(context: MessageContext[UnitOfWork]) -> MessageContent |
         item = inboxes[entry.person_id].get(entry.entity_key)
         if item is None or item.is_confidential:
             continue
-        line = item.format_public_line()
+        line = _format_line(tx, entry, item)
         line_key = planner.hash_text(line)
         lines[line_key] = line
         keys.add(entry.entity_key)
@@ -69,6 +73,14 @@ def render_mention_post(context: MessageContext[UnitOfWork]) -> MessageContent |
         notified_role_ids=audience.role_ids,
         mentioned_notification_keys=frozenset(keys),
     )
+
+
+def _format_line(tx: UnitOfWork, entry: Notification, item: InboxItem) -> LazyText:
+    # A voter's first notice must name the poll, because their silence can count from then on.
+    is_singled_out = entry.reason is DeliveryReason.FALLBACK and item.depends_on_vote
+    if is_singled_out and not notified_voters.is_first_notice(tx, entry):
+        return UNNAMED_ITEM_LINE
+    return item.format_public_line()
 
 
 def _render_line(line: LazyText, accounts: Sequence[AccountRef]) -> Paragraph:

@@ -240,6 +240,7 @@ def make_change_notice_item(notice: ChangeNotice, event_label: Text, group_name:
         buttons,
         is_informational=True,
         public_line=public_line,
+        depends_on_vote=notice.audit_kind == "poll.cancelled",
         speed=notice.speed,
         expires_at=notice.deadline,
         ignores_holiday=notice.speed is Speed.AT_ONCE,  # These include recalls and rulings on appeals.

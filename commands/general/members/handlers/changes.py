@@ -21,7 +21,7 @@ from storage.groups.groups import StakeholderGroup
 from storage.members import memberships
 from storage.members.memberships import Member
 from storage.offices.seat_limits import SeatHolder
-from storage.polls import ballots, secret_ballots
+from storage.polls import ballots, notified_voters, secret_ballots
 from storage.services import personal_data
 from storage.services.erasure import erase_person
 
@@ -154,6 +154,7 @@ def reassign_membership(ctx: Context, member: Member, person_id: int) -> None:
     delegations.revoke_delegations(tx, member.person_id, ctx.now)
     secret_ballots.mark_ballots_final(tx, member.group_id, member.id)
     ballots.mark_ballots_inherited(tx, member.group_id, member.participant_number)
+    notified_voters.reset_for_membership(tx, member.id)
     # A listed name's placeholder is about to be deleted.
     if not linking.list_accounts(tx, member.person_id):
         delivery_log.delete_for_person(tx, member.person_id)
