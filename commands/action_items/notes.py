@@ -1,4 +1,4 @@
-"""Handlers for progress notes, which follow the rules in `commands.moderation`."""
+"""Handlers for progress notes, which follow the rules in commands/moderation.py."""
 
 from __future__ import annotations
 

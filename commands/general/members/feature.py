@@ -32,7 +32,6 @@ from commands.polls.api.opening import BindingPollEnded
 from storage.account import notifications as notification_storage
 from storage.members import alternates as alternate_storage
 from storage.members import memberships
-from storage.members.alternates import LAPSED_INBOX_QUERIES
 from storage.polls import interests as interest_storage
 from storage.session import UnitOfWork
 
@@ -105,7 +104,9 @@ feature = Feature[UnitOfWork](
     ),
     hooks=(
         hooks.summary_items_hook({SummarySection.MEMBER_STATES: summaries.list_member_states}),
-        hooks.make_inbox_hook(notifications.list_lapsed_arrangement_items, precheck=LAPSED_INBOX_QUERIES),
+        hooks.make_inbox_hook(
+            notifications.list_lapsed_arrangement_items, precheck=alternate_storage.LAPSED_INBOX_QUERIES
+        ),
         hooks.make_inbox_hook(
             notifications.list_inbox_items,
             precheck=(

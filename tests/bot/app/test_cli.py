@@ -186,14 +186,13 @@ def test_unusable_database_is_reported_and_left_unchanged(
         "deliveries",
     ],
 )
-def test_database_from_before_the_first_release_is_refused(line: str, tmp_path: Path) -> None:
+def test_database_from_a_newer_version_is_refused(line: str, tmp_path: Path) -> None:
     path = tmp_path / "convenor.db"
-    path.unlink(missing_ok=True)
     with closing(sqlite3.connect(path)) as connection:
         connection.executescript(
             "PRAGMA journal_mode=WAL;"
             "CREATE TABLE alembic_version (version_num TEXT);"
-            "INSERT INTO alembic_version VALUES ('0038');"
+            "INSERT INTO alembic_version VALUES ('9999');"
         )
     before = path.read_bytes()
     mail = {"CONVENOR_SMTP_URL": "smtp://127.0.0.1:1", "CONVENOR_MAIL_FROM": "convenor@example.org"}
@@ -201,8 +200,8 @@ def test_database_from_before_the_first_release_is_refused(line: str, tmp_path: 
     result = run_convenor(*line.split(), folder=tmp_path, **mail, **server)
     output = result.stdout + result.stderr
     assert result.returncode == 1
-    assert "predates the first release (schema version 0038)" in output
-    assert "set CONVENOR_DATABASE_URL to a new database" in output
+    assert "created by a newer Convenor (schema version 9999" in output
+    assert "Update Convenor, or restore an earlier backup" in output
     assert "Run: convenor migrate" not in output
     assert path.read_bytes() == before
     assert list(tmp_path.glob("*.db")) == [path]

@@ -205,7 +205,7 @@ def test_form_lists_missing_fields_and_command_line() -> None:
         "Optional fields:\n"
         "  text: a text to adopt\n\n"
         "Enter this command, replacing the dots with your own text:\n"
-        '/poll open question:… method:votes closes:"in \\"7\\" days" votes:secret binding:no'
+        '/poll open question:… method:votes closes:"in \\"7\\" days" secret:yes binding:no'
     )
 
 

@@ -57,6 +57,8 @@ def _get_max_id(connection: sa.Connection, table: sa.Table) -> int:
 def _make_copy_expression(column: sa.Column[Any], offset: sa.ColumnElement[int]) -> sa.ColumnElement[Any]:
     if column in _DUE_COLUMNS:
         return sa.literal_column(f"'{_FAR_FUTURE}'").label(column.name)
+    if column is get_table(JobRow).c.subject:  # Two jobs may have differed only in their time.
+        offset += column.table.c.id
     if _is_id(column):
         return (column + offset).label(column.name)
     if column in _REFERENCE_COLUMNS or _needs_unique_suffix(column):
