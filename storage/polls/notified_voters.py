@@ -1,6 +1,7 @@
 """When each voter was first notified of a poll, which the roll keeps for longer than the delivery log does."""
 
 from collections.abc import Iterable
+from datetime import datetime
 
 import sqlalchemy as sa
 from sqlmodel import col, select
@@ -11,6 +12,7 @@ from storage.db.base import get_table
 from storage.db.session import Session
 from storage.groups.tables import MembershipRow
 from storage.polls.polls import PollRow
+from storage.polls.states import VoteVisibility
 from storage.polls.voter_rolls import RollEntryRow
 
 _IS_ENTRY = sa.and_(
@@ -39,6 +41,19 @@ def reset_for_membership(session: Session, membership_id: int) -> None:
     is_unfinished = sa.exists().where(col(PollRow.id) == RollEntryRow.poll_id, col(PollRow.ended_at).is_(None))
     entries = sa.update(get_table(RollEntryRow)).where(col(RollEntryRow.membership_id) == membership_id, is_unfinished)
     session.send(entries.values(notified_at=None))
+
+
+def list_times_in_open_secret_polls(session: Session, group_id: int, membership_id: int) -> list[datetime | None]:
+    """List when a voter was notified, or None if they were not, for each of their unfinished secret polls."""
+    query = (
+        select(RollEntryRow.notified_at)
+        .join(PollRow, col(PollRow.id) == RollEntryRow.poll_id)
+        .where(
+            PollRow.group_id == group_id, col(PollRow.ended_at).is_(None), PollRow.visibility == VoteVisibility.SECRET
+        )
+        .where(RollEntryRow.membership_id == membership_id)
+    )
+    return list(session.exec(query))
 
 
 def is_first_notice(session: Session, entry: Notification) -> bool:

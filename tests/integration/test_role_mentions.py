@@ -26,7 +26,7 @@ def small_posts(monkeypatch: pytest.MonkeyPatch) -> None:
 async def open_poll_for_mentioned_members(world: World) -> str:
     for actor in world.get_actors(*NAMES):
         await actor.send("/settings messages:channel")
-    reply = await world.get_actor("ana").send('/poll "Adopt?"')
+    reply = await world.get_actor("ana").send('/poll "Adopt?" closes:"in 14 days"')
     await world.advance(days=1)
     return reply.text
 

@@ -237,3 +237,12 @@ async def test_item_without_a_group_is_mentioned_but_not_named(tea: ChatAndEmail
     await tea.world.advance(days=2)
     assert list_lines(tea, "You have a new item in your inbox.") == ["Wed 09:00 @ben"]
     assert tea.list_messages("#main", "Coffee") == []
+
+
+async def test_bounced_invitation_can_be_corrected_during_a_secret_ballot(tea: ChatAndEmailWorld) -> None:
+    await tea.invite("ana", "fay", accepts=False)
+    tea.email.queue_failures(REFUSAL, channel=f"@{tea.email_accounts['fay'].user}")
+    await tea.send("ana", f"{POLL} votes:secret")
+    await tea.world.advance(days=1, hours=1)
+    await tea.send("ana", "/member reinvite fay address:fay@example.net")
+    assert "fay" in await read_notified(tea)

@@ -725,12 +725,18 @@ async def test_daily_invitation_limit_applies_per_person_across_groups(pooled_da
         assert len(await collect_emails(site, hours=6)) == 11, "the rest leave on the next day"
 
 
-async def test_corrected_address_neither_reads_nor_changes_an_invitees_secret_vote(site: Site) -> None:
+@pytest.mark.parametrize("has_voted", [False, True])
+async def test_corrected_address_does_not_show_an_invitees_secret_vote(site: Site, has_voted: bool) -> None:
     group = await make_group(site)
-    kaja, thief = site.make_client(), site.make_client()
-    await kaja.click("No", await kaja.get(group.invitation))
-    await group.ana.send(f'/member reinvite "Kaja" address:"{THIEF}"')
-    page = await thief.get(get_email_link((await collect_emails(site))[THIEF]))
-    assert "You are listed as Kaja" in page.visible_text
-    assert "You voted no" not in page.visible_text
+    kaja = site.make_client()
+    if has_voted:
+        await kaja.click("No", await kaja.get(group.invitation))
+    line = f'/member reinvite "Kaja" address:"{THIEF}"'
+    assert "while a secret ballot is open" in (await group.ana.send(line, expect="refusal")).text
+    await site.world.advance(days=21)
+    await group.ana.send(line)
+    thief = await sign_in(site, await request_link(site, THIEF))
+    page = await submit_command(thief, "poll show", poll="P-1")
+    assert "Dismiss the editor?" in page.visible_text
+    assert not re.search("You voted|Your secret vote", page.visible_text)
     assert 'name="f-choice"' not in page.text

@@ -6,15 +6,18 @@ from collections.abc import Iterable, Mapping
 from datetime import datetime, timedelta
 from typing import Final
 
+from bot.errors import CommandError
 from bot.framework.events import MemberLeft
+from bot.i18n import Text
 from bot.models.audit_chain import AuditValue
+from bot.models.delivery_log import DeliveryReason
 from bot.models.members import TERM_RENEWAL_PERIOD, GroupStatus, InvitationStatus, JoinMethod, Role
 from commands.context import Context
 from commands.general.members.commands import FINALIZE_REMOVAL_JOB
 from commands.general.members.models import PlannedMembership
 from commands.offices import offices, seat_limits
 from commands.offices.terms_of_office import Office
-from storage.account import delegations, delivery_log, linking
+from storage.account import delegations, delivery_log, linking, reach
 from storage.audit import append_entry
 from storage.engine import outbox
 from storage.groups.groups import StakeholderGroup
@@ -140,6 +143,27 @@ def assign_placeholder_membership(ctx: Context, member: Member, person_id: int, 
     )
 
 
+def _require_no_open_secret_ballot(ctx: Context, member: Member) -> None:
+    """Check that an invitee cannot have voted in an open secret poll, which their successor would see.
+
+    The answer does not depend on their vote. An address that has bounced without hearing of the poll can be replaced.
+    """
+    if not member.invitation_status:
+        return
+    times = notified_voters.list_times_in_open_secret_polls(ctx.tx, member.group_id, member.id)
+    if not times:
+        return
+    reason = reach.get_member_reach(ctx.tx, member.group_id, ctx.now, [member.person_id])[member.person_id].reason
+    if any(times) or reason is not DeliveryReason.BOUNCED:
+        raise CommandError(
+            Text(
+                "The invitation to {name} cannot be moved while a secret ballot is open, because that would show"
+                " whether they have voted. Please try again when it has closed.",
+                name=member.name,
+            )
+        )
+
+
 def reassign_membership(ctx: Context, member: Member, person_id: int) -> None:
     """Give a membership to another person. This is the only way in which a coordinator changes who holds one.
 
@@ -151,6 +175,7 @@ def reassign_membership(ctx: Context, member: Member, person_id: int) -> None:
     offices.require_no_api_token(ctx)
     tx = ctx.tx
     offices.require_can_reassign_membership(ctx, member, person_id)
+    _require_no_open_secret_ballot(ctx, member)
     delegations.revoke_delegations(tx, member.person_id, ctx.now)
     secret_ballots.mark_ballots_final(tx, member.group_id, member.id)
     ballots.mark_ballots_inherited(tx, member.group_id, member.participant_number)
