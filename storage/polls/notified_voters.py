@@ -36,9 +36,10 @@ def record_bounced(session: Session, entries: Iterable[Notification]) -> None:
     _update_entries(session, _UNMARK, entries)
 
 
-def reset_for_membership(session: Session, membership_id: int) -> None:
+def reset_for_membership(session: Session, group_id: int, membership_id: int) -> None:
     """Mark a voter as not notified of any unfinished poll, because the notices went to somebody else."""
-    is_unfinished = sa.exists().where(col(PollRow.id) == RollEntryRow.poll_id, col(PollRow.ended_at).is_(None))
+    unfinished = select(PollRow.id).where(PollRow.group_id == group_id, col(PollRow.ended_at).is_(None))
+    is_unfinished = col(RollEntryRow.poll_id).in_(unfinished)
     entries = sa.update(get_table(RollEntryRow)).where(col(RollEntryRow.membership_id) == membership_id, is_unfinished)
     session.send(entries.values(notified_at=None))
 

@@ -179,7 +179,7 @@ def reassign_membership(ctx: Context, member: Member, person_id: int) -> None:
     delegations.revoke_delegations(tx, member.person_id, ctx.now)
     secret_ballots.mark_ballots_final(tx, member.group_id, member.id)
     ballots.mark_ballots_inherited(tx, member.group_id, member.participant_number)
-    notified_voters.reset_for_membership(tx, member.id)
+    notified_voters.reset_for_membership(tx, member.group_id, member.id)
     # A listed name's placeholder is about to be deleted.
     if not linking.list_accounts(tx, member.person_id):
         delivery_log.delete_for_person(tx, member.person_id)
