@@ -84,6 +84,8 @@ def collect_digest(
     shown = [item for item in (*inbox[:MAX_LINES_PER_SECTION], *daily_items) if item.group_id == context.group.id]
     needs_you: list[DigestItem] = [*inbox, *_drop_repeated(urgent, [*shown, *others])]
     candidates = (*overdue, *finished, *due_soon, *unconfirmed_turns, *updates, *key_dates, *urgent, *upcoming)
+    unconfirmed_turns = _drop_repeated(unconfirmed_turns, shown)
+    unconfirmed_ids = {item.short_id for item in unconfirmed_turns[:MAX_LINES_PER_SECTION]}
     return DigestContent(
         group=context.group,
         since=context.since,
@@ -96,10 +98,10 @@ def collect_digest(
         overdue=overdue,
         finished=finished,
         due_soon=_drop_repeated(due_soon, shown),
-        unconfirmed_turns=_drop_repeated(unconfirmed_turns, shown),
+        unconfirmed_turns=unconfirmed_turns,
         member_states=list_items(SummarySection.MEMBER_STATES),
         updates=updates,
-        key_dates=key_dates,
+        key_dates=tuple(item for item in key_dates if item.short_id not in unconfirmed_ids),
         upcoming=_drop_repeated(upcoming, shown),
         has_news=bool(decided or undecided)
         or any(is_news(item, context.since, end, context.until) for item in candidates),

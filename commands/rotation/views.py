@@ -45,7 +45,7 @@ from bot.i18n import (
 )
 from bot.models.delivery_log import Speed
 from bot.models.invitations import InviteeTopic
-from bot.rendering.phrases import join_lines, with_label
+from bot.rendering.phrases import join_lines, split_lines, with_label
 from commands.general.account.commands import ShowHelp
 from commands.polls.commands import OpenPoll
 from commands.rotation.commands import (
@@ -342,9 +342,7 @@ def _make_inbox_item(turn: Turn, text: LazyText, *buttons: Button) -> InboxItem:
         due_at=turn.starts_at,
         expires_at=turn.ends_at,
         invitee_topic=InviteeTopic.TURN,
-        public_line=Text(
-            "You have a notification about the turn as {role} from {day}.", role=turn.role, day=ShortDay(turn.starts_at)
-        ),
+        public_line=split_lines(text)[0],  # Every member can see who has which turn.
         entity_key_override=turn.key,
         web_link_target=turn.short_id,
     )

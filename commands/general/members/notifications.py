@@ -406,7 +406,7 @@ def _load_email_part(
         note=memberships.get_membership_row(tx, member.id).invitation_note if inviter else None,
         is_invitation=email.is_invitation,
         is_trusted=memberships.has_accepted_invitation(tx, group.id),
-        remaining_count=invitations.get_allowance(invitations.list_emails(tx, email.mailbox_digest), group.id).total,
+        allowance=invitations.get_allowance(invitations.list_emails(tx, email.mailbox_digest), group.id),
         items=items,
         first_poll=polls.find_in_any_group(tx, poll_key) if poll_key else None,
     )

@@ -113,6 +113,13 @@ async def test_resending_and_tasks_leave_room_for_polls(site: Site) -> None:
     (email,) = await receive(site, days=8)
     assert "Adopt the plan?" in read(email)
     assert "Book the room" in read(email)
+    assert "only when a binding poll opens" in read(email)
+
+
+async def test_overdue_task_is_described_as_overdue(site: Site) -> None:
+    ana, _ = await invite_kaja(site)
+    await ana.send('/action add "Book the room" who:Kaja due:tomorrow')
+    assert ["It was due" in read(email) for email in await receive(site, days=3)] == [False, True]
 
 
 async def test_correcting_an_address_back_and_forth_sends_one_email_a_day(site: Site) -> None:

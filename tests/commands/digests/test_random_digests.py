@@ -227,6 +227,8 @@ def check_digest(history: History, texts: list[str], reader: str | None, since: 
             (start, "Facilitator until .*: eve"),
             (start + WEEK, f"Facilitator from {format_day(start + WEEK)}.*: eve"),
         ]
+    unconfirmed = sections.get("Unconfirmed turns", [])
+    dates = [(start, pattern) for start, pattern in dates if not any(re.search(pattern, line) for line in unconfirmed)]
     coming = sections.get("Coming up", [])
     assert_lists(coming[: len(dates)], [pattern for _, pattern in sorted(dates)])
     others = [poll for poll in running if poll.title not in " ".join(sections.get("Needs you", []))]

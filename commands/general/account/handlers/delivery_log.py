@@ -33,7 +33,7 @@ def describe_own_states(ctx: Context) -> list[LazyText]:
         for own in reach.get_member_reach(ctx.tx, group.group_id, ctx.now, [ctx.person.id]).values():
             text = format_state(own)
             if own.state is MemberState.INVITED:
-                text = Text("Invited. Until you accept, you are emailed only binding polls and your own tasks.")
+                text = Text("Invited. Until you accept, you get only a limited number of emails.")
             elif own.reason is not None:
                 text = Text("{name} ({note})", name=text, note=REASON_LABELS[own.reason])
             states.append((group.group_name, text))

@@ -44,13 +44,12 @@ def manage_alternate(ctx: Context, command: ManageAlternate) -> Reply:
     caller = get_member(ctx, None)
     if other.id == caller.id:
         raise invalid_argument_error("who", Text("You cannot be your own alternate. Choose someone else."))
-    match command.change:
-        case AlternateActionChoice.ASK:
-            return _request_alternate(ctx, caller, other, command.until)
-        case AlternateActionChoice.END:
-            reply = _end_arrangement(ctx, caller, other)
-        case AlternateActionChoice.ACCEPT | AlternateActionChoice.DECLINE:
-            reply = _answer_request(ctx, caller, other, accepted=command.change is AlternateActionChoice.ACCEPT)
+    if command.change is AlternateActionChoice.ASK:
+        return _request_alternate(ctx, caller, other, command.until)
+    if command.change is AlternateActionChoice.END:
+        reply = _end_arrangement(ctx, caller, other)
+    else:
+        reply = _answer_request(ctx, caller, other, accepted=command.change is AlternateActionChoice.ACCEPT)
     return reply.followed_by(*forecast.render_warnings(ctx, [other.person_id]))
 
 

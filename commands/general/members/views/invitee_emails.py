@@ -18,7 +18,7 @@ from bot.framework.inbox import InboxItem
 from bot.frozen import frozen
 from bot.i18n import DueDate, LazyText, Plural, ShortDateTime, ShortDay, Text, verbatim_text
 from bot.models.interactions import MessageContent, UserLocale
-from bot.models.invitations import InviteeTopic
+from bot.models.invitations import EmailAllowance, InviteeTopic
 from bot.models.members import Group, Role
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.phrases import (
@@ -61,8 +61,8 @@ class EmailPart:
     is_invitation: bool
     is_trusted: bool
     """Whether anybody has accepted. Until then the group may be spam, so a subject has only its name."""
-    remaining_count: int
-    """The number of emails that may follow this one."""
+    allowance: EmailAllowance
+    """The emails that may follow this one."""
     items: Sequence[InboxItem]
     first_poll: Poll | None
 
@@ -171,7 +171,8 @@ def _render_facts(part: EmailPart, locale: UserLocale, now: datetime) -> FieldLi
         if item.due_at and item.invitee_topic is InviteeTopic.BINDING_POLL:
             lines.append(Text("Vote by {closes}", closes=item.due_at))
         elif item.due_at and item.invitee_topic is InviteeTopic.ACTION_ITEM:
-            lines.append(Text("Due {due}.", due=DueDate(item.due_at)))
+            due = DueDate(item.due_at)
+            lines.append(Text("Due {due}.", due=due) if now < item.due_at else Text("It was due {due}.", due=due))
         rows.append((_TOPIC_LABELS[item.invitee_topic], join_lines(*lines)))
     return FieldList(tuple(rows))
 
@@ -185,14 +186,18 @@ def _format_role(member: Member) -> LazyText:
 
 def _render_terms(part: EmailPart) -> Iterator[Block]:
     """Say what will follow and, in an invitation, which terms apply to members."""
-    if part.remaining_count:
+    if part.allowance.can_send(has_new_poll=False):
         outlook = Plural(
             "If you do nothing, you will still receive up to {n} email about binding polls and your own tasks.",
             "If you do nothing, you will still receive up to {n} emails about binding polls and your own tasks,"
             " at most one a day.",
-            n=part.remaining_count,
+            n=part.allowance.total,
         )
         yield Footnote(outlook)
+    elif part.allowance.can_send(has_new_poll=True):
+        yield Footnote(
+            Text("Unless you accept the invitation, this group will now email you only when a binding poll opens.")
+        )
     else:
         yield Paragraph(Text("This is the last email from this group, unless you accept the invitation."))
     if part.is_invitation and (policy := part.group.participation_policy):

@@ -273,6 +273,7 @@ def make_role_changed_item(group: Group, member: Member, role: Role) -> InboxIte
     return replace(
         make_membership_reviewed_item(group, member),
         text=Text("{text}", text=Bold(description)),
+        public_line=description,
         change_fingerprint=str(member.role_changed_at),
     )
 

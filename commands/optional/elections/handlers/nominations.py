@@ -13,6 +13,7 @@ from bot.framework.feature import passes_guard
 from bot.framework.params import PersonRef
 from bot.framework.router import CommandRouter
 from bot.i18n import Text, verbatim_text
+from bot.models.delivery_log import Speed
 from bot.models.interactions import Form, Reply
 from commands.context import Context
 from commands.delivery import forecast
@@ -21,7 +22,7 @@ from commands.optional.elections.commands import WithdrawCandidacy
 from commands.optional.elections.handlers import candidacy, vacancies
 from commands.polls.commands import NominateCandidate
 from storage import audit
-from storage.account import delivery_log
+from storage.account import change_notices, delivery_log, notifications
 from storage.members import memberships
 from storage.offices import elections
 from storage.offices.elections import CandidateStatus
@@ -126,7 +127,13 @@ def withdraw_candidacy(ctx: Context, command: WithdrawCandidacy) -> Reply:
     if not candidate.has_unanswered_nomination:
         return candidacy.withdraw_candidate(ctx, poll, candidate)
     elections.get_candidate_row(ctx.tx, candidate).status = CandidateStatus.DECLINED
-    audit.log_event(ctx, "election.nomination_declined", poll)
+    seq = audit.log_event(ctx, "election.nomination_declined", poll)
+    # Whoever nominated them may want to look for somebody else.
+    nomination_seq = candidate.nomination_seq
+    entries = audit.list_non_ballot_entries_between(ctx.tx, poll.group_id, nomination_seq - 1, nomination_seq + 1, 1)
+    numbers = [entry.actor_number for entry in entries if entry.actor_number is not None]
+    person_ids = notifications.list_person_ids_for_participants(ctx.tx, poll.group_id, numbers)
+    change_notices.add_change_notice(ctx, seq, poll.question, person_ids, speed=Speed.AT_ONCE, deadline=poll.closes_at)
     return Reply.from_text(
         Text("You have declined the nomination. You can still nominate yourself until nominations close.")
-    )
+    ).followed_by(*forecast.render_warnings(ctx, person_ids))
