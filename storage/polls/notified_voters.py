@@ -54,7 +54,7 @@ def list_times_in_open_secret_polls(session: Session, group_id: int, membership_
         )
         .where(RollEntryRow.membership_id == membership_id)
     )
-    return list(session.exec(query))
+    return list(session.scalars(query))
 
 
 def is_first_notice(session: Session, entry: Notification) -> bool:

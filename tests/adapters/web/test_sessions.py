@@ -739,4 +739,8 @@ async def test_corrected_address_does_not_show_an_invitees_secret_vote(site: Sit
     page = await submit_command(thief, "poll show", poll="P-1")
     assert "Dismiss the editor?" in page.visible_text
     assert not re.search("You voted|Your secret vote", page.visible_text)
+    assert "secret ballots in which you voted" not in (await submit_command(thief, "privacy")).visible_text.lower()
+    created = await submit_command(thief, "token add", name="Script", scope="write")
+    client = ApiClient(site.make_client(), re.findall(r"convenor_\S+", created.visible_text)[0])
+    assert not (await client.get("polls/P-1"))["viewer_has_voted"]
     assert 'name="f-choice"' not in page.text

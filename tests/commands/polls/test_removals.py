@@ -135,3 +135,17 @@ async def test_removal_form_offers_vote_removal_only_for_newcomers(world: World)
     for name, offered in (("hal", ["cancel", "ineligible"]), ("eve", ["cancel"])):
         form = await ana.open_form(f"/member remove @{name}")
         assert [choice.value for choice in form.fields[-1].choices] == offered
+
+
+async def test_report_of_closed_polls_does_not_show_who_voted_secretly(world: World) -> None:
+    ana, ben, cleo, hal, _ = await add_two_newcomers(world)
+    others = world.get_actors("jo", "kim")
+    for actor in others:
+        await ana.send(f"/member add @{actor.name} government")
+    await ana.send('/poll open "Gold?" votes:secret closes:"in 2 days"')
+    for actor in (ana, ben, cleo, hal, *others):
+        await actor.send("/vote P-1 yes")
+    await world.advance(days=2, hours=1)
+    for name in ("hal", "ivo"):
+        removed = await ana.send(f'/member remove @{name} "Spam." ineligible:yes confirmed:yes')
+        assert "could vote in the secret ballot P-1" in removed.text
