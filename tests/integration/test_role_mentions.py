@@ -51,8 +51,10 @@ async def test_sender_is_warned_of_anybody_left_over(world: World) -> None:
     assert world.get_message("@dev: Voting on “Adopt?”").notified_role_ids == ()
     assert await count_not_notified(world) == 1
     assert "too many people to mention" in (await world.get_actor("eli").send("/settings")).text
+    await world.get_actor("ana").send('/remind "in 1 minute" "Cups" to:"@ben, @cleo, @dev, @eli"')
+    await world.advance(minutes=5)
     await world.get_actor("eli").send("/settings messages:daily")
-    assert any("Adopt?" in text for text in (await world.advance(days=1)).list_dms("eli"))
+    assert any("Cups" in text for text in (await world.advance(days=1)).list_dms("eli"))
 
 
 async def test_sender_is_warned_in_a_large_group(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
