@@ -263,7 +263,10 @@ async def test_response_to_a_challenge_can_change_the_outcome(world: World) -> N
     assert "Consensus (challenged)." in (await ana.send("/digest show")).text
     response = await ana.send('/decision respond D-1 "Right" designation:"strong support" effect:adopted')
     new_outcome = "Adopted (Strong support but significant opposition)"
-    assert response.text == f"Outcome changed: {new_outcome}. dan can now accept your response or appeal."
+    assert response.text == (
+        f"Outcome changed: {new_outcome}. dan can now accept your response or appeal."
+        "\ndan will be notified within two minutes."
+    )
     assert f"{new_outcome}. The outcome was changed after a challenge." in read_poll_card(world)
     assert "Right" in (await world.get_actor("eve").send("/poll P-1")).text
     assert "ana has changed the outcome: Adopt?\nRight" in (await dan.send_dm("/inbox")).text
