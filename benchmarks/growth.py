@@ -63,7 +63,7 @@ async def _measure_slowest_vote() -> Timings:
 
 
 async def _measure_daily_message() -> float:
-    """Return the CPU seconds per daily message on the morning before five polls close."""
+    """Return the CPU seconds per daily message on the morning after five polls have opened."""
     with temporary_folder() as directory:
         group = BenchGroup(directory, READERS)
         await group.app.close()

@@ -193,6 +193,8 @@ SETUP_COMMANDS = (
 )
 UNAVAILABLE_FORMS = {"group create", "group remap"}
 """The channel already has a group, and that has no deleted role. Other tests submit these forms."""
+PREVIEWED_DEFAULTS = {"poll open": {"votes": "after"}}
+"""Discord's preview fills these empty fields with the group's default, and then posts what it has shown."""
 DESTRUCTIVE_COMMANDS = ("member remove", "member leave", "group close", "privacy erase")
 """These run last, because Ana can do little afterwards."""
 
@@ -226,10 +228,10 @@ async def test_every_form_omits_empty_optional_fields(
             filled = {param for name, value in values.items() if value for param in list_param_names_of_field(name)}
             # An unticked checkbox submits "no".
             empty = {list_param_names_of_field(name)[0] for name in values if not name.startswith("+")} - filled
-            assert {name: command.raw_arguments[name] for name in empty if command.raw_arguments.get(name)} == {}, (
-                command.signature.path
-            )
-            assert not empty & command.converted_values.keys(), command.signature.path
+            passed = {name: command.raw_arguments[name] for name in empty if command.raw_arguments.get(name)}
+            defaults = {name: value for name, value in PREVIEWED_DEFAULTS.get(path, {}).items() if name in empty}
+            assert passed == defaults, command.signature.path
+            assert empty & command.converted_values.keys() == defaults.keys(), command.signature.path
         return bool(submitted)
 
     for line in SETUP_COMMANDS:

@@ -171,7 +171,7 @@ async def test_form_prompts_for_each_field(console: ConsoleDriver) -> None:
         "Options (optional)?",
         "Voting method? usual",
         "Closes? in 1 week",
-        "Settings (optional)?",
+        "Votes are shown (optional)?",
     ]
     assert "P-2  Black?" in output
     assert "] Milk  [" in output
@@ -297,7 +297,7 @@ async def test_short_id_shortcuts_and_undo(console: ConsoleDriver) -> None:
 def test_piped_input_produces_plain_output(tmp_path: Path) -> None:
     script = (
         "/group create Tea\r\nben: /member join government\n/member import\n"
-        "@kim, government\nZoë, civil society\n.\n/time +1d\n/poll open\n/inbox"
+        "@kim, government\nZoë, civil society\n.\n\n/time +1d\n/poll open\n/inbox"
     )
     process = run_convenor("console", "--as", "ana", folder=tmp_path, input_text=script)
     assert (process.returncode, process.stderr) == (0, "")
@@ -410,7 +410,7 @@ def test_completion_forms_resize_and_history_work_in_a_pty(pty_console: PtyDrive
     pty_console.send_keys("\r")
     pty_console.wait_for("Closes?")
     pty_console.send_keys("\r")
-    pty_console.wait_for("Settings (optional)?")
+    pty_console.wait_for("Votes are shown (optional)?")
     pty_console.send_keys("\r")
     pty_console.wait_for("P-2  Black?")
     pty_console.wait_for("] Sugar")

@@ -16,7 +16,7 @@ from bot.ports import MessageSearchUnsupportedError
 from tests.adapters.discord import fake_permissions, payloads
 from tests.adapters.discord.fake_server import REQUIRE_TAG_FLAG
 from tests.adapters.discord.test_gateway import CHANNEL, NONCE, NOW, GatewayHarness, harness, make_content
-from tests.adapters.slack.contract import ROOT
+from tests.support.processes.program import ROOT
 
 __all__ = ["harness"]
 

@@ -109,10 +109,10 @@ def get_example(path: str) -> str:
 @pytest.fixture
 async def people(simulation: Simulation) -> dict[str, Member]:
     """A coordinator, two members and a stranger, in a group that has something of every kind."""
-    # The server has no roles, as a new one does, so everyone may manage channels.
+    # The server has no roles, as a new one does, so everyone has the permissions of a coordinator.
     guild = simulation.env.guild
     everyone = simulation.env.backend.get_guild(guild.id).roles[guild.id]
-    everyone.permissions |= discord.Permissions(manage_channels=True).value
+    everyone.permissions |= discord.Permissions(manage_channels=True, pin_messages=True, create_events=True).value
     people = {person: simulation.add_user(person) for person in ("ana", "ben", "kofi", "zoe")}
     ana, ben, kofi, _ = people.values()
     await ana.run_command("setup", name="Tea")
@@ -124,6 +124,7 @@ async def people(simulation: Simulation) -> dict[str, Member]:
         await member.run_command("vote", poll="P-2", choice="yes")
     await ana.run_command("poll close", poll="P-2")
     await kofi.run_command("object", poll="P-1", text="Too early")
+    assert simulation.has_message("Adopt the draft?"), "the setup was refused"
     return people
 
 

@@ -71,7 +71,8 @@ class SlowBot:
         """Create a group, and return its channel and its founder."""
         guild = self.env.guild
         channel = guild.channels["tea"]
-        founder_role = guild.create_role("starts", permissions=discord.Permissions(manage_channels=True))
+        permissions = discord.Permissions(manage_channels=True, pin_messages=True)
+        founder_role = guild.create_role("starts", permissions=permissions)
         ana = guild.add_member(self.env.create_user("ana"), roles=[founder_role])
         assert "Tea has been created." in get_ephemeral_text(await ana.slash(channel, "setup", name="Tea"))
         return channel, ana
