@@ -847,18 +847,33 @@ def _log_change(
         announce_change(ctx, audit_seq)
     if new.role is Role.OBSERVER:
         _announce_if_party(ctx, member, audit_seq)
-    elif member.role is Role.OBSERVER and new.can_vote:
-        _notify_of_lost_alternate(ctx, member, audit_seq)
+    had_vote = member.can_vote and member.role is not Role.OBSERVER
+    has_vote = new.can_vote and new.role is not Role.OBSERVER
+    if has_vote and not had_vote:
+        _notify_of_gained_vote(ctx, member, audit_seq)
+    elif had_vote and not has_vote:
+        _notify_of_lost_vote(ctx, member, audit_seq)
 
 
-def _notify_of_lost_alternate(ctx: Context, former_observer: Member, audit_seq: int) -> None:
-    arrangement = alternates.find_accepted_by_alternate(ctx.tx, former_observer.id)
-    if arrangement is None:
-        return
-    text = Text("Your alternate now has a vote of their own, so they cannot vote for you in new polls.")
-    person_ids = notifications.list_person_ids_for_participants(
-        ctx.tx, ctx.group.id, [arrangement.member_participant_number]
-    )
+def _notify_of_gained_vote(ctx: Context, member: Member, audit_seq: int) -> None:
+    """Tell the person whose alternate a member is."""
+    if arrangement := alternates.find_accepted_by_alternate(ctx.tx, member.id):
+        text = Text("Your alternate now has a vote of their own, so they cannot vote for you in new polls.")
+        _notify_participants(ctx, [arrangement.member_participant_number], text, audit_seq)
+
+
+def _notify_of_lost_vote(ctx: Context, member: Member, audit_seq: int) -> None:
+    """Tell those whose proxies a member holds, and the member's own alternate or proxy."""
+    if held := alternates.list_held_proxies(ctx.tx, member.id, ctx.now):
+        text = Text("The holder of your proxy no longer has a vote, so they cannot vote for you in new polls.")
+        _notify_participants(ctx, [proxy.member_participant_number for proxy in held], text, audit_seq)
+    if arrangement := alternates.find_accepted_for_member(ctx.tx, member.id, ctx.now):
+        text = Text("A member whom you represent no longer has a vote, so you cannot vote for them in new polls.")
+        _notify_participants(ctx, [arrangement.alternate_participant_number], text, audit_seq)
+
+
+def _notify_participants(ctx: Context, numbers: Sequence[int], text: Text, audit_seq: int) -> None:
+    person_ids = notifications.list_person_ids_for_participants(ctx.tx, ctx.group.id, numbers)
     change_notices.add_change_notice(ctx, audit_seq, ctx.group.name, person_ids, headline=serialize_text(text))
 
 

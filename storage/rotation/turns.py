@@ -12,6 +12,7 @@ import sqlalchemy as sa
 from sqlalchemy.orm import aliased
 from sqlmodel import Field, col, func
 
+from bot.dates.series import DayRange
 from bot.i18n import Text
 from storage.db.base import (
     Model,
@@ -164,6 +165,7 @@ class Turn(TurnBase, ReadModel):
     holders_per_turn: int
     group_name: str
     timezone: str
+    holiday: DayRange | None
     backup_name: str
     assignees: list[TurnAssignee] = Field(default_factory=list)
 
@@ -219,6 +221,7 @@ _TURNS = (
         col(Rotation.holders_per_turn),
         col(GroupRow.name).label("group_name"),
         col(GroupRow.timezone),
+        col(GroupRow.holiday),
         make_participant_name_expression(col(TurnRow.group_id), col(TurnRow.backup_number)).label("backup_name"),
     )
     # The group id in both joins lets PostgreSQL use an index on each table, whether it is given a group or a rotation.

@@ -105,6 +105,35 @@ async def test_coordinators_hear_of_an_unconfirmed_turn_on_the_working_day_befor
     assert tea.list_times("ana", "no response") == ["Fri 4 09:00"]
 
 
+async def test_coordinators_hear_of_an_unconfirmed_turn_before_a_holiday(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/rotation create facilitator "every monday" pool:"@ben, @cleo, @dan"')
+    await tea.send("ana", '/group pause "4 december to 6 december"')
+    await advance_to(tea, 6)
+    assert tea.list_times("ana", "no response") == ["Thu 3 09:00"]
+
+
+async def test_members_hear_that_nominations_have_opened(tea: ChatAndEmailWorld) -> None:
+    opened = await tea.send("ana", '/election open "Who?" facilitator until:2028-12-31')
+    assert "3 people will be notified by Wed 2 Dec, 09:00." in opened.text
+    await advance_to(tea, 5)
+    assert [tea.list_times(name, "Nominations close") for name in ("ana", "ben")] == [[], ["Wed 2 09:00"]]
+
+
+@pytest.mark.parametrize(
+    ("demoted", "reader", "text"), [("ben", "cleo", "cannot vote for them"), ("cleo", "ben", "cannot vote for you")]
+)
+async def test_a_member_and_their_proxy_hear_if_the_other_loses_their_vote(
+    tea: ChatAndEmailWorld, demoted: str, reader: str, text: str
+) -> None:
+    await tea.send("ana", '/charter propose majority overrides:"proxies=1"')
+    await tea.send("ben", "/proxy @cleo")
+    await tea.send("cleo", "/member alternate @ben accept")
+    await advance_to(tea, 1, 12)
+    await tea.send("ana", f"/member role @{demoted} observer")
+    await advance_to(tea, 4)
+    assert tea.list_times(reader, text) == ["Wed 2 09:00"]
+
+
 @pytest.mark.parametrize(("leaver", "reader"), [("ben", "cleo"), ("cleo", "ben")])
 async def test_a_member_and_their_alternate_hear_if_the_other_leaves(
     tea: ChatAndEmailWorld, leaver: str, reader: str

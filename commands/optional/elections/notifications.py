@@ -57,14 +57,10 @@ def _list_nominations(ctx: Context, election: Election) -> Iterator[InboxItem]:
 
 
 def _list_calls_to_stand(ctx: Context, election: Election) -> Iterable[InboxItem]:
-    """Invite the caller to stand if they have no chat channel in which to see the card."""
+    """Invite the caller to stand while nominations are open, unless they have a higher role or were nominated."""
     tx = ctx.tx
     poll = get_latest_election_poll(tx, election.key)
-    if (
-        poll.purpose != elections.NOMINATION_BINDING_POLL_KIND
-        or poll.ended_at
-        or tx.capabilities.get(ctx.account).has_channels
-    ):
+    if poll.purpose != elections.NOMINATION_BINDING_POLL_KIND or poll.ended_at:
         return
     member = memberships.find_latest_for_person(tx, election.group_id, ctx.person_id)
     if member is None or not member.is_active or member.role.rank > election.awarded_role.rank:

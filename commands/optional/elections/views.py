@@ -207,6 +207,7 @@ def render_invitation_to_stand_for_election(poll: PollBase, other_group: str) ->
         with_group_name(other_group, text),
         buttons,
         due_at=poll.closes_at,
+        public_line=text,
         sender_number=poll.proposer_number,
         ignores_holiday=True,
         web_link_target=list_item,

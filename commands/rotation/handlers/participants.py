@@ -14,6 +14,7 @@ from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Form, Reply
 from bot.rendering.phrases import join_lines
 from commands.context import Context
+from commands.delivery import forecast
 from commands.rotation import views
 from commands.rotation.commands import OptOutOfRotation, OverrideTurn
 from commands.rotation.handlers.edit import add_to_pool, skip_period
@@ -141,12 +142,8 @@ def _set_opt_out(ctx: Context, command: OptOutOfRotation, member: PoolMember) ->
         )
     kind = "rotation.opted_in" if command.rejoin else "rotation.opted_out"
     audit_seq = audit.log_event(ctx, kind, rotation, {"participant": member.participant_number})
-    change_notices.add_change_notice(
-        ctx,
-        audit_seq,
-        rotation.role,
-        notifications.list_person_ids_for_participants(tx, rotation.group_id, [member.participant_number]),
-    )
+    person_ids = notifications.list_person_ids_for_participants(tx, rotation.group_id, [member.participant_number])
+    change_notices.add_change_notice(ctx, audit_seq, rotation.role, person_ids)
     held = [turn for turn in turns.list_for_rotation(tx, rotation.id) if not command.rejoin and turn.ends_at > ctx.now]
     running = None
     with replanning(ctx):
@@ -159,8 +156,10 @@ def _set_opt_out(ctx: Context, command: OptOutOfRotation, member: PoolMember) ->
                 running = turn
             else:
                 turns.release_assignee(tx, assignment, AssigneeStatus.WITHDRAWN, ctx.now)
-    blocks = views.render_opt_out(rotation, None if is_own else member, is_returning=command.rejoin)
-    return Reply((*blocks, *views.render_continuing_turn(running, is_own=is_own)) if running else blocks)
+    reply = Reply(views.render_opt_out(rotation, None if is_own else member, is_returning=command.rejoin))
+    if running:
+        reply = reply.followed_by(*views.render_continuing_turn(running, is_own=is_own))
+    return reply.followed_by(*forecast.render_warnings(ctx, person_ids))
 
 
 def replan_turns_for_changed_members(ctx: Context, event: MembersChanged | MemberLeft) -> LazyText | None:

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import datetime, time, timedelta
 from enum import Enum
 from typing import Final
 
-from bot.dates.timezones import get_timezone, get_weekend_days, local_to_utc, to_local_date
+from bot.dates.series import DayRange
+from bot.dates.timezones import local_to_utc, to_local_date
+from bot.models.notifications import make_default_schedule
 from storage.rotation.pools import PoolMember
 from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignee, TurnStatus
 
@@ -15,25 +18,32 @@ CONFIRMATION_NOTICE_PERIOD: Final = timedelta(days=7)
 DAY: Final = timedelta(days=1)
 
 
-def get_working_day_before(starts_at: datetime, days: int, timezone: str) -> datetime:
+def get_working_day_before(starts_at: datetime, days: int, timezone: str, holiday: DayRange | None) -> datetime:
     """Return the start of the local day `days` days before a turn, in UTC.
 
-    If that day falls on a weekend, the last working day before it is used.
+    If that day falls on a weekend or in the group's holiday, the last working day before it is used.
     """
+    schedule = replace(make_default_schedule(timezone), holiday=holiday)
     day = to_local_date(starts_at, timezone) - days * DAY
-    while day.weekday() in get_weekend_days(timezone):
+    while not schedule.is_working_day(day):
         day -= DAY
     return local_to_utc(datetime.combine(day, time()), timezone)
 
 
-def get_time_to_ask_backup(starts_at: datetime, asked_at: datetime, timezone: str) -> datetime:
+def get_time_to_ask_backup(
+    starts_at: datetime, asked_at: datetime, timezone: str, holiday: DayRange | None
+) -> datetime:
     """Return when the backup is asked if the holder has not answered.
 
-    This is two days before the turn, but at least a day after the holder was asked, and never at a weekend.
+    This is two days before the turn, but at least a day after the holder was asked, and on a working day. A holiday
+    that leaves no such time before the turn is ignored, or nobody would be asked.
     """
-    request_at = max(get_working_day_before(starts_at, 2, timezone), asked_at + DAY)
-    while request_at.astimezone(get_timezone(timezone)).weekday() in get_weekend_days(timezone):
+    schedule = replace(make_default_schedule(timezone), holiday=holiday)
+    request_at = max(get_working_day_before(starts_at, 2, timezone, holiday), asked_at + DAY)
+    while not schedule.is_working_day(to_local_date(request_at, timezone)):
         request_at += DAY
+    if holiday is not None and request_at >= starts_at:
+        return get_time_to_ask_backup(starts_at, asked_at, timezone, None)
     return request_at
 
 
@@ -58,7 +68,7 @@ def list_replaceable_holders(turn: Turn, now: datetime) -> list[TurnAssignee]:
         for holder in turn.holders
         if turn.state == TurnStatus.ASSIGNED
         and holder.state == AssigneeStatus.AWAITING_CONFIRMATION
-        and now >= get_time_to_ask_backup(turn.starts_at, holder.changed_at, turn.timezone)
+        and now >= get_time_to_ask_backup(turn.starts_at, holder.changed_at, turn.timezone, turn.holiday)
     ]
     return [*list_unable_holders(turn), *silent]
 
@@ -84,7 +94,7 @@ def find_time_to_tell_coordinators(turn: Turn, now: datetime) -> datetime | None
     if not turn.holders or not turn.backup_number:
         return now
     if turn.state != TurnStatus.RUNNING:
-        return get_working_day_before(turn.starts_at, 1, turn.timezone)
+        return get_working_day_before(turn.starts_at, 1, turn.timezone, turn.holiday)
     return min((holder.changed_at + DAY for holder in list_replaceable_holders(turn, now)), default=None)
 
 

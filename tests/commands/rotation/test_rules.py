@@ -363,7 +363,13 @@ def test_backup_is_asked_on_a_working_day_before_the_turn(
 ) -> None:
     """Each pair is a day and an hour in December 2026."""
     begins, asked_at, expected = (datetime(2026, 12, day, hour, tzinfo=UTC) for day, hour in (starts, asked_on, backup))
-    assert get_time_to_ask_backup(begins, asked_at, "UTC") == expected
+    assert get_time_to_ask_backup(begins, asked_at, "UTC", None) == expected
+
+
+def test_backup_is_asked_during_a_holiday_that_leaves_no_working_day() -> None:
+    begins, asked_at, expected = (datetime(2026, 12, day, tzinfo=UTC) for day in (14, 7, 11))
+    holiday = DayRange(date(2026, 12, 5), date(2026, 12, 13))
+    assert get_time_to_ask_backup(begins, asked_at, "UTC", holiday) == expected
 
 
 # Breaking ties

@@ -40,7 +40,7 @@ from commands.optional.elections.rules import (
 from commands.polls.api import opening
 from storage import audit
 from storage.account import delivery_log
-from storage.members import memberships, people
+from storage.members import memberships
 from storage.offices import elections
 from storage.offices.elections import Candidate, CandidateStatus, Election
 from storage.polls import binding_polls, polls
@@ -191,14 +191,16 @@ def _open_nominations(ctx: Context, election: Election, question: str, closes_at
     if election.affiliation_limit:
         facts["per_organisation"] = election.affiliation_limit
     audit.log_event(ctx, "election.nominations_opened", poll, facts)
-    delivery_log.schedule_email_only_notification_planning(tx, group.id, ctx.now)
-    invited = set(people.list_email_only_person_ids(tx, group.id))
-    if invited:  # Nobody is invited to stand for a lower role.
-        officers = memberships.list_facilitators(tx, group.id)
-        invited -= {member.person_id for member in officers if member.role.rank > election.awarded_role.rank}
-    emails = forecast.make_forecast(ctx, invited, Speed.DAILY, deadline=poll.closes_at, ignores_holiday=True).render()
-    reply = views.render_election_opened(poll, election, outgoing)
-    return replace(reply, blocks=(*reply.blocks, *emails))
+    invited = set(memberships.list_active_person_ids(tx, group.id)) - {ctx.person.id}
+    # Nobody is invited to stand for a lower role.
+    officers = memberships.list_facilitators(tx, group.id)
+    invited -= {member.person_id for member in officers if member.role.rank > election.awarded_role.rank}
+    delivery_log.schedule_bulk_notification_planning(tx, sorted(invited), ctx.now)
+    if len(invited) > forecast.MAX_RECIPIENTS:  # Looking for those who are not reached would hold up other commands.
+        planned = forecast.Forecast(ctx.now, len(invited))
+    else:
+        planned = forecast.make_forecast(ctx, invited, Speed.DAILY, deadline=poll.closes_at, ignores_holiday=True)
+    return views.render_election_opened(poll, election, outgoing).followed_by(*planned.render())
 
 
 def _list_ending_terms(tx: UnitOfWork, election: Election, result_at: datetime) -> list[memberships.Member]:
