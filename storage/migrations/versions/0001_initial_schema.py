@@ -383,6 +383,7 @@ def upgrade() -> None:
         sa.Column(
             "speed", sa.Enum("at_once", "daily", "digest", name="speed", native_enum=False, length=None), nullable=False
         ),
+        sa.Column("deadline", UtcDateTime(), nullable=True),
         sa.Column("is_undone", sa.Boolean(), nullable=False),
         sa.Column("buttons", sa.String(), nullable=False),
         sa.Column("created_at", UtcDateTime(), nullable=False),
@@ -703,6 +704,7 @@ def upgrade() -> None:
         batch_op.create_index(batch_op.f("ix_notification_entity_key"), ["entity_key"], unique=False)
         batch_op.create_index("ix_notification_message", ["address", "message_subject"], unique=False)
         batch_op.create_index("ix_notification_person", ["person_id", "state"], unique=False)
+        batch_op.create_index(batch_op.f("ix_notification_sender_id"), ["sender_id"], unique=False)
         batch_op.create_index(batch_op.f("ix_notification_updated_at"), ["updated_at"], unique=False)
 
     op.create_table(
@@ -735,6 +737,9 @@ def upgrade() -> None:
         ),
         sa.PrimaryKeyConstraint("person_id", "entity_key", name=op.f("pk_notified_item")),
     )
+    with op.batch_alter_table("notified_item", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_notified_item_requester_id"), ["requester_id"], unique=False)
+
     op.create_table(
         "parent_link",
         sa.Column("group_id", sa.Integer(), nullable=False),
