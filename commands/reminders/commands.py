@@ -171,6 +171,7 @@ class CancelReminder(ReminderCommand):
     description = Text("Cancel a reminder")
     example = "/reminder cancel N-1"
     allows_api_tokens = True
+    form = FormSpec(Text("Stop"), ("reason",))
     confirm = Confirm(when=ConfirmWhen.BATCH)
 
     reason: Annotated[

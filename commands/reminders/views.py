@@ -58,7 +58,9 @@ def make_recipient_buttons(reminder: Reminder, *, can_cancel: bool) -> tuple[But
     buttons = [make_mute_button(reminder)] if reminder.is_for_others else []
     if can_cancel:
         call = partial(CancelReminder, reminder=reminder)
-        buttons.append(button_for(Text("Stop for everyone"), call, reminder.group_id, style=ButtonStyle.DANGER))
+        buttons.append(
+            button_for(Text("Stop for everyone"), call, reminder.group_id, style=ButtonStyle.DANGER, open_form=True)
+        )
     return tuple(buttons)
 
 

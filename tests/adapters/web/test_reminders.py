@@ -69,3 +69,11 @@ async def test_reminder_is_set_edited_and_stopped(ana: WebClient, browser: Brows
         await expect(row).to_have_count(0)
         await journey.press("Undo")
         await expect(row).to_contain_text("Send the report")
+
+
+async def test_facilitator_gives_a_reason_for_stopping_a_reminder(site: Site, ana: WebClient) -> None:
+    ben = site.world.get_actor("ben")
+    await ben.send('/remind "Hurry up" "every day 12:00" to:@ana')
+    form = await ana.click("Stop for everyone", await ana.get(PATH))
+    await ana.click("Stop", form, **{"f-reason": "Too frequent"})
+    assert "Too frequent" in (await ben.send("/inbox")).text
