@@ -26,7 +26,7 @@ async def test_vote_from_an_email_takes_two_presses_and_reasons_appear_after_the
     async with browser.open_page(width=375, scripts=False) as page:
         await page.set_content(body.get_content())
         await page.get_by_role("link", name="Yes").click()
-        await page.get_by_role("button", name="Submit vote").click()
+        await page.get_by_role("button", name="Confirm: Yes").click()
         main = page.locator("main")
         await expect(main).to_contain_text("You voted yes")
         await expect(main).not_to_contain_text("holiday")

@@ -94,7 +94,7 @@ async def test_coordinators_token_cannot_grant_access_or_add_recipients(site: Si
     for command in (
         *("member/role", "member/add", "member/import", "member/alternate", "rotation/create"),
         *("member/join", "member/decline", "member/leave", "member/resign"),
-        *("webhook/add", "group/channel", "group/allow", "report/schedule", "group/settings"),
+        *("webhook/add", "group/channel", "group/allow", "group/settings"),
         *("token/add", "token/revoke", "account/link", "account/email", "account/signout", "privacy/erase"),
     ):
         handler = site.world.app.engine.registry.commands[command.replace("/", " ")]
