@@ -42,6 +42,7 @@ async def test_member_pages_match_expected_views(world: World) -> None:
         "Chloé (facilitator), , Maya": "Chloé (facilitator)",
         "**Youth:** , Noor": "",
         "Ana; Ben; Chloé; Fay; Hla; Kofi; Maya; Noor": "Ana; Ben; Chloé",
+        "Ana, Ben, Chloé, Fay, Hla, Kofi, Maya, Noor": "Ana, Ben, Chloé",
     }
     assert_matches_view("people", world.last_response, who2="Chloé", who="", who3="", replacements=names)
     await ana.click("Chloé")

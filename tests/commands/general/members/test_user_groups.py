@@ -128,6 +128,6 @@ async def test_matching_name_does_not_claim_a_privileged_invitation(world: World
     assert (
         await world.get_actor("Gita").send('/group settings name:"Gita WG"', expect="refusal")
     ).error_code is ErrorCode.NOT_ALLOWED
-    listed = (await ana.send("/member list")).text.partition("Choose")[0]
+    listed = (await ana.send("/member list")).text.partition("Notifications")[0]
     assert listed.count("Gita") == 2, "whoever is called like a coordinator of the list is a member like all others"
     assert listed.count("Hana") == 1
