@@ -123,7 +123,13 @@ def undo_delete_note(ctx: Context, saved: RemovedNote) -> Reply:
     return Reply.from_text(Text("The progress note is visible again."))
 
 
-@router.command(undo=undo_delete_note)
+def has_own_note(ctx: Context, item: ActionItemView) -> bool:
+    """Return whether an action item has a visible note by the caller."""
+    notes = action_items.list_notes(ctx.tx, [item.id])
+    return any(note.author_number == ctx.membership.participant_number for note in notes)
+
+
+@router.command(suggestion_filters={"action": has_own_note}, undo=undo_delete_note)
 def delete_progress_note(ctx: Context, command: DeleteProgressNote) -> Reply:
     """Delete the caller's note, also after the action item has ended or was reassigned."""
     item = command.action
@@ -148,7 +154,12 @@ def undo_hide_note(ctx: Context, saved: RemovedNote) -> Reply:
     return Reply.from_text(Text("The progress note is no longer hidden."))
 
 
-@router.command(undo=undo_hide_note)
+def has_notes(ctx: Context, item: ActionItemView) -> bool:
+    """Return whether an action item has a visible note."""
+    return bool(action_items.list_notes(ctx.tx, [item.id]))
+
+
+@router.command(suggestion_filters={"action": has_notes}, undo=undo_hide_note)
 def hide_progress_note(ctx: Context, command: HideProgressNote) -> Reply:
     """Replace a note with the caller's name and reason. Hiding a deleted one keeps its author from restoring it."""
     item = command.action

@@ -86,6 +86,9 @@ async def test_only_applicable_objections_and_decisions_are_suggested(world: Wor
         == ""
     )
     assert await get_suggestions(dan, "decision challenge") == "D-1"
+    await dan.send('/decision minority D-1 "Too dear"')
+    assert await get_suggestions(dan, "minority delete", "decision") == "D-1"
+    assert await get_suggestions(ben, "minority delete", "decision") == ""
     await dan.send('/decision challenge D-1 "Money"')
     assert await get_suggestions(ana, "decision respond") == "D-1"
     assert await get_suggestions(ben, "decision respond") == ""
@@ -108,6 +111,10 @@ async def test_only_applicable_action_items_and_reminders_are_suggested(world: W
     assert await get_suggestions(ben, "action cancel") == "A-3"
     assert await get_suggestions(cleo, "action cancel") == "", "she neither added it nor facilitates"
     assert await get_suggestions(cleo, "action reopen") == "A-1 A-2"
+    await cleo.send('/action note A-3 "Half done"')
+    assert await get_suggestions(cleo, "note delete", "action") == "A-3"
+    assert await get_suggestions(ana, "note delete", "action") == ""
+    assert await get_suggestions(ana, "note hide", "action") == "A-3"
     await ben.send('/reminder add "Tea" tomorrow to:home')
     assert await get_suggestions(ben, "reminder cancel") == await get_suggestions(ana, "reminder cancel") == "N-1"
     assert await get_suggestions(dan, "reminder cancel") == ""

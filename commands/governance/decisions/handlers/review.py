@@ -28,7 +28,7 @@ from commands.polls.api import results
 from storage import audit
 from storage.account import delivery_log
 from storage.decisions import appeals, decisions, implementation
-from storage.decisions.decisions import DecisionStatus
+from storage.decisions.decisions import Decision, DecisionStatus
 from storage.engine import outbox
 from storage.members import memberships
 
@@ -67,7 +67,12 @@ def undo_delete_minority_view(ctx: Context, saved: DeletedMinorityView) -> Reply
     return Reply.from_text(Text("Your minority view is visible again."))
 
 
-@router.command(undo=undo_delete_minority_view)
+def has_own_minority_view(ctx: Context, decision: Decision) -> bool:
+    """Return whether the caller has added a minority view to a decision."""
+    return appeals.find_minority_view(ctx.tx, decision.id, ctx.membership.participant_number) is not None
+
+
+@router.command(suggestion_filters={"decision": has_own_minority_view}, undo=undo_delete_minority_view)
 def delete_minority_view(ctx: Context, command: DeleteMinorityView) -> Reply:
     """Delete the caller's minority view. It records dissent, so nobody else can remove it."""
     decision = command.decision
