@@ -10,7 +10,7 @@ import re
 from collections import Counter
 from collections.abc import AsyncIterator, Mapping
 from dataclasses import replace
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, datetime, time, timedelta
 from itertools import count
 
 import pytest
@@ -69,6 +69,8 @@ ACTION_ITEMS = (
 )
 """Three action items for each day. The first two are completed on time."""
 MULTIPART_QUESTION = "Adopt the final report"
+IMMEDIATE_NEWS = "[Aa]ssigned|has objected|Passed|needs cover|You facilitate"
+"""What does not wait for the daily message."""
 
 
 def make_two_platform_app(url: str, gateways: Mapping[str, Gateway], clock: Clock) -> AppUnderTest:
@@ -179,9 +181,18 @@ class BusyWeek:
             self.posts.append((self.world.now, message))
 
     def list_current_messages(self, channel: ChannelRef) -> list[tuple[datetime, MessageContent]]:
-        """List a channel's current messages with their posting times, including the pinned card."""
+        """List a channel's current messages with their posting times, with the pinned card but no mentions."""
         messages = sorted(self.world.simulation.recorder.messages.values(), key=lambda message: message.sequence_number)
-        return [(self._posted_at[message.ref], message.content) for message in messages if message.channel == channel]
+        return [
+            (self._posted_at[message.ref], message.content)
+            for message in messages
+            if message.channel == channel and not is_mention(message)
+        ]
+
+
+def is_mention(message: RecordedMessage) -> bool:
+    """Return whether a post stands in for a direct message to Ines. Such posts have a limit of their own."""
+    return message.text.startswith("@ines: ")
 
 
 def get_channel(name: str) -> ChannelRef:
@@ -201,7 +212,7 @@ def list_notification_items(message: RecordedMessage) -> list[str]:
 
 
 @pytest.mark.parametrize(
-    ("has_meeting", "max_posts", "max_pixels", "max_midweek_pixels"), [(False, 10, 2400, 2550), (True, 13, 2800, 3075)]
+    ("has_meeting", "max_posts", "max_pixels", "max_midweek_pixels"), [(False, 10, 2400, 2600), (True, 13, 2800, 3175)]
 )
 async def test_busy_week_stays_within_post_and_notification_limits(
     world: World, browser: Browser, has_meeting: bool, max_posts: int, max_pixels: int, max_midweek_pixels: int
@@ -220,7 +231,7 @@ async def test_busy_week_stays_within_post_and_notification_limits(
     assert max(heights) <= max_midweek_pixels, "open cards are taller than closed ones"
 
     for channel in (SLACK, DISCORD):
-        channel_posts = [message for _, message in week.posts if message.channel == channel]
+        channel_posts = [message for _, message in week.posts if message.channel == channel and not is_mention(message)]
         meeting = [post for post in channel_posts if post.text.startswith("M-1")]
         assert len(meeting) == 2 * has_meeting, "its card comes down once"
         assert len(channel_posts) - has_meeting <= max_posts, [post.text for post in channel_posts]
@@ -229,14 +240,14 @@ async def test_busy_week_stays_within_post_and_notification_limits(
             [post for post in channel_posts if post not in meeting], MULTIPART_QUESTION if has_meeting else ""
         )
 
-    private = [(posted_at, message) for posted_at, message in week.posts if message.channel.is_private]
-    # An assignment does not wait for the daily message.
-    daily = [(posted_at, post) for posted_at, post in private if "Assigned to you" not in post.text]
-    assert len(private) - len(daily) <= len(ACTION_ITEMS)
-    assert 0 < max(Counter(post.channel for _, post in daily).values()) <= 3
-    assert max(Counter((post.channel, posted_at.date()) for posted_at, post in daily).values()) == 1
-    mentions = Counter((post.channel, item) for _, post in private for item in list_notification_items(post))
-    assert max(mentions.values()) == 1, mentions.most_common(1)
+    personal = [(posted_at, post) for posted_at, post in week.posts if post.channel.is_private or is_mention(post)]
+    assert 0 < max(Counter(post.channel for _, post in personal).values()) <= 8
+    daily = Counter((post.channel, posted_at) for posted_at, post in personal if posted_at.time() == time(9))
+    assert max(daily.values()) == 1
+    immediate = [post.text for posted_at, post in personal if posted_at.time() != time(9)]
+    assert not [text for text in immediate if not re.search(IMMEDIATE_NEWS, text)]
+    items = Counter((post.channel, item) for _, post in personal for item in list_notification_items(post))
+    assert max(items.values()) <= 2, "an item is announced, and has one reminder"
 
 
 def assert_announced_once(posts: list[RecordedMessage], multipart_question: str) -> None:

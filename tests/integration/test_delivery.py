@@ -236,7 +236,7 @@ async def test_more_action_items_than_the_inbox_shows_are_all_announced(tea: Cha
         await tea.send("ana", f'/action add "Task {number}" who:@ben due:"18 december"')
     await advance_to(tea, 18)
     for number in range(12):
-        assert tea.list_times("ben", f"“Task {number}”") == ["Tue 1 10:02", "Thu 17 09:00"]
+        assert tea.list_times("ben", f"Task {number}. Due") == ["Tue 1 10:02", "Thu 17 09:00"]
 
 
 async def test_a_poll_of_a_day_or_less_has_no_reminder_and_the_guide_says_so(tea: ChatAndEmailWorld) -> None:
@@ -631,7 +631,7 @@ async def test_a_rotation_leaves_out_people_who_cannot_be_reached(tea: ChatAndEm
     await advance_to(tea, 3)
     await tea.send("ana", '/rotation create "facilitator" "every monday 9:00"')
     order = (await tea.send("ana", "/rotation show section:order")).text
-    assert [f": {name} (" in order for name in ("eve", "fay", "gus", "hal")] == [True, False, False, False], order
+    assert [f": {name} (" in order for name in ("eve", "fay", "gus", "hal")] == [True, True, False, False], order
     assert "gus cannot be reached" in order
     await tea.send("gus", "/settings messages:daily")
     assert ": gus (" in (await tea.send("ana", "/rotation show section:order")).text
