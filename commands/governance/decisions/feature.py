@@ -55,6 +55,7 @@ feature = Feature[UnitOfWork](
                 commands.SupportAppeal,
                 commands.DecideAppeal,
                 commands.AddMinorityView,
+                commands.DeleteMinorityView,
                 commands.RequestMediation,
                 commands.ScheduleDecisionReview,
                 commands.SupersedeDecision,
