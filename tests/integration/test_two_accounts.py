@@ -28,7 +28,7 @@ async def test_linked_accounts_share_one_membership(world: World) -> None:
     await other.send("/member join civil society")
     assert "civil society" in (await ben.send_dm("/member show")).text
     listed = (await ana.send("/member list")).text.partition("Choose")[0]
-    assert listed.count("ben") == 1
+    assert listed.count("ben") == 2, "in his stakeholder group, and under Notifications"
     for name in ("@ben", "@ben2"):
         assert "ben" in (await ana.send(f"/member show {name}")).text
         await ana.send(f"/member add {name} government", expect="refusal")
