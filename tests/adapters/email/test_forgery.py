@@ -237,9 +237,11 @@ async def test_daily_email_links_are_limited_in_scope(site: Site) -> None:
     assert LINK_USED in (await other.post("/do", forge_click(stop, "inbox"), expect="refusal")).visible_text
     await kaja.click("Yes", await kaja.get(get_email_link(daily)))
     await ana.send('/poll open "Dismiss the chair?" closes:"in 5 days"')
-    page = await other.get(get_email_link(daily))
+    assert "Dismiss" not in (await other.get(get_email_link(daily))).text
+    inbox_link = get_email_link(daily).partition("?")[0]  # Anybody can remove the part that selects an item.
+    page = await other.get(inbox_link)
     assert ("Meet in May?" in page.visible_text, "Dismiss" in page.visible_text) == (True, False)
     assert "You voted yes." in (await other.click("Yes", page)).visible_text
-    assert LINK_USED in (await other.get(get_email_link(daily))).visible_text
+    assert LINK_USED in (await other.get(inbox_link)).visible_text
     assert (await other.click("Stop all emails", stop)).status == 200
     assert not other.http.cookie_jar

@@ -85,7 +85,7 @@ async def test_ietf_last_call_runs_on_a_mailing_list(pooled_database_url: str, r
         assert "slides" not in inbox.text
         assert isinstance(world.last_response, Reply)
         blocks = world.last_response.blocks
-        first = next(number for number, block in enumerate(blocks) if "Zoe Adler" in render_notation([block])[0])
+        first = next(number for number, block in enumerate(blocks) if "Zoe Adler" in str(render_notation([block])))
         assert_matches_view(
             "list-comment", blocks[first : first + 2], who="Zoe Adler", reason=LATE_COMMENT, question=QUESTION
         )
