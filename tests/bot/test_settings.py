@@ -10,7 +10,6 @@ import pytest
 from pydantic import SecretStr
 
 from bot.settings import FIELD_NAMES_BY_ENV_VARIABLE, InvalidSettingsError, Settings, read_settings
-from tests.support.processes.program import run_convenor
 
 
 @pytest.fixture(autouse=True)
@@ -252,12 +251,6 @@ def test_malformed_env_file_line_is_reported(tmp_path: Path) -> None:
     (tmp_path / ".env").write_text("# ours\nEDITOR=vi\nSLACK_APP_TOKEN xapp-1\n")
     with pytest.raises(InvalidSettingsError, match=r"Line 3 of \.env is not valid"):
         read_settings(tmp_path)
-
-
-def test_server_does_not_start_with_an_incomplete_setting(tmp_path: Path) -> None:
-    result = run_convenor("run", folder=tmp_path, CONVENOR_SMTP_URL="smtp://127.0.0.1:1", CONVENOR_SECRET_KEY=KEY)
-    assert result.returncode == 1
-    assert "Set CONVENOR_MAIL_FROM, or remove CONVENOR_SMTP_URL." in result.stderr
 
 
 @pytest.mark.parametrize(

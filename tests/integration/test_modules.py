@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
-from pathlib import Path
 
 import pytest
 
@@ -15,7 +14,6 @@ from bot.models.interactions import Form, UserLocale
 from commands.governance.charters.lookup import load_presets
 from tests.support.chat.parsing import REGISTRY
 from tests.support.harness import Actor, World
-from tests.support.processes.program import run_play_script
 from tests.support.scenarios.groups import create_group, publish_group
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.api_client import create_api_client
@@ -335,12 +333,6 @@ async def test_presets_switch_modules_on_and_never_off(ana: Actor, world: World)
     await ana.send("/charter propose consent")
     assert await read_modules(world) == {"meetings", "elections"}
     assert {name for preset in load_presets().values() for name in preset.modules} <= REGISTRY.modules.keys()
-
-
-def test_play_can_give_new_groups_all_modules(tmp_path: Path) -> None:
-    script = f'ana: /group create "Tea"\nana: {SCHEDULE_LINE}\n'
-    assert not run_play_script(script, tmp_path)[-1]["ok"]
-    assert run_play_script(script, tmp_path, "--all-modules")[-1]["ok"]
 
 
 # What is listed

@@ -298,3 +298,9 @@ def test_default_output_is_a_readable_transcript(tmp_path: Path) -> None:
     assert any(line.endswith("1 of 1 members voted.") for line in lines[lines.index("    P-1  Green?") :])
     assert "+2d  (Thu 3 Dec 2026, 09:00 UTC)" in lines
     assert max(map(len, lines)) <= 78
+
+
+def test_play_can_give_new_groups_all_modules(tmp_path: Path) -> None:
+    script = 'ana: /group create "Tea"\nana: /meeting schedule "in 9 days" about:"Budget"\n'
+    assert not run_play_script(script, tmp_path)[-1]["ok"]
+    assert run_play_script(script, tmp_path, "--all-modules")[-1]["ok"]

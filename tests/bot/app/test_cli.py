@@ -480,3 +480,11 @@ def test_progress_bar_is_shown_in_a_terminal(tmp_path: Path) -> None:
             output += chunk
     os.close(screen)
     assert re.search(rb"Backing up: +[0-9]+%", output)
+
+
+def test_server_does_not_start_with_an_incomplete_setting(tmp_path: Path) -> None:
+    result = run_convenor(
+        "run", folder=tmp_path, CONVENOR_SMTP_URL="smtp://127.0.0.1:1", CONVENOR_SECRET_KEY="x7Kq" * 12
+    )
+    assert result.returncode == 1
+    assert "Set CONVENOR_MAIL_FROM, or remove CONVENOR_SMTP_URL." in result.stderr

@@ -339,6 +339,7 @@ async def test_debian_charter_ranks_omitted_options_last_and_one_ballot_decides(
 # Changing the charter
 
 
+@pytest.mark.optional
 async def test_charter_change_needs_a_vote_after_the_first_poll(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     await adopt_charter(ana, "roberts-two-thirds")
