@@ -1,7 +1,6 @@
 """Keep the garbage collector from rescanning modules and collected tests, which live until the session ends.
 
-Measured on 120 scenarios with the whole suite collected, a run took 55 s of processor time with this plugin and
-73 s without it. Time inside the collector fell from 10.2 s to 1.2 s, mostly during collection. To measure again,
+Without this plugin, pytest spends 11% of its processor time inside the collector in `make test`. To measure again,
 compare with `pytest -p no:tests.support.plugins.garbage_collector`.
 """
 
