@@ -9,10 +9,12 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
 from datetime import timedelta
+from functools import partial
 from typing import Final
 
 from bot.addresses import ChannelRef
-from bot.blocks import Block, Button, ButtonRow, Paragraph
+from bot.blocks import Block, ButtonRow, Paragraph
+from bot.framework.calls import button_for
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.delivery_log import DeliveryReason
@@ -20,6 +22,7 @@ from bot.models.members import Group
 from bot.models.notifications import NotificationFrequency
 from bot.ports import QueuePriority
 from commands.context import Context
+from commands.general.account.commands import UpdatePersonalSettings
 from storage.account import delivery_log, notifications, reach
 from storage.account.delivery_log import Notification
 from storage.account.notifications import NotificationSettings
@@ -40,8 +43,8 @@ MAX_GAP_BETWEEN_MENTIONS: Final = timedelta(seconds=10)
 MAX_WAIT_FOR_OTHERS: Final = timedelta(minutes=5)
 """How long it waits in all. The planners of thousands of members take minutes, and each post would alert their role."""
 _MIN_WAIT: Final = timedelta(seconds=1)
-OPT_IN_BUTTON: Final = Button(
-    Text("Notify me privately"), "settings", (("messages", NotificationFrequency.DAILY.value),)
+OPT_IN_BUTTON: Final = button_for(
+    Text("Notify me privately"), partial(UpdatePersonalSettings, messages=NotificationFrequency.DAILY)
 )
 
 
