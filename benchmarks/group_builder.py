@@ -18,7 +18,7 @@ from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource,
 from bot.ports import QueuePriority
 from bot.system import VirtualClock
 from storage.db.base import get_table
-from storage.groups.tables import Account, MembershipRow, PersonRow, StakeholderRow
+from storage.groups.tables import Account, MembershipRow, Participant, PersonRow, StakeholderRow
 from storage.polls import polls
 from storage.polls.ballots import Ballot
 from storage.session import UnitOfWork
@@ -76,6 +76,8 @@ class BenchGroup:
                 }
             )
         if memberships:
+            participants = [{key: row[key] for key in ("group_id", "number", "name")} for row in memberships]
+            tx.exec(sa.insert(Participant).execution_options(is_recorded=True), params=participants)
             tx.exec(sa.insert(MembershipRow).execution_options(is_recorded=True), params=memberships)
 
     async def cast_all_ballots(self) -> None:
