@@ -11,11 +11,11 @@ from bot.blocks import Block, FieldList, Paragraph
 from bot.i18n import LazyText
 from bot.models.charters import Charter
 from bot.models.interactions import UserLocale
+from bot.models.polls.poll_rules import RollSize
 from bot.rendering.formatter import PlainMarkup, format_text
 from commands.governance.charters.lookup import load_presets
 from commands.governance.charters.views import overview
 from commands.polls.api.opening import group_rules
-from commands.polls.rules.poll_rules import RollSize
 from tests.support.docs.documents import ROOT
 
 CHARTERS_DIR = ROOT / "docs" / "charters"

@@ -22,7 +22,7 @@ from adapters.email.gateway import OutgoingEmail, render_email
 from adapters.web.pages import GROUP, list_pages
 from bot.i18n import Text
 from bot.models.interactions import Reply
-from commands.polls.rules.methods import VotingMethod
+from bot.models.polls.methods import VotingMethod
 from storage.action_items import ActionItemStatus
 from storage.decisions.decisions import DecisionStatus
 from storage.objections.objections import ObjectionStatus

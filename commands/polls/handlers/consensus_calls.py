@@ -14,13 +14,13 @@ from bot.errors import CommandError, FieldError
 from bot.framework.router import CommandRouter
 from bot.i18n import LazyText, Plural, ShortDateTime, Text
 from bot.models.interactions import Reply
+from bot.models.polls.methods import VotingMethod
 from commands.context import Context
 from commands.polls import commands
 from commands.polls.commands import CallTypeChoice, NewPollCommand, OpenPoll
 from commands.polls.forms.new_poll import customize_call_form, customize_poll_form
 from commands.polls.permissions import can_repeat_poll
 from commands.polls.public_comment.lookup import list_periods_with_unanswered_comments, make_respond_buttons
-from commands.polls.rules.methods import VotingMethod
 from commands.polls.services.opening.create import (
     get_consensus_rules,
     normalize_for_comparison,

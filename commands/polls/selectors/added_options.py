@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from bot.frozen import frozen
+from bot.models.polls.methods import VotingMethod
 from commands.context import Context
 from commands.polls.models import PollEdit, is_informal
-from commands.polls.rules.methods import VotingMethod
 from storage.polls import polls
 from storage.polls.polls import Poll, PollChange
 from storage.polls.states import PollChangeKind

@@ -11,9 +11,9 @@ from functools import lru_cache
 from typing import Any
 
 from bot.models.audit_chain import AuditValue
-from commands.polls.rules.methods import VotingMethod
-from commands.polls.rules.results import PollResult, ResultRow, SlotAvailability
-from commands.polls.rules.verdict import ResultReason, Verdict
+from bot.models.polls.methods import VotingMethod
+from bot.models.polls.results import PollResult, ResultRow, SlotAvailability
+from bot.models.polls.verdict import ResultReason, Verdict
 
 
 def dump_result(result: PollResult) -> str:

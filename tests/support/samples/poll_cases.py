@@ -13,11 +13,11 @@ from typing import Any
 
 from hypothesis import strategies as st
 
+from bot.models.polls.methods import ABSTAIN, AGREE, NO, OBJECT, STAND_ASIDE, YES, VotingMethod
+from bot.models.polls.poll_rules import PollRules, RollSize
+from bot.models.polls.results import BallotCount, PollResult
+from bot.models.polls.thresholds import Threshold, ThresholdBase
 from commands.polls.rules.counting import count_poll
-from commands.polls.rules.methods import ABSTAIN, AGREE, NO, OBJECT, STAND_ASIDE, YES, VotingMethod
-from commands.polls.rules.poll_rules import PollRules, RollSize
-from commands.polls.rules.results import BallotCount, PollResult
-from commands.polls.rules.thresholds import Threshold, ThresholdBase
 
 PUBLISHED_DATA_DIR = Path(__file__).parents[2] / "data" / "published"
 """The directory of published elections, draws and rules with known outcomes."""

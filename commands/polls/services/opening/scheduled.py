@@ -6,10 +6,10 @@ from dataclasses import replace
 
 from bot.blocks import ButtonRow
 from bot.models.interactions import Reply
+from bot.models.polls.results import PollResult
 from bot.rendering.reply_json import serialize_reply
 from commands.context import Context
 from commands.polls.models import POLL_CARD_KIND
-from commands.polls.rules.results import PollResult
 from commands.polls.selectors.outcome import get_outcome
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.views.labels import make_repeat_poll_button

@@ -6,12 +6,12 @@ from bot.framework.member_events import StakeholderChosen
 from bot.i18n import LazyText, StakeholderName, Text
 from bot.models.audit_chain import AuditValue
 from bot.models.members import GroupStatus
-from bot.rendering.phrases import join_lines
-from commands.context import Context
-from commands.polls.rules.poll_rules import (
+from bot.models.polls.poll_rules import (
     add_voter_to_sizes,
     remove_voter_from_sizes,
 )
+from bot.rendering.phrases import join_lines
+from commands.context import Context
 from commands.polls.selectors.details import dump_roll_sizes, get_roll_sizes, list_open_votable_polls
 from commands.polls.services.audit_log import log_poll_event
 from storage.polls import polls, representation, voter_rolls

@@ -5,11 +5,11 @@ from __future__ import annotations
 import pytest
 
 from bot.models.interactions import UserLocale
+from bot.models.polls.poll_rules import PollRules, RollSize, sum_roll_sizes
+from bot.models.polls.results import BallotCount
 from bot.rendering.formatter import format_plain_text
 from commands.polls.rules.counting import count_poll
-from commands.polls.rules.poll_rules import PollRules, RollSize, sum_roll_sizes
 from commands.polls.rules.quorum import count_quorum
-from commands.polls.rules.results import BallotCount
 from commands.polls.views.decision_rule import describe_decision_rule, format_silence_notice, summarize_decision_rule
 from commands.polls.views.labels import join_sentences
 
