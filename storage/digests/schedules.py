@@ -5,7 +5,7 @@ from datetime import datetime
 import sqlalchemy as sa
 from sqlmodel import Field, col, delete, select
 
-from storage.db.base import Model, RetainedStrings, RetainedText, datetime_column, strings_column
+from storage.db.base import Model, RetainedStrings, RetainedText, datetime_column, json_column
 from storage.db.session import Session
 
 
@@ -41,7 +41,7 @@ class DigestIssue(Model, table=True):
     digest_id: int = Field(foreign_key="digest_schedule.id", index=True)
     period_start: datetime = datetime_column()
     period_end: datetime = datetime_column()
-    result_poll_keys: RetainedStrings = strings_column()
+    result_poll_keys: RetainedStrings = json_column(tuple[str, ...], default=())
     """The keys of the polls whose results it reports."""
 
 

@@ -20,7 +20,7 @@ from sqlalchemy.sql.functions import FunctionElement
 from sqlmodel import Field
 
 from bot.frozen import frozen
-from storage.db.base import Model, RetainedStrings, RetainedText, enum_column, strings_column
+from storage.db.base import Model, RetainedStrings, RetainedText, enum_column, json_column
 from storage.polls.states import PollStatus
 
 _MAX_BUTTON_VERSIONS: Final = 20
@@ -98,7 +98,7 @@ class PollTexts(ExtraPollTexts):
     """The number that an item has in the text, such as "35.2". Empty unless this is an item."""
     state: PollStatus = enum_column(PollStatus)
     question: RetainedText
-    options: RetainedStrings = strings_column()
+    options: RetainedStrings = json_column(tuple[str, ...], default=())
     """Empty if the method defines the options."""
     text_versions: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The digests of the texts for which votes count, as JSON: see `TextVersions`."""

@@ -9,7 +9,7 @@ from bot.addresses import AccountRef, ChannelRef
 from bot.i18n import Text
 from bot.ports import MAX_INVITATIONS_PER_DAY, EmailQuota, SentEmail
 from storage.account import delivery_log
-from storage.db.base import Model, RetainedStrings, RetainedText, datetime_column, personal_column, strings_column
+from storage.db.base import Model, RetainedStrings, RetainedText, datetime_column, json_column, personal_column
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore, upsert
 from storage.engine import outbox
@@ -29,7 +29,7 @@ class SentEmailRow(Model, table=True):
     message_id: RetainedText = Field(primary_key=True)
     """The part of its Message-ID before the `@`."""
     account: str = personal_column(Text("emails sent to you"), index=True)
-    poll_keys: RetainedStrings = strings_column()
+    poll_keys: RetainedStrings = json_column(tuple[str, ...], default=())
     unsubscribe_command: RetainedText
     subject: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
     digest: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
