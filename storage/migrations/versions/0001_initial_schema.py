@@ -307,8 +307,8 @@ def upgrade() -> None:
         sa.Column("is_preferred", sa.Boolean(), server_default=sa.false(), nullable=False),
         sa.Column("has_opted_in", sa.Boolean(), server_default=sa.false(), nullable=False),
         sa.Column("refused_at", UtcDateTime(), nullable=True),
-        sa.Column("left_channels", sa.Text(), server_default="[]", nullable=False),
-        sa.Column("platform_role_ids", sa.Text(), server_default="[]", nullable=False),
+        sa.Column("left_channels", sa.Text(), nullable=False),
+        sa.Column("platform_role_ids", sa.Text(), nullable=False),
         sa.Column("conversation_id", sa.String(), server_default="", nullable=False),
         sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_account_person_id_person")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_account")),
@@ -761,78 +761,14 @@ def upgrade() -> None:
         batch_op.create_index(batch_op.f("ix_parent_link_parent_id"), ["parent_id"], unique=False)
 
     op.create_table(
-        "poll",
-        sa.Column("purpose", sa.String(), server_default="", nullable=False),
-        sa.Column("subject", sa.String(), server_default="", nullable=False),
-        sa.Column("participant_numbers", sa.String(), server_default="", nullable=False),
-        sa.Column("audit_question", sa.String(), server_default="", nullable=False),
-        sa.Column("requires_half_turnout", sa.Boolean(), server_default=sa.false(), nullable=False),
-        sa.Column("failure", sa.String(), server_default="", nullable=False),
-        sa.Column("failed_at", UtcDateTime(), nullable=True),
-        sa.Column("text", sa.String(), nullable=False),
-        sa.Column("link", sa.String(), nullable=False),
-        sa.Column("id", sa.Integer(), nullable=False),
-        sa.Column("key", sa.String(), nullable=False),
-        sa.Column("item_number", sa.String(), server_default="", nullable=False),
-        sa.Column(
-            "state",
-            sa.Enum("scheduled", "open", "closed", "cancelled", name="pollstatus", native_enum=False, length=None),
-            nullable=False,
-        ),
-        sa.Column("question", sa.String(), nullable=False),
-        sa.Column("options", sa.Text(), nullable=False),
-        sa.Column("text_versions", sa.String(), server_default="", nullable=False),
+        "participant",
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("number", sa.Integer(), nullable=False),
-        sa.Column("parent_id", sa.Integer(), nullable=True),
-        sa.Column("previous_poll_id", sa.Integer(), server_default=sa.text("0"), nullable=False),
-        sa.Column("publishes_responses_together", sa.Boolean(), server_default=sa.false(), nullable=False),
-        sa.Column("item_count", sa.Integer(), server_default=sa.text("0"), nullable=False),
-        sa.Column("last_checked_membership_id", sa.Integer(), server_default=sa.text("0"), nullable=False),
-        sa.Column("method", sa.String(), nullable=False),
-        sa.Column("edited_at", UtcDateTime(), nullable=True),
-        sa.Column("corrected_at", UtcDateTime(), nullable=True),
-        sa.Column("rules", sa.String(), nullable=False),
-        sa.Column(
-            "visibility",
-            sa.Enum("open", "after", "secret", name="votevisibility", native_enum=False, length=None),
-            nullable=False,
-        ),
-        sa.Column("is_binding", sa.Boolean(), nullable=False),
-        sa.Column("is_check_in", sa.Boolean(), server_default=sa.false(), nullable=False),
-        sa.Column(
-            "reason_policy",
-            sa.Enum("optional", "required", name="reasonpolicy", native_enum=False, length=None),
-            nullable=False,
-        ),
-        sa.Column("roll_sizes", sa.String(), nullable=False),
-        sa.Column("proposer_number", sa.Integer(), nullable=False),
-        sa.Column("opens_at", UtcDateTime(), nullable=False),
-        sa.Column("closes_at", UtcDateTime(), nullable=False),
-        sa.Column("is_extended", sa.Boolean(), nullable=False),
-        sa.Column("thread_address", sa.String(), server_default="", nullable=False),
-        sa.Column("meeting_short_id", sa.String(), server_default="", nullable=False),
-        sa.Column("was_posted_late", sa.Boolean(), server_default=sa.false(), nullable=False),
-        sa.Column("reminded_at", UtcDateTime(), nullable=True),
-        sa.Column("ended_at", UtcDateTime(), nullable=True),
-        sa.Column("result", sa.String(), nullable=False),
-        sa.Column("result_message_subject", sa.String(), nullable=False),
+        sa.Column("name", sa.String(), nullable=False),
         sa.Column("audit_salt", sa.String(), server_default="", nullable=False),
-        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_poll_group_id_group")),
-        sa.ForeignKeyConstraint(["parent_id"], ["poll.id"], name=op.f("fk_poll_parent_id_poll")),
-        sa.PrimaryKeyConstraint("id", name=op.f("pk_poll")),
-        sa.UniqueConstraint("group_id", "number", "item_number", name=op.f("uq_poll_group_id_number_item_number")),
-        sa.UniqueConstraint("key", name=op.f("uq_poll_key")),
-        sqlite_autoincrement=True,
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_participant_group_id_group")),
+        sa.PrimaryKeyConstraint("group_id", "number", name=op.f("pk_participant")),
     )
-    with op.batch_alter_table("poll", schema=None) as batch_op:
-        batch_op.create_index("ix_poll_group_end", ["group_id", "ended_at"], unique=False)
-        batch_op.create_index("ix_poll_group_failed", ["group_id", "failed_at"], unique=False)
-        batch_op.create_index("ix_poll_group_state", ["group_id", "state"], unique=False)
-        batch_op.create_index(batch_op.f("ix_poll_parent_id"), ["parent_id"], unique=False)
-        batch_op.create_index(batch_op.f("ix_poll_result_message_subject"), ["result_message_subject"], unique=False)
-        batch_op.create_index(batch_op.f("ix_poll_subject"), ["subject"], unique=False)
-
     op.create_table(
         "retention_countdown",
         sa.Column("person_id", sa.Integer(), nullable=False),
@@ -1006,60 +942,6 @@ def upgrade() -> None:
         batch_op.create_index(batch_op.f("ix_candidate_group_id"), ["group_id"], unique=False)
 
     op.create_table(
-        "decision",
-        sa.Column("id", sa.Integer(), nullable=False),
-        sa.Column("key", sa.String(), nullable=False),
-        sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("poll_id", sa.Integer(), nullable=False),
-        sa.Column("number", sa.Integer(), nullable=False),
-        sa.Column("item_number", sa.String(), server_default="", nullable=False),
-        sa.Column(
-            "state",
-            sa.Enum(
-                "in_force",
-                "challenged",
-                "answered",
-                "appealed",
-                "superseded",
-                "set-aside",
-                name="decisionstatus",
-                native_enum=False,
-                length=None,
-            ),
-            nullable=False,
-        ),
-        sa.Column("outcome", sa.String(), nullable=False),
-        sa.Column("winning_options", sa.Text(), nullable=False),
-        sa.Column("is_adopted", sa.Boolean(), nullable=False),
-        sa.Column("declarer_number", sa.Integer(), nullable=False),
-        sa.Column("decided_at", UtcDateTime(), nullable=False),
-        sa.Column("rationale_seq", sa.Integer(), nullable=False),
-        sa.Column("challenge_until", UtcDateTime(), nullable=True),
-        sa.Column("appeal_until", UtcDateTime(), nullable=True),
-        sa.Column("appeal_suspended_until", UtcDateTime(), nullable=True),
-        sa.Column("review_at", UtcDateTime(), nullable=True),
-        sa.Column("replaced_by_id", sa.Integer(), nullable=True),
-        sa.Column("status_requested_at", UtcDateTime(), nullable=True),
-        sa.Column("changed_seq", sa.Integer(), nullable=False),
-        sa.Column("changed_at", UtcDateTime(), nullable=False),
-        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_decision_group_id_group")),
-        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_decision_poll_id_poll")),
-        sa.ForeignKeyConstraint(["replaced_by_id"], ["decision.id"], name=op.f("fk_decision_replaced_by_id_decision")),
-        sa.PrimaryKeyConstraint("id", name=op.f("pk_decision")),
-        sa.UniqueConstraint("group_id", "number", "item_number", name=op.f("uq_decision_group_id_number_item_number")),
-        sa.UniqueConstraint("key", name=op.f("uq_decision_key")),
-        sa.UniqueConstraint("poll_id", name=op.f("uq_decision_poll_id")),
-        sqlite_autoincrement=True,
-    )
-    with op.batch_alter_table("decision", schema=None) as batch_op:
-        batch_op.create_index("ix_decision_challenge", ["group_id", "challenge_until"], unique=False)
-        batch_op.create_index("ix_decision_changed", ["group_id", "changed_at"], unique=False)
-        batch_op.create_index("ix_decision_follow_up", ["group_id", "status_requested_at"], unique=False)
-        batch_op.create_index("ix_decision_group_state", ["group_id", "state"], unique=False)
-        batch_op.create_index(batch_op.f("ix_decision_replaced_by_id"), ["replaced_by_id"], unique=False)
-        batch_op.create_index("ix_decision_review", ["group_id", "review_at"], unique=False)
-
-    op.create_table(
         "digest_issue",
         sa.Column("key", sa.String(), nullable=False),
         sa.Column("digest_id", sa.Integer(), nullable=False),
@@ -1073,51 +955,6 @@ def upgrade() -> None:
     )
     with op.batch_alter_table("digest_issue", schema=None) as batch_op:
         batch_op.create_index(batch_op.f("ix_digest_issue_digest_id"), ["digest_id"], unique=False)
-
-    op.create_table(
-        "disclosure",
-        sa.Column("id", sa.Integer(), nullable=False),
-        sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("participant", sa.Integer(), nullable=False),
-        sa.Column(
-            "question",
-            sa.Enum(
-                "impact",
-                "ai",
-                "jurisdiction",
-                "interest",
-                "capacity",
-                "contact",
-                "proposal",
-                name="disclosurequestion",
-                native_enum=False,
-                length=None,
-            ),
-            nullable=False,
-        ),
-        sa.Column("poll_id", sa.Integer(), nullable=True),
-        sa.Column("prompt", sa.String(), nullable=False),
-        sa.Column("jurisdiction", sa.String(), nullable=False),
-        sa.Column("choice", sa.String(), nullable=False),
-        sa.Column("text", sa.String(), nullable=False),
-        sa.Column("seq", sa.Integer(), nullable=False),
-        sa.Column("answered_at", UtcDateTime(), nullable=True),
-        sa.Column("requested_at", UtcDateTime(), nullable=True),
-        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_disclosure_group_id_group")),
-        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_disclosure_poll_id_poll")),
-        sa.PrimaryKeyConstraint("id", name=op.f("pk_disclosure")),
-        sqlite_autoincrement=True,
-    )
-    with op.batch_alter_table("disclosure", schema=None) as batch_op:
-        batch_op.create_index("ix_disclosure_participant", ["group_id", "participant", "question"], unique=False)
-        batch_op.create_index(batch_op.f("ix_disclosure_poll_id"), ["poll_id"], unique=False)
-        batch_op.create_index(
-            "ix_disclosure_requested",
-            ["group_id", "participant", "requested_at"],
-            unique=False,
-            sqlite_where=sa.text("requested_at IS NOT NULL"),
-            postgresql_where=sa.text("requested_at IS NOT NULL"),
-        )
 
     op.create_table(
         "liaison_event",
@@ -1163,195 +1000,6 @@ def upgrade() -> None:
         batch_op.create_index("ix_liaison_side_sender", ["from_group_id", "group_id", "received_at"], unique=False)
 
     op.create_table(
-        "membership",
-        sa.Column("id", sa.Integer(), nullable=False),
-        sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("person_id", sa.Integer(), nullable=False),
-        sa.Column("number", sa.Integer(), nullable=False),
-        sa.Column("name", sa.String(), nullable=False),
-        sa.Column("normalized_name", sa.String(), nullable=False),
-        sa.Column("name_skeleton", sa.String(), server_default="", nullable=False),
-        sa.Column("stakeholder_id", sa.Integer(), nullable=True),
-        sa.Column("stakeholder_changed_at", UtcDateTime(), nullable=True),
-        sa.Column(
-            "role",
-            sa.Enum("observer", "member", "facilitator", "coordinator", name="role", native_enum=False, length=None),
-            nullable=False,
-        ),
-        sa.Column("region", sa.String(), nullable=False),
-        sa.Column("affiliation", sa.String(), nullable=False),
-        sa.Column("is_pending_approval", sa.Boolean(), nullable=False),
-        sa.Column("platform_role_id", sa.String(), server_default="", nullable=False),
-        sa.Column("deactivated_at", UtcDateTime(), nullable=True),
-        sa.Column("has_lost_platform_role", sa.Boolean(), server_default=sa.false(), nullable=False),
-        sa.Column("started_by_email", sa.Boolean(), server_default=sa.false(), nullable=False),
-        sa.Column(
-            "join_method",
-            sa.Enum(
-                "founder",
-                "added",
-                "invited",
-                "joined",
-                "approved",
-                "role",
-                "guest",
-                name="joinmethod",
-                native_enum=False,
-                length=None,
-            ),
-            server_default="added",
-            nullable=False,
-        ),
-        sa.Column(
-            "invitation_status",
-            sa.Enum(
-                "",
-                "pending",
-                "queued",
-                "sent",
-                "paused",
-                "exhausted",
-                name="invitationstatus",
-                native_enum=False,
-                length=None,
-            ),
-            server_default="",
-            nullable=False,
-        ),
-        sa.Column("invitation_note", sa.String(), nullable=True),
-        sa.Column("invited_mailbox_digest", sa.String(), nullable=True),
-        sa.Column("namesake_number", sa.Integer(), server_default=sa.text("0"), nullable=False),
-        sa.Column("requested_role", sa.String(), nullable=False),
-        sa.Column("requested_stakeholder_id", sa.Integer(), nullable=True),
-        sa.Column("reviewed_at", UtcDateTime(), nullable=True),
-        sa.Column("role_changed_at", UtcDateTime(), nullable=True),
-        sa.Column("can_vote", sa.Boolean(), nullable=False),
-        sa.Column("added_by_number", sa.Integer(), nullable=False),
-        sa.Column("joined_at", UtcDateTime(), nullable=False),
-        sa.Column("ended_at", UtcDateTime(), nullable=True),
-        sa.Column("is_removed", sa.Boolean(), nullable=False),
-        sa.Column(
-            "temporary_role",
-            sa.Enum("observer", "member", "facilitator", "coordinator", name="role", native_enum=False, length=None),
-            nullable=True,
-        ),
-        sa.Column("temporary_role_until", UtcDateTime(), nullable=True),
-        sa.Column("term_ends_at", UtcDateTime(), nullable=True),
-        sa.Column("term_count", sa.Integer(), server_default=sa.text("0"), nullable=False),
-        sa.Column("mandate_poll_id", sa.Integer(), nullable=True),
-        sa.Column("mapped_role", sa.String(), server_default="", nullable=False),
-        sa.Column("held_since", UtcDateTime(), nullable=False),
-        sa.Column("audit_salt", sa.String(), server_default="", nullable=False),
-        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_membership_group_id_group")),
-        sa.ForeignKeyConstraint(["mandate_poll_id"], ["poll.id"], name=op.f("fk_membership_mandate_poll_id_poll")),
-        sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_membership_person_id_person")),
-        sa.ForeignKeyConstraint(
-            ["requested_stakeholder_id"],
-            ["stakeholder.id"],
-            name=op.f("fk_membership_requested_stakeholder_id_stakeholder"),
-        ),
-        sa.ForeignKeyConstraint(
-            ["stakeholder_id"], ["stakeholder.id"], name=op.f("fk_membership_stakeholder_id_stakeholder")
-        ),
-        sa.PrimaryKeyConstraint("id", name=op.f("pk_membership")),
-        sqlite_autoincrement=True,
-    )
-    with op.batch_alter_table("membership", schema=None) as batch_op:
-        batch_op.create_index(
-            "ix_membership_current",
-            ["group_id", "person_id"],
-            unique=True,
-            sqlite_where=sa.text("ended_at IS NULL"),
-            postgresql_where=sa.text("ended_at IS NULL"),
-        )
-        batch_op.create_index(
-            "ix_membership_ended",
-            ["group_id", "ended_at"],
-            unique=False,
-            sqlite_where=sa.text("ended_at IS NOT NULL"),
-            postgresql_where=sa.text("ended_at IS NOT NULL"),
-        )
-        batch_op.create_index(batch_op.f("ix_membership_group_id"), ["group_id"], unique=False)
-        batch_op.create_index("ix_membership_name_skeleton", ["group_id", "name_skeleton"], unique=False)
-        batch_op.create_index("ix_membership_number", ["group_id", "number"], unique=False)
-        batch_op.create_index("ix_membership_person", ["person_id", "group_id"], unique=False)
-
-    op.create_table(
-        "objection",
-        sa.Column("id", sa.Integer(), nullable=False),
-        sa.Column("key", sa.String(), nullable=False),
-        sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("poll_id", sa.Integer(), nullable=False),
-        sa.Column("number", sa.Integer(), nullable=False),
-        sa.Column("kind", sa.String(), nullable=False),
-        sa.Column(
-            "state",
-            sa.Enum(
-                "open",
-                "answered",
-                "response_withheld",
-                "resolved",
-                "overruled",
-                "withdrawn",
-                "hidden",
-                "posted",
-                name="objectionstatus",
-                native_enum=False,
-                length=None,
-            ),
-            nullable=False,
-        ),
-        sa.Column("author_number", sa.Integer(), nullable=False),
-        sa.Column("raised_at", UtcDateTime(), nullable=False),
-        sa.Column("stakeholder", sa.String(), nullable=False),
-        sa.Column("text_seq", sa.Integer(), nullable=False),
-        sa.Column("resolution", sa.String(), nullable=False),
-        sa.Column("responder_number", sa.Integer(), nullable=False),
-        sa.Column("response_seq", sa.Integer(), nullable=False),
-        sa.Column("ruled_by_number", sa.Integer(), nullable=False),
-        sa.Column("ruling_seq", sa.Integer(), nullable=False),
-        sa.Column("is_anonymous", sa.Boolean(), server_default=sa.false(), nullable=False),
-        sa.Column("opinion", sa.String(), server_default="", nullable=False),
-        sa.Column("mailing_list_post", sa.String(), server_default="", nullable=False),
-        sa.Column("is_unconfirmed", sa.Boolean(), server_default=sa.false(), nullable=False),
-        sa.Column("is_public_comment", sa.Boolean(), server_default=sa.false(), nullable=False),
-        sa.Column("is_discussion", sa.Boolean(), server_default=sa.false(), nullable=False),
-        sa.Column("parent_number", sa.Integer(), nullable=True),
-        sa.Column("edited_at", UtcDateTime(), nullable=True),
-        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_objection_group_id_group")),
-        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_objection_poll_id_poll")),
-        sa.PrimaryKeyConstraint("id", name=op.f("pk_objection")),
-        sa.UniqueConstraint("group_id", "number", name=op.f("uq_objection_group_id_number")),
-        sa.UniqueConstraint("key", name=op.f("uq_objection_key")),
-        sqlite_autoincrement=True,
-    )
-    with op.batch_alter_table("objection", schema=None) as batch_op:
-        batch_op.create_index(
-            "ix_objection_own",
-            ["poll_id", "author_number", "kind"],
-            unique=True,
-            sqlite_where=sa.text("NOT is_unconfirmed AND NOT is_discussion"),
-            postgresql_where=sa.text("NOT is_unconfirmed AND NOT is_discussion"),
-        )
-        batch_op.create_index("ix_objection_parent", ["group_id", "parent_number"], unique=False)
-        batch_op.create_index("ix_objection_poll_id", ["poll_id", "author_number"], unique=False)
-        batch_op.create_index("ix_objection_public_comment", ["group_id", "is_public_comment", "state"], unique=False)
-        batch_op.create_index("ix_objection_state", ["group_id", "kind", "state"], unique=False)
-
-    op.create_table(
-        "pending_outcome",
-        sa.Column("poll_id", sa.Integer(), nullable=False),
-        sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("pending_since", UtcDateTime(), nullable=False),
-        sa.Column("due_at", UtcDateTime(), nullable=False),
-        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_pending_outcome_group_id_group")),
-        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_pending_outcome_poll_id_poll")),
-        sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_pending_outcome")),
-    )
-    with op.batch_alter_table("pending_outcome", schema=None) as batch_op:
-        batch_op.create_index(batch_op.f("ix_pending_outcome_group_id"), ["group_id"], unique=False)
-
-    op.create_table(
         "personal_value",
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("seq", sa.Integer(), nullable=False),
@@ -1366,96 +1014,82 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("group_id", "seq", "field", name=op.f("pk_personal_value")),
     )
     op.create_table(
-        "poll_change",
-        sa.Column("poll_id", sa.Integer(), nullable=False),
-        sa.Column("seq", sa.Integer(), nullable=False),
+        "poll",
+        sa.Column("purpose", sa.String(), server_default="", nullable=False),
+        sa.Column("subject", sa.String(), server_default="", nullable=False),
+        sa.Column("participant_numbers", sa.String(), server_default="", nullable=False),
+        sa.Column("audit_question", sa.String(), server_default="", nullable=False),
+        sa.Column("requires_half_turnout", sa.Boolean(), server_default=sa.false(), nullable=False),
+        sa.Column("failure", sa.String(), server_default="", nullable=False),
+        sa.Column("failed_at", UtcDateTime(), nullable=True),
+        sa.Column("text", sa.String(), nullable=False),
+        sa.Column("link", sa.String(), nullable=False),
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("item_number", sa.String(), server_default="", nullable=False),
         sa.Column(
-            "kind",
-            sa.Enum(
-                "amended",
-                "corrected",
-                "options_added",
-                "options_removed",
-                "option_hidden",
-                "extended",
-                "postponed",
-                "renewed",
-                "cancelled",
-                "reopened",
-                "undone",
-                "no_voters",
-                "too_few_for_secrecy",
-                "over_affiliation_cap",
-                "charter_conflict",
-                "unanswered",
-                name="pollchangekind",
-                native_enum=False,
-                length=None,
-            ),
+            "state",
+            sa.Enum("scheduled", "open", "closed", "cancelled", name="pollstatus", native_enum=False, length=None),
             nullable=False,
         ),
-        sa.Column("actor_number", sa.Integer(), nullable=False),
-        sa.Column("edit_json", sa.String(), server_default="", nullable=False),
-        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_change_poll_id_poll")),
-        sa.PrimaryKeyConstraint("poll_id", "seq", name=op.f("pk_poll_change")),
-    )
-    op.create_table(
-        "poll_charter",
-        sa.Column("poll_id", sa.Integer(), nullable=False),
-        sa.Column("charter_id", sa.Integer(), nullable=False),
-        sa.Column("poll_kind", sa.String(), nullable=False),
-        sa.Column("is_binding_on_poll", sa.Boolean(), nullable=False),
-        sa.ForeignKeyConstraint(["charter_id"], ["charter.id"], name=op.f("fk_poll_charter_charter_id_charter")),
-        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_charter_poll_id_poll")),
-        sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_poll_charter")),
-        sqlite_with_rowid=False,
-    )
-    op.create_table(
-        "poll_reassignment",
-        sa.Column("poll_id", sa.Integer(), nullable=False),
-        sa.Column("seq", sa.Integer(), nullable=False),
-        sa.Column("from_participant", sa.Integer(), nullable=False),
-        sa.Column("to_participant", sa.Integer(), nullable=False),
-        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_reassignment_poll_id_poll")),
-        sa.PrimaryKeyConstraint("poll_id", "seq", name=op.f("pk_poll_reassignment")),
-    )
-    op.create_table(
-        "poll_recurrence",
-        sa.Column("poll_id", sa.Integer(), nullable=False),
-        sa.Column("series_id", sa.Integer(), nullable=False),
-        sa.Column("series", sa.Text(), nullable=False),
-        sa.Column("timezone", sa.String(), nullable=False),
-        sa.Column("is_interrupted", sa.Boolean(), nullable=False),
-        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_recurrence_poll_id_poll")),
-        sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_poll_recurrence")),
-    )
-    with op.batch_alter_table("poll_recurrence", schema=None) as batch_op:
-        batch_op.create_index(batch_op.f("ix_poll_recurrence_series_id"), ["series_id"], unique=False)
-
-    op.create_table(
-        "poll_secret",
-        sa.Column("poll_id", sa.Integer(), nullable=False),
-        sa.Column("secret", sa.String(), nullable=False),
-        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_secret_poll_id_poll")),
-        sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_poll_secret")),
-    )
-    op.create_table(
-        "poll_tie",
-        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("question", sa.String(), nullable=False),
+        sa.Column("options", sa.Text(), nullable=False),
+        sa.Column("text_versions", sa.String(), server_default="", nullable=False),
         sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("tied_options", sa.Text(), nullable=False),
-        sa.Column("rankings_json", sa.String(), nullable=False),
-        sa.Column("draw_sources", sa.Text(), nullable=False),
-        sa.Column("previous_draw_sources", sa.Text(), nullable=False),
-        sa.Column("draw_values", sa.Text(), nullable=False),
-        sa.Column("drawn_order", sa.Text(), nullable=False),
-        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_poll_tie_group_id_group")),
-        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_tie_poll_id_poll")),
-        sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_poll_tie")),
-        sqlite_with_rowid=False,
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column("parent_id", sa.Integer(), nullable=True),
+        sa.Column("previous_poll_id", sa.Integer(), server_default=sa.text("0"), nullable=False),
+        sa.Column("publishes_responses_together", sa.Boolean(), server_default=sa.false(), nullable=False),
+        sa.Column("item_count", sa.Integer(), server_default=sa.text("0"), nullable=False),
+        sa.Column("last_checked_membership_id", sa.Integer(), server_default=sa.text("0"), nullable=False),
+        sa.Column("method", sa.String(), nullable=False),
+        sa.Column("edited_at", UtcDateTime(), nullable=True),
+        sa.Column("corrected_at", UtcDateTime(), nullable=True),
+        sa.Column("rules", sa.String(), nullable=False),
+        sa.Column(
+            "visibility",
+            sa.Enum("open", "after", "secret", name="votevisibility", native_enum=False, length=None),
+            nullable=False,
+        ),
+        sa.Column("is_binding", sa.Boolean(), nullable=False),
+        sa.Column("is_check_in", sa.Boolean(), server_default=sa.false(), nullable=False),
+        sa.Column(
+            "reason_policy",
+            sa.Enum("optional", "required", name="reasonpolicy", native_enum=False, length=None),
+            nullable=False,
+        ),
+        sa.Column("roll_sizes", sa.String(), nullable=False),
+        sa.Column("proposer_number", sa.Integer(), nullable=False),
+        sa.Column("opens_at", UtcDateTime(), nullable=False),
+        sa.Column("closes_at", UtcDateTime(), nullable=False),
+        sa.Column("is_extended", sa.Boolean(), nullable=False),
+        sa.Column("thread_address", sa.String(), server_default="", nullable=False),
+        sa.Column("meeting_short_id", sa.String(), server_default="", nullable=False),
+        sa.Column("was_posted_late", sa.Boolean(), server_default=sa.false(), nullable=False),
+        sa.Column("reminded_at", UtcDateTime(), nullable=True),
+        sa.Column("ended_at", UtcDateTime(), nullable=True),
+        sa.Column("result", sa.String(), nullable=False),
+        sa.Column("result_message_subject", sa.String(), nullable=False),
+        sa.Column("audit_salt", sa.String(), server_default="", nullable=False),
+        sa.ForeignKeyConstraint(
+            ["group_id", "proposer_number"],
+            ["participant.group_id", "participant.number"],
+            name=op.f("fk_poll_group_id_proposer_number_participant"),
+        ),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_poll_group_id_group")),
+        sa.ForeignKeyConstraint(["parent_id"], ["poll.id"], name=op.f("fk_poll_parent_id_poll")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_poll")),
+        sa.UniqueConstraint("group_id", "number", "item_number", name=op.f("uq_poll_group_id_number_item_number")),
+        sa.UniqueConstraint("key", name=op.f("uq_poll_key")),
+        sqlite_autoincrement=True,
     )
-    with op.batch_alter_table("poll_tie", schema=None) as batch_op:
-        batch_op.create_index("ix_poll_tie_open", ["group_id", "drawn_order"], unique=False)
+    with op.batch_alter_table("poll", schema=None) as batch_op:
+        batch_op.create_index("ix_poll_group_end", ["group_id", "ended_at"], unique=False)
+        batch_op.create_index("ix_poll_group_failed", ["group_id", "failed_at"], unique=False)
+        batch_op.create_index("ix_poll_group_state", ["group_id", "state"], unique=False)
+        batch_op.create_index(batch_op.f("ix_poll_parent_id"), ["parent_id"], unique=False)
+        batch_op.create_index(batch_op.f("ix_poll_result_message_subject"), ["result_message_subject"], unique=False)
+        batch_op.create_index(batch_op.f("ix_poll_subject"), ["subject"], unique=False)
 
     op.create_table(
         "progress_note",
@@ -1600,15 +1234,6 @@ def upgrade() -> None:
         batch_op.create_index(batch_op.f("ix_seat_limit_group_id"), ["group_id"], unique=False)
 
     op.create_table(
-        "secret_ballot",
-        sa.Column("poll_id", sa.Integer(), nullable=False),
-        sa.Column("tag", sa.String(), nullable=False),
-        sa.Column("encrypted_choice", sa.String(), nullable=False),
-        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_secret_ballot_poll_id_poll")),
-        sa.PrimaryKeyConstraint("poll_id", "tag", name=op.f("pk_secret_ballot")),
-        sqlite_with_rowid=False,
-    )
-    op.create_table(
         "sent_decision",
         sa.Column("webhook_key", sa.String(), nullable=False),
         sa.Column("decision_short_id", sa.String(), nullable=False),
@@ -1617,26 +1242,6 @@ def upgrade() -> None:
         sa.ForeignKeyConstraint(["webhook_key"], ["webhook.key"], name=op.f("fk_sent_decision_webhook_key_webhook")),
         sa.PrimaryKeyConstraint("webhook_key", "decision_short_id", name=op.f("pk_sent_decision")),
     )
-    op.create_table(
-        "signature",
-        sa.Column("poll_id", sa.Integer(), nullable=False),
-        sa.Column("participant", sa.Integer(), nullable=False),
-        sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("organization", sa.String(), nullable=False),
-        sa.Column("normalized_organization", sa.String(), nullable=False),
-        sa.Column("text_digest", sa.String(), nullable=False),
-        sa.Column("changed_seq", sa.Integer(), server_default=sa.text("0"), nullable=False),
-        sa.Column("signed_at", UtcDateTime(), nullable=False),
-        sa.Column("confirmer_number", sa.Integer(), nullable=False),
-        sa.Column("verifying_email_domain", sa.String(), nullable=False),
-        sa.Column("audit_salt", sa.String(), server_default="", nullable=False),
-        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_signature_group_id_group")),
-        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_signature_poll_id_poll")),
-        sa.PrimaryKeyConstraint("poll_id", "participant", name=op.f("pk_signature")),
-    )
-    with op.batch_alter_table("signature", schema=None) as batch_op:
-        batch_op.create_index(batch_op.f("ix_signature_group_id"), ["group_id"], unique=False)
-
     op.create_table(
         "speech",
         sa.Column("id", sa.Integer(), nullable=False),
@@ -1698,6 +1303,467 @@ def upgrade() -> None:
         batch_op.create_index("ix_turn_group_state", ["group_id", "state"], unique=False)
         batch_op.create_index("ix_turn_rotation_start", ["rotation_id", "starts_at"], unique=False)
         batch_op.create_index(batch_op.f("ix_turn_swap_turn_id"), ["swap_turn_id"], unique=False)
+
+    op.create_table(
+        "decision",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column("item_number", sa.String(), server_default="", nullable=False),
+        sa.Column(
+            "state",
+            sa.Enum(
+                "in_force",
+                "challenged",
+                "answered",
+                "appealed",
+                "superseded",
+                "set-aside",
+                name="decisionstatus",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=False,
+        ),
+        sa.Column("outcome", sa.String(), nullable=False),
+        sa.Column("winning_options", sa.Text(), nullable=False),
+        sa.Column("is_adopted", sa.Boolean(), nullable=False),
+        sa.Column("declarer_number", sa.Integer(), nullable=False),
+        sa.Column("decided_at", UtcDateTime(), nullable=False),
+        sa.Column("rationale_seq", sa.Integer(), nullable=False),
+        sa.Column("challenge_until", UtcDateTime(), nullable=True),
+        sa.Column("appeal_until", UtcDateTime(), nullable=True),
+        sa.Column("appeal_suspended_until", UtcDateTime(), nullable=True),
+        sa.Column("review_at", UtcDateTime(), nullable=True),
+        sa.Column("replaced_by_id", sa.Integer(), nullable=True),
+        sa.Column("status_requested_at", UtcDateTime(), nullable=True),
+        sa.Column("changed_seq", sa.Integer(), nullable=False),
+        sa.Column("changed_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_decision_group_id_group")),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_decision_poll_id_poll")),
+        sa.ForeignKeyConstraint(["replaced_by_id"], ["decision.id"], name=op.f("fk_decision_replaced_by_id_decision")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_decision")),
+        sa.UniqueConstraint("group_id", "number", "item_number", name=op.f("uq_decision_group_id_number_item_number")),
+        sa.UniqueConstraint("key", name=op.f("uq_decision_key")),
+        sa.UniqueConstraint("poll_id", name=op.f("uq_decision_poll_id")),
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("decision", schema=None) as batch_op:
+        batch_op.create_index("ix_decision_challenge", ["group_id", "challenge_until"], unique=False)
+        batch_op.create_index("ix_decision_changed", ["group_id", "changed_at"], unique=False)
+        batch_op.create_index("ix_decision_follow_up", ["group_id", "status_requested_at"], unique=False)
+        batch_op.create_index("ix_decision_group_state", ["group_id", "state"], unique=False)
+        batch_op.create_index(batch_op.f("ix_decision_replaced_by_id"), ["replaced_by_id"], unique=False)
+        batch_op.create_index("ix_decision_review", ["group_id", "review_at"], unique=False)
+
+    op.create_table(
+        "disclosure",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("participant", sa.Integer(), nullable=False),
+        sa.Column(
+            "question",
+            sa.Enum(
+                "impact",
+                "ai",
+                "jurisdiction",
+                "interest",
+                "capacity",
+                "contact",
+                "proposal",
+                name="disclosurequestion",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=False,
+        ),
+        sa.Column("poll_id", sa.Integer(), nullable=True),
+        sa.Column("prompt", sa.String(), nullable=False),
+        sa.Column("jurisdiction", sa.String(), nullable=False),
+        sa.Column("choice", sa.String(), nullable=False),
+        sa.Column("text", sa.String(), nullable=False),
+        sa.Column("seq", sa.Integer(), nullable=False),
+        sa.Column("answered_at", UtcDateTime(), nullable=True),
+        sa.Column("requested_at", UtcDateTime(), nullable=True),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_disclosure_group_id_group")),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_disclosure_poll_id_poll")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_disclosure")),
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("disclosure", schema=None) as batch_op:
+        batch_op.create_index("ix_disclosure_participant", ["group_id", "participant", "question"], unique=False)
+        batch_op.create_index(batch_op.f("ix_disclosure_poll_id"), ["poll_id"], unique=False)
+        batch_op.create_index(
+            "ix_disclosure_requested",
+            ["group_id", "participant", "requested_at"],
+            unique=False,
+            sqlite_where=sa.text("requested_at IS NOT NULL"),
+            postgresql_where=sa.text("requested_at IS NOT NULL"),
+        )
+
+    op.create_table(
+        "membership",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("person_id", sa.Integer(), nullable=False),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column("name", sa.String(), nullable=False),
+        sa.Column("normalized_name", sa.String(), nullable=False),
+        sa.Column("name_skeleton", sa.String(), server_default="", nullable=False),
+        sa.Column("stakeholder_id", sa.Integer(), nullable=True),
+        sa.Column("stakeholder_changed_at", UtcDateTime(), nullable=True),
+        sa.Column(
+            "role",
+            sa.Enum("observer", "member", "facilitator", "coordinator", name="role", native_enum=False, length=None),
+            nullable=False,
+        ),
+        sa.Column("region", sa.String(), nullable=False),
+        sa.Column("affiliation", sa.String(), nullable=False),
+        sa.Column("is_pending_approval", sa.Boolean(), nullable=False),
+        sa.Column("platform_role_id", sa.String(), server_default="", nullable=False),
+        sa.Column("deactivated_at", UtcDateTime(), nullable=True),
+        sa.Column("has_lost_platform_role", sa.Boolean(), server_default=sa.false(), nullable=False),
+        sa.Column("started_by_email", sa.Boolean(), server_default=sa.false(), nullable=False),
+        sa.Column(
+            "join_method",
+            sa.Enum(
+                "founder",
+                "added",
+                "invited",
+                "joined",
+                "approved",
+                "role",
+                "guest",
+                name="joinmethod",
+                native_enum=False,
+                length=None,
+            ),
+            server_default="added",
+            nullable=False,
+        ),
+        sa.Column(
+            "invitation_status",
+            sa.Enum(
+                "",
+                "pending",
+                "queued",
+                "sent",
+                "paused",
+                "exhausted",
+                name="invitationstatus",
+                native_enum=False,
+                length=None,
+            ),
+            server_default="",
+            nullable=False,
+        ),
+        sa.Column("invitation_note", sa.String(), nullable=True),
+        sa.Column("invited_mailbox_digest", sa.String(), nullable=True),
+        sa.Column("namesake_number", sa.Integer(), server_default=sa.text("0"), nullable=False),
+        sa.Column("requested_role", sa.String(), nullable=False),
+        sa.Column("requested_stakeholder_id", sa.Integer(), nullable=True),
+        sa.Column("reviewed_at", UtcDateTime(), nullable=True),
+        sa.Column("role_changed_at", UtcDateTime(), nullable=True),
+        sa.Column("can_vote", sa.Boolean(), nullable=False),
+        sa.Column("added_by_number", sa.Integer(), nullable=False),
+        sa.Column("joined_at", UtcDateTime(), nullable=False),
+        sa.Column("ended_at", UtcDateTime(), nullable=True),
+        sa.Column("is_removed", sa.Boolean(), nullable=False),
+        sa.Column(
+            "temporary_role",
+            sa.Enum("observer", "member", "facilitator", "coordinator", name="role", native_enum=False, length=None),
+            nullable=True,
+        ),
+        sa.Column("temporary_role_until", UtcDateTime(), nullable=True),
+        sa.Column("term_ends_at", UtcDateTime(), nullable=True),
+        sa.Column("term_count", sa.Integer(), server_default=sa.text("0"), nullable=False),
+        sa.Column("mandate_poll_id", sa.Integer(), nullable=True),
+        sa.Column("mapped_role", sa.String(), server_default="", nullable=False),
+        sa.Column("held_since", UtcDateTime(), nullable=False),
+        sa.Column("audit_salt", sa.String(), server_default="", nullable=False),
+        sa.ForeignKeyConstraint(
+            ["group_id", "number"],
+            ["participant.group_id", "participant.number"],
+            name=op.f("fk_membership_group_id_number_participant"),
+        ),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_membership_group_id_group")),
+        sa.ForeignKeyConstraint(["mandate_poll_id"], ["poll.id"], name=op.f("fk_membership_mandate_poll_id_poll")),
+        sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_membership_person_id_person")),
+        sa.ForeignKeyConstraint(
+            ["requested_stakeholder_id"],
+            ["stakeholder.id"],
+            name=op.f("fk_membership_requested_stakeholder_id_stakeholder"),
+        ),
+        sa.ForeignKeyConstraint(
+            ["stakeholder_id"], ["stakeholder.id"], name=op.f("fk_membership_stakeholder_id_stakeholder")
+        ),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_membership")),
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("membership", schema=None) as batch_op:
+        batch_op.create_index(
+            "ix_membership_current",
+            ["group_id", "person_id"],
+            unique=True,
+            sqlite_where=sa.text("ended_at IS NULL"),
+            postgresql_where=sa.text("ended_at IS NULL"),
+        )
+        batch_op.create_index(
+            "ix_membership_ended",
+            ["group_id", "ended_at"],
+            unique=False,
+            sqlite_where=sa.text("ended_at IS NOT NULL"),
+            postgresql_where=sa.text("ended_at IS NOT NULL"),
+        )
+        batch_op.create_index(batch_op.f("ix_membership_group_id"), ["group_id"], unique=False)
+        batch_op.create_index("ix_membership_name_skeleton", ["group_id", "name_skeleton"], unique=False)
+        batch_op.create_index("ix_membership_number", ["group_id", "number"], unique=False)
+        batch_op.create_index("ix_membership_person", ["person_id", "group_id"], unique=False)
+
+    op.create_table(
+        "objection",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column("kind", sa.String(), nullable=False),
+        sa.Column(
+            "state",
+            sa.Enum(
+                "open",
+                "answered",
+                "response_withheld",
+                "resolved",
+                "overruled",
+                "withdrawn",
+                "hidden",
+                "posted",
+                name="objectionstatus",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=False,
+        ),
+        sa.Column("author_number", sa.Integer(), nullable=False),
+        sa.Column("raised_at", UtcDateTime(), nullable=False),
+        sa.Column("stakeholder", sa.String(), nullable=False),
+        sa.Column("text_seq", sa.Integer(), nullable=False),
+        sa.Column("resolution", sa.String(), nullable=False),
+        sa.Column("responder_number", sa.Integer(), nullable=False),
+        sa.Column("response_seq", sa.Integer(), nullable=False),
+        sa.Column("ruled_by_number", sa.Integer(), nullable=False),
+        sa.Column("ruling_seq", sa.Integer(), nullable=False),
+        sa.Column("is_anonymous", sa.Boolean(), server_default=sa.false(), nullable=False),
+        sa.Column("opinion", sa.String(), server_default="", nullable=False),
+        sa.Column("mailing_list_post", sa.String(), server_default="", nullable=False),
+        sa.Column("is_unconfirmed", sa.Boolean(), server_default=sa.false(), nullable=False),
+        sa.Column("is_public_comment", sa.Boolean(), server_default=sa.false(), nullable=False),
+        sa.Column("is_discussion", sa.Boolean(), server_default=sa.false(), nullable=False),
+        sa.Column("parent_number", sa.Integer(), nullable=True),
+        sa.Column("edited_at", UtcDateTime(), nullable=True),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_objection_group_id_group")),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_objection_poll_id_poll")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_objection")),
+        sa.UniqueConstraint("group_id", "number", name=op.f("uq_objection_group_id_number")),
+        sa.UniqueConstraint("key", name=op.f("uq_objection_key")),
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("objection", schema=None) as batch_op:
+        batch_op.create_index(
+            "ix_objection_own",
+            ["poll_id", "author_number", "kind"],
+            unique=True,
+            sqlite_where=sa.text("NOT is_unconfirmed AND NOT is_discussion"),
+            postgresql_where=sa.text("NOT is_unconfirmed AND NOT is_discussion"),
+        )
+        batch_op.create_index("ix_objection_parent", ["group_id", "parent_number"], unique=False)
+        batch_op.create_index("ix_objection_poll_id", ["poll_id", "author_number"], unique=False)
+        batch_op.create_index("ix_objection_public_comment", ["group_id", "is_public_comment", "state"], unique=False)
+        batch_op.create_index("ix_objection_state", ["group_id", "kind", "state"], unique=False)
+
+    op.create_table(
+        "pending_outcome",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("pending_since", UtcDateTime(), nullable=False),
+        sa.Column("due_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_pending_outcome_group_id_group")),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_pending_outcome_poll_id_poll")),
+        sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_pending_outcome")),
+    )
+    with op.batch_alter_table("pending_outcome", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_pending_outcome_group_id"), ["group_id"], unique=False)
+
+    op.create_table(
+        "poll_change",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("seq", sa.Integer(), nullable=False),
+        sa.Column(
+            "kind",
+            sa.Enum(
+                "amended",
+                "corrected",
+                "options_added",
+                "options_removed",
+                "option_hidden",
+                "extended",
+                "postponed",
+                "renewed",
+                "cancelled",
+                "reopened",
+                "undone",
+                "no_voters",
+                "too_few_for_secrecy",
+                "over_affiliation_cap",
+                "charter_conflict",
+                "unanswered",
+                name="pollchangekind",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=False,
+        ),
+        sa.Column("actor_number", sa.Integer(), nullable=False),
+        sa.Column("edit_json", sa.String(), server_default="", nullable=False),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_change_poll_id_poll")),
+        sa.PrimaryKeyConstraint("poll_id", "seq", name=op.f("pk_poll_change")),
+    )
+    op.create_table(
+        "poll_charter",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("charter_id", sa.Integer(), nullable=False),
+        sa.Column("poll_kind", sa.String(), nullable=False),
+        sa.Column("is_binding_on_poll", sa.Boolean(), nullable=False),
+        sa.ForeignKeyConstraint(["charter_id"], ["charter.id"], name=op.f("fk_poll_charter_charter_id_charter")),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_charter_poll_id_poll")),
+        sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_poll_charter")),
+        sqlite_with_rowid=False,
+    )
+    op.create_table(
+        "poll_reassignment",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("seq", sa.Integer(), nullable=False),
+        sa.Column("from_participant", sa.Integer(), nullable=False),
+        sa.Column("to_participant", sa.Integer(), nullable=False),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_reassignment_poll_id_poll")),
+        sa.PrimaryKeyConstraint("poll_id", "seq", name=op.f("pk_poll_reassignment")),
+    )
+    op.create_table(
+        "poll_recurrence",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("series_id", sa.Integer(), nullable=False),
+        sa.Column("series", sa.Text(), nullable=False),
+        sa.Column("timezone", sa.String(), nullable=False),
+        sa.Column("is_interrupted", sa.Boolean(), nullable=False),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_recurrence_poll_id_poll")),
+        sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_poll_recurrence")),
+    )
+    with op.batch_alter_table("poll_recurrence", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_poll_recurrence_series_id"), ["series_id"], unique=False)
+
+    op.create_table(
+        "poll_secret",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("secret", sa.String(), nullable=False),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_secret_poll_id_poll")),
+        sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_poll_secret")),
+    )
+    op.create_table(
+        "poll_tie",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("tied_options", sa.Text(), nullable=False),
+        sa.Column("rankings_json", sa.String(), nullable=False),
+        sa.Column("draw_sources", sa.Text(), nullable=False),
+        sa.Column("previous_draw_sources", sa.Text(), nullable=False),
+        sa.Column("draw_values", sa.Text(), nullable=False),
+        sa.Column("drawn_order", sa.Text(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_poll_tie_group_id_group")),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_tie_poll_id_poll")),
+        sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_poll_tie")),
+        sqlite_with_rowid=False,
+    )
+    with op.batch_alter_table("poll_tie", schema=None) as batch_op:
+        batch_op.create_index("ix_poll_tie_open", ["group_id", "drawn_order"], unique=False)
+
+    op.create_table(
+        "reminder_recipient",
+        sa.Column("reminder_id", sa.Integer(), nullable=False),
+        sa.Column("participant", sa.Integer(), nullable=False),
+        sa.Column("is_pending", sa.Boolean(), nullable=False),
+        sa.Column("is_muted", sa.Boolean(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["reminder_id"], ["reminder.id"], name=op.f("fk_reminder_recipient_reminder_id_reminder")
+        ),
+        sa.PrimaryKeyConstraint("reminder_id", "participant", name=op.f("pk_reminder_recipient")),
+    )
+    op.create_table(
+        "secret_ballot",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("tag", sa.String(), nullable=False),
+        sa.Column("encrypted_choice", sa.String(), nullable=False),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_secret_ballot_poll_id_poll")),
+        sa.PrimaryKeyConstraint("poll_id", "tag", name=op.f("pk_secret_ballot")),
+        sqlite_with_rowid=False,
+    )
+    op.create_table(
+        "signature",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("participant", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("organization", sa.String(), nullable=False),
+        sa.Column("normalized_organization", sa.String(), nullable=False),
+        sa.Column("text_digest", sa.String(), nullable=False),
+        sa.Column("changed_seq", sa.Integer(), server_default=sa.text("0"), nullable=False),
+        sa.Column("signed_at", UtcDateTime(), nullable=False),
+        sa.Column("confirmer_number", sa.Integer(), nullable=False),
+        sa.Column("verifying_email_domain", sa.String(), nullable=False),
+        sa.Column("audit_salt", sa.String(), server_default="", nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_signature_group_id_group")),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_signature_poll_id_poll")),
+        sa.PrimaryKeyConstraint("poll_id", "participant", name=op.f("pk_signature")),
+    )
+    with op.batch_alter_table("signature", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_signature_group_id"), ["group_id"], unique=False)
+
+    op.create_table(
+        "turn_assignment",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("turn_id", sa.Integer(), nullable=False),
+        sa.Column("participant", sa.Integer(), nullable=False),
+        sa.Column("stakeholder_id", sa.Integer(), nullable=False),
+        sa.Column("region", sa.String(), nullable=False),
+        sa.Column(
+            "state",
+            sa.Enum(
+                "awaiting_confirmation",
+                "confirmed",
+                "away",
+                "stepping_down",
+                "handed_over",
+                "withdrawn",
+                "declined",
+                "declined_as_backup",
+                "swapped",
+                "taken_over",
+                "overridden",
+                "unavailable",
+                name="assigneestatus",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=False,
+        ),
+        sa.Column("changed_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["turn_id"], ["turn.id"], name=op.f("fk_turn_assignment_turn_id_turn")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_turn_assignment")),
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("turn_assignment", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_turn_assignment_turn_id"), ["turn_id"], unique=False)
 
     op.create_table(
         "absence",
@@ -1846,17 +1912,6 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("objection_id", "participant", name=op.f("pk_objection_supporter")),
     )
     op.create_table(
-        "reminder_recipient",
-        sa.Column("reminder_id", sa.Integer(), nullable=False),
-        sa.Column("participant", sa.Integer(), nullable=False),
-        sa.Column("is_pending", sa.Boolean(), nullable=False),
-        sa.Column("is_muted", sa.Boolean(), nullable=False),
-        sa.ForeignKeyConstraint(
-            ["reminder_id"], ["reminder.id"], name=op.f("fk_reminder_recipient_reminder_id_reminder")
-        ),
-        sa.PrimaryKeyConstraint("reminder_id", "participant", name=op.f("pk_reminder_recipient")),
-    )
-    op.create_table(
         "roll_entry",
         sa.Column("poll_id", sa.Integer(), nullable=False),
         sa.Column("membership_id", sa.Integer(), nullable=False),
@@ -1885,7 +1940,7 @@ def upgrade() -> None:
         sa.Column("exclusion_seq", sa.Integer(), server_default=sa.text("0"), nullable=False),
         sa.Column("represented_participant", sa.Integer(), server_default=sa.text("0"), nullable=False),
         sa.Column("proxy_participant", sa.Integer(), server_default=sa.text("0"), nullable=False),
-        sa.Column("platform_role_ids", sa.Text(), server_default="[]", nullable=False),
+        sa.Column("platform_role_ids", sa.Text(), nullable=False),
         sa.ForeignKeyConstraint(
             ["membership_id"], ["membership.id"], name=op.f("fk_roll_entry_membership_id_membership")
         ),
@@ -1893,42 +1948,6 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("poll_id", "membership_id", name=op.f("pk_roll_entry")),
         sqlite_with_rowid=False,
     )
-    op.create_table(
-        "turn_assignment",
-        sa.Column("id", sa.Integer(), nullable=False),
-        sa.Column("turn_id", sa.Integer(), nullable=False),
-        sa.Column("participant", sa.Integer(), nullable=False),
-        sa.Column("stakeholder_id", sa.Integer(), nullable=False),
-        sa.Column("region", sa.String(), nullable=False),
-        sa.Column(
-            "state",
-            sa.Enum(
-                "awaiting_confirmation",
-                "confirmed",
-                "away",
-                "stepping_down",
-                "handed_over",
-                "withdrawn",
-                "declined",
-                "declined_as_backup",
-                "swapped",
-                "taken_over",
-                "overridden",
-                "unavailable",
-                name="assigneestatus",
-                native_enum=False,
-                length=None,
-            ),
-            nullable=False,
-        ),
-        sa.Column("changed_at", UtcDateTime(), nullable=False),
-        sa.ForeignKeyConstraint(["turn_id"], ["turn.id"], name=op.f("fk_turn_assignment_turn_id_turn")),
-        sa.PrimaryKeyConstraint("id", name=op.f("pk_turn_assignment")),
-        sqlite_autoincrement=True,
-    )
-    with op.batch_alter_table("turn_assignment", schema=None) as batch_op:
-        batch_op.create_index(batch_op.f("ix_turn_assignment_turn_id"), ["turn_id"], unique=False)
-
     op.create_table(
         "voter_history",
         sa.Column("id", sa.Integer(), nullable=False),
