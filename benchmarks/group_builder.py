@@ -18,7 +18,7 @@ from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource,
 from bot.ports import QueuePriority
 from bot.system import VirtualClock
 from storage.db.base import get_table
-from storage.groups.tables import Account, MembershipRow, Participant, PersonRow, StakeholderRow
+from storage.groups.tables import Account, Membership, Participant, Person, StakeholderGroup
 from storage.polls import polls
 from storage.polls.ballots import Ballot
 from storage.session import UnitOfWork
@@ -27,7 +27,7 @@ from tests.support.harness import START
 CREATOR = "ana"
 _MEMBERSHIP_DEFAULTS = {
     name: field.get_default(call_default_factory=True)
-    for name, field in MembershipRow.model_fields.items()
+    for name, field in Membership.model_fields.items()
     if name != "id"
 }
 
@@ -56,11 +56,11 @@ class BenchGroup:
         await self.run_command(CREATOR, f'/poll open "Adopt the draft?" closes:"in 7 days"{items_option}')
 
     def _insert_members(self, tx: UnitOfWork) -> None:
-        stakeholders = [row[0] for row in list(tx.exec(sa.select(get_table(StakeholderRow).c.id)))]
+        stakeholders = [row[0] for row in list(tx.exec(sa.select(get_table(StakeholderGroup).c.id)))]
         memberships = []
         for number in range(self.size):
             name = format_voter_name(number)
-            person = tx.save(PersonRow(name=name, language="", timezone="", created_at=START)).id
+            person = tx.save(Person(name=name, language="", timezone="", created_at=START)).id
             tx.add(Account(ref=str(make_console_account(name)), person_id=person))
             memberships.append(
                 {
@@ -78,7 +78,7 @@ class BenchGroup:
         if memberships:
             participants = [{key: row[key] for key in ("group_id", "number", "name")} for row in memberships]
             tx.exec(sa.insert(Participant).execution_options(is_recorded=True), params=participants)
-            tx.exec(sa.insert(MembershipRow).execution_options(is_recorded=True), params=memberships)
+            tx.exec(sa.insert(Membership).execution_options(is_recorded=True), params=memberships)
 
     async def cast_all_ballots(self) -> None:
         """Insert a ballot for every member directly into the database."""

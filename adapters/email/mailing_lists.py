@@ -16,7 +16,7 @@ from bot.blocks import Block, ButtonRow, Footnote, Select
 from bot.engine.platform import PlatformServices
 from bot.i18n import Text
 from bot.models.interactions import MessageContent
-from bot.models.members import Group
+from bot.models.members import GroupProfile
 from bot.ports import SentEmail, T
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.plain_text import list_numbered_buttons, render_plain_text, render_push_notification_text
@@ -36,7 +36,7 @@ class MailingListPostBuilder(Generic[T]):
         """Build a list post without its sender headers, and the record needed to match replies to it."""
         now = services.clock.now()
 
-        def load(tx: T) -> tuple[Group | None, SentEmail | None]:
+        def load(tx: T) -> tuple[GroupProfile | None, SentEmail | None]:
             parent = tx.find_sent_email(content.reply_to.message) if content.reply_to else None
             return tx.load_caller_info(None, channel, None).group, parent
 
@@ -65,7 +65,7 @@ class MailingListPostBuilder(Generic[T]):
         return message, SentEmail(content.nonce, list_account, polls, "", now, until, subject)
 
     def _render_body(
-        self, content: MessageContent, group: Group | None, now: datetime, *, is_call_to_vote: bool
+        self, content: MessageContent, group: GroupProfile | None, now: datetime, *, is_call_to_vote: bool
     ) -> str:
         blocks = [block for block in content.blocks if not isinstance(block, ButtonRow | Select)]
         without_ids = [replace(block, short_id="") if isinstance(block, Footnote) else block for block in blocks]
@@ -81,7 +81,7 @@ class MailingListPostBuilder(Generic[T]):
             body = f"{body}\n\n{format_plain_text(link_text, content.locale)}"
         return "\n".join(wrap_email_lines(body.splitlines())) + "\n"
 
-    def _get_page_url(self, group: Group, blocks: Sequence[Block], now: datetime) -> str:
+    def _get_page_url(self, group: GroupProfile, blocks: Sequence[Block], now: datetime) -> str:
         """Return the URL of the public page, or of the sign-in page if the group is not public."""
         if group.public_from is None or group.public_from > now or not group.slug:
             return f"{self._url}/in"

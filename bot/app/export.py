@@ -12,7 +12,7 @@ from bot.frozen import frozen
 
 if TYPE_CHECKING:
     from bot.models.calendar_event import CalendarEvent
-    from bot.models.members import Group
+    from bot.models.members import GroupProfile
     from storage.db.database import Database, ProgressCallback
     from storage.session import UnitOfWork
 
@@ -136,7 +136,7 @@ def _run_transaction(database: Database, work: Callable[[UnitOfWork], R], *, wri
         store.close()
 
 
-def _get_group(tx: UnitOfWork, name: str) -> Group:
+def _get_group(tx: UnitOfWork, name: str) -> GroupProfile:
     from storage.groups import groups
 
     candidates = groups.list_by_name_or_key(tx, name)
@@ -151,7 +151,7 @@ def _get_group(tx: UnitOfWork, name: str) -> Group:
     return matches[0]
 
 
-def _load_events(tx: UnitOfWork, name: str) -> tuple[Group, list[CalendarEvent]]:
+def _load_events(tx: UnitOfWork, name: str) -> tuple[GroupProfile, list[CalendarEvent]]:
     from bot.app.plugins import load_features
     from bot.framework import hooks
 

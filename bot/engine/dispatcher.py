@@ -53,7 +53,7 @@ from bot.framework.steps import StepsRequired
 from bot.i18n import Text
 from bot.i18n.catalog import find_supported_language
 from bot.models.interactions import Form, Reply, Request, RequestSource, Response, SystemActor, UserLocale
-from bot.models.members import Person, resolve_locale
+from bot.models.members import PersonProfile, resolve_locale
 from bot.parse.command_finder import UnknownNameError
 from bot.parse.parser import CommandParser, PreparedCommand
 from bot.parse.values import parse_group_argument, require_valid_input
@@ -440,7 +440,7 @@ class Engine(Generic[T]):
             parse_group_argument(request, arguments.get(GROUP_PARAM, "")),
             request.id,
         )
-        person = caller.person or Person(None, request.platform_info.name)
+        person = caller.person or PersonProfile(None, request.platform_info.name)
         group = caller.group
         # An audit entry must never be older than its predecessor, even if the clock was set back.
         now = self._clock.now() if group is None else max(self._clock.now(), tx.get_last_audit_entry_time(group))

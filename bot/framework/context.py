@@ -19,7 +19,7 @@ from bot.frozen import frozen
 from bot.i18n import LazyText, Text, verbatim_text
 from bot.models.auth import AuthLevel
 from bot.models.interactions import Reply, Request, RequestSource, SystemActor, UserLocale
-from bot.models.members import CallerInfo, Group, Membership, Person, resolve_locale
+from bot.models.members import CallerInfo, GroupProfile, MemberAccess, PersonProfile, resolve_locale
 from bot.ports import Draft, T, WebServices
 from bot.rendering.formatter import format_plain_text, remove_isolates
 
@@ -54,16 +54,16 @@ class CommandContext(Generic[T]):
     now: datetime
     """The time of the command, in UTC. It is never earlier than the group's last audit entry."""
     request: Request
-    person: Person
+    person: PersonProfile
     """The caller. Their `id` is None if they are not in the database yet."""
     locale: UserLocale
     """The caller's language and time zone."""
     generate_key: Callable[[], str]
     """Returns a new unguessable 128-bit key."""
     registry: Registry[T]
-    group_or_none: Group | None = None
+    group_or_none: GroupProfile | None = None
     """The group, for code that also runs without one. Otherwise use `group`."""
-    membership_or_none: Membership | None = None
+    membership_or_none: MemberAccess | None = None
     """The caller's membership, for code that also serves non-members. Otherwise use `membership`."""
     executor: NestedCommandExecutor | None = None
     """None in a context that was made only to read, such as that of the notification planner."""
@@ -98,13 +98,13 @@ class CommandContext(Generic[T]):
         raise permission_denied_error(Text("Please sign in to continue."))
 
     @property
-    def group(self) -> Group:
+    def group(self) -> GroupProfile:
         """The group that the command concerns. It always exists for `GroupScope.GROUP`."""
         assert self.group_or_none is not None
         return self.group_or_none
 
     @property
-    def membership(self) -> Membership:
+    def membership(self) -> MemberAccess:
         """The caller's membership in the group. It exists for `Permission.OBSERVER` and above."""
         assert self.membership_or_none is not None
         return self.membership_or_none
@@ -205,7 +205,7 @@ class CommandContext(Generic[T]):
         since = self.group.public_from if self.sees_only_public_content else None
         return since or BEGINNING_OF_TIME
 
-    def make_summary_context(self, group: Group) -> SummaryContext[T]:
+    def make_summary_context(self, group: GroupProfile) -> SummaryContext[T]:
         """Build a request for summary lines about the present state of a group, as a member may see it.
 
         Args:

@@ -29,7 +29,7 @@ from bot.framework.summaries import (
 )
 from bot.frozen import frozen
 from bot.models.calendar_event import CalendarEvent
-from bot.models.members import Group
+from bot.models.members import GroupProfile
 from bot.models.schemas import OverviewSection
 
 C = TypeVar("C")
@@ -108,7 +108,7 @@ stakeholder_shares_hook: Final = ExtensionPoint[Callable[[SummaryContext[Any]], 
 group_page_section_hook: Final = ExtensionPoint[Callable[[CommandContext[Any]], Iterable[OverviewSection]]]()
 """`(ctx)`: cards and facts for the group's overview, which may be public."""
 
-group_overview_hook: Final = ExtensionPoint[Callable[[CommandContext[Any], Group], Iterable[Block]]]()
+group_overview_hook: Final = ExtensionPoint[Callable[[CommandContext[Any], GroupProfile], Iterable[Block]]]()
 """`(ctx, group)`: the group at a glance, for a caller who is an active member of it."""
 
 email_updates_hook: Final = ExtensionPoint[Callable[[SummaryContext[Any]], Iterable[EmailUpdate]]]()

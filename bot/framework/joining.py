@@ -19,7 +19,7 @@ from bot.framework.context import CommandContext
 from bot.framework.signature import GROUP_PARAM, JOIN_SECRET_ARGUMENT, NEXT_DRAFT_ARGUMENT, get_signature
 from bot.i18n import LazyText, Text
 from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource
-from bot.models.members import Group
+from bot.models.members import GroupProfile
 from bot.ports import Draft, T
 from bot.rendering.phrases import format_participation_policy
 from bot.rendering.role_labels import capitalize_first, format_stakeholder
@@ -51,7 +51,7 @@ def render_join_control(tx: T, group_id: int, label: LazyText, **values: str) ->
     return Select(label, JOIN_COMMAND_PATH, arguments, "stakeholder", options)
 
 
-def render_participation_policy(group: Group) -> tuple[Footnote, ...]:
+def render_participation_policy(group: GroupProfile) -> tuple[Footnote, ...]:
     """Render the group's participation policy as a footnote, or nothing if it has none.
 
     It is shown wherever people join or take part. There is no checkbox: as at the IETF, taking part implies

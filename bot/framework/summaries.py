@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Final, Generic
 from bot.blocks import Breakdown, Button, Chart, ListItem, Tone
 from bot.frozen import frozen
 from bot.i18n import LazyText
-from bot.models.members import Group
+from bot.models.members import GroupProfile
 from bot.models.schemas import Schema
 from bot.ports import T
 
@@ -88,7 +88,7 @@ class SummaryContext(Generic[T]):
     """The other features, from which a meeting gathers its agenda items."""
     tx: T
     now: datetime
-    group: Group
+    group: GroupProfile
     since: datetime
     """The start of the period for past events."""
     until: datetime

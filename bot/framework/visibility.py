@@ -14,7 +14,7 @@ from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.framework.registry import Registry
 from bot.models.interactions import SystemActor
-from bot.models.members import Group, Person
+from bot.models.members import GroupProfile, PersonProfile
 from bot.ports import T
 
 
@@ -45,7 +45,7 @@ def is_short_id_visible(ctx: CommandContext[T], short_id: str) -> bool:
         return False
 
 
-def has_public_page(registry: Registry[T], group: Group, kind: str, entity: object, now: datetime) -> bool:
+def has_public_page(registry: Registry[T], group: GroupProfile, kind: str, entity: object, now: datetime) -> bool:
     """Return whether anyone can open an entity's web page now. This is for messages, which have no caller."""
     started_at = registry.entities[kind].get_start_time(entity)
     public_from = group.public_from
@@ -54,7 +54,9 @@ def has_public_page(registry: Registry[T], group: Group, kind: str, entity: obje
     )
 
 
-def make_public_context(ctx: CommandContext[T], group: Group) -> CommandContext[T]:
+def make_public_context(ctx: CommandContext[T], group: GroupProfile) -> CommandContext[T]:
     """Return a copy of the context with an anonymous visitor as the caller, to render text for the public."""
     request = replace(ctx.request, actor=SystemActor.PUBLIC)
-    return replace(ctx, request=request, person=Person(None, "", "", ""), group_or_none=group, membership_or_none=None)
+    return replace(
+        ctx, request=request, person=PersonProfile(None, "", "", ""), group_or_none=group, membership_or_none=None
+    )

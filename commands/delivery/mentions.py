@@ -18,7 +18,7 @@ from bot.framework.calls import button_for
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.delivery_log import DeliveryReason
-from bot.models.members import Group
+from bot.models.members import GroupProfile
 from bot.models.notifications import NotificationFrequency
 from bot.ports import QueuePriority
 from commands.context import Context
@@ -111,7 +111,7 @@ def queue_mention(ctx: Context, notification: Notification, route: MentionRoute)
     return notification.as_queued("", str(route.channel), ctx.now)
 
 
-def post_mentions(ctx: Context, group: Group) -> None:
+def post_mentions(ctx: Context, group: GroupProfile) -> None:
     """Combine a group's queued mentions into as few posts as possible, and drop those for which there is no room."""
     tx = ctx.tx
     people.lock_group(tx, group.id)

@@ -10,7 +10,7 @@ from types import MappingProxyType
 from bot.addresses import AccountRef
 from bot.framework.inbox import UNNAMED_ITEM_LINE, InboxItem
 from bot.framework.registry import Registry
-from bot.models.members import Group, Person
+from bot.models.members import GroupProfile, PersonProfile
 from commands.delivery import planner
 from storage.account.notifications import NotificationSettings
 from storage.account.reach import MentionRoute
@@ -34,7 +34,7 @@ def collect_pending_inbox_items(
     `mention_routes` has the groups in which they are notified by a mention, by id.
     """
     account = next((route.account for route in mention_routes.values()), settings.account or _NO_ACCOUNT)
-    person = Person(settings.person_id, settings.name, settings.locale.language, settings.locale.timezone)
+    person = PersonProfile(settings.person_id, settings.name, settings.locale.language, settings.locale.timezone)
     locale = replace(settings.locale, now=now)
     with tx.cache_reads():
         items = registry.list_inbox_items_for_notification(
@@ -53,7 +53,7 @@ def collect_pending_inbox_items(
     return pending
 
 
-def find_only_group(tx: UnitOfWork, settings: NotificationSettings) -> Group | None:
+def find_only_group(tx: UnitOfWork, settings: NotificationSettings) -> GroupProfile | None:
     """Return the person's group if they have only one. Items then need not name it."""
     own_groups = groups.list_joined_groups(tx, settings.person_id)
     return people.get_group(tx, own_groups[0].group_id) if len(own_groups) == 1 else None

@@ -7,7 +7,7 @@ from datetime import datetime
 from bot.framework.inbox import InboxItem
 from bot.framework.summaries import SummaryItem
 from bot.frozen import frozen
-from bot.models.members import Group
+from bot.models.members import GroupProfile
 
 DigestItem = SummaryItem | InboxItem
 
@@ -16,7 +16,7 @@ DigestItem = SummaryItem | InboxItem
 class DigestContent:
     """Everything that a digest tells one reader about a period. No section is shortened yet."""
 
-    group: Group
+    group: GroupProfile
     since: datetime
     """The start of the period, exclusive."""
     end: datetime

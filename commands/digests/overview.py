@@ -9,7 +9,7 @@ from bot.blocks import Block, ButtonRow, FieldList, Paragraph, render_button_row
 from bot.framework.calls import button_for
 from bot.framework.summaries import SummarySection
 from bot.i18n import Bold, Text
-from bot.models.members import Group
+from bot.models.members import GroupProfile
 from bot.rendering.phrases import join_lines
 from commands.action_items.commands import ListActionItems
 from commands.context import Context
@@ -19,7 +19,7 @@ from commands.polls.commands import ListPolls
 from commands.rotation.commands import ShowRotation
 
 
-def render_overview(ctx: Context, group: Group) -> Iterator[Block]:
+def render_overview(ctx: Context, group: GroupProfile) -> Iterator[Block]:
     """Render who serves, what is open and what was decided. The caller must be an active member of the group."""
     context = ctx.make_summary_context(group)
     list_items = partial(ctx.registry.list_summary_items, context=context)

@@ -12,7 +12,7 @@ from bot.framework.registry import Registry
 from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
 from bot.i18n import Bold, LazyText, Link, Text, TextArg
 from bot.models.audit_export import AuditCheckpoint
-from bot.models.members import Group, Person
+from bot.models.members import GroupProfile, PersonProfile
 from bot.rendering.phrases import ensure_full_stop, with_label
 from commands.context import Context
 from commands.digests.models import DigestContent, DigestItem
@@ -138,7 +138,7 @@ def _list_inbox_items(context: SummaryContext[UnitOfWork]) -> list[InboxItem]:
     if settings is None or settings.account is None:
         return []
     locale = replace(settings.locale, now=context.now)
-    person = Person(settings.person_id, settings.name, locale.language, locale.timezone)
+    person = PersonProfile(settings.person_id, settings.name, locale.language, locale.timezone)
     items = context.registry.list_inbox_items_for_notification(
         context.tx,
         context.now,
@@ -160,7 +160,7 @@ def _drop_repeated(items: Sequence[SummaryItem], inbox: Sequence[InboxItem]) -> 
 def select_unreported_poll_keys(
     registry: Registry[UnitOfWork],
     tx: UnitOfWork,
-    group: Group,
+    group: GroupProfile,
     now: datetime,
     since: datetime,
     reported: Collection[str],
@@ -201,14 +201,14 @@ def list_section_items(
     return sorted(registry.list_summary_items(section, context), key=lambda item: item.timestamp)
 
 
-def make_audit_log_url(registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group) -> str:
+def make_audit_log_url(registry: Registry[UnitOfWork], tx: UnitOfWork, group: GroupProfile) -> str:
     """Build the URL of the group's audit log with its latest hash, or return "" if it has no public page."""
     if registry.web is None or group.public_from is None:
         return ""
     return f"{registry.web.url}/{group.slug}/audit#{get_audit_checkpoint(tx, group)}"
 
 
-def get_audit_checkpoint(tx: UnitOfWork, group: Group) -> AuditCheckpoint:
+def get_audit_checkpoint(tx: UnitOfWork, group: GroupProfile) -> AuditCheckpoint:
     """Return the number of entries and the latest hash of the group's audit log."""
     count, head = audit.get_chain_head(tx, group.id)
     return AuditCheckpoint(head, count)

@@ -22,7 +22,7 @@ from bot.models.auth import AuthLevel
 from bot.models.members import (
     SEAT_OFFER_ACCEPTANCE_PERIOD,
     TERM_RENEWAL_PERIOD,
-    Group,
+    GroupProfile,
     GroupStatus,
     Role,
     get_effective_role,
@@ -542,7 +542,7 @@ def make_recall_button(member: Member) -> Button:
     )
 
 
-def make_propose_coordinator_button(group: Group, member: Member | None = None) -> Button:
+def make_propose_coordinator_button(group: GroupProfile, member: Member | None = None) -> Button:
     """Return the button that opens the form for proposing an additional coordinator."""
     nominee = by_number(member.participant_number) if member is not None and member.ended_at is None else None
     return button_for(Text("Propose coordinator"), partial(ProposeRecall, by=nominee), group.id, open_form=True)

@@ -14,7 +14,7 @@ from typing import Final, TypeGuard
 from bot.errors import permission_denied_error
 from bot.frozen import frozen
 from bot.i18n import Code, Text
-from bot.models.members import Membership, Role
+from bot.models.members import MemberAccess, Role
 from commands.context import Context
 from storage import action_items, audit
 from storage.audit import AuditEntry
@@ -124,7 +124,7 @@ def list_parties(
 # Standing
 
 
-def is_voting_member(membership: Membership | None) -> TypeGuard[Membership]:
+def is_voting_member(membership: MemberAccess | None) -> TypeGuard[MemberAccess]:
     """Return whether a caller is a member of the group and more than an observer."""
     return membership is not None and membership.effective_role.rank >= Role.MEMBER.rank
 
@@ -135,7 +135,7 @@ def can_contest_any(tx: UnitOfWork, group_id: int, person_id: int | None) -> boo
     return member is not None and standing.can_contest(tx, member)
 
 
-def get_party_membership(ctx: Context, decision: Decision) -> Membership:
+def get_party_membership(ctx: Context, decision: Decision) -> MemberAccess:
     """Return the membership with which the caller acts in a dispute, even if others have ended it.
 
     Raises:

@@ -6,16 +6,16 @@ from datetime import datetime
 
 from bot.dates.series import DayRange
 from bot.dates.timezones import get_timezone, local_to_utc, to_local_date
-from bot.models.members import Group
+from bot.models.members import GroupProfile
 from storage.reminders import Reminder
 
 
-def find_holiday(reminder: Reminder, group: Group) -> DayRange | None:
+def find_holiday(reminder: Reminder, group: GroupProfile) -> DayRange | None:
     """Return the holiday that applies to a reminder. Personal reminders are not the group's to pause."""
     return None if reminder.is_personal else group.holiday
 
 
-def find_next_due_time(reminder: Reminder, group: Group, after: datetime) -> datetime | None:
+def find_next_due_time(reminder: Reminder, group: GroupProfile, after: datetime) -> datetime | None:
     """Return when a repeating reminder is next due, strictly after a given time.
 
     Returns:
@@ -48,7 +48,7 @@ def mark_snoozed(reminder: Reminder, until: datetime) -> None:
     reminder.fired_at = None
 
 
-def mark_completed(reminder: Reminder, group: Group, now: datetime, *, was_sent: bool) -> None:
+def mark_completed(reminder: Reminder, group: GroupProfile, now: datetime, *, was_sent: bool) -> None:
     """Complete one occurrence: a snoozed one, else the one that was sent if `was_sent`, else the next.
 
     Completing the next occurrence twice does not complete the one after it.

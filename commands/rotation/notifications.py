@@ -17,7 +17,7 @@ from bot.i18n import Text, join_and
 from bot.models.delivery_log import Speed
 from bot.models.interactions import MessageContent
 from bot.models.invitations import InviteeTopic
-from bot.models.members import Membership
+from bot.models.members import MemberAccess
 from bot.rendering.phrases import with_group_name
 from commands.context import Context
 from commands.delivery import forecast
@@ -66,7 +66,7 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             yield replace(item, text=with_group_name(group_name, item.text))
 
 
-def _find_inbox_item(ctx: Context, turn: Turn, member: Membership) -> InboxItem | None:
+def _find_inbox_item(ctx: Context, turn: Turn, member: MemberAccess) -> InboxItem | None:
     """Return what a member needs to answer or know about a turn, if anything."""
     number = member.participant_number
     kind = find_turn_offer_kind(turn, number, ctx.now)

@@ -9,7 +9,7 @@ from sqlmodel import Field, col, delete, func, select, update
 
 from bot.i18n import Text
 from bot.models.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW, Speed
-from bot.models.members import Group, Person
+from bot.models.members import GroupProfile, PersonProfile
 from storage.account import delivery_log
 from storage.account.notifications import NotifiedItemRow
 from storage.audit import AuditEntry, make_personal_text_expression
@@ -79,9 +79,9 @@ class _CommandContext(Protocol):
     @property
     def now(self) -> datetime: ...
     @property
-    def person(self) -> Person: ...
+    def person(self) -> PersonProfile: ...
     @property
-    def group(self) -> Group: ...
+    def group(self) -> GroupProfile: ...
 
 
 def add_change_notice(

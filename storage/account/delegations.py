@@ -15,7 +15,7 @@ from bot.models.members import InvitationStatus
 from storage.account import linking, revocations
 from storage.db.base import Model, personal_column
 from storage.db.session import Session
-from storage.groups.tables import HAS_ACCOUNT_CONDITION, Account, MembershipRow
+from storage.groups.tables import HAS_ACCOUNT_CONDITION, Account, Membership
 
 
 class Delegation(Model, table=True):
@@ -31,11 +31,11 @@ class Delegation(Model, table=True):
 IS_DELEGATED_CONDITION = sa.exists().where(col(Delegation.account) == Account.ref).correlate_except(Delegation)
 """The condition that an `Account` row is delegated."""
 HAS_UNDELEGATED_ACCOUNT_CONDITION = HAS_ACCOUNT_CONDITION.where(~IS_DELEGATED_CONDITION)
-"""The condition that the holder of a `MembershipRow` row has a chat account or an email address."""
+"""The condition that the holder of a `Membership` row has a chat account or an email address."""
 IS_INDEPENDENT_MEMBER_CONDITION = HAS_UNDELEGATED_ACCOUNT_CONDITION & (
-    col(MembershipRow.invitation_status) == InvitationStatus.NONE
+    col(Membership.invitation_status) == InvitationStatus.NONE
 )
-"""The condition that no coordinator controls the account behind a `MembershipRow` row.
+"""The condition that no coordinator controls the account behind a `Membership` row.
 
 Thresholds of anonymity count only these members. A coordinator can make up any number of others, and act as them:
 through a link for a member without an address, or by redirecting an invitation that has not been accepted.

@@ -16,7 +16,7 @@ from storage.db.base import Model, datetime_column, personal_column
 from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.engine.outbox import OutboxRow, OutboxState
-from storage.groups.tables import MEMBERSHIP_NOT_ENDED_CONDITION, Account, MembershipRow
+from storage.groups.tables import MEMBERSHIP_NOT_ENDED_CONDITION, Account, Membership
 
 
 class LinkCodeRow(Model, table=True):
@@ -175,8 +175,8 @@ def list_participant_accounts(session: Session, group_id: int, number: int) -> l
     """List the accounts of a current member."""
     query = (
         select(Account.ref)
-        .join(MembershipRow, col(MembershipRow.person_id) == Account.person_id)
-        .where(MembershipRow.group_id == group_id, MembershipRow.number == number, MEMBERSHIP_NOT_ENDED_CONDITION)
+        .join(Membership, col(Membership.person_id) == Account.person_id)
+        .where(Membership.group_id == group_id, Membership.number == number, MEMBERSHIP_NOT_ENDED_CONDITION)
     )
     return [AccountRef.parse(ref) for ref in session.exec(query).all()]
 

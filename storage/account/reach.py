@@ -23,15 +23,15 @@ from storage.groups.tables import (
     MEMBERSHIP_NOT_ENDED_CONDITION,
     REACHABLE_ACCOUNT_CONDITION,
     Account,
+    Group,
     GroupChannel,
-    GroupRow,
-    MembershipRow,
-    PersonRow,
+    Membership,
+    Person,
 )
 from storage.members.sync_state import AccountPresence
 
-_IN_GROUP = col(MembershipRow.group_id) == sa.bindparam("group_id")
-_IS_LISTED = col(MembershipRow.person_id).in_(sa.bindparam("person_ids", expanding=True))
+_IN_GROUP = col(Membership.group_id) == sa.bindparam("group_id")
+_IS_LISTED = col(Membership.person_id).in_(sa.bindparam("person_ids", expanding=True))
 
 
 @frozen
@@ -50,18 +50,18 @@ class MentionRoute:
 
 _ACCOUNTS_AND_CHANNELS = (
     sa.select(
-        col(MembershipRow.person_id),
-        col(MembershipRow.group_id),
+        col(Membership.person_id),
+        col(Membership.group_id),
         col(Account.ref),
         col(Account.left_channels),
         col(Account.platform_role_ids),
         col(GroupChannel.address),
-        col(GroupRow.timezone),
+        col(Group.timezone),
     )
-    .join_from(MembershipRow, Account, col(Account.person_id) == MembershipRow.person_id)
-    .join(GroupRow, col(GroupRow.id) == MembershipRow.group_id)
-    .join(GroupChannel, col(GroupChannel.group_id) == MembershipRow.group_id)
-    .where(ACTIVE_MEMBERSHIP_CONDITION, col(MembershipRow.invitation_status) == InvitationStatus.NONE)
+    .join_from(Membership, Account, col(Account.person_id) == Membership.person_id)
+    .join(Group, col(Group.id) == Membership.group_id)
+    .join(GroupChannel, col(GroupChannel.group_id) == Membership.group_id)
+    .where(ACTIVE_MEMBERSHIP_CONDITION, col(Membership.invitation_status) == InvitationStatus.NONE)
     .order_by(col(Account.is_preferred).desc(), col(Account.id), col(GroupChannel.added_at), col(GroupChannel.address))
 )
 _CHANNELS_IN_GROUP = _ACCOUNTS_AND_CHANNELS.where(_IN_GROUP, _IS_LISTED)
@@ -117,14 +117,14 @@ class MemberReach:
 @cache
 def _select_members(opt_in_platforms: tuple[str, ...], *, is_listed: bool) -> sa.Select[*tuple[Any, ...]]:
     has_bounced = sa.exists().where(
-        col(Account.person_id) == PersonRow.id, HAS_EMAIL_ADDRESS_CONDITION, col(Account.refused_at).is_not(None)
+        col(Account.person_id) == Person.id, HAS_EMAIL_ADDRESS_CONDITION, col(Account.refused_at).is_not(None)
     )
     query = (
         notifications.select_all_settings(opt_in_platforms)
-        .add_columns(col(MembershipRow.invitation_status), has_bounced.correlate(PersonRow))
-        .join(MembershipRow, col(MembershipRow.person_id) == PersonRow.id)
+        .add_columns(col(Membership.invitation_status), has_bounced.correlate(Person))
+        .join(Membership, col(Membership.person_id) == Person.id)
         .where(_IN_GROUP, MEMBERSHIP_NOT_ENDED_CONDITION)
-        .order_by(col(MembershipRow.number))
+        .order_by(col(Membership.number))
     )
     return query.where(_IS_LISTED) if is_listed else query
 
@@ -189,7 +189,7 @@ def may_need_mention_condition(session: Session) -> sa.ColumnElement[bool]:
     lacks_consent = notifications.make_missing_consent_conditions(session.capabilities.list_opt_in_platforms())
     is_closed = sa.or_(col(Account.refused_at).is_not(None), *lacks_consent)
     return ~HAS_ACCOUNT_CONDITION.where(REACHABLE_ACCOUNT_CONDITION, ~is_closed) | sa.exists().where(
-        col(NotificationSettingsRow.person_id) == MembershipRow.person_id,
+        col(NotificationSettingsRow.person_id) == Membership.person_id,
         col(NotificationSettingsRow.frequency) == NotificationFrequency.CHANNEL_ONLY.value,
     )
 
@@ -203,9 +203,9 @@ def list_person_ids_in_doubt(session: Session, group_id: int, *, includes_invite
     if not includes_invitees:
         served += (InvitationStatus.QUEUED, InvitationStatus.SENT)
     is_off = sa.exists().where(
-        col(NotificationSettingsRow.person_id) == MembershipRow.person_id,
+        col(NotificationSettingsRow.person_id) == Membership.person_id,
         col(NotificationSettingsRow.frequency) == NotificationFrequency.OFF.value,
     )
-    is_in_doubt = may_need_mention_condition(session) | is_off | col(MembershipRow.invitation_status).not_in(served)
-    query = sa.select(col(MembershipRow.person_id)).where(_IN_GROUP, MEMBERSHIP_NOT_ENDED_CONDITION, is_in_doubt)
+    is_in_doubt = may_need_mention_condition(session) | is_off | col(Membership.invitation_status).not_in(served)
+    query = sa.select(col(Membership.person_id)).where(_IN_GROUP, MEMBERSHIP_NOT_ENDED_CONDITION, is_in_doubt)
     return list(session.scalars(query, {"group_id": group_id}))

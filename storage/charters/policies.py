@@ -9,7 +9,7 @@ from bot.models.arguments import split_list
 from bot.models.disclosures import DisclosureQuestion
 from storage.db.session import Session
 from storage.groups.modules import select_records
-from storage.groups.tables import MEMBERSHIP_NOT_ENDED_CONDITION, GroupRow, MembershipRow
+from storage.groups.tables import MEMBERSHIP_NOT_ENDED_CONDITION, Group, Membership
 
 
 class ParticipationPolicy(NamedTuple):
@@ -30,8 +30,8 @@ class ParticipationPolicy(NamedTuple):
         return bool(own.get(question)) or question in split_list(self.named_questions)
 
 
-_POLICY = select(GroupRow.terms, GroupRow.proposal_question, GroupRow.member_question, GroupRow.named_questions).where(
-    GroupRow.id == sa.bindparam("group_id")
+_POLICY = select(Group.terms, Group.proposal_question, Group.member_question, Group.named_questions).where(
+    Group.id == sa.bindparam("group_id")
 )
 
 
@@ -43,9 +43,9 @@ def get_policy(session: Session, group_id: int) -> ParticipationPolicy:
 
 def list_member_person_ids(session: Session, group_id: int) -> list[int]:
     """List the person id of each current member."""
-    query = select(MembershipRow.person_id).where(MembershipRow.group_id == group_id, MEMBERSHIP_NOT_ENDED_CONDITION)
+    query = select(Membership.person_id).where(Membership.group_id == group_id, MEMBERSHIP_NOT_ENDED_CONDITION)
     return list(session.exec(query).all())
 
 
-RECORD_QUERIES = (select_records(col(GroupRow.id), col(GroupRow.terms) != ""),)
+RECORD_QUERIES = (select_records(col(Group.id), col(Group.terms) != ""),)
 """A group's terms. Its questions need no query, because they lock the module on."""

@@ -13,7 +13,7 @@ from storage import action_items
 from storage.db.session import Session
 from storage.decisions.appeals import AppealCaseRow
 from storage.decisions.decisions import Decision, DecisionRow, DecisionStatus
-from storage.groups.tables import MembershipRow
+from storage.groups.tables import Membership
 from storage.members import memberships, people
 from storage.members.memberships import Member
 from storage.objections.objections import OBJECTION_KIND, ObjectionRow, ObjectionStatus
@@ -50,8 +50,8 @@ def _has_contested_condition(member: Member) -> sa.ColumnElement[bool]:
 
 def _is_on_roll_condition(member: Member) -> sa.ColumnElement[bool]:
     # The roll has no index on participant numbers.
-    membership_ids = select(MembershipRow.id).where(
-        MembershipRow.group_id == member.group_id, MembershipRow.number == member.participant_number
+    membership_ids = select(Membership.id).where(
+        Membership.group_id == member.group_id, Membership.number == member.participant_number
     )
     return sa.exists().where(
         col(RollEntryRow.poll_id) == func.coalesce(PollRow.parent_id, PollRow.id),

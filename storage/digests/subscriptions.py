@@ -15,8 +15,8 @@ from storage.groups.tables import (
     HAS_JOINED_CONDITION,
     IS_COORDINATOR_CONDITION,
     IS_EMAIL_ONLY_CONDITION,
-    GroupRow,
-    MembershipRow,
+    Group,
+    Membership,
 )
 
 
@@ -51,29 +51,29 @@ def list_subscriber_ids(session: Session, group_id: int) -> list[int]:
     """List the person ids of the subscribers who are active in the group."""
     query = (
         select(DigestSubscription.person_id)
-        .join(MembershipRow, col(MembershipRow.person_id) == DigestSubscription.person_id)
-        .where(DigestSubscription.group_id == group_id, MembershipRow.group_id == group_id, ACTIVE_MEMBERSHIP_CONDITION)
+        .join(Membership, col(Membership.person_id) == DigestSubscription.person_id)
+        .where(DigestSubscription.group_id == group_id, Membership.group_id == group_id, ACTIVE_MEMBERSHIP_CONDITION)
     )
     return list(session.exec(query.order_by(col(DigestSubscription.person_id))))
 
 
 _IS_OWN_MEMBERSHIP = sa.and_(
-    col(MembershipRow.person_id) == sa.bindparam("person", type_=sa.Integer),
+    col(Membership.person_id) == sa.bindparam("person", type_=sa.Integer),
     ACTIVE_MEMBERSHIP_CONDITION,
-    sa.exists().where(col(GroupRow.id) == MembershipRow.group_id, col(GroupRow.status) != GroupStatus.CLOSED),
+    sa.exists().where(col(Group.id) == Membership.group_id, col(Group.status) != GroupStatus.CLOSED),
 )
 _RECEIVES_ISSUES = IS_COORDINATOR_CONDITION | sa.exists().where(
-    col(DigestSubscription.group_id) == MembershipRow.group_id,
-    col(DigestSubscription.person_id) == MembershipRow.person_id,
+    col(DigestSubscription.group_id) == Membership.group_id,
+    col(DigestSubscription.person_id) == Membership.person_id,
 )
 ISSUES_INBOX_QUERY = (
     select(DigestSchedule, DigestIssue)
-    .join_from(MembershipRow, DigestSchedule, col(DigestSchedule.group_id) == MembershipRow.group_id)
+    .join_from(Membership, DigestSchedule, col(DigestSchedule.group_id) == Membership.group_id)
     .join(DigestIssue, col(DigestIssue.digest_id) == DigestSchedule.id)
     .where(_IS_OWN_MEMBERSHIP, _RECEIVES_ISSUES, DigestSchedule.audience == "coordinators")
 )
 """The inbox query for the issues of the groups that a person coordinates or subscribes to."""
-WEEKLY_INBOX_QUERY = select(MembershipRow).where(
+WEEKLY_INBOX_QUERY = select(Membership).where(
     _IS_OWN_MEMBERSHIP, IS_EMAIL_ONLY_CONDITION, HAS_JOINED_CONDITION, _RECEIVES_ISSUES.is_not(True)
 )
 """The inbox query for the other memberships of a person without a chat."""
@@ -88,7 +88,7 @@ def list_issues_for_person(
     return list(session.exec(query, params={"person": person_id}))
 
 
-def list_weekly_memberships(session: Session, person_id: int, joined_before: datetime) -> list[MembershipRow]:
+def list_weekly_memberships(session: Session, person_id: int, joined_before: datetime) -> list[Membership]:
     """List the memberships for which a person without a chat gets a weekly digest instead of the issues."""
-    query = WEEKLY_INBOX_QUERY.where(MembershipRow.joined_at < joined_before).order_by(col(MembershipRow.id))
+    query = WEEKLY_INBOX_QUERY.where(Membership.joined_at < joined_before).order_by(col(Membership.id))
     return list(session.exec(query, params={"person": person_id}))

@@ -12,14 +12,14 @@ import sqlalchemy as sa
 from sqlmodel import col
 
 from bot.addresses import WEB_ADDRESS_PREFIX
-from bot.models.members import Group
+from bot.models.members import GroupProfile
 from storage.db.session import Session
 from storage.groups import groups
 from storage.groups.tables import (
     ACTIVE_MEMBERSHIP_CONDITION,
     IS_COORDINATOR_CONDITION,
     GroupChannel,
-    MembershipRow,
+    Membership,
     select_rows_in_person_groups,
 )
 from storage.integrations.webhooks import Webhook
@@ -44,7 +44,7 @@ class ExternalRecipient(NamedTuple):
     owner_number: int
     is_owner_active_member: bool
 
-    def is_paused(self, group: Group, now: datetime) -> bool:
+    def is_paused(self, group: GroupProfile, now: datetime) -> bool:
         """Return whether nothing may be sent. The data of a public group needs no owner to vouch for it."""
         return self.owner_number == NO_OWNER_NUMBER or not (self.is_owner_active_member or group.was_public_at(now))
 
@@ -81,7 +81,7 @@ def list_recipients(session: Session, group_id: int) -> list[ExternalRecipient]:
     def select_recipients(kind: RecipientKind, source: _Source) -> sa.Select[*tuple[Any, ...]]:
         owner = col(source.model.owner_number)
         is_present = sa.exists().where(
-            col(MembershipRow.group_id) == group_id, col(MembershipRow.number) == owner, ACTIVE_MEMBERSHIP_CONDITION
+            col(Membership.group_id) == group_id, col(Membership.number) == owner, ACTIVE_MEMBERSHIP_CONDITION
         )
         columns: tuple[sa.SQLColumnExpression[Any], ...] = (
             sa.literal(kind.value).label("kind"),
@@ -96,12 +96,12 @@ def list_recipients(session: Session, group_id: int) -> list[ExternalRecipient]:
     return [ExternalRecipient(*row) for row in session.exec(query).all()]
 
 
-def list_paused(session: Session, group: Group, now: datetime) -> list[ExternalRecipient]:
+def list_paused(session: Session, group: GroupProfile, now: datetime) -> list[ExternalRecipient]:
     """List the recipients of a group that are paused."""
     return [recipient for recipient in list_recipients(session, group.id) if recipient.is_paused(group, now)]
 
 
-def is_paused(session: Session, group: Group, key: str, now: datetime) -> bool:
+def is_paused(session: Session, group: GroupProfile, key: str, now: datetime) -> bool:
     """Return whether the recipient with this key is paused."""
     return any(recipient.key == key for recipient in list_paused(session, group, now))
 

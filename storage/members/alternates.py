@@ -15,7 +15,7 @@ from bot.frozen import frozen
 from bot.i18n import Text
 from storage.db.base import Model, datetime_column, personal_column
 from storage.db.session import Session
-from storage.groups.tables import MembershipRow
+from storage.groups.tables import Membership
 
 
 class AlternateRow(Model, table=True):
@@ -67,8 +67,8 @@ class Alternate:
         return self.has_ended_membership or (self.proxy_until is not None and self.proxy_until <= now)
 
 
-_HOLDER = aliased(MembershipRow, name="holder")
-_OTHER = aliased(MembershipRow, name="other")
+_HOLDER = aliased(Membership, name="holder")
+_OTHER = aliased(Membership, name="other")
 _BOTH_CURRENT = col(_HOLDER.ended_at).is_(None) & col(_OTHER.ended_at).is_(None)
 _ALTERNATES = (
     sa.select(
@@ -135,10 +135,10 @@ def list_unanswered_requests(session: Session, person_id: int) -> list[Alternate
 
 
 ALTERNATE_REQUEST_INBOX_QUERY = (
-    select(MembershipRow.id)
-    .join(AlternateRow, col(AlternateRow.alternate_membership_id) == MembershipRow.id)
+    select(Membership.id)
+    .join(AlternateRow, col(AlternateRow.alternate_membership_id) == Membership.id)
     .where(
-        MembershipRow.person_id == sa.bindparam("person"),
+        Membership.person_id == sa.bindparam("person"),
         col(AlternateRow.accepted_at).is_(None),
         col(AlternateRow.ended_at).is_(None),
     )

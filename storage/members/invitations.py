@@ -15,13 +15,13 @@ from storage.db.session import Session
 from storage.groups.tables import (
     HAS_ACCOUNT_CONDITION,
     HAS_JOINED_CONDITION,
-    MembershipRow,
+    Membership,
     current_membership_condition,
 )
 
-_IS_UNSENT = col(MembershipRow.invitation_status) == InvitationStatus.PENDING
-_HAS_ADDRESS = (col(MembershipRow.invitation_status) != InvitationStatus.NONE) | HAS_ACCOUNT_CONDITION
-WAS_INVITED_CONDITION = (col(MembershipRow.join_method) == JoinMethod.INVITED) & ~_IS_UNSENT & _HAS_ADDRESS
+_IS_UNSENT = col(Membership.invitation_status) == InvitationStatus.PENDING
+_HAS_ADDRESS = (col(Membership.invitation_status) != InvitationStatus.NONE) | HAS_ACCOUNT_CONDITION
+WAS_INVITED_CONDITION = (col(Membership.join_method) == JoinMethod.INVITED) & ~_IS_UNSENT & _HAS_ADDRESS
 """Memberships of people whose invitation was sent, or who joined before it was."""
 
 
@@ -37,11 +37,11 @@ def count_invitations(session: Session, group_id: int, recent_since: datetime) -
     """Count a group's sent invitations. Those added after `recent_since` count as recent."""
     counts = (
         func.count(sa.case((condition, 1)))
-        for condition in (HAS_JOINED_CONDITION, col(MembershipRow.joined_at) > recent_since)
+        for condition in (HAS_JOINED_CONDITION, col(Membership.joined_at) > recent_since)
     )
-    query = sa.select(func.count(), *counts).select_from(MembershipRow)
+    query = sa.select(func.count(), *counts).select_from(Membership)
     statement = query.where(
-        col(MembershipRow.group_id) == group_id, current_membership_condition(MembershipRow), WAS_INVITED_CONDITION
+        col(Membership.group_id) == group_id, current_membership_condition(Membership), WAS_INVITED_CONDITION
     )
     return InvitationCounts(*session.exec(statement).one())
 
@@ -53,26 +53,26 @@ class PendingInvitation(NamedTuple):
     inviter_person_id: int | None
 
 
-_INVITER = aliased(MembershipRow, name="inviter")
+_INVITER = aliased(Membership, name="inviter")
 
 
 def list_unsent_invitations(session: Session, group_id: int) -> list[PendingInvitation]:
     """List the invitations that are not sent yet, in the order of the pasted list."""
-    is_inviter = col(_INVITER.group_id) == group_id, col(_INVITER.number) == MembershipRow.added_by_number
+    is_inviter = col(_INVITER.group_id) == group_id, col(_INVITER.number) == Membership.added_by_number
     inviter_id = select(_INVITER.person_id).where(*is_inviter).limit(1).scalar_subquery()
-    pending = select(MembershipRow.id, inviter_id).where(
-        MembershipRow.group_id == group_id, current_membership_condition(MembershipRow), _IS_UNSENT
+    pending = select(Membership.id, inviter_id).where(
+        Membership.group_id == group_id, current_membership_condition(Membership), _IS_UNSENT
     )
-    query = pending.order_by(col(MembershipRow.id))
+    query = pending.order_by(col(Membership.id))
     return [PendingInvitation(*row) for row in session.exec(query).all()]
 
 
 def resume_paused_invitations(session: Session, group_id: int) -> list[int]:
     """Let a group email the invitees who have had only their invitation, and return their person ids."""
-    query = select(MembershipRow).where(
-        MembershipRow.group_id == group_id,
-        current_membership_condition(MembershipRow),
-        MembershipRow.invitation_status == InvitationStatus.PAUSED,
+    query = select(Membership).where(
+        Membership.group_id == group_id,
+        current_membership_condition(Membership),
+        Membership.invitation_status == InvitationStatus.PAUSED,
     )
     paused = session.exec(query).all()
     for row in paused:
@@ -110,10 +110,10 @@ def get_names_and_emails(
 ) -> dict[int, tuple[str, list[InviteeEmail]]]:
     """Return the name and the result of `list_emails` for a group's invitees among some people, by person id."""
     query = (
-        select(MembershipRow.person_id, MembershipRow.name, InviteeEmail)
-        .outerjoin(InviteeEmail, col(InviteeEmail.mailbox_digest) == MembershipRow.invited_mailbox_digest)
-        .where(MembershipRow.group_id == group_id, current_membership_condition(MembershipRow))
-        .where(col(MembershipRow.person_id).in_(person_ids), MembershipRow.invitation_status != InvitationStatus.NONE)
+        select(Membership.person_id, Membership.name, InviteeEmail)
+        .outerjoin(InviteeEmail, col(InviteeEmail.mailbox_digest) == Membership.invited_mailbox_digest)
+        .where(Membership.group_id == group_id, current_membership_condition(Membership))
+        .where(col(Membership.person_id).in_(person_ids), Membership.invitation_status != InvitationStatus.NONE)
     )
     invitees: dict[int, tuple[str, list[InviteeEmail]]] = {}
     for person_id, name, email in session.exec(query.order_by(col(InviteeEmail.id))):

@@ -14,8 +14,8 @@ from storage.db.session import Session
 from storage.groups.tables import (
     ACTIVE_MEMBERSHIP_CONDITION,
     IS_COORDINATOR_CONDITION,
-    MembershipRow,
-    StakeholderRow,
+    Membership,
+    StakeholderGroup,
     select_rows_in_person_groups,
 )
 
@@ -79,12 +79,12 @@ _MAPPINGS = sa.select(
     col(RoleMappingRow.platform_role_id),
     col(RoleMappingRow.name),
     col(RoleMappingRow.stakeholder_id),
-    func.coalesce(col(StakeholderRow.name), ""),
+    func.coalesce(col(StakeholderGroup.name), ""),
     col(RoleMappingRow.role),
     col(RoleMappingRow.is_mentionable),
     col(RoleMappingRow.verified_at),
     col(RoleMappingRow.is_deleted),
-).outerjoin(StakeholderRow, col(StakeholderRow.id) == RoleMappingRow.stakeholder_id)
+).outerjoin(StakeholderGroup, col(StakeholderGroup.id) == RoleMappingRow.stakeholder_id)
 DELETED_PLATFORM_ROLE_INBOX_QUERY = select_rows_in_person_groups(
     RoleMappingRow, IS_COORDINATOR_CONDITION, col(RoleMappingRow.is_deleted)
 )
@@ -96,7 +96,7 @@ def _list_mappings(session: Session, query: sa.Select[*tuple[Any, ...]], **param
 
 
 _OF_GROUP = _MAPPINGS.where(col(RoleMappingRow.group_id) == sa.bindparam("group_id")).order_by(
-    col(StakeholderRow.position).nulls_last(), col(RoleMappingRow.id)
+    col(StakeholderGroup.position).nulls_last(), col(RoleMappingRow.id)
 )
 
 
@@ -156,8 +156,8 @@ def list_for_group_in_workspace(session: Session, group_id: int, channel: Channe
 def list_deleted_roles(session: Session, group_id: int) -> list[DeletedPlatformRole]:
     """List a group's mappings whose platform role was deleted."""
     holders = (
-        col(MembershipRow.group_id) == RoleMappingRow.group_id,
-        col(MembershipRow.platform_role_id) == RoleMappingRow.platform_role_id,
+        col(Membership.group_id) == RoleMappingRow.group_id,
+        col(Membership.platform_role_id) == RoleMappingRow.platform_role_id,
         ACTIVE_MEMBERSHIP_CONDITION,
     )
     members = select(func.count()).where(*holders).correlate(RoleMappingRow).scalar_subquery()

@@ -19,7 +19,7 @@ from storage.groups.tables import (
     MEMBERSHIP_NOT_ENDED_CONDITION,
     Account,
     GroupChannel,
-    MembershipRow,
+    Membership,
     address_prefix_condition,
 )
 from storage.members import people, role_mappings
@@ -42,14 +42,14 @@ _LOCK_NEXT_DUE = _NEXT_DUE.with_for_update()
 # Every Slack command that writes runs this statement, so it is built once.
 _CHANNELS_TO_VERIFY = (
     select(GroupChannel.address, DEACTIVATED_MEMBERSHIP_CONDITION)
-    .join_from(GroupChannel, MembershipRow, col(MembershipRow.group_id) == GroupChannel.group_id)
-    .join(Account, col(Account.person_id) == MembershipRow.person_id)
+    .join_from(GroupChannel, Membership, col(Membership.group_id) == GroupChannel.group_id)
+    .join(Account, col(Account.person_id) == Membership.person_id)
     .where(
         Account.ref == sa.bindparam("account"),
         MEMBERSHIP_NOT_ENDED_CONDITION,
         DEACTIVATED_MEMBERSHIP_CONDITION
-        | (col(MembershipRow.platform_role_id) != "")
-        | (col(MembershipRow.temporary_role).is_not(None) & HAS_PLATFORM_ROLES_CONDITION),
+        | (col(Membership.platform_role_id) != "")
+        | (col(Membership.temporary_role).is_not(None) & HAS_PLATFORM_ROLES_CONDITION),
     )
 )
 
@@ -104,13 +104,13 @@ def claim_sync_requests(session: Session, platform: str, now: datetime) -> list[
     # Members who left the channel may be back, and former members may return through a role.
     query = (
         select(Account.ref)
-        .join(MembershipRow, col(MembershipRow.person_id) == Account.person_id)
+        .join(Membership, col(Membership.person_id) == Account.person_id)
         .where(
-            MembershipRow.group_id == row.group_id,
+            Membership.group_id == row.group_id,
             MEMBERSHIP_NOT_ENDED_CONDITION | HAS_PLATFORM_ROLES_CONDITION,
             address_prefix_condition(col(Account.ref), prefix),
         )
-        .order_by(col(MembershipRow.id))
+        .order_by(col(Membership.id))
     )
     accounts = tuple(dict.fromkeys(map(AccountRef.parse, session.exec(query).all())))
     channel = ChannelRef.parse(row.address)

@@ -20,8 +20,8 @@ from storage.groups.tables import (
     IS_FACILITATOR_CONDITION,
     MEMBERSHIP_NOT_ENDED_CONDITION,
     Account,
-    GroupRow,
-    MembershipRow,
+    Group,
+    Membership,
     current_membership_condition,
     select_rows_in_person_groups,
 )
@@ -87,8 +87,8 @@ def update_platform_roles(
 
 def list_current_and_former_group_ids(session: Session, person_id: int) -> list[int]:
     """List the ids of a person's current and former groups, in order."""
-    query = select(MembershipRow.group_id).where(MembershipRow.person_id == person_id).distinct()
-    return list(session.exec(query.order_by(col(MembershipRow.group_id))))
+    query = select(Membership.group_id).where(Membership.person_id == person_id).distinct()
+    return list(session.exec(query.order_by(col(Membership.group_id))))
 
 
 def has_left_group(session: Session, person_id: int, group_id: int, ignored_address: str = "") -> bool:
@@ -135,19 +135,19 @@ class DeactivatedMember(NamedTuple):
 def list_deactivated(session: Session, group_id: int) -> list[DeactivatedMember]:
     """List the approved members who are deactivated, the earliest first."""
     query = (
-        select(MembershipRow.number, MembershipRow.name, MembershipRow.has_lost_platform_role)
+        select(Membership.number, Membership.name, Membership.has_lost_platform_role)
         .where(
-            MembershipRow.group_id == group_id,
+            Membership.group_id == group_id,
             MEMBERSHIP_NOT_ENDED_CONDITION,
             DEACTIVATED_MEMBERSHIP_CONDITION,
-            ~col(MembershipRow.is_pending_approval),
+            ~col(Membership.is_pending_approval),
         )
-        .order_by(col(MembershipRow.deactivated_at), col(MembershipRow.id))
+        .order_by(col(Membership.deactivated_at), col(Membership.id))
     )
     return [DeactivatedMember(*row) for row in session.exec(query).all()]
 
 
-_OTHER = aliased(MembershipRow, name="other")
+_OTHER = aliased(Membership, name="other")
 DEACTIVATED_MEMBERS_INBOX_QUERY = select_rows_in_person_groups(
     _OTHER, IS_COORDINATOR_CONDITION, col(_OTHER.deactivated_at).is_not(None), current_membership_condition(_OTHER)
 )
@@ -156,18 +156,18 @@ DEACTIVATED_MEMBERS_INBOX_QUERY = select_rows_in_person_groups(
 
 # Acting coordinators
 
-_IS_ACTING = (col(MembershipRow.temporary_role) == Role.COORDINATOR) & (
-    col(MembershipRow.mapped_role) != Role.COORDINATOR.value
+_IS_ACTING = (col(Membership.temporary_role) == Role.COORDINATOR) & (
+    col(Membership.mapped_role) != Role.COORDINATOR.value
 )
-ACTING_COORDINATOR_INBOX_QUERY = select(MembershipRow.id).where(
-    MembershipRow.person_id == sa.bindparam("person", type_=sa.Integer), MEMBERSHIP_NOT_ENDED_CONDITION, _IS_ACTING
+ACTING_COORDINATOR_INBOX_QUERY = select(Membership.id).where(
+    Membership.person_id == sa.bindparam("person", type_=sa.Integer), MEMBERSHIP_NOT_ENDED_CONDITION, _IS_ACTING
 )
 """The inbox query for groups in which the person is an acting coordinator."""
 
 
 _COORDINATOR_ROWS = (
-    select(MembershipRow, ACTIVE_MEMBERSHIP_CONDITION)
-    .where(MembershipRow.group_id == sa.bindparam("group_id"), IS_COORDINATOR_CONDITION | _IS_ACTING)
+    select(Membership, ACTIVE_MEMBERSHIP_CONDITION)
+    .where(Membership.group_id == sa.bindparam("group_id"), IS_COORDINATOR_CONDITION | _IS_ACTING)
     .execution_options(populate_existing=True)
 )
 
@@ -179,8 +179,8 @@ def update_acting_coordinators(session: Session, group_id: int, now: datetime) -
     """
     holders = session.exec(_COORDINATOR_ROWS, params={"group_id": group_id}).all()
     if not any(is_active and _is_coordinator_by_office(row) for row, is_active in holders):
-        eligible = (col(MembershipRow.group_id) == group_id, IS_FACILITATOR_CONDITION, ~is_disqualified_condition(now))
-        update_rows(session, MembershipRow, *eligible, temporary_role=Role.COORDINATOR)
+        eligible = (col(Membership.group_id) == group_id, IS_FACILITATOR_CONDITION, ~is_disqualified_condition(now))
+        update_rows(session, Membership, *eligible, temporary_role=Role.COORDINATOR)
         return
     for row, _ in holders:
         if row.temporary_role is Role.COORDINATOR and row.mapped_role != Role.COORDINATOR.value:
@@ -189,14 +189,14 @@ def update_acting_coordinators(session: Session, group_id: int, now: datetime) -
             row.temporary_role = Role.FACILITATOR if is_facilitator else None
 
 
-def _is_coordinator_by_office(row: MembershipRow) -> bool:
+def _is_coordinator_by_office(row: Membership) -> bool:
     return row.role is Role.COORDINATOR or row.mapped_role == Role.COORDINATOR.value
 
 
 def list_acting_coordinator_groups(session: Session, person_id: int) -> list[tuple[int, str]]:
     """List the id and name of each group in which a person is an acting coordinator."""
-    query = select(GroupRow.id, GroupRow.name).join(MembershipRow, col(MembershipRow.group_id) == GroupRow.id)
-    query = query.where(MembershipRow.person_id == person_id, MEMBERSHIP_NOT_ENDED_CONDITION, _IS_ACTING).order_by(
-        col(GroupRow.id)
+    query = select(Group.id, Group.name).join(Membership, col(Membership.group_id) == Group.id)
+    query = query.where(Membership.person_id == person_id, MEMBERSHIP_NOT_ENDED_CONDITION, _IS_ACTING).order_by(
+        col(Group.id)
     )
     return [(group_id, name) for group_id, name in session.exec(query).all()]

@@ -9,7 +9,7 @@ from bot.i18n import Text
 from bot.models.members import OFFICE_VOTE_ELIGIBILITY_LEAD_TIME, Role
 from storage.db.base import Model, UtcDateTime, datetime_column, get_table, personal_column
 from storage.db.session import Session
-from storage.groups.tables import MembershipRow
+from storage.groups.tables import Membership
 
 
 class VoterHistory(Model, table=True):
@@ -27,7 +27,7 @@ class VoterHistory(Model, table=True):
     affiliation: str = personal_column()
 
 
-def has_vote_condition(membership: type[MembershipRow]) -> sa.ColumnElement[bool]:
+def has_vote_condition(membership: type[Membership]) -> sa.ColumnElement[bool]:
     """Return the condition that a membership carries a vote."""
     return col(membership.can_vote) & ~col(membership.is_pending_approval) & (col(membership.role) != Role.OBSERVER)
 
@@ -37,11 +37,11 @@ def save_voter_history_entry(session: Session, membership_id: int, now: datetime
     is_expired = col(VoterHistory.changed_at) < now - OFFICE_VOTE_ELIGIBILITY_LEAD_TIME
     session.exec(sa.delete(VoterHistory).where(col(VoterHistory.membership_id) == membership_id, is_expired))
     state = {
-        "membership_id": col(MembershipRow.id),
+        "membership_id": col(Membership.id),
         "changed_at": sa.literal(now, UtcDateTime),
-        "had_vote": has_vote_condition(MembershipRow),
-        "stakeholder_id": col(MembershipRow.stakeholder_id),
-        "affiliation": col(MembershipRow.affiliation),
+        "had_vote": has_vote_condition(Membership),
+        "stakeholder_id": col(Membership.stakeholder_id),
+        "affiliation": col(Membership.affiliation),
     }
-    query = sa.select(*state.values()).where(col(MembershipRow.id) == membership_id)
+    query = sa.select(*state.values()).where(col(Membership.id) == membership_id)
     session.exec(sa.insert(get_table(VoterHistory)).from_select(list(state), query, include_defaults=False))

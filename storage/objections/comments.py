@@ -12,7 +12,7 @@ from sqlmodel import col, func, select
 
 from storage.audit import make_personal_text_expression
 from storage.db.session import Session
-from storage.groups.tables import ACTIVE_MEMBERSHIP_CONDITION, IS_FACILITATOR_CONDITION, MembershipRow
+from storage.groups.tables import ACTIVE_MEMBERSHIP_CONDITION, IS_FACILITATOR_CONDITION, Membership
 from storage.members.memberships import make_participant_name_expression
 from storage.objections.objections import (
     COMMENT_KIND,
@@ -254,10 +254,10 @@ def _is_poll_or_parent(poll_ids: sa.Select[Any]) -> sa.ColumnElement[bool]:
 
 
 _IS_RESPONDER = sa.exists().where(
-    col(MembershipRow.group_id) == PollRow.group_id,
-    col(MembershipRow.person_id) == sa.bindparam("person_id"),
+    col(Membership.group_id) == PollRow.group_id,
+    col(Membership.person_id) == sa.bindparam("person_id"),
     ACTIVE_MEMBERSHIP_CONDITION,
-    (col(MembershipRow.number) == PollRow.proposer_number) | IS_FACILITATOR_CONDITION,
+    (col(Membership.number) == PollRow.proposer_number) | IS_FACILITATOR_CONDITION,
 )
 _TO_ANSWER = _UNANSWERED_POLLS.where(
     _is_poll_or_parent(select_public_comment_poll_ids(sa.bindparam("person_id"), ObjectionStatus.OPEN)), _IS_RESPONDER
@@ -274,7 +274,7 @@ _OWN_LATEST_IN_THREAD = (
     select(func.max(_COMMENT.number))
     .where(
         _COMMENT.poll_id == ObjectionRow.poll_id,
-        _COMMENT.author_number == MembershipRow.number,
+        _COMMENT.author_number == Membership.number,
         _COMMENT.state == ObjectionStatus.POSTED,
         func.coalesce(_COMMENT.parent_number, _COMMENT.number)
         == func.coalesce(ObjectionRow.parent_number, ObjectionRow.number),
@@ -283,12 +283,10 @@ _OWN_LATEST_IN_THREAD = (
     .scalar_subquery()
 )
 _IS_NEW_TO_PERSON = sa.exists().where(
-    col(MembershipRow.group_id) == ObjectionRow.group_id,
-    col(MembershipRow.person_id) == sa.bindparam("person_id"),
+    col(Membership.group_id) == ObjectionRow.group_id,
+    col(Membership.person_id) == sa.bindparam("person_id"),
     ACTIVE_MEMBERSHIP_CONDITION,
-    func.coalesce(
-        col(ObjectionRow.number) > _OWN_LATEST_IN_THREAD, col(MembershipRow.number) == PollRow.proposer_number
-    ),
+    func.coalesce(col(ObjectionRow.number) > _OWN_LATEST_IN_THREAD, col(Membership.number) == PollRow.proposer_number),
 )
 _NEW_IN_DISCUSSIONS = (
     OBJECTION_QUERY.where(IS_ON_UNDECIDED_POLL_CONDITION, col(ObjectionRow.state) == ObjectionStatus.POSTED)
@@ -329,10 +327,10 @@ def list_author_ids_with_withheld_response(session: Session, poll_id: int) -> li
 
 
 def _list_authors(session: Session, poll_id: int, condition: sa.ColumnElement[bool]) -> list[int]:
-    is_author = (col(MembershipRow.group_id) == ObjectionRow.group_id) & (
-        col(MembershipRow.number) == ObjectionRow.author_number
+    is_author = (col(Membership.group_id) == ObjectionRow.group_id) & (
+        col(Membership.number) == ObjectionRow.author_number
     )
-    query = select(MembershipRow.person_id).distinct().join(ObjectionRow, is_author)
+    query = select(Membership.person_id).distinct().join(ObjectionRow, is_author)
     return list(session.exec(query.where(_IS_COMMENT, is_about_poll_condition(poll_id), condition)))
 
 

@@ -12,8 +12,8 @@ from storage.db.base import Model, RetainedText, enum_column
 from storage.db.session import Session
 from storage.groups.tables import (
     IS_COORDINATOR_CONDITION,
-    MembershipRow,
-    StakeholderRow,
+    Membership,
+    StakeholderGroup,
     current_membership_condition,
     select_rows_in_person_groups,
 )
@@ -80,9 +80,9 @@ class SeatLimit(NamedTuple):
 
 
 _LIMITS = (
-    select(SeatLimitRow, func.coalesce(StakeholderRow.name, SeatLimitRow.region))
-    .outerjoin(StakeholderRow)
-    .where(SeatLimitRow.group_id == sa.bindparam("group_id"), col(StakeholderRow.is_closed).is_not(True))
+    select(SeatLimitRow, func.coalesce(StakeholderGroup.name, SeatLimitRow.region))
+    .outerjoin(StakeholderGroup)
+    .where(SeatLimitRow.group_id == sa.bindparam("group_id"), col(StakeholderGroup.is_closed).is_not(True))
     .order_by(col(SeatLimitRow.id))
 )
 
@@ -114,13 +114,13 @@ def replace_seat_limits(session: Session, group_id: int, limits: Iterable[SeatLi
 def get_seat_holders(session: Session, group_id: int, now: datetime) -> dict[int, SeatHolder]:
     """Return the voting members whose term has not ended at `now`, by membership id."""
     query = (
-        select(MembershipRow.id, MembershipRow.stakeholder_id, MembershipRow.region, MembershipRow.affiliation)
+        select(Membership.id, Membership.stakeholder_id, Membership.region, Membership.affiliation)
         .where(
-            MembershipRow.group_id == group_id,
-            current_membership_condition(MembershipRow),
-            has_vote_condition(MembershipRow),
-            col(MembershipRow.term_ends_at).is_(None) | (col(MembershipRow.term_ends_at) > now),
+            Membership.group_id == group_id,
+            current_membership_condition(Membership),
+            has_vote_condition(Membership),
+            col(Membership.term_ends_at).is_(None) | (col(Membership.term_ends_at) > now),
         )
-        .order_by(col(MembershipRow.id))
+        .order_by(col(Membership.id))
     )
     return {row[0]: SeatHolder(*row[1:]) for row in session.exec(query).all()}

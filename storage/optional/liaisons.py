@@ -14,15 +14,15 @@ from sqlalchemy.orm import aliased
 from sqlmodel import Field, col, func, select
 
 from bot.frozen import frozen
-from bot.models.members import Group, GroupStatus
+from bot.models.members import GroupProfile, GroupStatus
 from storage.db.base import EPOCH, Model, ReadModel, RetainedText, datetime_column, enum_column, get_table, list_columns
 from storage.db.session import Session
 from storage.groups.modules import select_records
 from storage.groups.tables import (
     ACTIVE_MEMBERSHIP_CONDITION,
     IS_FACILITATOR_CONDITION,
-    GroupRow,
-    MembershipRow,
+    Group,
+    Membership,
     select_rows_in_person_groups,
 )
 from storage.members.people import GROUP_COLUMNS
@@ -194,7 +194,7 @@ class LiaisonRecipient:
         return self.target_group.unique_name if self.target_group else "anybody"
 
 
-_SENDER = aliased(GroupRow, name="sender")
+_SENDER = aliased(Group, name="sender")
 _IS_PUBLIC = col(_SENDER.public_from).is_not(None) & (col(_SENDER.public_from) <= LiaisonRequestRow.sent_at)
 _REQUESTS = (
     sa.select(
@@ -288,13 +288,13 @@ def list_for_person(
 
     Only requests that changed after `changed_after` are included.
     """
-    has_claimed = (col(LiaisonRequestRow.assigned_group_id) == MembershipRow.group_id) & (
-        col(LiaisonRequestRow.claimant_number) == MembershipRow.number
+    has_claimed = (col(LiaisonRequestRow.assigned_group_id) == Membership.group_id) & (
+        col(LiaisonRequestRow.claimant_number) == Membership.number
     )
     is_responsible = func.coalesce(IS_FACILITATOR_CONDITION | has_claimed, sa.false(), type_=sa.Boolean)
     query = _REQUESTS.add_columns(is_responsible.label("is_responsible"))
-    query = query.join(MembershipRow, col(MembershipRow.group_id) == LiaisonSideRow.group_id).where(
-        col(MembershipRow.person_id) == person_id, ACTIVE_MEMBERSHIP_CONDITION
+    query = query.join(Membership, col(Membership.group_id) == LiaisonSideRow.group_id).where(
+        col(Membership.person_id) == person_id, ACTIVE_MEMBERSHIP_CONDITION
     )
     statement = query.where(
         col(LiaisonSideRow.is_open) == is_open, col(LiaisonSideRow.changed_at) > changed_after
@@ -302,15 +302,15 @@ def list_for_person(
     return [PersonLiaisonRequest.model_validate(row) for row in session.exec(statement).all()]
 
 
-_IS_GROUP_CLOSED = col(GroupRow.status) == GroupStatus.CLOSED
+_IS_GROUP_CLOSED = col(Group.status) == GroupStatus.CLOSED
 _SIDES = (
     sa.select(
         *list_columns(LiaisonSideRow),
-        col(GroupRow.name).label("group_name"),
-        col(GroupRow.public_from),
+        col(Group.name).label("group_name"),
+        col(Group.public_from),
         _IS_GROUP_CLOSED.label("is_group_closed"),
     )
-    .join(GroupRow, col(GroupRow.id) == LiaisonSideRow.group_id)
+    .join(Group, col(Group.id) == LiaisonSideRow.group_id)
     .where(col(LiaisonSideRow.request_id).in_(sa.bindparam("request_ids", expanding=True)))
     .order_by(col(LiaisonSideRow.group_id))
 )
@@ -360,7 +360,7 @@ def count_unsolicited(session: Session, group_id: int, since: datetime) -> int:
     return session.exec(query).one()
 
 
-def list_previously_contacted_groups(session: Session, group_id: int) -> list[Group]:
+def list_previously_contacted_groups(session: Session, group_id: int) -> list[GroupProfile]:
     """List the groups that this group has sent a request to, or had a solicited request from, by name.
 
     A request that was taken up counts as solicited. Closed groups are left out.
@@ -369,9 +369,9 @@ def list_previously_contacted_groups(session: Session, group_id: int) -> list[Gr
     senders = select(LiaisonSideRow.from_group_id).where(
         LiaisonSideRow.group_id == group_id, ~col(LiaisonSideRow.is_unsolicited)
     )
-    conditions = (col(GroupRow.id).in_(sa.union(recipients, senders)), col(GroupRow.status) != GroupStatus.CLOSED.value)
-    query = sa.select(*GROUP_COLUMNS).where(*conditions).order_by(col(GroupRow.normalized_name), col(GroupRow.id))
-    return [Group(*row) for row in session.exec(query).all()]
+    conditions = (col(Group.id).in_(sa.union(recipients, senders)), col(Group.status) != GroupStatus.CLOSED.value)
+    query = sa.select(*GROUP_COLUMNS).where(*conditions).order_by(col(Group.normalized_name), col(Group.id))
+    return [GroupProfile(*row) for row in session.exec(query).all()]
 
 
 def list_offer_keys(session: Session, group_id: int, number: int) -> list[str]:

@@ -14,11 +14,11 @@ from sqlalchemy.orm import aliased
 from sqlmodel import Field, col, func, select
 
 from bot.frozen import frozen
-from bot.models.members import Group, GroupStatus
+from bot.models.members import GroupProfile, GroupStatus
 from storage.db.base import Model, ReadModel, RetainedText, datetime_column, enum_column, list_columns
 from storage.db.session import Session
 from storage.groups.modules import select_records
-from storage.groups.tables import IS_COORDINATOR_CONDITION, GroupRow, MembershipRow
+from storage.groups.tables import IS_COORDINATOR_CONDITION, Group, Membership
 from storage.members.people import GROUP_COLUMNS
 
 
@@ -81,15 +81,15 @@ class ParentLink(ParentLinkBase, ReadModel):
 class LiaisonTargetGroup:
     """A group that another one may address."""
 
-    group: Group
+    group: GroupProfile
     unique_name: str
     """What people type to mean this one alone."""
     is_related_or_joined: bool
     """It is a related group, or the caller is a member of it."""
 
 
-_SUBGROUP = aliased(GroupRow, name="subgroup")
-_PARENT = aliased(GroupRow, name="parent")
+_SUBGROUP = aliased(Group, name="subgroup")
+_PARENT = aliased(Group, name="parent")
 _LINKS = (
     sa.select(
         *list_columns(ParentLinkRow),
@@ -103,11 +103,11 @@ _LINKS = (
 )
 """A link ends when either group is closed."""
 _IS_ACTIVE = col(ParentLinkRow.state) != ParentLinkStatus.ENDED
-_COORDINATED = select(MembershipRow.id).where(
-    MembershipRow.person_id == sa.bindparam("person", type_=sa.Integer), IS_COORDINATOR_CONDITION
+_COORDINATED = select(Membership.id).where(
+    Membership.person_id == sa.bindparam("person", type_=sa.Integer), IS_COORDINATOR_CONDITION
 )
 PARENT_LINK_INBOX_QUERIES = tuple(
-    _COORDINATED.join(ParentLinkRow, end == col(MembershipRow.group_id))
+    _COORDINATED.join(ParentLinkRow, end == col(Membership.group_id))
     for end in (col(ParentLinkRow.group_id), col(ParentLinkRow.parent_id))
 )
 """The inbox queries for links of the groups that the person coordinates."""
@@ -178,10 +178,10 @@ def list_parent_and_subgroup_links(session: Session, group_id: int, ended_after:
     return _list_links(session, query.order_by(col(ParentLinkRow.changed_at)))
 
 
-def get_groups(session: Session, group_ids: Collection[int]) -> dict[int, Group]:
+def get_groups(session: Session, group_ids: Collection[int]) -> dict[int, GroupProfile]:
     """Return groups by their ids."""
-    query = sa.select(*GROUP_COLUMNS).where(col(GroupRow.id).in_(group_ids))
-    return {group.id: group for group in (Group(*row) for row in session.exec(query).all())}
+    query = sa.select(*GROUP_COLUMNS).where(col(Group.id).in_(group_ids))
+    return {group.id: group for group in (GroupProfile(*row) for row in session.exec(query).all())}
 
 
 def count_recent_link_proposals(session: Session, parent_id: int, since: datetime) -> int:
@@ -200,7 +200,7 @@ def find_agreed_parent_link(session: Session, group_id: int) -> ParentLink | Non
     return link if link is not None and link.state is ParentLinkStatus.AGREED else None
 
 
-def list_related_groups(session: Session, group_id: int) -> list[Group]:
+def list_related_groups(session: Session, group_id: int) -> list[GroupProfile]:
     """List a group's agreed parent, subgroups and sibling groups that are not closed, by name."""
     link = find_agreed_parent_link(session, group_id)
     parents = [group_id, link.parent_id] if link else [group_id]
@@ -208,9 +208,9 @@ def list_related_groups(session: Session, group_id: int) -> list[Group]:
         col(ParentLinkRow.parent_id).in_(parents), ParentLinkRow.state == ParentLinkStatus.AGREED
     )
     ids = [*parents, *session.exec(subgroups)]
-    is_related = (col(GroupRow.id).in_(ids), col(GroupRow.id) != group_id, col(GroupRow.status) != GroupStatus.CLOSED)
-    query = sa.select(*GROUP_COLUMNS).where(*is_related).order_by(col(GroupRow.normalized_name), col(GroupRow.id))
-    return [Group(*row) for row in session.exec(query).all()]
+    is_related = (col(Group.id).in_(ids), col(Group.id) != group_id, col(Group.status) != GroupStatus.CLOSED)
+    query = sa.select(*GROUP_COLUMNS).where(*is_related).order_by(col(Group.normalized_name), col(Group.id))
+    return [GroupProfile(*row) for row in session.exec(query).all()]
 
 
 RECORD_QUERIES = (select_records(col(ParentLinkRow.group_id)), select_records(col(ParentLinkRow.parent_id)))

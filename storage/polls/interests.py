@@ -15,8 +15,8 @@ from storage.disclosures import IS_GENERAL_CONDITION, DisclosureRow
 from storage.groups.tables import (
     ACTIVE_MEMBERSHIP_CONDITION,
     MEMBERSHIP_NOT_ENDED_CONDITION,
-    GroupRow,
-    MembershipRow,
+    Group,
+    Membership,
     select_rows_in_person_groups,
 )
 from storage.members.memberships import make_participant_name_expression
@@ -65,8 +65,8 @@ def has_general_statements(session: Session, group_id: int) -> bool:
     """Return whether any current member has made a general statement, or has been asked for one."""
     # With a join, SQLite would start from the memberships and read them all.
     is_by_member = sa.exists().where(
-        col(MembershipRow.group_id) == DisclosureRow.group_id,
-        col(MembershipRow.number) == DisclosureRow.participant,
+        col(Membership.group_id) == DisclosureRow.group_id,
+        col(Membership.number) == DisclosureRow.participant,
         MEMBERSHIP_NOT_ENDED_CONDITION,
     )
     query = select(DisclosureRow.id).where(is_by_member)
@@ -85,7 +85,7 @@ def list_conflicted_participant_numbers(session: Session, poll_id: int) -> list[
 _IS_CONFLICTED = sa.exists().where(
     _IS_INTEREST,
     col(DisclosureRow.poll_id) == PollRow.id,
-    col(DisclosureRow.participant) == MembershipRow.number,
+    col(DisclosureRow.participant) == Membership.number,
 )
 
 
@@ -108,25 +108,25 @@ CONFLICTED_POLL_INBOX_QUERY = select_rows_in_person_groups(PollRow, col(PollRow.
 # Reassigned polls
 
 
-_MANAGES = (col(PollRow.proposer_number) == MembershipRow.number) | col(MembershipRow.role).in_(
+_MANAGES = (col(PollRow.proposer_number) == Membership.number) | col(Membership.role).in_(
     (Role.FACILITATOR, Role.COORDINATOR)
 )
 _HAS_REASSIGNED = sa.exists().where(
     col(PollReassignmentRow.poll_id) == PollRow.id,
-    col(PollReassignmentRow.from_participant) == MembershipRow.number,
+    col(PollReassignmentRow.from_participant) == Membership.number,
 )
 _TO_REASSIGN = (
     sa.select(
         col(PollRow.group_id),
-        col(GroupRow.name),
+        col(Group.name),
         col(PollRow.key),
         make_short_id_expression(PollRow, "P"),
         col(PollRow.question),
     )
-    .join_from(MembershipRow, PollRow, col(PollRow.group_id) == MembershipRow.group_id)
-    .join(GroupRow, col(GroupRow.id) == PollRow.group_id)
+    .join_from(Membership, PollRow, col(PollRow.group_id) == Membership.group_id)
+    .join(Group, col(Group.id) == PollRow.group_id)
     .where(
-        col(MembershipRow.person_id) == sa.bindparam("person_id"),
+        col(Membership.person_id) == sa.bindparam("person_id"),
         ACTIVE_MEMBERSHIP_CONDITION,
         _MANAGES,
         col(PollRow.ended_at).is_(None),
@@ -170,12 +170,11 @@ REASSIGNED_POLL_INBOX_QUERY = (
     select(PollRow.key)
     .join_from(PollReassignmentRow, PollRow)
     .join(
-        MembershipRow,
-        (col(MembershipRow.group_id) == PollRow.group_id)
-        & (col(MembershipRow.number) == PollReassignmentRow.to_participant),
+        Membership,
+        (col(Membership.group_id) == PollRow.group_id) & (col(Membership.number) == PollReassignmentRow.to_participant),
     )
     .where(
-        MembershipRow.person_id == sa.bindparam("person", type_=sa.Integer),
+        Membership.person_id == sa.bindparam("person", type_=sa.Integer),
         col(PollRow.ended_at).is_(None),
     )
     .distinct()

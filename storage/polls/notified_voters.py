@@ -10,16 +10,14 @@ from bot.models.delivery_log import NotificationKind
 from storage.account.delivery_log import Notification
 from storage.db.base import get_table
 from storage.db.session import Session
-from storage.groups.tables import MembershipRow
+from storage.groups.tables import Membership
 from storage.polls.polls import PollRow
 from storage.polls.states import VoteVisibility
 from storage.polls.voter_rolls import RollEntryRow
 
 _IS_ENTRY = sa.and_(
     col(RollEntryRow.poll_id) == select(PollRow.id).where(PollRow.key == sa.bindparam("poll_key")).scalar_subquery(),
-    col(RollEntryRow.membership_id).in_(
-        select(MembershipRow.id).where(MembershipRow.person_id == sa.bindparam("person"))
-    ),
+    col(RollEntryRow.membership_id).in_(select(Membership.id).where(Membership.person_id == sa.bindparam("person"))),
 )
 _UPDATE_ENTRY = sa.update(get_table(RollEntryRow)).where(_IS_ENTRY)
 _MARK = _UPDATE_ENTRY.where(col(RollEntryRow.notified_at).is_(None)).values(notified_at=sa.bindparam("sent_at"))

@@ -16,8 +16,8 @@ from storage.groups.tables import (
     ACTIVE_MEMBERSHIP_CONDITION,
     MEMBERSHIP_NOT_ENDED_CONDITION,
     Account,
-    MembershipRow,
-    StakeholderRow,
+    Membership,
+    StakeholderGroup,
     is_new_member_condition,
 )
 from storage.members.memberships import Absence
@@ -88,33 +88,33 @@ def get_pool_members(
         only_number: A participant number. If it is given, nobody else is read.
     """
     named = rotation.named_numbers
-    conditions = [col(MembershipRow.group_id) == rotation.group_id]
+    conditions = [col(Membership.group_id) == rotation.group_id]
     if only_number is not None:
-        conditions.append(col(MembershipRow.number) == only_number)
+        conditions.append(col(Membership.number) == only_number)
     # A preview has no id. As a plain None it would become IS NULL, which scans the table.
     has_opt_out = (col(RotationOptOut.rotation_id) == sa.literal(rotation.id, sa.Integer)) & (
-        col(RotationOptOut.participant) == MembershipRow.number
+        col(RotationOptOut.participant) == Membership.number
     )
     query = (
         sa.select(
-            col(MembershipRow.number),
-            col(MembershipRow.name),
-            func.coalesce(col(MembershipRow.stakeholder_id), 0),
-            col(MembershipRow.region),
+            col(Membership.number),
+            col(Membership.name),
+            func.coalesce(col(Membership.stakeholder_id), 0),
+            col(Membership.region),
             func.coalesce(col(RotationOptOut.is_opted_out), sa.false()),
             sa.case((IS_UNREACHABLE_CONDITION, sa.false()), else_=sa.true()),  # Only CASE skips needless subqueries.
-            sa.case((is_new_member_condition(now - NEW_MEMBER_PERIOD), col(MembershipRow.joined_at))),
-            sa.exists().where(col(StakeholderRow.group_id) == rotation.group_id, ~col(StakeholderRow.is_closed)),
+            sa.case((is_new_member_condition(now - NEW_MEMBER_PERIOD), col(Membership.joined_at))),
+            sa.exists().where(col(StakeholderGroup.group_id) == rotation.group_id, ~col(StakeholderGroup.is_closed)),
         )
-        .outerjoin_from(MembershipRow, RotationOptOut, has_opt_out)
+        .outerjoin_from(Membership, RotationOptOut, has_opt_out)
         .where(
             *conditions,
             ACTIVE_MEMBERSHIP_CONDITION,
-            col(MembershipRow.can_vote),
-            col(MembershipRow.role) != Role.OBSERVER.value,
+            col(Membership.can_vote),
+            col(Membership.role) != Role.OBSERVER.value,
         )
-        .where(sa.exists().where(col(Account.person_id) == MembershipRow.person_id))
-        .order_by(col(MembershipRow.number))
+        .where(sa.exists().where(col(Account.person_id) == Membership.person_id))
+        .order_by(col(Membership.number))
     )
     members = {}
     for *values, new_since, has_stakeholders in session.exec(query).all():
@@ -129,8 +129,8 @@ def get_pool_members(
         members[member.participant_number] = member
 
     absences = (
-        select(MembershipRow.number, Absence.starts_at, Absence.ends_at)
-        .join_from(Absence, MembershipRow, col(MembershipRow.id) == Absence.membership_id)
+        select(Membership.number, Absence.starts_at, Absence.ends_at)
+        .join_from(Absence, Membership, col(Membership.id) == Absence.membership_id)
         .where(*conditions, MEMBERSHIP_NOT_ENDED_CONDITION, col(Absence.ends_at) > now)
         .order_by(col(Absence.starts_at))
     )
@@ -147,11 +147,11 @@ def find_pool_member(session: Session, rotation: Rotation, now: datetime, number
 
 def was_removed_after(session: Session, group_id: int, number: int, after: datetime) -> bool:
     """Return whether a coordinator has removed a participant from the group after a given time."""
-    query = select(MembershipRow.id).where(
-        MembershipRow.group_id == group_id,
-        MembershipRow.number == number,
-        MembershipRow.is_removed,
-        col(MembershipRow.ended_at) > after,
+    query = select(Membership.id).where(
+        Membership.group_id == group_id,
+        Membership.number == number,
+        Membership.is_removed,
+        col(Membership.ended_at) > after,
     )
     return session.exec(query).first() is not None
 
@@ -170,9 +170,7 @@ def set_opt_out(session: Session, rotation_id: int, participant: int, *, is_opte
 
 def clear_turn_roles(session: Session, group_id: int) -> None:
     """Take away the roles that turns gave in a group. A member with a platform role returns to its office."""
-    query = select(MembershipRow).where(
-        MembershipRow.group_id == group_id, col(MembershipRow.temporary_role_until).is_not(None)
-    )
+    query = select(Membership).where(Membership.group_id == group_id, col(Membership.temporary_role_until).is_not(None))
     for row in session.exec(query).all():
         row.temporary_role = Role(row.mapped_role) if row.mapped_role else None
         row.temporary_role_until = None
@@ -180,10 +178,10 @@ def clear_turn_roles(session: Session, group_id: int) -> None:
 
 def set_turn_role(session: Session, group_id: int, participant: int, until: datetime) -> None:
     """Make a current member a facilitator until a given time, unless a platform role makes them a coordinator."""
-    query = select(MembershipRow).where(
-        MembershipRow.group_id == group_id,
-        MembershipRow.number == participant,
-        MembershipRow.mapped_role != Role.COORDINATOR.value,
+    query = select(Membership).where(
+        Membership.group_id == group_id,
+        Membership.number == participant,
+        Membership.mapped_role != Role.COORDINATOR.value,
         MEMBERSHIP_NOT_ENDED_CONDITION,
     )
     for row in session.exec(query).all():

@@ -13,7 +13,7 @@ from storage.db.base import Model, RetainedText, datetime_column, series_column
 from storage.db.session import AuditEvent, Session
 from storage.engine.outbox import OutboxRow, schedule_job
 from storage.groups.dead_letters import IS_FAILED_CONDITION
-from storage.groups.tables import IS_COORDINATOR_CONDITION, MembershipRow, select_rows_in_person_groups
+from storage.groups.tables import IS_COORDINATOR_CONDITION, Membership, select_rows_in_person_groups
 
 REPLAN_JOB: Final = "rotation replan"
 """The kind of the job that brings a group's turns up to date. Its subject is the key of one of the rotations."""
@@ -121,9 +121,7 @@ def schedule_replanning_after_change(session: Session, event: AuditEvent) -> Non
 
 def schedule_replanning_for_person(session: Session, person_id: int, now: datetime) -> None:
     """Have a person's groups replanned after a change in how they can be reached, which no audit log records."""
-    query = select(MembershipRow.group_id).where(
-        MembershipRow.person_id == person_id, col(MembershipRow.ended_at).is_(None)
-    )
+    query = select(Membership.group_id).where(Membership.person_id == person_id, col(Membership.ended_at).is_(None))
     for group_id in session.exec(query).all():
         _schedule_replanning(session, group_id, now)
 

@@ -27,9 +27,9 @@ from storage.db.base import (
 from storage.db.session import Session
 from storage.groups.tables import (
     IS_COORDINATOR_CONDITION,
-    GroupRow,
-    MembershipRow,
-    StakeholderRow,
+    Group,
+    Membership,
+    StakeholderGroup,
     active_membership_condition,
     in_person_groups_condition,
     select_rows_in_person_groups,
@@ -219,32 +219,32 @@ _TURNS = (
         col(Rotation.role),
         col(Rotation.key).label("rotation_key"),
         col(Rotation.holders_per_turn),
-        col(GroupRow.name).label("group_name"),
-        col(GroupRow.timezone),
-        col(GroupRow.holiday),
+        col(Group.name).label("group_name"),
+        col(Group.timezone),
+        col(Group.holiday),
         make_participant_name_expression(col(TurnRow.group_id), col(TurnRow.backup_number)).label("backup_name"),
     )
     # The group id in both joins lets PostgreSQL use an index on each table, whether it is given a group or a rotation.
     .join_from(
         TurnRow, Rotation, (col(Rotation.id) == TurnRow.rotation_id) & (col(Rotation.group_id) == TurnRow.group_id)
     )
-    .join(GroupRow, col(GroupRow.id) == Rotation.group_id)
+    .join(Group, col(Group.id) == Rotation.group_id)
     .order_by(col(TurnRow.starts_at), col(TurnRow.id))
 )
 _TURN_FIELDS = tuple(_TURNS.selected_columns.keys())
 _ASSIGNEE_COLUMNS = {
     **{column.name: column for column in list_columns(TurnAssignment)},
-    "name": func.coalesce(col(MembershipRow.name), ""),
-    "stakeholder": func.coalesce(col(StakeholderRow.name), ""),
+    "name": func.coalesce(col(Membership.name), ""),
+    "stakeholder": func.coalesce(col(StakeholderGroup.name), ""),
 }
 _WITH_ASSIGNEES = (
     _TURNS.add_columns(*_ASSIGNEE_COLUMNS.values())
     .outerjoin(TurnAssignment, col(TurnAssignment.turn_id) == TurnRow.id)
     .outerjoin(
-        MembershipRow,
-        col(MembershipRow.id) == select_latest_membership_id(col(TurnRow.group_id), col(TurnAssignment.participant)),
+        Membership,
+        col(Membership.id) == select_latest_membership_id(col(TurnRow.group_id), col(TurnAssignment.participant)),
     )
-    .outerjoin(StakeholderRow, col(StakeholderRow.id) == TurnAssignment.stakeholder_id)
+    .outerjoin(StakeholderGroup, col(StakeholderGroup.id) == TurnAssignment.stakeholder_id)
     .order_by(col(TurnAssignment.id))
 )
 """A row for each assignment, and one for each turn that has none."""
@@ -300,7 +300,7 @@ def list_unfinished(session: Session, group_id: int) -> list[Turn]:
     return _list_turns(session, _UNFINISHED, group_id=group_id)
 
 
-_OWN_MEMBERSHIP = aliased(MembershipRow)
+_OWN_MEMBERSHIP = aliased(Membership)
 _ACTIVE_FOR_PERSON = _WITH_ASSIGNEES.where(
     in_person_groups_condition(TurnRow, sa.bindparam("person_id")),
     col(TurnRow.ends_at) > sa.bindparam("at"),
@@ -342,15 +342,15 @@ def find_by_number(session: Session, group_id: int, number: int) -> Turn | None:
 
 
 _HAS_ASSIGNMENT = sa.exists().where(
-    col(TurnAssignment.turn_id) == TurnRow.id, col(TurnAssignment.participant) == MembershipRow.number
+    col(TurnAssignment.turn_id) == TurnRow.id, col(TurnAssignment.participant) == Membership.number
 )
 TURN_INBOX_QUERY = select_rows_in_person_groups(
     TurnRow,
     col(TurnRow.ends_at) > sa.bindparam("now"),
     _IS_UNFINISHED | col(TurnRow.rescheduled_at).is_not(None),
     IS_COORDINATOR_CONDITION
-    | (col(TurnRow.backup_number) == MembershipRow.number)
-    | (col(TurnRow.swap_partner_number) == MembershipRow.number)
+    | (col(TurnRow.backup_number) == Membership.number)
+    | (col(TurnRow.swap_partner_number) == Membership.number)
     | _HAS_ASSIGNMENT,
 )
 """The inbox query for unfinished or called-off turns that involve the person, or a group that they coordinate."""

@@ -17,8 +17,8 @@ from storage.db.session import Session
 from storage.groups.tables import (
     DEACTIVATED_MEMBERSHIP_CONDITION,
     MEMBERSHIP_NOT_ENDED_CONDITION,
-    GroupRow,
-    MembershipRow,
+    Group,
+    Membership,
     current_membership_condition,
 )
 from storage.members import memberships
@@ -47,7 +47,7 @@ class GroupActivity:
 
     @property
     def address(self) -> str:
-        """The first segment of its URLs, as in `Group.address`."""
+        """The first segment of its URLs, as in `GroupProfile.address`."""
         return self.slug or f"{GROUP_ID_LINK_PREFIX}{self.group_id}"
 
     @property
@@ -71,14 +71,14 @@ class OpenItemCounts(NamedTuple):
 
 
 def _count_open(model: type[PollRow | ActionItem], *conditions: sa.ColumnElement[bool]) -> sa.ScalarSelect[int]:
-    is_open = (col(model.group_id) == GroupRow.id, col(model.state) == "open", *conditions)
-    return select(func.count()).where(*is_open).correlate(GroupRow, MembershipRow).scalar_subquery()
+    is_open = (col(model.group_id) == Group.id, col(model.state) == "open", *conditions)
+    return select(func.count()).where(*is_open).correlate(Group, Membership).scalar_subquery()
 
 
-_OTHER = aliased(MembershipRow, name="other")
+_OTHER = aliased(Membership, name="other")
 _FACILITATOR = (
     select(_OTHER.name)
-    .where(_OTHER.group_id == GroupRow.id, current_membership_condition(_OTHER))
+    .where(_OTHER.group_id == Group.id, current_membership_condition(_OTHER))
     .where(col(_OTHER.temporary_role).is_not(None), col(_OTHER.temporary_role_until) > sa.bindparam("now"))
     .limit(1)
     .scalar_subquery()
@@ -86,31 +86,31 @@ _FACILITATOR = (
 # Automatic correlation would reach only the directly enclosing query.
 _IS_ON_ROLL = (
     sa.exists()
-    .where(col(RollEntryRow.poll_id) == PollRow.id, col(RollEntryRow.number) == MembershipRow.number)
-    .correlate(PollRow, MembershipRow)
+    .where(col(RollEntryRow.poll_id) == PollRow.id, col(RollEntryRow.number) == Membership.number)
+    .correlate(PollRow, Membership)
 )
 # Built once, because the inbox runs it.
 _OWN_GROUPS = (
     sa.select(
-        col(GroupRow.id),
-        col(GroupRow.name),
-        col(MembershipRow.role),
-        col(MembershipRow.is_pending_approval),
+        col(Group.id),
+        col(Group.name),
+        col(Membership.role),
+        col(Membership.is_pending_approval),
         DEACTIVATED_MEMBERSHIP_CONDITION,
-        col(MembershipRow.has_lost_platform_role),
+        col(Membership.has_lost_platform_role),
         _count_open(PollRow, IS_TOP_LEVEL_CONDITION),
         _count_open(ActionItem),
-        _count_open(PollRow, IS_TOP_LEVEL_CONDITION, col(PollRow.opens_at) <= MembershipRow.joined_at, ~_IS_ON_ROLL),
+        _count_open(PollRow, IS_TOP_LEVEL_CONDITION, col(PollRow.opens_at) <= Membership.joined_at, ~_IS_ON_ROLL),
         _FACILITATOR,
-        col(GroupRow.slug),
+        col(Group.slug),
     )
-    .join(MembershipRow, col(MembershipRow.group_id) == GroupRow.id)
+    .join(Membership, col(Membership.group_id) == Group.id)
     .where(
-        col(MembershipRow.person_id) == sa.bindparam("person_id"),
+        col(Membership.person_id) == sa.bindparam("person_id"),
         MEMBERSHIP_NOT_ENDED_CONDITION,
-        col(GroupRow.status) != GroupStatus.CLOSED,
+        col(Group.status) != GroupStatus.CLOSED,
     )
-    .order_by(col(GroupRow.normalized_name), col(GroupRow.id))
+    .order_by(col(Group.normalized_name), col(Group.id))
 )
 
 
@@ -121,7 +121,7 @@ def list_group_activity(session: Session, person_id: int, now: datetime) -> list
 
 
 _OPEN_ITEM_COUNTS = select(_count_open(PollRow, IS_TOP_LEVEL_CONDITION), _count_open(ActionItem)).where(
-    GroupRow.id == sa.bindparam("group_id")
+    Group.id == sa.bindparam("group_id")
 )
 
 

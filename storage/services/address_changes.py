@@ -18,7 +18,7 @@ from storage.account.delivery_log import NotificationRow
 from storage.account.linking import LinkCodeRow, LinkedAccountRow, LinkedParticipant
 from storage.db.base import get_column
 from storage.engine.outbox import OutboxRow
-from storage.groups.tables import Account, GroupChannel, MembershipRow, address_prefix_condition
+from storage.groups.tables import Account, GroupChannel, Membership, address_prefix_condition
 from storage.integrations.tokens import ApiToken
 from storage.members import people
 from storage.members.role_mappings import RoleMappingRow
@@ -93,9 +93,9 @@ def move_channel(session: Session, old: ChannelRef, new: ChannelRef) -> None:
 
     # Members who had left the old channel have left the new one.
     departed = (
-        select(MembershipRow.person_id)
-        .join(GroupChannel, col(GroupChannel.group_id) == MembershipRow.group_id)
-        .where(GroupChannel.address == new_address, col(MembershipRow.deactivated_at).is_not(None))
+        select(Membership.person_id)
+        .join(GroupChannel, col(GroupChannel.group_id) == Membership.group_id)
+        .where(GroupChannel.address == new_address, col(Membership.deactivated_at).is_not(None))
     )
     accounts = select(Account.id, Account.left_channels).where(col(Account.person_id).in_(departed))
     for account_id, channels in session.exec(accounts.with_for_update()).all():

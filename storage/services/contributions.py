@@ -14,7 +14,7 @@ from sqlmodel import col, select
 
 from bot.frozen import frozen
 from bot.models import audit_chain
-from storage.audit import MEMBERS_ONLY_FACTS_FIELD, AuditEntry, PersonalValue, PersonalValueRow
+from storage.audit import MEMBERS_ONLY_FACTS_FIELD, AuditEntry, HashedValue, PersonalValue
 from storage.db.base import get_table
 from storage.db.session import Session
 
@@ -47,27 +47,27 @@ def select_audit_subjects(group_id: int, number: int) -> sa.Select[str]:
     return select(AuditEntry.subject).where(_concerns(group_id, number))
 
 
-def iter_participant_values(session: Session, group_id: int, number: int) -> Iterator[PersonalValue]:
+def iter_participant_values(session: Session, group_id: int, number: int) -> Iterator[HashedValue]:
     """Yield a participant's personal values that have not been erased."""
     query = (
         sa.select(
-            col(PersonalValueRow.seq),
-            col(PersonalValueRow.field),
-            col(PersonalValueRow.salt),
-            col(PersonalValueRow.value),
+            col(PersonalValue.seq),
+            col(PersonalValue.field),
+            col(PersonalValue.salt),
+            col(PersonalValue.value),
             col(AuditEntry.body),
         )
         .join_from(
-            PersonalValueRow,
+            PersonalValue,
             AuditEntry,
-            (col(PersonalValueRow.group_id) == AuditEntry.group_id) & (col(PersonalValueRow.seq) == AuditEntry.seq),
+            (col(PersonalValue.group_id) == AuditEntry.group_id) & (col(PersonalValue.seq) == AuditEntry.seq),
         )
         .where(_concerns(group_id, number))
-        .order_by(col(PersonalValueRow.seq), col(PersonalValueRow.field))
+        .order_by(col(PersonalValue.seq), col(PersonalValue.field))
     )
     for row in session.exec(query).all():
         if belongs_to_participant(json.loads(row.body), row.field, number):
-            yield PersonalValue(*row)
+            yield HashedValue(*row)
 
 
 def belongs_to_participant(body: dict[str, Any], field: str, number: int) -> bool:
@@ -101,10 +101,10 @@ def erase_contributions(session: Session, group_id: int, number: int) -> None:
     if keys := [{"seq": value.seq, "field": value.field} for value in erased]:
         # One execution for each value, because there may be more of them than a statement can have parameters.
         is_value = (
-            col(PersonalValueRow.seq) == sa.bindparam("seq"),
-            col(PersonalValueRow.field) == sa.bindparam("field"),
+            col(PersonalValue.seq) == sa.bindparam("seq"),
+            col(PersonalValue.field) == sa.bindparam("field"),
         )
         session.exec(
-            sa.delete(get_table(PersonalValueRow)).where(col(PersonalValueRow.group_id) == group_id, *is_value),
+            sa.delete(get_table(PersonalValue)).where(col(PersonalValue.group_id) == group_id, *is_value),
             params=keys,
         )

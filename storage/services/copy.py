@@ -23,7 +23,7 @@ from storage.db.database import (
 )
 from storage.db.errors import StorageError, StorageErrorKind, to_storage_error
 from storage.db.registry import metadata
-from storage.groups.tables import GroupRow
+from storage.groups.tables import Group
 from storage.services import restore_check
 from storage.services.verification import require_verified_groups
 
@@ -39,7 +39,7 @@ RowTransform = Callable[[sa.Table, Row], Iterable[Row]]
 
 _MARKER = sa.Table(INCOMPLETE_COPY_TABLE, sa.MetaData(), sa.Column("unused", sa.Integer))
 _VERSION_TABLE = "alembic_version"
-_COUNT_AUDIT_ENTRIES = select(func.coalesce(func.sum(col(GroupRow.audit_seq)), 0))
+_COUNT_AUDIT_ENTRIES = select(func.coalesce(func.sum(col(Group.audit_seq)), 0))
 
 
 @frozen

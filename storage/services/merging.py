@@ -24,7 +24,7 @@ from storage.db.base import get_table, make_short_id_expression, make_synchroniz
 from storage.db.row_changes import update_rows
 from storage.db.session import Session
 from storage.digests.subscriptions import DigestSubscription
-from storage.groups.tables import IS_EMAIL_ONLY_CONDITION, Account, GroupRow, MembershipRow, PersonRow
+from storage.groups.tables import IS_EMAIL_ONLY_CONDITION, Account, Group, Membership, Person
 from storage.members import people
 from storage.polls.polls import IS_TOP_LEVEL_CONDITION, PollRow
 from storage.polls.voter_rolls import RollEntryRow
@@ -61,24 +61,24 @@ def lock_people(session: Session, first_id: int, second_id: int | None = None) -
     if not session.is_postgresql:
         return
     ids = [first_id] if second_id is None else [first_id, second_id]
-    persons = select(PersonRow.id).where(col(PersonRow.id).in_(ids)).order_by(col(PersonRow.id))
+    persons = select(Person.id).where(col(Person.id).in_(ids)).order_by(col(Person.id))
     session.exec(persons.with_for_update()).all()
-    groups = select(MembershipRow.group_id).where(col(MembershipRow.person_id).in_(ids)).distinct()
-    for group_id in session.exec(groups.order_by(col(MembershipRow.group_id))).all():
+    groups = select(Membership.group_id).where(col(Membership.person_id).in_(ids)).distinct()
+    for group_id in session.exec(groups.order_by(col(Membership.group_id))).all():
         people.lock_group(session, group_id)
 
 
 def list_duplicate_memberships(session: Session, first_id: int, second_id: int) -> list[DuplicateMembership]:
     """List the groups of which both people are current members."""
-    kept = aliased(MembershipRow, name="kept")
-    duplicate = aliased(MembershipRow, name="duplicate")
+    kept = aliased(Membership, name="kept")
+    duplicate = aliased(Membership, name="duplicate")
     query = (
-        select(GroupRow.name, GroupRow.status, duplicate.id)
+        select(Group.name, Group.status, duplicate.id)
         .join_from(duplicate, kept, col(kept.group_id) == duplicate.group_id)
-        .join(GroupRow, col(GroupRow.id) == duplicate.group_id)
+        .join(Group, col(Group.id) == duplicate.group_id)
         .where(kept.person_id == first_id, col(kept.ended_at).is_(None))
         .where(duplicate.person_id == second_id, col(duplicate.ended_at).is_(None))
-        .order_by(col(GroupRow.id))
+        .order_by(col(Group.id))
     )
     return [DuplicateMembership(*row) for row in session.exec(query).all()]
 
@@ -90,19 +90,17 @@ def list_polls_with_both_on_roll(session: Session, first_id: int, second_id: int
     """
 
     def is_on_roll(person_id: int) -> sa.Exists:
-        is_own = (col(MembershipRow.id) == RollEntryRow.membership_id, col(MembershipRow.person_id) == person_id)
+        is_own = (col(Membership.id) == RollEntryRow.membership_id, col(Membership.person_id) == person_id)
         return sa.exists().where(col(RollEntryRow.poll_id) == PollRow.id, *is_own)
 
     is_unfinished = (
         col(PollRow.ended_at).is_(None),
         IS_TOP_LEVEL_CONDITION,
-        col(GroupRow.status) != GroupStatus.CLOSED,
+        col(Group.status) != GroupStatus.CLOSED,
     )
-    query = select(make_short_id_expression(PollRow, "P"), GroupRow.name).join(
-        GroupRow, col(GroupRow.id) == PollRow.group_id
-    )
+    query = select(make_short_id_expression(PollRow, "P"), Group.name).join(Group, col(Group.id) == PollRow.group_id)
     statement = query.where(*is_unfinished, is_on_roll(first_id), is_on_roll(second_id)).order_by(
-        col(GroupRow.name), col(PollRow.number)
+        col(Group.name), col(PollRow.number)
     )
     return [(short_id, group) for short_id, group in session.exec(statement).all()]
 
@@ -117,15 +115,13 @@ def link_account(
     first_id = code.person_id
     ref = str(account)
     preferred = linking.list_accounts(session, first_id)[0]
-    either = col(MembershipRow.person_id).in_([first_id] if second_id is None else [first_id, second_id])
-    session.exec(sa.update(MembershipRow).where(either, IS_EMAIL_ONLY_CONDITION).values(started_by_email=True))
+    either = col(Membership.person_id).in_([first_id] if second_id is None else [first_id, second_id])
+    session.exec(sa.update(Membership).where(either, IS_EMAIL_ONLY_CONDITION).values(started_by_email=True))
     session.add(LinkedAccountRow(account=ref, issuer_account=str(code.account), name=name, linked_at=now))
     if second_id is None:
         people.add_account(session, first_id, account)
     else:
-        brought = (
-            select(MembershipRow.group_id, MembershipRow.number).where(MembershipRow.person_id == second_id).distinct()
-        )
+        brought = select(Membership.group_id, Membership.number).where(Membership.person_id == second_id).distinct()
         for group_id, number in session.exec(brought).all():
             session.add(LinkedParticipant(account=ref, group_id=group_id, number=number))
         _move_account(session, ref, first_id)
@@ -151,10 +147,10 @@ def unlink_account(session: Session, person_id: int, linked: LinkedAccount, now:
     new_person_id = people.add_placeholder_person(session, linked.former_person_name, now)
     was_brought = sa.exists().where(
         col(LinkedParticipant.account) == ref,
-        col(LinkedParticipant.group_id) == MembershipRow.group_id,
-        col(LinkedParticipant.number) == MembershipRow.number,
+        col(LinkedParticipant.group_id) == Membership.group_id,
+        col(LinkedParticipant.number) == Membership.number,
     )
-    update_rows(session, MembershipRow, col(MembershipRow.person_id) == person_id, was_brought, person_id=new_person_id)
+    update_rows(session, Membership, col(Membership.person_id) == person_id, was_brought, person_id=new_person_id)
     _move_account(session, ref, new_person_id)
     for table in (get_table(LinkedParticipant), get_table(LinkedAccountRow), get_table(LinkCodeRow)):
         session.exec(make_synchronized_delete(table).where(table.c.account == ref))
@@ -171,11 +167,11 @@ def _merge_into(session: Session, first_id: int, second_id: int) -> None:
 
     The second person must have no account left.
     """
-    update_rows(session, MembershipRow, col(MembershipRow.person_id) == second_id, person_id=first_id)
+    update_rows(session, Membership, col(Membership.person_id) == second_id, person_id=first_id)
     _move_notices(session, first_id, second_id)
     for table in PER_PERSON_TABLES:
         session.exec(make_synchronized_delete(table).where(table.c.person_id == second_id))
-    session.exec(sa.delete(PersonRow).where(col(PersonRow.id) == second_id))
+    session.exec(sa.delete(Person).where(col(Person.id) == second_id))
 
 
 def _move_notices(session: Session, first_id: int, second_id: int) -> None:

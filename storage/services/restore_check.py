@@ -18,7 +18,7 @@ from storage.audit import BACKUP_RESTORED_AUDIT_KIND, AuditEntry
 from storage.db.base import EPOCH
 from storage.db.database import PRIVATE_FILE_MODE, translate_driver_errors
 from storage.db.errors import StorageError, StorageErrorKind
-from storage.groups.tables import GroupRow
+from storage.groups.tables import Group
 
 if TYPE_CHECKING:
     from storage.db.database import Database
@@ -56,7 +56,7 @@ def find_backup_time(database: Database) -> datetime | None:
     entry = select(AuditEntry.hash).where(AuditEntry.group_id == int(group_id), AuditEntry.seq == int(seq))
     # Another instance may have restored it since. That is logged in every group, but the checkpoint's may be lost.
     later_restore = select(AuditEntry.seq).where(
-        AuditEntry.group_id == select(func.min(GroupRow.id)).scalar_subquery(),
+        AuditEntry.group_id == select(func.min(Group.id)).scalar_subquery(),
         AuditEntry.kind == BACKUP_RESTORED_AUDIT_KIND,
         AuditEntry.created_at > datetime.fromisoformat(created_at),
     )
@@ -69,7 +69,7 @@ def find_backup_time(database: Database) -> datetime | None:
 def find_last_audit_entry_time(database: Database) -> datetime | None:
     """Return the time of the newest audit entry of any group, or None if there are no groups."""
     with translate_driver_errors(), database.engine.connect() as connection:
-        times = connection.execute(select(GroupRow.last_entry_at)).scalars()
+        times = connection.execute(select(Group.last_entry_at)).scalars()
         return max(times, default=None)
 
 

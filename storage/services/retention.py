@@ -18,9 +18,9 @@ from storage.groups.tables import (
     HAS_EMAIL_ADDRESS_CONDITION,
     IS_COORDINATOR_CONDITION,
     Account,
-    GroupRow,
-    MembershipRow,
-    PersonRow,
+    Group,
+    Membership,
+    Person,
 )
 
 SWEEP_JOB_KIND: Final = "privacy sweep"
@@ -88,7 +88,7 @@ class WarnedMember(NamedTuple):
     name: str
 
 
-_FORMER = aliased(MembershipRow, name="former")
+_FORMER = aliased(Membership, name="former")
 _WARNED_MEMBERS = (
     sa.select(
         col(_FORMER.group_id),
@@ -97,13 +97,13 @@ _WARNED_MEMBERS = (
         col(_FORMER.person_id),
         col(_FORMER.name),
     )
-    .join_from(MembershipRow, _FORMER, col(_FORMER.group_id) == MembershipRow.group_id)
+    .join_from(Membership, _FORMER, col(_FORMER.group_id) == Membership.group_id)
     .join(RetentionCountdown, col(RetentionCountdown.person_id) == _FORMER.person_id)
-    .where(col(MembershipRow.person_id) == sa.bindparam("person", type_=sa.Integer))
+    .where(col(Membership.person_id) == sa.bindparam("person", type_=sa.Integer))
     .where(IS_COORDINATOR_CONDITION, ACTIVE_MEMBERSHIP_CONDITION)
     .where(col(RetentionCountdown.is_warned), ~col(RetentionCountdown.is_keep_requested))
 )
-WARNED_MEMBERS_INBOX_QUERY = _WARNED_MEMBERS.with_only_columns(col(MembershipRow.id))
+WARNED_MEMBERS_INBOX_QUERY = _WARNED_MEMBERS.with_only_columns(col(Membership.id))
 """The inbox query for running notice periods in the groups that the person coordinates."""
 
 
@@ -125,36 +125,36 @@ def _select_idle(since: datetime) -> sa.Select[int]:
 
     Erased people, who have no name, are left out.
     """
-    theirs = col(MembershipRow.person_id) == PersonRow.id
-    is_open = (col(GroupRow.status) != GroupStatus.CLOSED) | (col(GroupRow.last_entry_at) > since)
-    left_at = func.coalesce(col(MembershipRow.ended_at), col(MembershipRow.deactivated_at))
+    theirs = col(Membership.person_id) == Person.id
+    is_open = (col(Group.status) != GroupStatus.CLOSED) | (col(Group.last_entry_at) > since)
+    left_at = func.coalesce(col(Membership.ended_at), col(Membership.deactivated_at))
     was_in = sa.exists().where(
-        theirs, col(GroupRow.id) == MembershipRow.group_id, is_open, left_at.is_(None) | (left_at > since)
+        theirs, col(Group.id) == Membership.group_id, is_open, left_at.is_(None) | (left_at > since)
     )
     acted = sa.exists().where(
         theirs,
-        col(AuditEntry.group_id) == MembershipRow.group_id,
-        col(AuditEntry.actor_number) == MembershipRow.number,
+        col(AuditEntry.group_id) == Membership.group_id,
+        col(AuditEntry.actor_number) == Membership.number,
         col(AuditEntry.created_at) > since,
     )
     kept = sa.exists().where(
-        col(RetentionCountdown.person_id) == PersonRow.id,
+        col(RetentionCountdown.person_id) == Person.id,
         col(RetentionCountdown.is_keep_requested),
         col(RetentionCountdown.started_at) > since,
     )
-    is_old = col(PersonRow.name) != "", col(PersonRow.created_at) <= since
-    return select(PersonRow.id).where(*is_old, ~was_in, ~acted, ~kept)
+    is_old = col(Person.name) != "", col(Person.created_at) <= since
+    return select(Person.id).where(*is_old, ~was_in, ~acted, ~kept)
 
 
 def is_person_inactive_since(session: Session, person_id: int, since: datetime) -> bool:
     """Return whether a person has been inactive since a given time, and has not asked to keep their data."""
-    return session.scalar(_select_idle(since).where(col(PersonRow.id) == person_id)) is not None
+    return session.scalar(_select_idle(since).where(col(Person.id) == person_id)) is not None
 
 
 def list_person_ids_to_warn(session: Session, since: datetime, limit: int) -> list[int]:
     """List the ids of up to `limit` people who have been inactive since a given time and have no countdown yet."""
     has_countdown = sa.exists().where(
-        col(RetentionCountdown.person_id) == PersonRow.id, ~col(RetentionCountdown.is_keep_requested)
+        col(RetentionCountdown.person_id) == Person.id, ~col(RetentionCountdown.is_keep_requested)
     )
-    query = _select_idle(since).where(~has_countdown).order_by(col(PersonRow.id)).limit(limit)
+    query = _select_idle(since).where(~has_countdown).order_by(col(Person.id)).limit(limit)
     return list(session.scalars(query))

@@ -23,12 +23,12 @@ from bot.models import audit_chain
 from bot.models.audit_chain import ValidChain
 from bot.models.audit_report import AuditLogDamage, VerificationReport
 from storage import audit
-from storage.audit import AuditEntry, PersonalValueRow
+from storage.audit import AuditEntry, PersonalValue
 from storage.db import row_changes
 from storage.db.base import format_short_id, get_table
 from storage.db.errors import StorageError, StorageErrorKind
 from storage.db.row_changes import AUDITED_TABLES, AuditedTable, LoggedValue, RowAction, RowChange, RowKey, RowSubject
-from storage.groups.tables import GroupRow, MembershipRow
+from storage.groups.tables import Group, Membership
 from storage.polls import ballots, ties
 from storage.polls.ballots import Ballot
 from storage.polls.polls import PollRow
@@ -38,9 +38,9 @@ from storage.polls.voter_rolls import RollEntryRow
 # The verifier reads raw values, which may not be valid for the models.
 _AUDIT_ENTRY_TABLE: Final = get_table(AuditEntry)
 _BALLOT_TABLE: Final = get_table(Ballot)
-_GROUP_TABLE: Final = get_table(GroupRow)
-_MEMBERSHIP_TABLE: Final = get_table(MembershipRow)
-_PERSONAL_VALUE_TABLE: Final = get_table(PersonalValueRow)
+_GROUP_TABLE: Final = get_table(Group)
+_MEMBERSHIP_TABLE: Final = get_table(Membership)
+_PERSONAL_VALUE_TABLE: Final = get_table(PersonalValue)
 _POLL_TABLE: Final = get_table(PollRow)
 _ROLL_ENTRY_TABLE: Final = get_table(RollEntryRow)
 

@@ -18,7 +18,7 @@ from commands.polls.summaries.email_updates import list_result_updates
 from storage.account import delivery_log
 from storage.db.row_changes import update_rows
 from storage.groups import groups
-from storage.groups.tables import GroupRow
+from storage.groups.tables import Group
 from storage.members import people
 from storage.session import UnitOfWork
 from tests.support.database.statements import record_statements
@@ -228,7 +228,7 @@ async def test_cached_read_sees_the_writes_before_it(world: World) -> None:
             people.get_group(tx, 1)
             row.timezone = "Asia/Tokyo"
             after_assignment = people.get_group(tx, 1).timezone
-            update_rows(tx, GroupRow, col(GroupRow.id) == 1, timezone="Africa/Accra")
+            update_rows(tx, Group, col(Group.id) == 1, timezone="Africa/Accra")
             return [after_assignment, people.get_group(tx, 1).timezone]
 
     assert await world.app.store.write(read_between_writes) == ["Asia/Tokyo", "Africa/Accra"]

@@ -19,7 +19,7 @@ from bot.app import plugins
 from bot.engine.platform import PlatformSettingsError
 from bot.models.interactions import PlatformCapabilities
 from storage.db.base import EPOCH
-from storage.groups.tables import GroupRow
+from storage.groups.tables import Group
 from tests.support.processes.program import PROGRAM_COMMAND, ROOT, get_free_port, make_environment
 from tests.support.web.site import SECRET
 
@@ -96,7 +96,7 @@ async def test_example_package_adds_a_platform_a_feature_and_a_page(tmp_path: Pa
             await send_line("ana", "/group settings public:yes")
             # The command that publishes a group waits for two days, and this program has a real clock.
             with sa.create_engine(database_url, poolclass=sa.NullPool).begin() as connection:
-                connection.execute(sa.update(GroupRow).values(public_from=EPOCH))
+                connection.execute(sa.update(Group).values(public_from=EPOCH))
             assert '<p class="soft">Thanked 1 time.</p>' in await (await web.get("/tea/thanks")).text()
     finally:
         if program.returncode is None:

@@ -18,7 +18,7 @@ from bot.ports import Clock, Gateway
 from commands.general.audit.feature import feature as audit_feature
 from commands.general.audit.handlers import verification
 from storage import audit
-from storage.audit import AuditEntry, PersonalValueRow
+from storage.audit import AuditEntry, PersonalValue
 from storage.db.base import get_table
 from storage.engine.idempotency import HandledRequest
 from storage.session import UnitOfWork
@@ -255,7 +255,7 @@ def _change_personal_value(tx: UnitOfWork) -> None:
     """Change the reason stored for entry 3."""
     _execute_on_one_row(
         tx,
-        sa.update(get_table(PersonalValueRow)).where(col(PersonalValueRow.seq) == _seq).values(value="no reason"),
+        sa.update(get_table(PersonalValue)).where(col(PersonalValue.seq) == _seq).values(value="no reason"),
         which=3,
     )
 
@@ -284,7 +284,7 @@ async def test_tampering_is_detected(sample_world: World, sample_group: list[Act
         await ana.send(f"/tea cup note:{note}")
     original = await sample_world.read_db(
         lambda tx: {
-            table: list(tx.exec(sa.select(table))) for table in (get_table(AuditEntry), get_table(PersonalValueRow))
+            table: list(tx.exec(sa.select(table))) for table in (get_table(AuditEntry), get_table(PersonalValue))
         }
     )
     inserts = {table: sa.insert(table).inline() for table in original}
@@ -324,6 +324,6 @@ async def test_erasing_personal_values_keeps_the_chain_valid(sample_world: World
     await ana.send("/tea cup reason:mine")
     await ana.send("/tea cup")
     good = await verify_log(sample_world)
-    await sample_world.app.store.write(lambda tx: tx.exec(sa.delete(get_table(PersonalValueRow))).rowcount)
+    await sample_world.app.store.write(lambda tx: tx.exec(sa.delete(get_table(PersonalValue))).rowcount)
     assert await verify_log(sample_world) == good
     assert await sample_world.read_db(lambda tx: list(audit.iter_personal_values(tx, 1))) == []

@@ -18,7 +18,7 @@ from storage.db.database import Database, create_schema
 from storage.db.errors import StorageError, StorageErrorKind
 from storage.db.registry import metadata
 from storage.decisions.decisions import DecisionRow
-from storage.groups.tables import PersonRow
+from storage.groups.tables import Person
 from storage.services import copy
 from storage.services.copy import copy_database, copy_rows
 from storage.services.migrate import migrate_database
@@ -46,9 +46,7 @@ def read_rows(database: Database) -> dict[str, list[Any]]:
 def add_person(database: Database) -> int:
     values = {"name": "Zoe", "language": "", "timezone": "", "created_at": START}
     with database.engine.begin() as connection:
-        return int(
-            connection.execute(sa.insert(get_table(PersonRow)).returning(col(PersonRow.id)), values).scalar_one()
-        )
+        return int(connection.execute(sa.insert(get_table(Person)).returning(col(Person.id)), values).scalar_one())
 
 
 @pytest.fixture
@@ -72,7 +70,7 @@ def test_round_trip_keeps_every_row_and_id_counter(
     monkeypatch.setattr(copy, "COPY_BATCH_SIZE", 2)
     deleted_id = add_person(filled)
     with filled.engine.begin() as connection:
-        connection.execute(sa.delete(get_table(PersonRow)).where(col(PersonRow.id) == deleted_id))
+        connection.execute(sa.delete(get_table(Person)).where(col(Person.id) == deleted_id))
     # A reference to a later row of the same table.
     last_id = sa.select(sa.func.max(aliased(DecisionRow).id)).scalar_subquery()
     update_with_log(str(filled.url), DecisionRow, col(DecisionRow.id) == 1, replaced_by_id=last_id)
@@ -164,11 +162,11 @@ def test_source_that_changes_meanwhile_is_not_copied(filled: Database, databases
 
 
 def test_selected_rows_can_be_changed_on_the_way(filled: Database, tmp_path: Path) -> None:
-    selection = {get_table(PersonRow): sa.select(*list_columns(PersonRow)).where(col(PersonRow.id) == 2)}
+    selection = {get_table(Person): sa.select(*list_columns(Person)).where(col(Person.id) == 2)}
     with (
         filled.engine.connect() as source,
         Database(f"sqlite:///{tmp_path}/part.db").begin_schema_change() as target,
     ):
         create_schema(target)
         assert copy_rows(source, target, selection, ignore_progress, lambda _, row: [{**row, "name": "Zoe"}]) == 1
-        assert target.execute(sa.select(col(PersonRow.id), col(PersonRow.name))).all() == [(2, "Zoe")]
+        assert target.execute(sa.select(col(Person.id), col(Person.name))).all() == [(2, "Zoe")]

@@ -7,7 +7,7 @@ from sqlmodel import col
 
 from bot.models.members import Role
 from storage.db.base import get_table
-from storage.groups.tables import MembershipRow, PersonRow
+from storage.groups.tables import Membership, Person
 from storage.integrations import recipients
 from storage.integrations.recipients import RecipientKind
 from storage.integrations.webhooks import Webhook
@@ -60,7 +60,7 @@ async def test_merging_updates_loaded_rows(world: World) -> None:
         assert membership.person_id == first
         assert person not in tx
         assert countdown not in tx
-        assert tx.get(PersonRow, BEN) is None
+        assert tx.get(Person, BEN) is None
 
     await create_group(world, members={"ana": "", "ben": GOVERNMENT})
     await world.app.store.write(check)
@@ -81,8 +81,8 @@ async def test_a_membership_is_read_again_without_losing_assignments(world: Worl
     def check(tx: UnitOfWork) -> None:
         row = memberships.get_membership_row(tx, BEN)
         tx.exec(
-            sa.update(get_table(MembershipRow))
-            .where(col(MembershipRow.id) == BEN)
+            sa.update(get_table(Membership))
+            .where(col(Membership.id) == BEN)
             .values(temporary_role=Role.FACILITATOR)
             .execution_options(is_recorded=True)
         )

@@ -41,7 +41,7 @@ from bot.framework.buttons import EDIT_DRAFT_PATH
 from bot.frozen import frozen
 from bot.jobs.scheduler import Scheduler
 from bot.models.interactions import Form, Reply, Request, RequestSource, Response, UserLocale
-from bot.models.members import Membership
+from bot.models.members import MemberAccess
 from bot.rendering.plain_text import list_numbered_buttons, render_plain_reply
 from bot.rendering.role_labels import format_role
 from bot.system import VirtualClock
@@ -126,7 +126,7 @@ class DemoPages:
         self.is_vote_requested = False
         """Whether the visitor has tried to leave a step without the vote that it waits for."""
         self.api_token = ""
-        self.memberships: Mapping[str, Membership | None] = {}
+        self.memberships: Mapping[str, MemberAccess | None] = {}
         self._engine = services.engine
         self._scheduler = scheduler
         self._chat = chat
@@ -199,7 +199,7 @@ class DemoPages:
         poll: Any = models[path]  # An adapter cannot import a feature's read model.
         return poll is not None and poll.ballot_paper is not None and poll.own_vote.ballot is None
 
-    def _load_memberships(self, tx: Any) -> dict[str, Membership | None]:
+    def _load_memberships(self, tx: Any) -> dict[str, MemberAccess | None]:
         return {
             name: self._engine.make_context(tx, self._make_command_request(name, ""), {}).membership_or_none
             for name in FULL_NAMES

@@ -16,7 +16,7 @@ from bot.framework.joining import render_join_control, render_participation_poli
 from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
 from bot.i18n import Bold, Link, Text, join_and, verbatim_text
 from bot.models.interactions import MessageContent
-from bot.models.members import Group, GroupStatus, JoinPolicy
+from bot.models.members import GroupProfile, GroupStatus, JoinPolicy
 from bot.rendering.phrases import join_lines
 from commands.digests.rules import WEEK
 from commands.digests.summaries import (
@@ -101,7 +101,7 @@ def render_pinned_card(context: MessageContext[UnitOfWork]) -> MessageContent | 
     return MessageContent((heading, *blocks), group.locale, notification_text=push_text, is_silent=True, is_pinned=True)
 
 
-def _render_welcome(tx: UnitOfWork, group: Group) -> Iterator[Block]:
+def _render_welcome(tx: UnitOfWork, group: GroupProfile) -> Iterator[Block]:
     if group.join_policy is JoinPolicy.ROLES:
         yield Paragraph(
             Text(
@@ -116,7 +116,7 @@ def _render_welcome(tx: UnitOfWork, group: Group) -> Iterator[Block]:
     yield from render_participation_policy(group)
 
 
-def _make_buttons(group: Group) -> Iterator[Button]:
+def _make_buttons(group: GroupProfile) -> Iterator[Button]:
     yield button_for(Text("My inbox"), ShowInbox, group.id)
     yield button_for(Text("New"), ShowNewMenu, group.id)
     if group.join_policy is not JoinPolicy.ROLES:

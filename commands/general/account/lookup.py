@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.errors import not_found_error
 from bot.i18n import Text
-from bot.models.members import Group
+from bot.models.members import GroupProfile
 from commands.context import Context
 from storage.account import notifications
 from storage.account.notifications import NotificationSettings
@@ -23,6 +23,6 @@ def get_locked_notification_settings(ctx: Context, subject: str, *, is_key: bool
     return settings
 
 
-def get_group_from_job_subject(ctx: Context, subject: str, *, is_key: bool) -> Group:
+def get_group_from_job_subject(ctx: Context, subject: str, *, is_key: bool) -> GroupProfile:
     """Return the group whose id is the subject of a job."""
     return people.get_group(ctx.tx, int(subject))

@@ -12,7 +12,7 @@ from bot.i18n import Bold, Code, LazyText, Plural, ShortDateTime, ShortDay, Text
 from bot.models.audit_chain import ValidChain
 from bot.models.audit_export import AuditCheckpoint
 from bot.models.audit_report import AuditLogDamage, VerificationReport
-from bot.models.members import Group
+from bot.models.members import GroupProfile
 from bot.rendering.phrases import join_lines
 from commands.general.account.commands import ShowInbox
 from commands.general.audit.commands import ShowAuditLog, VerifyAuditLog
@@ -39,7 +39,9 @@ def format_entry(seq: int, actor: LazyText, action: LazyText, subject: LazyText 
     return Text("{number} {action}: {name}, {time}", **arguments)
 
 
-def render_entries(group: Group, rows: Sequence[LazyText], subject: str, next_before: int | None) -> tuple[Block, ...]:
+def render_entries(
+    group: GroupProfile, rows: Sequence[LazyText], subject: str, next_before: int | None
+) -> tuple[Block, ...]:
     """Render one page of formatted audit entries.
 
     `next_before` is the number of the oldest entry shown, or None if there are no older ones.

@@ -10,7 +10,7 @@ from typing import Final
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Plural, Text
 from bot.i18n.input_words import make_keyword_set
-from storage.groups.groups import StakeholderGroup
+from storage.groups.groups import CountedStakeholderGroup
 
 _NONE_KEYWORDS: Final = make_keyword_set("none no")
 """Input that means an empty list."""
@@ -20,7 +20,7 @@ _NONE_KEYWORDS: Final = make_keyword_set("none no")
 class PlannedStakeholder:
     """A stakeholder group as it will be after a change."""
 
-    existing_stakeholder: StakeholderGroup | None
+    existing_stakeholder: CountedStakeholderGroup | None
     """The stored stakeholder group, or None if it is new."""
     name: str
 
@@ -31,12 +31,12 @@ class StakeholderChangePlan:
 
     resulting_stakeholders: tuple[PlannedStakeholder, ...]
     """The stakeholder groups after the change, in order."""
-    removed_stakeholders: tuple[StakeholderGroup, ...]
+    removed_stakeholders: tuple[CountedStakeholderGroup, ...]
     errors: tuple[LazyText, ...]
 
 
 def plan_stakeholder_changes(
-    current: Sequence[StakeholderGroup],
+    current: Sequence[CountedStakeholderGroup],
     wanted: Sequence[str],
     normalize: Callable[[str], str],
     max_length: int,
@@ -85,8 +85,8 @@ def plan_stakeholder_changes(
 def _validate_item(
     item: str,
     name: str,
-    existing: StakeholderGroup | None,
-    same_name: StakeholderGroup | None,
+    existing: CountedStakeholderGroup | None,
+    same_name: CountedStakeholderGroup | None,
     max_length: int,
 ) -> Text | None:
     """Return the error for an item of the list, or None if it is valid.
@@ -109,7 +109,7 @@ def _validate_item(
     return None
 
 
-def _format_has_members_error(stakeholder: StakeholderGroup) -> LazyText:
+def _format_has_members_error(stakeholder: CountedStakeholderGroup) -> LazyText:
     return Plural(
         "“{name}” cannot be removed because it still has {n} member. Keep it in the list, or rename it with {rename}.",
         "“{name}” cannot be removed because it still has {n} members. Keep it in the list, or rename it with {rename}.",

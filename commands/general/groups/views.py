@@ -25,7 +25,7 @@ from bot.i18n import Bold, LazyText, Plural, ShortDay, Text, TimezoneCity, join_
 from bot.i18n.catalog import get_native_language_name
 from bot.models.charters import Charter
 from bot.models.interactions import OptionalPermission, PlatformInfo, Reply
-from bot.models.members import Group, GroupStatus, JoinPolicy
+from bot.models.members import GroupProfile, GroupStatus, JoinPolicy
 from bot.rendering.phrases import format_charter_title, join_lines, with_label
 from bot.rendering.role_labels import format_membership
 from commands.action_items.commands import ListActionItems
@@ -54,7 +54,7 @@ JOIN_POLICY_LABELS = {
 }
 
 
-def render_group_created(group: Group, platform_info: PlatformInfo, voter_count: int | None) -> Reply:
+def render_group_created(group: GroupProfile, platform_info: PlatformInfo, voter_count: int | None) -> Reply:
     """Render the reply to creating a group.
 
     `voter_count` is the number of eligible voters if membership follows platform roles, and otherwise None.
@@ -109,7 +109,7 @@ def format_missing_permissions(permissions: Iterable[OptionalPermission]) -> Laz
 
 
 def render_group(
-    group: Group,
+    group: GroupProfile,
     description: str,
     summary_lines: Sequence[LazyText],
     overview: Sequence[Block],
@@ -157,7 +157,7 @@ def format_decision_method(member_count: int, charter: Charter) -> LazyText:
 # All groups
 
 
-def render_group_list(own_groups: Sequence[JoinedGroup], public_groups: Sequence[Group]) -> tuple[Block, ...]:
+def render_group_list(own_groups: Sequence[JoinedGroup], public_groups: Sequence[GroupProfile]) -> tuple[Block, ...]:
     """Render the caller's groups and one page of public groups, with a menu to open them."""
     blocks: list[Block] = []
     if own_groups:
@@ -189,7 +189,7 @@ def _format_own_status(group: JoinedGroup) -> LazyText:
 # Settings
 
 
-def render_group_settings(group: Group, seat_limits: LazyText | None) -> Reply:
+def render_group_settings(group: GroupProfile, seat_limits: LazyText | None) -> Reply:
     """Render a group's language, time zone, public page and seat limits, with buttons to change them."""
     timezone = Text("{label} {zone}", label=Bold(Text("Time zone:")), zone=TimezoneCity(group.timezone))
     visibility: LazyText = Text("none", context="public page")
@@ -245,7 +245,7 @@ class GroupChannel:
 
 
 def render_channel_list(
-    group: Group, channels: Sequence[GroupChannel], *, can_add_channel: bool, can_add_mailing_list: bool
+    group: GroupProfile, channels: Sequence[GroupChannel], *, can_add_channel: bool, can_add_mailing_list: bool
 ) -> Reply:
     """Render a group's channels, with controls to add or remove one."""
     blocks: list[Block] = [Heading(Text("Channels"))]
@@ -282,7 +282,7 @@ def render_channel_list(
 # Notices
 
 
-def format_closed_notice(group: Group) -> Text:
+def format_closed_notice(group: GroupProfile) -> Text:
     """Return the sentence which says that a group is closed."""
     closed = Bold(Text("{group} has been closed.", group=group.name))
     return Text("{closed} Its records remain available.", closed=closed)

@@ -5,14 +5,14 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.framework.events import MemberLeft
-from bot.models.members import Group
+from bot.models.members import GroupProfile
 from commands.context import Context
 from commands.general.members.handlers.invitations import send_invitation_batch
 from storage.members import people
 from storage.members.memberships import Member
 
 
-def send_invitations(ctx: Context, group: Group) -> None:
+def send_invitations(ctx: Context, group: GroupProfile) -> None:
     """Send a group's next batch of invitations."""
     send_invitation_batch(ctx, group)
 

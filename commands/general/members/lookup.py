@@ -12,7 +12,7 @@ from bot.framework.undo import UNDO_PERIOD, UNDO_PERIOD_PASSED
 from bot.i18n import Code, StakeholderName, Text, join_and, verbatim_text
 from bot.i18n.input_words import extend_input_languages, get_folded_translations, to_english_keywords
 from bot.models.interactions import Suggestion, SystemActor
-from bot.models.members import SELECTABLE_STAKEHOLDER_NAMES, Group
+from bot.models.members import SELECTABLE_STAKEHOLDER_NAMES, GroupProfile
 from bot.ports import WebServices
 from bot.rendering.role_labels import capitalize_first, format_stakeholder
 from commands.context import Context
@@ -23,13 +23,13 @@ from storage.account import linking
 from storage.account.linking import LinkedAccount
 from storage.db.normalize import normalize_name
 from storage.groups import groups
-from storage.groups.groups import StakeholderGroup
+from storage.groups.groups import CountedStakeholderGroup
 from storage.members import memberships, people
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
 
-def get_stakeholder(ctx: Context, text: str, *, is_key: bool) -> StakeholderGroup:
+def get_stakeholder(ctx: Context, text: str, *, is_key: bool) -> CountedStakeholderGroup:
     """Return the open stakeholder group that a button's id or a typed name refers to.
 
     Raises:
@@ -40,7 +40,7 @@ def get_stakeholder(ctx: Context, text: str, *, is_key: bool) -> StakeholderGrou
     return next(by_id, None) or match_stakeholder(stakeholders, text)
 
 
-def match_stakeholder(stakeholders: Sequence[StakeholderGroup], raw: str) -> StakeholderGroup:
+def match_stakeholder(stakeholders: Sequence[CountedStakeholderGroup], raw: str) -> CountedStakeholderGroup:
     """Return the stakeholder group that a name refers to, ignoring case and accents.
 
     A unique prefix, a translation, an everyday synonym or a phrase that contains the name is enough.
@@ -174,7 +174,7 @@ def find_unclaimed_membership_with_same_name(ctx: Context, member: Member) -> Me
     return listed if listed is not None and listed.is_yet_to_join else None
 
 
-def get_group_for_invitation_job(ctx: Context, text: str, *, is_key: bool) -> Group:
+def get_group_for_invitation_job(ctx: Context, text: str, *, is_key: bool) -> GroupProfile:
     """Return the group whose id is the subject of an invitation job."""
     return people.get_group(ctx.tx, int(text))
 

@@ -11,7 +11,7 @@ from bot.i18n import LazyText
 from bot.models.members import Role
 from bot.parse.member_lists import ListedPerson
 from storage.disclosures import Disclosure
-from storage.groups.groups import StakeholderGroup
+from storage.groups.groups import CountedStakeholderGroup
 from storage.members.memberships import Member
 
 
@@ -19,7 +19,7 @@ from storage.members.memberships import Member
 class PlannedMembership:
     """The stakeholder group, role and other details that a new or updated membership should have."""
 
-    stakeholder: StakeholderGroup | None
+    stakeholder: CountedStakeholderGroup | None
     role: Role
     region: str = ""
     affiliation: str = ""

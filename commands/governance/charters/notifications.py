@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.framework.context import MessageContext
 from bot.models.charters import parse_stored_charter
 from bot.models.interactions import MessageContent
-from bot.models.members import Group
+from bot.models.members import GroupProfile
 from commands.governance.charters.views import overview
 from storage.charters import charters
 from storage.members import people
@@ -24,7 +24,7 @@ def render_adoption_message(context: MessageContext[UnitOfWork]) -> MessageConte
     stored = charters.find_by_key(context.tx, context.subject)
     if stored is None or stored.version is None:
         return None
-    group: Group = people.get_group(context.tx, stored.group_id)
+    group: GroupProfile = people.get_group(context.tx, stored.group_id)
     return MessageContent(
         overview.render_charter_announcement(group, parse_stored_charter(stored.rules)),
         group.locale,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from bot.models.members import SEAT_OFFER_ACCEPTANCE_PERIOD, Group, GroupStatus
+from bot.models.members import SEAT_OFFER_ACCEPTANCE_PERIOD, GroupProfile, GroupStatus
 from commands.context import Context
 from commands.offices.elections import (
     get_latest_election_poll,
@@ -16,7 +16,7 @@ from storage.offices import elections
 from storage.offices.elections import CandidateStatus
 
 
-def expire_seat_offers(ctx: Context, group: Group) -> None:
+def expire_seat_offers(ctx: Context, group: GroupProfile) -> None:
     """Treat unanswered offers of a vacant seat as declined, and offer each seat to the next runner-up."""
     tx = ctx.tx
     people.lock_group(tx, group.id)

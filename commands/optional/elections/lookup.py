@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from bot.models.members import Group
+from bot.models.members import GroupProfile
 from commands.context import Context
 from storage.members import memberships, people
 from storage.offices import elections
@@ -61,6 +61,6 @@ def is_poll_open_or_offering_caller_a_seat(ctx: Context, poll: Poll) -> bool:
     return poll.ended_at is None or find_own_seat_offer(ctx, poll) is not None
 
 
-def get_group_by_id(ctx: Context, text: str, *, is_key: bool) -> Group:
+def get_group_by_id(ctx: Context, text: str, *, is_key: bool) -> GroupProfile:
     """Return the group that an election job names by its id."""
     return people.get_group(ctx.tx, int(text))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 
 from bot.dates.timezones import end_of_day, start_of_day
-from bot.models.members import TERM_RENEWAL_PERIOD, Group, Role
+from bot.models.members import TERM_RENEWAL_PERIOD, GroupProfile, Role
 from bot.models.notifications import DAY
 from storage.offices.elections import Election
 
@@ -21,7 +21,7 @@ def is_short_nomination_period(opens_at: datetime, closes_at: datetime) -> bool:
 
 
 def compute_vote_deadline(
-    group: Group,
+    group: GroupProfile,
     nominations_opened_at: datetime,
     nominations_closed_at: datetime,
     min_duration: timedelta,

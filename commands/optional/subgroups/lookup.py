@@ -11,7 +11,7 @@ from bot.framework.feature import SuggestionFilter
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Code, Text, join_or, verbatim_text
 from bot.models.interactions import Suggestion, SystemActor
-from bot.models.members import Group, GroupStatus
+from bot.models.members import GroupProfile, GroupStatus
 from commands.context import Context
 from storage.db.normalize import filter_matches, normalize_name
 from storage.groups import groups
@@ -88,11 +88,11 @@ def get_other_group(ctx: Context, text: str, *, is_key: bool) -> LiaisonTargetGr
     raise not_found_error(message)
 
 
-def _format_unique_reference(ctx: Context, group: Group) -> str:
+def _format_unique_reference(ctx: Context, group: GroupProfile) -> str:
     return f"/{group.slug}" if _is_public(ctx, group) else group.key
 
 
-def _is_public(ctx: Context, group: Group) -> bool:
+def _is_public(ctx: Context, group: GroupProfile) -> bool:
     return group.was_public_at(ctx.now) and group.status is not GroupStatus.CLOSED
 
 
@@ -103,7 +103,7 @@ def suggest_other_groups(ctx: Context, text: str, is_suitable: SuggestionFilter)
     return [Suggestion(other.unique_name, verbatim_text(other.group.name)) for other in matches[:MAX_MENU_OPTIONS]]
 
 
-def list_visible_links(ctx: Context) -> list[tuple[ParentLink, Group]]:
+def list_visible_links(ctx: Context) -> list[tuple[ParentLink, GroupProfile]]:
     """List the group's links, each with the group at its other end.
 
     The public sees neither applications, nor private groups, nor a reason that was given in private.

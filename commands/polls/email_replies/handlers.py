@@ -28,7 +28,7 @@ from bot.models.interactions import (
     Reply,
     Suggestion,
 )
-from bot.models.members import Person, Role, resolve_locale
+from bot.models.members import PersonProfile, Role, resolve_locale
 from bot.models.notifications import DAY
 from bot.ports import EmailQuota, SentEmail
 from bot.rendering.disclosure_labels import format_ai_notices
@@ -233,7 +233,7 @@ def _get_sent_email(ctx: Context, command: InboundEmailCommand) -> SentEmail:
 def _make_account_context(ctx: Context, account: AccountRef, group_id: int | None = None, name: str = "") -> Context:
     """Return the context of the person with an account. `name` is used if the account is unknown."""
     account_context = ctx.tx.load_caller_info(account, ctx.request.channel, group_id)
-    person = account_context.person or Person(None, name, "", "")
+    person = account_context.person or PersonProfile(None, name, "", "")
     ctx = replace(
         ctx,
         request=replace(ctx.request, actor=account, platform_info=PlatformInfo(name=name, auth_level=AuthLevel.LINK)),

@@ -7,7 +7,7 @@ from functools import partial
 from bot.blocks import Button
 from bot.framework.calls import button_for
 from bot.i18n import Text
-from bot.models.members import Group
+from bot.models.members import GroupProfile
 from bot.ports import WebServices
 from commands.governance.objections.commands import RespondToObjection
 from storage.objections import comments
@@ -46,7 +46,7 @@ def make_respond_buttons(tx: UnitOfWork, group_id: int, poll_id: int) -> tuple[B
     )
 
 
-def format_public_url(web: WebServices | None, poll: Poll, group: Group) -> str:
+def format_public_url(web: WebServices | None, poll: Poll, group: GroupProfile) -> str:
     """Format the URL of a poll's public page without its scheme, or return "" if there is no such page."""
     if web is None or group.public_from is None:
         return ""

@@ -14,7 +14,7 @@ from itertools import chain
 
 from bot.framework.undo import UNDO_PERIOD
 from bot.models.audit_chain import AuditValue, format_timestamp
-from bot.models.members import Group, GroupStatus, Role
+from bot.models.members import GroupProfile, GroupStatus, Role
 from commands.context import Context
 from commands.offices import offices
 from commands.rotation.handlers import platform_role
@@ -43,7 +43,7 @@ from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignee, TurnStatu
 from storage.session import UnitOfWork
 
 
-def load_rotation_state(tx: UnitOfWork, group: Group, rotation: Rotation, now: datetime) -> RotationState:
+def load_rotation_state(tx: UnitOfWork, group: GroupProfile, rotation: Rotation, now: datetime) -> RotationState:
     """Load a rotation's turns and members. The rotation need not be stored yet."""
     return RotationState(
         rotation,

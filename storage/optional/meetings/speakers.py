@@ -9,7 +9,7 @@ from bot.i18n import Text
 from bot.models.members import JoinMethod
 from storage.db.base import Model, ReadModel, list_columns, personal_column
 from storage.db.session import Session
-from storage.groups.tables import MembershipRow, StakeholderRow
+from storage.groups.tables import Membership, StakeholderGroup
 from storage.members.memberships import select_latest_membership_id
 from storage.optional.meetings.meetings import Meeting
 
@@ -48,16 +48,16 @@ class Speech(SpeechBase, ReadModel):
 
 def list_speeches(session: Session, meeting_id: int) -> list[Speech]:
     """List everyone who has spoken or is in the queue, in the order of their requests."""
-    stakeholder = func.coalesce(col(StakeholderRow.name), "").label("stakeholder")
-    is_guest = (col(MembershipRow.join_method) == JoinMethod.GUEST.value).label("is_guest")
+    stakeholder = func.coalesce(col(StakeholderGroup.name), "").label("stakeholder")
+    is_guest = (col(Membership.join_method) == JoinMethod.GUEST.value).label("is_guest")
     query = (
-        sa.select(*list_columns(SpeechRow), col(MembershipRow.name), stakeholder, is_guest)
+        sa.select(*list_columns(SpeechRow), col(Membership.name), stakeholder, is_guest)
         .join_from(SpeechRow, Meeting, col(Meeting.id) == SpeechRow.meeting_id)
         .join(
-            MembershipRow,
-            col(MembershipRow.id) == select_latest_membership_id(col(Meeting.group_id), col(SpeechRow.participant)),
+            Membership,
+            col(Membership.id) == select_latest_membership_id(col(Meeting.group_id), col(SpeechRow.participant)),
         )
-        .outerjoin(StakeholderRow, col(StakeholderRow.id) == MembershipRow.stakeholder_id)
+        .outerjoin(StakeholderGroup, col(StakeholderGroup.id) == Membership.stakeholder_id)
         .where(col(SpeechRow.meeting_id) == meeting_id)
         .order_by(col(SpeechRow.id))
     )
@@ -76,15 +76,15 @@ def count_speeches(session: Session, group_id: int, since: datetime, until: date
         ~col(SpeechRow.is_point_of_order),
     )
     query = (
-        select(StakeholderRow.name, func.count().label("speeches"))
+        select(StakeholderGroup.name, func.count().label("speeches"))
         .join_from(Meeting, SpeechRow, col(SpeechRow.meeting_id) == Meeting.id)
         .join(
-            MembershipRow,
-            col(MembershipRow.id) == select_latest_membership_id(col(Meeting.group_id), col(SpeechRow.participant)),
+            Membership,
+            col(Membership.id) == select_latest_membership_id(col(Meeting.group_id), col(SpeechRow.participant)),
         )
-        .join(StakeholderRow, col(StakeholderRow.id) == MembershipRow.stakeholder_id)
+        .join(StakeholderGroup, col(StakeholderGroup.id) == Membership.stakeholder_id)
         .where(*began, col(Meeting.began_at) <= until)
-        .group_by(col(StakeholderRow.name))
+        .group_by(col(StakeholderGroup.name))
     )
     return {row.name: row.speeches for row in session.exec(query).all()}
 

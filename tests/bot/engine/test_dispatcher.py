@@ -16,7 +16,7 @@ from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.models.interactions import Reply, Request, RequestSource
 from bot.models.members import Role
 from storage.groups import groups
-from storage.groups.tables import PersonRow
+from storage.groups.tables import Person
 from storage.session import UnitOfWork
 from tests.support.harness import START, Actor, Expectation, World, format_response
 from tests.support.samples import sample_feature
@@ -334,7 +334,7 @@ async def test_unknown_user_is_not_stored(sample_world: World) -> None:
 def list_person_names(tx: UnitOfWork) -> list[str]:
     import sqlalchemy as sa
 
-    return list(tx.scalars(sa.select(col(PersonRow.name)).order_by(col(PersonRow.name))))
+    return list(tx.scalars(sa.select(col(Person.name)).order_by(col(Person.name))))
 
 
 # Echoed input

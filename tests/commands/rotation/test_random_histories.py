@@ -12,7 +12,7 @@ import pytest
 from sqlmodel import col, select
 
 from storage.engine import outbox
-from storage.groups.tables import MembershipRow
+from storage.groups.tables import Membership
 from storage.members.memberships import Absence
 from storage.rotation import rotations, turns
 from storage.rotation.turns import AssigneeStatus, Turn, TurnStatus
@@ -162,10 +162,8 @@ class History:
         """Check that a stakeholder group is planned again only after all that could take that turn have served."""
         if (await self.get_fields())["turn_sharing"] != "equal":
             return
-        query = select(MembershipRow.name, Absence.starts_at, Absence.ends_at).join(Absence)
-        absences = await self.world.read_db(
-            lambda tx: tx.exec(query.where(col(MembershipRow.ended_at).is_(None))).all()
-        )
+        query = select(Membership.name, Absence.starts_at, Absence.ends_at).join(Absence)
+        absences = await self.world.read_db(lambda tx: tx.exec(query.where(col(Membership.ended_at).is_(None))).all())
         remaining = [turn for turn in await self.list_turns() if turn.is_unfinished]
         seats = [{holder.stakeholder for holder in turn.holders} for turn in remaining]
         for index, turn in enumerate(remaining):

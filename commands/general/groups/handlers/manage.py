@@ -14,7 +14,7 @@ from bot.framework.permissions import list_menu_buttons
 from bot.framework.router import CommandRouter
 from bot.i18n import Text, verbatim_text
 from bot.models.interactions import Reply
-from bot.models.members import GroupStatus, Membership, Role
+from bot.models.members import GroupStatus, MemberAccess, Role
 from commands.context import Context
 from commands.general.groups.commands import ChannelChangeChoice, CreateGroup, ManageChannels, ShowManageMenu
 from commands.offices import offices
@@ -56,7 +56,7 @@ def show_manage_menu(ctx: Context, command: ShowManageMenu) -> Reply:
     return Reply((Heading(Text("Manage {group}", group=group.name)), make_command_menu(Text("Choose"), buttons)))
 
 
-def _is_officer(membership: Membership | None) -> bool:
+def _is_officer(membership: MemberAccess | None) -> bool:
     return membership is not None and membership.can_facilitate
 
 

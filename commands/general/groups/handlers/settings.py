@@ -18,7 +18,7 @@ from bot.i18n import Code, LazyText, ShortDay, Text, TimezoneCity, join_and, ver
 from bot.i18n.catalog import get_native_language_name
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, FormField, Reply, RequestSource
-from bot.models.members import Group, JoinPolicy, SpeakerOrder
+from bot.models.members import GroupProfile, JoinPolicy, SpeakerOrder
 from bot.parse.preferences import prefill_locale_field
 from commands.context import Context
 from commands.general.groups import views
@@ -270,7 +270,7 @@ def _log_setting_change(ctx: Context, setting: str, value: AuditValue) -> None:
     )
 
 
-def _make_revert_buttons(group: Group, changes: Mapping[str, tuple[str, str]]) -> tuple[Button, ...]:
+def _make_revert_buttons(group: GroupProfile, changes: Mapping[str, tuple[str, str]]) -> tuple[Button, ...]:
     """Return a button that restores the previous values, unless one was empty or they do not fit a payload."""
     if not changes or any(old == "" for _, old in changes.values()):
         return ()
@@ -279,7 +279,7 @@ def _make_revert_buttons(group: Group, changes: Mapping[str, tuple[str, str]]) -
 
 
 def _plan_stakeholders(
-    ctx: Context, group: Group, wanted: Sequence[str], errors: list[FieldError]
+    ctx: Context, group: GroupProfile, wanted: Sequence[str], errors: list[FieldError]
 ) -> StakeholderChangePlan | None:
     """Return the changes to the stakeholder groups, or None if there are none. Errors are added to `errors`."""
     current = groups.list_stakeholders(ctx.tx, group.id)

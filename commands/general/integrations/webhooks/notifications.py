@@ -23,7 +23,7 @@ from bot.framework.summaries import DecisionSummary
 from bot.i18n import Text
 from bot.models.delivery_log import Speed
 from bot.models.interactions import MessageContent, Request, RequestSource, SystemActor
-from bot.models.members import Group, Person
+from bot.models.members import GroupProfile, PersonProfile
 from bot.models.schemas import Schema, WebhookEvent, WebhookGroup
 from bot.models.webhooks import WebhookRequest
 from bot.rendering.formatter import format_plain_text
@@ -64,7 +64,7 @@ WEBHOOK_ADDED_MESSAGE: Final = "webhook added"
 
 
 def find_public_decision_summary(
-    registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group, short_id: str, now: datetime
+    registry: Registry[UnitOfWork], tx: UnitOfWork, group: GroupProfile, short_id: str, now: datetime
 ) -> DecisionSummary | None:
     """Return the summary of a decision as the public would see it, or None if there is none yet."""
     request = Request("", SystemActor.PUBLIC, ChannelRef("", "", ""), RequestSource.PAGE)
@@ -72,7 +72,7 @@ def find_public_decision_summary(
         tx=tx,
         now=now,
         request=request,
-        person=Person(None, ""),
+        person=PersonProfile(None, ""),
         locale=group.locale,
         generate_key=generate_key,
         registry=registry,
@@ -82,13 +82,13 @@ def find_public_decision_summary(
     return next(filter(None, summaries), None)
 
 
-def describe_decision(decision: DecisionSummary, group: Group) -> str:
+def describe_decision(decision: DecisionSummary, group: GroupProfile) -> str:
     """Return a decision's id, question and outcome in one line, in the group's language."""
     item = decision.list_item
     return " ".join((item.short_id, *(format_plain_text(text, group.locale) for text in (item.title, item.text))))
 
 
-def hash_decision_state(decision: DecisionSummary, group: Group) -> str:
+def hash_decision_state(decision: DecisionSummary, group: GroupProfile) -> str:
     """Return a digest that changes with a decision's outcome or implementation."""
     state = (
         describe_decision(decision, group),

@@ -20,7 +20,7 @@ from commands.offices.terms_of_office import Office
 from storage.account import delegations, delivery_log, linking, reach
 from storage.audit import append_entry
 from storage.engine import outbox
-from storage.groups.groups import StakeholderGroup
+from storage.groups.groups import CountedStakeholderGroup
 from storage.members import memberships
 from storage.members.memberships import Member
 from storage.offices.seat_limits import SeatHolder
@@ -202,7 +202,7 @@ def approve_membership(ctx: Context, member: Member, join_method: JoinMethod) ->
 
 
 def request_stakeholder_or_role_change(
-    ctx: Context, member: Member, stakeholder: StakeholderGroup | None, role: Role
+    ctx: Context, member: Member, stakeholder: CountedStakeholderGroup | None, role: Role
 ) -> None:
     """Record a member's request for another stakeholder group or role, which takes effect once approved."""
     offices.require_no_api_token(ctx)
@@ -242,7 +242,7 @@ def approve_or_decline_change_request(ctx: Context, member: Member, *, approved:
 def set_stakeholder(
     ctx: Context,
     member: Member,
-    stakeholder: StakeholderGroup,
+    stakeholder: CountedStakeholderGroup,
     *,
     pending: bool = False,
     stakeholder_changed_at: datetime | None = None,

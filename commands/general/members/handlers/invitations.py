@@ -23,7 +23,7 @@ from bot.framework.signature import GROUP_PARAM, get_signature
 from bot.i18n import LazyText, Text
 from bot.models.interactions import Form, Reply
 from bot.models.invitations import MIN_ACCEPTANCES_FOR_TRUST
-from bot.models.members import Group, GroupStatus, InvitationStatus
+from bot.models.members import GroupProfile, GroupStatus, InvitationStatus
 from bot.models.notifications import DAY, NotificationFrequency
 from bot.ports import EmailQuota
 from commands.context import Context
@@ -238,7 +238,7 @@ def add_person_with_email(ctx: Context, name: str, address: str, language: str =
 # Sending
 
 
-def send_invitation_batch(ctx: Context, group: Group) -> tuple[int, bool]:
+def send_invitation_batch(ctx: Context, group: GroupProfile) -> tuple[int, bool]:
     """Queue the next batch of invitations, and schedule the next run.
 
     Returns:

@@ -43,7 +43,7 @@ from commands.general.members.views.invitations import contains_web_address
 from commands.offices import seat_limits
 from commands.offices.terms_of_office import Office
 from storage.groups import groups
-from storage.groups.groups import StakeholderGroup
+from storage.groups.groups import CountedStakeholderGroup
 from storage.members import memberships
 from storage.members.memberships import Member
 from storage.polls import representation
@@ -292,7 +292,7 @@ def _add_saved_details(ctx: Context, reply: Reply, before: Member) -> Reply:
     return replace(reply, blocks=(*reply.blocks[:1], FieldList(rows), *reply.blocks[1:]))
 
 
-def _choose_mapped_stakeholder(ctx: Context, member: Member, stakeholder: StakeholderGroup) -> Reply:
+def _choose_mapped_stakeholder(ctx: Context, member: Member, stakeholder: CountedStakeholderGroup) -> Reply:
     """Switch a member by platform role to the stakeholder group of another role that they have."""
     ctx.emit_event(MemberStatusReported())  # They may have been given the role just now.
     choices = representation.list_selectable_role_mappings(ctx.tx, ctx.group.id, member.id)

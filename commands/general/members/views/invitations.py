@@ -16,7 +16,7 @@ from bot.framework.calls import button_for, format_arguments
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Plural, StakeholderName, Text, TextArg, verbatim_text
 from bot.models.interactions import Reply
-from bot.models.members import Group, Role
+from bot.models.members import GroupProfile, Role
 from bot.parse.member_lists import ListedPerson
 from bot.ports import MAX_INVITATIONS_PER_DAY
 from bot.rendering.phrases import join_commas, join_lines, join_with_overflow_count
@@ -67,7 +67,7 @@ class IgnoredTableContent:
 
 
 def render_import_preview(
-    group: Group,
+    group: GroupProfile,
     invited: Sequence[ImportPreviewRow],
     changed: Sequence[ImportPreviewRow],
     unchanged: Sequence[str],
@@ -246,7 +246,7 @@ def render_invitations_sent(
 # For the invited person
 
 
-def render_same_person_prompt(group: Group, name: str) -> tuple[Block, ...]:
+def render_same_person_prompt(group: GroupProfile, name: str) -> tuple[Block, ...]:
     """Render the question whether a person who just joined in a chat is the one who was invited by email."""
     question = Text(
         "{name} Is that you?",
@@ -256,7 +256,9 @@ def render_same_person_prompt(group: Group, name: str) -> tuple[Block, ...]:
     return Paragraph(question), ButtonRow((yes, make_cancel_button(Text("No"))))
 
 
-def render_invitation_claim_prompt(group: Group, name: str, platform: str, participant: int) -> tuple[Block, ...]:
+def render_invitation_claim_prompt(
+    group: GroupProfile, name: str, platform: str, participant: int
+) -> tuple[Block, ...]:
     """Render the email body that asks the invited person to confirm that a chat account is theirs."""
     title = Text("Are you {name} on {platform}?", name=name, platform=platform)
     explanation = Text(
@@ -276,7 +278,7 @@ def render_invitation_claim_prompt(group: Group, name: str, platform: str, parti
     )
 
 
-def render_invitation_banner(group: Group, member: Member, inviter_name: str) -> tuple[Block, ...]:
+def render_invitation_banner(group: GroupProfile, member: Member, inviter_name: str) -> tuple[Block, ...]:
     """Render who invited a member and as whom, with buttons to accept, to correct that or to decline."""
     identity: LazyText = Text("You are listed as {name}.", name=Bold(member.name))
     if member.stakeholder:

@@ -19,7 +19,7 @@ from bot.frozen import frozen
 from bot.i18n import DueDate, LazyText, Plural, ShortDateTime, ShortDay, Text, verbatim_text
 from bot.models.interactions import MessageContent, UserLocale
 from bot.models.invitations import EmailAllowance, InviteeTopic
-from bot.models.members import Group, Role
+from bot.models.members import GroupProfile, Role
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.phrases import (
     format_participation_policy,
@@ -52,7 +52,7 @@ _TOPIC_LABELS: Final = {
 class EmailPart:
     """What one group tells an invitee in an email."""
 
-    group: Group
+    group: GroupProfile
     member: Member
     inviter_name: str
     """The group's name if the inviter has left."""

@@ -37,7 +37,7 @@ from bot.i18n import (
 )
 from bot.models.disclosures import DisclosureQuestion
 from bot.models.interactions import Reply
-from bot.models.members import Group, Role
+from bot.models.members import GroupProfile, Role
 from bot.rendering.disclosure_labels import QUESTION_LABELS, format_answer, render_contacts
 from bot.rendering.phrases import join_lines, join_with_overflow_count, with_group_name
 from bot.rendering.role_labels import (
@@ -69,7 +69,7 @@ from commands.general.members.views.reach import ReachRow, render_states
 from commands.governance.charters.commands import ShowCharter
 from commands.governance.disclosures.buttons import make_disclose_button
 from commands.offices.terms_of_office import Office
-from storage.groups.groups import StakeholderGroup
+from storage.groups.groups import CountedStakeholderGroup
 from storage.members.alternates import Alternate
 from storage.members.memberships import Member
 
@@ -82,7 +82,7 @@ MAX_NAMES_LISTED = 20
 
 
 def render_welcome(
-    group: Group, stakeholder: str, role: Role, *, uses_email: bool, feature_buttons: Sequence[Button] = ()
+    group: GroupProfile, stakeholder: str, role: Role, *, uses_email: bool, feature_buttons: Sequence[Button] = ()
 ) -> Reply:
     """Render the welcome for a new member, which says how they take part. Email users have no channel."""
     greeting = Text("{welcome}", welcome=Bold(Text("Welcome to {group}.", group=group.name)))
@@ -106,7 +106,7 @@ def render_welcome(
     return Reply((Paragraph(greeting), Paragraph(description), ButtonRow(buttons)))
 
 
-def prepend_welcome(group: Group, reply: Reply) -> Reply:
+def prepend_welcome(group: GroupProfile, reply: Reply) -> Reply:
     """Add a welcome to the reply of the command that led somebody to join."""
     greeting = Text("Welcome to {group}.", group=group.name)
     leave = ButtonRow((button_for(Text("Leave group"), LeaveGroup, group.id),))
@@ -123,12 +123,12 @@ def prepend_welcome(group: Group, reply: Reply) -> Reply:
             return replace(reply, blocks=(Paragraph(greeting), *others))
 
 
-def _make_stakeholder_buttons(group: Group, *, can_change_stakeholder: bool) -> tuple[Button, ...]:
+def _make_stakeholder_buttons(group: GroupProfile, *, can_change_stakeholder: bool) -> tuple[Button, ...]:
     change = button_for(Text("Change stakeholder group"), JoinGroup, group.id, open_form=True)
     return (change,) if can_change_stakeholder else ()
 
 
-def make_change_and_leave_buttons(group: Group, *, can_change_stakeholder: bool) -> tuple[Button, ...]:
+def make_change_and_leave_buttons(group: GroupProfile, *, can_change_stakeholder: bool) -> tuple[Button, ...]:
     """Make the buttons with which members change their stakeholder group or leave."""
     return (
         *_make_stakeholder_buttons(group, can_change_stakeholder=can_change_stakeholder),
@@ -160,7 +160,7 @@ def render_name_changed(name: str, stakeholder: str) -> Reply:
     return Reply.from_text(Text("{changed} your name is now {name}.", changed=changed, name=bold_name))
 
 
-def format_already_joined_notice(group: Group, member: Member) -> LazyText:
+def format_already_joined_notice(group: GroupProfile, member: Member) -> LazyText:
     """Return the sentence that tells the caller that they are already a member, or await approval."""
     if member.is_pending_approval:
         return Text("Your request to join {group} is awaiting approval.", group=group.name)
@@ -226,7 +226,7 @@ def make_change_request_item(group_name: str, member: Member) -> InboxItem:
     )
 
 
-def make_added_to_group_item(group: Group, inviter_name: str) -> InboxItem:
+def make_added_to_group_item(group: GroupProfile, inviter_name: str) -> InboxItem:
     """Build the inbox item that tells a person that they were added to a group."""
     text = Text("You are now a member of {group}.", group=group.name)
     if inviter_name:
@@ -243,7 +243,7 @@ def render_change_request_answered(member: Member) -> Reply:
     return Reply.from_text(_format_representation(member))
 
 
-def make_membership_reviewed_item(group: Group, member: Member) -> InboxItem:
+def make_membership_reviewed_item(group: GroupProfile, member: Member) -> InboxItem:
     """Build the inbox item that tells a member their role or stakeholder group after a coordinator's decision."""
     description = Text("You can vote in {group}.", group=group.name)
     if member.role is not Role.MEMBER or member.term_ends_at:
@@ -264,7 +264,7 @@ def make_membership_reviewed_item(group: Group, member: Member) -> InboxItem:
     )
 
 
-def make_role_changed_item(group: Group, member: Member, role: Role) -> InboxItem:
+def make_role_changed_item(group: GroupProfile, member: Member, role: Role) -> InboxItem:
     """Build the inbox item that tells a member their new role, which may come from a platform role."""
     label = with_term_end(format_role(role), member.term_ends_at)
     if not member.can_vote:
@@ -330,7 +330,7 @@ def render_removed(members: Sequence[Member], reason: str, undo_buttons: Sequenc
     return Reply.from_text(text, *undo_buttons)
 
 
-def render_removal_confirmation(group: Group, members: Sequence[Member], reason: str, draft: str) -> Reply:
+def render_removal_confirmation(group: GroupProfile, members: Sequence[Member], reason: str, draft: str) -> Reply:
     """Render the question whether several members should be removed. `draft` is the key of the saved command."""
     text = Text(
         "Remove {name} from {group}? Reason: “{reason}”",
@@ -349,7 +349,7 @@ def render_reinstated(names: Sequence[str]) -> Reply:
     return Reply.from_text(Text("Membership restored for {name}.", name=format_names(names)))
 
 
-def render_left_group(group: Group, undo_buttons: Sequence[Button]) -> Reply:
+def render_left_group(group: GroupProfile, undo_buttons: Sequence[Button]) -> Reply:
     """Render the reply to a member who left, with buttons to undo that or to join again."""
     return Reply.from_text(
         Text("You have left {group}.", group=group.name),
@@ -362,7 +362,7 @@ def render_members_added(
     names: Sequence[str],
     existing: Sequence[str],
     *,
-    stakeholder: StakeholderGroup | None = None,
+    stakeholder: CountedStakeholderGroup | None = None,
     left_out: Sequence[str] = (),
     unread_count: int = 0,
     role_label: LazyText | None = None,
@@ -438,7 +438,7 @@ def format_names(names: Sequence[TextArg]) -> LazyText:
 
 
 def render_member_list(
-    group: Group,
+    group: GroupProfile,
     members: Sequence[Member],
     absences: Mapping[int, datetime],
     member_count: int,
@@ -640,7 +640,7 @@ def _format_member_since(member: Member) -> Text:
 
 
 def render_own_membership(
-    group: Group,
+    group: GroupProfile,
     member: Member,
     disclosed: ProfileDisclosures,
     alternate: Alternate | None,

@@ -23,7 +23,7 @@ from bot.i18n import Code, LazyText, ShortDay, Text, join_and, verbatim_text
 from bot.models.charter_values import format_duration
 from bot.models.charters import DEFAULT_CITATION_PREFIX, GROUP_OVERRIDE_CITATION, Charter, PollPolicy
 from bot.models.interactions import Reply
-from bot.models.members import Group
+from bot.models.members import GroupProfile
 from bot.rendering.phrases import format_charter_title, with_label
 from commands.governance.charters.commands import ProposeCharter, SetCharterQuorum, ShowCharter
 from commands.governance.charters.lookup import ORGANIZATION_NEUTRAL_PRESET_NAMES
@@ -88,7 +88,7 @@ def format_unsupported_settings_error(method: str, missing: Sequence[str]) -> La
 
 
 def render_charter_summary(
-    group: Group,
+    group: GroupProfile,
     charter: Charter,
     quorum_text: LazyText,
     version: int,
@@ -149,7 +149,7 @@ def describe_visibility(charter: Charter) -> Text:
 
 
 def render_charter_version(
-    group: Group,
+    group: GroupProfile,
     charter: Charter,
     quorum_text: LazyText,
     number: int,
@@ -188,7 +188,7 @@ def render_charter_version(
 
 
 def render_preset(
-    group: Group,
+    group: GroupProfile,
     charter: Charter,
     quorum_text: LazyText,
     presets: Sequence[Charter],
@@ -237,7 +237,7 @@ def render_charter_adopted_reply(charter: Charter, quorum_text: LazyText, *undo:
     return Reply((Paragraph(changed), ButtonRow(undo)))
 
 
-def render_charter_announcement(group: Group, charter: Charter) -> tuple[Block, ...]:
+def render_charter_announcement(group: GroupProfile, charter: Charter) -> tuple[Block, ...]:
     """Render the announcement of a new charter to the group."""
     changed = with_label(Text("New decision rules:"), Text("{rules}.", rules=format_charter_title(charter)))
     return Paragraph(changed), ButtonRow((button_for(Text("Decision rules"), ShowCharter, group.id),))

@@ -18,7 +18,7 @@ from bot.framework.summaries import SummaryContext, SummarySection
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
 from bot.models.interactions import Reply
-from bot.models.members import Group
+from bot.models.members import GroupProfile
 from bot.rendering.phrases import format_text_or_erased_placeholder
 from commands.context import Context
 from commands.optional.meetings.commands import AddAgendaItem
@@ -64,7 +64,7 @@ class AgendaEntry:
 
 
 def list_agenda_entries(
-    registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group, meeting: Meeting, now: datetime
+    registry: Registry[UnitOfWork], tx: UnitOfWork, group: GroupProfile, meeting: Meeting, now: datetime
 ) -> list[AgendaEntry]:
     """List the meeting's current agenda in order, without the final item for any other business.
 
@@ -86,7 +86,7 @@ def list_agenda_entries(
 
 
 def is_agenda_empty(
-    registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group, meeting: Meeting, now: datetime
+    registry: Registry[UnitOfWork], tx: UnitOfWork, group: GroupProfile, meeting: Meeting, now: datetime
 ) -> bool:
     """Return whether a planned meeting has no agenda items.
 
@@ -104,7 +104,7 @@ def is_agenda_empty(
 
 
 def _make_summary_context(
-    registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group, meeting: Meeting, now: datetime
+    registry: Registry[UnitOfWork], tx: UnitOfWork, group: GroupProfile, meeting: Meeting, now: datetime
 ) -> SummaryContext[UnitOfWork]:
     since = max(
         [
@@ -163,7 +163,7 @@ def _list_reported_business(
             )
 
 
-def store_agenda_at_meeting_start(ctx: Context, group: Group, meeting: Meeting) -> None:
+def store_agenda_at_meeting_start(ctx: Context, group: GroupProfile, meeting: Meeting) -> None:
     """Store and number the agenda as the meeting begins, and take up its first item.
 
     A final item for any other business is added.
@@ -242,7 +242,7 @@ def add_agenda_item(ctx: Context, command: AddAgendaItem) -> Reply:
 
 
 def make_agenda_view(
-    tx: UnitOfWork, group: Group, meeting: Meeting, entries: Sequence[AgendaEntry]
+    tx: UnitOfWork, group: GroupProfile, meeting: Meeting, entries: Sequence[AgendaEntry]
 ) -> cards.PlannedMeetingView:
     """Collect everything that is shown about a planned meeting."""
     return cards.PlannedMeetingView(

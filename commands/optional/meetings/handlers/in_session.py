@@ -6,7 +6,7 @@ from bot.blocks import Block
 from bot.errors import CommandError
 from bot.framework.calls import button_for
 from bot.i18n import Text, join_and
-from bot.models.members import Group
+from bot.models.members import GroupProfile
 from commands.context import Context
 from commands.optional.meetings.commands import ListMeetings
 from commands.optional.meetings.handlers import agenda
@@ -47,7 +47,7 @@ def get_meeting_in_progress(ctx: Context, named: Meeting | None) -> Meeting:
     return running[0]
 
 
-def load_running_meeting_view(tx: UnitOfWork, group: Group, meeting: Meeting) -> RunningMeetingView:
+def load_running_meeting_view(tx: UnitOfWork, group: GroupProfile, meeting: Meeting) -> RunningMeetingView:
     """Load the current agenda item, attendance count and speaker queue of a meeting in progress."""
     items = agenda_items.list_for_meeting(tx, meeting.id)
     item = agenda.find_current_agenda_item(items)

@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 from typing import Final
 
 from bot.dates.series import Series
-from bot.models.members import Group
+from bot.models.members import GroupProfile
 from storage.optional.meetings.meetings import Meeting, MeetingStatus
 
 ANNOUNCEMENT_LEAD_TIME: Final = timedelta(days=7)
@@ -19,7 +19,7 @@ MINUTES_CORRECTION_PERIOD: Final = timedelta(days=14)
 """How long the minutes can be corrected, unless the next meeting begins earlier."""
 
 
-def find_next_series_start(meeting: Meeting, group: Group, after: datetime) -> datetime | None:
+def find_next_series_start(meeting: Meeting, group: GroupProfile, after: datetime) -> datetime | None:
     """Return when the next meeting of the series starts, or None if there is no further one."""
     if meeting.series is None:
         return None
@@ -27,7 +27,7 @@ def find_next_series_start(meeting: Meeting, group: Group, after: datetime) -> d
     return meeting.series.find_next(after, group.timezone, group.holiday)
 
 
-def find_occurrence(meeting: Meeting, series: Series, group: Group, now: datetime) -> datetime | None:
+def find_occurrence(meeting: Meeting, series: Series, group: GroupProfile, now: datetime) -> datetime | None:
     """Return the occurrence that a planned meeting stands for after its series or the group's holiday has changed."""
     since = min(now, meeting.occurrence_at - datetime.resolution)
     if series.find_next(since, group.timezone, group.holiday) != meeting.occurrence_at:

@@ -458,7 +458,7 @@ def is_office_write(node: ast.AST, function: ast.AST) -> bool:
     called = ast.unparse(node.func)
     if called == "memberships.add_membership":
         return ast.unparse(node.args[5]) not in ("Role.MEMBER", "base_role")
-    is_update = any(name in called for name in ("update(MEMBERSHIP_TABLE)", "update(MembershipRow)", "_update_group("))
+    is_update = any(name in called for name in ("update(MEMBERSHIP_TABLE)", "update(Membership)", "_update_group("))
     return is_update and any(keyword.arg in OFFICE_COLUMNS for keyword in node.keywords)
 
 
@@ -469,7 +469,7 @@ def is_office_write(node: ast.AST, function: ast.AST) -> bool:
         "row = memberships.get_membership_row(tx, 1); row.name, row.is_pending_approval = name, False",
         "row = memberships.save_voter_history_and_get_row(tx, 1, now); row.role = role",
         "sa.update(MEMBERSHIP_TABLE).where(x).values(role=role)",
-        "sa.update(MembershipRow).where(x).values(can_vote=False)",
+        "sa.update(Membership).where(x).values(can_vote=False)",
         "memberships.add_membership(tx, 1, 1, 1, name, Role.COORDINATOR, now)",
     ],
 )

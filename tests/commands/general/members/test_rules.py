@@ -25,7 +25,7 @@ from commands.general.members.rules import (
     subtract_span,
 )
 from storage.db.normalize import normalize_name
-from storage.groups.groups import StakeholderGroup
+from storage.groups.groups import CountedStakeholderGroup
 
 NOON = datetime(2026, 12, 1, 12, 0, tzinfo=UTC)
 
@@ -228,9 +228,9 @@ def test_any_text_yields_people_or_command_errors(pasted: str) -> None:
 
 # The list of stakeholder groups
 
-GOVERNMENT = StakeholderGroup(1, "Government", "government", is_closed=False, member_count=3)
-CIVIL = StakeholderGroup(2, "Civil society", "civil society", is_closed=False, member_count=0)
-OLD = StakeholderGroup(3, "Press", "press", is_closed=True, member_count=0)
+GOVERNMENT = CountedStakeholderGroup(1, "Government", "government", is_closed=False, member_count=3)
+CIVIL = CountedStakeholderGroup(2, "Civil society", "civil society", is_closed=False, member_count=0)
+OLD = CountedStakeholderGroup(3, "Press", "press", is_closed=True, member_count=0)
 EXISTING_STAKEHOLDERS = (GOVERNMENT, CIVIL, OLD)
 
 

@@ -6,7 +6,7 @@ import pytest
 
 from bot.errors import ErrorCode
 from bot.models.interactions import Form
-from storage.audit import AuditEntry, PersonalValueRow
+from storage.audit import AuditEntry, PersonalValue
 from storage.db.base import get_table
 from storage.disclosures import DisclosureRow
 from storage.polls.ballots import Ballot
@@ -299,7 +299,7 @@ async def test_answers_are_exported_and_erased_with_their_author(world: World) -
     assert "AI-generated" not in (await ben.send("/privacy erase confirmed:yes")).get_post()
 
     def dump(tx: UnitOfWork) -> str:
-        tables = (get_table(DisclosureRow), get_table(Ballot), get_table(AuditEntry), get_table(PersonalValueRow))
+        tables = (get_table(DisclosureRow), get_table(Ballot), get_table(AuditEntry), get_table(PersonalValue))
         return str([tx.exec(table.select()).all() for table in tables])
 
     stored = await world.read_db(dump)
