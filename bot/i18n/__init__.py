@@ -264,6 +264,11 @@ def verbatim_text(text: str) -> Text:
     return Text("{input}", input=text)
 
 
+def to_text(value: TextArg) -> LazyText:
+    """Return any argument as a message of its own. A `str` is user input, as it is within a message."""
+    return value if isinstance(value, Text | Plural) else Text("{input}", input=value)
+
+
 def join_and(*items: TextArg) -> TextList:
     """Make a list argument that is joined with "and" in the recipient's language."""
     return TextList(tuple(items))

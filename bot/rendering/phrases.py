@@ -18,6 +18,7 @@ from bot.i18n import (
     join_and,
     make_text_from_trusted_source,
     replace_text_args,
+    to_text,
     verbatim_text,
 )
 from bot.models.charters import Charter
@@ -106,11 +107,20 @@ def format_saved_notice(text: str) -> Text:
     return Text("Saved: “{reason}”", reason=text)
 
 
-def join_lines(first: LazyText, *more: LazyText) -> LazyText:
-    """Join messages with line breaks into one paragraph."""
+def join_lines(*lines: TextArg | None) -> LazyText:
+    """Join lines into one paragraph, leaving out those that are None. At least one must remain."""
+    text, *more = (to_text(line) for line in lines if line is not None)
     for line in more:
-        first = Text("{lines}\n{line}", lines=first, line=line)
-    return first
+        text = Text("{lines}\n{line}", lines=text, line=line)
+    return text
+
+
+def join_sentences(*sentences: TextArg | None) -> LazyText:
+    """Join sentences into running text, leaving out those that are None. At least one must remain."""
+    text, *more = (to_text(sentence) for sentence in sentences if sentence is not None)
+    for sentence in more:
+        text = Text("{notice} {sentence}", notice=text, sentence=sentence)
+    return text
 
 
 def join_with_overflow_count(items: Sequence[TextArg], limit: int) -> TextArg:
