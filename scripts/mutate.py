@@ -33,13 +33,13 @@ AREAS = {
         commands/polls/rules/(affiliation_caps|counting|early_close|elections|houses|item_results|item_scores)
         | commands/polls/rules/(quorum|rankings|results|runoffs|scores|thresholds|totals|verdict)
         | commands/polls/tally/(instant_runoff|meek_stv|pairwise|scottish_stv|ties|totals|transfers)
-        | commands/polls/(handlers/close|handlers/ties|selectors/quorum)
+        | commands/polls/(services/closing/(close|items|tie_breaking)|selectors/quorum)
     """,
     "permissions": r"(bot/framework|commands/(?!optional).*)/permissions | commands/polls/services/roll/eligibility",
     "scheduling": r"""
         bot/jobs/scheduler | bot/dates/(recurrence|series) | commands/delivery/planner
         | commands/(action_items|digests|polls|reminders)/(jobs|rules)
-        | commands/polls/(services/opening/recurring|services/opening/scheduled|handlers/reminders)
+        | commands/polls/(services/opening/recurring|services/opening/scheduled|handlers/remind|selectors/forecasts)
     """,
     "rotation": r"""
         commands/rotation/(jobs | rules/(confirmation|order|plan|schedule))

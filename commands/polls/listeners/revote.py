@@ -2,20 +2,10 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
-
 from bot.framework.events import DatabaseRestored
 from commands.context import Context
-from commands.polls.handlers.editing import move_deadline
 from commands.polls.selectors.details import list_open_votable_polls
-from commands.polls.services.audit_log import log_poll_event
-from storage.account import delivery_log
-from storage.polls import ballots, participation, poll_items, secret_ballots
-from storage.polls.polls import Poll
-from storage.polls.states import PollChangeKind, VoteVisibility
-
-MIN_TIME_OPEN_AFTER_RESTART = timedelta(days=3)
-"""The minimum time that a poll stays open after a restart."""
+from commands.polls.services.editing.restarting import restart_voting
 
 
 def restart_open_polls_after_restore(ctx: Context, event: DatabaseRestored) -> None:
@@ -25,17 +15,3 @@ def restart_open_polls_after_restore(ctx: Context, event: DatabaseRestored) -> N
     """
     for poll in list_open_votable_polls(ctx.tx, ctx.group.id):
         restart_voting(ctx, poll)
-
-
-def restart_voting(ctx: Context, poll: Poll) -> None:
-    """Delete a poll's ballots, extend it if necessary, and ask its voters to vote again."""
-    tx = ctx.tx
-    voters = participation.list_roll_person_ids(tx, poll.id)
-    until = max(poll.closes_at, ctx.now.replace(second=0, microsecond=0) + MIN_TIME_OPEN_AFTER_RESTART)
-    facts = move_deadline(ctx, poll, until) if until > poll.closes_at else {}
-    ballots.delete_all_ballots(tx, poll.id)
-    poll_items.delete_item_ballots(tx, poll.id)
-    if poll.visibility == VoteVisibility.SECRET:
-        secret_ballots.restart_with_new_secret(tx, poll.id, ctx.generate_key())
-    log_poll_event(ctx, poll, "poll.restarted", None, facts, change=PollChangeKind.RENEWED)
-    delivery_log.schedule_bulk_notification_planning(tx, voters, ctx.now, repeat=poll.key)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from datetime import datetime
 
 from bot.blocks import Block, ButtonRow, Paragraph, StatusLine
@@ -12,22 +11,19 @@ from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import RelativeTime, Text, verbatim_text
-from bot.models.audit_chain import AuditValue, format_timestamp
 from bot.models.interactions import Reply
 from bot.models.polls.methods import VotingMethod
 from commands.context import Context
 from commands.delivery import forecast
 from commands.polls.commands import ReschedulePoll
-from commands.polls.models import OPEN_POLL_JOB
 from commands.polls.permissions import require_can_reschedule
 from commands.polls.rules.time_slots import parse_time_slot_option
 from commands.polls.selectors import charter_limits
-from commands.polls.services.audit_log import log_poll_event
+from commands.polls.services.editing.rescheduling import move_scheduled_poll
 from commands.polls.services.opening.validation import check_schedule
 from commands.polls.views.card import format_slot_before_deadline_warning
 from storage.account import change_notices, notifications
-from storage.engine import outbox
-from storage.polls import poll_items, polls
+from storage.polls import polls
 from storage.polls.polls import Poll
 
 router = CommandRouter()
@@ -87,18 +83,6 @@ def _require_valid_dates(ctx: Context, poll: Poll, opens_at: datetime, closes_at
             FieldError("opens", Text("The poll must open before its first proposed time. Choose an earlier date."))
         )
     require_valid_fields(errors)
-
-
-def move_scheduled_poll(
-    ctx: Context, poll: Poll, opens_at: datetime, closes_at: datetime, extra_facts: Mapping[str, AuditValue]
-) -> int:
-    """Give a scheduled poll new times, and return the sequence number of the audit entry."""
-    polls.update_poll(ctx.tx, poll.id, opens_at=opens_at, closes_at=closes_at)
-    poll_items.copy_parent_state_to_items(ctx.tx, poll.id)
-    outbox.cancel_jobs(ctx.tx, OPEN_POLL_JOB, poll.key)
-    outbox.schedule_job(ctx.tx, OPEN_POLL_JOB, poll.key, opens_at)
-    facts = {"opens": format_timestamp(opens_at), "closes": format_timestamp(closes_at), **extra_facts}
-    return log_poll_event(ctx, poll, "poll.rescheduled", ctx.membership.participant_number, facts)
 
 
 def _render_dates(poll: Poll, opens_at: datetime, closes_at: datetime) -> tuple[Block, ...]:

@@ -17,13 +17,13 @@ from bot.models.interactions import FieldType, Form, Reply, Suggestion
 from commands.context import Context
 from commands.polls.commands import ChoosePollTime
 from commands.polls.events import TimeChoiceUndone, scheduled_meeting_hook
-from commands.polls.handlers.close import close_poll
 from commands.polls.models import POLL_CARD_KIND, RESULT_EMAIL_KEY_PREFIX
 from commands.polls.permissions import require_can_choose_time, require_can_manage
 from commands.polls.rules.time_slots import parse_time_slot_option
 from commands.polls.selectors.details import get_rules
 from commands.polls.services.audit_log import log_poll_event
-from commands.polls.services.opening.create import schedule_closing_jobs
+from commands.polls.services.closing.close import close_poll
+from commands.polls.services.closing_jobs import schedule_closing_jobs
 from commands.polls.services.opening.method_options import match_time_options
 from commands.polls.views import confirmations, labels, lists
 from storage.account import change_notices, delivery_log, notifications

@@ -9,7 +9,7 @@ from bot.models.audit_chain import AuditValue
 from bot.models.disclosures import DisclosureQuestion
 from bot.models.interactions import Reply
 from bot.models.polls.methods import OBJECT
-from bot.models.polls.poll_rules import load_rules, remove_voter_from_sizes, substitute_alternate_in_sizes
+from bot.models.polls.poll_rules import remove_voter_from_sizes, substitute_alternate_in_sizes
 from bot.parse.values import uses_entity_keys
 from commands.context import Context
 from commands.governance.disclosures.buttons import make_disclose_button
@@ -20,11 +20,11 @@ from commands.polls.selectors.details import dump_roll_sizes, get_roll_sizes
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.roll.eligibility import reclaim_vote_from_alternate
 from commands.polls.services.voting.ballot_box import remove_vote, update_objection, update_parent_ballot
+from commands.polls.services.voting.proxies import void_proxy_votes
 from commands.polls.views import conflicts
 from commands.polls.views.labels import RECUSED_NOTICE
 from storage.account import delivery_log
-from storage.polls import alternates, ballots, poll_items, polls, voter_rolls
-from storage.polls.polls import Poll
+from storage.polls import alternates, poll_items, polls, voter_rolls
 from storage.polls.states import ExclusionReason, PollStatus
 
 router = CommandRouter()
@@ -99,16 +99,3 @@ def recuse_from_poll(ctx: Context, command: RecuseFromPoll) -> Reply:
     return Reply(
         conflicts.render_recusal_confirmation(objection=objection, alternate=alternate.name if alternate else "")
     )
-
-
-def void_proxy_votes(ctx: Context, poll: Poll, proxy_number: int) -> None:
-    """Void the votes that a participant cast by proxy in a poll or its items. Members' own votes remain."""
-    if not load_rules(poll.rules).max_proxies:
-        return
-    questions = polls.list_poll_items(ctx.tx, poll.id) if poll.item_count else (poll,)
-    for question in questions:
-        for number in ballots.list_represented_by_proxy(ctx.tx, question.id, proxy_number):
-            if represented := polls.find_voter(ctx.tx, question.id, number):
-                remove_vote(ctx, question, represented, "ballot.voided")
-                if represented.choice == OBJECT:
-                    update_objection(ctx, question, represented, new_vote=None)

@@ -1,4 +1,4 @@
-"""Reminding voters on request, and reporting on the automatic, private notifications."""
+"""Who will hear of a poll and when, and what became of the notifications that were sent."""
 
 from __future__ import annotations
 
@@ -6,49 +6,23 @@ from collections import Counter
 from collections.abc import Iterable
 
 from bot.blocks import Block, Footnote, Paragraph
-from bot.framework.router import CommandRouter
 from bot.i18n import Plural, ShortDateTime, Text, join_and
 from bot.models.delivery_log import DeliveryReason, DeliveryState, Speed
-from bot.models.interactions import Reply
 from bot.models.invitations import InviteeTopic
 from bot.rendering.phrases import mark_essential
 from commands.context import Context
 from commands.delivery import forecast
-from commands.polls.commands import RemindVoters
-from commands.polls.permissions import require_can_remind
-from commands.polls.services.audit_log import log_poll_event
 from storage.account import delivery_log
 from storage.members import people
-from storage.polls import participation, polls, voter_rolls
+from storage.polls import participation, voter_rolls
 from storage.polls.polls import Poll
-from storage.polls.states import PollStatus, VoteVisibility
-
-router = CommandRouter()
-
-
-@router.command(guards={"poll": require_can_remind})
-def remind_voters(ctx: Context, command: RemindVoters) -> Reply:
-    """Put a poll into the next daily message of those who have not voted, or of everybody in a secret ballot."""
-    poll = command.poll
-    polls.get_poll_row(ctx.tx, poll.id).reminded_at = ctx.now
-    person_ids = set(participation.list_person_ids_to_remind(ctx.tx, poll)) - {ctx.person_id}
-    delivery_log.schedule_bulk_notification_planning(ctx.tx, sorted(person_ids), ctx.now, repeat=poll.key)
-    log_poll_event(ctx, poll, "poll.reminder_sent", ctx.membership.participant_number)
-    # The forecast covers the whole roll, because a name or a person's hour would tell who has not voted.
-    planned = _make_forecast(ctx, poll, participation.list_roll_person_ids(ctx.tx, poll.id))
-    if not planned.times:
-        return Reply(planned.render() or (Paragraph(Text("There is no one else to remind.")),))
-    time = ShortDateTime(max(planned.times.values()))
-    text = Text("Those who have not voted will be reminded by {time}.", time=time)
-    if poll.visibility == VoteVisibility.SECRET:
-        text = Text("This is a secret ballot, so all voters will be reminded by {time}.", time=time)
-    return Reply((Paragraph(text), *map(Paragraph, planned.format_warnings())))
+from storage.polls.states import PollStatus
 
 
 def render_edit_forecast(ctx: Context, poll: Poll, *, voids_votes: bool) -> tuple[Block, ...]:
     """Say by when the voters hear of an edit. It covers the whole roll, so that it does not tell who has voted."""
     roll = participation.list_roll_person_ids(ctx.tx, poll.parent_id or poll.id)
-    planned = _make_forecast(ctx, poll, roll, Speed.AT_ONCE if voids_votes else Speed.DAILY)
+    planned = make_poll_forecast(ctx, poll, roll, Speed.AT_ONCE if voids_votes else Speed.DAILY)
     lines = planned.format_warnings()
     if planned.times:
         time = ShortDateTime(max(planned.times.values()))
@@ -84,12 +58,13 @@ def make_opening_forecast(ctx: Context, poll: Poll, voter_ids: Iterable[int]) ->
     """
     if not poll.is_binding:
         voter_ids = set(voter_ids).intersection(people.list_email_only_person_ids(ctx.tx, poll.group_id))
-    return _make_forecast(ctx, poll, voter_ids, is_repeat=False)
+    return make_poll_forecast(ctx, poll, voter_ids, is_repeat=False)
 
 
-def _make_forecast(
+def make_poll_forecast(
     ctx: Context, poll: Poll, person_ids: Iterable[int], speed: Speed = Speed.DAILY, *, is_repeat: bool = True
 ) -> forecast.Forecast:
+    """Work out when people hear of a poll, or of a change to it."""
     start = max(ctx.now, poll.opens_at)
     return forecast.make_forecast(
         ctx,

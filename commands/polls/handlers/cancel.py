@@ -7,23 +7,18 @@ from functools import partial
 from bot.errors import CommandError
 from bot.framework.buttons import undo_expired_error
 from bot.framework.calls import button_for
-from bot.framework.events import PollEndReason
 from bot.framework.router import CommandRouter
-from bot.framework.undo import UNDO_PERIOD
 from bot.i18n import Text
-from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply
 from commands.context import Context
 from commands.delivery import forecast
 from commands.polls.commands import CancelPoll, ReopenPoll
-from commands.polls.handlers.close import end_poll
 from commands.polls.models import FINALIZE_CANCELLATION_JOB, OPEN_POLL_JOB
 from commands.polls.permissions import require_can_cancel, require_can_reopen
-from commands.polls.selectors import result_json
-from commands.polls.selectors.details import compute_result
 from commands.polls.services import multipart, vote_invalidation
 from commands.polls.services.audit_log import log_poll_event
-from commands.polls.services.opening.create import schedule_closing_jobs
+from commands.polls.services.closing.cancelling import end_as_canceled, get_cancellation_kind
+from commands.polls.services.closing_jobs import schedule_closing_jobs
 from commands.polls.services.opening.recurring import render_next_round_notice
 from commands.polls.views import confirmations
 from commands.polls.views.labels import make_repeat_poll_button
@@ -31,10 +26,9 @@ from storage import audit
 from storage.account import change_notices, notifications
 from storage.engine import outbox
 from storage.objections import objections
-from storage.polls import ballots, office_votes, participation, poll_items, poll_series, polls
+from storage.polls import ballots, office_votes, poll_items, poll_series, polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind, PollStatus, VoteVisibility
-from storage.session import UnitOfWork
 
 router = CommandRouter()
 
@@ -101,68 +95,6 @@ def _update_parent_versions(ctx: Context, item: Poll, *, keeps_buttons: bool) ->
     polls.get_poll_row(ctx.tx, item.parent_id).text_versions = versions[item.parent_id]
 
 
-def end_as_canceled(ctx: Context, poll: Poll, kind: PollChangeKind, reason: str = "") -> None:
-    """End a poll as cancelled, log it, and notify its proposer and voters.
-
-    Visible votes are counted and stored at once, unless the poll is too large. Hidden votes stay hidden
-    while the poll can be reopened, so that the proposer cannot cancel it to see them; a job then counts or
-    destroys them.
-    """
-    tx = ctx.tx
-    result = ""
-    member_facts: dict[str, AuditValue] = {}
-    if (
-        poll.visibility == VoteVisibility.OPEN
-        and ballots.has_ballots(tx, poll.id)
-        and not multipart.needs_batched_count(poll)
-    ):
-        interim = compute_result(tx, poll, objections.summarize_objections(tx, poll.id))
-        member_facts["tally"] = result_json.make_full_result_facts(interim)
-        result = result_json.dump_result(interim)
-    seq = log_poll_event(
-        ctx,
-        poll,
-        _get_cancellation_kind(poll),
-        ctx.membership.participant_number,
-        member_facts=member_facts,
-        reason=reason,
-        change=kind,
-    )
-    proposer_ids = notifications.list_person_ids_for_participants(tx, poll.group_id, [poll.proposer_number])
-    change_notices.add_change_notice(ctx, seq, poll.question, (*proposer_ids, *_get_voters_to_notify(ctx, poll)))
-    outbox.cancel_jobs(tx, OPEN_POLL_JOB, poll.key)
-    end_poll(ctx, poll, PollStatus.CANCELLED, result, PollEndReason.CANCELLED)
-    if poll.visibility == VoteVisibility.SECRET or _is_counted_later(tx, poll):
-        outbox.schedule_job(tx, FINALIZE_CANCELLATION_JOB, poll.key, ctx.now + UNDO_PERIOD)
-
-
-def _is_counted_later(tx: UnitOfWork, poll: Poll) -> bool:
-    """Return whether hidden votes are counted once the cancellation is final.
-
-    Multipart polls are excluded, because the votes on one item would reveal those on the others.
-    """
-    is_single = not poll.item_count and poll.parent_id is None
-    return poll.visibility == VoteVisibility.AFTER_CLOSE and is_single and ballots.has_ballots(tx, poll.id)
-
-
-def _get_voters_to_notify(ctx: Context, poll: Poll) -> set[int]:
-    """Return the person ids of those who hear of a cancellation: whoever has voted, unless that could expose them."""
-    if poll.visibility == VoteVisibility.SECRET:
-        voter_ids = set(participation.list_roll_person_ids(ctx.tx, poll.id))
-    else:
-        voter_ids = set(ballots.list_voter_person_ids(ctx.tx, poll.id))
-    if not voter_ids:
-        return voter_ids
-    # Mentions are public, so they go to all or none of those who get them.
-    mentioned_ids = set(participation.list_person_ids_to_mention(ctx.tx, poll.id))
-    return voter_ids | mentioned_ids if poll.is_binding else voter_ids - mentioned_ids
-
-
-def _get_cancellation_kind(poll: Poll) -> str:
-    """Return the kind of audit entry that records the cancellation of a poll or item."""
-    return "poll.cancelled" if poll.parent_id is None else "poll.item_cancelled"
-
-
 @router.command(guards={"poll": require_can_reopen})
 def reopen_poll(ctx: Context, command: ReopenPoll) -> Reply:
     """Reopen a cancelled poll or item with all of its votes, reschedule its jobs, and retract the notice.
@@ -171,7 +103,7 @@ def reopen_poll(ctx: Context, command: ReopenPoll) -> Reply:
     """
     poll = command.poll
     tx = ctx.tx
-    if cancellation := audit.find_latest_of_kind(tx, poll.group_id, poll.short_id, _get_cancellation_kind(poll)):
+    if cancellation := audit.find_latest_of_kind(tx, poll.group_id, poll.short_id, get_cancellation_kind(poll)):
         change_notices.retract_change_notice(tx, poll.group_id, cancellation.seq, ctx.now)
     if poll.parent_id is not None:
         return _reopen_item(ctx, poll)

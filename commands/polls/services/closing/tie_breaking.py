@@ -2,44 +2,30 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import replace
 from datetime import timedelta
-from typing import Any
 
-from bot.errors import invalid_argument_error
 from bot.framework.events import PollEnded, PollEndReason
-from bot.framework.router import CommandRouter
-from bot.i18n import Text, join_and
+from bot.i18n import Text
 from bot.models.audit_chain import AuditValue
-from bot.models.interactions import Form, Reply
+from bot.models.interactions import Reply
 from bot.models.polls.methods import VotingMethod
 from bot.models.polls.results import PollResult
 from bot.models.random_draw import draw_random_order, make_draw_key
-from bot.parse.draw_sources import (
-    are_numbers_of_announced_sources,
-    parse_sources,
-)
 from commands.context import Context
-from commands.polls.commands import BreakTie
 from commands.polls.models import BREAK_TIE_JOB, DRAW_MESSAGE_KIND
-from commands.polls.permissions import get_unbroken_tie
 from commands.polls.rules.draws import apply_draw, list_draw_option_keys
 from commands.polls.rules.totals import count_rankings
 from commands.polls.selectors import result_json
 from commands.polls.selectors.details import build_poll_details, get_rules, iter_ballot_counts
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing import binding_polls
-from commands.polls.views import confirmations, draws
+from commands.polls.views import draws
 from storage.engine import outbox
 from storage.groups import groups
 from storage.polls import personnel, polls, ties
 from storage.polls.polls import Poll
 from storage.polls.ties import PollTie
 from storage.session import UnitOfWork
-
-router = CommandRouter()
-
 
 DELAY_BEFORE_AUTOMATIC_DRAW = timedelta(days=14)
 """How long facilitators have to break the tie of an election. After that, the bot draws."""
@@ -57,44 +43,13 @@ def store_tie_if_any(tx: UnitOfWork, poll: Poll, result: PollResult) -> None:
             outbox.schedule_job(tx, BREAK_TIE_JOB, poll.key, poll.closes_at + DELAY_BEFORE_AUTOMATIC_DRAW)
 
 
-def customize_draw_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
-    """Make the form ask for the sources' numbers once the sources have been announced."""
-    poll: Poll | None = arguments.get("poll")
-    tie = ties.find_tie(ctx.tx, poll.id) if poll is not None else None
-    if tie is None:
-        return form
-    if not tie.draw_sources:
-        return replace(form, submit_label=Text("Announce draw"))
-    hint = Text("{sources}", sources=join_and(*tie.draw_sources))
-    return form.map_fields(lambda field: replace(field, label=Text("Published numbers"), hint=hint))
-
-
-@router.command(guards={"poll": get_unbroken_tie}, customize_form=customize_draw_form)
-def announce_sources_or_break_tie(ctx: Context, command: BreakTie) -> Reply:
-    """Announce the sources of a draw or, if the caller gives their numbers, break the tie."""
-    poll = command.poll
-    tie = get_unbroken_tie(ctx, poll)
-    sources = parse_sources(command.sources)
-    if not sources:
-        example = Text("Friday’s EuroMillions draw")
-        raise invalid_argument_error(
-            "sources",
-            Text("Enter at least one public source of random numbers, such as {example}.", example=example),
-        )
-    if are_numbers_of_announced_sources(sources, tie.draw_sources, f"/poll tiebreak {poll.short_id}"):
-        break_tie(ctx, poll, tie, sources, ctx.membership.participant_number)
-        decided_poll = polls.get_by_key(ctx.tx, poll.key)
-        return Reply(confirmations.render_poll_ended(build_poll_details(ctx.tx, decided_poll, ctx.group)))
-    return _announce_sources(ctx, poll, tie, sources)
-
-
 def post_draw_card(ctx: Context, poll: Poll) -> None:
     """Queue the message about a poll's draw for every channel of its group."""
     for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
         outbox.enqueue_card(ctx.tx, DRAW_MESSAGE_KIND, poll.key, channel, ctx.now)
 
 
-def _announce_sources(ctx: Context, poll: Poll, tie: PollTie, sources: tuple[str, ...]) -> Reply:
+def announce_sources(ctx: Context, poll: Poll, tie: PollTie, sources: tuple[str, ...]) -> Reply:
     """Record and post the sources of a draw.
 
     Earlier sources are named too, so that nobody can quietly wait for numbers that suit them.

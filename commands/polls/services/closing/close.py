@@ -1,0 +1,112 @@
+"""Closing a poll: counting its votes, and recording and announcing its result."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.framework.events import PollEnded, PollEndReason
+from bot.models.audit_chain import AuditValue
+from bot.models.members import GroupStatus
+from commands.context import Context
+from commands.polls.rules.time_slots import select_time_slot
+from commands.polls.selectors import result_json
+from commands.polls.selectors.added_options import has_changed_options
+from commands.polls.selectors.batches import needs_batched_count
+from commands.polls.selectors.details import compute_result
+from commands.polls.services.audit_log import log_poll_event
+from commands.polls.services.closing import binding_polls
+from commands.polls.services.closing.announcing import announce_result
+from commands.polls.services.closing.items import tally_next_item_batch
+from commands.polls.services.closing.tie_breaking import store_tie_if_any
+from commands.polls.services.closing_jobs import cancel_closing_jobs
+from commands.polls.services.opening.scheduled import finish_check_in_round
+from storage.groups import groups
+from storage.members import people
+from storage.objections import objections
+from storage.polls import poll_items, polls, secret_ballots
+from storage.polls.polls import Poll
+from storage.polls.states import PollChangeKind, PollStatus, VoteVisibility
+from storage.session import UnitOfWork
+
+
+def close_poll(ctx: Context, poll: Poll, actor: int | None, *, chosen_slot_key: str | None = None) -> None:
+    """Count a poll, record and announce its result, and end it.
+
+    A call to the public is not counted, and neither it nor a check-in is announced. Closing a group's first
+    vote or call for nominations makes a forming group active.
+
+    Args:
+        ctx: The context of the command or job.
+        poll: An open poll.
+        actor: The participant who closes it, or None at its deadline.
+        chosen_slot_key: The option that the actor chose in a scheduling poll, such as `#2`.
+    """
+    if poll.is_open_call:
+        log_poll_event(ctx, poll, "poll.closed", actor)
+        if poll.purpose:  # An election follows, in which later members must not vote as founders.
+            _end_forming(ctx.tx, poll)
+        end_poll(ctx, poll, PollStatus.CLOSED, "", PollEndReason.COMMENTS_CLOSED)
+        return
+    tx = ctx.tx
+    objection_summary = objections.summarize_objections(tx, poll.id)
+    if poll.item_count and not needs_batched_count(poll):
+        tally_next_item_batch(tx, poll)
+    poll = binding_polls.exclude_withdrawn_candidates(ctx, poll)
+    result = result_json.load_result(poll.result) if poll.result else compute_result(tx, poll, objection_summary)
+    changes = polls.list_changes(tx, poll.id)
+    if any(change.kind == PollChangeKind.RENEWED for change in changes):
+        result = replace(result, was_vote_restarted=True)
+    facts: dict[str, AuditValue] = {}
+    if has_changed_options(changes):
+        facts["options"] = [*poll.options]
+    if chosen_slot_key:
+        result = select_time_slot(result, chosen_slot_key)
+        facts["chosen"] = chosen_slot_key
+    facts["outcome"] = result_json.make_public_result_facts(result)
+    if objection_summary.open_short_ids or objection_summary.settled_short_ids:
+        facts["objections"] = {
+            "open": list(objection_summary.open_short_ids),
+            "settled": list(objection_summary.settled_short_ids),
+        }
+    member_facts: dict[str, AuditValue] = {"result": result_json.make_full_result_facts(result)}
+    if poll.item_count:
+        member_facts["items"] = [
+            {"item": item, **result_json.make_full_result_facts(result_json.load_result(stored))}
+            for item, stored in poll_items.list_item_results(tx, poll.id)
+        ]
+    log_poll_event(ctx, poll, "poll.closed", actor, facts, member_facts=member_facts)
+    _end_forming(tx, poll)
+    if poll.is_check_in:
+        finish_check_in_round(ctx, poll, result)
+    else:
+        store_tie_if_any(tx, poll, result)
+        announce_result(tx, poll, ctx.now)
+    end_reason = PollEndReason.PASSED if result.has_passed else PollEndReason.FAILED
+    end_poll(ctx, poll, PollStatus.CLOSED, result_json.dump_result(result), end_reason)
+
+
+def _end_forming(tx: UnitOfWork, poll: Poll) -> None:
+    if people.get_group(tx, poll.group_id).status is GroupStatus.FORMING:
+        groups.get_group_row(tx, poll.group_id).status = GroupStatus.ACTIVE
+
+
+def end_poll(ctx: Context, poll: Poll, state: PollStatus, result: str, end_reason: PollEndReason) -> None:
+    """Mark a poll and its items as closed or cancelled, store `result`, cancel its jobs, and emit `PollEnded`.
+
+    If another feature acts on the poll (`poll.purpose`), its result is carried out. Secret ballots are
+    destroyed, except that those of a cancelled poll remain until it can no longer be reopened (see
+    `jobs.finalize_cancellation`).
+    """
+    tx = ctx.tx
+    row = polls.get_poll_row(tx, poll.id)
+    row.state = state
+    row.ended_at = ctx.now
+    row.result = result
+    if poll.item_count:
+        poll_items.end_items(tx, poll.id, state, ctx.now)
+    if poll.visibility == VoteVisibility.SECRET and state is not PollStatus.CANCELLED:
+        secret_ballots.destroy_secret_and_ballots(tx, poll.id)
+    cancel_closing_jobs(tx, poll)
+    ctx.emit_event(PollEnded(poll_key=poll.key, short_id=poll.short_id, group_id=poll.group_id, end_reason=end_reason))
+    if poll.purpose:
+        binding_polls.carry_out_result(ctx, poll.key, end_reason)

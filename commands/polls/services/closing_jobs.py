@@ -1,0 +1,35 @@
+"""The jobs that depend on a poll's deadline."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from bot.models.delivery_log import MAX_REMINDER_LEAD_TIME
+from commands.context import Context
+from commands.polls.models import (
+    CLOSE_POLL_JOB,
+    MIN_POLL_DURATION_FOR_REMINDER,
+    NOTIFY_OF_LATE_CARD_JOB,
+    PLAN_REMINDERS_JOB,
+)
+from storage.engine import outbox
+from storage.polls.polls import Poll
+from storage.session import UnitOfWork
+
+
+def schedule_closing_jobs(ctx: Context, poll: Poll, closes_at: datetime) -> None:
+    """Schedule the job that closes a poll and those that plan its announcement and reminders."""
+    jobs = [(CLOSE_POLL_JOB, poll.key, closes_at)]
+    has_reminder = closes_at - poll.opens_at > MIN_POLL_DURATION_FOR_REMINDER
+    if has_reminder and not poll.is_open_call:  # In a call to the public, no votes are missing.
+        jobs.append((PLAN_REMINDERS_JOB, poll.key, max(ctx.now, closes_at - MAX_REMINDER_LEAD_TIME)))
+    if poll.is_binding and not poll.is_open_call:
+        jobs.append((PLAN_REMINDERS_JOB, poll.key, ctx.now))
+    outbox.schedule_jobs(ctx.tx, jobs)
+
+
+def cancel_closing_jobs(tx: UnitOfWork, poll: Poll) -> None:
+    """Cancel the jobs that depend on a poll's deadline."""
+    outbox.cancel_jobs(tx, CLOSE_POLL_JOB, poll.key)
+    outbox.cancel_jobs(tx, PLAN_REMINDERS_JOB, poll.key)
+    outbox.cancel_jobs(tx, NOTIFY_OF_LATE_CARD_JOB, poll.key)

@@ -1,0 +1,1 @@
+"""Changing a poll that is scheduled or open."""

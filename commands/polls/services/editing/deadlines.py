@@ -1,0 +1,161 @@
+"""Moving the deadline of an open poll."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from datetime import datetime, timedelta
+from functools import partial
+
+from bot.errors import CommandError
+from bot.framework.calls import button_for
+from bot.i18n import RelativeTime, Text
+from bot.models import audit_chain
+from bot.models.audit_chain import AuditValue
+from commands.context import Context
+from commands.polls.commands import ExtendPoll
+from commands.polls.selectors.charter_limits import (
+    DEFAULT_MIN_TIME_OPEN_AFTER_EDIT,
+    get_min_time_open_after_edit,
+    get_poll_policy,
+)
+from commands.polls.selectors.details import get_rules
+from commands.polls.selectors.quorum import apply_reduced_quorum, get_question_opened_or_edited_at
+from commands.polls.services.audit_log import log_poll_event
+from commands.polls.services.closing_jobs import cancel_closing_jobs, schedule_closing_jobs
+from commands.polls.services.opening.validation import MAX_POLL_DURATION
+from commands.polls.services.roll.eligibility import restore_votes_from_alternates
+from storage.polls import polls
+from storage.polls.polls import Poll
+from storage.polls.states import PollChangeKind
+from storage.session import UnitOfWork
+
+LATE_OBJECTION_PERIOD = timedelta(hours=24)
+"""An objection this close to the deadline postpones it."""
+TIME_OPEN_AFTER_LATE_OBJECTION = timedelta(hours=48)
+"""How long a poll stays open after a late objection."""
+_JOB_DELAY_MARGIN = timedelta(hours=1)
+"""The margin for a job that runs late."""
+
+
+def move_deadline(ctx: Context, poll: Poll, until: datetime, *, extended: bool = False) -> Mapping[str, AuditValue]:
+    """Set a poll's deadline, reschedule its jobs, and return the facts for the audit entry.
+
+    The reduced quorum applies if the poll is now long enough, and absent members who will be back in time
+    get their vote back from their alternates. `extended` marks it as the one extension that a manager may
+    request.
+    """
+    old_rules = get_rules(poll)
+    rules = apply_reduced_quorum(ctx.tx, poll, old_rules, get_question_opened_or_edited_at(poll), until)
+    rules_json = json.dumps(rules.to_json())
+    row = polls.get_poll_row(ctx.tx, poll.id)
+    row.closes_at = until
+    row.is_extended = extended or poll.is_extended
+    row.rules = rules_json
+    cancel_closing_jobs(ctx.tx, poll)
+    schedule_closing_jobs(ctx, poll, until)
+    restore_votes_from_alternates(ctx, poll.group_id)  # An absent member may be back before the new deadline.
+    facts: dict[str, AuditValue] = {
+        "from": audit_chain.format_timestamp(poll.closes_at),
+        "closes": audit_chain.format_timestamp(until),
+    }
+    return facts if rules == old_rules else {**facts, "rules": rules.to_json()}
+
+
+def postpone_deadline_for_objection(ctx: Context, poll: Poll) -> None:
+    """Postpone a poll's deadline, once, so that a late objection can get a response.
+
+    Nothing happens if the deadline is not close, the charter fixes it, or the vote is about an office.
+
+    Args:
+        ctx: The objector's context.
+        poll: The poll or item that was objected to.
+    """
+    if poll.parent_id is not None:
+        poll = polls.get_parent_poll(ctx.tx, poll)
+    if (
+        poll.participant_numbers
+        or poll.closes_at - ctx.now >= LATE_OBJECTION_PERIOD
+        or get_poll_policy(ctx.tx, poll).fixed_deadline
+    ):
+        return
+    if any(change.kind == PollChangeKind.POSTPONED for change in polls.list_changes(ctx.tx, poll.id)):
+        return
+    until = ctx.now.replace(second=0, microsecond=0) + TIME_OPEN_AFTER_LATE_OBJECTION
+    facts = move_deadline(ctx, poll, until)
+    log_poll_event(ctx, poll, "poll.postponed", None, facts, change=PollChangeKind.POSTPONED)
+
+
+def require_time_to_read_edit(tx: UnitOfWork, edited_at: datetime, poll: Poll) -> None:
+    """Check that voters would have enough time to read an edit before the deadline.
+
+    Args:
+        tx: The unit of work.
+        edited_at: When the edit takes effect, timezone-aware.
+        poll: The poll or item.
+
+    Raises:
+        CommandError: The deadline is too close. The error offers an extension if one is possible.
+    """
+    if poll.closes_at - edited_at < get_min_time_open_after_edit(tx, poll):
+        parent = polls.get_parent_poll(tx, poll)
+        buttons = (
+            ()
+            if parent.is_extended
+            else (button_for(Text("Extend deadline"), partial(ExtendPoll, poll=parent), parent.group_id),)
+        )
+        raise CommandError(
+            Text(
+                "This poll closes {closes}, so voters would not have enough time to consider a revised question.",
+                closes=RelativeTime(poll.closes_at),
+            ),
+            buttons=buttons,
+        )
+
+
+def extend_deadline_for_edit(ctx: Context, item: Poll, edited_at: datetime, reason: str) -> datetime | None:
+    """Move the deadline of an item's parent if voters would have too little time to read an edit.
+
+    Args:
+        ctx: The editor's context.
+        item: The item that will be edited.
+        edited_at: When the edit will take effect, timezone-aware.
+        reason: The reason for the audit log.
+
+    Returns:
+        The new deadline, or None if there is enough time already.
+
+    Raises:
+        CommandError: The charter fixes the deadline, or the poll would be open for too long.
+    """
+    tx = ctx.tx
+    parent = polls.get_parent_poll(tx, item)
+    if parent.closes_at - edited_at >= get_min_time_open_after_edit(tx, parent):
+        return None
+    policy = get_poll_policy(tx, parent)
+    edited_at += _JOB_DELAY_MARGIN
+    until = edited_at + (
+        edited_at - parent.opens_at
+        if get_rules(parent).silence_is_assent
+        else max(DEFAULT_MIN_TIME_OPEN_AFTER_EDIT, policy.min_duration or DEFAULT_MIN_TIME_OPEN_AFTER_EDIT)
+    )
+    if policy.fixed_deadline or until - parent.opens_at > MAX_POLL_DURATION:
+        raise CommandError(
+            Text(
+                "This poll closes {closes}, so voters would not have enough time to consider a revised question.",
+                closes=RelativeTime(parent.closes_at),
+            )
+        )
+    until = until.replace(second=0, microsecond=0)
+    facts = move_deadline(ctx, parent, until)
+    log_poll_event(
+        ctx,
+        parent,
+        "poll.extended",
+        ctx.membership.participant_number,
+        facts,
+        reason=reason,
+        change=PollChangeKind.EXTENDED,
+    )
+    tx.write_deferred()  # Synchronise the items with the new deadline now.
+    return until

@@ -1,0 +1,64 @@
+"""What the audit log records about a new poll."""
+
+from __future__ import annotations
+
+from bot.models import audit_chain
+from bot.models.audit_chain import AuditValue
+from bot.models.charters import parse_stored_charter
+from commands.polls.selectors.details import get_roll_sizes, get_rules
+from storage.charters.charters import PollCharter
+from storage.polls import personnel, poll_items, voter_rolls
+from storage.polls.polls import Poll
+from storage.polls.text_versions import ExtraPollTexts
+from storage.session import UnitOfWork
+
+
+def make_poll_audit_facts(tx: UnitOfWork, poll: Poll, poll_charter: PollCharter) -> dict[str, AuditValue]:
+    """Return a poll's texts, rules and schedule as audit facts."""
+    options = personnel.get_options_for_audit_log(poll) if poll.participant_numbers else poll.options
+    optional: dict[str, AuditValue] = {**ExtraPollTexts.extract(poll), "options": list(options)}
+    optional["digest"] = poll.current_text_digest
+    if poll.item_count:
+        optional["items"] = [
+            {
+                "item": item.item_number,
+                "question": item.question,
+                **({"text": item.text} if item.text else {}),
+            }
+            for item in poll_items.list_item_rows(tx, poll.id)
+        ]
+    facts: dict[str, AuditValue] = {
+        "question": poll.audit_question or poll.question,
+        **{name: value for name, value in optional.items() if value},
+        "method": poll.method,
+        "binding": "yes" if poll.is_binding else "no",
+        "rules": get_rules(poll).to_json(),
+        "visibility": poll.visibility,
+        "reasons": poll.reason_policy,
+        "opens": audit_chain.format_timestamp(poll.opens_at),
+        "closes": audit_chain.format_timestamp(poll.closes_at),
+    }
+    if poll.meeting_short_id:
+        facts["meeting"] = poll.meeting_short_id
+    if poll_charter.is_binding_on_poll:
+        preset = parse_stored_charter(poll_charter.rules_json).preset
+        facts["charter"] = {"preset": preset, "version": poll_charter.version}
+        if poll_charter.poll_kind:
+            facts["kind"] = poll_charter.poll_kind
+    return facts
+
+
+def make_roll_facts(tx: UnitOfWork, poll: Poll) -> list[AuditValue]:
+    """Return the roll as audit facts: the participants of each stakeholder group, and which of them are away."""
+    sections = {
+        (name, is_available): numbers for name, is_available, numbers in voter_rolls.list_roll_sections(tx, poll.id)
+    }
+    facts: list[AuditValue] = []
+    for size in get_roll_sizes(poll):
+        present, away = (sections.get((size.stakeholder_name, available), []) for available in (True, False))
+        group: dict[str, AuditValue] = {
+            "stakeholder": size.stakeholder_name,
+            "participants": [*sorted(present + away)],
+        }
+        facts.append({**group, "away": [*sorted(away)]} if away else group)
+    return facts

@@ -1,0 +1,41 @@
+"""Recognising a question that is already being asked."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from bot.errors import CommandError, FieldError
+from bot.framework.calls import button_for
+from bot.i18n import Text
+from commands.polls import commands
+from storage.db.normalize import normalize_name
+from storage.polls import polls
+from storage.polls.polls import Poll
+from storage.polls.states import PollStatus
+from storage.session import UnitOfWork
+
+
+def require_not_duplicate(tx: UnitOfWork, new_poll: Poll, *, can_override: bool) -> None:
+    """Check that no open poll has the same question and options.
+
+    With `can_override`, the error offers to post the poll anyway.
+    """
+    question = normalize_for_comparison(new_poll.question)
+    options = [*map(normalize_for_comparison, new_poll.options)]
+    for other in polls.list_unfinished(tx, new_poll.group_id):
+        if (
+            other.state == PollStatus.OPEN
+            and normalize_for_comparison(other.question) == question
+            and [*map(normalize_for_comparison, other.options)] == options
+        ):
+            poll = polls.get_by_key(tx, other.key)
+            text = Text("A poll on this question is already open.")
+            show = button_for(Text("View poll"), partial(commands.ShowPoll, poll=poll), poll.group_id)
+            override = Text("Post anyway"), "yes"
+            errors = (FieldError("allow_duplicate", text, (override,)),) if can_override else ()
+            raise CommandError(text, field_errors=errors, buttons=(show,))
+
+
+def normalize_for_comparison(text: str) -> str:
+    """Reduce a text to its normalised letters and digits, so that "Again?" equals "again"."""
+    return "".join(char for char in normalize_name(text) if char.isalnum())
