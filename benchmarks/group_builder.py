@@ -136,7 +136,7 @@ def add_ballots(tx: UnitOfWork, poll_id: int, size: int) -> None:
     """Insert one ballot per member into a poll."""
     poll = polls.find_by_id(tx, poll_id)
     assert poll is not None
-    digest = poll.parsed_text_versions.ballot_digest
+    digest = poll.text_versions.ballot_digest
     ballots = [
         {
             "poll_id": poll_id,

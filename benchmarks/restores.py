@@ -11,7 +11,6 @@ from pathlib import Path
 from benchmarks.measure import ZERO_COUNTS, FaultCounts
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
-from commands.polls.selectors import result_json
 from commands.polls.views.result import make_outcome_from_vote_count
 from storage.db.database import Database
 from storage.polls import polls
@@ -105,7 +104,7 @@ def _load_stored_results(tx: UnitOfWork) -> dict[str, str]:
     """Return the outcome stored in the database for each question."""
     return {
         poll.question: format_text(
-            make_outcome_from_vote_count(poll, result_json.load_result(poll.result)).label,
+            make_outcome_from_vote_count(poll, poll.get_result()).label,
             UserLocale(),
             PlainMarkup(),
         )

@@ -10,6 +10,7 @@ import sqlalchemy as sa
 from sqlalchemy.orm import aliased
 from sqlmodel import col, func, select
 
+from bot.models.polls.methods import VotingMethod
 from storage.audit import make_personal_text_expression
 from storage.db.session import Session
 from storage.groups.tables import ACTIVE_MEMBERSHIP_CONDITION, IS_FACILITATOR_CONDITION, Membership
@@ -24,7 +25,7 @@ from storage.objections.objections import (
     is_about_poll_condition,
     select_public_comment_poll_ids,
 )
-from storage.polls.polls import IS_TOP_LEVEL_CONDITION, PUBLIC_COMMENT_METHOD, PollRow
+from storage.polls.polls import IS_TOP_LEVEL_CONDITION, PollRow
 from storage.polls.states import PollStatus
 
 OPINION_GOOD = "good"
@@ -95,7 +96,7 @@ _HAS_UNANSWERED = sa.exists().where(
 )
 _RUNNING = select(PollRow.id).where(
     PollRow.group_id == _GROUP_ID,
-    PollRow.method == PUBLIC_COMMENT_METHOD,
+    PollRow.method == VotingMethod.COMMENTS,
     (col(PollRow.state) == "open") | ((col(PollRow.state) == "closed") & _HAS_UNANSWERED),
 )
 _COUNTS_FOR_GROUP = _COUNTS.where(col(ObjectionRow.group_id) == _GROUP_ID, col(ObjectionRow.poll_id).in_(_RUNNING))
@@ -231,7 +232,7 @@ _UNANSWERED_POLLS = (
     .join(_ITEM, (col(_ITEM.id) == PollRow.id) | (col(_ITEM.parent_id) == PollRow.id))
     .join(ObjectionRow, col(ObjectionRow.poll_id) == _ITEM.id)
     .where(
-        col(PollRow.method) == PUBLIC_COMMENT_METHOD,
+        col(PollRow.method) == VotingMethod.COMMENTS,
         col(PollRow.state) != PollStatus.CANCELLED,
         IS_TOP_LEVEL_CONDITION,
         _IS_COMMENT,

@@ -9,6 +9,7 @@ from storage.db.base import Model, RetainedText, series_column
 from storage.db.session import Session
 from storage.polls.polls import PollRow
 from storage.polls.states import PollStatus
+from storage.polls.text_versions import TextVersions
 
 
 class PollRecurrence(Model, table=True):
@@ -70,12 +71,12 @@ def was_cancelled_by_holiday(session: Session, poll_id: int) -> bool:
 
 def list_earlier_polls(session: Session, poll_id: int, limit: int) -> list[PollRow]:
     """List the earlier polls of the same series that have opened, newest first."""
-    query = _select_others(poll_id).where(PollRecurrence.poll_id < poll_id, PollRow.text_versions != "")
+    query = _select_others(poll_id).where(PollRecurrence.poll_id < poll_id, PollRow.text_versions != TextVersions())
     return list(session.exec(query.order_by(col(PollRecurrence.poll_id).desc()).limit(limit)))
 
 
 def find_next_poll_key(session: Session, poll_id: int) -> str | None:
     """Return the key of the next poll of the same series, once it has opened."""
-    query = _select_others(poll_id).where(PollRecurrence.poll_id > poll_id, PollRow.text_versions != "")
+    query = _select_others(poll_id).where(PollRecurrence.poll_id > poll_id, PollRow.text_versions != TextVersions())
     poll = session.exec(query.order_by(col(PollRecurrence.poll_id)).limit(1)).first()
     return poll.key if poll else None

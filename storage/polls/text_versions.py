@@ -8,8 +8,6 @@ from __future__ import annotations
 
 import json
 from base64 import urlsafe_b64encode
-from collections.abc import Sequence
-from functools import lru_cache
 from hashlib import sha256
 from typing import Any, Final
 
@@ -26,7 +24,6 @@ from storage.polls.states import PollStatus
 _MAX_BUTTON_VERSIONS: Final = 20
 """The number of later edits after which a button expires, even if none of them changed its meaning."""
 _as_json: Final = json.JSONEncoder(sort_keys=True, check_circular=False).encode
-_as_stored: Final = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
 
 
 def compute_digest(*texts: object) -> str:
@@ -38,9 +35,9 @@ def compute_digest(*texts: object) -> str:
 class TextVersions:
     """The digests that a poll lists."""
 
-    ballot_digests: Sequence[str] = ()
+    ballot_digests: tuple[str, ...] = ()
     """The digests of the ballots that count, newest first. Earlier ones remain after an edit that keeps the votes."""
-    button_digests: Sequence[str] = ()
+    button_digests: tuple[str, ...] = ()
     """The digests on the buttons, forms and emails that are still valid, newest first."""
 
     @property
@@ -60,17 +57,6 @@ class TextVersions:
             tuple(dict.fromkeys((ballot_digest, *self.ballot_digests))),
             tuple(dict.fromkeys((button_digest, *self.button_digests[:_MAX_BUTTON_VERSIONS]))),
         )
-
-
-@lru_cache(maxsize=1024)  # Many people read the same poll, and its hundred items.
-def parse_text_versions(stored: str) -> TextVersions:
-    """Parse the `text_versions` column, which is empty until the poll opens."""
-    return TextVersions(**json.loads(stored or "{}"))
-
-
-def format_text_versions(versions: TextVersions) -> str:
-    """Serialize digests for the `text_versions` column."""
-    return _as_stored({"ballot_digests": versions.ballot_digests, "button_digests": versions.button_digests})
 
 
 class ExtraPollTexts(Model):
@@ -100,22 +86,22 @@ class PollTexts(ExtraPollTexts):
     question: RetainedText
     options: RetainedStrings = json_column(tuple[str, ...], default=())
     """Empty if the method defines the options."""
-    text_versions: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
-    """The digests of the texts for which votes count, as JSON: see `TextVersions`."""
+    text_versions: TextVersions = json_column(TextVersions, default=TextVersions())
+    """The digests of the texts for which votes count. There are none until the poll opens."""
 
     @property
-    def parsed_text_versions(self) -> TextVersions:
-        """The digests of the texts for which votes count."""
-        return parse_text_versions(self.text_versions)
+    def has_opened(self) -> bool:
+        """Whether voting has ever begun."""
+        return bool(self.text_versions.ballot_digests)
 
     @property
     def current_text_digest(self) -> str:
         """The digest of all current texts, for buttons and the audit log. Empty until the poll opens."""
-        return next(iter(self.parsed_text_versions.button_digests), "")
+        return next(iter(self.text_versions.button_digests), "")
 
     def is_current_text(self, digest: str) -> bool:
         """Return whether a button, form or email showed the current text. A typed command has the digest ""."""
-        return not digest or digest in self.parsed_text_versions.button_digests
+        return not digest or digest in self.text_versions.button_digests
 
 
 class _Position(FunctionElement[int]):
@@ -132,7 +118,7 @@ def _compile_position(element: _Position, compiler: SQLCompiler, **options: Any)
 
 
 def contains_digest_condition(
-    stored: str | sa.SQLColumnExpression[str], digest: sa.SQLColumnExpression[str]
+    stored: sa.SQLColumnExpression[TextVersions], digest: sa.SQLColumnExpression[str]
 ) -> sa.ColumnElement[bool]:
     """Build the SQL equivalent of `TextVersions.is_digest_counted`."""
     return _Position(stored, digest) > 0

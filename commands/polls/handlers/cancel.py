@@ -113,7 +113,7 @@ def reopen_poll(ctx: Context, command: ReopenPoll) -> Reply:
     row = polls.get_poll_row(tx, poll.id)
     row.state = state
     row.ended_at = None
-    row.result = ""
+    row.result = None
     if poll.item_count:
         poll_items.reopen_items(tx, poll.id, state)
     outbox.cancel_jobs(tx, FINALIZE_CANCELLATION_JOB, poll.key)
@@ -132,7 +132,7 @@ def _reopen_item(ctx: Context, item: Poll) -> Reply:
     row = polls.get_poll_row(tx, item.id)
     row.state = parent.state
     row.ended_at = None
-    row.result = ""
+    row.result = None
     log_poll_event(ctx, item, "poll.reopened", ctx.membership.participant_number, change=PollChangeKind.REOPENED)
     if parent.state == PollStatus.OPEN:
         _update_parent_versions(ctx, item.model_copy(update={"state": parent.state}), keeps_buttons=False)

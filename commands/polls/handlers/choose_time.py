@@ -20,7 +20,6 @@ from commands.polls.events import TimeChoiceUndone, scheduled_meeting_hook
 from commands.polls.models import POLL_CARD_KIND, RESULT_EMAIL_KEY_PREFIX
 from commands.polls.permissions import require_can_choose_time, require_can_manage
 from commands.polls.rules.time_slots import parse_time_slot_option
-from commands.polls.selectors.details import get_rules
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing.close import close_poll
 from commands.polls.services.closing_jobs import schedule_closing_jobs
@@ -68,7 +67,7 @@ def undo_time_choice(ctx: Context, saved: ChosenTime) -> Reply:
         raise undo_conflict_error()
     require_can_manage(ctx, poll)
     seq = log_poll_event(ctx, poll, "poll.time_withdrawn", ctx.membership.participant_number)
-    polls.update_poll(ctx.tx, poll.id, state=PollStatus.OPEN, ended_at=None, result="", result_message_subject="")
+    polls.update_poll(ctx.tx, poll.id, state=PollStatus.OPEN, ended_at=None, result=None, result_message_subject="")
     schedule_closing_jobs(ctx, poll, poll.closes_at)
     if saved.meeting_short_id:
         ctx.emit_event(TimeChoiceUndone(saved.meeting_short_id))
@@ -105,7 +104,7 @@ def choose_time(ctx: Context, command: ChoosePollTime) -> Reply:
         Paragraph(title),
         Paragraph(Text("It is on {time}. The poll is now closed.", time=time)),
     )
-    if not get_rules(poll).is_determined_by_facilitator:  # Otherwise the close has started a procedure.
+    if not poll.rules.is_determined_by_facilitator:  # Otherwise the close has started a procedure.
         saved = ChosenTime(poll.key, meeting.short_id if meeting else None)
         blocks += (ButtonRow(make_undo_buttons(ctx, ChoosePollTime, saved)),)
     return Reply(blocks, list_item=meeting)

@@ -17,7 +17,6 @@ from bot.models.polls.methods import VotingMethod
 from commands.context import Context
 from commands.polls.commands import EditPoll, ExtendPoll
 from commands.polls.permissions import require_can_reword
-from commands.polls.selectors.details import get_rules
 from commands.polls.services import vote_invalidation
 from commands.polls.services.editing.rewording import apply_edit
 from commands.polls.services.opening.method_options import format_time_option_input
@@ -35,7 +34,7 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
     can_set_limit = poll.method == VotingMethod.APPROVAL and not vote_invalidation.has_votes_or_signatures(ctx.tx, poll)
     if can_set_limit and all(field.name != "max" for field in form.fields):
         # Without votes, a spelling correction is like any other edit, so its checkbox makes room.
-        limit = FormField("max", Text("Maximum number of choices"), value=str(get_rules(poll).max_choices or ""))
+        limit = FormField("max", Text("Maximum number of choices"), value=str(poll.rules.max_choices or ""))
         form = form.map_fields(lambda field: limit if field.name == "spelling" else field)
     if poll.method != VotingMethod.APPROVAL and not form.get_value("max"):
         form = form.remove_fields("max")

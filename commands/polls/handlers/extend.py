@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from datetime import datetime
 
 from bot.blocks import ButtonRow
@@ -18,7 +17,6 @@ from commands.delivery import forecast
 from commands.polls.commands import ExtendPoll
 from commands.polls.models import BindingPollExtending
 from commands.polls.permissions import require_can_extend
-from commands.polls.selectors.details import get_rules
 from commands.polls.selectors.quorum import apply_decision_quorum, get_question_opened_or_edited_at
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.editing.deadlines import LATE_OBJECTION_PERIOD, move_deadline
@@ -85,8 +83,8 @@ def undo_extension(ctx: Context, saved: Extension) -> Reply:
                 closes_at,
                 get_question_opened_or_edited_at(affected_poll),
             )
-            if rules.decision_quorum > get_rules(affected_poll).decision_quorum:
-                polls.get_poll_row(tx, affected_poll.id).rules = json.dumps(rules.to_json())
+            if rules.decision_quorum > affected_poll.rules.decision_quorum:
+                polls.get_poll_row(tx, affected_poll.id).rules = rules
                 facts = {**facts, "rules": rules.to_json()} if affected_poll is poll else facts
     polls.delete_change(tx, poll.id, saved.seq)
     log_poll_event(ctx, poll, "poll.deadline_restored", ctx.membership.participant_number, facts)

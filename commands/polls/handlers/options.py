@@ -19,12 +19,12 @@ from bot.framework.undo import make_undo_buttons, render_undoable_change
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.interactions import FieldType, Form, Reply, Suggestion
+from bot.models.polls.edits import PollEdit
 from bot.models.polls.methods import VotingMethod
 from commands import moderation
 from commands.context import Context
 from commands.polls import permissions
 from commands.polls.commands import AddPollOption, HidePollOption, RemovePollOption
-from commands.polls.models import PollEdit
 from commands.polls.rules.options import (
     InvalidChoiceError,
     get_option_number,
@@ -68,7 +68,7 @@ def add_option(ctx: Context, command: AddPollOption) -> Reply:
 def _parse_new_option(ctx: Context, poll: Poll, raw: str) -> str:
     """Return an option in stored form, after checking that it takes no vote away from an existing choice."""
     errors: list[FieldError] = []
-    stored = convert_options_to_stored_form(ctx, VotingMethod(poll.method), (raw,), ctx.now, errors)
+    stored = convert_options_to_stored_form(ctx, poll.method, (raw,), ctx.now, errors)
     if errors:
         raise invalid_argument_error("option", errors[0].text)
     label = stored[0]
@@ -92,7 +92,7 @@ def _require_voter_can_add(ctx: Context, poll: Poll, label: str) -> None:
         )
         raise CommandError(text)
     for change in polls.list_changes(ctx.tx, poll.id):
-        if list_matching_option_keys(PollEdit.from_json(change.edit_json).removed_options, label):
+        if change.edit and list_matching_option_keys(change.edit.removed_options, label):
             text = Text("This option was removed from the poll. Ask the proposer to add it again.")
             raise invalid_argument_error("option", text)
 
@@ -184,9 +184,7 @@ def hide_option(ctx: Context, command: HidePollOption) -> Reply:
         reason=command.reason,
     )
     edit = PollEdit(hidden_option=option.label)
-    polls.add_change(
-        ctx.tx, poll.id, seq, PollChangeKind.OPTION_HIDDEN, ctx.membership.participant_number, edit.to_json()
-    )
+    polls.add_change(ctx.tx, poll.id, seq, PollChangeKind.OPTION_HIDDEN, ctx.membership.participant_number, edit)
     undo = make_undo_buttons(ctx, HidePollOption, HiddenOption(poll.key, option.author_number, seq))
     return Reply(
         render_undoable_change(Text("Hidden:"), edits.format_quoted_options([option.label]), command.reason, undo)

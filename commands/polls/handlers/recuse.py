@@ -16,7 +16,6 @@ from commands.governance.disclosures.buttons import make_disclose_button
 from commands.governance.disclosures.commands import Disclose
 from commands.polls.commands import RecuseFromPoll
 from commands.polls.permissions import can_vote, require_delegated_vote_allowed, require_poll_open
-from commands.polls.selectors.details import dump_roll_sizes, get_roll_sizes
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.roll.eligibility import reclaim_vote_from_alternate
 from commands.polls.services.voting.ballot_box import remove_vote, update_objection, update_parent_ballot
@@ -69,7 +68,7 @@ def recuse_from_poll(ctx: Context, command: RecuseFromPoll) -> Reply:
     roll_entry = voter_rolls.find_by_membership(tx, poll.id, voter.membership_id)
     assert roll_entry is not None, "the voter is on the roll"
     update_roll = substitute_alternate_in_sizes if alternate else remove_voter_from_sizes
-    roll = update_roll(get_roll_sizes(poll), roll_entry.stakeholder, available=roll_entry.is_available)
+    roll = update_roll(poll.roll_sizes, roll_entry.stakeholder, available=roll_entry.is_available)
     for item in polls.list_poll_items(tx, poll.id, ctx.person.id):
         if item.voter is not None and item.voter.choice == OBJECT:
             remove_vote(ctx, item, item.voter, "ballot.voided")
@@ -91,7 +90,7 @@ def recuse_from_poll(ctx: Context, command: RecuseFromPoll) -> Reply:
     else:
         poll_items.recuse_from_item(tx, poll.id, poll.parent_id, voter.membership_id, seq)
         update_parent_ballot(ctx, polls.get_parent_poll(tx, poll), voter)
-    polls.get_poll_row(tx, poll.id).roll_sizes = dump_roll_sizes(roll)
+    polls.get_poll_row(tx, poll.id).roll_sizes = roll
     objection = update_objection(ctx, poll, voter, new_vote=None)
     if alternate is not None:
         alternates.add_alternate(tx, poll.id, alternate)

@@ -76,7 +76,7 @@ def _require_valid_dates(ctx: Context, poll: Poll, opens_at: datetime, closes_at
         raise past_date_error("opens", opens_at)
     errors = [*check_schedule(ctx.now, opens_at, closes_at)]
     limits = charter_limits.get_scheduled_poll_limits(ctx.tx, poll)
-    if not errors and limits.find_rules(VotingMethod(poll.method)):
+    if not errors and limits.find_rules(poll.method):
         errors += charter_limits.check_min_duration(limits, ctx.now, opens_at, closes_at)
     if poll.method == VotingMethod.AVAILABILITY and parse_time_slot_option(poll.options[0]) <= opens_at:
         errors.append(

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from bot.frozen import frozen
 from bot.models.polls.methods import VotingMethod
 from commands.context import Context
-from commands.polls.models import PollEdit, is_informal
+from commands.polls.models import is_informal
 from storage.polls import polls
 from storage.polls.polls import Poll, PollChange
 from storage.polls.states import PollChangeKind
@@ -38,7 +38,9 @@ def list_hideable_options(ctx: Context, poll: Poll) -> list[AddedOption]:
         return []
     by_label: dict[str, AddedOption] = {}
     for change in polls.list_changes(ctx.tx, poll.id):
-        edit = PollEdit.from_json(change.edit_json)
+        edit = change.edit
+        if edit is None:
+            continue
         for position, label in enumerate(edit.added_options):
             by_label[label] = AddedOption(f"#{change.seq}.{position}", label, change.actor_number)
         if edit.hidden_option is not None:

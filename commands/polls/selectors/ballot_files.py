@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from bot.models.polls.poll_rules import sum_roll_sizes
 from commands.polls.rules.ballot_export import BallotExport, export_ballots
-from commands.polls.selectors.details import get_roll_sizes, get_rules
 from commands.polls.selectors.outcome import get_outcome
 from storage.polls import ballots, ties
 from storage.polls.polls import Poll
@@ -27,5 +26,5 @@ def find_ballot_export(tx: UnitOfWork, poll: Poll) -> BallotExport | None:
         ]
     tie = ties.find_tie(tx, poll.id)
     sources = tie.draw_values if tie is not None else ()
-    voters = sum_roll_sizes(get_roll_sizes(poll)).eligible_count
-    return export_ballots(poll.short_id, poll.question, poll.options, get_rules(poll), voters, votes, sources)
+    voters = sum_roll_sizes(poll.roll_sizes).eligible_count
+    return export_ballots(poll.short_id, poll.question, poll.options, poll.rules, voters, votes, sources)

@@ -7,8 +7,8 @@ from typing import Final
 
 from bot.blocks import Block, Paragraph, StatusLine
 from bot.i18n import LazyText, RelativeTime, ShortDay, Text, join_and
+from bot.models.polls.edits import PollEdit
 from bot.rendering.phrases import format_hiding_notice, format_name_or_placeholder, join_lines
-from commands.polls.models import PollEdit
 from commands.polls.views.labels import format_option, join_sentences
 from storage.polls.polls import PollChange
 from storage.polls.states import PollChangeKind
@@ -26,8 +26,8 @@ _FIELD_NOTICES: Final[Mapping[str, Text]] = {
 }
 
 
-def _parse_edits(changes: Iterable[PollChange]) -> list[tuple[PollChange, PollEdit]]:
-    return [(change, PollEdit.from_json(change.edit_json)) for change in changes if change.edit_json]
+def _list_edits(changes: Iterable[PollChange]) -> list[tuple[PollChange, PollEdit]]:
+    return [(change, change.edit) for change in changes if change.edit]
 
 
 def format_edits_since(changes: Sequence[PollChange], seq: int, *, vote_counts: bool) -> list[LazyText]:
@@ -38,7 +38,7 @@ def format_edits_since(changes: Sequence[PollChange], seq: int, *, vote_counts: 
         seq: The sequence number of the first audit entry to include.
         vote_counts: Whether their vote counts for the current text.
     """
-    recent = [(change, edit) for change, edit in _parse_edits(changes) if change.seq >= seq]
+    recent = [(change, edit) for change, edit in _list_edits(changes) if change.seq >= seq]
     correction_notices = [
         _format_correction(edit) for change, edit in recent if change.kind == PollChangeKind.CORRECTED
     ]
@@ -49,7 +49,7 @@ def format_edits_since(changes: Sequence[PollChange], seq: int, *, vote_counts: 
             *correction_notices[-_MAX_EDITS_SHOWN:],
         ]
     notices: dict[tuple[str, str], LazyText] = {}
-    hidden_options = {edit.hidden_option for _, edit in _parse_edits(changes) if edit.hidden_option}
+    hidden_options = {edit.hidden_option for _, edit in _list_edits(changes) if edit.hidden_option}
     for edit in rewordings:
         for key, sentence in _describe_edit(edit, hidden_options):
             notices.setdefault(key, sentence)  # The earliest edit has the question that the voter read.
@@ -83,8 +83,7 @@ def _format_correction(edit: PollEdit) -> LazyText:
 def render_edit_notices(changes: Sequence[PollChange]) -> Iterator[Block]:
     """Render a card's notices of the last edit that invalidated votes and of the last correction."""
     amended = [change for change in changes if change.kind == PollChangeKind.AMENDED]
-    if amended:
-        edit = PollEdit.from_json(amended[-1].edit_json)
+    if amended and (edit := amended[-1].edit):
         edited_at = RelativeTime(amended[-1].created_at)
         instruction = Text("If you have already voted, please vote again.")
         if edit.restores_earlier_text:
@@ -112,7 +111,7 @@ def format_quoted_options(options: Sequence[str]) -> LazyText:
 
 def render_added_option_notice(changes: Sequence[PollChange], options: Sequence[str]) -> Iterator[Block]:
     """Render who added the newest of a poll's options. A removed option is not repeated, as it may be abusive."""
-    for change, edit in reversed(_parse_edits(changes)):
+    for change, edit in reversed(_list_edits(changes)):
         if added := [option for option in edit.added_options if option in options]:
             name = format_name_or_placeholder(change.actor_name)
             yield Paragraph(Text("{name} added {options}.", name=name, options=format_quoted_options(added)))
@@ -132,7 +131,7 @@ def render_corrections(changes: Sequence[PollChange]) -> Iterator[Block]:
             name=format_name_or_placeholder(change.actor_name),
             correction=_format_correction(edit),
         )
-        for change, edit in _parse_edits(changes)
+        for change, edit in _list_edits(changes)
         if change.kind == PollChangeKind.CORRECTED
     ]
     if lines:

@@ -12,12 +12,14 @@ from pathlib import Path
 from typing import Any
 
 from hypothesis import strategies as st
+from sqlalchemy.engine.default import DefaultDialect
 
 from bot.models.polls.methods import ABSTAIN, AGREE, NO, OBJECT, STAND_ASIDE, YES, VotingMethod
 from bot.models.polls.poll_rules import PollRules, RollSize
 from bot.models.polls.results import BallotCount, PollResult
 from bot.models.polls.thresholds import Threshold, ThresholdBase
 from commands.polls.rules.counting import count_poll
+from storage.db.base import PydanticJson
 
 PUBLISHED_DATA_DIR = Path(__file__).parents[2] / "data" / "published"
 """The directory of published elections, draws and rules with known outcomes."""
@@ -166,3 +168,9 @@ def passes_by_hand_count(
         and meets_rules(rules.threshold, rules.quorum_share, voter_roll, one_group=False)
         and all(meets_rules(*group_rules, [size], one_group=True) for size in voter_roll)
     )
+
+
+def store_and_load_result(result: PollResult) -> object:
+    """Return a result as it would come back from the database."""
+    column_type = PydanticJson(PollResult)
+    return column_type.process_result_value(column_type.serialize(result), DefaultDialect())

@@ -23,6 +23,7 @@ from bot.frozen import frozen
 from bot.i18n import LazyText, Plural, Text, verbatim_text
 from bot.models.interactions import Form, Reply
 from bot.models.members import GroupStatus, Role
+from bot.models.polls.methods import VotingMethod
 from bot.rendering import phrases
 from commands.context import Context
 from commands.delivery import forecast
@@ -417,7 +418,7 @@ def _store_objection(
             stakeholder=_get_stakeholder(ctx, poll) if has_name else "",
             is_anonymous=not has_name,
             opinion=opinion,
-            is_public_comment=poll.method == polls.PUBLIC_COMMENT_METHOD,
+            is_public_comment=poll.method == VotingMethod.COMMENTS,
         )
         tx.add(row)
     if ctx.membership_or_none is None and not tx.capabilities.get(ctx.account).has_channels:

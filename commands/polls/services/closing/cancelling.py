@@ -7,7 +7,7 @@ from bot.framework.undo import UNDO_PERIOD
 from bot.models.audit_chain import AuditValue
 from commands.context import Context
 from commands.polls.models import FINALIZE_CANCELLATION_JOB, OPEN_POLL_JOB
-from commands.polls.selectors import result_json
+from commands.polls.selectors import result_facts
 from commands.polls.selectors.batches import needs_batched_count
 from commands.polls.selectors.details import compute_result
 from commands.polls.services.audit_log import log_poll_event
@@ -29,12 +29,12 @@ def end_as_canceled(ctx: Context, poll: Poll, kind: PollChangeKind, reason: str 
     destroys them.
     """
     tx = ctx.tx
-    result = ""
+    result = None
     member_facts: dict[str, AuditValue] = {}
     if poll.visibility == VoteVisibility.OPEN and ballots.has_ballots(tx, poll.id) and not needs_batched_count(poll):
         interim = compute_result(tx, poll, objections.summarize_objections(tx, poll.id))
-        member_facts["tally"] = result_json.make_full_result_facts(interim)
-        result = result_json.dump_result(interim)
+        member_facts["tally"] = result_facts.make_full_result_facts(interim)
+        result = interim
     seq = log_poll_event(
         ctx,
         poll,

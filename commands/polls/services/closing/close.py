@@ -7,9 +7,10 @@ from dataclasses import replace
 from bot.framework.events import PollEnded, PollEndReason
 from bot.models.audit_chain import AuditValue
 from bot.models.members import GroupStatus
+from bot.models.polls.results import PollResult
 from commands.context import Context
 from commands.polls.rules.time_slots import select_time_slot
-from commands.polls.selectors import result_json
+from commands.polls.selectors import result_facts
 from commands.polls.selectors.added_options import has_changed_options
 from commands.polls.selectors.batches import needs_batched_count
 from commands.polls.selectors.details import compute_result
@@ -45,14 +46,14 @@ def close_poll(ctx: Context, poll: Poll, actor: int | None, *, chosen_slot_key: 
         log_poll_event(ctx, poll, "poll.closed", actor)
         if poll.purpose:  # An election follows, in which later members must not vote as founders.
             _end_forming(ctx.tx, poll)
-        end_poll(ctx, poll, PollStatus.CLOSED, "", PollEndReason.COMMENTS_CLOSED)
+        end_poll(ctx, poll, PollStatus.CLOSED, None, PollEndReason.COMMENTS_CLOSED)
         return
     tx = ctx.tx
     objection_summary = objections.summarize_objections(tx, poll.id)
     if poll.item_count and not needs_batched_count(poll):
         tally_next_item_batch(tx, poll)
     poll = binding_polls.exclude_withdrawn_candidates(ctx, poll)
-    result = result_json.load_result(poll.result) if poll.result else compute_result(tx, poll, objection_summary)
+    result = poll.result or compute_result(tx, poll, objection_summary)
     changes = polls.list_changes(tx, poll.id)
     if any(change.kind == PollChangeKind.RENEWED for change in changes):
         result = replace(result, was_vote_restarted=True)
@@ -62,16 +63,16 @@ def close_poll(ctx: Context, poll: Poll, actor: int | None, *, chosen_slot_key: 
     if chosen_slot_key:
         result = select_time_slot(result, chosen_slot_key)
         facts["chosen"] = chosen_slot_key
-    facts["outcome"] = result_json.make_public_result_facts(result)
+    facts["outcome"] = result_facts.make_public_result_facts(result)
     if objection_summary.open_short_ids or objection_summary.settled_short_ids:
         facts["objections"] = {
             "open": list(objection_summary.open_short_ids),
             "settled": list(objection_summary.settled_short_ids),
         }
-    member_facts: dict[str, AuditValue] = {"result": result_json.make_full_result_facts(result)}
+    member_facts: dict[str, AuditValue] = {"result": result_facts.make_full_result_facts(result)}
     if poll.item_count:
         member_facts["items"] = [
-            {"item": item, **result_json.make_full_result_facts(result_json.load_result(stored))}
+            {"item": item, **result_facts.make_full_result_facts(stored)}
             for item, stored in poll_items.list_item_results(tx, poll.id)
         ]
     log_poll_event(ctx, poll, "poll.closed", actor, facts, member_facts=member_facts)
@@ -82,7 +83,7 @@ def close_poll(ctx: Context, poll: Poll, actor: int | None, *, chosen_slot_key: 
         store_tie_if_any(tx, poll, result)
         announce_result(tx, poll, ctx.now)
     end_reason = PollEndReason.PASSED if result.has_passed else PollEndReason.FAILED
-    end_poll(ctx, poll, PollStatus.CLOSED, result_json.dump_result(result), end_reason)
+    end_poll(ctx, poll, PollStatus.CLOSED, result, end_reason)
 
 
 def _end_forming(tx: UnitOfWork, poll: Poll) -> None:
@@ -90,7 +91,7 @@ def _end_forming(tx: UnitOfWork, poll: Poll) -> None:
         groups.get_group_row(tx, poll.group_id).status = GroupStatus.ACTIVE
 
 
-def end_poll(ctx: Context, poll: Poll, state: PollStatus, result: str, end_reason: PollEndReason) -> None:
+def end_poll(ctx: Context, poll: Poll, state: PollStatus, result: PollResult | None, end_reason: PollEndReason) -> None:
     """Mark a poll and its items as closed or cancelled, store `result`, cancel its jobs, and emit `PollEnded`.
 
     If another feature acts on the poll (`poll.purpose`), its result is carried out. Secret ballots are

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from commands.polls.selectors import result_json
 from commands.polls.selectors.batches import get_item_batch_size
 from commands.polls.selectors.details import compute_result
 from storage.objections import objections
@@ -22,14 +21,14 @@ def tally_next_item_batch(tx: UnitOfWork, parent: Poll) -> bool:
     uncounted = poll_items.list_items_without_result(tx, parent.id, get_item_batch_size(parent))
     objection_summary = objections.summarize_objections(tx, parent.id) if uncounted else PollObjections()
     for item in uncounted:
-        item.result = result_json.dump_result(compute_result(tx, item, objection_summary.filter_by_item(item.id)))
+        item.result = compute_result(tx, item, objection_summary.filter_by_item(item.id))
     return bool(uncounted)
 
 
 def tally_parent_poll(tx: UnitOfWork, parent: Poll) -> bool:
     """Store the overall result of a large multipart poll. Return False if it already had one."""
     if not parent.result:
-        polls.get_poll_row(tx, parent.id).result = result_json.dump_result(
-            compute_result(tx, parent, objections.summarize_objections(tx, parent.id))
+        polls.get_poll_row(tx, parent.id).result = compute_result(
+            tx, parent, objections.summarize_objections(tx, parent.id)
         )
     return not parent.result

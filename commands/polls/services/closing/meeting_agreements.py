@@ -10,14 +10,12 @@ from datetime import datetime, timedelta
 from typing import Final
 
 from bot.models.members import NEW_MEMBER_PERIOD
-from bot.models.polls.methods import VotingMethod
 from bot.parse.quorum import DEFAULT_QUORUM
 from commands.context import Context
 from commands.polls.events import meeting_attendance_hook
 from commands.polls.models import POLL_CARD_KIND
 from commands.polls.rules.quorum import with_decision_quorum
 from commands.polls.selectors.charter_limits import get_poll_policy
-from commands.polls.selectors.details import get_rules
 from commands.polls.selectors.determination import (
     ConsensusEvidence,
     collect_evidence,
@@ -57,7 +55,7 @@ def find_evidence_if_unopposed(ctx: Context, poll: Poll) -> ConsensusEvidence | 
     counts = collect_evidence(tx, poll)
     backers = _list_backers(ctx, poll, trusted)
     turnout = get_poll_policy(tx, poll).decision_quorum or DEFAULT_QUORUM
-    rules = get_rules(poll)
+    rules = poll.rules
     voter_count = count_quorum_base(tx, poll.group_id, poll.opens_at, poll.closes_at)
     quorum = with_decision_quorum(rules, turnout, voter_count).lowest_decision_quorum
     # Attendance does not count towards these quorums.
@@ -93,7 +91,7 @@ def _list_backers(ctx: Context, poll: Poll, trusted: set[int]) -> set[int]:
     list_attendees = ctx.registry.find_hook(meeting_attendance_hook)
     present = list_attendees(tx, poll, trusted) if list_attendees else set()
     votes = ballots.list_self_cast_choices(tx, poll.id)
-    favorable = VotingMethod(poll.method).traits.choices_in_favor
+    favorable = poll.method.traits.choices_in_favor
     agreeing = {number for number, choice in votes if choice in favorable}
     silent = present - {number for number, _ in votes}
     return (agreeing | silent).intersection(

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Mapping
 from datetime import datetime, timedelta
 from functools import partial
@@ -19,7 +18,6 @@ from commands.polls.selectors.charter_limits import (
     get_min_time_open_after_edit,
     get_poll_policy,
 )
-from commands.polls.selectors.details import get_rules
 from commands.polls.selectors.quorum import apply_reduced_quorum, get_question_opened_or_edited_at
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing_jobs import cancel_closing_jobs, schedule_closing_jobs
@@ -45,13 +43,12 @@ def move_deadline(ctx: Context, poll: Poll, until: datetime, *, extended: bool =
     get their vote back from their alternates. `extended` marks it as the one extension that a manager may
     request.
     """
-    old_rules = get_rules(poll)
+    old_rules = poll.rules
     rules = apply_reduced_quorum(ctx.tx, poll, old_rules, get_question_opened_or_edited_at(poll), until)
-    rules_json = json.dumps(rules.to_json())
     row = polls.get_poll_row(ctx.tx, poll.id)
     row.closes_at = until
     row.is_extended = extended or poll.is_extended
-    row.rules = rules_json
+    row.rules = rules
     cancel_closing_jobs(ctx.tx, poll)
     schedule_closing_jobs(ctx, poll, until)
     restore_votes_from_alternates(ctx, poll.group_id)  # An absent member may be back before the new deadline.
@@ -136,7 +133,7 @@ def extend_deadline_for_edit(ctx: Context, item: Poll, edited_at: datetime, reas
     edited_at += _JOB_DELAY_MARGIN
     until = edited_at + (
         edited_at - parent.opens_at
-        if get_rules(parent).silence_is_assent
+        if parent.rules.silence_is_assent
         else max(DEFAULT_MIN_TIME_OPEN_AFTER_EDIT, policy.min_duration or DEFAULT_MIN_TIME_OPEN_AFTER_EDIT)
     )
     if policy.fixed_deadline or until - parent.opens_at > MAX_POLL_DURATION:

@@ -10,12 +10,11 @@ from bot.framework.feature import passes_guard
 from bot.i18n import Text
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply
+from bot.models.polls.edits import PollEdit
 from bot.models.polls.poll_rules import PollRules
 from commands.context import Context
 from commands.polls import permissions
-from commands.polls.models import PollEdit
 from commands.polls.rules.ballots import renumber_choice
-from commands.polls.selectors.details import get_rules
 from commands.polls.selectors.forecasts import render_edit_forecast
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.opening.method_options import check_choice_limit
@@ -65,7 +64,7 @@ def change_options(ctx: Context, poll: Poll, options: tuple[str, ...], reason: s
         CommandError: The options do not suit the poll's rules.
     """
     tx = ctx.tx
-    require_valid_fields(check_options(get_rules(poll), options, field="option"))
+    require_valid_fields(check_options(poll.rules, options, field="option"))
     options = tuple(options)
     is_appended = _is_appended(poll, options)
     edited = poll.model_copy(update={"options": options})
@@ -78,8 +77,8 @@ def change_options(ctx: Context, poll: Poll, options: tuple[str, ...], reason: s
     row.text_versions = edited.text_versions
 
     edit = PollEdit(
-        added_options=[option for option in options if option not in poll.options],
-        removed_options=[option for option in poll.options if option not in options],
+        added_options=tuple(option for option in options if option not in poll.options),
+        removed_options=tuple(option for option in poll.options if option not in options),
     )
     seq = _log_change(ctx, edited, edit, reason)
     next_round: tuple[Block, ...] = (
@@ -106,8 +105,8 @@ def _renumber_ballots(tx: UnitOfWork, poll: Poll, edited: Poll) -> None:
         for count in ballots.count_votes(tx, poll.id)
         if (renumbered := renumber_choice(count.choice, new_keys))
     }
-    counted_digests = poll.parsed_text_versions.ballot_digests
-    ballots.renumber_ballots(tx, poll.id, choices, counted_digests, edited.parsed_text_versions.ballot_digest)
+    counted_digests = poll.text_versions.ballot_digests
+    ballots.renumber_ballots(tx, poll.id, choices, counted_digests, edited.text_versions.ballot_digest)
 
 
 def _log_change(ctx: Context, edited: Poll, edit: PollEdit, reason: str) -> int:
@@ -119,15 +118,15 @@ def _log_change(ctx: Context, edited: Poll, edit: PollEdit, reason: str) -> int:
         ctx, edited, audit_kind, actor, facts, member_facts={"options": [*edited.options]}, reason=reason
     )
     kind = PollChangeKind.OPTIONS_ADDED if edit.added_options else PollChangeKind.OPTIONS_REMOVED
-    polls.add_change(ctx.tx, edited.id, seq, kind, actor, edit.to_json())
+    polls.add_change(ctx.tx, edited.id, seq, kind, actor, edit)
     return seq
 
 
 def _ask_to_vote_again(ctx: Context, poll: Poll, edited: Poll, seq: int) -> int:
     """Notify the voters whose ballots could not be renumbered, and return their number."""
-    after = edited.text_versions
+    after = edited.text_versions.ballot_digests
     # Renumbered ballots counted before too, but already have a new digest.
-    before = poll.text_versions + after
+    before = poll.text_versions.ballot_digests + after
     person_ids = [person_id for person_id, _ in ballots.list_voters_affected_by_edit(ctx.tx, poll.id, before, after)]
     ballots.mark_voters_affected_by_edit(ctx.tx, poll.id, poll.id, before, after, seq, needs_new_vote=False)
     delivery_log.schedule_bulk_notification_planning(ctx.tx, person_ids, ctx.now)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Mapping
 from dataclasses import replace
 from fractions import Fraction
@@ -15,17 +14,15 @@ from bot.i18n import Code, LazyText, Text, verbatim_text
 from bot.models.arguments import join_list
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply
-from bot.models.polls.methods import VotingMethod
+from bot.models.polls.edits import PollEdit
 from bot.models.polls.poll_rules import PollRules, sum_roll_sizes
 from bot.models.polls.thresholds import Threshold
 from bot.parse.urls import format_invalid_url, is_http_url
 from commands.context import Context
 from commands.polls.commands import EditPoll
-from commands.polls.models import PollEdit
 from commands.polls.rules.item_lists import ItemText, make_item_text
 from commands.polls.rules.quorum import count_quorum
 from commands.polls.rules.spelling import find_option_corrections, find_spelling_corrections
-from commands.polls.selectors.details import get_roll_sizes, get_rules
 from commands.polls.selectors.forecasts import render_edit_forecast
 from commands.polls.selectors.quorum import apply_decision_quorum
 from commands.polls.services import vote_invalidation
@@ -67,7 +64,7 @@ def apply_edit(ctx: Context, command: EditPoll, extra_facts: Mapping[str, AuditV
     if texts["link"] and not is_http_url(texts["link"]):
         raise invalid_argument_error("link", format_invalid_url())
     old_values = {name: value for name, value in before.items() if value != texts[name]}
-    if not old_values and command.quorum is None and rules == get_rules(poll):
+    if not old_values and command.quorum is None and rules == poll.rules:
         raise CommandError(Text("No changes were made. Enter a new question to edit the poll."))
     has_votes = vote_invalidation.has_votes_or_signatures(tx, poll)
     if has_votes and command.quorum is not None:
@@ -76,7 +73,7 @@ def apply_edit(ctx: Context, command: EditPoll, extra_facts: Mapping[str, AuditV
         )
     if command.quorum is not None:
         rules = replace(rules, quorum_share=_raise_quorum(poll, command.quorum).quorum_share)
-    changes_only_options = old_values.keys() == {"options"} and rules == get_rules(poll)
+    changes_only_options = old_values.keys() == {"options"} and rules == poll.rules
     keeps_other_votes = changes_only_options and can_keep_votes(ctx, poll, texts["options"])
     if command.options not in ((), poll.options) and ctx.is_typed_command and not command.spelling:
         text = Text("Change the options? Anyone who has already voted will be asked to vote again.")
@@ -88,22 +85,22 @@ def apply_edit(ctx: Context, command: EditPoll, extra_facts: Mapping[str, AuditV
     if keeps_other_votes:
         return change_options(ctx, poll, texts["options"], command.reason)
     if not old_values:
-        require_change(get_rules(poll), rules, _describe_quorum(poll, rules))
+        require_change(poll.rules, rules, _describe_quorum(poll, rules))
     keeps_votes = command.spelling and bool(old_values) and has_votes
     words = _list_corrected_words(tx, poll, texts) if keeps_votes else ()
     if poll.state == PollStatus.OPEN:
         require_time_to_read_edit(tx, ctx.now, poll)
-    edited = poll.model_copy(update={**texts, "rules": json.dumps(rules.to_json())})
+    edited = poll.model_copy(update={**texts, "rules": rules})
     is_new_question = not keeps_votes and poll.state == PollStatus.OPEN
     if is_new_question:  # The reduced quorum applies only to a text that people had time to read.
         rules = apply_decision_quorum(tx, edited, poll.opens_at, poll.closes_at, ctx.now)
     effect = vote_invalidation.compute_edit_effect(ctx, edited, keeps_votes=keeps_votes or not old_values)
     facts: dict[str, AuditValue] = {**texts, "options": [*texts["options"]], **extra_facts}
-    if rules != get_rules(poll):
+    if rules != poll.rules:
         facts["rules"] = rules.to_json()
     row = polls.get_poll_row(tx, poll.id)
     row.sqlmodel_update(texts)
-    row.rules = json.dumps(rules.to_json())
+    row.rules = rules
     if keeps_votes:
         row.corrected_at = ctx.now
     elif is_new_question:
@@ -113,7 +110,7 @@ def apply_edit(ctx: Context, command: EditPoll, extra_facts: Mapping[str, AuditV
     still_counted = len(effect.is_vote_counted_by_person_id) - effect.invalidated_vote_count
     edit = PollEdit(
         previous_values=old_values,
-        corrected_words=words,
+        corrected_words=tuple(words),
         item_number=poll.item_number,
         restores_earlier_text=still_counted > 0 and not keeps_votes,
     )
@@ -174,7 +171,7 @@ def reword_item(ctx: Context, item: Poll, wording: str, reason: str, facts: Mapp
 def _apply_choice_limit(tx: UnitOfWork, command: EditPoll) -> PollRules:
     """Return a poll's rules with the requested limit on choices, which can change only before the first vote."""
     poll = command.poll
-    rules = get_rules(poll)
+    rules = poll.rules
     if command.max_ is None or command.max_ == rules.max_choices:
         return rules
     require_valid_fields(check_choice_limit(rules.method, command.max_, command.options or poll.options, field="max"))
@@ -184,7 +181,7 @@ def _apply_choice_limit(tx: UnitOfWork, command: EditPoll) -> PollRules:
 
 
 def _describe_quorum(poll: Poll, rules: PollRules) -> LazyText:
-    roll = get_roll_sizes(poll)
+    roll = poll.roll_sizes
     quorum = count_quorum(rules, sum_roll_sizes(roll), rules.decision_quorum)
     return join_sentences(*describe_quorum(rules, roll, quorum, {}))
 
@@ -205,9 +202,9 @@ def _raise_quorum(poll: Poll, quorum: Fraction | int | Threshold) -> PollRules:
             ),
         )
     errors: list[FieldError] = []
-    share = convert_quorum_to_share(quorum, sum_roll_sizes(get_roll_sizes(poll)).available_count, errors)
+    share = convert_quorum_to_share(quorum, sum_roll_sizes(poll.roll_sizes).available_count, errors)
     require_valid_fields(errors)
-    old = get_rules(poll)
+    old = poll.rules
     return replace(old, quorum_share=max(share or old.quorum_share, old.quorum_share))
 
 
@@ -220,7 +217,9 @@ def _list_corrected_words(tx: UnitOfWork, poll: Poll, texts: Mapping[str, Any]) 
     earlier = _get_texts(poll)
     corrections_by_version = [_find_corrections(earlier, texts)]
     for change in reversed(polls.list_changes(tx, poll.id)):
-        edit = PollEdit.from_json(change.edit_json)
+        edit = change.edit
+        if edit is None:
+            continue
         if edit.item_number == poll.item_number and change.kind == PollChangeKind.AMENDED:
             break
         if edit.item_number == poll.item_number and change.kind == PollChangeKind.CORRECTED:
@@ -254,7 +253,7 @@ def _validate_new_options(ctx: Context, poll: Poll, rules: PollRules, requested:
             Text("This poll has fixed options. To use different ones, cancel it and create a new poll."),
         )
     errors: list[FieldError] = []
-    method = VotingMethod(poll.method)
+    method = poll.method
     options = convert_options_to_stored_form(ctx, method, requested, ctx.now, errors)
     errors += check_options(rules, options, field="options")
     require_valid_fields(errors)

@@ -5,7 +5,6 @@ from __future__ import annotations
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.charters import parse_stored_charter
-from commands.polls.selectors.details import get_roll_sizes, get_rules
 from storage.charters.charters import PollCharter
 from storage.polls import personnel, poll_items, voter_rolls
 from storage.polls.polls import Poll
@@ -32,7 +31,7 @@ def make_poll_audit_facts(tx: UnitOfWork, poll: Poll, poll_charter: PollCharter)
         **{name: value for name, value in optional.items() if value},
         "method": poll.method,
         "binding": "yes" if poll.is_binding else "no",
-        "rules": get_rules(poll).to_json(),
+        "rules": poll.rules.to_json(),
         "visibility": poll.visibility,
         "reasons": poll.reason_policy,
         "opens": audit_chain.format_timestamp(poll.opens_at),
@@ -54,7 +53,7 @@ def make_roll_facts(tx: UnitOfWork, poll: Poll) -> list[AuditValue]:
         (name, is_available): numbers for name, is_available, numbers in voter_rolls.list_roll_sections(tx, poll.id)
     }
     facts: list[AuditValue] = []
-    for size in get_roll_sizes(poll):
+    for size in poll.roll_sizes:
         present, away = (sections.get((size.stakeholder_name, available), []) for available in (True, False))
         group: dict[str, AuditValue] = {
             "stakeholder": size.stakeholder_name,

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from typing import Any
 
 from bot.frozen import frozen
@@ -12,7 +11,6 @@ from bot.models.members import GroupProfile
 from bot.models.polls.poll_rules import PollRules, RollSize, sum_roll_sizes
 from commands.context import Context
 from commands.polls.models import POLL_CARD_KIND
-from commands.polls.selectors.details import dump_roll_sizes
 from commands.polls.selectors.quorum import compute_rules_with_quorum
 from commands.polls.services import vote_invalidation
 from commands.polls.services.audit_log import log_poll_event
@@ -160,6 +158,6 @@ def get_opening_values(poll: Poll, plan: OpeningPlan) -> dict[str, Any]:
         "state": PollStatus.OPEN,
         # A poll cannot be made binding by removing the other voters.
         "is_binding": poll.is_binding and plan.rules.decision_quorum <= sum_roll_sizes(roll).eligible_count,
-        "rules": json.dumps(plan.rules.to_json()),
-        "roll_sizes": dump_roll_sizes(roll),
+        "rules": plan.rules,
+        "roll_sizes": roll,
     }

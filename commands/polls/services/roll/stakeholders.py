@@ -12,7 +12,7 @@ from bot.models.polls.poll_rules import (
 )
 from bot.rendering.phrases import join_lines
 from commands.context import Context
-from commands.polls.selectors.details import dump_roll_sizes, get_roll_sizes, list_open_votable_polls
+from commands.polls.selectors.details import list_open_votable_polls
 from commands.polls.services.audit_log import log_poll_event
 from storage.polls import polls, representation, voter_rolls
 
@@ -45,9 +45,9 @@ def move_voter_to_stakeholder(ctx: Context, event: StakeholderChosen) -> LazyTex
             )
             continue
         representation.set_roll_stakeholder(tx, poll.id, event.participant_number, stakeholder)
-        roll = remove_voter_from_sizes(get_roll_sizes(poll), roll_entry.stakeholder, available=roll_entry.is_available)
+        roll = remove_voter_from_sizes(poll.roll_sizes, roll_entry.stakeholder, available=roll_entry.is_available)
         roll = add_voter_to_sizes(roll, stakeholder, available=roll_entry.is_available)
-        polls.get_poll_row(tx, poll.id).roll_sizes = dump_roll_sizes(roll)
+        polls.get_poll_row(tx, poll.id).roll_sizes = roll
         facts: dict[str, AuditValue] = {"participant": event.participant_number, "stakeholder": stakeholder}
         log_poll_event(ctx, poll, "poll.stakeholder_changed", None, facts)
     return join_lines(*unchanged) if unchanged else None

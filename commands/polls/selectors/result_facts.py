@@ -1,52 +1,12 @@
-"""Poll results as JSON, for storage with an ended poll and as facts in the audit log.
+"""Poll results as facts in the audit log.
 
 The result of a secret poll contains only what may be published.
 """
 
 from __future__ import annotations
 
-import json
-from dataclasses import asdict
-from functools import lru_cache
-from typing import Any
-
 from bot.models.audit_chain import AuditValue
-from bot.models.polls.methods import VotingMethod
-from bot.models.polls.results import PollResult, ResultRow, SlotAvailability
-from bot.models.polls.verdict import ResultReason, Verdict
-
-
-def dump_result(result: PollResult) -> str:
-    """Serialise a result as compact JSON."""
-    return json.dumps(asdict(result), ensure_ascii=False, separators=(",", ":"))
-
-
-# A report reads each result of its period twice, and the dashboard those of six months.
-@lru_cache(maxsize=1024)
-def load_result(text: str) -> PollResult:
-    """Parse the output of `dump_result`."""
-    data = json.loads(text, object_hook=_convert_lists)
-    verdict = data["verdict"]
-    return PollResult(
-        **{
-            **data,
-            "method": VotingMethod(data["method"]),
-            "verdict": Verdict(**{**verdict, "reason": ResultReason(verdict["reason"])}),
-            "overall_row": ResultRow(**data["overall_row"]),
-            "stakeholder_rows": tuple(ResultRow(**row) for row in data["stakeholder_rows"]),
-            "merged_small_groups_row": data["merged_small_groups_row"] and ResultRow(**data["merged_small_groups_row"]),
-            "slot_availabilities": tuple(SlotAvailability(**slot) for slot in data["slot_availabilities"]),
-        }
-    )
-
-
-def _convert_lists(values: dict[str, Any]) -> dict[str, Any]:
-    """Turn the lists in a JSON object back into tuples."""
-    return {name: _to_tuple(value) if isinstance(value, list) else value for name, value in values.items()}
-
-
-def _to_tuple(values: list[Any]) -> tuple[Any, ...]:
-    return tuple(_to_tuple(value) if isinstance(value, list) else value for value in values)
+from bot.models.polls.results import PollResult, ResultRow
 
 
 def make_public_result_facts(result: PollResult) -> dict[str, AuditValue]:

@@ -1,0 +1,26 @@
+"""Changes to the texts of a poll."""
+
+from collections.abc import Mapping
+from dataclasses import field
+
+from bot.frozen import frozen
+
+
+@frozen(kw_only=True)
+class PollEdit:
+    """A change to a poll's texts, as it is reported to those who had voted. Field names are stored as JSON keys."""
+
+    previous_values: Mapping[str, str | tuple[str, ...]] = field(default_factory=dict)
+    """The previous value of each changed text: `question`, `options`, `text` or `link`."""
+    corrected_words: tuple[tuple[str, str], ...] = ()
+    """For a spelling correction, the old and the new form of each word."""
+    item_number: str = ""
+    """The number of the edited item, or "" if the poll itself was edited."""
+    added_options: tuple[str, ...] = ()
+    """The options that were added while the votes were kept."""
+    removed_options: tuple[str, ...] = ()
+    """The options that were removed while the votes for the others were kept."""
+    hidden_option: str | None = None
+    """The removed option whose wording was hidden."""
+    restores_earlier_text: bool = False
+    """Whether the edit restored an earlier text, so that the votes on that text count again."""
