@@ -24,7 +24,7 @@ from adapters.discord.limits import (
 from adapters.discord.markup import PLATFORM, DiscordMarkup
 from adapters.discord.terminology import PLAIN_MARKUP
 from bot.blocks import disambiguate_labels
-from bot.engine.forms import SUGGESTED_DATES
+from bot.engine.suggestions import SUGGESTED_DATES
 from bot.i18n import LazyText, ShortDateTime, ShortDay, Text
 from bot.models.arguments import join_list, split_list
 from bot.models.interactions import FieldType, Form, FormField, UserLocale

@@ -12,7 +12,7 @@ from dataclasses import replace
 from bot.addresses import AccountRef, ChannelRef
 from bot.engine.dispatcher import Engine
 from bot.engine.execution import get_lane
-from bot.engine.forms import list_allowed_suggestions
+from bot.engine.suggestions import list_allowed_suggestions
 from bot.errors import CommandError
 from bot.framework import drafts
 from bot.framework.buttons import CONTINUE_DRAFT_PATH

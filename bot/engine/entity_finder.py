@@ -6,7 +6,8 @@ from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 
-from bot.engine.forms import list_allowed_suggestions, make_group_choice_form
+from bot.engine.forms import make_group_choice_form
+from bot.engine.suggestions import list_allowed_suggestions
 from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.framework.feature import EntityLookup, accept_all_entities, passes_guard

@@ -1,16 +1,14 @@
-"""Forms and autocomplete suggestions, generated from a command's signature."""
+"""Forms, generated from a command's signature."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
-from functools import partial
 from typing import Any, Final, Generic
 
-from bot.dates import AmbiguousDateError, parse_datetime
+from bot.engine.suggestions import list_suggestions
 from bot.errors import CommandError, FieldError
-from bot.framework import visibility
 from bot.framework.commands import GroupScope
 from bot.framework.context import CommandContext
 from bot.framework.form_limits import (
@@ -26,7 +24,6 @@ from bot.framework.params import (
     ChoiceParam,
     CustomParam,
     DateTimeParam,
-    DurationParam,
     EntityParam,
     IntParam,
     ListParam,
@@ -36,11 +33,9 @@ from bot.framework.params import (
     ValueSyntax,
 )
 from bot.framework.payloads import ENTITY_KEY_PREFIX
-from bot.framework.permissions import require_permission
 from bot.framework.signature import GROUP_PARAM, CommandSignature, Param
 from bot.frozen import frozen
-from bot.i18n import Code, LazyText, LongDate, Text, verbatim_text
-from bot.i18n.catalog import format_weekday_date
+from bot.i18n import Code, LazyText, Text, verbatim_text
 from bot.models.arguments import join_list, split_list
 from bot.models.interactions import (
     DEFAULT_SUBMIT_LABEL,
@@ -51,23 +46,12 @@ from bot.models.interactions import (
     Suggestion,
     list_param_names_of_field,
 )
-from bot.parse.dates import make_ambiguity_prompt
 from bot.parse.resolver import resolve_arguments
-from bot.parse.schedule import complete_reschedule_phrase, parse_schedule, parse_schedules
-from bot.parse.values import DEFAULT_CHOICE_KEYWORD, ArgumentConversionError, convert_arguments
+from bot.parse.values import DEFAULT_CHOICE_KEYWORD, convert_arguments
 from bot.ports import T
-from bot.rendering.formatter import localize_datetime
 
 _MAX_QUOTED_LENGTH: Final = 100
 _MAX_PEOPLE_IN_WEB_MENU: Final = 2000
-SUGGESTED_DATES: Final = (
-    ("in 1 week", Text("In 1 week")),
-    ("tomorrow", Text("Tomorrow")),
-    ("in 3 days", Text("In 3 days")),
-    ("in 2 weeks", Text("In 2 weeks")),
-    ("in 1 month", Text("In 1 month")),
-)
-"""The dates that autocomplete offers, as `(value, label)`."""
 
 
 def generate_form(
@@ -84,45 +68,16 @@ def generate_form(
     Raises:
         CommandError: A guard refuses one of the entities, or a chosen value needs a module that is off.
     """
-    spec = signature.command.form
-    is_page = ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages
-    is_full = is_page or (spec.is_full_in_chat and ctx.request.platform_info.can_refresh_forms)
-    offered = (
-        signature.full_form_params if is_full else [param for param in signature.form_params if not param.type.hidden]
-    )
     values, unresolved, _ = resolve_arguments(ctx, signature, convert_arguments(signature, arguments)[0])
     _require_modules_of_choices(ctx, signature, values)
     errors_by_name = {error.field: error.text for error in (*unresolved, *errors)}
     builder = _FormBuilder(ctx, signature, arguments, values, errors_by_name)
-    declared = [
-        *(param for param in offered if _has_alternatives(ctx, param)),
-        *(
-            param
-            for param in signature.params
-            if not param.type.hidden and (param.name in errors_by_name or arguments.get(param.name))
-        ),
-    ]
-    field_groups = _group_by_field(param for param in dict.fromkeys(declared) if not builder.is_preset(param))
-    max_fields = None if is_full else MAX_FORM_FIELDS
-    shown = sorted(field_groups, key=builder.get_sort_key)[:max_fields]
-    left_out = {param.name for params in field_groups if params not in shown for param in params}
-    form = replace(
-        _make_empty_form(ctx, signature),
-        fields=tuple(builder.make_field(params) for params in field_groups if params in shown),
-        field_errors=tuple(errors),
-        is_full=is_full,
-        parts=spec.parts,
-        draft_values=tuple(
-            (param.name, value)
-            for param in signature.params
-            if (value := arguments.get(param.name, "") if param.name in left_out else builder.format_preset(param))
-        ),
-    )
+    form = replace(builder.make_form(), field_errors=tuple(errors))
     handler = ctx.registry.commands[signature.path]
     for name, guard in handler.guards.items():
         if values.get(name) is not None:
             guard(ctx, values[name])
-    if is_full:
+    if form.is_full:
         return _complete_full_form(builder, form)
     if handler.customize_form is None:
         return form
@@ -149,7 +104,7 @@ def _complete_full_form(builder: _FormBuilder[T], form: Form) -> Form:
         unused = signature.list_unused_params(builder.arguments)
         values = {name: value for name, value in builder.values.items() if name.rstrip("_") not in unused}
         form = customize(builder.ctx, values, form)
-    if builder.ctx.tx.capabilities.get(builder.ctx.request.channel).renders_web_pages:
+    if builder.is_page:
         form = form.map_fields(builder.choose_page_control)
     # The hook may have selected a default on which other fields depend.
     shown = {field.name: field.value for field in form.fields}
@@ -224,6 +179,51 @@ class _FormBuilder(Generic[T]):
     values: Mapping[str, Any]
     errors: Mapping[str, LazyText]
 
+    @property
+    def is_page(self) -> bool:
+        """Whether the form is a web page, and not a chat's dialog."""
+        return self.ctx.tx.capabilities.get(self.ctx.request.channel).renders_web_pages
+
+    @property
+    def is_full(self) -> bool:
+        """Whether the form has room for all its fields."""
+        can_refresh = self.ctx.request.platform_info.can_refresh_forms
+        return self.is_page or (self.signature.command.form.is_full_in_chat and can_refresh)
+
+    def make_form(self) -> Form:
+        """Make the form as the command declares it. Values that get no field are listed as part of the draft."""
+        field_groups = _group_by_field(self._list_params_to_ask_for())
+        shown = field_groups if self.is_full else sorted(field_groups, key=self.get_sort_key)[:MAX_FORM_FIELDS]
+        left_out = {param.name for params in field_groups if params not in shown for param in params}
+        draft_values = []
+        for param in self.signature.params:
+            value = self.arguments.get(param.name) if param.name in left_out else self.format_preset(param)
+            if value:
+                draft_values.append((param.name, value))
+        return replace(
+            _make_empty_form(self.ctx, self.signature),
+            fields=tuple(self.make_field(params) for params in field_groups if params in shown),
+            is_full=self.is_full,
+            parts=self.signature.command.form.parts,
+            draft_values=tuple(draft_values),
+        )
+
+    def _list_params_to_ask_for(self) -> list[Param]:
+        """List the form's own parameters, followed by any others that were typed or are invalid."""
+        signature = self.signature
+        offered = (
+            signature.full_form_params
+            if self.is_full
+            else [param for param in signature.form_params if not param.type.hidden]
+        )
+        params = [param for param in offered if _has_alternatives(self.ctx, param)]
+        params += [
+            param
+            for param in signature.params
+            if not param.type.hidden and (param.name in self.errors or self.arguments.get(param.name))
+        ]
+        return [param for param in dict.fromkeys(params) if not self.is_preset(param)]
+
     def is_preset(self, param: Param) -> bool:
         """Return whether a button has set a valid value for the parameter, which is then not asked for."""
         value = self.arguments.get(param.name, "")
@@ -252,65 +252,63 @@ class _FormBuilder(Generic[T]):
     def make_field(self, params: tuple[Param, ...]) -> FormField:
         """Make the field for a group of parameters. A value that a picker cannot hold stays in a text field."""
         param = params[0]
-        param_type = params[0].type
-        text = self.arguments.get(param.name, "")
-        text = "" if text.startswith(ENTITY_KEY_PREFIX) else text
-        error = next((self.errors[other.name] for other in params if other.name in self.errors), None)
-        field = FormField(
-            param.name,
-            param_type.label or Text("{name}", name=Code(param.name)),
-            required=param.required or (error is not None and not text),
-            hint=param_type.hint if param_type.label else param_type.description,
-            value=text,
-            error=error,
-        )
+        param_type = param.type
+        field = self._make_text_field(params)
         match param_type:
             case TextParam() | CustomParam():
                 return replace(field, max_length=param_type.max_length)
             case LongTextParam():
                 return replace(field, field_type=FieldType.LONG_TEXT, max_length=param_type.max_length)
             case ListParam():
-                lines = "\n".join(self.values.get(param.attribute_name, ())) or text
+                lines = "\n".join(self.values.get(param.attribute_name, ())) or field.value
                 return replace(
                     field,
                     field_type=FieldType.LONG_TEXT,
                     value=lines,
                     max_length=param_type.max_items * (param_type.max_length + 3),
                 )
-            case DateTimeParam(duration=DurationParam()):  # No date picker can express "every thursday".
-                return replace(
-                    field,
-                    field_type=FieldType.LONG_TEXT if param_type.multiple else FieldType.TEXT,
-                    max_length=1000 if param_type.multiple else 100,
-                )
-            case DateTimeParam() if (at := self.values.get(param.attribute_name)) or not text:
-                return replace(
-                    field,
-                    field_type=FieldType.DAY if param_type.date_only else FieldType.DATETIME,
-                    initial_datetime=at,
-                )
-            case PersonParam(allow_unknown_names=False) if self._can_list_members():
-                return self._make_member_menu(field, multiple=param_type.multiple, allow_nobody=param_type.allow_nobody)
+            case DateTimeParam():
+                return _make_date_field(field, param_type, self.values.get(param.attribute_name))
             case PersonParam(allow_unknown_names=False):
-                names = split_list(text) if param_type.multiple else filter(None, (text,))
-                accounts = [self.ctx.request.platform_info.mentions.get(name) for name in names]
-                if None in accounts:
-                    return field
-                field_type = FieldType.PEOPLE if param_type.multiple else FieldType.PERSON
-                return replace(field, field_type=field_type, accounts=tuple(filter(None, accounts)))
+                return self._make_people_field(field, param_type)
             case BoolParam(checkbox_label=Text()):
                 return self._make_checkbox_field(field, params)
-            case ChoiceParam() | BoolParam() | EntityParam():
-                return self._make_choice_field(
-                    field, param, multiple=not isinstance(param_type, BoolParam) and param_type.multiple
-                )
+            case BoolParam():
+                return self._make_choice_field(field, param, multiple=False)
+            case ChoiceParam() | EntityParam():
+                return self._make_choice_field(field, param, multiple=param_type.multiple)
             case _:
                 return field
 
+    def _make_text_field(self, params: tuple[Param, ...]) -> FormField:
+        """Make the plain field from which every other control is derived."""
+        param = params[0]
+        text = self.arguments.get(param.name, "")
+        if text.startswith(ENTITY_KEY_PREFIX):
+            text = ""
+        error = next((self.errors[other.name] for other in params if other.name in self.errors), None)
+        return FormField(
+            param.name,
+            param.type.label or Text("{name}", name=Code(param.name)),
+            required=param.required or (error is not None and not text),
+            hint=param.type.hint if param.type.label else param.type.description,
+            value=text,
+            error=error,
+        )
+
+    def _make_people_field(self, field: FormField, param_type: PersonParam) -> FormField:
+        if self._can_list_members():
+            return self._make_member_menu(field, multiple=param_type.multiple, allow_nobody=param_type.allow_nobody)
+        names = split_list(field.value) if param_type.multiple else filter(None, (field.value,))
+        accounts = [self.ctx.request.platform_info.mentions.get(name) for name in names]
+        if None in accounts:
+            return field
+        field_type = FieldType.PEOPLE if param_type.multiple else FieldType.PERSON
+        return replace(field, field_type=field_type, accounts=tuple(filter(None, accounts)))
+
     def _can_list_members(self) -> bool:
         """Return whether the form is a member's web page. Chat platforms have their own pickers."""
-        ctx = self.ctx
-        return ctx.membership_or_none is not None and ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages
+        return self.ctx.membership_or_none is not None and self.is_page
 
     def choose_page_control(self, field: FormField) -> FormField:
         """Replace a plain field by the control that a web page has for its parameter."""
@@ -324,11 +322,13 @@ class _FormBuilder(Generic[T]):
         if isinstance(param.type, ListParam) and field.field_type is FieldType.LONG_TEXT:
             return replace(field, field_type=FieldType.LIST if param.type.max_items > 1 else FieldType.TEXT)
         if param.syntax is ValueSyntax.RECURRENCE:
-            field_type = FieldType.RECURRENCE
-        elif param.syntax is ValueSyntax.SCHEDULE or (isinstance(param.type, DateTimeParam) and param.type.duration):
-            field_type = FieldType.SCHEDULE
-        else:
-            return field
+            return self._make_repeat_field(field, param, FieldType.RECURRENCE)
+        if param.syntax is ValueSyntax.SCHEDULE or (isinstance(param.type, DateTimeParam) and param.type.duration):
+            return self._make_repeat_field(field, param, FieldType.SCHEDULE)
+        return field
+
+    def _make_repeat_field(self, field: FormField, param: Param, field_type: FieldType) -> FormField:
+        """Make a page's control for a recurrence, or for a time that may repeat."""
         group = self.ctx.group_or_none
         timezone = self.ctx.locale.timezone
         is_edit = self.signature.entity_param is not None and self.signature.entity_param.required
@@ -407,6 +407,18 @@ class _FormBuilder(Generic[T]):
         return tuple(map(_format_value, values))
 
 
+def _make_date_field(field: FormField, param_type: DateTimeParam, value: datetime | None) -> FormField:
+    if param_type.duration is not None:  # No date picker can express "every thursday".
+        if param_type.multiple:
+            return replace(field, field_type=FieldType.LONG_TEXT, max_length=1000)
+        return replace(field, max_length=100)
+    if field.value and not value:
+        return field
+    return replace(
+        field, field_type=FieldType.DAY if param_type.date_only else FieldType.DATETIME, initial_datetime=value
+    )
+
+
 def _format_value(value: object) -> str:
     if isinstance(value, bool):
         return "yes" if value else "no"
@@ -451,143 +463,3 @@ def is_missing_arguments_error(signature: CommandSignature, arguments: Mapping[s
     return bool(error.field_errors) and all(
         field_error.field in params and not arguments.get(field_error.field) for field_error in error.field_errors
     )
-
-
-def list_allowed_suggestions(
-    ctx: CommandContext[T], signature: CommandSignature, param: Param, prefix: str
-) -> Sequence[Suggestion]:
-    """Check the caller's permission, and list the suggestions for a parameter.
-
-    The caller's own groups are suggested in any channel, without a check.
-
-    Raises:
-        CommandError: The caller may not use the command.
-    """
-    if param.name == GROUP_PARAM:
-        names = ctx.tx.list_group_names_of_account(ctx.account, prefix)
-        return [Suggestion(name, verbatim_text(name)) for name in names[:MAX_MENU_OPTIONS]]
-    require_permission(ctx, signature, ctx.request.arguments)
-    return list_suggestions(ctx, signature, param, prefix)
-
-
-def list_suggestions(
-    ctx: CommandContext[T], signature: CommandSignature, param: Param, prefix: str
-) -> Sequence[Suggestion]:
-    """List the values of a parameter that match what has been typed so far, up to `MAX_MENU_OPTIONS`.
-
-    Only choices, entities, people, dates and some texts have suggestions. A boolean always gives "yes" and "no".
-    Entities must be visible to the caller and applicable to the command.
-    """
-    param_type = param.type
-    folded = prefix.casefold()
-    match param_type:
-        case ChoiceParam():
-            labels = dict(param_type.labels)
-            notes = dict(param_type.notes)
-            switched_off = {member for member, name in param_type.modules if not is_module_on(ctx, name)}
-            choices: Sequence[Suggestion] = [
-                Suggestion(
-                    member.value,
-                    labels.get(member, Text("{value}", value=Code(member.value))),
-                    notes.get(member),
-                )
-                for member in dict.fromkeys((*labels, *param_type.choices))
-                if member not in switched_off
-                and folded in member.value.casefold()
-                and (folded or not labels or member in labels)
-            ]
-            if param_type.default_label is not None and folded in DEFAULT_CHOICE_KEYWORD:
-                choices = [Suggestion(DEFAULT_CHOICE_KEYWORD, param_type.default_label), *choices]
-        case BoolParam():
-            choices = [Suggestion("yes", Text("yes")), Suggestion("no", Text("no"))]
-        case EntityParam():
-            is_applicable = partial(ctx.registry.commands[signature.path].is_applicable_to_entity, ctx, param.name)
-
-            def is_suitable(entity: object) -> bool:
-                return visibility.is_entity_visible(ctx, param_type.kind, entity) and is_applicable(entity)
-
-            choices = ctx.registry.entities[param_type.kind].suggest(ctx, prefix, is_suitable)
-        case PersonParam():
-            group = ctx.group_or_none
-            names = ctx.tx.suggest_member_names(group.id, prefix, MAX_MENU_OPTIONS) if group else ()
-            choices = [Suggestion(name, verbatim_text(name)) for name in names]
-        case DateTimeParam(duration=None):
-            presets = (suggestion for suggestion in _list_preset_dates(ctx, param_type) if folded in suggestion.value)
-            choices = list(
-                {
-                    suggestion.value: suggestion
-                    for suggestion in (*_suggest_typed_date(ctx, param_type, prefix), *presets)
-                }.values()
-            )
-        case TextParam(has_suggestions=True) if suggest := ctx.registry.commands[signature.path].suggest_text:
-            choices = suggest(ctx, _resolve_other_arguments(ctx, signature), prefix)
-        case _ if prefix and (isinstance(param_type, DateTimeParam) or param.syntax is ValueSyntax.SCHEDULE):
-            choices = _suggest_typed_schedule(ctx, signature, param, prefix)
-        case CustomParam():
-            examples = (item if isinstance(item, str) else ctx.localize(item) for item in param_type.list_examples())
-            choices = [Suggestion(text, verbatim_text(text)) for text in examples if folded in text.casefold()]
-        case _:
-            choices = ()
-    return choices[:MAX_MENU_OPTIONS]
-
-
-def _resolve_other_arguments(ctx: CommandContext[T], signature: CommandSignature) -> dict[str, Any]:
-    """Resolve the valid arguments that have been entered so far. An omitted id means the only possible entity."""
-    arguments = dict(ctx.request.arguments)
-    if (param := signature.entity_param) and not arguments.get(param.name):
-        candidates = list_suggestions(ctx, signature, param, "")
-        if len(candidates) == 1:
-            arguments[param.name] = candidates[0].value
-    return resolve_arguments(ctx, signature, convert_arguments(signature, arguments)[0])[0]
-
-
-def _suggest_typed_schedule(
-    ctx: CommandContext[T], signature: CommandSignature, param: Param, text: str
-) -> Sequence[Suggestion]:
-    """Suggest the meaning of a start time that may repeat. For a recurrence, the first occurrence is shown."""
-    try:
-        if isinstance(param.type, DateTimeParam):
-            values = _resolve_other_arguments(ctx, signature)
-            entity = values.get(signature.entity_param.attribute_name) if signature.entity_param else None
-            phrase = complete_reschedule_phrase(ctx, param.type, text, entity)
-            parsed = parse_schedules(ctx, param.type, phrase, entity)
-        else:
-            parsed = parse_schedule(ctx, text, ctx.locale.timezone)
-    except (ArgumentConversionError, CommandError):
-        return ()
-    schedules = parsed if isinstance(parsed, tuple) else (parsed,)
-    starts = [_format_understood_date(ctx, schedule.due_at, has_time=schedule.has_time) for schedule in schedules]
-    return (Suggestion(text, Text("{when} ({day})", when=text, day=" | ".join(starts))),)
-
-
-def _format_understood_date(ctx: CommandContext[T], instant: datetime, *, has_time: bool) -> str:
-    local = localize_datetime(instant, ctx.locale)[0]
-    day = format_weekday_date(local, ctx.locale.language)
-    return f"{day}, {local:%H:%M}" if has_time else day
-
-
-def _list_preset_dates(ctx: CommandContext[T], param_type: DateTimeParam) -> list[Suggestion]:
-    parse = partial(parse_datetime, now=ctx.now, timezone=ctx.locale.timezone, boundary=param_type.boundary)
-    return [
-        Suggestion(text, Text("{when} ({day})", when=label, day=LongDate(parse(text).instant)))
-        for text, label in SUGGESTED_DATES
-    ]
-
-
-def _suggest_typed_date(ctx: CommandContext[T], param_type: DateTimeParam, text: str) -> Iterable[Suggestion]:
-    """Suggest the meaning of a partly typed date, such as "Friday 11 December, 23:59", or each if it is ambiguous."""
-    locale = ctx.locale
-    try:
-        parsed = parse_datetime(
-            text,
-            now=ctx.now,
-            timezone=locale.timezone,
-            language=locale.language,
-            boundary=param_type.boundary,
-        ).instant
-    except AmbiguousDateError as ambiguous:
-        return [Suggestion(value, label) for label, value in make_ambiguity_prompt(ambiguous, locale)[1]]
-    except ValueError:
-        return ()
-    label = _format_understood_date(ctx, parsed, has_time=not param_type.date_only)
-    return (Suggestion(text, verbatim_text(label)),) if parsed > ctx.now else ()

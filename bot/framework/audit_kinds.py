@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import KW_ONLY
 from enum import Enum, auto
 
@@ -49,4 +49,19 @@ class PrivilegedAct:
     visibility: AuditVisibility = AuditVisibility.MEMBERS
 
 
-AuditKind = OrdinaryAct | PrivilegedAct
+Act = OrdinaryAct | PrivilegedAct
+
+
+class AuditCatalog:
+    """The kinds of audit entry that the installed features declare."""
+
+    def __init__(self, acts: Mapping[str, Act]) -> None:
+        self.descriptions = {kind: act.description for kind, act in acts.items()}
+        self.anonymous_kinds = frozenset(
+            kind for kind, act in acts.items() if act.visibility is AuditVisibility.ANONYMOUS
+        )
+        """Those that are shown without their actor's name."""
+        self.public_kinds = frozenset(kind for kind, act in acts.items() if act.visibility is AuditVisibility.PUBLIC)
+        """Those that the public may read in full."""
+        self.privileged_acts = {kind: act for kind, act in acts.items() if isinstance(act, PrivilegedAct)}
+        """Those that record the use of a role's power."""

@@ -6,17 +6,18 @@ The wording is shared by the reply to the command that queued the message and by
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
 from math import ceil
 from typing import Final, TypeGuard
 
 from bot.addresses import ChannelRef, format_platform_name
-from bot.blocks import Block, ButtonRow, Paragraph, StatusLine, render_button_row
+from bot.blocks import Block, ButtonRow, Paragraph, StatusLine
 from bot.delivery_failures import RECOVERABLE_DELIVERY_FAILURES, DeliveryFailure, parse_failure_reason
 from bot.framework.messages import MIN_CARD_EDIT_INTERVAL
 from bot.framework.signature import UNDO_FLAG
+from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Plural, ShortDateTime, Text, replace_text_args
 from bot.models.interactions import CapabilityRegistry, Reply
 from bot.ports import Clock, Outage, PendingDelivery, QueuedMessage, Store, T, UnavailableError
@@ -59,69 +60,92 @@ async def add_delivery_status(
     Returns:
         The amended reply, or the original one if the database cannot be read.
     """
-    started_at = clock.now()
-    channels = {message: ChannelRef.parse(message.address) for message in messages if message.due_at <= started_at}
-    due = [
-        message
-        for message, channel in channels.items()
-        if not (channel.is_platform_role or channel.is_scheduled_events)
-    ]
-    in_channels = [message for message in due if not channels[message].is_private]
-
-    # A reply that says "Posted" is worth delaying until that is known to be true.
-    edits = {message for message in in_channels if message.is_edit}
-    says_posted = bool(edits) or any(map(_says_posted, reply.blocks))
-    private_deadline = started_at + max_wait
-    channel_deadline = started_at + max_wait * (3 if says_posted else 1)
-
-    def read_status(tx: T) -> tuple[list[Outage], dict[QueuedMessage, PendingDelivery], bool]:
-        outages = [
-            outage
-            for outage in tx.list_outages()
-            if any(message.address.startswith(outage.address_prefix) for message in due)
-        ]
-        pending = {
-            message: delivery
-            for message in in_channels
-            if (delivery := tx.find_pending_delivery(message))
-            and (_find_outage(delivery, outages) or not _is_throttled(delivery, clock.now()))
-        }
-        private = (tx.find_pending_delivery(message) for message in due if channels[message].is_private)
-        should_wait = has_attempt_before(pending.values(), channel_deadline) or has_attempt_before(
-            private, private_deadline
-        )
-        return outages, pending, should_wait and not outages
-
-    def has_attempt_before(messages: Iterable[PendingDelivery | None], deadline: datetime) -> bool:
-        """Return whether any of the messages will be attempted between now and the deadline."""
-        return clock.now() < deadline and any(
-            delivery and not delivery.failure_reason and (delivery.retry_at is None or delivery.retry_at < deadline)
-            for delivery in messages
-        )
-
+    tracker = _DeliveryTracker(messages, clock, max_wait, says_posted=any(map(_says_posted, reply.blocks)))
     try:
-        outages, pending, should_wait = await store.read(read_status)
-        while should_wait:
+        status = await store.read(tracker.read_status)
+        while status.should_wait:
             await asyncio.sleep(_POLL_INTERVAL_SECONDS)
-            outages, pending, should_wait = await store.read(read_status)
+            status = await store.read(tracker.read_status)
     except UnavailableError:
         return reply  # The command was committed, so its reply is still true.
-    if not max_wait:
-        pending = {
-            message: delivery
-            for message, delivery in pending.items()
-            if delivery.failure_reason or delivery.hold_reason or _find_outage(delivery, outages)
-        }
-    if edits and edits <= pending.keys():
+    pending = status.pending if max_wait else status.obstructed
+    if tracker.edits and tracker.edits <= pending.keys():
         blocks = (
             replace(block, text=_reword_as_saved(block.text)) if isinstance(block, Paragraph) else block
             for block in reply.blocks
         )
         reply = replace(reply, blocks=tuple(blocks))
-    none_posted = pending.keys() == set(in_channels)
+    none_posted = pending.keys() == set(tracker.in_channels)
     return add_undelivered_notes(
-        reply, [*pending.values()], outages, clock.now(), store.capabilities, none_posted=none_posted
+        reply, [*pending.values()], status.outages, clock.now(), store.capabilities, none_posted=none_posted
     )
+
+
+@frozen(kw_only=True)
+class _DeliveryStatus:
+    """How far a command's messages have got."""
+
+    pending: Mapping[QueuedMessage, PendingDelivery]
+    """The messages to channels that have not arrived."""
+    outages: Sequence[Outage]
+    should_wait: bool
+
+    @property
+    def obstructed(self) -> Mapping[QueuedMessage, PendingDelivery]:
+        """The pending messages that wait for more than their turn."""
+        return {
+            message: delivery
+            for message, delivery in self.pending.items()
+            if delivery.failure_reason or delivery.hold_reason or _find_outage(delivery, self.outages)
+        }
+
+
+class _DeliveryTracker:
+    """The messages that a reply waits for: those that are due now, and that people will read."""
+
+    def __init__(
+        self, messages: Sequence[QueuedMessage], clock: Clock, max_wait: timedelta, *, says_posted: bool
+    ) -> None:
+        self._clock = clock
+        started_at = clock.now()
+        self.in_channels: list[QueuedMessage] = []
+        self._private: list[QueuedMessage] = []
+        for message in dict.fromkeys(messages):
+            channel = ChannelRef.parse(message.address)
+            if message.due_at > started_at or channel.is_platform_role or channel.is_scheduled_events:
+                continue
+            if channel.is_private:
+                self._private.append(message)
+            else:
+                self.in_channels.append(message)
+        self.edits = {message for message in self.in_channels if message.is_edit}
+        self._private_deadline = started_at + max_wait
+        # A reply that says "Posted" is worth delaying until that is known to be true.
+        self._channel_deadline = started_at + max_wait * (3 if says_posted or self.edits else 1)
+
+    def read_status(self, tx: T) -> _DeliveryStatus:
+        """Read which messages are still pending, and whether waiting could change that."""
+        outages = [
+            outage
+            for outage in tx.list_outages()
+            if any(message.address.startswith(outage.address_prefix) for message in self.in_channels + self._private)
+        ]
+        pending = {}
+        for message in self.in_channels:
+            delivery = tx.find_pending_delivery(message)
+            if delivery and (_find_outage(delivery, outages) or not _is_throttled(delivery, self._clock.now())):
+                pending[message] = delivery
+        should_wait = not outages and (
+            self._has_attempt_before(pending.values(), self._channel_deadline)
+            or self._has_attempt_before(map(tx.find_pending_delivery, self._private), self._private_deadline)
+        )
+        return _DeliveryStatus(pending=pending, outages=outages, should_wait=should_wait)
+
+    def _has_attempt_before(self, deliveries: Iterable[PendingDelivery | None], deadline: datetime) -> bool:
+        return self._clock.now() < deadline and any(
+            delivery and not delivery.failure_reason and (delivery.retry_at is None or delivery.retry_at < deadline)
+            for delivery in deliveries
+        )
 
 
 def _is_throttled(edit: PendingDelivery, now: datetime) -> bool:
@@ -162,40 +186,38 @@ def add_undelivered_notes(
     waiting = {delivery.address: delivery for delivery in pending if delivery.address not in failures}
     needs_correction = bool(pending) and none_posted and any(map(_says_posted, reply.blocks))
     notes = [
-        *(
-            explain_delivery_failure(
-                reason, ChannelRef.parse(address), capabilities, is_dead_letter=address in dead_letters
-            )
-            for address, reason in failures.items()
-        ),
-        *(
-            _format_outage_note(outage, now)
-            for outage in {delivery.platform_display_name: delivery for delivery in outages}.values()
-        ),
-        *(
-            _format_delay_note(delivery, now)
-            for delivery in waiting.values()
-            # A short delay is mentioned only if the reply would have said "Posted".
-            if not _find_outage(delivery, outages)
-            and (needs_correction or (delivery.retry_at or now) - now > timedelta(minutes=1))
-        ),
+        explain_delivery_failure(
+            reason, ChannelRef.parse(address), capabilities, is_dead_letter=address in dead_letters
+        )
+        for address, reason in failures.items()
     ]
+    # A short delay is mentioned only if the reply would have said "Posted".
+    notes += _explain_delays(waiting.values(), outages, now, includes_short=needs_correction)
     if not needs_correction:
-        return replace(reply, blocks=(*reply.blocks, *map(Paragraph, notes)))
-    label = Text("Not posted:") if dead_letters == failures.keys() and not waiting else Text("Not yet posted:")
-    blocks: list[Block] = []
-    for index, block in enumerate(reply.blocks):
-        if _says_posted(block):
-            rest = reply.blocks[index + 1 :]
-            # Nobody can vote on a refused poll, so the rest of the reply would mislead.
-            blocks += (
-                replace(block, label=label),
-                *map(Paragraph, notes),
-                *(rest if waiting else _make_cancel_row(rest)),
-            )
-            break
-        blocks.append(block)
-    return replace(reply, blocks=tuple(blocks))
+        return reply.followed_by(notes)
+
+    index, status_line = next((index, block) for index, block in enumerate(reply.blocks) if _says_posted(block))
+    label = Text("Not yet posted:")
+    rest = reply.blocks[index + 1 :]
+    if not waiting:
+        # Nobody can vote on a refused poll, so the rest of the reply would mislead.
+        rest = (_make_cancel_row(rest),)
+        if dead_letters == failures.keys():
+            label = Text("Not posted:")
+    return replace(reply, blocks=reply.blocks[:index]).followed_by(replace(status_line, label=label), notes, rest)
+
+
+def _explain_delays(
+    waiting: Iterable[PendingDelivery], outages: Sequence[Outage], now: datetime, *, includes_short: bool
+) -> list[Text]:
+    """Return a note for each platform that is down, and for each channel that waits for another reason."""
+    by_platform = {outage.platform_display_name: outage for outage in outages}
+    notes = [_format_outage_note(outage, now) for outage in by_platform.values()]
+    for delivery in waiting:
+        is_long = delivery.retry_at is not None and delivery.retry_at - now > timedelta(minutes=1)
+        if (is_long or includes_short) and not _find_outage(delivery, outages):
+            notes.append(_format_delay_note(delivery, now))
+    return notes
 
 
 def explain_delivery_failure(
@@ -316,8 +338,8 @@ def _says_posted(block: Block) -> TypeGuard[StatusLine]:
     return isinstance(block, StatusLine) and block.label == _POSTED_LABEL
 
 
-def _make_cancel_row(blocks: Sequence[Block]) -> tuple[ButtonRow, ...]:
+def _make_cancel_row(blocks: Sequence[Block]) -> ButtonRow:
     """Return the **Undo** button of a poll that was just opened, relabelled as **Cancel poll**."""
     buttons = (button for block in blocks if isinstance(block, ButtonRow) for button in block.buttons)
     undo = [replace(button, label=Text("Cancel poll")) for button in buttons if (UNDO_FLAG, "yes") in button.values]
-    return render_button_row(undo)
+    return ButtonRow(undo)

@@ -202,7 +202,7 @@ def find_undo_button(blocks: Iterable[Block]) -> Button | None:
 
 @lru_cache(maxsize=64)  # Everyone who votes in a poll gets the same button.
 def _serialize_undo_button(button: Button | None) -> str:
-    return serialize_reply(Reply((ButtonRow((button,) if button else ()),)))
+    return serialize_reply(Reply((ButtonRow([button]),)))
 
 
 def save_last_undo_button(ctx: CommandContext[T], reply: Reply) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from bot.blocks import Block, Button, ButtonRow, Paragraph
+from bot.blocks import Button, ButtonRow, Paragraph, to_blocks
 from bot.errors import CommandError, ErrorCode, FieldError, not_found_error
 from bot.framework.context import CommandContext
 from bot.framework.payloads import ENTITY_KEY_PREFIX
@@ -42,9 +42,12 @@ def unknown_command_error(
     if suggestion and len(suggestion) <= _MAX_SUGGESTION_LENGTH:
         line = Code(f"/{suggestion.rstrip(' ?')}")
         text = Text("Convenor does not recognise {input}. Did you mean {line}?", input=shown, line=line)
+    if options:
+        text = join_lines(text, options)
+    if help_topic is None:
+        return CommandError(text, ErrorCode.UNKNOWN_COMMAND)
     payload = (("topic", help_topic),) if help_topic else ()
-    buttons = () if help_topic is None else (Button(Text("Open help"), "help", payload),)
-    return CommandError(join_lines(text, options) if options else text, ErrorCode.UNKNOWN_COMMAND, buttons=buttons)
+    return CommandError(text, ErrorCode.UNKNOWN_COMMAND, buttons=(Button(Text("Open help"), "help", payload),))
 
 
 def render_database_unavailable(locale: UserLocale, error: UnavailableError) -> Reply:
@@ -92,10 +95,7 @@ def render_command_error(error: CommandError, locale: UserLocale) -> Reply:
             else field_error.text
             for field_error in error.field_errors
         ]
-    blocks: tuple[Block, ...] = tuple(map(Paragraph, texts))
-    if error.buttons:
-        blocks += (ButtonRow(error.buttons),)
-    return Reply(blocks, error.code, error.field_errors, locale)
+    return Reply(to_blocks([texts, ButtonRow(error.buttons)]), error.code, error.field_errors, locale)
 
 
 def make_remedy_buttons(
@@ -125,12 +125,12 @@ def no_group_error(ctx: CommandContext[Any], group_name: str) -> CommandError:
             )
         )
     if not ctx.request.channel.is_private:
+        text = Text("This channel is not linked to a group.")
+        if not ctx.request.platform_info.can_create_group:
+            return not_found_error(text)
         # Anyone who has a group may want to add this channel to it, which `manage` also offers.
         path = "manage" if ctx.tx.list_group_names_of_account(ctx.account) else "group create"
-        buttons = (
-            make_remedy_buttons(ctx, Text("Create a group"), path) if ctx.request.platform_info.can_create_group else ()
-        )
-        return not_found_error(Text("This channel is not linked to a group."), *buttons)
+        return not_found_error(text, *make_remedy_buttons(ctx, Text("Create a group"), path))
     if own_groups := ctx.tx.list_group_names_of_account(ctx.account):
         text = Text("Which group do you mean?")
         suggestions = tuple((verbatim_text(name), name) for name in own_groups[:_MAX_GROUP_BUTTONS])

@@ -56,6 +56,9 @@ SEND_TIMEOUT: Final = timedelta(seconds=30)
 BLOCKED_CHANNEL_RETRY_DELAYS: Final = tuple(timedelta(minutes=minutes) for minutes in (1, 5, 30, 60))
 """For a channel in which the bot may not write. The last delay repeats for `BLOCKED_CHANNEL_GIVE_UP_AFTER`."""
 BLOCKED_CHANNEL_GIVE_UP_AFTER: Final = timedelta(days=30)
+_MAX_BLOCKED_ATTEMPTS: Final = (
+    len(BLOCKED_CHANNEL_RETRY_DELAYS) + BLOCKED_CHANNEL_GIVE_UP_AFTER // BLOCKED_CHANNEL_RETRY_DELAYS[-1]
+)
 MIN_LIMITED_CHANNELS_FOR_PLATFORM_PAUSE: Final = BATCH_SIZE // 2
 """If this many private conversations of one batch are rate limited, the limit applies to the whole platform."""
 MAX_RATE_LIMIT_PAUSE: Final = timedelta(minutes=1)
@@ -383,34 +386,32 @@ class OutboxDispatcher(Generic[T]):
             until = now + timedelta(seconds=max(error.retry_after, MIN_RETRY_SECONDS))
             await self._jobs.postpone_message(message, until, uncertain_at, counted=False)
             return None if error.delays_only_this_message else until
-        max_attempts = (
-            len(BLOCKED_CHANNEL_RETRY_DELAYS) + BLOCKED_CHANNEL_GIVE_UP_AFTER // BLOCKED_CHANNEL_RETRY_DELAYS[-1]
-        )
-        is_private = ChannelRef.parse(message.address).is_private
-        if (
-            error.failure
-            and error.failure in RECOVERABLE_DELIVERY_FAILURES
-            and not is_private
-            and message.attempts < max_attempts
-        ):
+        if error.failure and _can_wait_for_access(message, error.failure):
             until = now + BLOCKED_CHANNEL_RETRY_DELAYS[min(message.attempts, len(BLOCKED_CHANNEL_RETRY_DELAYS)) - 1]
             self._blocked[message.address] = until, error.failure
             await self._jobs.hold_message_for_blocked_channel(message, until, error.failure, counted=True)
-            return None
-        message_type = self._registry.messages.get(message.kind)
-        if (
-            error.permanent
-            and message.message_ref
-            and message_type
-            and message_type.can_repost
-            and error.failure in _EDIT_FAILURES
-        ):
+        elif error.permanent and self._can_repost(message, error.failure):
             await self._jobs.repost_card(message, now)
-            return None
-        if error.permanent or message.attempts >= MAX_SEND_ATTEMPTS:
+        elif error.permanent or message.attempts >= MAX_SEND_ATTEMPTS:
             await self._jobs.mark_dead_letter(message, error.failure_reason, now)
-            return None
-        delay_seconds = max(min(2.0**message.attempts, MAX_RETRY_SECONDS), error.retry_after or 0.0)
-        until = now + timedelta(seconds=delay_seconds)
-        await self._jobs.postpone_message(message, until, uncertain_at, counted=True)
+        else:
+            delay_seconds = max(min(2.0**message.attempts, MAX_RETRY_SECONDS), error.retry_after or 0.0)
+            until = now + timedelta(seconds=delay_seconds)
+            await self._jobs.postpone_message(message, until, uncertain_at, counted=True)
         return None
+
+    def _can_repost(self, message: OutboxMessage, failure: DeliveryFailure | None) -> bool:
+        """Return whether a new post can replace a card whose edit was refused."""
+        if message.message_ref is None or failure not in _EDIT_FAILURES:
+            return False
+        message_type = self._registry.messages.get(message.kind)
+        return message_type is not None and message_type.can_repost
+
+
+def _can_wait_for_access(message: OutboxMessage, failure: DeliveryFailure) -> bool:
+    """Return whether a refused message is held until somebody lets the bot write in its channel again."""
+    return (
+        failure in RECOVERABLE_DELIVERY_FAILURES
+        and not ChannelRef.parse(message.address).is_private
+        and message.attempts < _MAX_BLOCKED_ATTEMPTS
+    )

@@ -31,7 +31,7 @@ def render_files() -> dict[Path, str]:
         "\n## Webhook events\n\n| `type` | When |\n|---|---|",
         *(f"| `{name}` | {event.description} |" for name, event in registry.webhook_event_types.items()),
         "\n## Audit kinds\n\n| `kind` | Meaning |\n|---|---|",
-        *(f"| `{kind}` | {text.source} |" for kind, text in sorted(registry.audit_texts.items())),
+        *(f"| `{kind}` | {text.source} |" for kind, text in sorted(registry.audit.descriptions.items())),
     ]
     prose = API_GUIDE.read_text(encoding="utf-8").partition(_FIRST_GENERATED_HEADING)[0]
     return {

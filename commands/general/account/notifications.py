@@ -232,4 +232,6 @@ def list_change_notice_items(ctx: Context) -> Iterable[InboxItem]:
         group_name = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, notice.group_id)
         group_button = button_for(Text("View group"), ShowGroup, notice.group_id)
         page = notice.audit_subject if ctx.registry.find_page_command(notice.audit_subject) else group_button
-        yield inbox.make_change_notice_item(notice, ctx.registry.audit_texts[notice.audit_kind], group_name, page)
+        yield inbox.make_change_notice_item(
+            notice, ctx.registry.audit.descriptions[notice.audit_kind], group_name, page
+        )

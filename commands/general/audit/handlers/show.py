@@ -57,7 +57,7 @@ def describe_entry(ctx: Context, entry: audit.AuditEntry, names: dict[int, str])
 
     A member whose name looks like the bot's is marked as a person.
     """
-    if entry.kind in ctx.registry.anonymous_audit_kinds:
+    if entry.kind in ctx.registry.audit.anonymous_kinds:
         actor: LazyText = Text("someone")
     elif entry.actor_number is None:
         is_by_other_group = audit.BY_OTHER_GROUP_FACT_NAME in json.loads(entry.body).get("facts", ())
@@ -67,7 +67,7 @@ def describe_entry(ctx: Context, entry: audit.AuditEntry, names: dict[int, str])
         actor = views.format_participant(entry.actor_number, name)
         if make_confusable_skeleton(name) == "convenor":
             actor = with_badge(actor, Text("a person, not the bot"))
-    return actor, ctx.registry.audit_texts.get(entry.kind, Text("{kind}", kind=Code(entry.kind)))
+    return actor, ctx.registry.audit.descriptions.get(entry.kind, Text("{kind}", kind=Code(entry.kind)))
 
 
 @router.command()
@@ -107,7 +107,7 @@ def _export_log(ctx: Context) -> str:
     tx = ctx.tx
     group = ctx.group
     hidden = get_hidden_short_ids(ctx)
-    kinds = ctx.registry.public_audit_kinds
+    kinds = ctx.registry.audit.public_kinds
     bodies = (
         (
             entry.body,

@@ -114,7 +114,7 @@ def _render_privileged_acts(ctx: Context, context: statistics.ReportContext) -> 
         tuple(
             (
                 Text("{day}", day=ShortDay(act.created_at)),
-                ctx.registry.audit_texts[act.kind],
+                ctx.registry.audit.descriptions[act.kind],
                 views.format_act_actor(act, names),
                 views.format_act_target(act, names),
             )

@@ -1,0 +1,200 @@
+"""Suggested values of a parameter, for autocomplete and for the menus of forms."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from datetime import datetime
+from functools import partial
+from typing import Any, Final
+
+from bot.dates import AmbiguousDateError, parse_datetime
+from bot.errors import CommandError
+from bot.framework import visibility
+from bot.framework.context import CommandContext
+from bot.framework.form_limits import (
+    MAX_MENU_OPTIONS,
+)
+from bot.framework.modules import is_module_on
+from bot.framework.params import (
+    BoolParam,
+    ChoiceParam,
+    CustomParam,
+    DateTimeParam,
+    EntityParam,
+    PersonParam,
+    TextParam,
+    ValueSyntax,
+)
+from bot.framework.permissions import require_permission
+from bot.framework.signature import GROUP_PARAM, CommandSignature, Param
+from bot.i18n import Code, LongDate, Text, verbatim_text
+from bot.i18n.catalog import format_weekday_date
+from bot.models.interactions import (
+    Suggestion,
+)
+from bot.parse.dates import make_ambiguity_prompt
+from bot.parse.resolver import resolve_arguments
+from bot.parse.schedule import complete_reschedule_phrase, parse_schedule, parse_schedules
+from bot.parse.values import DEFAULT_CHOICE_KEYWORD, ArgumentConversionError, convert_arguments
+from bot.ports import T
+from bot.rendering.formatter import localize_datetime
+
+SUGGESTED_DATES: Final = (
+    ("in 1 week", Text("In 1 week")),
+    ("tomorrow", Text("Tomorrow")),
+    ("in 3 days", Text("In 3 days")),
+    ("in 2 weeks", Text("In 2 weeks")),
+    ("in 1 month", Text("In 1 month")),
+)
+"""The dates that autocomplete offers, as `(value, label)`."""
+
+
+def list_allowed_suggestions(
+    ctx: CommandContext[T], signature: CommandSignature, param: Param, prefix: str
+) -> Sequence[Suggestion]:
+    """Check the caller's permission, and list the suggestions for a parameter.
+
+    The caller's own groups are suggested in any channel, without a check.
+
+    Raises:
+        CommandError: The caller may not use the command.
+    """
+    if param.name == GROUP_PARAM:
+        names = ctx.tx.list_group_names_of_account(ctx.account, prefix)
+        return [Suggestion(name, verbatim_text(name)) for name in names[:MAX_MENU_OPTIONS]]
+    require_permission(ctx, signature, ctx.request.arguments)
+    return list_suggestions(ctx, signature, param, prefix)
+
+
+def list_suggestions(
+    ctx: CommandContext[T], signature: CommandSignature, param: Param, prefix: str
+) -> Sequence[Suggestion]:
+    """List the values of a parameter that match what has been typed so far, up to `MAX_MENU_OPTIONS`.
+
+    Only choices, entities, people, dates and some texts have suggestions. A boolean always gives "yes" and "no".
+    Entities must be visible to the caller and applicable to the command.
+    """
+    param_type = param.type
+    choices: Sequence[Suggestion]
+    match param_type:
+        case ChoiceParam():
+            choices = _suggest_choices(ctx, param_type, prefix)
+        case BoolParam():
+            choices = [Suggestion("yes", Text("yes")), Suggestion("no", Text("no"))]
+        case EntityParam():
+            is_applicable = partial(ctx.registry.commands[signature.path].is_applicable_to_entity, ctx, param.name)
+
+            def is_suitable(entity: object) -> bool:
+                return visibility.is_entity_visible(ctx, param_type.kind, entity) and is_applicable(entity)
+
+            choices = ctx.registry.entities[param_type.kind].suggest(ctx, prefix, is_suitable)
+        case PersonParam() if ctx.group_or_none:
+            names = ctx.tx.suggest_member_names(ctx.group.id, prefix, MAX_MENU_OPTIONS)
+            choices = [Suggestion(name, verbatim_text(name)) for name in names]
+        case DateTimeParam(duration=None):
+            choices = _suggest_dates(ctx, param_type, prefix)
+        case TextParam(has_suggestions=True) if suggest := ctx.registry.commands[signature.path].suggest_text:
+            choices = suggest(ctx, _resolve_other_arguments(ctx, signature), prefix)
+        case _ if prefix and (isinstance(param_type, DateTimeParam) or param.syntax is ValueSyntax.SCHEDULE):
+            choices = _suggest_typed_schedule(ctx, signature, param, prefix)
+        case CustomParam():
+            examples = (item if isinstance(item, str) else ctx.localize(item) for item in param_type.list_examples())
+            choices = [
+                Suggestion(text, verbatim_text(text)) for text in examples if prefix.casefold() in text.casefold()
+            ]
+        case _:
+            choices = ()
+    return choices[:MAX_MENU_OPTIONS]
+
+
+def _suggest_choices(ctx: CommandContext[T], param_type: ChoiceParam, prefix: str) -> list[Suggestion]:
+    """Suggest the choices whose module is on. If some have a label, the others appear only once something is typed."""
+    folded = prefix.casefold()
+    labels = dict(param_type.labels)
+    notes = dict(param_type.notes)
+    switched_off = {choice for choice, name in param_type.modules if not is_module_on(ctx, name)}
+    choices = list(labels)
+    if prefix or not labels:
+        choices += [choice for choice in param_type.choices if choice not in labels]
+
+    suggestions = []
+    if param_type.default_label is not None and folded in DEFAULT_CHOICE_KEYWORD:
+        suggestions.append(Suggestion(DEFAULT_CHOICE_KEYWORD, param_type.default_label))
+    for choice in choices:
+        if choice not in switched_off and folded in choice.value.casefold():
+            label = labels.get(choice, Text("{value}", value=Code(choice.value)))
+            suggestions.append(Suggestion(choice.value, label, notes.get(choice)))
+    return suggestions
+
+
+def _suggest_dates(ctx: CommandContext[T], param_type: DateTimeParam, prefix: str) -> list[Suggestion]:
+    """Suggest the meaning of what was typed, followed by the usual dates that contain it."""
+    by_value = {typed.value: typed for typed in _suggest_typed_date(ctx, param_type, prefix)}
+    for preset in _list_preset_dates(ctx, param_type):
+        if prefix.casefold() in preset.value:
+            by_value[preset.value] = preset
+    return list(by_value.values())
+
+
+def _resolve_other_arguments(ctx: CommandContext[T], signature: CommandSignature) -> dict[str, Any]:
+    """Resolve the valid arguments that have been entered so far. An omitted id means the only possible entity."""
+    arguments = dict(ctx.request.arguments)
+    if (param := signature.entity_param) and not arguments.get(param.name):
+        candidates = list_suggestions(ctx, signature, param, "")
+        if len(candidates) == 1:
+            arguments[param.name] = candidates[0].value
+    return resolve_arguments(ctx, signature, convert_arguments(signature, arguments)[0])[0]
+
+
+def _suggest_typed_schedule(
+    ctx: CommandContext[T], signature: CommandSignature, param: Param, text: str
+) -> Sequence[Suggestion]:
+    """Suggest the meaning of a start time that may repeat. For a recurrence, the first occurrence is shown."""
+    try:
+        if isinstance(param.type, DateTimeParam):
+            values = _resolve_other_arguments(ctx, signature)
+            entity = values.get(signature.entity_param.attribute_name) if signature.entity_param else None
+            phrase = complete_reschedule_phrase(ctx, param.type, text, entity)
+            parsed = parse_schedules(ctx, param.type, phrase, entity)
+        else:
+            parsed = parse_schedule(ctx, text, ctx.locale.timezone)
+    except (ArgumentConversionError, CommandError):
+        return ()
+    schedules = parsed if isinstance(parsed, tuple) else (parsed,)
+    starts = [_format_understood_date(ctx, schedule.due_at, has_time=schedule.has_time) for schedule in schedules]
+    return (Suggestion(text, Text("{when} ({day})", when=text, day=" | ".join(starts))),)
+
+
+def _format_understood_date(ctx: CommandContext[T], instant: datetime, *, has_time: bool) -> str:
+    local = localize_datetime(instant, ctx.locale)[0]
+    day = format_weekday_date(local, ctx.locale.language)
+    return f"{day}, {local:%H:%M}" if has_time else day
+
+
+def _list_preset_dates(ctx: CommandContext[T], param_type: DateTimeParam) -> list[Suggestion]:
+    parse = partial(parse_datetime, now=ctx.now, timezone=ctx.locale.timezone, boundary=param_type.boundary)
+    return [
+        Suggestion(text, Text("{when} ({day})", when=label, day=LongDate(parse(text).instant)))
+        for text, label in SUGGESTED_DATES
+    ]
+
+
+def _suggest_typed_date(ctx: CommandContext[T], param_type: DateTimeParam, text: str) -> Iterable[Suggestion]:
+    """Suggest the meaning of a partly typed date, such as "Friday 11 December, 23:59", or each if it is ambiguous."""
+    locale = ctx.locale
+    try:
+        parsed = parse_datetime(
+            text,
+            now=ctx.now,
+            timezone=locale.timezone,
+            language=locale.language,
+            boundary=param_type.boundary,
+        ).instant
+    except AmbiguousDateError as ambiguous:
+        return [Suggestion(value, label) for label, value in make_ambiguity_prompt(ambiguous, locale)[1]]
+    except ValueError:
+        return ()
+    if parsed <= ctx.now:
+        return ()
+    label = _format_understood_date(ctx, parsed, has_time=not param_type.date_only)
+    return (Suggestion(text, verbatim_text(label)),)
