@@ -5,6 +5,7 @@ from __future__ import annotations
 from bot.errors import not_found_error
 from bot.framework.resources import Mutation, Query, make_action
 from bot.i18n import Text
+from bot.models.polls.choices import format_option_key
 from bot.rendering.role_labels import format_role
 from commands.context import Context
 from commands.offices.elections import (
@@ -44,7 +45,7 @@ def get_election(ctx: Context, command: ShowPoll) -> schemas.Election:
         candidates=[
             schemas.Candidate(
                 person=people[candidate.participant],
-                option=f"#{candidate.option_number}" if candidate.option_number else None,
+                option=format_option_key(candidate.option_number - 1) if candidate.option_number else None,
                 organisation=ctx.localize_optional(candidate.organization),
                 term_number=candidate.term_number,
                 statement=(ctx.localize_optional(candidate.visible_statement)) if is_member else None,

@@ -14,6 +14,7 @@ from bot.frozen import frozen
 from bot.i18n import Code, Text
 from bot.models.delivery_log import Speed
 from bot.models.interactions import FieldType, Form, Reply, Suggestion
+from bot.models.polls.choices import format_option_key
 from commands.context import Context
 from commands.polls.commands import ChoosePollTime
 from commands.polls.events import TimeChoiceUndone, scheduled_meeting_hook
@@ -91,7 +92,7 @@ def choose_time(ctx: Context, command: ChoosePollTime) -> Reply:
         raise invalid_argument_error("time", Text("That time has already passed. Choose a later one."))
     find_meeting = ctx.registry.find_hook(scheduled_meeting_hook)
     earlier_meeting = find_meeting(ctx.tx, poll) if find_meeting else None
-    close_poll(ctx, poll, ctx.membership.participant_number, chosen_slot_key=f"#{number}")
+    close_poll(ctx, poll, ctx.membership.participant_number, chosen_slot_key=format_option_key(number - 1))
     closed = polls.get_by_key(ctx.tx, poll.key)
     meeting = find_meeting(ctx.tx, closed) if find_meeting else None
     if meeting == earlier_meeting:
@@ -111,7 +112,11 @@ def choose_time(ctx: Context, command: ChoosePollTime) -> Reply:
 
 
 def _get_option_number(ctx: Context, poll: Poll, raw: str) -> int:
-    numbers = [number for number, option in enumerate(poll.options, 1) if raw in (option, str(number), f"#{number}")]
+    numbers = [
+        number
+        for number, option in enumerate(poll.options, 1)
+        if raw in (option, str(number), format_option_key(number - 1))
+    ]
     if not numbers and not raw.isdecimal():
         numbers = match_time_options(ctx, poll.options, raw)
     if len(numbers) == 1:

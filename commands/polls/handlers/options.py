@@ -19,19 +19,14 @@ from bot.framework.undo import make_undo_buttons, render_undoable_change
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.interactions import FieldType, Form, Reply, Suggestion
+from bot.models.polls.choices import format_option_key, parse_option_key
 from bot.models.polls.edits import PollEdit
-from bot.models.polls.methods import VotingMethod
+from bot.models.polls.methods import ABSTAIN, VotingMethod
 from commands import moderation
 from commands.context import Context
 from commands.polls import permissions
 from commands.polls.commands import AddPollOption, HidePollOption, RemovePollOption
-from commands.polls.rules.options import (
-    InvalidChoiceError,
-    get_option_number,
-    is_reserved_label,
-    list_matching_option_keys,
-    parse_option,
-)
+from commands.polls.rules.options import InvalidChoiceError, is_reserved_label, list_matching_option_keys, parse_option
 from commands.polls.selectors import text_version
 from commands.polls.selectors.added_options import AddedOption, list_hideable_options
 from commands.polls.services.editing.option_changes import change_options
@@ -103,7 +98,7 @@ def customize_removal_form(ctx: Context, arguments: Mapping[str, Any], form: For
     if poll is None:
         return form
     choices = tuple(
-        Suggestion(f"#{number}", labels.format_option(label)) for number, label in enumerate(poll.options, 1)
+        Suggestion(format_option_key(index), labels.format_option(label)) for index, label in enumerate(poll.options)
     )
     hint = Text("Anyone who chose this option will be asked to vote again.")
     form = form.map_fields(
@@ -125,14 +120,15 @@ def remove_option(ctx: Context, command: RemovePollOption) -> Reply:
             Text("The poll has just changed, so no option was removed. Please try again."), ErrorCode.CONFLICT
         )
     try:
-        number = get_option_number(parse_option(poll.options, command.option))
+        choice = parse_option(poll.options, command.option)
     except InvalidChoiceError as error:
         raise invalid_argument_error("option", confirmations.explain_invalid_choice(poll, error)) from None
-    if not number:
+    if choice == ABSTAIN:
         raise invalid_argument_error("option", Text("Voters can always abstain. Choose one of the poll’s own options."))
     if len(poll.options) == 2:
         raise CommandError(Text("A poll needs at least two options. Add another before you remove this one."))
-    return change_options(ctx, poll, (*poll.options[: number - 1], *poll.options[number:]))
+    index = parse_option_key(choice)
+    return change_options(ctx, poll, (*poll.options[:index], *poll.options[index + 1 :]))
 
 
 def customize_hiding_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:

@@ -180,7 +180,9 @@ def parse_item_numbers(text: str, item_numbers: Sequence[str]) -> tuple[str, ...
         words = [item] if _RANGE.fullmatch(item) else item.split()  # `2 5 7`
         for word in words:
             match = _RANGE.fullmatch(word)
-            ends = [end for end in match.groups() if end] if match else []
+            if match is None:
+                raise UnknownItemError(word)
+            ends = [end for end in match.groups() if end]
             if not ends or not {*ends} <= {*item_numbers}:
                 raise UnknownItemError(word)
             first = item_numbers.index(ends[0])

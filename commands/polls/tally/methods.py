@@ -150,5 +150,7 @@ def count_by_rule(election: BallotSet, rule_name: str, sources: Sequence[str] = 
     rule = get_counting_rule(rule_name)
     if not election.active_option_indexes:
         raise invalid_argument_error("file", Text("There is nothing to count because all options have been withdrawn."))
-    order = tuple(number - 1 for number in draw_random_order(sources, len(election.option_names))) if sources else ()
+    if not sources:
+        return rule.count_ballots(election, ())
+    order = tuple(number - 1 for number in draw_random_order(sources, len(election.option_names)))
     return rule.count_ballots(election, order)

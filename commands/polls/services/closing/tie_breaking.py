@@ -8,6 +8,7 @@ from bot.framework.events import PollEnded, PollEndReason
 from bot.i18n import Text
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply
+from bot.models.polls.choices import parse_option_key
 from bot.models.polls.methods import VotingMethod
 from bot.models.polls.results import PollResult
 from bot.models.random_draw import draw_random_order, make_draw_key
@@ -102,4 +103,4 @@ def break_tie(ctx: Context, poll: Poll, tie: PollTie, numbers: tuple[str, ...], 
 
 
 def _list_pool_labels(poll: Poll, tie: PollTie) -> list[AuditValue]:
-    return [personnel.get_options_for_audit_log(poll)[int(pick[1:]) - 1] for pick in tie.tied_options]
+    return [personnel.get_options_for_audit_log(poll)[parse_option_key(pick)] for pick in tie.tied_options]

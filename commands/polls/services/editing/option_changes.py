@@ -10,11 +10,11 @@ from bot.framework.feature import passes_guard
 from bot.i18n import Text
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply
+from bot.models.polls.choices import renumber_choice
 from bot.models.polls.edits import PollEdit
 from bot.models.polls.poll_rules import PollRules
 from commands.context import Context
 from commands.polls import permissions
-from commands.polls.rules.ballots import renumber_choice
 from commands.polls.selectors.forecasts import render_edit_forecast
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.opening.method_options import check_choice_limit
@@ -95,15 +95,10 @@ def change_options(ctx: Context, poll: Poll, options: tuple[str, ...], reason: s
 
 
 def _renumber_ballots(tx: UnitOfWork, poll: Poll, edited: Poll) -> None:
-    new_keys = {
-        f"#{number}": f"#{edited.options.index(option) + 1}"
-        for number, option in enumerate(poll.options, 1)
-        if option in edited.options
-    }
     choices = {
         count.choice: renumbered
         for count in ballots.count_votes(tx, poll.id)
-        if (renumbered := renumber_choice(count.choice, new_keys))
+        if (renumbered := renumber_choice(count.choice, poll.options, edited.options))
     }
     counted_digests = poll.text_versions.ballot_digests
     ballots.renumber_ballots(tx, poll.id, choices, counted_digests, edited.text_versions.ballot_digest)
